@@ -19,7 +19,7 @@ pub fn apply(txn: &mut dyn Txn, group: GroupId, index: u64, entry: &Entry) -> Re
         return Ok(outcome);
     }
     let record = entry.command.record();
-    let is_duplicate = record.map_or(Ok(false), |record| audit::is_duplicate(txn, record))?;
+    let is_duplicate = record.map_or(Ok(false), |(record, _)| audit::is_duplicate(txn, record))?;
     let (rules, keys) = match entry.command.inner() {
         Command::MailboxBy(rules, _) => (*rules, [].as_slice()),
         Command::Threaded(rules, keys, _) => (*rules, keys.as_slice()),
@@ -27,7 +27,7 @@ pub fn apply(txn: &mut dyn Txn, group: GroupId, index: u64, entry: &Entry) -> Re
     };
     outcome.reply = match entry.command.inner() {
         _ if is_duplicate => Reply::Refused(Refusal::Used),
-        Command::Audited(_, None) => Reply::Done,
+        Command::Audited(_, None) | Command::AuditedAbout(.., None) => Reply::Done,
         Command::Directory(command) if group.is_directory() => {
             directory::apply(txn, entry.proposed_at, command, &mut outcome)?
         }
@@ -45,8 +45,8 @@ pub fn apply(txn: &mut dyn Txn, group: GroupId, index: u64, entry: &Entry) -> Re
         Command::Checksum | Command::Noop => return Ok(Outcome { reply: Reply::Done, ..outcome }),
         _ => Reply::Refused(Refusal::WrongGroup),
     };
-    if let Some(record) = record.filter(|_| !matches!(outcome.reply, Reply::Refused(_))) {
-        audit::write(txn, entry.proposed_at, record)?;
+    if let Some((record, subjects)) = record.filter(|_| !matches!(outcome.reply, Reply::Refused(_))) {
+        audit::write(txn, entry.proposed_at, record, subjects)?;
     }
     dedupe::remember(txn, entry, &outcome.reply)?;
     Ok(outcome)

@@ -56,7 +56,10 @@ pub fn body_of(rows: &dyn Read, touch: &Touch) -> Result<Option<(BodyHash, u64)>
 /// Returns every body that the command names, and removes the bytes of new messages from it. Apply reads only their
 /// hashes and sizes, so the command keeps its effect on the rows.
 pub fn detach_bodies(command: &mut Command) -> Vec<BodyRef> {
-    if let Command::Audited(_, Some(command)) | Command::ClockInDoubt(command) = command {
+    if let Command::Audited(_, Some(command))
+    | Command::AuditedAbout(.., Some(command))
+    | Command::ClockInDoubt(command) = command
+    {
         return detach_bodies(command);
     }
     let bodies = command.bodies().into_iter().cloned().collect();

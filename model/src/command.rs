@@ -50,6 +50,8 @@ pub enum Command {
     Noop,
     /// For any group: a command whose entry's time may be far ahead, so that it forgets no operations (format 19).
     ClockInDoubt(Box<Command>),
+    /// As `Audited`, with what the change is about (format 19).
+    AuditedAbout(Box<audit::Record>, audit::Subjects, Option<Box<Command>>),
 }
 
 impl Command {
@@ -67,15 +69,18 @@ impl Command {
     /// The command without its audit record and the doubt about its time.
     pub fn inner(&self) -> &Command {
         match self {
-            Command::Audited(_, Some(command)) | Command::ClockInDoubt(command) => command.inner(),
+            Command::Audited(_, Some(command))
+            | Command::AuditedAbout(.., Some(command))
+            | Command::ClockInDoubt(command) => command.inner(),
             _ => self,
         }
     }
 
     /// Its audit record.
-    pub fn record(&self) -> Option<&audit::Record> {
+    pub fn record(&self) -> Option<(&audit::Record, Option<&audit::Subjects>)> {
         match self {
-            Command::Audited(record, _) => Some(record),
+            Command::Audited(record, _) => Some((record, None)),
+            Command::AuditedAbout(record, subjects, _) => Some((record, Some(subjects))),
             Command::ClockInDoubt(command) => command.record(),
             _ => None,
         }
@@ -91,6 +96,7 @@ impl Command {
             Command::Queue(command) => command.feature(),
             Command::Checksum => Some(Feature::Scrub),
             Command::Audited(..) => Some(Feature::Audit),
+            Command::AuditedAbout(..) => Some(Feature::AuditSubjects),
             Command::Resume(_) | Command::Noop | Command::ClockInDoubt(_) => Some(Feature::SickNodes),
         }
     }
@@ -101,6 +107,7 @@ impl Command {
             Command::Directory(_)
             | Command::Checksum
             | Command::Audited(..)
+            | Command::AuditedAbout(..)
             | Command::Resume(_)
             | Command::Noop
             | Command::ClockInDoubt(_) => Vec::new(),
@@ -132,6 +139,7 @@ impl Command {
             | Command::Queue(_)
             | Command::Checksum
             | Command::Audited(..)
+            | Command::AuditedAbout(..)
             | Command::Resume(_)
             | Command::Noop => false,
             Command::ClockInDoubt(command) => command.only_adds_mail(),
@@ -156,7 +164,7 @@ impl fmt::Display for Entry {
             Command::Mailbox(_) | Command::MailboxBy(..) | Command::Threaded(..) => "mailbox",
             Command::Queue(_) => "queue",
             Command::Checksum => "checksum",
-            Command::Audited(..) => "audit",
+            Command::Audited(..) | Command::AuditedAbout(..) => "audit",
             Command::Resume(_) => "resume",
             Command::Noop | Command::ClockInDoubt(_) => "no-op",
         };

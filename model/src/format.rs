@@ -92,6 +92,8 @@ pub enum Feature {
     Conformance,
     /// Guards against nodes with old data, a failing disk or a wrong clock, and against a sender's retry.
     SickNodes,
+    /// Audit records say what they are about.
+    AuditSubjects,
 }
 
 impl Feature {
@@ -116,7 +118,7 @@ impl Feature {
             LoginSources => 16,
             SpamFilter => 17,
             Conformance => 18,
-            SickNodes => 19,
+            SickNodes | AuditSubjects => 19,
         }
     }
 

@@ -1,7 +1,7 @@
 //! Audit records and roles.
 
 use crate::common::{ANN, Group, LOG_START_MS};
-use model::audit::{self, Record};
+use model::audit::{self, Record, Row, Subjects};
 use model::directory::roles::{self, Role};
 use model::directory::row::Credentials;
 use model::directory::{DirectoryCommand, view};
@@ -23,6 +23,14 @@ pub fn record(number: u8) -> Record {
     }
 }
 
+pub fn subjects() -> Subjects {
+    Subjects { domains: vec!["x".into(), "y".into()], is_password_link: true }
+}
+
+fn records(rows: Vec<Row>) -> Vec<Record> {
+    rows.into_iter().map(|row| row.record).collect()
+}
+
 pub fn add_domain(name: &str, record: Record) -> Command {
     Command::Audited(record.into(), Some(Command::Directory(DirectoryCommand::AddDomain { name: name.into() }).into()))
 }
@@ -38,10 +46,21 @@ fn only_changes_that_happen_are_recorded_and_a_key_works_once() {
     );
     let rows = &directory.rows;
     assert_eq!(view::domain(rows, "y").unwrap(), None);
-    assert_eq!(audit::list(rows, None, 9).unwrap(), [record(4), record(1)]);
-    assert_eq!(audit::list(rows, Some(record(4).id), 9).unwrap(), [record(1)]);
-    assert_eq!(audit::openings(rows, ANN, 1).unwrap(), [record(4)]);
-    assert_eq!(audit::openings(rows, AccountId(8), 1).unwrap(), []);
+    assert_eq!(records(audit::list(rows, None, 9).unwrap()), [record(4), record(1)]);
+    assert_eq!(records(audit::list(rows, Some(record(4).id), 9).unwrap()), [record(1)]);
+    assert_eq!(records(audit::openings(rows, ANN, 1).unwrap()), [record(4)]);
+    assert_eq!(records(audit::openings(rows, AccountId(8), 1).unwrap()), []);
+}
+
+#[test]
+fn records_with_and_without_subjects_share_a_log() {
+    let mut directory = Group::new(GroupId::DIRECTORY);
+    let old = Row { record: record(1), subjects: None };
+    let new = Row { record: record(2), subjects: Some(subjects()) };
+    directory.apply(old.clone().around(None));
+    directory.apply(new.clone().around(Some(Command::Directory(DirectoryCommand::AddDomain { name: "x".into() }))));
+    assert!(view::domain(&directory.rows, "x").unwrap().is_some());
+    assert_eq!(audit::openings(&directory.rows, ANN, 9).unwrap(), [new, old]);
 }
 
 #[test]
@@ -50,7 +69,7 @@ fn a_finished_record_stays_finished() {
     for is_unfinished in [true, false, true] {
         directory.apply(Command::Audited(Record { is_unfinished, ..record(1) }.into(), None));
     }
-    assert_eq!(audit::list(&directory.rows, None, 9).unwrap(), [record(1)]);
+    assert_eq!(records(audit::list(&directory.rows, None, 9).unwrap()), [record(1)]);
 }
 
 #[test]
@@ -60,7 +79,7 @@ fn an_expired_record_leaves_no_row() {
     directory.apply(add_domain("y", record(5)));
     let entry = directory.entry(add_domain("z", record(6)));
     directory.apply_entry(&Entry { proposed_at: LOG_START_MS + 3 + AUDIT_RETENTION_MS, ..entry });
-    assert_eq!(audit::list(&directory.rows, None, 9).unwrap(), [record(6), record(5)]);
+    assert_eq!(records(audit::list(&directory.rows, None, 9).unwrap()), [record(6), record(5)]);
     assert_eq!(directory.rows.rows().keys().filter(|key| b"#$&".contains(&key[0])).count(), 6);
 }
 

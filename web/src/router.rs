@@ -84,7 +84,7 @@ pub mod tests {
     use base64::Engine as _;
     use base64::engine::general_purpose::STANDARD;
     use mail_api::AdminService;
-    use mail_api::admin::{AdminCommand, Caller};
+    use mail_api::admin::{Caller, command};
     use mail_api::fake::{BLOB, FakeNode, PASSWORD};
     use std::net::IpAddr;
     use tower_service::Service;
@@ -92,9 +92,9 @@ pub mod tests {
     /// One with an account.
     pub async fn node() -> Mail {
         let node = FakeNode::default();
-        node.handle(Caller::local("root"), AdminCommand::DomainAdd { name: "example.org".into() }).await.unwrap();
-        let add = AdminCommand::AccountAdd { address: "ann@example.org".into(), password: None, admin: false };
-        node.handle(Caller::local("root"), add).await.unwrap();
+        node.handle(Caller::local("root"), command::DomainAdd { name: "example.org".into() }.into()).await.unwrap();
+        let add = command::AccountAdd { address: "ann@example.org".into(), password: None, admin: false };
+        node.handle(Caller::local("root"), add.into()).await.unwrap();
         Arc::new(node)
     }
 

@@ -4,7 +4,9 @@ mod gate;
 mod sign_on;
 
 use crate::account::{AccountCommand, AccountError, AccountReply, NewPassword, OwnAccount, PasskeyOffer};
-use crate::admin::{AccountItem, AdminCommand, AdminError, AdminReply, AliasItem, Caller, DomainItem, Page};
+use crate::admin::{
+    AccountItem, AdminCommand, AdminError, AdminReply, AliasItem, Caller, Command, DomainItem, Page, command,
+};
 use crate::mail::{
     Answer, Blob, ByteRange, Content, Discovery, LogIn, LoginError, MailAccount, MailService, PasskeyLogIn,
     RemoteContent, SocketMessage, StateChange, TokenIn,
@@ -61,7 +63,7 @@ impl Health for FakeNode {
 
 impl AdminService for FakeNode {
     fn handle(&self, _: Caller, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>> {
-        let result = self.rows.lock().unwrap_or_else(PoisonError::into_inner).carry_out(command);
+        let result = self.rows.lock().unwrap_or_else(PoisonError::into_inner).carry_out(&command);
         async { result }.boxed()
     }
 }
@@ -336,66 +338,54 @@ impl MailAccount for FakeAccount {
 }
 
 impl Rows {
-    fn carry_out(&mut self, command: AdminCommand) -> Result<AdminReply, AdminError> {
-        let refused = |reason: &str| Err(AdminError::Refused(reason.to_owned()));
-        match command {
-            AdminCommand::DomainAdd { name } => match self.domains.insert(name) {
-                true => Ok(AdminReply::Done),
-                false => refused("already exists"),
-            },
-            AdminCommand::DomainList(page) => {
-                let items = behind(&page, self.domains.iter().map(|name| (name, ())));
-                let is_in = |address: &&String, name: &str| address.ends_with(&format!("@{name}"));
-                let item = |(name, ()): (String, ())| {
-                    let accounts = self.accounts.keys().filter(|address| is_in(address, &name)).count() as u64;
-                    DomainItem { name, catch_all: None, accounts, alias_of: None }
-                };
-                Ok(AdminReply::Domains(items.map(item).collect()))
+    fn carry_out(&mut self, command: &AdminCommand) -> Result<AdminReply, AdminError> {
+        let refused = |reason: &str| Err(AdminError::refused(reason));
+        if let Some(command::DomainAdd { name }) = Command::of(command) {
+            if self.domains.insert(name.clone()) { command::DomainAdd::encode(&()) } else { refused("already exists") }
+        } else if let Some(command::DomainList(page)) = Command::of(command) {
+            let items = behind(page, self.domains.iter().map(|name| (name, ())));
+            let is_in = |address: &&String, name: &str| address.ends_with(&format!("@{name}"));
+            let item = |(name, ()): (String, ())| {
+                let accounts = self.accounts.keys().filter(|address| is_in(address, &name)).count() as u64;
+                DomainItem { name, catch_all: None, accounts, alias_of: None }
+            };
+            command::DomainList::encode(&items.map(item).collect())
+        } else if let Some(command::AccountAdd { address, password, admin }) = Command::of(command) {
+            let domain = address.rsplit_once('@').map_or("", |(_, domain)| domain);
+            if !self.domains.contains(domain) {
+                return refused("its domain is not local");
             }
-            AdminCommand::AccountAdd { address, password, admin } => {
-                let domain = address.rsplit_once('@').map_or("", |(_, domain)| domain);
-                if !self.domains.contains(domain) {
-                    return refused("its domain is not local");
-                }
-                let id = self.accounts.len() as u64 + 1;
-                let (created, name) = ("2026-01-01T00:00:00Z".to_owned(), String::new());
-                let (enabled, shared) = (true, false);
-                let item = AccountItem {
-                    address: address.clone(),
-                    id,
-                    shard: 1,
-                    admin,
-                    enabled,
-                    created,
-                    name,
-                    shared,
-                    role: None,
-                    sources: Vec::new(),
-                };
-                if self.accounts.contains_key(&address) {
-                    return refused("already exists");
-                }
-                self.accounts.insert(address, item);
-                Ok(password.map_or(AdminReply::Password(PASSWORD.to_owned()), |_| AdminReply::Done))
+            let item = AccountItem {
+                address: address.clone(),
+                id: self.accounts.len() as u64 + 1,
+                shard: 1,
+                admin: *admin,
+                enabled: true,
+                created: "2026-01-01T00:00:00Z".to_owned(),
+                name: String::new(),
+                shared: false,
+                role: None,
+                sources: Vec::new(),
+            };
+            if self.accounts.contains_key(address) {
+                return refused("already exists");
             }
-            AdminCommand::AccountList(page) => {
-                let items = behind(&page, self.accounts.iter());
-                Ok(AdminReply::Accounts(items.map(|(_, item)| item.clone()).collect()))
-            }
-            AdminCommand::AliasAdd { address, targets } => {
-                self.aliases.insert(address, targets);
-                Ok(AdminReply::Done)
-            }
-            AdminCommand::AliasList(page) => {
-                let items = behind(&page, self.aliases.iter());
-                let item = |(address, targets): (String, &Vec<String>)| AliasItem {
-                    address,
-                    targets: targets.clone(),
-                    ..AliasItem::default()
-                };
-                Ok(AdminReply::Aliases(items.map(item).collect()))
-            }
-            other => refused(&format!("a fake node does not know {other:?}")),
+            self.accounts.insert(address.clone(), item);
+            command::AccountAdd::encode(&password.is_none().then(|| PASSWORD.to_owned()))
+        } else if let Some(command::AccountList(page)) = Command::of(command) {
+            command::AccountList::encode(&behind(page, self.accounts.iter()).map(|(_, item)| item.clone()).collect())
+        } else if let Some(command::AliasAdd { address, targets }) = Command::of(command) {
+            self.aliases.insert(address.clone(), targets.clone());
+            command::AliasAdd::encode(&Default::default())
+        } else if let Some(command::AliasList(page)) = Command::of(command) {
+            let item = |(address, targets): (String, &Vec<String>)| AliasItem {
+                address,
+                targets: targets.clone(),
+                ..AliasItem::default()
+            };
+            command::AliasList::encode(&behind(page, self.aliases.iter()).map(item).collect())
+        } else {
+            refused(&format!("a fake node does not know {command:?}"))
         }
     }
 }
@@ -413,24 +403,22 @@ fn behind<'a, T: 'a>(
 mod tests {
     use super::*;
 
-    fn ask(node: &FakeNode, command: AdminCommand) -> Result<AdminReply, AdminError> {
-        node.handle(Caller::local("root"), command).now_or_never().unwrap()
+    fn ask<C: Command>(node: &FakeNode, command: C) -> Result<C::Reply, AdminError> {
+        crate::call(node, Caller::local("root"), command).now_or_never().unwrap()
     }
 
     #[test]
     fn it_keeps_what_it_is_given_and_shows_it_page_by_page() {
         let node = FakeNode::default();
-        let add = |address: &str| AdminCommand::AccountAdd { address: address.into(), password: None, admin: false };
+        let add = |address: &str| command::AccountAdd { address: address.into(), password: None, admin: false };
         assert!(ask(&node, add("ann@example.org")).is_err());
-        assert_eq!(ask(&node, AdminCommand::DomainAdd { name: "example.org".into() }), Ok(AdminReply::Done));
+        assert_eq!(ask(&node, command::DomainAdd { name: "example.org".into() }), Ok(()));
         for address in ["ann@example.org", "bob@example.org"] {
-            assert_eq!(ask(&node, add(address)), Ok(AdminReply::Password(PASSWORD.into())));
+            assert_eq!(ask(&node, add(address)), Ok(Some(PASSWORD.into())));
         }
         assert!(ask(&node, add("bob@example.org")).is_err());
         let page = Page { after: Some("ann@example.org".into()) };
-        let Ok(AdminReply::Accounts(accounts)) = ask(&node, AdminCommand::AccountList(page)) else {
-            panic!("accounts")
-        };
+        let accounts = ask(&node, command::AccountList(page)).unwrap();
         assert_eq!(accounts.iter().map(|item| item.address.as_str()).collect::<Vec<_>>(), ["bob@example.org"]);
         assert!(node.ready().is_ok());
     }

@@ -12,7 +12,7 @@ pub mod servers;
 pub mod sign_on;
 pub mod undelete;
 
-use admin::{AdminCommand, AdminError, AdminReply, AuditItem, Caller, Credential};
+use admin::{AdminCommand, AdminError, AdminReply, AuditItem, Caller, Command, Credential};
 use futures::future::BoxFuture;
 
 /// Carries out what an administrator asks for. The command line and pages call the same one.
@@ -22,6 +22,15 @@ pub trait AdminService: Send + Sync + 'static {
     /// # Errors
     /// Why it was not carried out.
     fn handle(&self, caller: Caller, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, AdminError>>;
+}
+
+/// [`AdminService::handle`] with the command's own reply, for a caller without an idempotency key.
+///
+/// # Errors
+/// Why it was not carried out.
+pub async fn call<C: Command>(service: &dyn AdminService, caller: Caller, command: C) -> Result<C::Reply, AdminError> {
+    let reply = service.handle(caller, command.into()).await?;
+    C::decode(reply).ok_or_else(|| AdminError::unavailable("unexpected reply to an admin command"))
 }
 
 /// What the HTTP port needs besides [`AdminService`]. Both also answer without a quorum.

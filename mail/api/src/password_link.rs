@@ -6,24 +6,6 @@ use std::fmt;
 use std::net::IpAddr;
 use utoipa::ToSchema;
 
-/// What an administrator can do.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum LinkCommand {
-    /// Creates a link, which replaces the account's previous one.
-    Create {
-        /// The account.
-        address: String,
-        /// The link's lifetime.
-        valid_seconds: u64,
-    },
-    /// Revokes the account's link, if it has one.
-    Revoke {
-        /// The account.
-        address: String,
-    },
-}
-
 /// A new link. It cannot be shown again.
 #[derive(Clone, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct LinkItem {
@@ -66,17 +48,6 @@ pub trait PasswordLinks: Send + Sync + 'static {
         token: &'a str,
         password: &'a str,
     ) -> BoxFuture<'a, Result<(), LinkError>>;
-}
-
-impl fmt::Display for LinkCommand {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            LinkCommand::Create { address, valid_seconds } => {
-                write!(out, "account password-link {address} --valid {}m", valid_seconds / 60)
-            }
-            LinkCommand::Revoke { address } => write!(out, "account password-link {address} --revoke"),
-        }
-    }
 }
 
 /// Never shows the URL.

@@ -153,7 +153,7 @@ impl AdminGate for Gate {
     fn open_emergency(&self, peer: IpAddr, login: LogIn) -> BoxFuture<'_, Result<String, GateError>> {
         async move {
             if self.has_quorum().await {
-                return Err(AdminError::Refused("the cluster has a quorum; sign in as usual".to_owned()).into());
+                return Err(AdminError::refused("the cluster has a quorum").remedy("sign in as usual").into());
             }
             let password = typed_password(&login.password).map_err(|_| LoginError::Wrong)?;
             let code = login.code.as_deref().filter(|code| !code.is_empty());

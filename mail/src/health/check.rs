@@ -30,5 +30,5 @@ pub async fn bounded<T>(
         Ok(Either::Left(_)) => "the disk does not respond",
         Err(_) => "a read timed out",
     };
-    Err(AdminError::Unavailable(reason.to_owned()))
+    Err(AdminError::unavailable(reason))
 }

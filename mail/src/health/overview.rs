@@ -28,7 +28,7 @@ impl ClusterOverview {
     /// When this node has never read the directory.
     pub async fn poll(cluster: &Cluster) -> Result<ClusterOverview, AdminError> {
         let (rows, reports) = futures::join!(cluster.directory_rows(), cluster.overview());
-        let rows = rows.ok_or_else(|| AdminError::Unavailable("the directory cannot be read".to_owned()))?;
+        let rows = rows.ok_or_else(|| AdminError::unavailable("the directory cannot be read"))?;
         let view = ClusterView { here: cluster.node(), nodes: &rows.nodes, groups: &rows.groups, reports: &reports };
         let nodes = view.nodes();
         let shards = view.shards();

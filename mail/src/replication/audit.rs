@@ -1,7 +1,7 @@
 //! Attaches the audit record of an admin command to every entry that its task proposes, in whichever module.
 
 use faults::Fault;
-use model::audit::Record;
+use model::audit::Row;
 use model::mailbox::MailboxCommand;
 use model::{Command, Refusal, Reply};
 use std::sync::Arc;
@@ -15,15 +15,15 @@ tokio::task_local! {
 /// One attempt of an admin command.
 pub struct AuditScope {
     /// What its entries carry.
-    pub record: Record,
+    pub row: Row,
     is_recorded: AtomicBool,
     is_duplicate: AtomicBool,
 }
 
 impl AuditScope {
     /// Nothing is proposed yet.
-    pub fn new(record: Record) -> Arc<AuditScope> {
-        Arc::new(AuditScope { record, is_recorded: false.into(), is_duplicate: false.into() })
+    pub fn new(row: Row) -> Arc<AuditScope> {
+        Arc::new(AuditScope { row, is_recorded: false.into(), is_duplicate: false.into() })
     }
 
     /// The scope that the caller runs in. Spawned tasks do not inherit it.
@@ -49,14 +49,16 @@ impl AuditScope {
     /// The command to propose, and the scope that must hear its reply.
     pub(super) fn attach(command: Command) -> (Command, Option<Arc<AuditScope>>) {
         match Self::current().filter(|_| is_change(&command) && !faults::planted(Fault::AuditAfterChange)) {
-            Some(scope) => (Command::Audited(scope.record.clone().into(), Some(command.into())), Some(scope)),
+            Some(scope) => (scope.row.clone().around(Some(command)), Some(scope)),
             None => (command, None),
         }
     }
 
     pub(super) fn note(&self, reply: &Reply) {
         match reply {
-            Reply::Refused(Refusal::Used) => self.is_duplicate.store(self.record.idempotency_key.is_some(), Relaxed),
+            Reply::Refused(Refusal::Used) => {
+                self.is_duplicate.store(self.row.record.idempotency_key.is_some(), Relaxed)
+            }
             Reply::Refused(_) => {}
             _ => self.is_recorded.store(true, Relaxed),
         }
@@ -68,6 +70,9 @@ fn is_change(command: &Command) -> bool {
     use MailboxCommand::CreateAccount;
     !matches!(
         command,
-        Command::Mailbox(CreateAccount { .. }) | Command::MailboxBy(_, CreateAccount { .. }) | Command::Audited(..)
+        Command::Mailbox(CreateAccount { .. })
+            | Command::MailboxBy(_, CreateAccount { .. })
+            | Command::Audited(..)
+            | Command::AuditedAbout(..)
     )
 }

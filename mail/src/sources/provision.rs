@@ -3,7 +3,7 @@
 use super::sync::users::{Users, check_id};
 use super::sync::{SyncOptions, link_kind, plan, report, unavailable};
 use super::{Listing, SourceError, Sources, Steps, User};
-use mail_api::admin::{AdminError, Source, SourceOptions};
+use mail_api::admin::{AdminError, ErrorKind, Source, SourceOptions};
 use model::directory::links::{self, LinkKind};
 use model::directory::row::AccountRow;
 use model::directory::sync::{Batch, Linked, UserChange};
@@ -63,7 +63,7 @@ impl Sources {
             Ok(Linked { row, .. }) => {
                 Err(SourceError::Rejected(format!("{}: not in the source's domains", row.address)))
             }
-            Err(AdminError::Refused(reason)) => Err(SourceError::Rejected(report::line(&reason))),
+            Err(error) if error.kind == ErrorKind::Refused => Err(SourceError::Rejected(report::line(&error.text))),
             Err(error) => Err(temporary(error)),
         }
     }
@@ -90,7 +90,7 @@ impl Sources {
             if let Some(obstacle) = Self::creation_obstacle(source, address)
                 && self.directory.account(address).map_err(unavailable)?.is_none()
             {
-                return Err(AdminError::Refused(format!("{address}: no such account, and {obstacle}")));
+                return Err(AdminError::refused(format!("{address}: no such account, and {obstacle}")));
             }
         }
         let mut plan = self.converge(context, users, plan::login, SyncOptions::default()).await?;
@@ -98,7 +98,7 @@ impl Sources {
             tracing::info!(source = source.name, account = address, "account provisioned at login");
         }
         self.linked(source, &user.id)?.ok_or_else(|| match plan.warnings.pop_first() {
-            Some(reason) if !plan.is_outdated => AdminError::Refused(reason),
+            Some(reason) if !plan.is_outdated => AdminError::refused(reason),
             _ => changed_meanwhile(),
         })
     }
@@ -108,13 +108,12 @@ impl Sources {
     /// # Errors
     /// When the user has another account, or the directory is unavailable.
     pub async fn link(&self, source: &Source, account: AccountId, id: &str) -> Result<(), AdminError> {
-        check_id(id).map_err(AdminError::Refused)?;
+        check_id(id).map_err(AdminError::refused)?;
         let context = self.begin_run(source).await?;
         match self.linked(source, id)? {
             Some(linked) if linked.account == account => Ok(()),
-            Some(Linked { row, .. }) => {
-                Err(AdminError::Exists(format!("the user is linked to {}; see: mailnode auth unlink", row.address)))
-            }
+            Some(Linked { row, .. }) => Err(AdminError::exists(format!("the user is linked to {}", row.address))
+                .remedy("see: mailnode auth unlink")),
             None => {
                 let former = self.directory.with_rows(|rows| links::of(rows, account, LinkKind::OpenId));
                 // Only unlinking ends the sessions of the former subject.
@@ -134,7 +133,7 @@ impl Sources {
     pub async fn unlink(&self, account: AccountId, kind: LinkKind) -> Result<(), AdminError> {
         let run = self.new_run().await?;
         let link = self.directory.with_rows(|rows| links::of(rows, account, kind)).map_err(unavailable)?;
-        let link = link.ok_or_else(|| AdminError::NotFound("the account is not linked".to_owned()))?;
+        let link = link.ok_or_else(|| AdminError::not_found("the account is not linked"))?;
         self.change_link(Batch { source: link.source, kind, run, changes: vec![(link.id, UserChange::Unlink)] }).await
     }
 

@@ -36,6 +36,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
         19 Resume(model::resume::Resume { message: id(1), abandoned: vec![id(2)], attempt: id(3) }),
         19 Noop,
         19 ClockInDoubt(Command::Checksum.into()),
+        19 AuditedAbout(crate::audit::record(1).into(), crate::audit::subjects(), None),
     ));
     encoded.add(mailbox_commands());
     encoded.add(queue_commands());

@@ -1,28 +1,127 @@
 //! `session`, `app-password`, `passkey` and `second-factor`.
 
-use super::arguments::{AppPasswordCommand, Listing, PasskeyCommand, SecondFactorCommand, SessionCommand};
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing;
-use super::run::{done, unexpected};
-use node_server::admin::{AccessChange, AccessItem, AdminCommand, AdminReply, Client};
+use super::run::done;
+use clap::Subcommand;
+use mail_api::admin::command;
+use node_server::admin::{AccessItem, Client};
+
+/// `session …`
+#[derive(Debug, Subcommand)]
+pub enum SessionCommand {
+    /// List an account's webmail sessions
+    List {
+        /// Account address
+        address: String,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Revoke a session on all nodes
+    #[command(
+        after_help = "Examples:\n  mailnode session revoke ann@example.org 17\n  mailnode session revoke ann@example.org --all"
+    )]
+    Revoke {
+        /// Account address
+        address: String,
+        /// Session ID from `session list`
+        #[arg(required_unless_present = "all")]
+        id: Option<u64>,
+        /// Revoke all sessions of the account
+        #[arg(long, conflicts_with = "id")]
+        all: bool,
+    },
+}
+
+/// `app-password …`
+#[derive(Debug, Subcommand)]
+pub enum AppPasswordCommand {
+    /// Generate an app password and print it
+    #[command(
+        after_help = "Example:\n  mailnode app-password add ann@example.org \"Ann's phone\" --protocol imap --protocol submission"
+    )]
+    Add {
+        /// Account address
+        address: String,
+        /// Label, such as the name of the device
+        name: String,
+        /// Restrict to imap, pop3, submission, managesieve or jmap; may be repeated [default: all]
+        #[arg(long = "protocol", value_name = "PROTOCOL")]
+        protocols: Vec<String>,
+    },
+    /// List app passwords and when they were last used
+    List {
+        /// Account address
+        address: String,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Remove an app password and close the connections that use it
+    Remove {
+        /// Account address
+        address: String,
+        /// App password ID from `app-password list`
+        #[arg(required_unless_present = "all")]
+        id: Option<u64>,
+        /// Remove all app passwords of the account
+        #[arg(long, conflicts_with = "id")]
+        all: bool,
+    },
+}
+
+/// `passkey …`
+#[derive(Debug, Subcommand)]
+pub enum PasskeyCommand {
+    /// List passkeys and when they were last used
+    List {
+        /// Account address
+        address: String,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Remove a passkey and revoke the sessions opened with it
+    Remove {
+        /// Account address
+        address: String,
+        /// Passkey ID from `passkey list`
+        id: u64,
+    },
+}
+
+/// `second-factor …`
+#[derive(Debug, Subcommand)]
+pub enum SecondFactorCommand {
+    /// Require a one-time code for webmail login; mail clients then need app passwords
+    #[command(
+        after_help = "Prints the secret for an authenticator app, and recovery codes. Replaces any existing second factor,\nrevokes all sessions and closes connections that logged in with the password."
+    )]
+    On {
+        /// Account address
+        address: String,
+    },
+    /// Turn off two-factor authentication
+    Off {
+        /// Account address
+        address: String,
+    },
+}
 
 pub fn session(client: &mut Client, command: SessionCommand) -> Result<Exit, Failure> {
     match command {
         SessionCommand::List { address, listing: how } => list(client, address, "session", how),
-        SessionCommand::Revoke { address, id, all: _ } => {
-            let change = id.map_or(AccessChange::EndSessions, |id| AccessChange::Remove { id });
-            done(client, AdminCommand::Access { address, change })
-        }
+        SessionCommand::Revoke { address, id: Some(id), all: _ } => done(client, command::AccessRemove { address, id }),
+        SessionCommand::Revoke { address, id: None, all: _ } => done(client, command::SessionsEnd { address }),
     }
 }
 
 pub fn app_password(client: &mut Client, command: AppPasswordCommand) -> Result<Exit, Failure> {
     match command {
         AppPasswordCommand::Add { address, name, protocols } => {
-            let change = AccessChange::AddAppPassword { name, protocols };
-            let AdminReply::Password(password) = client.call(AdminCommand::Access { address, change })? else {
-                return Err(unexpected());
-            };
+            let password = client.call(command::AppPasswordAdd { address, name, protocols })?;
             // Alone on its line, for scripts.
             listing::print(&format!("{password}\n"))
         }
@@ -33,7 +132,7 @@ pub fn app_password(client: &mut Client, command: AppPasswordCommand) -> Result<
                 None => items(client, address.clone(), "app-password")?.iter().map(|item| item.id).collect(),
             };
             for id in ids {
-                client.call(AdminCommand::Access { address: address.clone(), change: AccessChange::Remove { id } })?;
+                client.call(command::AccessRemove { address: address.clone(), id })?;
             }
             Ok(Exit::Done)
         }
@@ -43,9 +142,7 @@ pub fn app_password(client: &mut Client, command: AppPasswordCommand) -> Result<
 pub fn passkey(client: &mut Client, command: PasskeyCommand) -> Result<Exit, Failure> {
     match command {
         PasskeyCommand::List { address, listing: how } => list(client, address, "passkey", how),
-        PasskeyCommand::Remove { address, id } => {
-            done(client, AdminCommand::Access { address, change: AccessChange::RemovePasskey { id } })
-        }
+        PasskeyCommand::Remove { address, id } => done(client, command::PasskeyRemove { address, id }),
     }
 }
 
@@ -53,13 +150,10 @@ pub fn second_factor(client: &mut Client, command: SecondFactorCommand) -> Resul
     let address = match command {
         SecondFactorCommand::On { address } => address,
         SecondFactorCommand::Off { address } => {
-            return done(client, AdminCommand::Access { address, change: AccessChange::RemoveSecondFactor });
+            return done(client, command::SecondFactorRemove { address });
         }
     };
-    let change = AccessChange::SetSecondFactor;
-    let AdminReply::SecondFactor(factor) = client.call(AdminCommand::Access { address, change })? else {
-        return Err(unexpected());
-    };
+    let factor = client.call(command::SecondFactorSet { address })?;
     let codes = factor.recovery_codes.join("\n  ");
     listing::print(&format!(
         "URI for the authenticator app:\n  {}\n\
@@ -74,9 +168,9 @@ fn list(client: &mut Client, address: String, kind: &str, how: Listing) -> Resul
 }
 
 fn items(client: &mut Client, address: String, kind: &str) -> Result<Vec<AccessItem>, Failure> {
-    let change = if kind == "passkey" { AccessChange::ListPasskeys } else { AccessChange::List };
-    let AdminReply::Accesses(mut items) = client.call(AdminCommand::Access { address, change })? else {
-        return Err(unexpected());
+    let mut items = match kind {
+        "passkey" => client.call(command::PasskeyList { address })?,
+        _ => client.call(command::AccessList { address })?,
     };
     items.retain(|item: &AccessItem| item.kind == kind);
     Ok(items)

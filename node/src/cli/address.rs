@@ -1,70 +1,219 @@
 //! `alias …`, and `account rename`, `name`, `forward` and `vacation`.
 
-use super::arguments::{AccountAddressCommand, AliasCommand, MemberCommand, Members, VacationArguments};
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing;
-use super::run::unexpected;
+use super::time::{parse_end, parse_start};
+use clap::{Args, Subcommand};
 use mail::time::rfc3339;
-use mail_api::admin::{AddressChange, AddressCommand, Forwarding, Vacation};
-use node_server::admin::{AdminCommand, AdminReply, Client, some_of};
+use mail_api::admin::{AddressChange, Command, Forwarding, Note, Vacation, command};
+use model::UnixMillis;
+use node_server::admin::{Client, some_of};
 use node_server::terminal::printable::printable;
 use node_server::terminal::table;
 use node_server::text_file;
 use std::io;
 use std::path::PathBuf;
 
+const SENDERS_HELP: &str = "\
+Senders:
+  anyone     no restriction (the default)
+  members    those who get the list's mail
+  accounts   every account of this cluster
+  ADDRESS    one address; an alias stands for its members
+  @DOMAIN    every address of a domain
+
+Senders of local domains must log in. Those of other domains must not fail SPF.
+
+Example:
+  mailnode alias senders all@example.org board@example.org @partner.example";
+
+const RENAME_HELP: &str = "\
+Mail, passwords, rights and sessions stay. The user name is the new address from now on,
+so it must be changed in mail programs.
+
+Example:
+  mailnode account rename ann.lee@example.org ann.berg@example.org";
+
+const VACATION_HELP: &str = "\
+The user sees and can change the same reply in the webmail.
+While a reply is on, options that you leave out keep their values.
+
+Examples:
+  mailnode account vacation ann@example.org --text 'Back on Monday.' --until 2027-01-31
+  mailnode account vacation ann@example.org --off";
+
+/// `alias …`
+#[derive(Debug, Subcommand)]
+pub enum AliasCommand {
+    /// Create or replace an alias; one with several targets is a list
+    #[command(after_help = "Example:\n  mailnode alias add sales@example.org ann@example.org bob@example.net")]
+    Add {
+        /// Alias address
+        address: String,
+        /// Target addresses, or group:NAME
+        #[arg(required = true)]
+        targets: Vec<String>,
+    },
+    /// Add or remove single members of a list
+    #[command(subcommand)]
+    Member(MemberCommand),
+    /// Set who may write to a list
+    #[command(after_help = SENDERS_HELP)]
+    Senders {
+        /// Alias address
+        address: String,
+        /// All who may write
+        #[arg(required = true)]
+        senders: Vec<String>,
+    },
+    /// List aliases
+    List(Listing),
+    /// Remove an alias
+    Remove {
+        /// Alias address
+        address: String,
+    },
+}
+
+/// `alias member …`
+#[derive(Debug, Subcommand)]
+pub enum MemberCommand {
+    /// Add members and keep the others
+    Add(Members),
+    /// Remove members and keep the others
+    Remove(Members),
+}
+
+/// Some members of an alias.
+#[derive(Debug, Args)]
+pub struct Members {
+    /// Alias address
+    pub address: String,
+    /// Local or remote addresses, or group:NAME
+    #[arg(required = true)]
+    pub members: Vec<String>,
+}
+
+/// A part of `account …`
+#[derive(Debug, Subcommand)]
+pub enum AccountAddressCommand {
+    /// Change an account's address; the old one stays as an alias
+    #[command(after_help = RENAME_HELP)]
+    Rename {
+        /// Account address
+        address: String,
+        /// New address, in any local domain
+        new_address: String,
+    },
+    /// Set an account's display name
+    #[command(after_help = "Example:\n  mailnode account name ann@example.org 'Ann Berg'")]
+    Name {
+        /// Account address
+        address: String,
+        /// Display name; empty for none
+        name: String,
+    },
+    /// Forward an account's mail, and keep a copy unless --no-copy is given
+    #[command(after_help = "Example:\n  mailnode account forward ann@example.org bob@example.org ann@example.net")]
+    Forward {
+        /// Account address
+        address: String,
+        /// Local or remote addresses
+        #[arg(required_unless_present = "off")]
+        targets: Vec<String>,
+        /// Do not deliver to the account itself; its filters and vacation reply do not run
+        #[arg(long)]
+        no_copy: bool,
+        /// Stop forwarding
+        #[arg(long, conflicts_with_all = ["targets", "no_copy"])]
+        off: bool,
+    },
+    /// Show, set or turn off an account's vacation reply
+    #[command(after_help = VACATION_HELP)]
+    Vacation(VacationArguments),
+}
+
+/// `account vacation`
+#[derive(Debug, Args)]
+pub struct VacationArguments {
+    /// Account address
+    pub address: String,
+    /// Turn the reply on, with this text
+    #[arg(long, group = "reply")]
+    pub text: Option<String>,
+    /// Turn the reply on, with the text of this file
+    #[arg(long, group = "reply")]
+    pub file: Option<PathBuf>,
+    /// Subject [default: that of the incoming message]
+    #[arg(long)]
+    pub subject: Option<String>,
+    /// First day, or a local time such as "2027-01-15 12:00" [default: now]
+    #[arg(long, value_name = "DATE", value_parser = parse_start)]
+    pub from: Option<UnixMillis>,
+    /// Last day, or a local time [default: no end]
+    #[arg(long, value_name = "DATE", value_parser = parse_end)]
+    pub until: Option<UnixMillis>,
+    /// Turn the reply off and keep its text
+    #[arg(long, conflicts_with_all = ["reply", "subject", "from", "until"])]
+    pub off: bool,
+    /// Output format
+    #[command(flatten)]
+    pub listing: Listing,
+}
+
 pub fn alias(client: &mut Client, command: AliasCommand) -> Result<Exit, Failure> {
-    let members = |Members { address, members }, add| AddressCommand::Members { address, members, add };
-    let command = match command {
-        AliasCommand::Add { address, targets } => AdminCommand::AliasAdd { address, targets },
-        AliasCommand::Remove { address } => AdminCommand::AliasRemove { address },
-        AliasCommand::Member(MemberCommand::Add(which)) => AdminCommand::Address(members(which, true)),
-        AliasCommand::Member(MemberCommand::Remove(which)) => AdminCommand::Address(members(which, false)),
-        AliasCommand::Senders { address, senders } => {
-            AdminCommand::Address(AddressCommand::Senders { address, senders })
-        }
+    let members = |Members { address, members }, add| command::AliasMembers { address, members, add };
+    match command {
+        AliasCommand::Add { address, targets } => change(client, command::AliasAdd { address, targets }),
+        AliasCommand::Remove { address } => change(client, command::AliasRemove { address }),
+        AliasCommand::Member(MemberCommand::Add(which)) => change(client, members(which, true)),
+        AliasCommand::Member(MemberCommand::Remove(which)) => change(client, members(which, false)),
+        AliasCommand::Senders { address, senders } => change(client, command::AliasSenders { address, senders }),
         AliasCommand::List(how) => {
-            let take = |reply| if let AdminReply::Aliases(items) = reply { Some(items) } else { None };
-            let items = client.list(AdminCommand::AliasList, take, |item| item.address.clone())?;
+            let items = client.list(command::AliasList, |item| item.address.clone())?;
             let exit = listing::aliases(&items, how);
             for item in items.iter().filter(|item| !how.json && !item.dead_ends.is_empty()) {
                 warn(&format!("{} has targets that lead nowhere: {}", item.address, some_of(&item.dead_ends)));
             }
-            return exit;
+            exit
         }
-    };
-    change(client, command)
+    }
 }
 
 pub fn account(client: &mut Client, command: AccountAddressCommand) -> Result<Exit, Failure> {
-    let command = match command {
+    match command {
         AccountAddressCommand::Rename { address: old, new_address: new } => {
             let note = format!("{old} is now an alias; mail programs must log in as {new}\n");
-            change(client, AdminCommand::Address(AddressCommand::Rename { old, new }))?;
-            return listing::print(&note);
+            change(client, command::AccountRename { old, new })?;
+            listing::print(&note)
         }
-        AccountAddressCommand::Name { address, name } => AddressCommand::Name { address, name },
+        AccountAddressCommand::Name { address, name } => change(client, command::AccountName { address, name }),
         AccountAddressCommand::Forward { address, targets, no_copy, off } => {
-            AddressCommand::Forward { address, forward: (!off).then_some(Forwarding { targets, keeps_copy: !no_copy }) }
+            let forward = (!off).then_some(Forwarding { targets, keeps_copy: !no_copy });
+            change(client, command::AccountForward { address, forward })
         }
-        AccountAddressCommand::Vacation(arguments) => return vacation(client, arguments),
-    };
-    change(client, AdminCommand::Address(command))
+        AccountAddressCommand::Vacation(arguments) => vacation(client, arguments),
+    }
 }
 
 /// Sends a command, and prints what else it has changed.
-pub fn change(client: &mut Client, command: AdminCommand) -> Result<Exit, Failure> {
-    if let AdminReply::Changed(AddressChange { replaced, updated, warnings }) = client.call(command)? {
+pub fn change(client: &mut Client, command: impl Command<Reply: Into<Option<AddressChange>>>) -> Result<Exit, Failure> {
+    if let Some(AddressChange { replaced, updated, warnings }) = client.call(command)?.into() {
         if !replaced.is_empty() {
             // All of them, so that a mistake can be undone.
             listing::print(&format!("replaced: {}\n", replaced.join(" ")))?;
         }
         if !updated.is_empty() {
-            listing::print(&format!("also updated: {}\n", some_of(&updated)))?;
+            listing::print(&format!("also updated: {}\n", some_notes(&updated)))?;
         }
-        warnings.iter().for_each(|warning| warn(warning));
+        warnings.iter().for_each(|warning| warn(&warning.text));
     }
     Ok(Exit::Done)
+}
+
+pub fn some_notes(notes: &[Note]) -> String {
+    some_of(&Vec::from_iter(notes.iter().map(|note| note.text.clone())))
 }
 
 fn warn(text: &str) {
@@ -74,17 +223,14 @@ fn warn(text: &str) {
 fn vacation(client: &mut Client, arguments: VacationArguments) -> Result<Exit, Failure> {
     let VacationArguments { address, text, file, subject, from, until, off, listing: how } = arguments;
     let (text, from, until) = (file.map(read).transpose()?.or(text), from.map(rfc3339), until.map(rfc3339));
-    let account = AdminCommand::AccountShow { address: address.clone() };
+    let account = command::AccountShow { address: address.clone() };
     let is_change = [&text, &from, &until, &subject].iter().any(|option| option.is_some());
-    let command = match is_change.then_some(Vacation { enabled: true, from, until, subject, text }) {
-        None if !off => AddressCommand::VacationShow { address },
-        vacation => AddressCommand::VacationSet { address, vacation },
+    let reply = match is_change.then_some(Vacation { enabled: true, from, until, subject, text }) {
+        None if !off => client.call(command::VacationShow { address })?,
+        vacation => client.call(command::VacationSet { address, vacation })?,
     };
-    let AdminReply::Vacation(reply) = client.call(AdminCommand::Address(command))? else { return Err(unexpected()) };
-    if reply.enabled
-        && let AdminReply::Account(account) = client.call(account)?
-        && account.forward.is_some_and(|forward| !forward.keeps_copy)
-    {
+
+    if reply.enabled && client.call(account)?.forward.is_some_and(|forward| !forward.keeps_copy) {
         warn("no reply is sent while the account is forwarded without a copy");
     }
     if how.json {

@@ -1,21 +1,27 @@
 //! `alert list` and `alert test`.
 
-use super::arguments::AlertCommand;
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing::{json, print, show};
-use super::run::unexpected;
-use mail_api::admin::{self as api, AlertList, AlertReply, AlertTestItem};
-use node_server::admin::{AdminCommand, AdminReply, Client, some_of};
+use clap::Subcommand;
+use mail_api::admin::{AlertList, AlertTestItem, command};
+use node_server::admin::{Client, some_of};
+
+/// `alert …`
+#[derive(Debug, Subcommand)]
+pub enum AlertCommand {
+    /// List the open alerts, and where alerts are sent
+    List(Listing),
+    /// Send a test alert by mail and webhook
+    Test(Listing),
+}
 
 pub fn run(client: &mut Client, command: AlertCommand) -> Result<Exit, Failure> {
-    let (command, how) = match command {
-        AlertCommand::List(how) => (api::AlertCommand::List, how),
-        AlertCommand::Test(how) => (api::AlertCommand::Test, how),
-    };
-    match client.call(AdminCommand::Alert(command))? {
-        AdminReply::Alert(AlertReply::List(list)) if how.json => json(&list),
-        AdminReply::Alert(AlertReply::List(list)) => print(&text(&list)),
-        AdminReply::Alert(AlertReply::Tested(items)) => {
+    match command {
+        AlertCommand::List(how) if how.json => json(&client.call(command::AlertList)?),
+        AlertCommand::List(_) => print(&text(&client.call(command::AlertList)?)),
+        AlertCommand::Test(how) => {
+            let items = client.call(command::AlertTest)?;
             let row = |AlertTestItem { destination, error }: &AlertTestItem| {
                 let success = if destination.contains('@') { "queued" } else { "accepted" };
                 vec![destination.clone(), error.as_deref().unwrap_or(success).to_owned()]
@@ -23,7 +29,6 @@ pub fn run(client: &mut Client, command: AlertCommand) -> Result<Exit, Failure> 
             show(&items, how, &["DESTINATION", "RESULT"], row)?;
             Ok(if items.iter().any(|item| item.error.is_some()) { Exit::Unavailable } else { Exit::Done })
         }
-        _ => Err(unexpected()),
     }
 }
 

@@ -1,46 +1,28 @@
-//! Flags and commands, with their help.
+//! The top-level commands with their help, and the flags that many share. Each group has its arguments in its own file.
 
-mod access;
-mod address;
-pub mod auth;
-mod backup;
-mod certificate;
-mod cluster;
-mod group;
-mod mail;
-mod password_link;
-mod personal;
-mod queue;
-mod quota;
-mod roles;
-mod send_as;
-mod settings;
-mod setup;
-mod sieve;
-pub mod spam;
-mod undelete;
-
-pub use access::{AppPasswordCommand, PasskeyCommand, SecondFactorCommand, SessionCommand};
-pub use address::{AccountAddressCommand, AliasCommand, MemberCommand, Members, VacationArguments};
-pub use backup::{AccessOptions, BackupCommand, Inspected, RestoreArguments};
-pub use certificate::CertificateCommand;
-pub use cluster::{ClusterCommand, NodeCommand, ShardCommand, TokenCommand};
-pub use group::GroupCommand;
-pub use mail::{ExportArguments, ImapAccountsArguments, ImapOptions, ImportCommand, ImportOptions, PlaceOptions};
-pub use password_link::PasswordLinkArguments;
-pub use personal::{ImportKind, PersonalImport};
-pub use queue::{Meant, QueueCommand};
-pub use quota::QuotaCommand;
-pub use roles::{ApiTokenCommand, AuditArguments, RoleArguments};
-pub use send_as::{FromCheckMode, SendAsCommand};
-pub use settings::{ChangeOptions, SettingsCommand};
-pub use setup::{AlertCommand, DoctorArguments, SetupArguments};
-pub use sieve::{GlobalCommand, SieveCommand};
-pub use undelete::UndeleteArguments;
-
+use super::access::{AppPasswordCommand, PasskeyCommand, SecondFactorCommand, SessionCommand};
+use super::account::AccountCommand;
+use super::address::AliasCommand;
+use super::alert::AlertCommand;
+use super::backup::BackupCommand;
+use super::certificate::CertificateCommand;
+use super::doctor::DoctorArguments;
+use super::domain::DomainCommand;
+use super::group::GroupCommand;
+use super::mail::ExportArguments;
+use super::members::{NodeCommand, ShardCommand, TokenCommand};
+use super::personal::ImportKind;
+use super::queue::QueueCommand;
+use super::quota::QuotaCommand;
+use super::restore::RestoreArguments;
+use super::roles::{ApiTokenCommand, AuditArguments};
+use super::settings::SettingsCommand;
+use super::setup::SetupArguments;
+use super::sieve::SieveCommand;
+use super::undelete::UndeleteArguments;
+use super::{auth, mail, restore, setup, spam, undelete};
 use clap::{Args, Parser, Subcommand};
 use clap_complete::Shell;
-use node_server::accounts_file::FileFormat;
 use node_server::config::Settings;
 use std::path::PathBuf;
 
@@ -75,20 +57,6 @@ Exit codes:
   4  temporary failure, try again later
   5  node failed to start
   6  node was removed from the cluster";
-
-const IMPORT_HELP: &str = "\
-CSV needs a header line, and may use commas, semicolons or tabs.
-Columns, in any order: address, name, password or hash, aliases, admin, disabled, send_as.
-JSON Lines and JSON arrays use the same field names. Other columns are reported and skipped.
-Hashes use Dovecot's notation, such as {SSHA512}... or {BLF-CRYPT}...
-Aliases and send-as entries are separated by spaces, commas or semicolons, or are JSON arrays.
-
-The whole file is validated first. Invalid lines are reported and skipped.
-Existing accounts are not changed, so running the command again resumes an interrupted import.
-
-Examples:
-  mailnode account import accounts.csv --dry-run
-  mailnode account import accounts.jsonl";
 
 /// A replicated mail server in one binary. Without a command, starts a node. Commands manage a running node.
 #[derive(Debug, Parser)]
@@ -202,7 +170,7 @@ pub enum Command {
     #[command(subcommand)]
     Backup(BackupCommand),
     /// Restore everything, or one account, from a backup
-    #[command(after_help = backup::RESTORE_HELP)]
+    #[command(after_help = restore::RESTORE_HELP)]
     Restore(RestoreArguments),
     /// Manage TLS certificates and ACME
     #[command(subcommand)]
@@ -279,197 +247,6 @@ pub enum ReportsCommand {
     },
 }
 
-/// `domain dkim …`
-#[derive(Debug, Subcommand)]
-pub enum DkimCommand {
-    /// List a domain's DKIM keys and their DNS records
-    List {
-        /// Local domain
-        domain: String,
-        /// How it is shown
-        #[command(flatten)]
-        listing: Listing,
-    },
-    /// Generate new keys; the old keys keep signing while the new DNS records propagate
-    #[command(
-        after_help = "Publish the new records right away. Keep the old ones until `dkim list` says they can be removed.\nExample:\n  mailnode domain dkim rotate example.org --after 2d"
-    )]
-    Rotate {
-        /// Local domain
-        domain: String,
-        /// Delay before the new keys start signing, such as 30m, 1h or 2d
-        #[arg(long, value_name = "TIME", default_value = "2d", value_parser = cluster::parse_validity)]
-        after: u64,
-        /// How they are shown
-        #[command(flatten)]
-        listing: Listing,
-    },
-}
-
-/// `domain …`
-#[derive(Debug, Subcommand)]
-pub enum DomainCommand {
-    /// Add a domain
-    Add {
-        /// Domain name, such as example.org
-        name: String,
-    },
-    /// Give a domain all addresses of another one, and add it if it is new
-    #[command(after_help = "Example:\n  mailnode domain alias example.net example.org\n  mailnode dns example.net")]
-    Alias {
-        /// The domain that becomes an alias
-        domain: String,
-        /// The local domain that has the accounts
-        #[arg(required_unless_present = "off")]
-        target: Option<String>,
-        /// Make it an independent domain again
-        #[arg(long, conflicts_with = "target")]
-        off: bool,
-    },
-    /// List local domains
-    List(Listing),
-    /// Manage DKIM signing keys
-    #[command(subcommand)]
-    Dkim(DkimCommand),
-    /// Remove a domain that has no accounts or aliases
-    Remove {
-        /// Domain name
-        name: String,
-    },
-}
-
-/// `account …`
-#[derive(Debug, Subcommand)]
-pub enum AccountCommand {
-    /// Create an account
-    #[command(
-        after_help = "Examples:\n  mailnode account add ann@example.org\n  echo 'correct horse battery' | mailnode account add ann@example.org --password-stdin"
-    )]
-    Add {
-        /// Account address
-        address: String,
-        /// How its password is given
-        #[command(flatten)]
-        password: PasswordSource,
-        /// Make the account an administrator, with all rights in the admin console
-        #[arg(long)]
-        admin: bool,
-    },
-    /// Change an account's password
-    #[command(
-        after_help = "Closes sessions and connections that used the old password.\nApp passwords and passkeys stay valid; see:\n  mailnode app-password remove --help\n  mailnode passkey remove --help"
-    )]
-    Password {
-        /// Account address
-        address: String,
-        /// How the new one is given
-        #[command(flatten)]
-        password: PasswordSource,
-    },
-    /// Set what an account may do in the admin console
-    Role(RoleArguments),
-    /// Print a link that lets the user choose a new password, once
-    PasswordLink(PasswordLinkArguments),
-    /// Print a temporary password for IMAP access to an account on this node, for migration
-    #[command(
-        after_help = "The account's own password is unchanged.\nThe temporary one cannot send mail and expires when the node restarts.\nExample:\n  mailnode account access ann@example.org --valid 2d"
-    )]
-    Access {
-        /// Account address
-        address: String,
-        /// Password lifetime, such as 30m, 1h or 2d
-        #[arg(long, value_name = "TIME", default_value = "1h", value_parser = cluster::parse_validity)]
-        valid: u64,
-    },
-    /// List accounts
-    List(Listing),
-    /// Show one account
-    Show {
-        /// Account address
-        address: String,
-        /// Output format
-        #[command(flatten)]
-        listing: Listing,
-    },
-    /// Names, forwarding and the vacation reply
-    #[command(flatten)]
-    Address(AccountAddressCommand),
-    /// Manage additional sender addresses of an account
-    #[command(subcommand)]
-    SendAs(SendAsCommand),
-    /// Show or set how SMTP submission treats a From address that the account may not use
-    #[command(
-        after_help = "The mode applies to the whole cluster. Envelope senders and JMAP are always checked.\nExample:\n  mailnode account from-check enforce"
-    )]
-    FromCheck {
-        /// New mode; without it, the current mode is printed
-        mode: Option<FromCheckMode>,
-        /// Output format
-        #[command(flatten)]
-        listing: Listing,
-    },
-    /// Disable logins and close the account's sessions; it still receives mail
-    Disable {
-        /// Account address
-        address: String,
-    },
-    /// Enable logins for a disabled account
-    Enable {
-        /// Account address
-        address: String,
-    },
-    /// Mark an account as shared, so that users with access see its mailboxes under Shared/
-    #[command(
-        after_help = "Grant access with the IMAP command SETACL.\nExample:\n  mailnode account share info@example.org"
-    )]
-    Share {
-        /// Account address
-        address: String,
-        /// Show its mailboxes under Other Users/ again
-        #[arg(long)]
-        off: bool,
-    },
-    /// Remove an account, all its mail, and aliases that have no other target
-    #[command(after_help = "The mail can be restored or erased for good with: mailnode undelete")]
-    Remove {
-        /// Account address
-        address: String,
-        /// Confirmation
-        #[command(flatten)]
-        consent: Consent,
-        /// Wait until the mail has been deleted from disk
-        #[arg(long)]
-        wait: bool,
-    },
-    /// Create accounts from CSV, JSON or Dovecot's passwd-file
-    #[command(after_help = IMPORT_HELP)]
-    Import {
-        /// File to read, or - for standard input
-        file: PathBuf,
-        /// File format [default: detected from the content]
-        #[arg(long)]
-        format: Option<FileFormat>,
-        /// Validate the file without creating accounts
-        #[arg(long)]
-        dry_run: bool,
-        /// How the report is shown
-        #[command(flatten)]
-        listing: Listing,
-    },
-    /// Export accounts and password hashes in the format of `account import`
-    #[command(after_help = "Example:\n  mailnode account export accounts.csv")]
-    Export {
-        /// File to write, readable only by its owner [default: standard output]
-        file: Option<PathBuf>,
-        /// File format [default: detected from the file name]
-        #[arg(long)]
-        format: Option<FileFormat>,
-        /// Overwrite the file if it exists
-        #[arg(long)]
-        force: bool,
-    },
-}
-
 /// Where a password comes from: standard input, a question on the terminal, or the node makes one and it is printed.
 #[derive(Debug, Args)]
 pub struct PasswordSource {
@@ -496,6 +273,54 @@ pub struct Listing {
     /// Output as JSON
     #[arg(long)]
     pub json: bool,
+}
+
+/// `cluster …`
+#[derive(Debug, Subcommand)]
+pub enum ClusterCommand {
+    /// Replace the damaged database of a stopped node with new replicas from the other nodes
+    #[command(after_help = "Stop the node first, and start it afterwards. Its old data is set aside, not deleted.\n\
+        Example:\n  mailnode cluster rebuild --data /srv/mail")]
+    Rebuild {
+        /// Do not ask for confirmation
+        #[arg(long)]
+        yes: bool,
+    },
+    /// Take over the mail that only another data directory of this cluster has
+    #[command(
+        after_help = "Run it on a running node, which must be able to write to DIRECTORY. Messages, queued mail \
+        and accounts return.\nExample:\n  mailnode cluster salvage /var/lib/mailnode/old"
+    )]
+    Salvage {
+        /// The data directory of a node that was given up
+        directory: PathBuf,
+        /// Whether to ask
+        #[command(flatten)]
+        consent: Consent,
+    },
+    /// List the salvaged mail on this node that has not returned, or put it into an account
+    #[command(after_help = "Examples:\n  mailnode cluster set-aside\n  \
+        mailnode cluster set-aside ann@example.org --into ann.old@example.org")]
+    SetAside {
+        /// An owner from the list
+        #[arg(requires = "into")]
+        owner: Option<String>,
+        /// The account that gets this owner's mail
+        #[arg(long, value_name = "ADDRESS", requires = "owner")]
+        into: Option<String>,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Turn a stopped node into a single-node cluster after quorum is permanently lost
+    #[command(
+        after_help = "Stop the node first. The command lists possible data loss before it changes anything.\nIt refuses while most of the other nodes answer.\nExample:\n  mailnode cluster recover --data /srv/mail"
+    )]
+    Recover {
+        /// Do not ask for confirmation
+        #[arg(long)]
+        yes: bool,
+    },
 }
 
 #[cfg(test)]

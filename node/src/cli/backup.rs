@@ -1,54 +1,121 @@
 //! `backup`: sets, runs, lists, verifies and prunes the backup.
 
-use super::arguments::{BackupCommand as Arguments, Consent, Inspected, Listing};
-use super::backup_access::{self, here, on_node};
+use super::arguments::{Consent, Listing};
+use super::backup_access::{self, AccessOptions, here, on_node, target};
 use super::consent;
 use super::exit::{Exit, Failure, tell};
 use super::listing::{json, print};
-use super::run::unexpected;
 use super::status::count;
+use super::time::period;
+use clap::{Args, Subcommand};
 use indicatif::HumanBytes;
-use mail_api::admin::{BackupAccess, BackupCommand, BackupItem, BackupReply, BackupVerified};
+use mail_api::admin::{BackupAccess, BackupItem, BackupSaved, BackupSet, BackupTask, BackupVerified, Command, command};
 use mail_operations::backup::{BackupError, Repository, list, verify};
-use node_server::admin::{AdminCommand, AdminReply, Client};
 use node_server::terminal::printable::printable;
 use node_server::terminal::table;
 use std::path::Path;
 
-pub fn run(data: &Path, arguments: Arguments) -> Result<Exit, Failure> {
+const SET_HELP: &str = "\
+The backup then follows every change. Options that are left out keep their values.
+Without --key-file, a key is generated and shown once. Nothing can be restored without it.
+S3 needs AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in the environment of this command.
+In a cluster, a directory must be shared by all nodes under the same path.
+
+Examples:
+  mailnode backup set /mnt/backup/mail
+  mailnode backup set s3://bucket/mail --endpoint https://s3.example.net --keep 90d";
+
+#[derive(Debug, Subcommand)]
+pub enum BackupCommand {
+    /// Start the continuous backup, or change its settings
+    #[command(after_help = SET_HELP)]
+    Set {
+        /// Directory, or s3://BUCKET[/PREFIX]
+        #[arg(value_parser = target)]
+        target: String,
+        #[command(flatten)]
+        access: AccessOptions,
+        /// Interval of snapshots, which shorten a restore [default: 7d]
+        #[arg(long, value_name = "DURATION", value_parser = parse_period)]
+        every: Option<u64>,
+        /// How far back a restore must reach [default: 30d]
+        #[arg(long, value_name = "DURATION", value_parser = parse_period)]
+        keep: Option<u64>,
+        #[command(flatten)]
+        consent: Consent,
+    },
+    /// Stop the backup; the target keeps what it has
+    Off,
+    /// Upload all changes now, and wait until they are saved
+    Now {
+        /// Also take snapshots
+        #[arg(long)]
+        snapshot: bool,
+        /// Upload everything again, as a new generation
+        #[arg(long, conflicts_with = "snapshot")]
+        full: bool,
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Show the times that can be restored
+    List(Inspected),
+    /// Read the whole backup and check it; the exit code is 1 if it is damaged
+    Verify(Inspected),
+    /// Delete what has expired; this also runs daily
+    Prune {
+        /// How far back a restore must reach, for this run [default: as set]
+        #[arg(long, value_name = "DURATION", value_parser = seconds)]
+        keep: Option<u64>,
+        /// Only show how much would be deleted
+        #[arg(long)]
+        dry_run: bool,
+        #[command(flatten)]
+        consent: Consent,
+        #[command(flatten)]
+        listing: Listing,
+    },
+}
+
+#[derive(Debug, Args)]
+pub struct Inspected {
+    /// Another backup than the cluster's; with --key-file, no node is needed
+    #[arg(value_parser = target)]
+    pub target: Option<String>,
+    #[command(flatten)]
+    pub access: AccessOptions,
+    #[command(flatten)]
+    pub listing: Listing,
+}
+
+fn seconds(text: &str) -> Result<u64, String> {
+    let seconds = mail::units::duration(text).map(|duration| duration.as_secs());
+    let seconds = seconds.filter(|seconds| *seconds <= 100 * 366 * 86_400);
+    seconds.ok_or_else(|| "expected a duration such as 12h or 30d, up to 100y".into())
+}
+
+fn parse_period(text: &str) -> Result<u64, String> {
+    Some(seconds(text)?).filter(|seconds| *seconds > 0).ok_or_else(|| "expected at least 1s".into())
+}
+
+pub fn run(data: &Path, arguments: BackupCommand) -> Result<Exit, Failure> {
     match arguments {
-        Arguments::Set { target, access, every, keep, consent } => {
+        BackupCommand::Set { target, access, every, keep, consent } => {
             let access = backup_access::read(target, access)?;
-            if let Some(keep) = keep
-                && kept_seconds(data)?.is_some_and(|kept| keep < kept)
-            {
-                confirm_keep(consent, keep)?;
-            }
-            set(data, access, every, keep)
+            set(data, command::BackupSet { access, every_seconds: every, keep_seconds: keep }, consent)
         }
-        Arguments::Off => match on_node(data, BackupCommand::Off)? {
-            BackupReply::Off(Some(reason)) => {
-                Ok(tell(&format!("warning: the last changes are not saved: {reason}"), Exit::Done))
-            }
-            _ => Ok(Exit::Done),
+        BackupCommand::Off => match on_node(data, command::BackupOff)? {
+            Some(reason) => Ok(tell(&format!("warning: the last changes are not saved: {reason}"), Exit::Done)),
+            None => Ok(Exit::Done),
         },
-        Arguments::Now { snapshot, full, listing } => {
-            show(on_node(data, BackupCommand::Now { snapshot, full })?, listing)
+        BackupCommand::Now { snapshot, full, listing } => {
+            saved(&on_node(data, command::BackupNow { snapshot, full })?, listing)
         }
-        Arguments::List(inspected) => {
-            inspect(data, inspected, BackupCommand::List, |backup| list(backup).map(BackupReply::Listed))
-        }
-        Arguments::Verify(inspected) => {
-            inspect(data, inspected, BackupCommand::Verify, |backup| verify(backup).map(BackupReply::Verified))
-        }
-        Arguments::Prune { keep, dry_run, consent, listing } => {
-            if let Some(keep) = keep.filter(|_| !dry_run)
-                && kept_seconds(data)?.is_none_or(|kept| keep < kept)
-            {
-                confirm_keep(consent, keep)?;
-            }
-            let reply = on_node(data, BackupCommand::Prune { keep_seconds: keep, dry_run })?;
-            let BackupReply::Pruned(size) = reply else { return Err(unexpected()) };
+        BackupCommand::List(inspected) => inspect(data, inspected, command::BackupList, list, listed),
+        BackupCommand::Verify(inspected) => inspect(data, inspected, command::BackupVerify, verify, verified),
+        BackupCommand::Prune { keep, dry_run, consent, listing } => {
+            let command = command::BackupPrune { keep_seconds: keep, dry_run };
+            consent::ask_for_history(data, consent, &command.describe())?;
+            let size = on_node(data, command)?;
             let (verb, objects) =
                 (if dry_run { "would delete" } else { "deleted" }, count(size.objects, "object", "objects"));
             if listing.json { json(&size) } else { print(&format!("{verb} {objects}, {}\n", HumanBytes(size.bytes))) }
@@ -56,30 +123,13 @@ pub fn run(data: &Path, arguments: Arguments) -> Result<Exit, Failure> {
     }
 }
 
-/// How far back the backup reaches by its settings; `None` while it is off.
-fn kept_seconds(data: &Path) -> Result<Option<u64>, Failure> {
-    let AdminReply::Status(report) = Client::connect(data)?.call(AdminCommand::Status)? else {
-        return Err(unexpected());
-    };
-    Ok(report.backup.map(|backup| backup.keep_seconds))
-}
-
-fn confirm_keep(consent: Consent, seconds: u64) -> Result<(), Failure> {
-    consent::ask_or_warn(consent, &format!("Restores will reach back only {}.", period(seconds)))
-}
-
-fn set(
-    data: &Path,
-    access: BackupAccess,
-    every_seconds: Option<u64>,
-    keep_seconds: Option<u64>,
-) -> Result<Exit, Failure> {
-    let url = printable(&access.target.url).into_owned();
-    if let Err(reason) = mail_operations::backup::check_outside(&access.target.url, data) {
+fn set(data: &Path, command: command::BackupSet, consent: Consent) -> Result<Exit, Failure> {
+    let url = printable(&command.access.target.url).into_owned();
+    if let Err(reason) = mail_operations::backup::check_outside(&command.access.target.url, data) {
         return Ok(tell(&printable(&reason), Exit::Usage));
     }
-    let reply = on_node(data, BackupCommand::Set { access, every_seconds, keep_seconds })?;
-    let BackupReply::Set { new_key, every_seconds, keep_seconds } = reply else { return Err(unexpected()) };
+    consent::ask_for_history(data, consent, &command.describe())?;
+    let BackupSet { new_key, every_seconds, keep_seconds } = on_node(data, command)?;
     let (every, keep) = (period(every_seconds), period(keep_seconds));
     print(&format!("backing up to {url}, with a snapshot every {every}, kept for {keep}\n"))?;
     let Some(key) = new_key else { return Ok(Exit::Done) };
@@ -88,17 +138,12 @@ fn set(
     ))
 }
 
-fn period(seconds: u64) -> String {
-    let units = [(86_400, "d"), (3_600, "h"), (60, "min")];
-    let (length, unit) = units.into_iter().find(|(length, _)| seconds.is_multiple_of(*length)).unwrap_or((1, "s"));
-    format!("{} {unit}", seconds / length)
-}
-
-fn inspect(
+fn inspect<C: BackupTask>(
     data: &Path,
     Inspected { target, access, listing }: Inspected,
-    command: fn(Option<BackupAccess>) -> BackupCommand,
-    operation: fn(&Repository) -> Result<BackupReply, BackupError>,
+    command: fn(Option<BackupAccess>) -> C,
+    operation: fn(&Repository) -> Result<C::Outcome, BackupError>,
+    show: fn(C::Outcome, Listing) -> Result<Exit, Failure>,
 ) -> Result<Exit, Failure> {
     node_server::boot::privileges::keep_files_private();
     match target.map(|url| backup_access::read(url, access)).transpose()? {
@@ -107,27 +152,26 @@ fn inspect(
     }
 }
 
-fn show(reply: BackupReply, how: Listing) -> Result<Exit, Failure> {
-    match reply {
-        BackupReply::Saved { until, unreadable } => {
-            let fields = serde_json::json!({ "until": until, "unreadable": unreadable });
-            if how.json { json(&fields) } else { print(&format!("saved up to {until}\n")) }?;
-            let lacking = format!("damaged messages not in the backup: {unreadable}; see: mailnode verify");
-            Ok(if unreadable == 0 { Exit::Done } else { tell(&lacking, Exit::Refused) })
-        }
-        BackupReply::Listed(items) if how.json => json(&items),
-        BackupReply::Listed(items) => {
-            let head = ["GENERATION", "FROM", "UNTIL", "OBJECTS", "SIZE"].map(str::to_owned).to_vec();
-            let gaps = items.iter().flat_map(|item| &item.gaps);
-            let gaps: String = gaps.map(|gap| format!("gap from {} until {}\n", gap.from, gap.until)).collect();
-            print(&(table(&std::iter::once(head).chain(items.into_iter().map(row)).collect::<Vec<_>>()) + &gaps))
-        }
-        BackupReply::Verified(verified) => {
-            if how.json { json(&verified) } else { print(&verdict(&verified)) }?;
-            Ok(if verified.problems.is_empty() { Exit::Done } else { Exit::Refused })
-        }
-        _ => Err(unexpected()),
+fn saved(BackupSaved { until, unreadable }: &BackupSaved, how: Listing) -> Result<Exit, Failure> {
+    let fields = serde_json::json!({ "until": until, "unreadable": unreadable });
+    if how.json { json(&fields) } else { print(&format!("saved up to {until}\n")) }?;
+    let lacking = format!("damaged messages not in the backup: {unreadable}; see: mailnode verify");
+    Ok(if *unreadable == 0 { Exit::Done } else { tell(&lacking, Exit::Refused) })
+}
+
+fn listed(items: Vec<BackupItem>, how: Listing) -> Result<Exit, Failure> {
+    if how.json {
+        return json(&items);
     }
+    let head = ["GENERATION", "FROM", "UNTIL", "OBJECTS", "SIZE"].map(str::to_owned).to_vec();
+    let gaps = items.iter().flat_map(|item| &item.gaps);
+    let gaps: String = gaps.map(|gap| format!("gap from {} until {}\n", gap.from, gap.until)).collect();
+    print(&(table(&std::iter::once(head).chain(items.into_iter().map(row)).collect::<Vec<_>>()) + &gaps))
+}
+
+fn verified(verified: BackupVerified, how: Listing) -> Result<Exit, Failure> {
+    if how.json { json(&verified) } else { print(&verdict(&verified)) }?;
+    Ok(if verified.problems.is_empty() { Exit::Done } else { Exit::Refused })
 }
 
 fn row(BackupItem { generation, from, until, size, .. }: BackupItem) -> Vec<String> {

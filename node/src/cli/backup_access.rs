@@ -1,12 +1,12 @@
 //! How `backup` and `restore` reach a backup: through the running node, or from this process.
 
-use super::arguments::AccessOptions;
 use super::exit::Failure;
 use super::run::unexpected;
+use clap::Args;
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
-use mail_api::admin::{BackupAccess, BackupCommand, BackupReply, BackupTarget};
+use mail_api::admin::{BackupAccess, BackupReply, BackupTarget, BackupTask, command};
 use mail_operations::backup::{BackupError, Key, Repository, Work};
-use node_server::admin::{AdminCommand, AdminReply, Client, ClientError};
+use node_server::admin::{Client, ClientError};
 use node_server::limits::{KEY_FILE_BYTES_MAX, TRANSFER_DISPLAY_INTERVAL};
 use node_server::text_file::{self, Text};
 use std::fs::File;
@@ -14,6 +14,32 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::signal::unix::{SignalKind, signal};
+
+#[derive(Debug, Args)]
+pub struct AccessOptions {
+    /// File with the backup's key: at least 32 random characters
+    #[arg(long, value_name = "FILE", requires = "target")]
+    pub key_file: Option<PathBuf>,
+    /// URL of the S3 service [default: AWS_ENDPOINT_URL]
+    #[arg(long, value_name = "URL", requires = "target")]
+    pub endpoint: Option<String>,
+    /// S3 region [default: AWS_REGION, or us-east-1]
+    #[arg(long, requires = "target")]
+    pub region: Option<String>,
+}
+
+/// One spelling for each target; a path is made absolute, since the node has another working directory.
+pub fn target(text: &str) -> Result<String, String> {
+    let path = text.strip_prefix("file://").unwrap_or(text);
+    if let Some(place) = text.strip_prefix("s3://").filter(|place| !place.contains('@')) {
+        return Ok(format!("s3://{}", place.trim_end_matches('/')));
+    }
+    if path.is_empty() || path.split('/').next().is_some_and(|first| first.contains(':')) {
+        return Err("expected a directory or s3://BUCKET[/PREFIX]".into());
+    }
+    let absolute: PathBuf = std::path::absolute(path).map_err(|error| error.to_string())?.components().collect();
+    absolute.into_os_string().into_string().map_err(|_| "the path is not valid UTF-8".into())
+}
 
 /// Reads the key file, and for S3 the environment.
 pub fn read(url: String, options: AccessOptions) -> io::Result<BackupAccess> {
@@ -54,18 +80,15 @@ pub fn in_file(path: &Path, error: &io::Error) -> io::Error {
 }
 
 /// Has the node of `data` execute a command, however long that takes.
-pub fn on_node(data: &Path, mut command: BackupCommand) -> Result<BackupReply, Failure> {
-    let (mut client, progress) = (Client::connect(data)?, progress());
-    loop {
-        match client.call(AdminCommand::Backup(command))? {
-            AdminReply::Backup(BackupReply::Running { task, bytes }) => {
-                progress.set_position(bytes);
-                command = BackupCommand::Poll { task };
-            }
-            AdminReply::Backup(reply) => return Ok(reply),
-            _ => return Err(unexpected()),
-        }
+pub fn on_node<C: BackupTask>(data: &Path, command: C) -> Result<C::Outcome, Failure> {
+    let mut client = Client::connect(data)?;
+    let progress = progress();
+    let mut reply = client.call(command)?;
+    while let BackupReply::Running { task, bytes } = reply {
+        progress.set_position(bytes);
+        reply = client.call(command::BackupPoll { task })?;
     }
+    C::outcome(reply).ok_or_else(unexpected)
 }
 
 /// Runs an operation in this process. The first SIGINT or SIGTERM makes it fail, so that it removes its files.

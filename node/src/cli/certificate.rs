@@ -1,53 +1,78 @@
 //! `certificate …`
 
-use super::arguments::{CertificateCommand as Arguments, Listing};
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing::{json, print};
-use super::run::unexpected;
-use mail_api::admin::{AcmeStatus, CertificateCommand, CertificateItem, CertificateList, CertificateReply};
-use node_server::admin::{AdminCommand, AdminReply, Client, some_of};
+use clap::Subcommand;
+use mail_api::admin::{AcmeStatus, CertificateItem, CertificateList, command};
+use node_server::admin::{Client, some_of};
+use node_server::config::AcmeFlags;
 use node_server::terminal::table;
 use std::io;
 
-const FOLLOW: &str = "follow the orders with: mailnode certificate list";
-
-pub fn run(client: &mut Client, arguments: Arguments) -> Result<Exit, Failure> {
-    let (command, as_json) = match arguments {
-        Arguments::List(how) => return list(client, how),
-        Arguments::Renew { names, all, new_key, listing } => {
-            (CertificateCommand::Renew { names, all, new_key }, listing.json)
-        }
-        Arguments::On { reset, listing, flags } => {
-            let options = Box::new(flags.options().map_err(io::Error::other)?);
-            (CertificateCommand::On { options, reset }, listing.json)
-        }
-        Arguments::Off => (CertificateCommand::Off, false),
-    };
-    match call(client, command)? {
-        CertificateReply::Acme(status) if as_json => json(&status),
-        CertificateReply::Acme(Some(status)) => print(&format!("{}{FOLLOW}\n", table(&summary(&status)))),
-        CertificateReply::Acme(None) => print("ACME is off; a node that starts with --acme turns it on again\n"),
-        CertificateReply::Renewing(names) if as_json => json(&names),
-        CertificateReply::Renewing(names) if names.is_empty() => {
-            print("nothing is due; to renew early, give names or --all\n")
-        }
-        CertificateReply::Renewing(names) => print(&format!("queued {}\n{FOLLOW}\n", some_of(&names))),
-        CertificateReply::List(_) => Err(unexpected()),
-    }
+/// `certificate …`
+#[derive(Debug, Subcommand)]
+pub enum CertificateCommand {
+    /// List certificates, and why a name has none yet
+    List(Listing),
+    /// Retry missing and due certificates now, or renew others ahead of time
+    #[command(after_help = "The cluster orders in the background. Each order counts against the CA's rate limits.")]
+    Renew {
+        /// Renew these even if they are not due
+        #[arg(value_name = "NAME", group = "forced")]
+        names: Vec<String>,
+        /// Renew all even if they are not due
+        #[arg(long, group = "forced")]
+        all: bool,
+        /// Replace their private keys too
+        #[arg(long, requires = "forced")]
+        new_key: bool,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Turn ACME on for the cluster, or change its options; accepts the CA's terms of service
+    On {
+        /// Use the defaults for options that are not given, instead of their stored values
+        #[arg(long)]
+        reset: bool,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+        /// What is changed
+        #[command(flatten)]
+        flags: Box<AcmeFlags>,
+    },
+    /// Stop ordering and renewing; the certificates stay in use
+    Off,
 }
 
-fn call(client: &mut Client, command: CertificateCommand) -> Result<CertificateReply, Failure> {
-    match client.call(AdminCommand::Certificate(command))? {
-        AdminReply::Certificate(reply) => Ok(reply),
-        _ => Err(unexpected()),
+const FOLLOW: &str = "follow the orders with: mailnode certificate list";
+
+pub fn run(client: &mut Client, arguments: CertificateCommand) -> Result<Exit, Failure> {
+    match arguments {
+        CertificateCommand::List(how) => list(client, how),
+        CertificateCommand::Renew { names, all, new_key, listing } => {
+            match client.call(command::CertificateRenew { names, all, new_key })? {
+                names if listing.json => json(&names),
+                names if names.is_empty() => print("nothing is due; to renew early, give names or --all\n"),
+                names => print(&format!("queued {}\n{FOLLOW}\n", some_of(&names))),
+            }
+        }
+        CertificateCommand::On { reset, listing, flags } => {
+            let options = Box::new(flags.options().map_err(io::Error::other)?);
+            let status = client.call(command::CertificateOn { options, reset })?;
+            if listing.json { json(&status) } else { print(&format!("{}{FOLLOW}\n", table(&summary(&status)))) }
+        }
+        CertificateCommand::Off => {
+            client.call(command::CertificateOff)?;
+            print("ACME is off; a node that starts with --acme turns it on again\n")
+        }
     }
 }
 
 fn list(client: &mut Client, how: Listing) -> Result<Exit, Failure> {
-    let mut page = |from| match call(client, CertificateCommand::List { from })? {
-        CertificateReply::List(page) => Ok(*page),
-        _ => Err(unexpected()),
-    };
+    let mut page = |from| client.call(command::CertificateList { from });
     let mut all = page(0)?;
     while let Some(from) = all.next {
         let CertificateList { certificates, next, .. } = page(from)?;

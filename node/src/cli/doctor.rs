@@ -1,18 +1,29 @@
 //! `doctor`: asks the running node, or checks this machine itself when there is none.
 
-use super::arguments::DoctorArguments;
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
-use super::run::unexpected;
 use super::{listing, systemd};
+use clap::Args;
 use mail::settings::Values;
-use mail_api::admin::{DoctorRequest, Finding, Severity};
-use node_server::admin::{AdminCommand, AdminReply, Client, ClientError};
+use mail_api::admin::{DoctorRequest, Finding, Severity, command};
+use node_server::admin::{Client, ClientError};
 use node_server::config::{Config, Service, Settings};
 use node_server::terminal::printable::printable;
 use node_server::{doctor, net};
 use std::io::{self, ErrorKind};
 use std::net::UdpSocket;
 use std::sync::Arc;
+
+/// `doctor`
+#[derive(Debug, Args)]
+pub struct DoctorArguments {
+    /// Use Gmail, Spamhaus and SpamCop where the settings check-smtp and check-dnsbl name nothing
+    #[arg(long)]
+    pub outside_checks: bool,
+    /// How the findings are shown
+    #[command(flatten)]
+    pub listing: Listing,
+}
 
 pub fn run(mut settings: Settings, arguments: &DoctorArguments) -> Result<Exit, Failure> {
     let data = Config::data_directory(settings.clone()).map_err(io::Error::other)?;
@@ -37,10 +48,7 @@ pub fn is_problem(finding: &Finding) -> bool {
 }
 
 pub fn ask(client: &mut Client, request: DoctorRequest) -> Result<Vec<Finding>, Failure> {
-    match client.call(AdminCommand::Doctor(request))? {
-        AdminReply::Findings(findings) => Ok(findings),
-        _ => Err(unexpected()),
-    }
+    Ok(client.call(command::Doctor(request))?)
 }
 
 fn without_node(config: Config, request: DoctorRequest) -> io::Result<Vec<Finding>> {

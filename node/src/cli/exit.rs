@@ -2,7 +2,7 @@
 
 pub use node_server::terminal::Exit;
 
-use node_server::admin::{AdminError, ClientError};
+use node_server::admin::ClientError;
 use node_server::config::LogFormat;
 use node_server::observe::logging;
 use node_server::terminal::printable::printable;
@@ -29,7 +29,8 @@ impl Failure {
         let exit = match &self {
             // The reader has seen enough, as `head` does.
             Failure::Local(error) if error.kind() == std::io::ErrorKind::BrokenPipe => return Exit::Done,
-            Failure::Client(ClientError::Node(AdminError::Refused(_))) | Failure::NotConfirmed => Exit::Refused,
+            Failure::Client(error) if error.is_refusal() => Exit::Refused,
+            Failure::NotConfirmed => Exit::Refused,
             Failure::Client(ClientError::Node(_)) => Exit::Unavailable,
             Failure::Client(_) => Exit::Unreachable,
             Failure::Local(_) => Exit::Usage,

@@ -2,10 +2,10 @@
 
 use super::exit::{Exit, Failure};
 use super::import::about;
-use super::run::unexpected;
+use mail_api::admin::{ExportPage, command};
 use model::limits::ALIASES_PER_IMPORTED_MAX;
 use node_server::accounts_file::{self, FileFormat};
-use node_server::admin::{AdminCommand, AdminReply, AliasItem, Client};
+use node_server::admin::{AliasItem, Client};
 use std::collections::{HashMap, HashSet};
 use std::fs::{File, OpenOptions};
 use std::io::{self, BufWriter, Write};
@@ -57,9 +57,7 @@ fn aliases_by_target(client: &mut Client) -> Result<HashMap<String, Vec<String>>
     let mut by_target: HashMap<String, Vec<String>> = HashMap::new();
     let mut after = None;
     loop {
-        let AdminReply::Aliases(page) = client.call(AdminCommand::AliasExport { after })? else {
-            return Err(unexpected());
-        };
+        let page = client.call(command::AliasExport { after })?;
         let Some(last) = page.last() else { return Ok(by_target) };
         after = Some(last.address.clone());
         for AliasItem { address, targets, .. } in page {
@@ -78,9 +76,7 @@ fn write(
     out.write_all(accounts_file::header(format).as_bytes())?;
     let (mut after, mut seen) = (0, HashSet::new());
     loop {
-        let AdminReply::Exported { items, next } = client.call(AdminCommand::AccountExport { after })? else {
-            return Err(unexpected());
-        };
+        let ExportPage { items, next } = client.call(command::AccountExport { after })?;
         for mut item in items {
             // An account that was removed and made again while pages were read comes once.
             if seen.insert(item.address.clone()) {

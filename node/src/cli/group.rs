@@ -1,20 +1,49 @@
 //! `group …`
 
-use super::arguments::GroupCommand;
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing;
-use super::run::{done, unexpected};
-use node_server::admin::{AdminCommand, AdminReply, Client};
+use super::run::done;
+use clap::Subcommand;
+use mail_api::admin::command;
+use node_server::admin::Client;
+
+const EXAMPLE: &str = "\
+Members can access mailboxes shared with the group. In IMAP ACLs, prefix the group name with $.
+Example:
+  mailnode group add sales ann@example.org bob@example.org";
+
+/// `group …`
+#[derive(Debug, Subcommand)]
+pub enum GroupCommand {
+    /// Add accounts to a group, creating it if needed
+    #[command(after_help = EXAMPLE)]
+    Add {
+        /// Group name
+        name: String,
+        /// Account addresses
+        #[arg(required = true)]
+        members: Vec<String>,
+    },
+    /// Remove accounts from a group; they lose its access rights immediately
+    Remove {
+        /// Group name
+        name: String,
+        /// Account addresses
+        #[arg(required_unless_present = "all")]
+        members: Vec<String>,
+        /// Remove all members, which deletes the group
+        #[arg(long, conflicts_with = "members")]
+        all: bool,
+    },
+    /// List groups and their members
+    List(Listing),
+}
 
 pub fn run(client: &mut Client, command: GroupCommand) -> Result<Exit, Failure> {
     match command {
-        GroupCommand::Add { name, members } => done(client, AdminCommand::Group { name, members, add: true }),
-        GroupCommand::Remove { name, members, all: _ } => {
-            done(client, AdminCommand::Group { name, members, add: false })
-        }
-        GroupCommand::List(how) => match client.call(AdminCommand::GroupList)? {
-            AdminReply::Groups(items) => listing::groups(&items, how),
-            _ => Err(unexpected()),
-        },
+        GroupCommand::Add { name, members } => done(client, command::Group { name, members, add: true }),
+        GroupCommand::Remove { name, members, all: _ } => done(client, command::Group { name, members, add: false }),
+        GroupCommand::List(how) => listing::groups(&client.call(command::GroupList)?, how),
     }
 }

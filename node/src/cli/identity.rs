@@ -1,22 +1,48 @@
 //! `domain dkim` and `dns`.
 
-use super::arguments::{DkimCommand, Listing};
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing;
-use super::run::unexpected;
+use super::time::parse_validity;
+use clap::Subcommand;
+use mail_api::admin::command;
 use mail_operations::doctor::{is_open, result, zone};
-use node_server::admin::{AdminCommand, AdminReply, Client, DkimChange, DkimKeyItem, DnsRecordItem};
+use node_server::admin::{Client, DkimKeyItem, DnsRecordItem};
 use node_server::terminal::table;
 
+/// `domain dkim …`
+#[derive(Debug, Subcommand)]
+pub enum DkimCommand {
+    /// List a domain's DKIM keys and their DNS records
+    List {
+        /// Local domain
+        domain: String,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Generate new keys; the old keys keep signing while the new DNS records propagate
+    #[command(
+        after_help = "Publish the new records right away. Keep the old ones until `dkim list` says they can be removed.\nExample:\n  mailnode domain dkim rotate example.org --after 2d"
+    )]
+    Rotate {
+        /// Local domain
+        domain: String,
+        /// Delay before the new keys start signing, such as 30m, 1h or 2d
+        #[arg(long, value_name = "TIME", default_value = "2d", value_parser = parse_validity)]
+        after: u64,
+        /// How they are shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+}
+
 pub fn dkim(client: &mut Client, command: DkimCommand) -> Result<Exit, Failure> {
-    let (domain, change, how) = match command {
-        DkimCommand::List { domain, listing } => (domain, DkimChange::List, listing),
+    let (keys, how) = match command {
+        DkimCommand::List { domain, listing } => (client.call(command::DkimList { domain })?, listing),
         DkimCommand::Rotate { domain, after, listing } => {
-            (domain, DkimChange::Rotate { overlap_seconds: after }, listing)
+            (client.call(command::DkimRotate { domain, overlap_seconds: after })?, listing)
         }
-    };
-    let AdminReply::DkimKeys(keys) = client.call(AdminCommand::Dkim { domain, change })? else {
-        return Err(unexpected());
     };
     let row = |key: &DkimKeyItem| {
         vec![key.selector.clone(), key.kind.clone(), key.state.clone(), key.until.clone().unwrap_or_default()]
@@ -30,9 +56,7 @@ pub fn dkim(client: &mut Client, command: DkimCommand) -> Result<Exit, Failure> 
 }
 
 pub fn dns(client: &mut Client, domain: String, check: bool, how: Listing) -> Result<Exit, Failure> {
-    let AdminReply::DnsRecords(records) = client.call(AdminCommand::DnsRecords { domain, check })? else {
-        return Err(unexpected());
-    };
+    let records = client.call(command::DnsRecords { domain, check })?;
     match (how.json, check) {
         (true, _) => listing::json(&records)?,
         (false, false) => listing::print(&zone(&records))?,

@@ -1,7 +1,7 @@
 //! The IMAP server of an import and the credentials for it, from options, files and the prompt.
 
-use super::arguments::ImapOptions;
 use super::import::about;
+use super::mail::ImapOptions;
 use super::password;
 use crate::migration::{Certificate, Credentials, ImapServer, Tls, Trust, read_token};
 use node_server::text_file;

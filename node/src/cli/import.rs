@@ -6,9 +6,10 @@ use super::exit::{Exit, Failure};
 use super::listing::json;
 use super::run::unexpected;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use mail_api::admin::{Command, command};
 use mail_operations::admin::account_lines::{Accounts, Entry, check_lines, next_batch};
 use node_server::accounts_file::{self, FileFormat};
-use node_server::admin::{AdminCommand, AdminReply, Client, ImportItem, ImportOutcome};
+use node_server::admin::{Client, ImportItem, ImportOutcome};
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
 use node_server::terminal::printable::printable;
 use node_server::text_file;
@@ -56,7 +57,7 @@ pub fn run(data: &Path, file: &Path, format: Option<FileFormat>, dry_run: bool, 
         &mut client,
         entries,
         "checking",
-        |accounts| AdminCommand::AccountCheck { accounts },
+        |accounts| command::AccountCheck { accounts },
         |entry, outcome| match outcome {
             ImportOutcome::Made => fresh.push(entry),
             other => report.add(entry, other),
@@ -73,7 +74,7 @@ pub fn run(data: &Path, file: &Path, format: Option<FileFormat>, dry_run: bool, 
         &mut client,
         fresh,
         "importing",
-        |accounts| AdminCommand::AccountImport { accounts },
+        |accounts| command::AccountImport { accounts },
         |entry, outcome| report.add(entry, outcome),
     );
     report.name_wrong_lines(file, wrong_at_check)?;
@@ -156,11 +157,11 @@ pub(super) fn about(file: &Path, error: &io::Error) -> io::Error {
 }
 
 /// Sends accounts batch by batch and hands on what became of each.
-fn in_batches(
+fn in_batches<C: Command<Reply = Vec<ImportOutcome>>>(
     client: &mut Client,
     entries: Vec<Entry>,
     doing: &'static str,
-    command: fn(Vec<ImportItem>) -> AdminCommand,
+    command: fn(Vec<ImportItem>) -> C,
     mut done: impl FnMut(Entry, ImportOutcome),
 ) -> Result<(), Failure> {
     let bar = progress_bar(entries.len(), doing);
@@ -168,7 +169,7 @@ fn in_batches(
     while entries.peek().is_some() {
         let batch = next_batch(&mut entries);
         let accounts = batch.iter().map(|entry| entry.item.clone()).collect();
-        let AdminReply::Imported(outcomes) = client.call(command(accounts))? else { return Err(unexpected()) };
+        let outcomes = client.call(command(accounts))?;
         if outcomes.len() != batch.len() {
             return Err(unexpected());
         }

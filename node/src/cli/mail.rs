@@ -1,17 +1,202 @@
 //! `import` and `export`: opens both sides, has the mail copied and shows the report.
 
-use super::arguments::{ExportArguments, ImportCommand, ImportOptions, Listing, PlaceOptions};
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::imap_accounts;
 use super::imap_server::Endpoint;
 use super::listing::{json, print};
 use crate::migration::{
-    Credentials, ImapSource, Intake, MaildirSource, MboxSource, Report, Source, Stop, Wishes, survey,
+    Credentials, ExportFormat, ImapSource, Intake, MaildirSource, MboxDialect, MboxSource, Report, Source, Stop, Tls,
+    Wishes, survey,
 };
+use clap::{Args, Subcommand};
 use node_server::admin::TransferClient;
+use node_server::limits::IMPORT_JOBS_MAX;
 use node_server::terminal::table;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+const MAILDIR_HELP: &str = "\
+Reads Maildir++ and Dovecot layouts, including flags, keywords, dates and subscriptions.
+Messages may be compressed with gzip, bzip2, lz4 or zstd.
+Run it as a user who can read both the Maildir and the node's data directory.
+Run it again to import mail that has arrived since.
+
+Examples:
+  mailnode import maildir ann@example.org /var/vmail/example.org/ann/Maildir --dry-run
+  mailnode import maildir ann@example.org /var/vmail/example.org/ann/Maildir";
+
+const IMAP_HELP: &str = "\
+The source server is not modified. The password is read from a prompt, standard input or a file.
+Run the command again to import mail that has arrived since.
+
+Examples:
+  mailnode import imap ann@example.org imap.example.net --user ann
+  mailnode import imap ann@example.org old.example.org --user ann --master-user admin
+  mailnode import imap ann@example.org imap.example.net --user ann@example.org --token-file token";
+
+const IMAP_ACCOUNTS_HELP: &str = "\
+The list is CSV with a header line. Columns: address (the account here), user (the name on the
+source server, if it differs), and password or token_file unless an option gives one for all.
+An account that fails does not stop the others. Run the command again to resume.
+
+Examples:
+  mailnode import imap-accounts list.csv old.example.org --master-user admin --password-file secret
+  mailnode import imap-accounts list.csv outlook.office365.com --token-file token --jobs 8";
+
+pub const EXPORT_HELP: &str = "\
+A Maildir export keeps flags, keywords, dates, UIDs and subscriptions.
+Run the command again to update it.
+
+Example:
+  mailnode export ann@example.org ann-mail";
+
+const MBOX_HELP: &str = "\
+Reads a Thunderbird profile, an Apple Mail export, a Dovecot mail directory or a Google Takeout
+archive with all its folders. Gmail labels become folders.
+
+Examples:
+  mailnode import mbox ann@example.org Lists.mbox --folder Lists
+  mailnode import mbox ann@example.org takeout-001.zip --dry-run
+  mailnode import mbox ann@example.org .thunderbird/x7k2p9qd.default-release";
+
+/// `import …`
+#[derive(Debug, Subcommand)]
+pub enum ImportCommand {
+    /// Import a Maildir with all its folders
+    #[command(after_help = MAILDIR_HELP)]
+    Maildir {
+        /// Account to import into
+        address: String,
+        /// The Maildir, or the home directory that contains it
+        directory: PathBuf,
+        /// Where it goes
+        #[command(flatten)]
+        place: PlaceOptions,
+        /// What is done with it
+        #[command(flatten)]
+        how: ImportOptions,
+    },
+    /// Import mbox files: one, a directory or an archive
+    #[command(after_help = MBOX_HELP)]
+    Mbox {
+        /// Account to import into
+        address: String,
+        /// An mbox file, a directory, or a zip, tar or gzip file
+        path: PathBuf,
+        /// Destination of a single file [default: INBOX], or parent of several folders
+        #[arg(long, value_name = "NAME")]
+        folder: Option<String>,
+        /// How the files mark the end of a message [default: detected]
+        #[arg(long)]
+        dialect: Option<MboxDialect>,
+        /// What is done with it
+        #[command(flatten)]
+        how: ImportOptions,
+    },
+    /// Import all folders of an account on an IMAP server
+    #[command(after_help = IMAP_HELP)]
+    Imap(ImapArguments),
+    /// Import the mail of a list of accounts from an IMAP server
+    #[command(after_help = IMAP_ACCOUNTS_HELP)]
+    ImapAccounts(ImapAccountsArguments),
+}
+
+/// `import imap …`
+#[derive(Debug, Args)]
+pub struct ImapArguments {
+    /// Account to import into
+    pub address: String,
+    /// User name on the source server
+    #[arg(long)]
+    pub user: String,
+    /// The server and the rest
+    #[command(flatten)]
+    pub options: ImapOptions,
+}
+
+/// `import imap-accounts …`
+#[derive(Debug, Args)]
+pub struct ImapAccountsArguments {
+    /// List of accounts (CSV)
+    pub file: PathBuf,
+    /// Accounts to import at a time
+    #[arg(long, value_name = "N", default_value_t = 4)]
+    #[arg(value_parser = clap::value_parser!(u8).range(1..=IMPORT_JOBS_MAX))]
+    pub jobs: u8,
+    /// The server and the rest
+    #[command(flatten)]
+    pub options: ImapOptions,
+}
+
+/// What both imports from an IMAP server take.
+#[derive(Debug, Args)]
+pub struct ImapOptions {
+    /// Source IMAP server
+    #[arg(value_name = "HOST[:PORT]")]
+    pub server: String,
+    /// Read the password from the first line of this file
+    #[arg(long, value_name = "FILE")]
+    pub password_file: Option<PathBuf>,
+    /// Log in with the password of this user, who may open the mailboxes of others
+    #[arg(long, value_name = "NAME")]
+    pub master_user: Option<String>,
+    /// Log in with the OAuth access token in this file, which is read again for each connection
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["password_file", "master_user"])]
+    pub token_file: Option<PathBuf>,
+    /// TLS mode [default: starttls for port 143, otherwise implicit]
+    #[arg(long)]
+    pub tls: Option<Tls>,
+    /// Trust only this server certificate (PEM)
+    #[arg(long, value_name = "FILE")]
+    pub trust_certificate: Option<PathBuf>,
+    /// Do not verify the server certificate
+    #[arg(long, conflicts_with = "trust_certificate")]
+    pub insecure: bool,
+    /// Where it goes
+    #[command(flatten)]
+    pub place: PlaceOptions,
+    /// What is done with it
+    #[command(flatten)]
+    pub how: ImportOptions,
+}
+
+/// Where several folders go.
+#[derive(Clone, Debug, Args)]
+pub struct PlaceOptions {
+    /// Keep UIDs and UIDVALIDITY, so that mail clients do not download everything again
+    #[arg(long)]
+    pub keep_uids: bool,
+    /// Import all folders under this parent folder
+    #[arg(long, value_name = "FOLDER")]
+    pub below: Option<String>,
+}
+
+/// What every import knows.
+#[derive(Clone, Copy, Debug, Args)]
+pub struct ImportOptions {
+    /// List folders with message counts and sizes without importing
+    #[arg(long)]
+    pub dry_run: bool,
+    /// How the report is shown
+    #[command(flatten)]
+    pub listing: Listing,
+}
+
+/// `export …`
+#[derive(Debug, Args)]
+pub struct ExportArguments {
+    /// Account to export
+    pub address: String,
+    /// Output directory, created if missing
+    pub directory: PathBuf,
+    /// Output format
+    #[arg(long, default_value = "maildir")]
+    pub format: ExportFormat,
+    /// How the report is shown
+    #[command(flatten)]
+    pub listing: Listing,
+}
 
 /// Copies mail into a mailbox of the node of `data`.
 pub fn import(data: &Path, command: ImportCommand) -> Result<Exit, Failure> {

@@ -1,26 +1,152 @@
 //! Commands about tokens, nodes and shards, and how they are shown.
 
-use super::arguments::{Listing, NodeCommand, ShardCommand, TokenCommand};
+use super::arguments::{Consent, Listing};
 use super::exit::{Exit, Failure};
 use super::listing::{json, print, show};
-use super::run::{done, unexpected};
+use super::run::done;
+use super::time::parse_validity;
 use super::{consent, waiting};
+use clap::Subcommand;
 use mail::health::fault_tolerance::describe;
 use mail::limits::admin::CLOCK_OFFSET_WARNED_MS;
-use mail_api::admin::DiskState;
-use node_server::admin::{
-    AdminCommand, AdminReply, Client, InvitationItem, MoveItem, NodeItem, ReplicaItem, ShardItem, group_name, ranges,
-};
+use mail_api::admin::{DiskState, command};
+use node_server::admin::{Client, InvitationItem, MoveItem, NodeItem, ReplicaItem, ShardItem, group_name, ranges};
+use node_server::config::HostPort;
 use node_server::terminal::table;
+
+/// `token …`
+#[derive(Debug, Subcommand)]
+pub enum TokenCommand {
+    /// Create a single-use join token and print the join command
+    #[command(after_help = "Examples:\n  mailnode token create\n  mailnode token create --valid 1d --json")]
+    Create {
+        /// Token lifetime, such as 30m, 1h or 2d
+        #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_validity)]
+        valid: u64,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// List open, used and expired tokens
+    List(Listing),
+    /// Revoke an unused token
+    Revoke {
+        /// Token ID from `token list`, or the token itself
+        token: String,
+    },
+}
+
+/// `node …`
+#[derive(Debug, Subcommand)]
+pub enum NodeCommand {
+    /// List nodes
+    List(Listing),
+    /// Prepare a node for a restart: transfer its leaderships and ask its clients to reconnect
+    Drain {
+        /// Node name
+        name: String,
+        /// Confirmation
+        #[command(flatten)]
+        consent: Consent,
+        /// Wait until the node leads no group and, with three or more nodes, the others can commit without it
+        #[arg(long)]
+        wait: bool,
+    },
+    /// Return a drained node to service
+    Undrain {
+        /// Node name
+        name: String,
+    },
+    /// Remove a node permanently, after moving its replicas to other nodes
+    Remove {
+        /// Node name
+        name: String,
+        /// Confirmation
+        #[command(flatten)]
+        consent: Consent,
+        /// Wait until the node has left the cluster
+        #[arg(long)]
+        wait: bool,
+    },
+    /// Replace a node permanently, moving its replicas to a node that has already joined
+    Replace {
+        /// Node to remove
+        old: String,
+        /// Replacement node
+        new: String,
+        /// Confirmation
+        #[command(flatten)]
+        consent: Consent,
+        /// Wait until the old node has left the cluster
+        #[arg(long)]
+        wait: bool,
+    },
+    /// Set a node's new address when it cannot be discovered automatically
+    #[command(
+        after_help = "Use this when all nodes changed address at once. Run it on one node, once for each unreachable node.\nExample:\n  mailnode node address mail2 192.0.2.12:7025"
+    )]
+    Address {
+        /// Node name
+        name: String,
+        /// New address of the node's cluster port
+        #[arg(value_name = "HOST:PORT")]
+        address: HostPort,
+    },
+}
+
+/// `shard …`
+#[derive(Debug, Subcommand)]
+pub enum ShardCommand {
+    /// List shards with their leaders and replicas
+    List(Listing),
+    /// Move a replica to another node
+    Move {
+        /// Shard number
+        #[arg(value_parser = clap::value_parser!(u32).range(1..=i64::from(model::limits::SHARDS)))]
+        shard: u32,
+        /// Source node
+        from: String,
+        /// Destination node
+        to: String,
+    },
+    /// Diagnose and repair a replica on this node that has stopped or has missing files
+    #[command(
+        after_help = "Nothing is changed without --write.\nExamples:\n  mailnode shard repair 3\n  mailnode shard repair 3 --write"
+    )]
+    Repair {
+        /// Shard number, or 0 for the directory
+        #[arg(value_parser = clap::value_parser!(u32).range(0..=i64::from(model::limits::SHARDS)))]
+        shard: u32,
+        /// Apply the repair instead of only reporting problems
+        #[arg(long)]
+        write: bool,
+        /// Skip this log entry and lose its change (last resort). All replicas of the shard must skip the same entries
+        #[arg(long, value_name = "INDEX", requires = "write")]
+        skip_entry: Option<u64>,
+        /// Confirmation
+        #[command(flatten)]
+        consent: Consent,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Distribute replicas evenly across nodes
+    Rebalance {
+        /// Show the planned moves without making them
+        #[arg(long)]
+        dry_run: bool,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+}
 
 pub(super) fn token(client: &mut Client, command: TokenCommand) -> Result<Exit, Failure> {
     match command {
         TokenCommand::Create { valid, listing } => create_token(client, valid, listing),
-        TokenCommand::Revoke { token } => done(client, AdminCommand::TokenRevoke { id: token }),
+        TokenCommand::Revoke { token } => done(client, command::TokenRevoke { id: token }),
         TokenCommand::List(how) => {
-            let AdminReply::Invitations(tokens) = client.call(AdminCommand::TokenList)? else {
-                return Err(unexpected());
-            };
+            let tokens = client.call(command::TokenList)?;
             let row = |token: &InvitationItem| {
                 let used_by = token.used_by.clone().unwrap_or_default();
                 vec![token.id.clone(), token.state.clone(), token.expires.clone(), used_by]
@@ -31,9 +157,7 @@ pub(super) fn token(client: &mut Client, command: TokenCommand) -> Result<Exit, 
 }
 
 fn create_token(client: &mut Client, valid: u64, listing: Listing) -> Result<Exit, Failure> {
-    let AdminReply::Token(token) = client.call(AdminCommand::TokenCreate { valid_seconds: valid })? else {
-        return Err(unexpected());
-    };
+    let token = client.call(command::TokenCreate { valid_seconds: valid })?;
     let join = token.join_command();
     if listing.json {
         let id = token.id();
@@ -48,11 +172,10 @@ fn create_token(client: &mut Client, valid: u64, listing: Listing) -> Result<Exi
 
 pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Failure> {
     match command {
-        NodeCommand::List(how) => match client.call(AdminCommand::NodeList)? {
-            AdminReply::Nodes(nodes) if how.json => json(&nodes),
-            AdminReply::Nodes(nodes) => print(&table(&node_rows(&nodes))),
-            _ => Err(unexpected()),
-        },
+        NodeCommand::List(how) => {
+            let nodes = client.call(command::NodeList)?;
+            if how.json { json(&nodes) } else { print(&table(&node_rows(&nodes))) }
+        }
         NodeCommand::Drain { name, consent, wait } => {
             if let Some(reason) = waiting::Drain::poll(client, &name)?.needed {
                 eprintln!("warning: {reason}");
@@ -61,22 +184,22 @@ pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Fa
                 consent,
                 &format!("{name} will ask its clients to reconnect and stop accepting new sessions."),
             )?;
-            done(client, AdminCommand::NodeDrain { name: name.clone() })?;
+            done(client, command::NodeDrain { name: name.clone() })?;
             if wait { waiting::for_drain(client, &name) } else { Ok(Exit::Done) }
         }
-        NodeCommand::Undrain { name } => done(client, AdminCommand::NodeUndrain { name }),
+        NodeCommand::Undrain { name } => done(client, command::NodeUndrain { name }),
         NodeCommand::Remove { name, consent, wait } => {
             consent::ask(consent, &format!("{name} will be permanently removed from the cluster."))?;
-            done(client, AdminCommand::NodeRemove { name: name.clone() })?;
+            done(client, command::NodeRemove { name: name.clone() })?;
             if wait { waiting::for_removal(client, &name) } else { Ok(Exit::Done) }
         }
         NodeCommand::Replace { old, new, consent, wait } => {
             consent::ask(consent, &format!("{old} will be permanently removed from the cluster."))?;
-            done(client, AdminCommand::NodeReplace { old: old.clone(), new })?;
+            done(client, command::NodeReplace { old: old.clone(), new })?;
             if wait { waiting::for_removal(client, &old) } else { Ok(Exit::Done) }
         }
         NodeCommand::Address { name, address } => {
-            done(client, AdminCommand::NodeAddress { name: name.clone(), address: address.to_string() })?;
+            done(client, command::NodeAddress { name: name.clone(), address: address.to_string() })?;
             print(&format!("{name} is reachable at {address}\n"))
         }
     }
@@ -84,25 +207,18 @@ pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Fa
 
 pub(super) fn shard(client: &mut Client, command: ShardCommand) -> Result<Exit, Failure> {
     match command {
-        ShardCommand::List(how) => match client.call(AdminCommand::ShardList)? {
-            AdminReply::Shards(shards) => shards_shown(&shards, how),
-            _ => Err(unexpected()),
-        },
-        ShardCommand::Move { shard, from, to } => done(client, AdminCommand::ShardMove { shard, from, to }),
+        ShardCommand::List(how) => shards_shown(&client.call(command::ShardList)?, how),
+        ShardCommand::Move { shard, from, to } => done(client, command::ShardMove { shard, from, to }),
         ShardCommand::Repair { shard, write, skip_entry, consent, listing } => {
             if let Some(entry) = skip_entry {
                 consent::ask(consent, &format!("{}: the change in entry {entry} will be lost.", group_name(shard)))?;
             }
-            match client.call(AdminCommand::ShardRepair { shard, write, skip_entry })? {
-                AdminReply::Repair(report) if listing.json => json(&report),
-                AdminReply::Repair(report) => print(&report.lines().join("\n")),
-                _ => Err(unexpected()),
-            }
+            let report = client.call(command::ShardRepair { shard, write, skip_entry })?;
+            if listing.json { json(&report) } else { print(&report.lines().join("\n")) }
         }
-        ShardCommand::Rebalance { dry_run, listing } => match client.call(AdminCommand::ShardRebalance { dry_run })? {
-            AdminReply::Moves(moves) => moves_shown(&moves, dry_run, listing),
-            _ => Err(unexpected()),
-        },
+        ShardCommand::Rebalance { dry_run, listing } => {
+            moves_shown(&client.call(command::ShardRebalance { dry_run })?, dry_run, listing)
+        }
     }
 }
 

@@ -1,6 +1,7 @@
 //! The command line: parses, then either runs a node or talks to a running one over its admin socket.
 
 mod access;
+mod account;
 mod address;
 mod alert;
 mod arguments;
@@ -10,9 +11,11 @@ mod backup_access;
 mod certificate;
 mod consent;
 mod doctor;
+mod domain;
 mod exit;
 mod export;
 mod group;
+mod help;
 mod identity;
 mod imap_accounts;
 mod imap_server;
@@ -49,8 +52,8 @@ mod waiting;
 pub use arguments::Arguments;
 pub use exit::Exit;
 
-use arguments::{ClusterCommand, Command, SieveCommand};
-use clap::{CommandFactory, Parser};
+use arguments::{ClusterCommand, Command};
+use clap::{CommandFactory, FromArgMatches};
 use exit::Failure;
 use mail_api::admin::HostnameChange;
 use node_server::boot::privileges::{self, RunsAs};
@@ -59,11 +62,14 @@ use node_server::config::{self, Config};
 use node_server::limits::STRAGGLERS_TIMEOUT;
 use node_server::observe::logging;
 use node_server::runtime;
+use sieve::SieveCommand;
 use std::os::unix::process::CommandExt;
 
 /// Runs the whole program; what it returns becomes the exit code.
 pub fn main() -> Exit {
-    let arguments = Arguments::parse();
+    let mut parser = help::parser(std::env::args_os());
+    let arguments = Arguments::from_arg_matches_mut(&mut parser.get_matches_mut());
+    let arguments = arguments.unwrap_or_else(|error| error.format(&mut parser).exit());
     match arguments.command {
         None => node(arguments),
         Some(Command::Setup(setup)) => setup::run(arguments.settings, *setup).unwrap_or_else(Failure::tell),

@@ -1,19 +1,40 @@
 //! `account password-link`.
 
-use super::arguments::PasswordLinkArguments;
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing;
-use super::run::{done, unexpected};
-use mail_api::password_link::LinkCommand;
-use node_server::admin::{AdminCommand, AdminReply, Client};
+use super::run::done;
+use super::time::parse_validity;
+use clap::Args;
+use mail_api::admin::command;
+use node_server::admin::Client;
+
+/// Creates or revokes a link.
+#[derive(Debug, Args)]
+#[command(after_help = "The current password works until the link is used. A second factor stays on.\n\
+    A new link or a new password revokes the account's previous link.\n\
+    Example:\n  mailnode account password-link ann@example.org --valid 3d")]
+pub struct PasswordLinkArguments {
+    /// Account address
+    pub address: String,
+    /// Link lifetime, such as 30m, 1h or 2d
+    #[arg(long, value_name = "TIME", default_value = "1d", value_parser = parse_validity)]
+    pub valid: u64,
+    /// Revoke the account's link instead
+    #[arg(long, conflicts_with_all = ["valid", "json"])]
+    pub revoke: bool,
+    /// Output format
+    #[command(flatten)]
+    pub listing: Listing,
+}
 
 pub fn run(client: &mut Client, arguments: PasswordLinkArguments) -> Result<Exit, Failure> {
     let PasswordLinkArguments { address, valid, revoke, listing: how } = arguments;
     if revoke {
-        return done(client, AdminCommand::PasswordLink(LinkCommand::Revoke { address }));
+        return done(client, command::LinkRevoke { address });
     }
-    let command = AdminCommand::PasswordLink(LinkCommand::Create { address, valid_seconds: valid });
-    let AdminReply::PasswordLink(link) = client.call(command)? else { return Err(unexpected()) };
+    let command = command::LinkCreate { address, valid_seconds: valid };
+    let link = client.call(command)?;
     if how.json {
         return listing::json(&link);
     }

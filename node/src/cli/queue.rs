@@ -1,14 +1,115 @@
 //! `mailnode queue …`: the listing, and changes of one message or of many.
 
-use super::arguments::{Meant, QueueCommand};
+use super::arguments::{Consent, Listing};
 use super::exit::{Exit, Failure};
-use super::run::{done, unexpected};
+use super::run::done;
 use super::status::count;
 use super::{consent, listing};
+use clap::{ArgGroup, Args, Subcommand};
 use cluster::{Clock, SystemClock};
-use node_server::admin::{
-    AdminCommand, AdminError, AdminReply, Client, ClientError, QueueChange, QueueFilter, QueueItem, SendingLimitChange,
-};
+use mail_api::admin::command;
+use node_server::admin::{Client, QueueChange, QueueFilter, QueueItem, SendingLimitChange};
+
+const LIMIT_EXAMPLES: &str = "\
+Examples:
+  mailnode queue limit example.net --connections 5 --per-minute 100
+  mailnode queue limit default --connections 10
+  mailnode queue limit source:192.0.2.7 --per-minute 30
+
+Limits not set for a destination come from `default` (initially 20 connections and no rate limit).
+Source limits apply across all destinations.";
+
+/// `queue …`
+#[derive(Debug, Subcommand)]
+pub enum QueueCommand {
+    /// List queued messages, oldest first
+    List {
+        /// Filter by sender address or domain; `<>` matches bounces
+        #[arg(long)]
+        from: Option<String>,
+        /// Filter by pending recipient address or domain
+        #[arg(long)]
+        to: Option<String>,
+        /// Show only messages on hold
+        #[arg(long)]
+        held: bool,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Show a queued message and its recipients
+    Show {
+        /// Message ID
+        id: String,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Retry delivery now
+    #[command(after_help = "Examples:\n  mailnode queue retry --to example.net\n  mailnode queue retry --all")]
+    Retry(Meant),
+    /// Put messages on hold
+    #[command(after_help = "Example:\n  mailnode queue hold --from ann@example.org")]
+    Hold(Meant),
+    /// Release messages from hold
+    Release(Meant),
+    /// Redirect a pending recipient to another address
+    #[command(after_help = "Example:\n  mailnode queue redirect 019b3c… bob@exmaple.net bob@example.net\n\n\
+        Delivery status notifications still show the original address.")]
+    Redirect {
+        /// Message ID
+        id: String,
+        /// Current recipient address
+        from: String,
+        /// New recipient address
+        to: String,
+    },
+    /// Set cluster-wide delivery limits for a destination or source address
+    #[command(after_help = LIMIT_EXAMPLES)]
+    #[command(group(ArgGroup::new("change").required(true).multiple(true).args(["connections", "per_minute", "remove"])))]
+    Limit {
+        /// Domain, relay such as mx.example.net:25, `default`, `source:ADDRESS` (see --source-address), or `source:all`
+        #[arg(value_name = "DESTINATION")]
+        of: String,
+        /// Maximum concurrent connections
+        #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
+        connections: Option<u32>,
+        /// Maximum messages per minute; 0 for no limit
+        #[arg(long)]
+        per_minute: Option<u32>,
+        /// Remove the limit, so that the default applies
+        #[arg(long, conflicts_with_all = ["connections", "per_minute"])]
+        remove: bool,
+    },
+    /// List configured delivery limits
+    Limits(Listing),
+    /// Delete messages without notifying their senders
+    Remove {
+        /// Which
+        #[command(flatten)]
+        meant: Meant,
+        /// Confirmation
+        #[command(flatten)]
+        consent: Consent,
+    },
+}
+
+/// Queued messages, by their ids or by what they have in common.
+#[derive(Clone, Debug, Args)]
+pub struct Meant {
+    /// Message IDs
+    #[arg(required_unless_present_any = ["from", "to", "all"], conflicts_with_all = ["from", "to", "all"])]
+    pub ids: Vec<String>,
+    /// Select by sender address or domain; `<>` matches bounces
+    #[arg(long)]
+    pub from: Option<String>,
+    /// Select by pending recipient address or domain
+    #[arg(long)]
+    pub to: Option<String>,
+    /// Select all messages
+    #[arg(long)]
+    pub all: bool,
+}
 
 /// Runs one of them.
 pub fn run(client: &mut Client, command: QueueCommand) -> Result<Exit, Failure> {
@@ -17,25 +118,21 @@ pub fn run(client: &mut Client, command: QueueCommand) -> Result<Exit, Failure> 
             &list(client, &QueueFilter { from, to, held: held.then_some(true), ..QueueFilter::default() })?,
             how,
         ),
-        QueueCommand::Show { id, listing: how } => match client.call(AdminCommand::QueueShow { id })? {
-            AdminReply::Queue(items) => listing::queued_message(&items, how),
-            _ => Err(unexpected()),
-        },
+        QueueCommand::Show { id, listing: how } => {
+            listing::queued_message(&client.call(command::QueueShow { id })?, how)
+        }
         QueueCommand::Retry(meant) => change_all(client, meant, Some(false), &QueueChange::Retry),
         QueueCommand::Hold(meant) => change_all(client, meant, Some(false), &QueueChange::Hold),
         QueueCommand::Release(meant) => change_all(client, meant, Some(true), &QueueChange::Release),
         QueueCommand::Redirect { id, from, to } => {
-            done(client, AdminCommand::QueueChange { id, change: QueueChange::Redirect { from, to } })
+            done(client, command::QueueChange { id, change: QueueChange::Redirect { from, to } })
         }
         QueueCommand::Limit { of, connections, per_minute, remove } => {
             let set = SendingLimitChange::Set { connections, per_minute };
             let change = if remove { SendingLimitChange::Remove } else { set };
-            done(client, AdminCommand::SendingLimit { of, change })
+            done(client, command::SendingLimit { of, change })
         }
-        QueueCommand::Limits(how) => match client.call(AdminCommand::SendingLimitList)? {
-            AdminReply::SendingLimits(items) => listing::sending_limits(&items, how),
-            _ => Err(unexpected()),
-        },
+        QueueCommand::Limits(how) => listing::sending_limits(&client.call(command::SendingLimitList)?, how),
         QueueCommand::Remove { meant, consent } => {
             let ids = find(client, meant, None, &QueueChange::Remove)?;
             let what = if let [id] = &ids[..] { id.clone() } else { format!("{} messages", ids.len()) };
@@ -46,9 +143,8 @@ pub fn run(client: &mut Client, command: QueueCommand) -> Result<Exit, Failure> 
 }
 
 fn list(client: &mut Client, filter: &QueueFilter) -> Result<Vec<QueueItem>, Failure> {
-    let ask = |page| AdminCommand::QueueList { page, filter: filter.clone() };
-    let take = |reply| if let AdminReply::Queue(items) = reply { Some(items) } else { None };
-    Ok(client.list(ask, take, |item| item.id.clone())?)
+    let ask = |page| command::QueueList { page, filter: filter.clone() };
+    Ok(client.list(ask, |item| item.id.clone())?)
 }
 
 /// The ids of the messages that are meant.
@@ -89,9 +185,9 @@ fn change(client: &mut Client, ids: Vec<String>, change: &QueueChange) -> Result
     let mut refused = None;
     let mut changed = 0_usize;
     for id in ids {
-        match client.call(AdminCommand::QueueChange { id, change: change.clone() }) {
+        match client.call(command::QueueChange { id, change: change.clone() }) {
             Ok(_) => changed += 1,
-            Err(error @ ClientError::Node(AdminError::Refused(_))) if many > 1 => {
+            Err(error) if error.is_refusal() && many > 1 => {
                 eprintln!("{error}");
                 refused = Some(error);
             }

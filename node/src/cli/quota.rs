@@ -1,18 +1,70 @@
 //! `quota …`
 
-use super::arguments::{Listing, QuotaCommand};
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing;
-use super::run::{done, unexpected};
-use node_server::admin::{AdminCommand, AdminReply, Client, QuotaChange};
+use super::run::done;
+use clap::{ArgGroup, Subcommand};
+use mail_api::admin::command;
+use node_server::admin::Client;
+
+const EXAMPLES: &str = "\
+Examples:
+  mailnode quota set default 5G                    per account
+  mailnode quota set example.net 20G               per account in this domain
+  mailnode quota set ann@example.org 50G --messages 500000
+  mailnode quota set ann@example.org --unlimited";
+
+/// `quota …`
+#[derive(Debug, Subcommand)]
+pub enum QuotaCommand {
+    /// Set a per-account quota; the most specific quota applies
+    #[command(after_help = EXAMPLES)]
+    #[command(override_usage = "mailnode quota set [OPTIONS] <SCOPE> <SIZE|--messages <MESSAGES>|--unlimited>")]
+    #[command(group(ArgGroup::new("limit").required(true).multiple(true).args(["size", "messages", "unlimited"])))]
+    Set {
+        /// Account address, domain (applies to each of its accounts), or `default`
+        #[arg(value_name = "SCOPE")]
+        of: String,
+        /// Maximum total size of messages, such as 500M, 5G or 1T; 0 means no limit
+        #[arg(value_parser = parse_size)]
+        size: Option<u64>,
+        /// Maximum number of messages; 0 means no limit
+        #[arg(long)]
+        messages: Option<u64>,
+        /// Set no limit, overriding the domain and default quotas
+        #[arg(long, conflicts_with_all = ["size", "messages"])]
+        unlimited: bool,
+    },
+    /// Remove a quota, so that the domain or default quota applies
+    Remove {
+        /// Account address, domain, or `default`
+        #[arg(value_name = "SCOPE")]
+        of: String,
+    },
+    /// Show a quota and current usage
+    Show {
+        /// Account address, domain, or `default`
+        #[arg(value_name = "SCOPE")]
+        of: String,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// List all configured quotas
+    List(Listing),
+}
+
+fn parse_size(text: &str) -> Result<u64, &'static str> {
+    mail::units::bytes(text).ok_or("expected a size such as 500M or 5G; the units are K, M, G and T")
+}
 
 pub fn run(client: &mut Client, command: QuotaCommand) -> Result<Exit, Failure> {
     match command {
         QuotaCommand::Set { of, size, messages, unlimited: _ } => {
             // As in Dovecot, 0 is no limit.
             let limit = |given: Option<u64>| given.filter(|limit| *limit > 0);
-            let change = QuotaChange::Set { bytes: limit(size), messages: limit(messages) };
-            done(client, AdminCommand::Quota { of, change })?;
+            done(client, command::QuotaSet { of, bytes: limit(size), messages: limit(messages) })?;
             match (size, messages) {
                 (Some(0), Some(0)) => listing::print("0 means no limit on the size and number of messages\n"),
                 (Some(0), _) => listing::print("0 means no limit on the total size\n"),
@@ -20,17 +72,8 @@ pub fn run(client: &mut Client, command: QuotaCommand) -> Result<Exit, Failure> 
                 _ => Ok(Exit::Done),
             }
         }
-        QuotaCommand::Remove { of } => done(client, AdminCommand::Quota { of, change: QuotaChange::Remove }),
-        QuotaCommand::Show { of, listing: how } => {
-            show(client, AdminCommand::Quota { of, change: QuotaChange::Show }, how)
-        }
-        QuotaCommand::List(how) => show(client, AdminCommand::QuotaList, how),
-    }
-}
-
-fn show(client: &mut Client, command: AdminCommand, how: Listing) -> Result<Exit, Failure> {
-    match client.call(command)? {
-        AdminReply::Quotas(items) => listing::quotas(&items, how),
-        _ => Err(unexpected()),
+        QuotaCommand::Remove { of } => done(client, command::QuotaRemove { of }),
+        QuotaCommand::Show { of, listing: how } => listing::quotas(&client.call(command::QuotaShow { of })?, how),
+        QuotaCommand::List(how) => listing::quotas(&client.call(command::QuotaList)?, how),
     }
 }

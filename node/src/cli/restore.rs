@@ -1,13 +1,14 @@
 //! `restore`: everything into an empty data directory, or one account into the running cluster.
 
-use super::arguments::{Listing, RestoreArguments};
-use super::backup_access::{self, here, in_file, on_node};
+use super::arguments::Listing;
+use super::backup_access::{self, AccessOptions, here, in_file, on_node, target};
 use super::exit::{Exit, Failure, tell};
 use super::listing::{json, print};
-use super::run::unexpected;
 use super::status::count;
+use super::time::parse_time;
+use clap::Args;
 use cluster::{Clock, SystemClock};
-use mail_api::admin::{AccountRestore, BackupAccess, BackupCommand, BackupReply, RestoreOptions, RestoreReport};
+use mail_api::admin::{AccountRestore, BackupAccess, RestoreOptions, RestoreReport, command};
 use mail_operations::backup::{BackupError, Repository, RestorePoint, restore_cluster};
 use node_server::backup::SCRATCH;
 use node_server::backup::restoring::{Restoring, is_vacant};
@@ -18,6 +19,39 @@ use std::path::Path;
 use std::sync::Arc;
 use storage::{Options, Store};
 
+pub const RESTORE_HELP: &str = "\
+Without --account, fills an empty data directory. The result is a cluster of one node, with its
+queue on hold and its backup paused.
+With --account, adds to the running cluster the mail that the account lacks: what it had at --at,
+or else at any time in the backup. Nothing is removed or overwritten.
+
+Examples:
+  mailnode restore /mnt/backup/mail --key-file backup.key
+  mailnode restore /mnt/backup/mail --account ann@example.org --at \"2027-01-31 14:30\"";
+
+#[derive(Debug, Args)]
+pub struct RestoreArguments {
+    /// Directory, or s3://BUCKET[/PREFIX]
+    #[arg(value_parser = target)]
+    pub target: String,
+    #[command(flatten)]
+    pub access: AccessOptions,
+    /// Moment to restore: an age (2h, 3d), a local time, or RFC 3339
+    #[arg(long, value_name = "TIME", value_parser = parse_time)]
+    pub at: Option<u64>,
+    /// Restore only this account, into the running cluster
+    #[arg(long, value_name = "ADDRESS")]
+    pub account: Option<String>,
+    /// With --account, only count what is missing
+    #[arg(long, requires = "account")]
+    pub dry_run: bool,
+    /// Restore what is readable of a damaged backup; the exit code is 1 if damage was met
+    #[arg(long)]
+    pub skip_damaged: bool,
+    #[command(flatten)]
+    pub listing: Listing,
+}
+
 pub fn run(data: &Path, arguments: RestoreArguments) -> Result<Exit, Failure> {
     let RestoreArguments { target, access, at, account, dry_run, skip_damaged, listing } = arguments;
     if let Some(at) = at.filter(|at| *at > SystemClock.now()) {
@@ -25,8 +59,8 @@ pub fn run(data: &Path, arguments: RestoreArguments) -> Result<Exit, Failure> {
     }
     let (access, options) = (backup_access::read(target, access)?, RestoreOptions { at, skip_damaged });
     let Some(address) = account else { return everything(data, &access, options, listing) };
-    let command = BackupCommand::RestoreAccount { access, request: AccountRestore { address, options, dry_run } };
-    let BackupReply::Restored(report) = on_node(data, command)? else { return Err(unexpected()) };
+    let command = command::BackupRestore { access, request: AccountRestore { address, options, dry_run } };
+    let report = on_node(data, command)?;
     let parts = [
         (report.accounts > 0).then(|| "the account".to_owned()),
         Some(count(report.messages, "message", "messages")),
@@ -59,7 +93,7 @@ fn everything(data: &Path, access: &BackupAccess, options: RestoreOptions, how: 
         }
         restoring.finish()?;
         filled.map_err(|error| match error {
-            BackupError::Unavailable(reason) => {
+            BackupError::Target(reason) | BackupError::Unavailable(reason) => {
                 BackupError::Unavailable(format!("nothing was restored into {}: {reason}", data.display()))
             }
             other => other,

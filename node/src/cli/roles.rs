@@ -1,42 +1,110 @@
 //! `account role`, `api-token` and `audit`: who may administer, and what they did.
 
-use super::arguments::{ApiTokenCommand, AuditArguments, RoleArguments};
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing::{json, print, show};
-use super::run::unexpected;
-use mail_api::admin::{self as api, ApiTokenItem, AuditItem, AuditQuery, Role};
-use node_server::admin::{AdminCommand, AdminReply, Client, some_of};
+use super::run::done;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use clap::{Args, Subcommand};
+use mail_api::admin::{ApiTokenItem, AuditItem, AuditQuery, Role, RoleName, command};
+use node_server::admin::{Client, some_of};
+use std::time::Duration;
+
+/// `account role`
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  mailnode account role ann@example.org help-desk\n  \
+    mailnode account role ben@example.org domain-admin --domain example.org")]
+pub struct RoleArguments {
+    /// Account address
+    pub address: String,
+    /// New role
+    #[arg(value_parser = role_name(), required_unless_present = "remove")]
+    pub role: Option<RoleName>,
+    /// Domain of a domain-admin; repeat for several
+    #[arg(long = "domain", value_name = "DOMAIN", required_if_eq("role", "domain-admin"))]
+    pub domains: Vec<String>,
+    /// Make the account a plain user
+    #[arg(long, conflicts_with_all = ["role", "domains"])]
+    pub remove: bool,
+}
+
+/// `api-token`
+#[derive(Debug, Subcommand)]
+pub enum ApiTokenCommand {
+    /// Create a token and print it, once
+    #[command(after_help = "Examples:\n  mailnode api-token create monitoring --role read-only\n  \
+        mailnode api-token create shop --role domain-admin --domain shop.example --valid 30d")]
+    Create {
+        /// Name that identifies it in the audit log
+        name: String,
+        /// What it may do
+        #[arg(long, value_parser = role_name())]
+        role: RoleName,
+        /// Domain of a domain-admin; repeat for several
+        #[arg(long = "domain", value_name = "DOMAIN", required_if_eq("role", "domain-admin"))]
+        domains: Vec<String>,
+        /// Token lifetime, such as 12h, 30d or 2y
+        #[arg(long, value_name = "TIME", default_value = "90d", value_parser = validity)]
+        valid: Duration,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// List tokens, also expired ones
+    List(Listing),
+    /// Revoke a token on all nodes
+    Revoke {
+        /// Token name
+        name: String,
+    },
+}
+
+/// `audit`
+#[derive(Debug, Args)]
+pub struct AuditArguments {
+    /// Show only changes with this text in their actor, IP address or action
+    pub search: Option<String>,
+    /// Number of changes to show
+    #[arg(long, value_name = "COUNT", default_value_t = 50)]
+    pub limit: usize,
+    /// How it is shown
+    #[command(flatten)]
+    pub listing: Listing,
+}
+
+fn role_name() -> impl TypedValueParser<Value = RoleName> {
+    PossibleValuesParser::new(["admin", "domain-admin", "help-desk", "read-only"])
+        .try_map(|name| serde_json::from_value::<RoleName>(name.into()))
+}
+
+fn validity(text: &str) -> Result<std::time::Duration, &'static str> {
+    mail::units::duration(text).ok_or("expected a duration such as 12h or 90d")
+}
 
 pub fn set(client: &mut Client, arguments: RoleArguments) -> Result<Exit, Failure> {
     let RoleArguments { address, role, domains, remove } = arguments;
     let role = role.filter(|_| !remove).map(|name| Role { name, domains });
-    super::address::change(client, AdminCommand::AccountRole { address, role })
+    super::address::change(client, command::AccountRole { address, role })
 }
 
 pub fn api_token(client: &mut Client, command: ApiTokenCommand) -> Result<Exit, Failure> {
-    let mut call = |command| match client.call(AdminCommand::ApiToken(command))? {
-        AdminReply::ApiTokens(items) => Ok(items),
-        AdminReply::Done => Ok(Vec::new()),
-        _ => Err(unexpected()),
-    };
     match command {
         ApiTokenCommand::Create { name, role, domains, valid, listing } => {
             let (role, valid_seconds) = (Role { name: role, domains }, valid.as_secs());
-            let item =
-                call(api::ApiTokenCommand::Create { name, role, valid_seconds })?.pop().ok_or_else(unexpected)?;
+            let [item] = client.call(command::ApiTokenCreate { name, role, valid_seconds })?;
             if listing.json {
                 return json(&item);
             }
             eprintln!("valid until {}; the token is not shown again", item.expires);
-            print(&(item.secret.ok_or_else(unexpected)? + "\n"))
+            print(&(item.secret.unwrap_or_default() + "\n"))
         }
         ApiTokenCommand::List(how) => {
             let row = |item: &ApiTokenItem| {
                 vec![item.name.clone(), item.expires.clone(), item.created_by.clone(), item.role.to_string()]
             };
-            show(&call(api::ApiTokenCommand::List)?, how, &["NAME", "EXPIRES", "CREATED BY", "ROLE"], row)
+            show(&client.call(command::ApiTokenList)?, how, &["NAME", "EXPIRES", "CREATED BY", "ROLE"], row)
         }
-        ApiTokenCommand::Revoke { name } => call(api::ApiTokenCommand::Revoke { name }).map(|_| Exit::Done),
+        ApiTokenCommand::Revoke { name } => done(client, command::ApiTokenRevoke { name }),
     }
 }
 
@@ -44,7 +112,7 @@ pub fn audit(client: &mut Client, arguments: &AuditArguments) -> Result<Exit, Fa
     let (mut items, mut cursor) = (Vec::new(), None);
     while items.len() < arguments.limit {
         let query = AuditQuery { search: arguments.search.clone(), cursor, limit: arguments.limit - items.len() };
-        let AdminReply::Audit(page) = client.call(AdminCommand::Audit(query))? else { return Err(unexpected()) };
+        let page = client.call(command::Audit(query))?;
         if !page.unavailable.is_empty() {
             eprintln!("changes may be missing: no quorum in {}", some_of(&page.unavailable));
         }

@@ -1,17 +1,18 @@
 //! Carries out a command against a running node and shows what came back.
 
-use super::arguments::{
-    AccountCommand, Command, DomainCommand, ImportKind, Listing, PasswordSource, ReportsCommand, SieveCommand,
-};
+use super::account::AccountCommand;
+use super::arguments::{Command, Listing, PasswordSource, ReportsCommand};
 use super::exit::{Exit, Failure};
+use super::personal::ImportKind;
+use super::sieve::SieveCommand;
 use super::{
-    access, address, consent, export, group, identity, import, listing, mail, members, password, queue, quota,
-    sieve_global, status, waiting,
+    access, address, export, group, identity, import, listing, mail, members, password, queue, quota, sieve_global,
+    status,
 };
 use ::mail::auth::passwords::strength::{self, Weak};
 use ::mail::directory::login_name;
-use mail_api::admin::AddressCommand;
-use node_server::admin::{AdminCommand, AdminReply, Client, ClientError, some_of};
+use mail_api::admin::{self, command};
+use node_server::admin::{Client, ClientError};
 use std::io::{self, IsTerminal};
 use std::path::Path;
 use std::time::Duration;
@@ -41,19 +42,19 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
     }
     let mut client = Client::connect(data)?;
     match command {
-        Command::Domain(command) => domain(&mut client, command),
+        Command::Domain(command) => super::domain::run(&mut client, command),
         Command::Dns { domain, check, listing: how } => identity::dns(&mut client, domain, check, how),
-        Command::Account(command) => account(&mut client, command),
+        Command::Account(command) => super::account::run(&mut client, command),
         Command::Group(command) => group::run(&mut client, command),
         Command::Quota(command) => quota::run(&mut client, command),
-        Command::Undelete(arguments) => super::undelete::run(&mut client, &arguments),
+        Command::Undelete(arguments) => super::undelete::run(data, &mut client, &arguments),
         Command::Session(command) => access::session(&mut client, command),
         Command::AppPassword(command) => access::app_password(&mut client, command),
         Command::Passkey(command) => access::passkey(&mut client, command),
         Command::SecondFactor(command) => access::second_factor(&mut client, command),
         Command::Alias(command) => address::alias(&mut client, command),
         Command::CatchAll { domain, target, off: _ } => {
-            address::change(&mut client, AdminCommand::CatchAll { domain, target })
+            address::change(&mut client, command::CatchAll { domain, target })
         }
         Command::Status { listing: how, watch: false, jobs } => status(&mut client, how, jobs),
         Command::Status { listing: how, watch: true, .. } => watch(data, how),
@@ -88,32 +89,20 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
 }
 
 fn status(client: &mut Client, how: Listing, lists_jobs: bool) -> Result<Exit, Failure> {
-    match client.call(AdminCommand::Status)? {
-        AdminReply::Status(report) if lists_jobs => status::show_jobs(&report.jobs, how),
-        AdminReply::Status(report) => status::show(&report, how),
-        _ => Err(unexpected()),
-    }
+    let report = client.call(command::Status)?;
+    if lists_jobs { status::show_jobs(&report.jobs, how) } else { status::show(&report, how) }
 }
 
 fn trace(client: &mut Client, about: String, how: Listing) -> Result<Exit, Failure> {
-    match client.call(AdminCommand::Trace { about })? {
-        AdminReply::Trace(report) => listing::trace(&report, how),
-        _ => Err(unexpected()),
-    }
+    listing::trace(&client.call(command::Trace { about })?, how)
 }
 
 fn sieve_errors(client: &mut Client, address: String, how: Listing) -> Result<Exit, Failure> {
-    match client.call(AdminCommand::SieveFailures { address })? {
-        AdminReply::SieveFailures(failures) => listing::sieve_failures(&failures, how),
-        _ => Err(unexpected()),
-    }
+    listing::sieve_failures(&client.call(command::SieveFailures { address })?, how)
 }
 
 fn reports(client: &mut Client, domain: Option<String>, how: Listing) -> Result<Exit, Failure> {
-    match client.call(AdminCommand::ReportList { domain })? {
-        AdminReply::Reports(reports) => listing::reports(&reports, how),
-        _ => Err(unexpected()),
-    }
+    listing::reports(&client.call(command::ReportList { domain })?, how)
 }
 
 /// Shows it until it is interrupted; a node that does not answer is asked again.
@@ -134,93 +123,13 @@ fn watch(data: &Path, how: Listing) -> Result<Exit, Failure> {
     }
 }
 
-fn domain(client: &mut Client, command: DomainCommand) -> Result<Exit, Failure> {
-    match command {
-        DomainCommand::Add { name } => done(client, AdminCommand::DomainAdd { name }),
-        DomainCommand::Remove { name } => done(client, AdminCommand::DomainRemove { name }),
-        DomainCommand::Alias { domain, target, off: _ } => {
-            address::change(client, AdminCommand::Address(AddressCommand::DomainAlias { domain, target }))
-        }
-        DomainCommand::Dkim(command) => identity::dkim(client, command),
-        DomainCommand::List(how) => {
-            let take = |reply| if let AdminReply::Domains(items) = reply { Some(items) } else { None };
-            let items = client.list(AdminCommand::DomainList, take, |item| item.name.clone())?;
-            listing::domains(&items, how)
-        }
-    }
+/// On a connection of its own: the node closes one that is idle while a secret is typed or a pipe is read.
+pub(super) fn call<C: admin::Command>(data: &Path, command: C) -> Result<C::Reply, Failure> {
+    Ok(Client::connect(data)?.call(command)?)
 }
 
-fn account(client: &mut Client, command: AccountCommand) -> Result<Exit, Failure> {
-    match command {
-        AccountCommand::Add { address, password, admin } => {
-            let password = given(&address, &password)?;
-            let weakness = weakness(&address, password.as_deref());
-            with_password(client, AdminCommand::AccountAdd { address, password, admin }, weakness)
-        }
-        AccountCommand::Password { address, password } => {
-            let password = given(&address, &password)?;
-            let weakness = weakness(&address, password.as_deref());
-            with_password(client, AdminCommand::AccountPassword { address, password }, weakness)
-        }
-        AccountCommand::Role(arguments) => super::roles::set(client, arguments),
-        AccountCommand::PasswordLink(arguments) => super::password_link::run(client, arguments),
-        AccountCommand::Access { address, valid } => {
-            let AdminReply::Password(password) =
-                client.call(AdminCommand::AccountAccess { address, valid_seconds: valid })?
-            else {
-                return Err(unexpected());
-            };
-            // Alone on its line, for scripts.
-            listing::print(&format!("{password}\n"))
-        }
-        // They are carried out before this is called.
-        AccountCommand::Import { .. } | AccountCommand::Export { .. } => Ok(Exit::Done),
-        AccountCommand::Disable { address } => done(client, AdminCommand::AccountEnable { address, enabled: false }),
-        AccountCommand::Enable { address } => {
-            address::change(client, AdminCommand::AccountEnable { address, enabled: true })
-        }
-        AccountCommand::Share { address, off } => done(client, AdminCommand::AccountShare { address, shared: !off }),
-        AccountCommand::Remove { address, consent, wait } => {
-            consent::ask(consent, &format!("{address} and all its mail will be removed."))?;
-            remove_account(client, address, wait)
-        }
-        AccountCommand::Show { address, listing } => super::send_as::show_account(client, address, listing),
-        AccountCommand::Address(command) => address::account(client, command),
-        AccountCommand::SendAs(command) => super::send_as::run(client, command),
-        AccountCommand::FromCheck { mode, listing } => super::send_as::from_check(client, mode, listing),
-        AccountCommand::List(how) => {
-            let take = |reply| if let AdminReply::Accounts(items) = reply { Some(items) } else { None };
-            let items = client.list(AdminCommand::AccountList, take, |item| item.address.clone())?;
-            listing::accounts(&items, how)
-        }
-    }
-}
-
-fn remove_account(client: &mut Client, address: String, wait: bool) -> Result<Exit, Failure> {
-    let AdminReply::Removed(removed) = client.call(AdminCommand::AccountRemove { address })? else {
-        return Err(unexpected());
-    };
-    if !removed.aliases.is_empty() {
-        listing::print(&format!("also removed aliases: {}\n", some_of(&removed.aliases)))?;
-    }
-    if !removed.still_there.is_empty() {
-        listing::print(&format!("still referenced by: {}\n", some_of(&removed.still_there)))?;
-    }
-    if wait { waiting::for_mail(client, &removed) } else { Ok(Exit::Done) }
-}
-
-pub(super) fn done(client: &mut Client, command: AdminCommand) -> Result<Exit, Failure> {
+pub(super) fn done(client: &mut Client, command: impl admin::Command) -> Result<Exit, Failure> {
     client.call(command)?;
-    Ok(Exit::Done)
-}
-
-fn with_password(client: &mut Client, command: AdminCommand, weakness: Option<Weak>) -> Result<Exit, Failure> {
-    if let AdminReply::Password(password) = client.call(command)? {
-        println!("password: {password}");
-    }
-    if let Some(weak) = weakness {
-        eprintln!("mailnode: warning: weak password accepted ({weak})");
-    }
     Ok(Exit::Done)
 }
 

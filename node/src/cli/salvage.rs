@@ -5,9 +5,9 @@ use super::arguments::{Consent, Listing};
 use super::consent;
 use super::exit::{Exit, Failure, tell};
 use super::listing::{print, show};
-use super::run::unexpected;
-use mail_api::admin::SetAsideItem;
-use node_server::admin::{AdminCommand, AdminReply, Client, some_of};
+use super::run::call;
+use mail_api::admin::{Salvaged, command};
+use node_server::admin::some_of;
 use std::path::Path;
 
 const CONSEQUENCE: &str = "Messages, queued mail and accounts that only this directory has will be added to the \
@@ -17,11 +17,9 @@ const INEXACT: &str = "It is unknown where this directory left the cluster's his
     mail that it queued over a week ago may be left in it.\n";
 
 pub(super) fn run(data: &Path, directory: &Path, consent: Consent) -> Result<Exit, Failure> {
-    let command = AdminCommand::ClusterSalvage { directory: std::path::absolute(directory)? };
+    let command = command::ClusterSalvage { directory: std::path::absolute(directory)? };
     consent::ask(consent, CONSEQUENCE)?;
-    let AdminReply::Salvaged { messages, is_inexact } = Client::connect(data)?.call(command)? else {
-        return Err(unexpected());
-    };
+    let Salvaged { messages, is_inexact } = call(data, command)?;
     if is_inexact {
         print(INEXACT)?;
     }
@@ -29,21 +27,15 @@ pub(super) fn run(data: &Path, directory: &Path, consent: Consent) -> Result<Exi
         "Messages that only it had: {messages}. They are being put back; see: mailnode cluster set-aside\n\
          Its other changes, such as flags, contacts, filters, passwords and settings, are not taken over.\n"
     ))?;
-    let damaged: usize = ask(data, None)?.iter().map(|item| item.damaged_files.len()).sum();
+    let damaged: usize =
+        call(data, command::SetAside { assign: None })?.iter().map(|item| item.damaged_files.len()).sum();
     let warning = format!("damaged messages: {damaged}; another data directory of that side may have sound copies");
     Ok(if damaged == 0 { Exit::Done } else { tell(&warning, Exit::Refused) })
 }
 
 /// `assign` is an owner, and the account that gets its mail.
 pub(super) fn set_aside(data: &Path, assign: Option<(String, String)>, how: Listing) -> Result<Exit, Failure> {
-    show(&ask(data, assign)?, how, &["OWNER", "MESSAGES", "DAMAGED"], |item| {
+    show(&call(data, command::SetAside { assign })?, how, &["OWNER", "MESSAGES", "DAMAGED"], |item| {
         vec![item.owner.clone(), item.messages.to_string(), some_of(&item.damaged_files)]
     })
-}
-
-fn ask(data: &Path, assign: Option<(String, String)>) -> Result<Vec<SetAsideItem>, Failure> {
-    match Client::connect(data)?.call(AdminCommand::SetAside { assign })? {
-        AdminReply::SetAside(items) => Ok(items),
-        _ => Err(unexpected()),
-    }
 }

@@ -1,20 +1,67 @@
 //! `account send-as …`, `account from-check`, and `account show`, which includes the send-as entries.
 
-use super::arguments::{FromCheckMode, Listing, SendAsCommand};
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing;
-use super::run::{done, unexpected};
-use mail_api::admin::AccountDetails;
-use node_server::admin::{AdminCommand, AdminReply, Client};
+use super::run::done;
+use clap::{Subcommand, ValueEnum};
+use mail_api::admin::{AccountDetails, command};
+use node_server::admin::Client;
 use node_server::terminal::table;
+
+const EXAMPLE: &str = "\
+An account can always send as its own address and as aliases that lead to it.
+A domain includes the addresses of other accounts in it, but no subdomains.
+It does not have to be local.
+
+Examples:
+  mailnode account send-as add printer@example.org scanner@example.org
+  mailnode account send-as add shop@example.org @shop.example";
+
+/// `account send-as …`
+#[derive(Debug, Subcommand)]
+pub enum SendAsCommand {
+    /// Allow addresses or whole domains in From and as the envelope sender
+    #[command(after_help = EXAMPLE)]
+    Add {
+        /// Account address
+        address: String,
+        /// Addresses, or @DOMAIN for all addresses of a domain
+        #[arg(required = true)]
+        senders: Vec<String>,
+    },
+    /// Remove addresses or domains from an account's list
+    Remove {
+        /// Account address
+        address: String,
+        /// Entries as shown by `account send-as list`
+        #[arg(required = true)]
+        senders: Vec<String>,
+    },
+    /// List the additional addresses and domains that an account may send as
+    List {
+        /// Account address
+        address: String,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
+}
+
+/// What SMTP submission does with a `From` address that the account may not use.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+pub enum FromCheckMode {
+    /// Reject the message
+    Enforce,
+    /// Accept the message and log a warning
+    Log,
+}
 
 pub fn run(client: &mut Client, command: SendAsCommand) -> Result<Exit, Failure> {
     match command {
-        SendAsCommand::Add { address, senders } => {
-            done(client, AdminCommand::AccountSendAs { address, senders, add: true })
-        }
+        SendAsCommand::Add { address, senders } => done(client, command::AccountSendAs { address, senders, add: true }),
         SendAsCommand::Remove { address, senders } => {
-            done(client, AdminCommand::AccountSendAs { address, senders, add: false })
+            done(client, command::AccountSendAs { address, senders, add: false })
         }
         SendAsCommand::List { address, listing: how } => {
             let senders = details(client, address)?.send_as;
@@ -28,9 +75,7 @@ pub fn run(client: &mut Client, command: SendAsCommand) -> Result<Exit, Failure>
 
 pub fn from_check(client: &mut Client, mode: Option<FromCheckMode>, how: Listing) -> Result<Exit, Failure> {
     let enforce = mode.map(|mode| mode == FromCheckMode::Enforce);
-    let AdminReply::FromCheck(mode) = client.call(AdminCommand::FromCheck { enforce })? else {
-        return Err(unexpected());
-    };
+    let mode = client.call(command::FromCheck { enforce })?;
     if how.json { listing::json(&serde_json::json!({ "mode": mode })) } else { listing::print(&(mode + "\n")) }
 }
 
@@ -59,8 +104,5 @@ pub fn show_account(client: &mut Client, address: String, how: Listing) -> Resul
 }
 
 fn details(client: &mut Client, address: String) -> Result<AccountDetails, Failure> {
-    match client.call(AdminCommand::AccountShow { address })? {
-        AdminReply::Account(details) => Ok(details),
-        _ => Err(unexpected()),
-    }
+    Ok(client.call(command::AccountShow { address })?)
 }

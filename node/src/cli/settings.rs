@@ -1,29 +1,100 @@
 //! `settings …`
 
-use super::arguments::{ChangeOptions, Listing, SettingsCommand};
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing::{json, print, print_raw, show};
-use super::run::unexpected;
+use super::run::call;
+use clap::{Args, Subcommand};
 use mail::settings::Kind;
 use mail_api::admin::{
-    self, SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsEdit,
-    SettingsReply,
+    SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsEdit, command,
 };
-use node_server::admin::{AdminCommand, AdminReply, Client};
 use node_server::config::{login_item, read_logins, read_shared, shared_setting};
 use node_server::limits::SMALL_FILE_BYTES_MAX;
 use node_server::terminal::table;
 use node_server::text_file::{self, Text};
 use std::io::{self, IsTerminal};
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+const SET_HELP: &str = "\
+Names and values are those of the flags; `settings list` shows all names.
+The values replace the whole of a list. Logins are read from the named file and stored.
+
+Examples:
+  mailnode settings set greylist true
+  mailnode settings set dnsbl zen.spamhaus.org bl.spamcop.net
+  mailnode settings set relay smtp.example.net:587
+  mailnode settings set relay-login ./login.txt
+  mailnode settings set alert-webhook - < url.txt";
+
+/// `settings …`
+#[derive(Debug, Subcommand)]
+pub enum SettingsCommand {
+    /// List the values in force on this node, their sources, and the overrides of other nodes
+    List(Listing),
+    /// Change a setting on all nodes, without a restart
+    #[command(after_help = SET_HELP)]
+    Set {
+        /// Setting name
+        name: String,
+        /// The value, or the items of a list; "-" reads them, or a login, from standard input
+        #[arg(required = true)]
+        values: Vec<String>,
+        /// Confirmation and output format
+        #[command(flatten)]
+        options: ChangeOptions,
+    },
+    /// Return settings to their defaults
+    Unset {
+        /// Setting names
+        #[arg(required = true)]
+        names: Vec<String>,
+        /// Confirmation and output format
+        #[command(flatten)]
+        options: ChangeOptions,
+    },
+    /// Print the cluster's settings as TOML, with placeholders for secrets
+    Export,
+    /// Check a file and show what `settings apply` would change
+    Diff {
+        /// TOML file, as written by `settings export`
+        file: PathBuf,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Replace all settings by those of a file, atomically; settings that it lacks are unset
+    Apply {
+        /// TOML file, as written by `settings export`
+        file: PathBuf,
+        /// Confirmation and output format
+        #[command(flatten)]
+        options: ChangeOptions,
+    },
+    /// Show the latest changes, newest first
+    History(Listing),
+}
+
+/// Options of the commands that change settings.
+#[derive(Debug, Args)]
+pub struct ChangeOptions {
+    /// Confirm a shorter undelete-retention, an empty file, or keeping the login for another relay
+    #[arg(long)]
+    pub yes: bool,
+    /// Output format
+    #[command(flatten)]
+    pub listing: Listing,
+}
 
 pub fn run(data: &Path, command: SettingsCommand) -> Result<Exit, Failure> {
     let edit = |values, replace, ChangeOptions { yes, listing }| {
         change(data, SettingsEdit { values, replace, dry_run: false, confirmed: yes }, listing)
     };
     match command {
-        SettingsCommand::List(how) => show(&list(data)?, how, &["NAME", "VALUE", "SOURCE", "OVERRIDES"], row),
-        SettingsCommand::Export => print_raw(&exported(&list(data)?)),
+        SettingsCommand::List(how) => {
+            show(&call(data, command::SettingsList)?, how, &["NAME", "VALUE", "SOURCE", "OVERRIDES"], row)
+        }
+        SettingsCommand::Export => print_raw(&exported(&call(data, command::SettingsList)?)),
         SettingsCommand::History(how) => history(data, how),
         SettingsCommand::Set { name, values, options } => edit(typed(name, values)?, false, options),
         SettingsCommand::Unset { names, options } => {
@@ -87,18 +158,6 @@ fn in_file(path: &Path) -> io::Result<SettingTexts> {
     Ok(values)
 }
 
-fn call(data: &Path, command: admin::SettingsCommand) -> Result<SettingsReply, Failure> {
-    match Client::connect(data)?.call(AdminCommand::Settings(command))? {
-        AdminReply::Settings(reply) => Ok(reply),
-        _ => Err(unexpected()),
-    }
-}
-
-fn list(data: &Path) -> Result<Vec<SettingItem>, Failure> {
-    let SettingsReply::List(items) = call(data, admin::SettingsCommand::List)? else { return Err(unexpected()) };
-    Ok(items)
-}
-
 fn row(item: &SettingItem) -> Vec<String> {
     let is_hidden = item.source != SettingSource::Cluster && !item.cluster.is_empty();
     let hidden = if is_hidden { format!(" (cluster: {})", cell(&item.cluster)) } else { String::new() };
@@ -131,8 +190,7 @@ fn exported(items: &[SettingItem]) -> String {
 }
 
 fn change(data: &Path, edit: SettingsEdit, how: Listing) -> Result<Exit, Failure> {
-    let reply = call(data, admin::SettingsCommand::Change(edit))?;
-    let SettingsReply::Changed(outcome) = reply else { return Err(unexpected()) };
+    let outcome = call(data, command::SettingsChange(edit))?;
     if how.json {
         return json(&outcome);
     }
@@ -152,7 +210,7 @@ fn lines(change: &SettingChange) -> impl Iterator<Item = String> {
 }
 
 fn history(data: &Path, how: Listing) -> Result<Exit, Failure> {
-    let SettingsReply::History(all) = call(data, admin::SettingsCommand::History)? else { return Err(unexpected()) };
+    let all = call(data, command::SettingsHistory)?;
     if how.json {
         return json(&all);
     }

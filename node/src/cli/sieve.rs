@@ -1,8 +1,11 @@
 //! `sieve`: errors of a script, and what it does with a message. Needs no running node.
 
+use super::arguments::Listing;
 use super::exit::{Exit, Failure, tell};
 use super::listing::print;
+use super::sieve_global::{GLOBAL_HELP, GlobalCommand};
 use chrono::Local;
+use clap::Subcommand;
 use node_server::limits::SIEVE_MESSAGE_BYTES_MAX;
 use protocols::address::Address;
 use protocols::limits::managesieve::SCRIPT_BYTES_MAX;
@@ -11,6 +14,47 @@ use protocols::sieve::{Account, Library, Occasion, Script, compile_new, run};
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
+
+/// `sieve …`
+#[derive(Debug, Subcommand)]
+pub enum SieveCommand {
+    /// Check a script for errors
+    #[command(
+        after_help = "The exit code is 1 when the script has errors.\nExample:\n  mailnode sieve check rules.sieve"
+    )]
+    Check {
+        /// Script file
+        script: PathBuf,
+    },
+    /// Trace a script against a message without storing or sending anything
+    #[command(
+        after_help = "Assumes that every mailbox exists, no message is a duplicate,\nand there are no contacts or annotations.\n\
+        Included scripts are read from the script's directory, as NAME or NAME.sieve.\nExample:\n  mailnode sieve test rules.sieve message.eml --from ann@example.net"
+    )]
+    Test {
+        /// Script file
+        script: PathBuf,
+        /// Message file (RFC 5322)
+        message: PathBuf,
+        /// Envelope sender, or "" for a bounce [default: the first address in From]
+        #[arg(long)]
+        from: Option<String>,
+        /// Envelope recipient and owner of the script [default: the first address in To]
+        #[arg(long)]
+        to: Option<String>,
+    },
+    /// Show the last runtime error of each of an account's scripts; affected messages went to the inbox
+    Errors {
+        /// Account address
+        address: String,
+        /// How they are shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Manage global scripts, which apply to all accounts
+    #[command(subcommand, after_help = GLOBAL_HELP)]
+    Global(GlobalCommand),
+}
 
 /// Shows the errors of a script.
 pub(super) fn check(script: &Path) -> Exit {

@@ -1,22 +1,55 @@
 //! `sieve global …`
 
-use super::arguments::{GlobalCommand, Listing};
+use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing::{json, print, print_raw};
-use super::run::{done, unexpected};
+use super::run::done;
 use super::sieve::read;
+use clap::Subcommand;
 use mail::scripts::global::GLOBAL_SCRIPT_BYTES_MAX;
-use node_server::admin::{AdminCommand, AdminReply, Client};
+use mail_api::admin::command;
+use node_server::admin::Client;
 use std::collections::BTreeMap;
 use std::io;
+use std::path::PathBuf;
+
+pub const GLOBAL_HELP: &str = "\
+The scripts named `before` and `after` run for every message,
+before and after the recipient's own script.
+Other scripts run only when included: include :global \"NAME\";";
+
+/// `sieve global …`
+#[derive(Debug, Subcommand)]
+pub enum GlobalCommand {
+    /// Create or replace a global script
+    #[command(after_help = "Example:\n  mailnode sieve global set before rules.sieve")]
+    Set {
+        /// Script name
+        name: String,
+        /// Script file
+        script: PathBuf,
+    },
+    /// List global scripts
+    List(Listing),
+    /// Print a global script
+    Show {
+        /// Script name
+        name: String,
+    },
+    /// Remove a global script
+    Remove {
+        /// Script name
+        name: String,
+    },
+}
 
 pub fn run(client: &mut Client, command: GlobalCommand) -> Result<Exit, Failure> {
     match command {
         GlobalCommand::Set { name, script } => {
             let text = String::from_utf8(read(&script, GLOBAL_SCRIPT_BYTES_MAX as u64)?).map_err(io::Error::other)?;
-            done(client, AdminCommand::SieveSet { name, text: Some(text) })
+            done(client, command::SieveSet { name, text: Some(text) })
         }
-        GlobalCommand::Remove { name } => done(client, AdminCommand::SieveSet { name, text: None }),
+        GlobalCommand::Remove { name } => done(client, command::SieveSet { name, text: None }),
         GlobalCommand::List(Listing { json: true }) => json(&scripts(client)?),
         GlobalCommand::List(_) => print(&scripts(client)?.into_keys().map(|name| name + "\n").collect::<String>()),
         GlobalCommand::Show { name } => match scripts(client)?.remove(&name) {
@@ -27,8 +60,5 @@ pub fn run(client: &mut Client, command: GlobalCommand) -> Result<Exit, Failure>
 }
 
 fn scripts(client: &mut Client) -> Result<BTreeMap<String, String>, Failure> {
-    match client.call(AdminCommand::SieveList)? {
-        AdminReply::Scripts(scripts) => Ok(scripts),
-        _ => Err(unexpected()),
-    }
+    Ok(client.call(command::SieveList)?)
 }

@@ -2,6 +2,7 @@
 
 use chrono::{DateTime, Local, NaiveDate, NaiveDateTime, TimeZone};
 use cluster::{Clock, SystemClock};
+use mail::limits::admin::TOKEN_VALID_SECONDS_MAX;
 use model::UnixMillis;
 
 const EXPECTED: &str = "expected an age (2h, 3d), a local time (2027-01-31, \"2027-01-31 14:30\") or RFC 3339";
@@ -49,6 +50,20 @@ fn without_zone(text: &str) -> Option<NaiveDateTime> {
     with_time.or_else(|| NaiveDate::parse_from_str(&text, "%Y-%m-%d").ok()?.and_hms_opt(0, 0, 0))
 }
 
+/// In the largest unit that divides it.
+pub fn period(seconds: u64) -> String {
+    let units = [(86_400, "d"), (3_600, "h"), (60, "min")];
+    let (length, unit) = units.into_iter().find(|(length, _)| seconds.is_multiple_of(*length)).unwrap_or((1, "s"));
+    format!("{} {unit}", seconds / length)
+}
+
+/// A time with a unit, in seconds.
+pub fn parse_validity(text: &str) -> Result<u64, String> {
+    let expected =
+        || format!("expected a duration from 1m to {}d, such as 30m, 1h or 2d", TOKEN_VALID_SECONDS_MAX / 86_400);
+    mail::units::seconds(text).filter(|seconds| (60..=TOKEN_VALID_SECONDS_MAX).contains(seconds)).ok_or_else(expected)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -74,6 +89,18 @@ mod tests {
         }
         for text in ["", "5", "-2h", "yesterday", "2027-02-30", "2027-01-15 25:00", "1969-01-01", "100y"] {
             assert!(parse(text).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn tokens_are_good_for_a_time_with_a_unit() {
+        let seconds = |text: &str| parse_validity(text).ok();
+        assert_eq!(
+            [seconds("90s"), seconds("30m"), seconds("1h"), seconds("1w")].map(Option::unwrap),
+            [90, 1_800, 3_600, 604_800]
+        );
+        for text in ["", "h", "1", "1y", "59s", "31d", "-1h", "99999999999999999999d", "1ü"] {
+            assert!(parse_validity(text).is_err(), "{text}");
         }
     }
 }

@@ -1,19 +1,75 @@
 //! `undelete`: finds out whose mail is meant, and lists, restores or erases it page by page.
 
-use super::arguments::UndeleteArguments;
+use super::arguments::{Consent, Listing};
 use super::exit::{Exit, Failure};
-use super::run::unexpected;
+use super::time::parse_time;
 use super::{consent, listing};
+use clap::Args;
+use mail_api::admin::{Command, command};
 use mail_api::undelete::{AddressOwners, DeletedMessage, DeletedPage, RetainedAccount, Selection, UndeleteAction};
-use node_server::admin::{AdminCommand, AdminError, AdminReply, Client, ClientError};
+use node_server::admin::{AdminError, Client, ClientError};
 use serde_json::json;
+use std::path::Path;
 use std::time::Duration;
+
+pub const HELP: &str = "\
+Messages return to their folders with their flags, under new UIDs.
+A removed account is created again, with a new password.
+
+Examples:
+  mailnode undelete ann@example.org --list
+  mailnode undelete ann@example.org --folder INBOX --since 2h
+  mailnode undelete ann@example.org --purge
+  mailnode undelete --retention 30d";
+
+/// `undelete …`
+#[derive(Debug, Args)]
+pub struct UndeleteArguments {
+    /// Address of an existing or removed account
+    #[arg(required_unless_present_any = ["retention", "list"])]
+    pub address: Option<String>,
+    /// Only mail from this folder and its subfolders
+    #[arg(long)]
+    pub folder: Option<String>,
+    /// Only mail deleted since then: 2h, 3d, 2027-01-31 or RFC 3339
+    #[arg(long, value_name = "TIME", value_parser = parse_time)]
+    pub since: Option<u64>,
+    /// Only this message from --list; can be repeated
+    #[arg(long)]
+    pub id: Vec<String>,
+    /// List the mail instead of restoring it; without ADDRESS, the removed accounts
+    #[arg(long, conflicts_with = "purge")]
+    pub list: bool,
+    /// Erase the mail for good instead of restoring it
+    #[arg(long)]
+    pub purge: bool,
+    /// Use the mail of this removed account, which had the address before
+    #[arg(long, value_name = "ID")]
+    pub removed: Option<u64>,
+    /// Restore a removed account under another address
+    #[arg(long, value_name = "ADDRESS", conflicts_with_all = ["list", "purge"])]
+    pub into: Option<String>,
+    /// Show or set how long deleted mail is kept; 0 is off [default: 14d]
+    #[arg(long, value_name = "TIME", value_parser = parse_retention)]
+    #[arg(conflicts_with_all = ["address", "folder", "since", "id", "list", "purge", "removed", "into"])]
+    pub retention: Option<Option<u64>>,
+    /// Confirmation
+    #[command(flatten)]
+    pub consent: Consent,
+    /// How the result is shown
+    #[command(flatten)]
+    pub listing: Listing,
+}
+
+fn parse_retention(text: &str) -> Result<u64, String> {
+    mail::units::seconds(text).ok_or_else(|| "expected a time such as 14d or 12h, or 0".to_owned())
+}
 
 const DAY_SECONDS: u64 = 24 * 3600;
 
-pub fn run(client: &mut Client, arguments: &UndeleteArguments) -> Result<Exit, Failure> {
+pub fn run(data: &Path, client: &mut Client, arguments: &UndeleteArguments) -> Result<Exit, Failure> {
     let Some(address) = &arguments.address else {
-        return if arguments.list { removed_accounts(client, arguments) } else { retention(client, arguments) };
+        return if arguments.list { removed_accounts(client, arguments) } else { retention(data, client, arguments) };
     };
     let owners = owners(client, address)?;
     let mut removed = owners.removed.iter().map(|(id, _)| Some(*id));
@@ -26,7 +82,7 @@ pub fn run(client: &mut Client, arguments: &UndeleteArguments) -> Result<Exit, F
     };
     let Some(source) = sources.first().copied() else {
         let reason = format!("{address}: no such account, and no removed one is retained; see: mailnode account list");
-        return Err(ClientError::Node(AdminError::Refused(reason)).into());
+        return Err(ClientError::Node(AdminError::refused(reason)).into());
     };
     for (id, at) in owners.removed.iter().filter(|(id, _)| !sources.contains(&Some(*id))) {
         eprintln!("mailnode: note: an account with this address was removed at {at}; for its mail add --removed {id}");
@@ -75,12 +131,10 @@ impl Undelete<'_> {
             let (address, new_address) = (self.address.to_owned(), into.clone());
             // A listing rejects a malformed selection before anything is created.
             self.page(Some(removed), &UndeleteAction::List, None)?;
-            let reply = self.client.call(AdminCommand::UndeleteAccount { address, removed, new_address })?;
-            let AdminReply::Password(new) = reply else { return Err(unexpected()) };
-            if !self.arguments.listing.json {
+            password = self.client.call(command::UndeleteAccount { address, removed, new_address })?;
+            if let Some(new) = password.as_ref().filter(|_| !self.arguments.listing.json) {
                 listing::print(&format!("created {into}\npassword: {new}\n"))?;
             }
-            password = Some(new);
         }
         let done = self.all_pages(removed, &UndeleteAction::Restore(into));
         if let (Some(id), Some(_), Err(_)) = (removed, &password, &done) {
@@ -129,46 +183,24 @@ impl Undelete<'_> {
         let ids = (!id.is_empty()).then(|| id.clone());
         let selection = Selection { folder: folder.clone(), since: *since, ids, cursor };
         let (address, action) = (self.address.to_owned(), action.clone());
-        match self.client.call(AdminCommand::Undelete { address, removed, selection, action })? {
-            AdminReply::Deleted(page) => Ok(page),
-            _ => Err(unexpected()),
-        }
+        Ok(self.client.call(command::Undelete { address, removed, selection, action })?)
     }
 }
 
 fn owners(client: &mut Client, address: &str) -> Result<AddressOwners, Failure> {
-    match client.call(AdminCommand::UndeleteOwners { address: address.to_owned() })? {
-        AdminReply::Owners(owners) => Ok(owners),
-        _ => Err(unexpected()),
-    }
+    Ok(client.call(command::UndeleteOwners { address: address.to_owned() })?)
 }
 
 fn removed_accounts(client: &mut Client, arguments: &UndeleteArguments) -> Result<Exit, Failure> {
-    let AdminReply::RetainedAccounts(items) = client.call(AdminCommand::UndeleteRemoved)? else {
-        return Err(unexpected());
-    };
+    let items = client.call(command::UndeleteRemoved)?;
     let row = |item: &RetainedAccount| vec![item.address.clone(), item.id.to_string(), item.removed.clone()];
     listing::show(&items, arguments.listing, &["ADDRESS", "ID", "REMOVED"], row)
 }
 
-fn retention(client: &mut Client, arguments: &UndeleteArguments) -> Result<Exit, Failure> {
-    let mut call = |seconds| match client.call(AdminCommand::UndeleteRetention { seconds })? {
-        AdminReply::Retention(seconds) => Ok(seconds),
-        _ => Err(unexpected()),
-    };
-    let mut seconds = call(None)?;
-    if let Some(new) = arguments.retention.flatten() {
-        if new < seconds {
-            consent::ask_or_warn(
-                arguments.consent,
-                &format!(
-                    "Mail that was deleted more than {} ago will be erased for good.",
-                    super::status::duration(new)
-                ),
-            )?;
-        }
-        seconds = call(Some(new))?;
-    }
+fn retention(data: &Path, client: &mut Client, arguments: &UndeleteArguments) -> Result<Exit, Failure> {
+    let command = command::UndeleteRetention { seconds: arguments.retention.flatten() };
+    consent::ask_for_history(data, arguments.consent, &command.describe())?;
+    let seconds = client.call(command)?;
     if arguments.listing.json {
         return listing::json(&json!({ "retention_seconds": seconds }));
     }

@@ -3,11 +3,10 @@
 use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing::{json, print};
-use super::run::unexpected;
 use super::waiting::until_done;
 use indicatif::HumanBytes;
-use mail_api::admin::VerifyItem;
-use node_server::admin::{AdminCommand, AdminReply, Client};
+use mail_api::admin::{VerifyItem, command};
+use node_server::admin::Client;
 use node_server::terminal::printable::printable;
 
 /// Fails when damage remains, or when something could not be checked.
@@ -43,10 +42,7 @@ pub(super) fn run(client: &mut Client, how: Listing) -> Result<Exit, Failure> {
 }
 
 fn ask(client: &mut Client, start: bool) -> Result<Vec<VerifyItem>, Failure> {
-    match client.call(AdminCommand::Verify { start })? {
-        AdminReply::Verify(nodes) => Ok(nodes),
-        _ => Err(unexpected()),
-    }
+    Ok(client.call(command::Verify { start })?)
 }
 
 fn lines(item: &VerifyItem) -> Vec<String> {

@@ -1,9 +1,9 @@
 //! `--wait`: asks the node again and again how far something is, and prints each step on standard error.
 
 use super::exit::{Exit, Failure};
-use super::run::unexpected;
 use mail::health::fault_tolerance::{causes, health};
-use node_server::admin::{AdminCommand, AdminError, AdminReply, Client, ClientError, NodeItem, RemovedAccount};
+use mail_api::admin::{ErrorKind, command};
+use node_server::admin::{Client, ClientError, NodeItem, RemovedAccount};
 use node_server::limits::CLI_WAIT_INTERVAL;
 
 /// Returns when `look` finds nothing more to wait for; until then it gives what is left.
@@ -34,8 +34,8 @@ pub(super) struct Drain {
 
 impl Drain {
     pub fn poll(client: &mut Client, name: &str) -> Result<Drain, Failure> {
-        let AdminReply::Nodes(nodes) = client.call(AdminCommand::NodeList)? else { return Err(unexpected()) };
-        let AdminReply::Shards(shards) = client.call(AdminCommand::ShardList)? else { return Err(unexpected()) };
+        let nodes = client.call(command::NodeList)?;
+        let shards = client.call(command::ShardList)?;
         let node = nodes.iter().find(|node| node.name == name);
         let health = health(&nodes, &shards);
         let needed = (node.is_some() && nodes.len() > 1 && !health.may_lose(name)).then(|| {
@@ -64,7 +64,7 @@ pub fn for_removal(client: &mut Client, name: &str) -> Result<Exit, Failure> {
     until_done(|| match left_on(client, name) {
         Err(Failure::Client(ClientError::Broken(_) | ClientError::NotRunning(_))) if is_asked => Ok(None),
         // It gives up its replica of the directory before it stops.
-        Err(Failure::Client(ClientError::Node(AdminError::Unavailable(_)))) if is_asked => {
+        Err(Failure::Client(ClientError::Node(error))) if is_asked && error.kind == ErrorKind::Unavailable => {
             Ok(Some(format!("{name} is leaving")))
         }
         left => left,
@@ -75,7 +75,7 @@ fn left_on(client: &mut Client, name: &str) -> Result<Option<String>, Failure> {
     if find(client, name)?.is_none() {
         return Ok(None);
     }
-    let AdminReply::Shards(shards) = client.call(AdminCommand::ShardList)? else { return Err(unexpected()) };
+    let shards = client.call(command::ShardList)?;
     let left = shards.iter().filter(|shard| shard.replicas.iter().any(|replica| replica.node == name)).count();
     Ok(Some(if left == 0 {
         format!("{name} is leaving")
@@ -85,16 +85,11 @@ fn left_on(client: &mut Client, name: &str) -> Result<Option<String>, Failure> {
 }
 
 fn find(client: &mut Client, name: &str) -> Result<Option<NodeItem>, Failure> {
-    match client.call(AdminCommand::NodeList)? {
-        AdminReply::Nodes(nodes) => Ok(nodes.into_iter().find(|node| node.name == name)),
-        _ => Err(unexpected()),
-    }
+    Ok(client.call(command::NodeList)?.into_iter().find(|node| node.name == name))
 }
 
 /// Until the mail of a removed account is off the disk.
 pub fn for_mail(client: &mut Client, removed: &RemovedAccount) -> Result<Exit, Failure> {
-    until_done(|| match client.call(AdminCommand::AccountLeft { account: removed.id, shard: removed.shard })? {
-        AdminReply::Left(left) => Ok(left.map(|messages| format!("{messages} messages left"))),
-        _ => Err(unexpected()),
-    })
+    let command = command::AccountLeft { account: removed.id, shard: removed.shard };
+    until_done(|| Ok(client.call(command.clone())?.map(|messages| format!("{messages} messages left"))))
 }

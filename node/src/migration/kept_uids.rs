@@ -5,7 +5,7 @@ use super::intake::{Intake, Pass};
 use super::known::Known;
 use super::source::{Item, Source, Stop};
 use model::mailbox::name::INBOX;
-use node_server::admin::{AdminError, Adopt, ClientError, FolderItem, MessageItem, TransferRequest};
+use node_server::admin::{Adopt, FolderItem, MessageItem, TransferRequest};
 use node_server::limits::{IMPORT_POP3_IDS_AT_ONCE, IMPORT_POP3_IDS_MAX};
 use protocols::pop3::may_keep_id;
 use std::collections::{HashMap, HashSet};
@@ -48,7 +48,7 @@ impl Intake {
         }
         let adopt = Adopt { folder: here.id, messages: earlier + copied, uidnext, uidvalidity, uidnext_there };
         match self.node.call(&TransferRequest::Adopt(adopt)) {
-            Err(ClientError::Node(AdminError::Refused(_))) => self.say(here, "its UIDVALIDITY cannot be preserved"),
+            Err(error) if error.is_refusal() => self.say(here, "its UIDVALIDITY cannot be preserved"),
             done => drop(done?),
         }
         Ok(left)
@@ -86,7 +86,7 @@ impl Intake {
         let (copied, problems) = (self.report.copied, self.report.problem_count);
         let done = source.read(at, wanted, &mut |item, offer| self.take(&mut pass, item, offer));
         match done.and_then(|()| self.settle()) {
-            Err(Stop::Node(ClientError::Node(AdminError::Refused(_)))) => {
+            Err(Stop::Node(error)) if error.is_refusal() => {
                 // All of them are tried again.
                 self.unsettled = (0, 0);
                 self.report.forget_problems_after(problems);

@@ -132,6 +132,8 @@ fn giving_up_history_warns_a_script_and_is_audited() {
         shell.fails("live", command, 0, "warning: ");
     }
     shell.run("live", "backup off").ok();
+    shell.fails("live", "backup set target --keep 5m", 0, "warning: Restores will reach back only 5 min");
+    shell.run("live", "backup off").ok();
     shell.run("live", "backup prune --keep 1d --yes").ok();
     let id = "0".repeat(32);
     shell.run("live", &format!("undelete {ANN} --purge --id {id}"));

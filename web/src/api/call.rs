@@ -6,7 +6,7 @@ use axum::body::Bytes;
 use axum::http::request::Parts;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use mail_api::admin::{AddressChange, AdminCommand, AdminReply, Caller};
+use mail_api::admin::{AddressChange, AdminCommand, AdminReply, Caller, Command, Risk};
 use mail_api::gate::{Assurance, GateError, Identity};
 use std::net::IpAddr;
 use std::str::FromStr;
@@ -50,9 +50,13 @@ impl Call {
     }
 
     /// Several commands can share the request's idempotency key, since the service combines it with each.
-    pub fn run(&self, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, Problem>> {
+    pub async fn run<C: Command>(&self, command: C) -> Result<C::Reply, Problem> {
+        C::decode(self.send(command.into()).await?).ok_or_else(Problem::unexpected_reply)
+    }
+
+    fn send(&self, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, Problem>> {
         async move {
-            if command.is_dangerous() && self.identity()?.assurance != Assurance::Confirmed {
+            if command.describe().risk != Risk::Harmless && self.identity()?.assurance != Assurance::Confirmed {
                 let detail = "confirm with your second factor or password, then repeat the request";
                 return Err(Kind::ConfirmationRequired.because(detail));
             }
@@ -64,15 +68,15 @@ impl Call {
         .boxed()
     }
 
-    pub async fn done(&self, command: AdminCommand) -> Result<(), Problem> {
+    pub async fn done(&self, command: impl Command) -> Result<(), Problem> {
         self.run(command).await.map(drop)
     }
 
     /// For commands that change where mail goes.
-    pub async fn changed(&self, command: AdminCommand) -> Result<AddressChange, Problem> {
-        match self.run(command).await? {
-            AdminReply::Changed(change) => Ok(change),
-            _ => Ok(AddressChange::default()),
-        }
+    pub async fn changed(
+        &self,
+        command: impl Command<Reply: Into<Option<AddressChange>>>,
+    ) -> Result<AddressChange, Problem> {
+        Ok(self.run(command).await?.into().unwrap_or_default())
     }
 }

@@ -3,20 +3,9 @@
 pub use super::call::Call;
 pub use super::problem::{Kind, Problem};
 pub use super::route::{Items, Nothing, Route, delete, get, patch, post, put, upload};
-pub use mail_api::admin::{AdminCommand, AdminReply};
+pub use mail_api::admin::{Command, command};
 pub use serde::{Deserialize, Serialize};
 pub use utoipa::ToSchema;
-
-/// Runs a command and takes the expected reply apart.
-macro_rules! ask {
-    ($call:expr, $command:expr, $($reply:pat => $output:expr),+ $(,)?) => {
-        match $call.run($command).await {
-            $(Ok($reply) => Ok($output),)+
-            Ok(_) => Err(Problem::unexpected_reply()),
-            Err(problem) => Err(problem),
-        }
-    };
-}
 
 /// Declares bodies and queries. They refuse unknown fields: a misspelt `dry_run` must not be ignored.
 macro_rules! inputs {
@@ -25,4 +14,4 @@ macro_rules! inputs {
     };
 }
 
-pub(crate) use {ask, inputs};
+pub(crate) use inputs;

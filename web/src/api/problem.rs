@@ -2,7 +2,7 @@
 
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use mail_api::admin::AdminError;
+use mail_api::admin::{AdminError, ErrorKind};
 use mail_api::gate::GateError;
 use mail_api::mail::LoginError;
 use serde::Serialize;
@@ -14,6 +14,7 @@ pub const MEDIA_TYPE: &str = "application/problem+json";
 #[derive(Clone, Debug)]
 pub enum Problem {
     Failed(Kind, String),
+    Admin(AdminError),
     /// An earlier request with this idempotency key has made the change.
     Replayed,
 }
@@ -52,6 +53,11 @@ pub struct Details {
     status: u16,
     /// For people. The wording may change.
     detail: String,
+    /// A stable name of the cause, such as `no-account`; where there is none, the name in `type`.
+    #[schema(value_type = String)]
+    code: serde_json::Value,
+    /// What to do about it: the end of `detail`.
+    remedy: Option<String>,
 }
 
 impl Kind {
@@ -92,8 +98,10 @@ impl Problem {
 
 impl IntoResponse for Problem {
     fn into_response(self) -> Response {
-        let Problem::Failed(kind, detail) = self else {
-            return (StatusCode::NO_CONTENT, [("idempotent-replayed", "true")]).into_response();
+        let (kind, detail, code, remedy) = match self {
+            Problem::Failed(kind, detail) => (kind, detail, None, None),
+            Problem::Admin(AdminError { kind, text, code, remedy }) => (kind.into(), text, code, remedy),
+            Problem::Replayed => return (StatusCode::NO_CONTENT, [("idempotent-replayed", "true")]).into_response(),
         };
         let (status, name, title) = kind.describe();
         let advice = match kind {
@@ -101,7 +109,8 @@ impl IntoResponse for Problem {
             Kind::Throttled | Kind::Unavailable => Some([(header::RETRY_AFTER, "5")]),
             _ => None,
         };
-        let details = Details { r#type: format!("urn:mailnode:problem:{name}"), title, status, detail };
+        let code = code.map_or(name.into(), |code| serde_json::json!(code));
+        let details = Details { r#type: format!("urn:mailnode:problem:{name}"), title, status, detail, code, remedy };
         let status = StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
         let headers = [(header::CONTENT_TYPE, MEDIA_TYPE), (header::CACHE_CONTROL, "no-store")];
         (status, headers, advice, axum::Json(details)).into_response()
@@ -110,15 +119,20 @@ impl IntoResponse for Problem {
 
 impl From<AdminError> for Problem {
     fn from(error: AdminError) -> Problem {
-        let kind = match error {
-            AdminError::Refused(_) => Kind::Refused,
-            AdminError::NotFound(_) => Kind::NotFound,
-            AdminError::Exists(_) => Kind::Exists,
-            AdminError::Forbidden(_) => Kind::Forbidden,
-            AdminError::Unavailable(_) => Kind::Unavailable,
-            AdminError::Version(_) => Kind::Internal,
-        };
-        kind.because(error.to_string())
+        Problem::Admin(error)
+    }
+}
+
+impl From<ErrorKind> for Kind {
+    fn from(kind: ErrorKind) -> Kind {
+        match kind {
+            ErrorKind::Refused => Kind::Refused,
+            ErrorKind::NotFound => Kind::NotFound,
+            ErrorKind::Exists => Kind::Exists,
+            ErrorKind::Forbidden => Kind::Forbidden,
+            ErrorKind::Unavailable => Kind::Unavailable,
+            ErrorKind::Version(_) => Kind::Internal,
+        }
     }
 }
 
@@ -135,5 +149,32 @@ impl From<GateError> for Problem {
             GateError::Login(_) => Kind::WrongCredentials,
         };
         kind.because(error.to_string())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use mail_api::admin::ErrorCode;
+    use serde_json::{Value, json};
+
+    async fn body(problem: Problem) -> Value {
+        serde_json::from_slice(&axum::body::to_bytes(problem.into_response().into_body(), 1024).await.unwrap()).unwrap()
+    }
+
+    #[tokio::test]
+    async fn a_problem_has_a_code_and_a_separate_remedy() {
+        let error = AdminError::not_found("no such account").code(ErrorCode::NoAccount).see("mailnode account list");
+        let expected = json!({
+            "type": "urn:mailnode:problem:not-found",
+            "title": "Not found",
+            "status": 404,
+            "detail": "ann@example.org: no such account, see: mailnode account list",
+            "code": "no-account",
+            "remedy": "see: mailnode account list",
+        });
+        assert_eq!(body(error.about("ann@example.org").into()).await, expected);
+        let plain = body(Kind::TooLarge.because("too large")).await;
+        assert_eq!((&plain["code"], &plain["remedy"]), (&json!("too-large"), &Value::Null));
     }
 }

@@ -4,39 +4,6 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// What is done with them.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum AccessChange {
-    /// Nothing; they are listed.
-    List,
-    /// Makes an app password and returns it.
-    AddAppPassword {
-        /// What it is for, in the owner's words.
-        name: String,
-        /// `imap`, `pop3`, `submission`, `managesieve`, `jmap`; empty for all.
-        protocols: Vec<String>,
-    },
-    /// Makes one worthless.
-    Remove {
-        /// Its number in the list.
-        id: u64,
-    },
-    /// The same for all sessions.
-    EndSessions,
-    /// Sets a new second factor and returns it.
-    SetSecondFactor,
-    /// Takes it away: the password alone logs in again.
-    RemoveSecondFactor,
-    /// Lists passkeys.
-    ListPasskeys,
-    /// Removes one.
-    RemovePasskey {
-        /// Its number in the list.
-        id: u64,
-    },
-}
-
 /// A session, an app password or a passkey; its secret is not known.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AccessItem {

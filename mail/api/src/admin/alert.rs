@@ -3,26 +3,6 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// `alert …`
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum AlertCommand {
-    /// The alerts that have begun and not ended.
-    List,
-    /// Sends a test notification to every destination.
-    Test,
-}
-
-/// The reply to an [`AlertCommand`].
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum AlertReply {
-    /// To `List`.
-    List(AlertList),
-    /// To `Test`.
-    Tested(Vec<AlertTestItem>),
-}
-
 /// The state of alerting.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct AlertList {

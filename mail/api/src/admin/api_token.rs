@@ -4,28 +4,6 @@ use super::caller::Role;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// About API tokens.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum ApiTokenCommand {
-    /// Creates one. The reply has it alone, with its secret.
-    Create {
-        /// Unique: up to 64 ASCII letters, digits, `.`, `_` and `-`, the first a letter or digit.
-        name: String,
-        /// Its rights.
-        role: Role,
-        /// How long it is valid: up to ten years.
-        valid_seconds: u64,
-    },
-    /// All of them, by name.
-    List,
-    /// Removes one.
-    Revoke {
-        /// Its name.
-        name: String,
-    },
-}
-
 /// An API token.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct ApiTokenItem {

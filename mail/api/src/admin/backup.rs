@@ -1,8 +1,7 @@
-//! Commands and replies of backup and restore. Times in replies are RFC 3339 with milliseconds.
+//! Arguments and replies of backup and restore. Times in replies are RFC 3339 with milliseconds.
 
-use super::display::option;
+use super::BackupSaved;
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use utoipa::ToSchema;
 
 /// Where a backup is. Also stored in the directory, so a new field needs a default.
@@ -30,89 +29,6 @@ pub struct BackupAccess {
     pub other_keys: Vec<String>,
 }
 
-/// A command about backups. It has no `Debug`, since it carries secrets (I14).
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum BackupCommand {
-    /// Starts or changes the continuous backup.
-    Set {
-        /// Without any key, one is generated.
-        access: BackupAccess,
-        /// The interval of snapshots; `None` leaves it.
-        every_seconds: Option<u64>,
-        /// The retention; `None` leaves it.
-        keep_seconds: Option<u64>,
-    },
-    /// Saves the last changes and stops it. The target keeps its content and the cluster the key.
-    Off,
-    /// Waits until everything acknowledged is saved.
-    Now {
-        /// Also takes snapshots.
-        snapshot: bool,
-        /// Starts a generation, which uploads everything again.
-        full: bool,
-    },
-    /// Lists the generations of a backup, by default the cluster's.
-    List(Option<BackupAccess>),
-    /// Reads and checks all of it.
-    Verify(Option<BackupAccess>),
-    /// Deletes what has expired.
-    Prune {
-        /// Overrides the retention for this run.
-        keep_seconds: Option<u64>,
-        /// Only counts.
-        dry_run: bool,
-    },
-    /// Puts the missing mail of an account back.
-    RestoreAccount {
-        /// The backup.
-        access: BackupAccess,
-        /// The account and the moment.
-        request: AccountRestore,
-    },
-    /// Asks for the result of a command that replied [`BackupReply::Running`].
-    Poll {
-        /// From that reply.
-        task: u32,
-    },
-}
-
-impl BackupCommand {
-    /// Whether it changes the cluster or the target.
-    pub fn changes(&self) -> bool {
-        !matches!(self, Self::List(_) | Self::Verify(_) | Self::Poll { .. })
-    }
-}
-
-impl fmt::Display for BackupCommand {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let dry = |dry_run: bool| if dry_run { " --dry-run" } else { "" };
-        let time = |name: &str, seconds: &Option<u64>| option(name, seconds.map(|seconds| format!("{seconds}s")));
-        match self {
-            Self::Set { access, every_seconds, keep_seconds } => {
-                write!(
-                    out,
-                    "backup set {}{}{}",
-                    access.target.url,
-                    time("every", every_seconds),
-                    time("keep", keep_seconds)
-                )
-            }
-            Self::Off => write!(out, "backup off"),
-            Self::Now { full, .. } => write!(out, "backup now{}", if *full { " --full" } else { "" }),
-            Self::List(_) => write!(out, "backup list"),
-            Self::Verify(_) => write!(out, "backup verify"),
-            Self::Prune { keep_seconds, dry_run } => {
-                write!(out, "backup prune{}{}", dry(*dry_run), time("keep", keep_seconds))
-            }
-            Self::RestoreAccount { access, request } => {
-                write!(out, "restore {} --account {}{}", access.target.url, request.address, dry(request.dry_run))
-            }
-            Self::Poll { .. } => write!(out, "backup or restore"),
-        }
-    }
-}
-
 /// What every restore is told.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct RestoreOptions {
@@ -133,13 +49,13 @@ pub struct AccountRestore {
     pub dry_run: bool,
 }
 
-/// The reply to a [`BackupCommand`].
+/// The reply to a [`super::BackupTask`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum BackupReply {
     /// The command continues while it is polled.
     Running {
-        /// For [`BackupCommand::Poll`].
+        /// For [`super::command::BackupPoll`].
         task: u32,
         /// Transferred by this node so far.
         bytes: u64,
@@ -147,21 +63,9 @@ pub enum BackupReply {
     /// The backup is off; with the reason, if the last changes could not be saved.
     Off(Option<String>),
     /// The backup is set.
-    Set {
-        /// A key that was generated; it is never shown again.
-        new_key: Option<String>,
-        /// The interval of snapshots.
-        every_seconds: u64,
-        /// The retention.
-        keep_seconds: u64,
-    },
+    Set(BackupSet),
     /// The backup is current.
-    Saved {
-        /// Everything acknowledged before is saved.
-        until: String,
-        /// Except so many bodies, which no replica can read.
-        unreadable: u64,
-    },
+    Saved(BackupSaved),
     /// Generations, oldest first.
     Listed(Vec<BackupItem>),
     /// The result of a verification.
@@ -170,6 +74,14 @@ pub enum BackupReply {
     Pruned(BackupSize),
     /// What was restored.
     Restored(RestoreReport),
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+pub struct BackupSet {
+    /// Set if the node has generated the key. It is not shown again, and nothing can be restored without it.
+    pub new_key: Option<String>,
+    pub every_seconds: u64,
+    pub keep_seconds: u64,
 }
 
 /// A generation: an unbroken history of the cluster.

@@ -1,4 +1,4 @@
-//! Commands and replies about the certificates that the cluster orders by ACME (RFC 8555). Times are RFC 3339.
+//! The certificates that the cluster orders by ACME (RFC 8555). Times are RFC 3339.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
@@ -6,35 +6,6 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 use utoipa::ToSchema;
-
-/// A command about certificates.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum CertificateCommand {
-    /// Turns ACME on for the cluster, which accepts the CA's terms of service. Replies [`CertificateReply::Acme`].
-    On {
-        /// What is left out keeps its stored value.
-        options: Box<AcmeOptions>,
-        /// What is left out gets its default instead.
-        reset: bool,
-    },
-    /// Stops ordering and renewing. Options, keys and certificates are kept. Replies [`CertificateReply::Acme`].
-    Off,
-    /// Lists names, those of hosts first.
-    List {
-        /// 0, or `next` of the previous page.
-        from: usize,
-    },
-    /// Ends the back-off of certificates that are missing or due, or orders others ahead of time.
-    Renew {
-        /// Ordered even if not due.
-        names: Vec<String>,
-        /// Stands for all names.
-        all: bool,
-        /// Replaces their private keys too.
-        new_key: bool,
-    },
-}
 
 /// How certificates are ordered. Also stored in the directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,18 +50,6 @@ pub enum ChallengeKind {
     /// By a TXT record.
     #[serde(rename = "dns-01")]
     Dns,
-}
-
-/// The result of a [`CertificateCommand`].
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum CertificateReply {
-    /// The configuration now; `None` when ACME is off.
-    Acme(Option<AcmeStatus>),
-    /// One page.
-    List(Box<CertificateList>),
-    /// The names that the leader tries next.
-    Renewing(Vec<String>),
 }
 
 /// The configuration without its secrets, and the state of the account.
@@ -168,28 +127,6 @@ pub enum CertificateState {
     Failed,
     /// Not renewed any more.
     Retired,
-}
-
-impl CertificateCommand {
-    /// Whether it changes the directory.
-    pub fn changes(&self) -> bool {
-        !matches!(self, Self::List { .. })
-    }
-}
-
-impl fmt::Display for CertificateCommand {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::On { .. } => write!(out, "certificate on"),
-            Self::Off => write!(out, "certificate off"),
-            Self::List { .. } => write!(out, "certificate list"),
-            Self::Renew { names, all, new_key } => {
-                write!(out, "certificate renew")?;
-                let flags = [all.then_some("--all"), new_key.then_some("--new-key")].into_iter().flatten();
-                names.iter().map(String::as_str).chain(flags).try_for_each(|word| write!(out, " {word}"))
-            }
-        }
-    }
 }
 
 impl HmacKey {

@@ -3,19 +3,6 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// What is done with the DKIM keys of a domain.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum DkimChange {
-    /// Nothing; they are listed, and made when there are none.
-    List,
-    /// Makes new ones.
-    Rotate {
-        /// When they begin to sign, in seconds from now: until then their records are published.
-        overlap_seconds: u64,
-    },
-}
-
 /// A DKIM key; its secret is not known.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct DkimKeyItem {

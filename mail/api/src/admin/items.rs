@@ -138,3 +138,18 @@ pub struct AliasItem {
     #[serde(default)]
     pub dead_ends: Vec<String>,
 }
+
+/// A page of an export.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ExportPage {
+    pub items: Vec<ImportItem>,
+    /// Where the next page begins; `None` at the end.
+    pub next: Option<u64>,
+}
+
+/// A page of a listing.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Page {
+    /// The last item of the page before; `None` for the first page.
+    pub after: Option<String>,
+}

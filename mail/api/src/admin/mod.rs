@@ -11,11 +11,10 @@ mod backup;
 mod backup_job;
 mod caller;
 mod certificate;
-mod command;
-mod console;
-mod danger;
-mod display;
+pub mod command;
+mod descriptor;
 mod doctor;
+mod error;
 mod group;
 mod history;
 mod identity;
@@ -23,8 +22,8 @@ mod items;
 mod overview;
 mod queue;
 mod quota;
+mod redaction;
 mod repair;
-mod reply;
 mod reports;
 mod roster;
 mod search;
@@ -32,42 +31,44 @@ mod settings;
 mod setup;
 mod sieve;
 mod spam;
+mod status;
 mod trace;
 mod transfer;
 mod verify;
 
-pub use access::{AccessChange, AccessItem, SecondFactorItem};
+pub use access::{AccessItem, SecondFactorItem};
 pub use account_table::{AccountTable, LineOutcome, TableLine, TableReport};
-pub use address::{AddressChange, AddressCommand, Forwarding, Vacation};
-pub use alert::{AlertCommand, AlertItem, AlertList, AlertReply, AlertTestItem};
-pub use api_token::{ApiTokenCommand, ApiTokenItem};
+pub use address::{AddressChange, Forwarding, Vacation};
+pub use alert::{AlertItem, AlertList, AlertTestItem};
+pub use api_token::ApiTokenItem;
 pub use audit::{AuditItem, AuditPage, AuditQuery};
 pub use auth::*;
 pub use backup::{
-    AccountRestore, BackupAccess, BackupCommand, BackupGap, BackupItem, BackupReply, BackupSize, BackupStatus,
+    AccountRestore, BackupAccess, BackupGap, BackupItem, BackupReply, BackupSet, BackupSize, BackupStatus,
     BackupTarget, BackupVerified, RestoreOptions, RestoreReport,
 };
 pub use backup_job::{BackupJob, BackupSaved};
 pub use caller::{Caller, Credential, Interface, Role, RoleName};
 pub use certificate::{
-    AcmeOptions, AcmeStatus, CertificateCommand, CertificateItem, CertificateList, CertificateReply, CertificateState,
-    ChallengeKind, HmacKey, LocalCertificate,
+    AcmeOptions, AcmeStatus, CertificateItem, CertificateList, CertificateState, ChallengeKind, HmacKey,
+    LocalCertificate,
 };
-pub use command::{AdminCommand, Page};
-pub use console::{ConsoleCommand, ConsoleReply};
+pub use command::{AdminCommand, AdminReply, BackupTask, Command, Execute};
+pub use descriptor::{Descriptor, Effect, GROUP_PREFIX, Place, Reach, Retained, Rights, Risk, Shape};
 pub use doctor::{DoctorRequest, Finding, Severity};
+pub use error::{AdminError, ErrorCode, ErrorKind};
 pub use group::GroupItem;
 pub use history::{History, HistorySpan};
-pub use identity::{DkimChange, DkimKeyItem, DnsCheckItem, DnsRecordItem};
-pub use items::{AccountDetails, AccountItem, AliasItem, DomainItem, ImportItem, ImportOutcome};
+pub use identity::{DkimKeyItem, DnsCheckItem, DnsRecordItem};
+pub use items::{AccountDetails, AccountItem, AliasItem, DomainItem, ExportPage, ImportItem, ImportOutcome, Page};
 pub use overview::{
     Attention, AttentionKind, AttentionLevel, ClusterMap, ClusterNode, DiskSpace, Health, HealthState, JobItem,
     Overview,
 };
 pub use queue::{QueueChange, QueueFilter, QueueItem, RecipientItem, SendingLimitChange, SendingLimitItem};
-pub use quota::{QuotaChange, QuotaItem};
+pub use quota::QuotaItem;
+pub use redaction::{Note, Viewer};
 pub use repair::RepairReport;
-pub use reply::{AdminError, AdminReply, ListenerItem, StatusReport, UnavailableListener};
 pub use reports::{ReceivedReports, ReportItem, ReportSourceItem, UnreadableReport};
 pub use roster::{
     DiskState, InvitationItem, MoveItem, NodeItem, NodeStanding, RemovedAccount, ReplicaItem, ReplicaObstacle,
@@ -78,14 +79,15 @@ pub use search::{
     QueueEntry, QueuePage, QueueSearch, QueueState,
 };
 pub use settings::{
-    SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsCommand,
-    SettingsEdit, SettingsOutcome, SettingsReply, SettingsRevision,
+    SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsEdit,
+    SettingsOutcome, SettingsRevision,
 };
 pub use setup::{
-    HostnameChange, PendingCertificate, SetupCommand, SetupProgress, SetupReply, SetupStatus, TestMessage,
+    HostnameChange, PendingCertificate, SetupAdministrator, SetupDomain, SetupProgress, SetupStatus, TestMessage,
 };
 pub use sieve::SieveFailureItem;
 pub use spam::*;
+pub use status::{ListenerItem, StatusReport, UnavailableListener};
 pub use trace::{TraceItem, TraceReport};
 pub use transfer::{Adopt, FolderItem, FolderUse, Labels, MessageItem, TransferReply, TransferRequest};
-pub use verify::{DamagedMessage, SetAsideItem, VerifyItem};
+pub use verify::{DamagedMessage, Salvaged, SetAsideItem, VerifyItem};

@@ -3,23 +3,6 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// What is done with a quota.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum QuotaChange {
-    /// Shows it.
-    Show,
-    /// Sets it; a limit that is `None` is none.
-    Set {
-        /// Bytes.
-        bytes: Option<u64>,
-        /// Messages.
-        messages: Option<u64>,
-    },
-    /// The one for the domain, or else the default, counts again.
-    Remove,
-}
-
 /// A quota.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct QuotaItem {

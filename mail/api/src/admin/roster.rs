@@ -57,7 +57,8 @@ pub struct RemovedAccount {
     /// Aliases that led to it alone and were removed with it.
     pub aliases: Vec<String>,
     /// Aliases with further targets, and catch-all addresses, that still lead to it.
-    pub still_there: Vec<String>,
+    #[schema(value_type = Vec<String>)]
+    pub still_there: Vec<super::Note>,
 }
 
 /// What the cluster does with a node.

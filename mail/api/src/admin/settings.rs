@@ -11,18 +11,6 @@ pub const SECRET_MASK: &str = "(secret)";
 /// Values by the names of their settings. A login is the user name and the password on two lines.
 pub type SettingTexts = BTreeMap<String, Vec<String>>;
 
-/// A command about the settings.
-#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum SettingsCommand {
-    /// All settings. Without a quorum, from this node's copy.
-    List,
-    /// The latest changes.
-    History,
-    /// Changes all of the given settings, or none.
-    Change(SettingsEdit),
-}
-
 /// A change of several settings.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -35,18 +23,6 @@ pub struct SettingsEdit {
     pub dry_run: bool,
     /// Allows a shorter retention, a replacement by nothing, and another relay for the stored login.
     pub confirmed: bool,
-}
-
-/// The reply to a [`SettingsCommand`]. It contains no secret.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum SettingsReply {
-    /// Grouped by section.
-    List(Vec<SettingItem>),
-    /// The newest first.
-    History(Vec<SettingsRevision>),
-    /// What a change did.
-    Changed(SettingsOutcome),
 }
 
 /// Where a value comes from.
@@ -135,35 +111,6 @@ pub struct SettingsRevision {
     pub actor: Option<String>,
     /// Long lists are abridged.
     pub changes: Vec<SettingChange>,
-}
-
-impl SettingsCommand {
-    /// Whether it writes.
-    pub fn changes(&self) -> bool {
-        matches!(self, SettingsCommand::Change(edit) if !edit.dry_run)
-    }
-}
-
-/// Without values, which may be secret.
-impl fmt::Display for SettingsCommand {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            SettingsCommand::List => write!(out, "settings list"),
-            SettingsCommand::History => write!(out, "settings history"),
-            SettingsCommand::Change(edit) if edit.dry_run => write!(out, "settings diff"),
-            SettingsCommand::Change(edit) if edit.replace => write!(out, "settings apply"),
-            SettingsCommand::Change(SettingsEdit { values, .. }) => {
-                write!(out, "settings {}", if values.values().all(Vec::is_empty) { "unset" } else { "set" })?;
-                values.keys().try_for_each(|name| write!(out, " {name}"))
-            }
-        }
-    }
-}
-
-impl fmt::Debug for SettingsCommand {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        fmt::Display::fmt(self, out)
-    }
 }
 
 impl fmt::Display for SettingSource {

@@ -1,96 +1,28 @@
-//! The steps of setting up a cluster, for `mailnode setup` and the wizard. Each can be repeated.
+//! The replies to the steps of setting up a cluster.
 
-use super::{AcmeOptions, DnsRecordItem};
+use super::DnsRecordItem;
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::net::IpAddr;
 use utoipa::ToSchema;
 
-/// A step. Unless stated otherwise, the reply is [`super::AdminReply::Done`].
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum SetupCommand {
-    /// Replies [`SetupReply::Status`].
-    Status,
-    /// Creates the link to the wizard, which replaces the previous one. Replies [`super::AdminReply::PasswordLink`].
-    Link,
-    /// Changes the host name of a new cluster's only node, which then restarts if it can.
-    Host {
-        /// Its full name.
-        hostname: String,
-        /// For its A and AAAA records.
-        public_addresses: Vec<IpAddr>,
-    },
-    /// Adds a domain if it is missing. Replies [`SetupReply::Domain`].
-    Domain {
-        /// `None` is the local domain nearest to the host name, else the host name's.
-        name: Option<String>,
-    },
-    /// Adds an administrator if it is missing. Replies [`SetupReply::Administrator`].
-    Administrator {
-        /// In a local domain.
-        address: String,
-        /// `None` generates one.
-        password: Option<String>,
-        /// An existing account gets the password too: its first one was never shown.
-        is_unclaimed: bool,
-    },
-    /// Renames the first administrator of a new cluster. The old address and its domain stay if they are in use.
-    FirstAddress {
-        /// The new address.
-        address: String,
-    },
-    /// Sets `check-smtp` and `check-dnsbl` to well-known hosts where they are empty, or takes those out again.
-    OutsideChecks {
-        /// Which of the two.
-        enabled: bool,
-    },
-    /// Turns ACME on, unless it is on or the node has a certificate. Replies [`SetupReply::Acme`].
-    Acme(Box<AcmeOptions>),
-    /// Checks the DNS records and the certificate. Replies [`SetupReply::Progress`].
-    Progress {
-        /// `None` is the one in [`SetupStatus`].
-        domain: Option<String>,
-        /// Empty for those in [`SetupStatus`].
-        public_addresses: Vec<IpAddr>,
-    },
-    /// Queues a message with a fixed text. Replies [`SetupReply::Sent`].
-    TestMessage {
-        /// One address.
-        to: String,
-    },
-    /// Ends the first run and its link.
-    Finish,
+/// The domain that setup goes on with.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct SetupDomain {
+    /// Normalised.
+    pub name: String,
+    /// Whether it was missing.
+    pub is_added: bool,
+    /// Whether the cluster has other public domains.
+    pub has_others: bool,
 }
 
-/// The result of a [`SetupCommand`].
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum SetupReply {
-    /// What is configured.
-    Status(Box<SetupStatus>),
-    /// The domain that setup goes on with.
-    Domain {
-        /// Normalised.
-        name: String,
-        /// Whether it was missing.
-        is_added: bool,
-        /// Whether the cluster has other public domains.
-        has_others: bool,
-    },
-    /// The administrator exists.
-    Administrator {
-        /// Whether it kept its password.
-        is_unchanged: bool,
-        /// Its password, if that was generated.
-        generated: Option<String>,
-    },
-    /// The CA's directory, if this command has turned ACME on.
-    Acme(Option<String>),
-    /// What is published.
-    Progress(SetupProgress),
-    /// The message is queued.
-    Sent(TestMessage),
+/// The administrator exists.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct SetupAdministrator {
+    /// Whether it kept its password.
+    pub is_unchanged: bool,
+    /// Its password, if that was generated.
+    pub generated: Option<String>,
 }
 
 /// The answers so far.
@@ -160,38 +92,4 @@ pub struct PendingCertificate {
 pub struct TestMessage {
     /// For the trace.
     pub id: String,
-}
-
-impl SetupCommand {
-    /// Whether it can change something.
-    pub fn changes(&self) -> bool {
-        !matches!(self, Self::Status | Self::Progress { .. })
-    }
-
-    pub(super) fn is_dangerous(&self) -> bool {
-        matches!(self, Self::Link | Self::Host { .. } | Self::Administrator { .. } | Self::FirstAddress { .. })
-    }
-}
-
-impl fmt::Display for SetupCommand {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Status => write!(out, "setup: status"),
-            Self::Link => write!(out, "setup --link"),
-            Self::Host { hostname, public_addresses } => {
-                write!(out, "setup --hostname {hostname}")?;
-                public_addresses.iter().try_for_each(|address| write!(out, " --public-address {address}"))
-            }
-            Self::Domain { name: Some(name) } => write!(out, "setup --domain {name}"),
-            Self::Domain { name: None } => write!(out, "setup: default domain"),
-            Self::Administrator { address, .. } => write!(out, "setup --account {address}"),
-            Self::FirstAddress { address } => write!(out, "setup: first administrator {address}"),
-            Self::OutsideChecks { enabled: true } => write!(out, "setup --outside-checks"),
-            Self::OutsideChecks { enabled: false } => write!(out, "setup: no outside checks"),
-            Self::Acme(_) => write!(out, "setup: certificate on"),
-            Self::Progress { .. } => write!(out, "setup: progress"),
-            Self::TestMessage { to } => write!(out, "setup: test message to {to}"),
-            Self::Finish => write!(out, "setup: finish"),
-        }
-    }
 }

@@ -1,4 +1,4 @@
-//! Mail that is copied into or out of one mailbox. After [`super::AdminCommand::Transfer`] the connection carries these requests and
+//! Mail that is copied into or out of one mailbox. After [`super::command::Transfer`] the connection carries these requests and
 //! replies, and the bytes of messages between them.
 
 use serde::{Deserialize, Serialize};

@@ -64,3 +64,11 @@ pub struct SetAsideItem {
     /// The files of those that are damaged, relative to the data directory.
     pub damaged_files: Vec<String>,
 }
+
+/// What only another data directory had is being put back.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Salvaged {
+    pub messages: u64,
+    /// It is unknown where that directory left the cluster's history.
+    pub is_inexact: bool,
+}

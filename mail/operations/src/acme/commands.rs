@@ -5,7 +5,7 @@ use super::rows::{Keys, Progress, Row, StoreError, unavailable};
 use super::snapshot::{Common, Role, Snapshot, ascii};
 use mail::limits::acme::COMMAND_TRIES_MAX;
 use mail::replication::format::supports;
-use mail_api::admin::{AcmeOptions, AdminError, CertificateCommand, CertificateReply, LocalCertificate};
+use mail_api::admin::{AcmeOptions, AcmeStatus, AdminError, ErrorCode};
 use model::Feature;
 use model::directory::registry;
 
@@ -13,68 +13,53 @@ impl From<StoreError> for AdminError {
     fn from(error: StoreError) -> AdminError {
         match error {
             StoreError::TooLarge => {
-                AdminError::Refused("the options are too large; give only the CA's own root".into())
+                AdminError::refused("the options are too large").remedy("give only the CA's own root")
             }
-            error => AdminError::Unavailable(error.to_string()),
+            error => AdminError::unavailable(error.to_string()),
         }
     }
 }
 
 impl Acme {
-    /// Executes a command. `local` is this node's own certificate, for the list.
-    ///
-    /// # Errors
-    /// `Refused` for wrong options and unknown names; `Unavailable` for a change without a quorum.
-    pub async fn execute(
-        &self,
-        command: CertificateCommand,
-        local: Option<LocalCertificate>,
-    ) -> Result<CertificateReply, AdminError> {
-        match command {
-            CertificateCommand::On { options, reset } => {
-                if !self.is_supported().await? {
-                    let reason = "upgrade all nodes to this release before turning ACME on; see: mailnode node list";
-                    return Err(AdminError::Refused(reason.to_owned()));
-                }
-                self.turn_on(*options, reset).await
-            }
-            CertificateCommand::Off => self.turn_off().await,
-            CertificateCommand::List { from } => Ok(CertificateReply::List(Box::new(self.list(from, local).await?))),
-            CertificateCommand::Renew { names, all, new_key } => self.renew(&names, all, new_key).await,
-        }
-    }
-
     /// Whether all nodes run a release that knows the rows.
     pub async fn is_supported(&self) -> Result<bool, AdminError> {
         Ok(supports(&self.cluster, Feature::SettingSwaps).await.map_err(unavailable)?)
     }
 
-    async fn turn_on(&self, options: AcmeOptions, reset: bool) -> Result<CertificateReply, AdminError> {
+    /// With `reset`, options that are left out get their defaults instead of their stored values.
+    ///
+    /// # Errors
+    /// `Refused` for wrong options; `Unavailable` without a quorum.
+    pub async fn turn_on(&self, options: AcmeOptions, reset: bool) -> Result<AcmeStatus, AdminError> {
+        if !self.is_supported().await? {
+            let error = AdminError::refused("upgrade all nodes to this release before turning ACME on");
+            return Err(error.code(ErrorCode::UpgradeNeeded).remedy("see: mailnode node list"));
+        }
         self.barrier().await?;
         let mut common = self.read(Common::read).await?;
-        let configuration = common.configuration.turned_on(options, reset).map_err(AdminError::Refused)?;
+        let configuration = common.configuration.turned_on(options, reset).map_err(AdminError::refused)?;
         self.commit(vec![common.configuration.set(configuration)]).await?;
         self.barrier().await?;
-        Ok(CertificateReply::Acme(common.status()))
+        Ok(common.configured())
     }
 
-    async fn turn_off(&self) -> Result<CertificateReply, AdminError> {
+    pub(crate) async fn turn_off(&self) -> Result<(), AdminError> {
         let mut configuration = self.read(Common::read).await?.configuration;
         let swap = configuration.update(|stored| stored.revision += u64::from(std::mem::take(&mut stored.enabled)));
         self.commit(vec![swap]).await?;
         self.barrier().await?;
-        Ok(CertificateReply::Acme(None))
+        Ok(())
     }
 
-    async fn renew(&self, typed: &[String], all: bool, new_key: bool) -> Result<CertificateReply, AdminError> {
+    pub(crate) async fn renew(&self, typed: &[String], all: bool, new_key: bool) -> Result<Vec<String>, AdminError> {
         let Snapshot { mut common, mut names } = self.snapshot().await?;
         if !common.configuration.enabled {
-            return Err(AdminError::Refused("ACME is off; turn it on with: mailnode certificate on".to_owned()));
+            return Err(AdminError::refused("ACME is off").remedy("turn it on with: mailnode certificate on"));
         }
         names.retain(|_, (role, _)| *role != Role::Removed);
         let known = |name: &String| {
             let unknown =
-                || AdminError::Refused(format!("{name}: not a name of this cluster, see: mailnode certificate list"));
+                || AdminError::refused(format!("{name}: not a name of this cluster")).see("mailnode certificate list");
             ascii(name).filter(|name| names.contains_key(name)).ok_or_else(unknown)
         };
         let named = typed.iter().map(known).collect::<Result<Vec<_>, _>>()?;
@@ -90,7 +75,7 @@ impl Acme {
         for name in names.keys() {
             self.request(name, forced, forced && new_key).await?;
         }
-        Ok(CertificateReply::Renewing(names.into_keys().collect()))
+        Ok(names.into_keys().collect())
     }
 
     async fn request(&self, name: &str, forced: bool, new_key: bool) -> Result<(), StoreError> {

@@ -1,6 +1,6 @@
 //! What `certificate list` and `status` show. Reads the local replica, so it works without a quorum.
 
-use super::rows::{Progress, StoreError};
+use super::rows::Progress;
 use super::snapshot::{Common, Role};
 use super::{Acme, Validity};
 use mail::limits::acme::{OUTAGE_FAILURES_MIN, PAGE_NAMES_MAX, WARNINGS_MAX};
@@ -17,11 +17,11 @@ impl Acme {
         Ok(self.read(Common::read).await?.status())
     }
 
-    pub(super) async fn list(
+    pub(crate) async fn list(
         &self,
         from: usize,
         local: Option<LocalCertificate>,
-    ) -> Result<CertificateList, StoreError> {
+    ) -> Result<CertificateList, AdminError> {
         let (snapshot, now) = (self.snapshot().await?, self.clock.now());
         let (common, mut names) = (&snapshot.common, snapshot.by_role());
         names.retain(|(role, _, progress)| {
@@ -52,8 +52,12 @@ impl Acme {
 
 impl Common {
     pub fn status(&self) -> Option<AcmeStatus> {
+        self.configuration.enabled.then(|| self.configured())
+    }
+
+    pub fn configured(&self) -> AcmeStatus {
         let account = self.is_registered().then_some(&self.registration.account);
-        self.configuration.enabled.then(|| AcmeStatus {
+        AcmeStatus {
             directory: self.configuration.directory().to_owned(),
             contact: self.configuration.options.contact.clone(),
             challenges: self.configuration.challenges(),
@@ -62,7 +66,7 @@ impl Common {
             caa_identities: account.map(|account| account.caa_identities.clone()).unwrap_or_default(),
             problem: self.outage().map(|outage| outage.reason.clone()),
             retry_at: self.outage().filter(|outage| outage.until > 0).map(|outage| rfc3339(outage.until)),
-        })
+        }
     }
 
     fn item(&self, role: Role, name: &str, progress: &Progress, now: UnixMillis) -> CertificateItem {

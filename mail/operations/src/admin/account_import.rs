@@ -13,7 +13,8 @@ use mail::auth::passwords::foreign::{self, Given};
 use mail::auth::passwords::{Passwords, prepared, strength};
 use mail::directory::{Directory, normalise_new_address, unquoted};
 use mail::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX, SHARD_COUNT_LIFETIME};
-use mail_api::admin::{AdminError, AdminReply, AliasItem, ImportItem, ImportOutcome};
+use mail_api::admin::{AdminError, AliasItem, ExportPage, ImportItem, ImportOutcome};
+use mail_api::execute;
 use model::directory::import::NewAccount;
 use model::directory::row::{Credentials, NodeRow, NodeState};
 use model::directory::{DirectoryCommand, domain_of, send_as, view};
@@ -21,6 +22,13 @@ use model::limits::ALIASES_PER_IMPORTED_MAX;
 use model::{AccountId, Feature, GroupId, Imported, Read, ReadError, Refusal, Reply};
 use protocols::sasl::Password;
 use std::collections::{BTreeMap, BTreeSet};
+
+execute! { admin: Admin;
+    AccountCheck { accounts } => check(admin, &accounts).await,
+    AccountImport { accounts } => import(admin, &accounts).await,
+    AccountExport { after } => export(admin, after),
+    AliasExport { after } => export_aliases(admin, after.as_deref()),
+}
 
 /// Accounts per shard, so that a batch need not count all of them.
 #[derive(Default)]
@@ -112,12 +120,12 @@ pub fn check_alone(item: &ImportItem) -> Result<Checked, String> {
 }
 
 /// What would become of these accounts. Writes nothing.
-pub(super) async fn check(admin: &Admin, items: &[ImportItem]) -> Result<AdminReply, AdminError> {
-    Ok(AdminReply::Imported(checked(admin, items).await?.into_iter().map(|(outcome, _)| outcome).collect()))
+async fn check(admin: &Admin, items: &[ImportItem]) -> Result<Vec<ImportOutcome>, AdminError> {
+    Ok(checked(admin, items).await?.into_iter().map(|(outcome, _)| outcome).collect())
 }
 
 /// Makes those of these accounts that can be made.
-pub(super) async fn import(admin: &Admin, items: &[ImportItem]) -> Result<AdminReply, AdminError> {
+async fn import(admin: &Admin, items: &[ImportItem]) -> Result<Vec<ImportOutcome>, AdminError> {
     let mut outcomes = Vec::with_capacity(items.len());
     let mut fresh = Vec::new();
     for (at, (outcome, checked)) in checked(admin, items).await?.into_iter().enumerate() {
@@ -135,13 +143,13 @@ pub(super) async fn import(admin: &Admin, items: &[ImportItem]) -> Result<AdminR
             }
         }
     }
-    Ok(AdminReply::Imported(outcomes))
+    Ok(outcomes)
 }
 
 async fn checked(admin: &Admin, items: &[ImportItem]) -> Result<Vec<(ImportOutcome, Option<Checked>)>, AdminError> {
     let bytes: usize = items.iter().map(ImportItem::bytes).sum();
     if items.len() > IMPORT_BATCH_ACCOUNTS_MAX || bytes > IMPORT_BATCH_BYTES_MAX {
-        return Err(AdminError::Refused(format!(
+        return Err(AdminError::refused(format!(
             "one request can have at most {IMPORT_BATCH_ACCOUNTS_MAX} accounts and {IMPORT_BATCH_BYTES_MAX} bytes"
         )));
     }
@@ -154,7 +162,7 @@ async fn checked(admin: &Admin, items: &[ImportItem]) -> Result<Vec<(ImportOutco
     }
     let directory = &admin.services.directory;
     if !directory.catch_up().await {
-        return Err(AdminError::Unavailable("a majority of the nodes is unreachable".to_owned()));
+        return Err(AdminError::unavailable("a majority of the nodes is unreachable"));
     }
     let nodes = Vec::from_iter(directory.with_rows(|rows| view::nodes(rows)).map_err(unreadable)?.into_values());
     let outcome = |item: &ImportItem| match check_alone(item) {
@@ -242,7 +250,7 @@ async fn make(admin: &Admin, fresh: Vec<Checked>) -> Result<Vec<ImportOutcome>, 
     };
     let reply = admin.try_to_change_directory(command).await?;
     let Reply::Imported(results) = accepted(reply)? else {
-        return Err(AdminError::Unavailable("unexpected reply from the directory".to_owned()));
+        return Err(AdminError::unavailable("unexpected reply from the directory"));
     };
     let outcome = |(address, result): (String, Imported)| match result {
         Imported::Made(_) => ImportOutcome::Made,
@@ -265,7 +273,7 @@ async fn account(passwords: &Passwords, new: Checked, shard: GroupId) -> Result<
         Secret::Password(password) => passwords
             .derive_in_turn(password)
             .await
-            .map_err(|error| AdminError::Unavailable(format!("{address}: {error}")))?,
+            .map_err(|error| AdminError::unavailable(format!("{address}: {error}")))?,
     };
     Ok(NewAccount { address, name, shard, credentials, admin, aliases })
 }
@@ -278,7 +286,7 @@ impl ShardCounts {
             let (directory, shards): (_, Vec<GroupId>) =
                 (services.directory.clone(), services.cluster.shards().collect());
             let count = cluster::runtime::blocking(move || directory.with_rows(|rows| count(rows, &shards))).await;
-            let count = count.map_err(|error| AdminError::Unavailable(error.to_string()))?.map_err(unreadable)?;
+            let count = count.map_err(|error| AdminError::unavailable(error.to_string()))?.map_err(unreadable)?;
             *counted = Some((Instant::now(), count));
         }
         let Some((_, counts)) = counted.as_mut() else { return Ok(vec![GroupId(1); accounts]) };
@@ -307,7 +315,7 @@ fn emptiest(counts: &mut BTreeMap<GroupId, u64>) -> GroupId {
 }
 
 /// Accounts with ids above `after`, in the form in which they can be imported; without their aliases.
-pub(super) fn export(admin: &Admin, after: u64) -> Result<AdminReply, AdminError> {
+fn export(admin: &Admin, after: u64) -> Result<ExportPage, AdminError> {
     let page = |rows: &dyn Read| {
         let accounts = view::accounts_after(rows, AccountId(after), IMPORT_BATCH_ACCOUNTS_MAX)?.into_iter();
         accounts.map(|(id, row)| Ok((id, row, send_as::grants(rows, id)?))).collect::<Result<Vec<_>, ReadError>>()
@@ -329,11 +337,11 @@ pub(super) fn export(admin: &Admin, after: u64) -> Result<AdminReply, AdminError
         (id.0, item)
     }));
     let next = page.last().map(|(id, _)| *id);
-    Ok(AdminReply::Exported { items: page.into_iter().map(|(_, item)| item).collect(), next })
+    Ok(ExportPage { items: page.into_iter().map(|(_, item)| item).collect(), next })
 }
 
 /// A page of aliases, behind `after`. Lists and restricted aliases come without targets: no account can take them along.
-pub(super) fn export_aliases(admin: &Admin, after: Option<&str>) -> Result<AdminReply, AdminError> {
+fn export_aliases(admin: &Admin, after: Option<&str>) -> Result<Vec<AliasItem>, AdminError> {
     let page = |rows: &dyn Read| {
         let mut items = Vec::new();
         for (address, row) in view::aliases_after(rows, after, IMPORT_BATCH_ACCOUNTS_MAX)? {
@@ -344,7 +352,7 @@ pub(super) fn export_aliases(admin: &Admin, after: Option<&str>) -> Result<Admin
         }
         Ok(items)
     };
-    admin.services.directory.with_rows(page).map(AdminReply::Aliases).map_err(unreadable)
+    admin.services.directory.with_rows(page).map_err(unreadable)
 }
 
 #[cfg(test)]

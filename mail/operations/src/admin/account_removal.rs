@@ -8,7 +8,8 @@ use mail::jobs::remove_mailboxes;
 use mail::limits::admin::LEFT_COUNTED_MAX;
 use mail::replication::format::active_format;
 use mail::replication::rules::retains;
-use mail_api::admin::{AdminError, AdminReply, RemovedAccount};
+use mail_api::admin::{AdminError, Note, RemovedAccount};
+use mail_api::execute;
 use model::directory::links::Standing;
 use model::directory::rename::Referrer;
 use model::directory::{DirectoryCommand, view};
@@ -18,13 +19,18 @@ use model::{AccountId, Feature, FolderId, GroupId, Read, ReadError, key};
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
-pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+execute! { admin: Admin;
+    AccountRemove { address } => remove(admin, &address).await,
+    AccountLeft { account, shard } => left(admin, account, shard).await,
+}
+
+async fn remove(admin: &Admin, name: &str) -> Result<RemovedAccount, AdminError> {
     let address = address(admin, name)?;
     let found = admin.services.directory.account(&address).map_err(unreadable)?;
-    let Some((account, found)) = found else { return Err(AdminError::NotFound(format!("{name}: no such account"))) };
+    let Some((account, found)) = found else { return Err(AdminError::not_found(format!("{name}: no such account"))) };
     // `ann@` and `"ann"@` can be two accounts: a repeated removal of the first must not remove the second.
     if found.address.starts_with('"') && !name.trim_start().starts_with('"') {
-        return Err(AdminError::NotFound(format!("{name}: no such account; did you mean '{}'?", found.address)));
+        return Err(AdminError::not_found(format!("{name}: no such account; did you mean '{}'?", found.address)));
     }
     let (address, shard) = (found.address, found.shard);
     let account_address = address.clone();
@@ -32,7 +38,8 @@ pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, Admi
     if let Some(link) =
         super::auth::links::to_passwords(admin, account)?.filter(|link| link.standing != Standing::Vanished)
     {
-        still_there.insert(0, format!("the login source {} (its user gets a new, empty account)", link.source));
+        let text = format!("the login source {} (its user gets a new, empty account)", link.source);
+        still_there.insert(0, Note::new(text, &[&link.source]));
     }
     // Before the account: what is cut short here is finished when the command is repeated.
     for alias in &aliases {
@@ -57,22 +64,22 @@ pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, Admi
     };
     cluster::runtime::spawn(services.stop.clone().run_until_cancelled_owned(removing));
     if found.admin && matches!(admin.read_directory(view::first_admin).await, Ok(None)) {
-        still_there
-            .insert(0, "postmaster (needs an alias or a new administrator: mailnode account add --admin)".to_owned());
+        let text = "postmaster (needs an alias or a new administrator: mailnode account add --admin)";
+        still_there.insert(0, Note::new(text, &[]));
     }
-    Ok(AdminReply::Removed(RemovedAccount { id: account.0, shard: shard.0, aliases, still_there }))
+    Ok(RemovedAccount { id: account.0, shard: shard.0, aliases, still_there })
 }
 
 /// Counts the messages that are left.
-pub(super) async fn left(admin: &Admin, account: u64, shard: u32) -> Result<AdminReply, AdminError> {
+async fn left(admin: &Admin, account: u64, shard: u32) -> Result<Option<u64>, AdminError> {
     if !admin.services.cluster.shards().any(|known| known == GroupId(shard)) {
-        return Err(AdminError::NotFound(format!("{shard}: no such shard, see: mailnode shard list")));
+        return Err(AdminError::not_found(format!("{shard}: no such shard")).see("mailnode shard list"));
     }
-    let unavailable = |error: String| AdminError::Unavailable(error);
+    let unavailable = |error: String| AdminError::unavailable(error);
     let rows = admin.services.cluster.read(GroupId(shard)).await.map_err(|error| unavailable(error.to_string()))?;
     let counted = cluster::runtime::blocking(move || count(&rows, AccountId(account))).await;
     let counted = counted.map_err(|error| unavailable(error.to_string()))?.map_err(unreadable)?;
-    Ok(AdminReply::Left(counted))
+    Ok(counted)
 }
 
 fn count(rows: &dyn Read, account: AccountId) -> Result<Option<u64>, ReadError> {
@@ -91,7 +98,7 @@ fn count(rows: &dyn Read, account: AccountId) -> Result<Option<u64>, ReadError> 
 }
 
 /// Aliases that lead to an account alone, and everything else that leads to it.
-fn leading_to(rows: &dyn Read, address: &str) -> Result<(Vec<String>, Vec<String>), ReadError> {
+fn leading_to(rows: &dyn Read, address: &str) -> Result<(Vec<String>, Vec<Note>), ReadError> {
     let (mut alone, mut others) = (Vec::new(), Vec::new());
     for reference in references::to(rows, address)? {
         match reference.referrer {
@@ -132,6 +139,7 @@ mod tests {
         run(DirectoryCommand::SetCatchAll { domain: "example.org".into(), target: Some("ann@example.org".into()) });
         let (alone, others) = leading_to(&rows, "ann@example.org").unwrap();
         assert_eq!(alone, ["sales@example.org", "work@example.org"]);
-        assert_eq!(others, ["all@example.org", "the catch-all address of example.org"]);
+        let catch_all = Note::new("the catch-all address of example.org", &["example.org"]);
+        assert_eq!(others, [Note::new("all@example.org", &["all@example.org"]), catch_all]);
     }
 }

@@ -4,13 +4,14 @@
 use super::Admin;
 use super::arguments::{address, new_address};
 use super::auth::links;
-use super::errors::{NO_ACCOUNT, NOT_LOCAL, explained, unreadable};
+use super::errors::{explained, no_account, not_local, unreadable};
 use mail::accounts::Account;
 use mail::auth::passwords::{Passwords, TooMany, generated};
 use mail::limits::TEMPORARY_PASSWORDS_MAX;
 use mail::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
 use mail::time::rfc3339;
-use mail_api::admin::{AccountDetails, AccountItem, AdminError, AdminReply, Forwarding, Page};
+use mail_api::admin::{AccountDetails, AccountItem, AddressChange, AdminError, Forwarding, Note, Page};
+use mail_api::execute;
 use model::directory::links::Standing;
 use model::directory::registry;
 use model::directory::row::{AccountRow, Credentials};
@@ -18,13 +19,25 @@ use model::directory::{DirectoryCommand, access, forward, send_as, shared, undel
 use model::{AccountId, Feature, GroupId, Read, ReadError, Refusal, Reply};
 use std::time::Duration;
 
+execute! { admin: Admin;
+    AccountAdd { address, password, admin: is_admin } => add(admin, &address, password, is_admin, None).await,
+    AccountPassword { address, password } => set_password(admin, &address, password).await,
+    AccountAccess { address, valid_seconds } => open(admin, &address, valid_seconds),
+    AccountEnable { address, enabled } => set_enabled(admin, &address, enabled).await,
+    AccountShare { address, shared } => set_shared(admin, &address, shared).await,
+    AccountShow { address } => show(admin, &address),
+    AccountList(page) => list(admin, &page),
+    // The admin socket then takes the connection over.
+    Transfer { address } => existing(admin, &address).map(drop),
+}
+
 pub(super) async fn add(
     admin: &Admin,
     name: &str,
     password: Option<String>,
     may_administer: bool,
     shard: Option<GroupId>,
-) -> Result<AdminReply, AdminError> {
+) -> Result<Option<String>, AdminError> {
     let address = new_address(admin, name)?;
     let (credentials, generated) = derive(password.clone()).await?;
     // Retained mail can be restored only within its shard, so an address returns to where it was.
@@ -36,28 +49,32 @@ pub(super) async fn add(
     let add = DirectoryCommand::AddAccount { address: address.clone(), shard, credentials, admin: may_administer };
     let reply = admin.try_to_change_directory(add).await?;
     let is_account = admin.services.directory.account(&address).map_err(unreadable)?.is_some();
-    let taken = if is_account { "already exists" } else { "already exists as an alias, see: mailnode alias list" };
-    let Reply::Account(account) = explained(reply, name, &[(Refusal::NotFound, NOT_LOCAL), (Refusal::Exists, taken)])?
+    let taken = match is_account {
+        true => AdminError::exists("already exists"),
+        false => AdminError::exists("already exists as an alias").see("mailnode alias list"),
+    };
+    let Reply::Account(account) =
+        explained(reply, name, &[(Refusal::NotFound, not_local()), (Refusal::Exists, taken)])?
     else {
-        return Err(AdminError::Unavailable("unexpected reply from the directory".to_owned()));
+        return Err(AdminError::unavailable("unexpected reply from the directory"));
     };
     keep_sha1_keys(admin, &address, password.as_ref().or(generated.as_ref())).await;
     admin.make_in_shard(&Account { id: account, shard, address }).await?;
-    Ok(done(generated))
+    Ok(generated)
 }
 
 pub(super) async fn set_password(
     admin: &Admin,
     name: &str,
     password: Option<String>,
-) -> Result<AdminReply, AdminError> {
+) -> Result<Option<String>, AdminError> {
     links::refuse_if_linked(admin, name, "password")?;
     let address = address(admin, name)?;
     let (credentials, generated) = derive(password.clone()).await?;
     let command = DirectoryCommand::SetCredentials { address: address.clone(), credentials };
-    explained(admin.try_to_change_directory(command).await?, name, &[(Refusal::NotFound, NO_ACCOUNT)])?;
+    explained(admin.try_to_change_directory(command).await?, name, &[(Refusal::NotFound, no_account())])?;
     keep_sha1_keys(admin, &address, password.as_ref().or(generated.as_ref())).await;
-    Ok(done(generated))
+    Ok(generated)
 }
 
 async fn keep_sha1_keys(admin: &Admin, address: &str, password: Option<&String>) {
@@ -67,11 +84,11 @@ async fn keep_sha1_keys(admin: &Admin, address: &str, password: Option<&String>)
 }
 
 /// A password that opens the mailbox by IMAP on this node for a while, to copy mail.
-pub(super) fn open(admin: &Admin, name: &str, valid_seconds: u64) -> Result<AdminReply, AdminError> {
+fn open(admin: &Admin, name: &str, valid_seconds: u64) -> Result<String, AdminError> {
     let (id, row) = existing(admin, name)?;
-    let refused = |reason: &str| AdminError::Refused(format!("{name}: {reason}"));
+    let refused = |reason: &str| AdminError::refused(format!("{name}: {reason}"));
     if !row.enabled {
-        return Err(refused("the account is disabled; enable it first: mailnode account enable"));
+        return Err(refused("the account is disabled").remedy("enable it first: mailnode account enable"));
     }
     let password = generated::password();
     let valid = Duration::from_secs(valid_seconds.min(TOKEN_VALID_SECONDS_MAX));
@@ -79,36 +96,37 @@ pub(super) fn open(admin: &Admin, name: &str, valid_seconds: u64) -> Result<Admi
     let limit = format!("a node can have {TEMPORARY_PASSWORDS_MAX} temporary passwords; wait for some to expire");
     added.map_err(|TooMany| refused(&limit))?;
     tracing::warn!(account = row.address, valid_seconds, "temporary password created by an operator");
-    Ok(AdminReply::Password(password))
+    Ok(password)
 }
 
-pub(super) async fn set_enabled(admin: &Admin, name: &str, enabled: bool) -> Result<AdminReply, AdminError> {
+async fn set_enabled(admin: &Admin, name: &str, enabled: bool) -> Result<Option<AddressChange>, AdminError> {
     let address = address(admin, name)?;
     admin.needs_format(Feature::DisabledAccounts, "disabling accounts").await?;
     let reply = admin.try_to_change_directory(DirectoryCommand::SetEnabled { address, enabled }).await?;
-    explained(reply, name, &[(Refusal::NotFound, NO_ACCOUNT)])?;
+    explained(reply, name, &[(Refusal::NotFound, no_account())])?;
     let account = super::arguments::account(admin, name)?.filter(|_| enabled);
     let link = account.map_or(Ok(None), |(account, _)| links::to_passwords(admin, account))?;
     let barred = link.filter(|link| link.standing != Standing::Active);
-    Ok(links::done_with(barred.map(|link| format!("the user is still disabled or missing in {}", link.source))))
+    let warning = |source: &str| Note::new(format!("the user is still disabled or missing in {source}"), &[source]);
+    Ok(links::done_with(barred.map(|link| warning(&link.source))))
 }
 
-pub(super) async fn set_shared(admin: &Admin, name: &str, shared: bool) -> Result<AdminReply, AdminError> {
+async fn set_shared(admin: &Admin, name: &str, shared: bool) -> Result<(), AdminError> {
     let (id, _) = existing(admin, name)?;
     let value = shared.then(|| "yes".to_owned().into());
     admin.change_directory(DirectoryCommand::SetSetting { name: registry::SHARED_ACCOUNT.of(id), value }).await?;
-    Ok(AdminReply::Done)
+    Ok(())
 }
 
-pub(super) fn list(admin: &Admin, page: &Page) -> Result<AdminReply, AdminError> {
+fn list(admin: &Admin, page: &Page) -> Result<Vec<AccountItem>, AdminError> {
     let look = |rows: &dyn Read| {
         let accounts = view::accounts_by_address(rows, page.after.as_deref(), ADMIN_PAGE_ITEMS_MAX)?.into_iter();
         accounts.map(|(id, row)| item(rows, id, row)).collect()
     };
-    admin.services.directory.with_rows(look).map(AdminReply::Accounts).map_err(unreadable)
+    admin.services.directory.with_rows(look).map_err(unreadable)
 }
 
-pub(super) fn show(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+fn show(admin: &Admin, name: &str) -> Result<AccountDetails, AdminError> {
     let (id, row) = existing(admin, name)?;
     let read = |rows: &dyn Read| Ok((item(rows, id, row)?, send_as::grants(rows, id)?, forward::of(rows, id)?));
     let (item, grants, forward) = admin.services.directory.with_rows(read).map_err(unreadable)?;
@@ -116,7 +134,7 @@ pub(super) fn show(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> 
     let factor = admin.services.directory.with_rows(|rows| access::second_factor(rows, id)).map_err(unreadable)?;
     let (send_as, second_factor) = (Vec::from_iter(grants), factor.is_some());
     let password_source = links::to_passwords(admin, id)?.map(|link| link.source);
-    Ok(AdminReply::Account(AccountDetails { item, send_as, forward, second_factor, password_source }))
+    Ok(AccountDetails { item, send_as, forward, second_factor, password_source })
 }
 
 pub(super) fn item(rows: &dyn Read, id: AccountId, row: AccountRow) -> Result<AccountItem, ReadError> {
@@ -137,7 +155,7 @@ pub(super) fn item(rows: &dyn Read, id: AccountId, row: AccountRow) -> Result<Ac
 /// An account by its address as typed.
 pub(super) fn existing(admin: &Admin, name: &str) -> Result<(AccountId, AccountRow), AdminError> {
     let known = admin.services.directory.account(name).map_err(unreadable)?;
-    known.ok_or_else(|| AdminError::NotFound(format!("{name}: {NO_ACCOUNT}")))
+    known.ok_or_else(|| no_account().about(name))
 }
 
 /// As [`existing`], for work in its shard.
@@ -149,13 +167,9 @@ pub(super) fn owner(admin: &Admin, name: &str) -> Result<Account, AdminError> {
 async fn derive(password: Option<String>) -> Result<(Credentials, Option<String>), AdminError> {
     let generated = password.is_none().then(generated::password);
     let Some(password) = password.or_else(|| generated.clone()) else {
-        return Err(AdminError::Refused("a password is required".to_owned()));
+        return Err(AdminError::refused("a password is required"));
     };
     let derived = cluster::runtime::blocking(move || Passwords::derive(&password)).await;
-    let derived = derived.map_err(|error| AdminError::Unavailable(error.to_string()))?;
-    Ok((derived.map_err(|error| AdminError::Refused(error.to_string()))?, generated))
-}
-
-fn done(generated: Option<String>) -> AdminReply {
-    generated.map_or(AdminReply::Done, AdminReply::Password)
+    let derived = derived.map_err(|error| AdminError::unavailable(error.to_string()))?;
+    Ok((derived.map_err(|error| AdminError::refused(error.to_string()))?, generated))
 }

@@ -1,14 +1,15 @@
 //! Aliases and lists: their members, and who may write to them.
 
 use super::arguments::{address, member, new_address};
-use super::errors::{NOT_LOCAL, explained, too_many_targets, unreadable};
+use super::errors::{explained, not_local, too_many_targets, unreadable};
 use super::paging::fitting;
 use super::send_as::parse_grant;
 use super::{Admin, references};
 use mail::directory::{Directory, login_name};
 use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail::recipients::Fanout;
-use mail_api::admin::{AddressChange, AdminError, AdminReply, AliasItem, Page};
+use mail_api::admin::{AddressChange, AdminError, AliasItem, ErrorCode, Note, Page};
+use mail_api::execute;
 use model::directory::aliases::{self, Senders};
 use model::directory::registry::{self, SettingKey};
 use model::directory::{DirectoryCommand, groups, view};
@@ -17,34 +18,51 @@ use model::overlay::Overlay;
 use model::{Feature, Outcome, Read, ReadError, Refusal};
 use std::collections::BTreeMap;
 
-const NO_ALIAS: &str = "no such alias, see: mailnode alias list";
 const ANYONE: &str = "anyone";
 const MEMBERS: &str = "members";
 const ACCOUNTS: &str = "accounts";
 
-pub(super) async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AdminReply, AdminError> {
+execute! { admin: Admin;
+    AliasAdd { address, targets } => add(admin, &address, &targets).await,
+    AliasRemove { address } => remove(admin, &address).await,
+    AliasList(page) => list(admin, page).await,
+    AliasMembers { address, members, add } => change_members(admin, &address, &members, add).await,
+    AliasSenders { address, senders } => set_senders(admin, &address, &senders).await,
+}
+
+async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AddressChange, AdminError> {
     let (directory, typed) = (admin.services.directory.clone(), targets.to_vec());
     let parse =
         move |_: &dyn Read| Ok(typed.iter().map(|text| member(&directory, text)).collect::<Result<Vec<_>, _>>());
     let (targets, address) = (admin.read_directory(parse).await??, new_address(admin, alias)?);
     check_deliverable(admin, &address, targets.clone()).await?;
     let replaced = members(admin, &address)?.filter(|old| *old != targets).unwrap_or_default();
-    let limits = limits();
-    let wording =
-        [(Refusal::NotFound, NOT_LOCAL), (Refusal::Exists, "already exists as an account"), (Refusal::Limit, &limits)];
+
+    let wording = [
+        (Refusal::NotFound, not_local()),
+        (Refusal::Exists, AdminError::exists("already exists as an account")),
+        (Refusal::Limit, limits()),
+    ];
     let command = DirectoryCommand::SetAlias { address, targets: targets.clone() };
     explained(admin.try_to_change_directory(command).await?, alias, &wording)?;
     redirected(admin, replaced, targets).await
 }
 
-fn limits() -> String {
-    format!("{}, and {ALIAS_BYTES_MAX} bytes in all", too_many_targets("an alias", ALIAS_TARGETS_MAX))
+fn no_alias() -> AdminError {
+    AdminError::not_found("no such alias").code(ErrorCode::NoAlias).see("mailnode alias list")
+}
+
+fn limits() -> AdminError {
+    AdminError::refused(format!(
+        "{}, and {ALIAS_BYTES_MAX} bytes in all",
+        too_many_targets("an alias", ALIAS_TARGETS_MAX)
+    ))
 }
 
 /// Refuses targets with which the alias could take no mail. If a nested list or a group grows later, RCPT is refused.
 async fn check_deliverable(admin: &Admin, alias: &str, targets: Vec<String>) -> Result<(), AdminError> {
     if targets.len() > ALIAS_TARGETS_MAX || targets.iter().map(String::len).sum::<usize>() > ALIAS_BYTES_MAX {
-        return Err(AdminError::Refused(format!("{alias}: {}", limits())));
+        return Err(limits().about(alias));
     }
     if targets.len() > ALIAS_TARGETS_BEFORE_FORMAT_18_MAX || targets.iter().any(|to| groups::of_target(to).is_some()) {
         let change = format!("giving an alias a group or more than {ALIAS_TARGETS_BEFORE_FORMAT_18_MAX} targets");
@@ -59,7 +77,7 @@ async fn check_deliverable(admin: &Admin, alias: &str, targets: Vec<String>) -> 
     };
     let reached = admin.read_directory(expand).await?;
     Fanout::check_list(&reached, alias.len()).map_err(|limit| {
-        AdminError::Refused(format!("{alias}: the list would be too large with {} members ({limit})", reached.len()))
+        AdminError::refused(format!("{alias}: the list would be too large with {} members ({limit})", reached.len()))
     })
 }
 
@@ -68,12 +86,12 @@ pub(super) async fn redirected(
     admin: &Admin,
     replaced: Vec<String>,
     targets: Vec<String>,
-) -> Result<AdminReply, AdminError> {
+) -> Result<AddressChange, AdminError> {
     let warnings = admin.read_directory(move |rows| references::warnings(rows, &targets)).await?;
-    Ok(AdminReply::Changed(AddressChange { replaced, warnings, ..AddressChange::default() }))
+    Ok(AddressChange { replaced, warnings, ..AddressChange::default() })
 }
 
-pub(super) async fn remove(admin: &Admin, alias: &str) -> Result<AdminReply, AdminError> {
+pub(super) async fn remove(admin: &Admin, alias: &str) -> Result<AddressChange, AdminError> {
     let address = address(admin, alias)?;
     let command = DirectoryCommand::RemoveAlias { address: address.clone() };
     let left = admin.read_directory(move |rows| references::to(rows, &address)).await?;
@@ -82,10 +100,13 @@ pub(super) async fn remove(admin: &Admin, alias: &str) -> Result<AdminReply, Adm
     if admin.services.directory.setting(&name).map_err(unreadable)?.is_some() {
         admin.change_directory(DirectoryCommand::SetSetting { name, value: None }).await?;
     } else {
-        explained(reply, alias, &[(Refusal::NotFound, NO_ALIAS)])?;
+        explained(reply, alias, &[(Refusal::NotFound, no_alias())])?;
     }
-    let warnings = fitting(left.iter().map(|by| format!("{alias} is still referenced by {}", by.name)));
-    Ok(AdminReply::Changed(AddressChange { warnings, ..AddressChange::default() }))
+    let warnings = fitting(left.into_iter().map(|by| Note {
+        text: format!("{alias} is still referenced by {}", by.name.text),
+        subjects: by.name.subjects,
+    }));
+    Ok(AddressChange { warnings, ..AddressChange::default() })
 }
 
 /// The name of the setting that is the tombstone of an alias that `account remove` has removed. With it, scripts that
@@ -94,7 +115,7 @@ pub(super) fn removed_with_account(alias: &str) -> SettingKey {
     registry::REMOVED_ALIAS.of(&login_name(alias))
 }
 
-pub(super) async fn list(admin: &Admin, page: Page) -> Result<AdminReply, AdminError> {
+async fn list(admin: &Admin, page: Page) -> Result<Vec<AliasItem>, AdminError> {
     let look = move |rows: &dyn Read| {
         let page = view::aliases_after(rows, page.after.as_deref(), ADMIN_PAGE_ITEMS_MAX)?.into_iter();
         let mut items = Vec::new();
@@ -103,7 +124,7 @@ pub(super) async fn list(admin: &Admin, page: Page) -> Result<AdminReply, AdminE
         }
         Ok(fitting(items))
     };
-    admin.read_directory(look).await.map(AdminReply::Aliases)
+    admin.read_directory(look).await
 }
 
 pub(super) fn item(rows: &dyn Read, address: String, targets: Vec<String>) -> Result<AliasItem, ReadError> {
@@ -112,31 +133,29 @@ pub(super) fn item(rows: &dyn Read, address: String, targets: Vec<String>) -> Re
     Ok(AliasItem { address, targets, senders, dead_ends })
 }
 
-pub(super) async fn change_members(
+async fn change_members(
     admin: &Admin,
     alias: &str,
     typed: &[String],
     is_adding: bool,
-) -> Result<AdminReply, AdminError> {
+) -> Result<AddressChange, AdminError> {
     admin.needs_format(Feature::Lists, "changing single members of an alias").await?;
     let address = address(admin, alias)?;
-    let present = members(admin, &address)?.ok_or_else(|| AdminError::NotFound(format!("{alias}: {NO_ALIAS}")))?;
+    let present = members(admin, &address)?.ok_or_else(|| no_alias().about(alias))?;
     let (directory, listed, typed) = (admin.services.directory.clone(), present.clone(), typed.to_vec());
     let (known, unknown) = admin.read_directory(move |_| Ok(find_members(&directory, &listed, &typed))).await??;
     let (add, remove) = if is_adding {
         check_deliverable(admin, &address, [present, unknown.clone()].concat()).await?;
         ([known, unknown].concat(), Vec::new())
     } else if let Some(member) = unknown.first() {
-        return Err(AdminError::Refused(format!("{alias}: {member} is not a member, nothing removed")));
+        return Err(AdminError::refused(format!("{alias}: {member} is not a member, nothing removed")));
     } else {
         (Vec::new(), known)
     };
     let command = DirectoryCommand::ChangeMembers { address, add: add.clone(), remove };
-    let wording = [
-        (Refusal::NotFound, NO_ALIAS),
-        (Refusal::Cannot, "an alias needs at least one member; to remove it, use: mailnode alias remove"),
-        (Refusal::Limit, &limits()),
-    ];
+    let last =
+        AdminError::refused("an alias needs at least one member").remedy("to remove it, use: mailnode alias remove");
+    let wording = [(Refusal::NotFound, no_alias()), (Refusal::Cannot, last), (Refusal::Limit, limits())];
     explained(admin.try_to_change_directory(command).await?, alias, &wording)?;
     redirected(admin, Vec::new(), add).await
 }
@@ -169,16 +188,16 @@ fn members(admin: &Admin, address: &str) -> Result<Option<Vec<String>>, AdminErr
     Ok(row.map(|row| row.targets))
 }
 
-pub(super) async fn set_senders(admin: &Admin, alias: &str, typed: &[String]) -> Result<AdminReply, AdminError> {
+async fn set_senders(admin: &Admin, alias: &str, typed: &[String]) -> Result<AddressChange, AdminError> {
     admin.needs_format(Feature::Lists, "restricting who may write to an alias").await?;
-    let (address, senders) = (address(admin, alias)?, parse_senders(typed).map_err(AdminError::Refused)?);
+    let (address, senders) = (address(admin, alias)?, parse_senders(typed).map_err(AdminError::refused)?);
     let old = admin.services.directory.with_rows(|rows| aliases::senders(rows, &address)).map_err(unreadable)?;
     let replaced = if old.is_none() || old == senders { Vec::new() } else { words(old) };
     let listed = senders.iter().flat_map(|senders| &senders.listed);
     let addresses = listed.filter(|sender| !sender.starts_with('@')).cloned().collect();
     let reply = admin.try_to_change_directory(DirectoryCommand::RestrictAlias { address, senders }).await?;
     let limit = format!("at most {SEND_AS_PER_ACCOUNT_MAX} senders can be listed; name an alias that has them all");
-    explained(reply, alias, &[(Refusal::NotFound, NO_ALIAS), (Refusal::Limit, &limit)])?;
+    explained(reply, alias, &[(Refusal::NotFound, no_alias()), (Refusal::Limit, AdminError::refused(limit))])?;
     redirected(admin, replaced, addresses).await
 }
 

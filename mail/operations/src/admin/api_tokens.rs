@@ -6,13 +6,24 @@ use mail::auth::API_TOKEN_PREFIX;
 use mail::ids;
 use mail::limits::admin::{API_TOKEN_NAME_BYTES_MAX, API_TOKEN_VALID_DAYS_MAX, API_TOKENS_MAX};
 use mail::time::rfc3339;
-use mail_api::admin::{AdminError, AdminReply, ApiTokenCommand, ApiTokenItem, Caller, Role};
+use mail_api::admin::{AdminError, ApiTokenItem, Caller, Role};
+use mail_api::execute;
 use model::directory::registry;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
 use model::{Feature, Refusal, Reply, UnixMillis};
 use serde::{Deserialize, Serialize};
 use subtle::ConstantTimeEq;
+
+execute! { admin: Admin, caller: Caller;
+    ApiTokenCreate { name, role, valid_seconds } => create(admin, caller, name, role, valid_seconds).await,
+    ApiTokenList => list(admin).await,
+    ApiTokenRevoke { name } => {
+        let missing = || AdminError::not_found(format!("{name}: no such token")).see("mailnode api-token list");
+        let stored = stored(admin, &name)?.ok_or_else(missing)?;
+        explained(swap(admin, &name, Some(stored), None).await?, &name, &[]).map(drop)
+    },
+}
 
 /// Stored as JSON.
 #[derive(Serialize, Deserialize)]
@@ -22,22 +33,6 @@ struct Row {
     created_by: String,
     created_at: UnixMillis,
     expires_at: UnixMillis,
-}
-
-pub(super) async fn execute(
-    admin: &Admin,
-    caller: &Caller,
-    command: ApiTokenCommand,
-) -> Result<AdminReply, AdminError> {
-    match command {
-        ApiTokenCommand::Create { name, role, valid_seconds } => create(admin, caller, name, role, valid_seconds).await,
-        ApiTokenCommand::List => list(admin).await.map(AdminReply::ApiTokens),
-        ApiTokenCommand::Revoke { name } => {
-            let missing = || AdminError::NotFound(format!("{name}: no such token, see: mailnode api-token list"));
-            let stored = stored(admin, &name)?.ok_or_else(missing)?;
-            explained(swap(admin, &name, Some(stored), None).await?, &name, &[]).map(|_| AdminReply::Done)
-        }
-    }
 }
 
 /// The name and role of a valid token.
@@ -53,25 +48,30 @@ pub(super) fn role(admin: &Admin, name: &str) -> Result<Option<Role>, AdminError
     Ok(unexpired(admin, name)?.map(|row| row.role))
 }
 
-async fn create(admin: &Admin, by: &Caller, name: String, role: Role, seconds: u64) -> Result<AdminReply, AdminError> {
+async fn create(
+    admin: &Admin,
+    by: &Caller,
+    name: String,
+    role: Role,
+    seconds: u64,
+) -> Result<[ApiTokenItem; 1], AdminError> {
     admin.needs_format(Feature::Console, "creating API tokens").await?;
     check_name(&name)?;
     if !(1..=API_TOKEN_VALID_DAYS_MAX * 24 * 3600).contains(&seconds) {
         let reason = format!("a token must be valid for 1 second to {API_TOKEN_VALID_DAYS_MAX} days");
-        return Err(AdminError::Refused(reason));
+        return Err(AdminError::refused(reason));
     }
     if list(admin).await?.len() >= API_TOKENS_MAX {
-        return Err(AdminError::Refused(format!(
-            "a cluster can have {API_TOKENS_MAX} API tokens; revoke expired ones"
-        )));
+        return Err(AdminError::refused(format!("a cluster can have {API_TOKENS_MAX} API tokens"))
+            .remedy("revoke expired ones"));
     }
     let secret = format!("{API_TOKEN_PREFIX}{name}_{}", model::hex::encode(&ids::random::<24>()));
     let (role, created_at) = (roles::checked(admin, role)?, admin.services.clock.now());
     let expires_at = created_at + seconds * 1000;
     let row = Row { hash: hash(&secret), role, created_by: by.name.clone(), created_at, expires_at };
     match swap(admin, &name, None, Some(serde_json::json!(row).to_string())).await? {
-        Reply::Refused(Refusal::Stale) => Err(AdminError::Exists(format!("{name}: a token with this name exists"))),
-        reply => explained(reply, &name, &[]).map(|_| AdminReply::ApiTokens(vec![item(name, row, Some(secret))])),
+        Reply::Refused(Refusal::Stale) => Err(AdminError::exists(format!("{name}: a token with this name exists"))),
+        reply => explained(reply, &name, &[]).map(|_| [item(name, row, Some(secret))]),
     }
 }
 
@@ -80,7 +80,7 @@ fn check_name(name: &str) -> Result<(), AdminError> {
     if is_plain && name.len() <= API_TOKEN_NAME_BYTES_MAX && name.starts_with(char::is_alphanumeric) {
         return Ok(());
     }
-    Err(AdminError::Refused(format!(
+    Err(AdminError::refused(format!(
         "{name:?}: a token's name has up to {API_TOKEN_NAME_BYTES_MAX} ASCII letters, digits, '.', '_' and '-', and \
          begins with a letter or digit"
     )))
@@ -107,7 +107,7 @@ fn unexpired(admin: &Admin, name: &str) -> Result<Option<Row>, AdminError> {
 }
 
 fn parse(json: &str) -> Result<Row, AdminError> {
-    serde_json::from_str(json).map_err(|error| AdminError::Unavailable(format!("cannot read an API token: {error}")))
+    serde_json::from_str(json).map_err(|error| AdminError::unavailable(format!("cannot read an API token: {error}")))
 }
 
 /// The secret is random, so a fast hash is enough.

@@ -44,7 +44,7 @@ pub(super) fn member(directory: &Directory, text: &str) -> Result<String, AdminE
 /// The name of a group as the directory keeps it.
 pub(super) fn group(text: &str) -> Result<String, AdminError> {
     groups::name(text).ok_or_else(|| {
-        AdminError::Refused(format!(
+        AdminError::refused(format!(
             "{text}: a group name must have 1 to {GROUP_NAME_BYTES_MAX} letters, digits, '.', '_' and '-'"
         ))
     })
@@ -66,9 +66,8 @@ fn normalised_target(directory: &Directory, text: &str) -> Result<String, AdminE
 pub(super) fn check_single(text: &str) -> Result<(), AdminError> {
     let local = text.trim().rsplit_once('@').map_or("", |(local, _)| local);
     if !local.starts_with('"') && local.contains(['@', ',', ';', ':', '<', '>', ' ']) {
-        return Err(AdminError::Refused(format!(
-            "{text:?}: expected one plain address; give each as its own argument"
-        )));
+        return Err(AdminError::refused(format!("{text:?}: expected one plain address"))
+            .remedy("give each as its own argument"));
     }
     Ok(())
 }
@@ -112,5 +111,5 @@ pub(super) fn account(admin: &Admin, text: &str) -> Result<Option<(AccountId, Ac
 }
 
 fn wrong(text: &str, error: AddressError) -> AdminError {
-    AdminError::Refused(format!("{text:?}: {error}"))
+    AdminError::refused(format!("{text:?}: {error}"))
 }

@@ -1,14 +1,14 @@
 //! Sessions, app passwords, passkeys and the second factor of an account.
 
 use super::Admin;
-use super::accounts::existing;
+use super::accounts::{existing, owner};
 use super::errors::{explained, unreadable};
 use data_encoding::BASE32_NOPAD;
-use futures::FutureExt;
 use mail::accounts::Account;
 use mail::auth::passwords::{PAGE, app_password, otpauth, second_factor};
 use mail::time::rfc3339;
-use mail_api::admin::{AccessChange, AccessItem, AdminError, AdminReply, SecondFactorItem};
+use mail_api::admin::{AccessItem, AdminError, SecondFactorItem};
+use mail_api::execute;
 use model::directory::DirectoryCommand;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow};
 use model::{Feature, Refusal};
@@ -18,58 +18,71 @@ use protocols::passkey::Passkey;
 /// The protocols that an app password can be for, as the password service names them.
 const PROTOCOLS: [&str; 5] = ["imap", "pop3", "submission", "managesieve", "jmap"];
 
-pub(super) async fn change(admin: &Admin, name: &str, change: AccessChange) -> Result<AdminReply, AdminError> {
-    let (account, row) = existing(admin, name)?;
-    let refused = |reason: &str| AdminError::Refused(format!("{name}: {reason}"));
-    if matches!(change, AccessChange::ListPasskeys | AccessChange::RemovePasskey { .. }) {
-        let owner = Account { id: account, shard: row.shard, address: row.address };
-        return passkeys(admin, &owner, change).boxed().await;
-    }
-    if change == AccessChange::List {
+execute! { admin: Admin;
+    AccessList { address } => {
+        let (account, _) = existing(admin, &address)?;
         let all = admin.services.directory.with_rows(|rows| access::accesses(rows, account)).map_err(unreadable)?;
-        return Ok(AdminReply::Accesses(all.into_iter().map(item).collect()));
-    }
-    admin.needs_format(Feature::AppPasswords, "using sessions and app passwords").await?;
-    let (command, reply) = match change {
-        AccessChange::AddAppPassword { name, protocols } => {
-            if let Some(unknown) = protocols.iter().find(|name| !PROTOCOLS.contains(&name.as_str())) {
-                return Err(refused(&format!("{unknown} is not one of: {}", PROTOCOLS.join(", "))));
-            }
-            let (password, row) = app_password(name, protocols, admin.services.clock.now());
-            (AccessCommand::Add(row), AdminReply::Password(password))
-        }
-        AccessChange::Remove { id } => (AccessCommand::Remove(AccessId(id)), AdminReply::Done),
-        AccessChange::EndSessions
-        | AccessChange::List
-        | AccessChange::ListPasskeys
-        | AccessChange::RemovePasskey { .. } => (AccessCommand::RemoveSessions, AdminReply::Done),
-        AccessChange::SetSecondFactor => {
-            let (factor, recovery_codes) = second_factor();
-            let secret = BASE32_NOPAD.encode(&factor.secret);
-            let uri = otpauth(&admin.services.hostname, &row.address, &secret);
-            let told = SecondFactorItem { uri, secret, recovery_codes };
-            let set = admin.services.passwords.set_second_factor(account, factor, None).boxed().await;
-            set.map_err(|_| AdminError::Unavailable("the directory cannot be updated right now".to_owned()))?;
-            return Ok(AdminReply::SecondFactor(told));
-        }
-        AccessChange::RemoveSecondFactor => (AccessCommand::SetFactor(None), AdminReply::Done),
-    };
-    let proposed = admin.try_to_change_directory(DirectoryCommand::Access { account, command }).await?;
-    explained(proposed, name, &[(Refusal::NotFound, "no such session or app password")])?;
-    Ok(reply)
+        Ok(all.into_iter().map(item).collect())
+    },
+    AccessRemove { address, id } => change(admin, &address, AccessCommand::Remove(AccessId(id))).await,
+    SessionsEnd { address } => change(admin, &address, AccessCommand::RemoveSessions).await,
+    AppPasswordAdd { address, name, protocols } => add_app_password(admin, &address, name, protocols).await,
+    SecondFactorSet { address } => set_second_factor(admin, &address).await,
+    SecondFactorRemove { address } => change(admin, &address, AccessCommand::SetFactor(None)).await,
+    PasskeyList { address } => {
+        let all = admin.services.passkeys.list(&owner(admin, &address)?).await.map_err(unavailable)?;
+        Ok(all.into_iter().map(passkey_item).collect())
+    },
+    PasskeyRemove { address, id } => {
+        let owner = owner(admin, &address)?;
+        let is_removed = admin.services.passkeys.remove(&owner, id, None).await.map_err(unavailable)?;
+        is_removed.then_some(()).ok_or_else(|| AdminError::not_found(format!("{}: no such passkey", owner.address)))
+    },
 }
 
-async fn passkeys(admin: &Admin, owner: &Account, change: AccessChange) -> Result<AdminReply, AdminError> {
-    let passkeys = &admin.services.passkeys;
-    let unavailable = |error: StoreError| AdminError::Unavailable(error.to_string());
-    if let AccessChange::RemovePasskey { id } = change {
-        return match passkeys.remove(owner, id, None).await.map_err(unavailable)? {
-            true => Ok(AdminReply::Done),
-            false => Err(AdminError::NotFound(format!("{}: no such passkey", owner.address))),
-        };
+async fn changeable(admin: &Admin, name: &str) -> Result<Account, AdminError> {
+    let owner = owner(admin, name)?;
+    admin.needs_format(Feature::AppPasswords, "using sessions and app passwords").await?;
+    Ok(owner)
+}
+
+async fn change(admin: &Admin, name: &str, command: AccessCommand) -> Result<(), AdminError> {
+    let account = changeable(admin, name).await?.id;
+    let proposed = admin.try_to_change_directory(DirectoryCommand::Access { account, command }).await?;
+    explained(proposed, name, &[(Refusal::NotFound, AdminError::not_found("no such session or app password"))])
+        .map(drop)
+}
+
+async fn add_app_password(
+    admin: &Admin,
+    name: &str,
+    purpose: String,
+    protocols: Vec<String>,
+) -> Result<String, AdminError> {
+    changeable(admin, name).await?;
+    if let Some(unknown) = protocols.iter().find(|name| !PROTOCOLS.contains(&name.as_str())) {
+        return Err(AdminError::refused(format!("{name}: {unknown} is not one of: {}", PROTOCOLS.join(", "))));
     }
-    let all = passkeys.list(owner).await.map_err(unavailable)?;
-    let item = |(id, passkey): (u64, Passkey)| AccessItem {
+    let (password, row) = app_password(purpose, protocols, admin.services.clock.now());
+    change(admin, name, AccessCommand::Add(row)).await.map(|()| password)
+}
+
+async fn set_second_factor(admin: &Admin, name: &str) -> Result<SecondFactorItem, AdminError> {
+    let owner = changeable(admin, name).await?;
+    let (factor, recovery_codes) = second_factor();
+    let secret = BASE32_NOPAD.encode(&factor.secret);
+    let uri = otpauth(&admin.services.hostname, &owner.address, &secret);
+    let set = admin.services.passwords.set_second_factor(owner.id, factor, None).await;
+    set.map_err(|_| AdminError::unavailable("the directory cannot be updated right now"))?;
+    Ok(SecondFactorItem { uri, secret, recovery_codes })
+}
+
+fn unavailable(error: StoreError) -> AdminError {
+    AdminError::unavailable(error.to_string())
+}
+
+fn passkey_item((id, passkey): (u64, Passkey)) -> AccessItem {
+    AccessItem {
         id,
         kind: "passkey".to_owned(),
         name: passkey.name,
@@ -77,8 +90,7 @@ async fn passkeys(admin: &Admin, owner: &Account, change: AccessChange) -> Resul
         created: rfc3339(passkey.created_at),
         used: passkey.used_at.map(rfc3339),
         expires: None,
-    };
-    Ok(AdminReply::Accesses(all.into_iter().map(item).collect()))
+    }
 }
 
 fn item((id, row): (AccessId, AccessRow)) -> AccessItem {

@@ -5,18 +5,23 @@ use super::arguments::domain;
 use super::errors::unreadable;
 use mail::dkim::{DomainKey, KeyState, Record, UNPUBLISHED, states};
 use mail::time::rfc3339;
-use mail_api::admin::{AdminError, AdminReply, DkimChange, DkimKeyItem, DnsRecordItem};
+use mail_api::admin::{AdminError, DkimKeyItem, DnsRecordItem};
+use mail_api::execute;
 use model::UnixMillis;
 
-pub(super) async fn change(admin: &Admin, name: &str, change: DkimChange) -> Result<AdminReply, AdminError> {
-    let domain = local(admin, name)?;
-    let manager = &admin.services.dkim_keys;
-    let keys = match change {
-        DkimChange::List => manager.ensure(&domain).await,
-        DkimChange::Rotate { overlap_seconds } => manager.rotate(&domain, overlap_seconds).await,
-    };
-    let keys = keys.map_err(AdminError::Unavailable)?;
-    Ok(AdminReply::DkimKeys(items(&domain, &keys, admin.services.clock.now())))
+execute! { admin: Admin;
+    DkimList { domain } => {
+        let domain = local(admin, &domain)?;
+        listed(admin, &domain, admin.services.dkim_keys.ensure(&domain).await)
+    },
+    DkimRotate { domain, overlap_seconds } => {
+        let domain = local(admin, &domain)?;
+        listed(admin, &domain, admin.services.dkim_keys.rotate(&domain, overlap_seconds).await)
+    },
+}
+
+fn listed(admin: &Admin, domain: &str, keys: Result<Vec<DomainKey>, String>) -> Result<Vec<DkimKeyItem>, AdminError> {
+    Ok(items(domain, &keys.map_err(AdminError::unavailable)?, admin.services.clock.now()))
 }
 
 /// A domain as the directory keeps it, which must be local.
@@ -28,7 +33,7 @@ pub fn local(admin: &Admin, name: &str) -> Result<String, AdminError> {
     if admin.services.directory.is_local_domain(&domain).map_err(unreadable)? {
         return Ok(domain);
     }
-    Err(AdminError::Refused(format!("{name}: not a local domain, see: mailnode domain list")))
+    Err(AdminError::refused(format!("{name}: not a local domain")).see("mailnode domain list"))
 }
 
 /// Keys that this release cannot use are left out.

@@ -1,38 +1,51 @@
-//! Domains, their catch-all addresses, and domain aliases.
+//! Domains, their catch-all addresses, domain aliases, and certificates.
 
 use super::Admin;
 use super::aliases::redirected;
 use super::arguments::{existing_domain, new_domain, target_address};
-use super::errors::{NO_DOMAIN, about, explained, unreadable};
+use super::errors::{about, explained, no_domain, unreadable};
 use super::paging::page_of;
-use mail_api::admin::{AdminError, AdminReply, DomainItem, Page};
+use mail_api::admin::{AddressChange, AdminError, DomainItem, Page};
+use mail_api::execute;
 use model::directory::row::DomainRow;
 use model::directory::{DirectoryCommand, domain_aliases, view};
 use model::{Feature, Read, ReadError, Refusal};
 
-pub(super) async fn add(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
-    let added = new_domain(name)?;
-    // Before the domain, so that none of its mail leaves unsigned. Keys that a failure leaves behind serve the next try.
-    admin.services.dkim_keys.ensure(&added).await.map_err(AdminError::Unavailable)?;
-    admin.change_directory(DirectoryCommand::AddDomain { name: added }).await.map_err(about(name))?;
-    Ok(AdminReply::Done)
+execute! { admin: Admin;
+    DomainAdd { name } => add(admin, &name).await,
+    DomainRemove { name } => remove(admin, &name).await,
+    DomainList(page) => list(admin, page).await,
+    CatchAll { domain, target } => set_catch_all(admin, &domain, target.as_deref()).await,
+    DomainAlias { domain, target } => set_alias(admin, &domain, target.as_deref()).await,
+    CertificateOn { options, reset } => admin.services.acme.turn_on(*options, reset).await,
+    CertificateOff => admin.services.acme.turn_off().await.map(|()| None),
+    CertificateList { from } => admin.services.acme.list(from, admin.services.local_node.certificate()).await,
+    CertificateRenew { names, all, new_key } => admin.services.acme.renew(&names, all, new_key).await,
 }
 
-pub(super) async fn remove(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+pub(super) async fn add(admin: &Admin, name: &str) -> Result<(), AdminError> {
+    let added = new_domain(name)?;
+    // Before the domain, so that none of its mail leaves unsigned. Keys that a failure leaves behind serve the next try.
+    admin.services.dkim_keys.ensure(&added).await.map_err(AdminError::unavailable)?;
+    admin.change_directory(DirectoryCommand::AddDomain { name: added }).await.map_err(about(name))?;
+    Ok(())
+}
+
+pub(super) async fn remove(admin: &Admin, name: &str) -> Result<(), AdminError> {
     let removed = existing_domain(admin, name)?;
     let sources = admin.services.sources.all().map_err(unreadable)?;
     if let Some(source) = sources.iter().find(|source| source.domains.contains(&removed)) {
         let remedy = "remove that source, or change its domains";
-        return Err(AdminError::Refused(format!("{name}: still has the login source {}; {remedy}", source.name)));
+        return Err(AdminError::refused(format!("{name}: still has the login source {}; {remedy}", source.name)));
     }
     let reply = admin.try_to_change_directory(DirectoryCommand::RemoveDomain { name: removed.clone() }).await?;
-    let in_use = "still has accounts or aliases, or another domain is an alias of it";
-    explained(reply, name, &[(Refusal::NotFound, NO_DOMAIN), (Refusal::Cannot, in_use)])?;
-    admin.services.dkim_keys.forget(&removed).await.map_err(AdminError::Unavailable)?;
-    Ok(AdminReply::Done)
+    let in_use = AdminError::refused("still has accounts or aliases, or another domain is an alias of it");
+    explained(reply, name, &[(Refusal::NotFound, no_domain()), (Refusal::Cannot, in_use)])?;
+    admin.services.dkim_keys.forget(&removed).await.map_err(AdminError::unavailable)?;
+    Ok(())
 }
 
-pub(super) async fn list(admin: &Admin, page: Page) -> Result<AdminReply, AdminError> {
+async fn list(admin: &Admin, page: Page) -> Result<Vec<DomainItem>, AdminError> {
     let look = move |rows: &dyn Read| {
         let domains = page_of(view::domains(rows)?, &page, |(name, _)| name.as_str());
         let item = |(name, row): (String, DomainRow)| {
@@ -42,17 +55,17 @@ pub(super) async fn list(admin: &Admin, page: Page) -> Result<AdminReply, AdminE
         };
         domains.into_iter().map(item).collect::<Result<_, ReadError>>()
     };
-    Ok(AdminReply::Domains(admin.read_directory(look).await?))
+    admin.read_directory(look).await
 }
 
-pub(super) async fn set_catch_all(admin: &Admin, name: &str, target: Option<&str>) -> Result<AdminReply, AdminError> {
+async fn set_catch_all(admin: &Admin, name: &str, target: Option<&str>) -> Result<AddressChange, AdminError> {
     let target = target.map(|target| target_address(admin, target)).transpose()?;
     let command = DirectoryCommand::SetCatchAll { domain: existing_domain(admin, name)?, target: target.clone() };
-    explained(admin.try_to_change_directory(command).await?, name, &[(Refusal::NotFound, NO_DOMAIN)])?;
+    explained(admin.try_to_change_directory(command).await?, name, &[(Refusal::NotFound, no_domain())])?;
     redirected(admin, Vec::new(), Vec::from_iter(target)).await
 }
 
-pub(super) async fn set_alias(admin: &Admin, name: &str, target: Option<&str>) -> Result<AdminReply, AdminError> {
+async fn set_alias(admin: &Admin, name: &str, target: Option<&str>) -> Result<AddressChange, AdminError> {
     admin.needs_format(Feature::DomainAliases, "adding domain aliases").await?;
     let (domain, directory) = (existing_domain(admin, name)?, &admin.services.directory);
     let target = target.map(|target| existing_domain(admin, target)).transpose()?;
@@ -60,10 +73,10 @@ pub(super) async fn set_alias(admin: &Admin, name: &str, target: Option<&str>) -
     // Checked here as well, so that a refused command adds no domain.
     if let Some(target) = &target {
         if !directory.is_local_domain(target).map_err(unreadable)? {
-            return Err(AdminError::Refused(format!("{target}: {NO_DOMAIN}")));
+            return Err(no_domain().about(target).into_refused());
         }
         if let Some(main) = target_of(target)? {
-            return Err(AdminError::Refused(format!("{target} is itself an alias of {main}")));
+            return Err(AdminError::refused(format!("{target} is itself an alias of {main}")));
         }
         if !directory.is_local_domain(&domain).map_err(unreadable)? {
             add(admin, name).await?;
@@ -71,7 +84,8 @@ pub(super) async fn set_alias(admin: &Admin, name: &str, target: Option<&str>) -
     }
     let replaced = Vec::from_iter(target_of(&domain)?.filter(|old| Some(old) != target.as_ref()));
     let reply = admin.try_to_change_directory(DirectoryCommand::SetDomainAlias { domain, target }).await?;
-    let chain = "a domain cannot be an alias of itself, nor while it has aliases; see: mailnode domain list";
-    explained(reply, name, &[(Refusal::NotFound, NO_DOMAIN), (Refusal::Cannot, chain)])?;
+    let chain = AdminError::refused("a domain cannot be an alias of itself, nor while it has aliases")
+        .remedy("see: mailnode domain list");
+    explained(reply, name, &[(Refusal::NotFound, no_domain()), (Refusal::Cannot, chain)])?;
     redirected(admin, replaced, Vec::new()).await
 }

@@ -1,14 +1,28 @@
 //! Turns refusals and failures of the cluster into errors of admin commands.
 
 use cluster::ProposeError;
-use mail_api::admin::AdminError;
+use mail_api::admin::{AdminError, ErrorCode};
 use model::limits::LOCAL_PART_BYTES_MAX;
 use model::{ReadError, Refusal, Reply};
 
-pub(super) const NO_ACCOUNT: &str = "no such account, see: mailnode account list";
-pub(super) const NO_DOMAIN: &str = "no such domain, see: mailnode domain list";
-pub(super) const NO_LEADER: &str = "too few nodes are reachable, or no leader is elected yet; see: mailnode status";
-pub(super) const NOT_LOCAL: &str = "its domain is not local; add it with: mailnode domain add";
+pub(super) fn no_account() -> AdminError {
+    AdminError::not_found("no such account").code(ErrorCode::NoAccount).see("mailnode account list")
+}
+
+pub(super) fn no_domain() -> AdminError {
+    AdminError::not_found("no such domain").code(ErrorCode::NoDomain).see("mailnode domain list")
+}
+
+pub(super) fn no_leader() -> AdminError {
+    let cause = "too few nodes are reachable, or no leader is elected yet";
+    AdminError::unavailable(cause).code(ErrorCode::NoQuorum).remedy("see: mailnode status")
+}
+
+pub(super) fn not_local() -> AdminError {
+    AdminError::refused("its domain is not local")
+        .code(ErrorCode::DomainNotLocal)
+        .remedy("add it with: mailnode domain add")
+}
 
 pub(super) fn too_many_targets(what: &str, limit: usize) -> String {
     format!(
@@ -26,49 +40,45 @@ pub(super) fn accepted(reply: Reply) -> Result<Reply, AdminError> {
 }
 
 /// As [`accepted`], for a command about `name`. `wording` explains the refusals that the command expects.
-pub(super) fn explained(reply: Reply, name: &str, wording: &[(Refusal, &str)]) -> Result<Reply, AdminError> {
+pub(super) fn explained(reply: Reply, name: &str, wording: &[(Refusal, AdminError)]) -> Result<Reply, AdminError> {
     match wording.iter().find(|(refusal, _)| reply == Reply::Refused(*refusal)) {
-        // What is missing there is not the subject of the command.
-        Some((_, words)) if words.ends_with(NOT_LOCAL) => Err(AdminError::Refused(format!("{name}: {words}"))),
-        Some((refusal, words)) => Err(refused(*refusal, format!("{name}: {words}"))),
+        Some((_, error)) => Err(error.clone().about(name)),
         None => accepted(reply).map_err(about(name)),
     }
 }
 
 /// A refusal with the name it is about.
 pub(super) fn about(name: &str) -> impl Fn(AdminError) -> AdminError {
-    move |error| match error {
-        AdminError::Refused(reason) => AdminError::Refused(format!("{name}: {reason}")),
-        AdminError::NotFound(reason) => AdminError::NotFound(format!("{name}: {reason}")),
-        AdminError::Exists(reason) => AdminError::Exists(format!("{name}: {reason}")),
-        other => other,
-    }
+    move |error| if error.is_refusal() { error.about(name) } else { error }
 }
 
 fn refused(refusal: Refusal, reason: String) -> AdminError {
     match refusal {
-        Refusal::NotFound | Refusal::NoAccount => AdminError::NotFound(reason),
-        Refusal::Exists => AdminError::Exists(reason),
-        _ => AdminError::Refused(reason),
+        Refusal::NotFound | Refusal::NoAccount => AdminError::not_found(reason),
+        Refusal::Exists => AdminError::exists(reason),
+        _ => AdminError::refused(reason),
     }
 }
 
 /// The rows cannot be read.
 pub fn unreadable(error: ReadError) -> AdminError {
-    AdminError::Unavailable(error.to_string())
+    AdminError::unavailable(error.to_string())
 }
 
 /// A shard has failed in the middle of a command that can be repeated.
 pub(super) fn interrupted(error: protocols::StoreError) -> AdminError {
-    AdminError::Unavailable(format!("not completed ({error}); repeat the command"))
+    AdminError::unavailable(format!("not completed ({error})")).remedy("repeat the command")
 }
 
 pub(super) fn unavailable(error: &ProposeError) -> AdminError {
-    AdminError::Unavailable(match error {
-        ProposeError::Unknown => "the outcome is unknown: check the result and repeat the command if needed".to_owned(),
-        ProposeError::Unavailable | ProposeError::NotLeader { .. } => NO_LEADER.to_owned(),
-        other => other.to_string(),
-    })
+    match error {
+        ProposeError::Unknown => {
+            AdminError::unavailable("the outcome is unknown: check the result and repeat the command if needed")
+                .code(ErrorCode::OutcomeUnknown)
+        }
+        ProposeError::Unavailable | ProposeError::NotLeader { .. } => no_leader(),
+        other => AdminError::unavailable(other.to_string()),
+    }
 }
 
 /// A refusal in words.

@@ -1,26 +1,31 @@
 //! Groups of accounts, for shared mailboxes and for lists.
 
 use super::Admin;
-use super::errors::unreadable;
-use mail_api::admin::{AdminError, AdminReply, GroupItem};
+use super::errors::{no_account, unreadable};
+use mail_api::admin::{AdminError, GroupItem};
+use mail_api::execute;
 use model::AccountId;
 use model::directory::registry;
 use model::directory::{DirectoryCommand, groups, view};
 
+execute! { admin: Admin;
+    Group { name, members, add } => change(admin, &name, &members, add).await,
+    GroupList => list(admin).await,
+}
+
 /// Adds accounts to a group or removes them. All addresses are looked up before anything changes.
-pub(super) async fn change(admin: &Admin, name: &str, members: &[String], add: bool) -> Result<AdminReply, AdminError> {
-    let refused = |about: &str, reason: &str| AdminError::Refused(format!("{about}: {reason}"));
+async fn change(admin: &Admin, name: &str, members: &[String], add: bool) -> Result<(), AdminError> {
     let group = super::arguments::group(name)?;
     let known = admin.read_directory(groups::members).await?;
     let known = known.into_iter().filter(|(other, _)| *other == group).map(|(_, account)| account);
     let known: Vec<AccountId> = known.collect();
     if !add && known.is_empty() {
-        return Err(AdminError::NotFound(format!("{name}: no such group, see: mailnode group list")));
+        return Err(AdminError::not_found(format!("{name}: no such group")).see("mailnode group list"));
     }
     let mut accounts = Vec::with_capacity(members.len());
     for member in members {
         let account = admin.services.directory.account(member).map_err(unreadable)?;
-        accounts.push(account.ok_or_else(|| refused(member, "no such account, see: mailnode account list"))?.0);
+        accounts.push(account.ok_or_else(|| no_account().about(member).into_refused())?.0);
     }
     if !add && members.is_empty() {
         accounts = known;
@@ -29,11 +34,11 @@ pub(super) async fn change(admin: &Admin, name: &str, members: &[String], add: b
         let (name, value) = (registry::groups_of(account).of(&group), add.then(|| "yes".to_owned().into()));
         admin.change_directory(DirectoryCommand::SetSetting { name, value }).await?;
     }
-    Ok(AdminReply::Done)
+    Ok(())
 }
 
 /// All groups; accounts that were removed are left out.
-pub(super) async fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
+async fn list(admin: &Admin) -> Result<Vec<GroupItem>, AdminError> {
     let items = admin.read_directory(|rows| {
         let mut items: Vec<GroupItem> = Vec::new();
         for (name, account) in groups::members(rows)? {
@@ -45,5 +50,5 @@ pub(super) async fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
         }
         Ok(items)
     });
-    Ok(AdminReply::Groups(items.await?))
+    items.await
 }

@@ -5,26 +5,26 @@ use super::account_lines::Accounts;
 use futures::future::BoxFuture;
 use mail::dns::Resolver;
 use mail::health::{Finding, Findings};
-use mail_api::admin::{AdminError, AdminReply, LocalCertificate, VerifyItem};
+use mail_api::admin::{Execute, LocalCertificate, VerifyItem, command};
+use mail_api::execute;
 
-/// The variants of [`mail_api::admin::AdminCommand`] that are about this machine. Their fields are described there.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum LocalCommand {
-    Status,
-    DnsRecords { domain: String, check: bool },
-    Trace { about: String },
-    ReportList { domain: Option<String> },
-    Verify { start: bool },
-    Alert(mail_api::admin::AlertCommand),
-    Doctor(mail_api::admin::DoctorRequest),
-    ShardRepair { shard: u32, write: bool, skip_entry: Option<u64> },
+/// Passes these commands on to the machine, for which [`Admin`] provides the cluster's part of the reply.
+macro_rules! local_commands {
+    ($($name:ident),+) => {
+        /// Executes the commands that are about this machine.
+        pub trait LocalCommands: $(Execute<command::$name, Admin> +)+ {}
+        impl<N: $(Execute<command::$name, Admin> +)+> LocalCommands for N {}
+
+        execute! { admin: Admin;
+            $($name as command => admin.services.local_node.execute(admin, command).await,)+
+        }
+    };
 }
 
-/// The machine that [`Admin`] runs on.
-pub trait LocalNode: Send + Sync {
-    /// Executes a command; `admin` provides the cluster's part of the reply.
-    fn execute<'a>(&'a self, admin: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>>;
+local_commands!(AlertList, AlertTest, DnsRecords, Doctor, ReportList, ShardRepair, Status, Trace, Verify);
 
+/// The machine that [`Admin`] runs on.
+pub trait LocalNode: LocalCommands + Send + Sync {
     /// What is wrong with its certificates, listeners, files, milters and relays.
     fn findings(&self) -> BoxFuture<'_, Findings> {
         Box::pin(async { Findings::default() })

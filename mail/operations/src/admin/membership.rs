@@ -7,31 +7,47 @@ use cluster::{Step, TokenError};
 use mail::health::ClusterOverview;
 use mail::limits::admin::{STALE_PLANS_MAX, TOKEN_VALID_SECONDS_MAX};
 use mail::time::rfc3339;
-use mail_api::admin::{AdminError, AdminReply, InvitationItem, MoveItem, TokenItem};
+use mail_api::admin::{AdminError, ErrorKind, InvitationItem, MoveItem, TokenItem};
+use mail_api::execute;
 use model::directory::members::MemberCommand;
 use model::directory::row::{NodeRow, NodeState, TokenId, TokenRow};
 use model::directory::{DirectoryCommand, view};
 use model::{Feature, GroupId, NodeId, Refusal, Reply, hex};
 use std::time::Duration;
 
+execute! { admin: Admin;
+    TokenCreate { valid_seconds } => create_token(admin, valid_seconds).await,
+    TokenList => list_tokens(admin).await,
+    TokenRevoke { id } => revoke_token(admin, &id).await,
+    NodeList => Ok(ClusterOverview::poll(&admin.services.cluster).await?.nodes),
+    NodeAddress { name, address } => find_at(admin, &name, &address).await,
+    NodeDrain { name } => drain(admin, &name).await,
+    NodeUndrain { name } => set_state(admin, &name, NodeState::Active).await,
+    NodeRemove { name } => set_state(admin, &name, NodeState::Leaving).await,
+    NodeReplace { old, new } => replace(admin, &old, &new).await,
+    ShardList => Ok(ClusterOverview::poll(&admin.services.cluster).await?.shards),
+    ShardMove { shard, from, to } => move_shard(admin, shard, &from, &to).await,
+    ShardRebalance { dry_run } => rebalance(admin, dry_run).await,
+}
+
 /// A token as a joining node takes it: what names the cluster, what names the token, and its secret.
-pub(super) async fn create_token(admin: &Admin, valid_seconds: u64) -> Result<AdminReply, AdminError> {
+async fn create_token(admin: &Admin, valid_seconds: u64) -> Result<TokenItem, AdminError> {
     let services = &admin.services;
     let valid_seconds = valid_seconds.min(TOKEN_VALID_SECONDS_MAX);
     let token =
         services.cluster.create_token(Duration::from_secs(valid_seconds)).await.map_err(|error| match error {
-            TokenError::TooMany => AdminError::Refused(error.to_string()),
-            _ => AdminError::Unavailable(error.to_string()),
+            TokenError::TooMany => AdminError::refused(error.to_string()),
+            _ => AdminError::unavailable(error.to_string()),
         })?;
     let own = services.directory.with_rows(|rows| view::node(rows, services.cluster.node())).map_err(unreadable)?;
     let address = own.map(|row| row.facts.address).unwrap_or_default();
-    Ok(AdminReply::Token(TokenItem { token, address, valid_seconds }))
+    Ok(TokenItem { token, address, valid_seconds })
 }
 
 /// By the time they expire.
-pub(super) async fn list_tokens(admin: &Admin) -> Result<AdminReply, AdminError> {
+async fn list_tokens(admin: &Admin) -> Result<Vec<InvitationItem>, AdminError> {
     let services = &admin.services;
-    let mut tokens = services.cluster.tokens().await.map_err(|error| AdminError::Unavailable(error.to_string()))?;
+    let mut tokens = services.cluster.tokens().await.map_err(|error| AdminError::unavailable(error.to_string()))?;
     tokens.sort_by_key(|(id, row)| (row.expires_at, *id));
     let nodes = services.directory.with_rows(view::nodes).map_err(unreadable)?;
     let name = |node: &NodeId| nodes.get(node).map_or_else(|| format!("node {}", node.0), |row| row.facts.name.clone());
@@ -47,32 +63,30 @@ pub(super) async fn list_tokens(admin: &Admin) -> Result<AdminReply, AdminError>
         .to_owned(),
         used_by: row.used_by.as_ref().map(name),
     };
-    Ok(AdminReply::Invitations(tokens.into_iter().map(item).collect()))
+    Ok(tokens.into_iter().map(item).collect())
 }
 
 /// Takes the id, or the whole token, whose third part it is.
-pub(super) async fn revoke_token(admin: &Admin, text: &str) -> Result<AdminReply, AdminError> {
+async fn revoke_token(admin: &Admin, text: &str) -> Result<(), AdminError> {
     let id = text.trim().split('.').nth(2).unwrap_or(text.trim());
     let Some(token) = hex::decode(id) else {
-        return Err(AdminError::Refused(
-            "invalid token ID: expected 16 hexadecimal digits, see: mailnode token list".to_owned(),
-        ));
+        return Err(AdminError::refused("invalid token ID: expected 16 hexadecimal digits").see("mailnode token list"));
     };
     admin.needs_format(Feature::TokenRevocation, "revoking tokens").await?;
-    let refused = |reason: &str| AdminError::Refused(format!("{id}: {reason}"));
+    let refused = |reason: &str| AdminError::refused(format!("{id}: {reason}"));
     match admin.try_to_change_directory(DirectoryCommand::Members(MemberCommand::Revoke { token })).await? {
         Reply::Refused(Refusal::NotFound) => {
-            Err(AdminError::NotFound(format!("{id}: no such token, see: mailnode token list")))
+            Err(AdminError::not_found(format!("{id}: no such token")).see("mailnode token list"))
         }
         Reply::Refused(Refusal::Used) => {
-            Err(refused("already used by a node; to remove that node from the cluster: mailnode node remove"))
+            Err(refused("already used by a node").remedy("to remove that node from the cluster: mailnode node remove"))
         }
-        reply => accepted(reply).map(|_| AdminReply::Done),
+        reply => accepted(reply).map(drop),
     }
 }
 
 /// Makes this node find another one that has moved, also when too few nodes are connected for the directory to change.
-pub(super) async fn find_at(admin: &Admin, name: &str, address: &str) -> Result<AdminReply, AdminError> {
+async fn find_at(admin: &Admin, name: &str, address: &str) -> Result<(), AdminError> {
     let (node, _) = find(admin, name)?;
     let cluster = &admin.services.cluster;
     if node == cluster.node() {
@@ -80,55 +94,47 @@ pub(super) async fn find_at(admin: &Admin, name: &str, address: &str) -> Result<
             "{name} is this node; its address is detected automatically or set at startup with --advertise \
                  HOST:PORT"
         );
-        return Err(AdminError::Refused(reason));
+        return Err(AdminError::refused(reason));
     }
     let found = cluster.find_node(node, address).await;
-    found.map_err(|reason| AdminError::Unavailable(format!("{name} was not found at {address}: {reason}")))?;
-    Ok(AdminReply::Done)
-}
-
-pub(super) async fn nodes(admin: &Admin) -> Result<AdminReply, AdminError> {
-    Ok(AdminReply::Nodes(ClusterOverview::poll(&admin.services.cluster).await?.nodes))
-}
-
-pub(super) async fn shards(admin: &Admin) -> Result<AdminReply, AdminError> {
-    Ok(AdminReply::Shards(ClusterOverview::poll(&admin.services.cluster).await?.shards))
+    found.map_err(|reason| AdminError::unavailable(format!("{name} was not found at {address}: {reason}")))?;
+    Ok(())
 }
 
 /// Draining the last node that serves would be stopping it.
-pub(super) async fn drain(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+async fn drain(admin: &Admin, name: &str) -> Result<(), AdminError> {
     let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
     let others = |row: &NodeRow| row.state == NodeState::Active && row.facts.name != name;
     if !nodes.values().any(others) {
-        return Err(AdminError::Refused(format!("{name}: no other active node can take over")));
+        return Err(AdminError::refused(format!("{name}: no other active node can take over")));
     }
     set_state(admin, name, NodeState::Draining).await
 }
 
-pub(super) async fn set_state(admin: &Admin, name: &str, state: NodeState) -> Result<AdminReply, AdminError> {
+async fn set_state(admin: &Admin, name: &str, state: NodeState) -> Result<(), AdminError> {
     let (node, _) = find(admin, name)?;
     if state == NodeState::Leaving {
         super::salvage::check_removable(admin, node, name).await?;
     }
     let command = MemberCommand::SetState { node, state };
-    let refused = |error| match (error, state) {
-        (AdminError::Refused(_), NodeState::Leaving) => {
-            AdminError::Refused(format!("{name}: no other node can take over its replicas"))
+    let refused = |error: AdminError| match (error.kind, state) {
+        (ErrorKind::Refused, NodeState::Leaving) => {
+            AdminError::refused(format!("{name}: no other node can take over its replicas"))
         }
-        (error, _) => about(name)(error),
+        _ => about(name)(error),
     };
     admin.change_directory(DirectoryCommand::Members(command)).await.map_err(refused)?;
-    Ok(AdminReply::Done)
+    Ok(())
 }
 
 /// What `old` holds goes to `new` where that is possible, elsewhere to where the planner puts it.
-pub(super) async fn replace(admin: &Admin, old: &str, new: &str) -> Result<AdminReply, AdminError> {
+async fn replace(admin: &Admin, old: &str, new: &str) -> Result<(), AdminError> {
     let ((from, _), (to, successor)) = (find(admin, old)?, find(admin, new)?);
     if from == to {
-        return Err(AdminError::Refused(format!("{old}: a node cannot replace itself")));
+        return Err(AdminError::refused(format!("{old}: a node cannot replace itself")));
     }
     if successor.state != NodeState::Active {
-        return Err(AdminError::Refused(format!("{new}: must be active to receive replicas")));
+        return Err(AdminError::refused(format!("{new}: must be active to receive replicas")));
     }
     super::salvage::check_removable(admin, from, old).await?;
     let groups = admin.services.directory.with_rows(view::groups).map_err(unreadable)?;
@@ -140,14 +146,14 @@ pub(super) async fn replace(admin: &Admin, old: &str, new: &str) -> Result<Admin
     set_state(admin, old, NodeState::Leaving).await
 }
 
-pub(super) async fn move_shard(admin: &Admin, shard: u32, from: &str, to: &str) -> Result<AdminReply, AdminError> {
+async fn move_shard(admin: &Admin, shard: u32, from: &str, to: &str) -> Result<(), AdminError> {
     let ((from, _), (to, _)) = (find(admin, from)?, find(admin, to)?);
     place(admin, GroupId(shard), from, to).await?;
-    Ok(AdminReply::Done)
+    Ok(())
 }
 
 /// What the cluster moves next so that nodes hold alike, begun now or only told. It does so by itself after a while.
-pub(super) async fn rebalance(admin: &Admin, dry_run: bool) -> Result<AdminReply, AdminError> {
+async fn rebalance(admin: &Admin, dry_run: bool) -> Result<Vec<MoveItem>, AdminError> {
     let steps = admin.services.cluster.rebalance(dry_run).await;
     let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
     let name = |node: NodeId| nodes.get(&node).map(|row| row.facts.name.clone());
@@ -157,21 +163,21 @@ pub(super) async fn rebalance(admin: &Admin, dry_run: bool) -> Result<AdminReply
         }
         Step::Retire(_) => None,
     };
-    Ok(AdminReply::Moves(steps.into_iter().filter_map(item).collect()))
+    Ok(steps.into_iter().filter_map(item).collect())
 }
 
 /// Plans are made on rows that may be old; one that is refused for that is made again.
 async fn place(admin: &Admin, group: GroupId, from: NodeId, to: NodeId) -> Result<(), AdminError> {
     let name = group.to_string();
-    let refuse = |reason: &str| Err(AdminError::Refused(format!("{name}: {reason}")));
+    let refused = |reason: &str| AdminError::refused(reason).about(&name);
     for _ in 0..STALE_PLANS_MAX {
         let row = admin.services.directory.with_rows(|rows| view::group(rows, group)).map_err(unreadable)?;
-        let Some(row) = row else { return refuse("no such shard, see: mailnode shard list") };
+        let Some(row) = row else { return Err(refused("no such shard").see("mailnode shard list")) };
         if row.replica_on(from).is_none() {
-            return refuse("the source node has no replica of this shard, see: mailnode shard list");
+            return Err(refused("the source node has no replica of this shard").see("mailnode shard list"));
         }
         if row.replica_on(to).is_some() {
-            return refuse("the destination node already has a replica of this shard, see: mailnode shard list");
+            return Err(refused("the destination node already has a replica of this shard").see("mailnode shard list"));
         }
         let command = MemberCommand::Place { group, revision: row.revision, add: Some(to), remove: Some(from) };
         match admin.try_to_change_directory(DirectoryCommand::Members(command)).await? {
@@ -179,12 +185,12 @@ async fn place(admin: &Admin, group: GroupId, from: NodeId, to: NodeId) -> Resul
             reply => return accepted(reply).map(drop).map_err(about(&name)),
         }
     }
-    Err(AdminError::Unavailable(format!("{name}: too many concurrent changes; try again")))
+    Err(AdminError::unavailable(format!("{name}: too many concurrent changes")).remedy("try again"))
 }
 
 /// A member of the cluster by its name.
 fn find(admin: &Admin, name: &str) -> Result<(NodeId, NodeRow), AdminError> {
     let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
     let found = nodes.into_iter().find(|(_, row)| row.is_member() && row.facts.name == name);
-    found.ok_or_else(|| AdminError::NotFound(format!("{name}: no such node, see: mailnode node list")))
+    found.ok_or_else(|| AdminError::not_found(format!("{name}: no such node")).see("mailnode node list"))
 }

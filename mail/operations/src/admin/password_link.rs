@@ -5,38 +5,35 @@ use super::accounts::existing;
 use mail::auth::passwords::LinkToken;
 use mail::limits::admin::TOKEN_VALID_SECONDS_MAX;
 use mail::time::rfc3339;
-use mail_api::admin::{AdminError, AdminReply};
-use mail_api::password_link::{LinkCommand, LinkItem};
+use mail_api::admin::AdminError;
+use mail_api::execute;
+use mail_api::password_link::LinkItem;
 use model::directory::DirectoryCommand;
 use model::directory::password_link::PasswordLink;
 use model::{AccountId, Feature};
 
-impl Admin {
-    pub(super) async fn change_password_link(&self, command: LinkCommand) -> Result<AdminReply, AdminError> {
-        self.needs_format(Feature::PasswordLinks, "using password links").await?;
-        match command {
-            LinkCommand::Create { address, valid_seconds } => create(self, &address, valid_seconds).await,
-            LinkCommand::Revoke { address } => {
-                let (account, _) = existing(self, &address)?;
-                self.change_directory(DirectoryCommand::SetPasswordLink { account, link: None }).await?;
-                Ok(AdminReply::Done)
-            }
-        }
-    }
+execute! { admin: Admin;
+    LinkCreate { address, valid_seconds } => create(admin, &address, valid_seconds).await,
+    LinkRevoke { address } => {
+        admin.needs_format(Feature::PasswordLinks, "using password links").await?;
+        let (account, _) = existing(admin, &address)?;
+        admin.change_directory(DirectoryCommand::SetPasswordLink { account, link: None }).await.map(drop)
+    },
 }
 
-async fn create(admin: &Admin, name: &str, valid_seconds: u64) -> Result<AdminReply, AdminError> {
+async fn create(admin: &Admin, name: &str, valid_seconds: u64) -> Result<LinkItem, AdminError> {
+    admin.needs_format(Feature::PasswordLinks, "using password links").await?;
     let (account, row) = existing(admin, name)?;
     super::auth::links::refuse_if_linked(admin, name, "password")?;
-    let refused = |reason: &str| AdminError::Refused(format!("{name}: {reason}"));
+    let refused = |reason: &str| AdminError::refused(format!("{name}: {reason}"));
     if !row.enabled {
-        return Err(refused("the account is disabled; enable it first: mailnode account enable"));
+        return Err(refused("the account is disabled").remedy("enable it first: mailnode account enable"));
     }
     let origin = admin.services.local_node.webmail_origin();
     let origin =
         origin.ok_or_else(|| refused("this node has no HTTPS port; create the link on a node that has one"))?;
     let page = format!("{origin}/#/password/");
-    issue(admin, (account, row.address), &page, valid_seconds).await.map(AdminReply::PasswordLink)
+    issue(admin, (account, row.address), &page, valid_seconds).await
 }
 
 /// Replaces the account's link. Its URL is `page` followed by the token.

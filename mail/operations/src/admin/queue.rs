@@ -17,14 +17,21 @@ use mail::settings::relay;
 use mail::submissions::SubmissionResults;
 use mail::time::rfc3339;
 use mail::trace::TraceEvent;
-use mail_api::admin::{AdminError, AdminReply, Page, QueueChange, QueueFilter, QueueItem, RecipientItem};
+use mail_api::admin::{AdminError, Page, QueueChange, QueueFilter, QueueItem, RecipientItem};
+use mail_api::execute;
 use model::directory::view::{NoTarget, Target};
 use model::queue::row::{Progress, QueueRow};
 use model::queue::{HELD, QueueCommand, view};
 use model::{Command, Feature, GroupId, MessageId, OperationId, ReadError, Refusal, Reply, UnixMillis};
 use std::collections::BTreeSet;
 
-pub(super) async fn list(admin: &Admin, page: &Page, filter: QueueFilter) -> Result<AdminReply, AdminError> {
+execute! { admin: Admin;
+    QueueList { page, filter } => list(admin, &page, filter).await,
+    QueueShow { id } => show(admin, &id).await,
+    QueueChange { id, change: how } => change(admin, &id, how).await,
+}
+
+async fn list(admin: &Admin, page: &Page, filter: QueueFilter) -> Result<Vec<QueueItem>, AdminError> {
     let after = page.after.as_deref().map(id).transpose()?;
     let views = shards(admin).await?;
     let (values, now) = (admin.services.settings.current(), admin.services.clock.now());
@@ -38,7 +45,7 @@ pub(super) async fn list(admin: &Admin, page: &Page, filter: QueueFilter) -> Res
         all.truncate(ADMIN_PAGE_ITEMS_MAX);
         Ok(fitting(all.into_iter().map(|(message, row)| item(message, row, &values.expiry))))
     });
-    Ok(AdminReply::Queue(items.await?))
+    items.await
 }
 
 /// A page of the messages of a shard that are meant, after `after`.
@@ -86,12 +93,12 @@ fn is_held(row: &QueueRow) -> bool {
     row.next_attempt_at == HELD
 }
 
-pub(super) async fn show(admin: &Admin, text: &str) -> Result<AdminReply, AdminError> {
+async fn show(admin: &Admin, text: &str) -> Result<[QueueItem; 1], AdminError> {
     let message = id(text)?;
     let (_, row) = find(admin, message).await?;
     let mut item = item(message, row, &admin.services.settings.current().expiry);
     add_relays(admin, &mut item);
-    Ok(AdminReply::Queue(vec![item]))
+    Ok([item])
 }
 
 pub(super) fn add_relays(admin: &Admin, item: &mut QueueItem) {
@@ -109,13 +116,17 @@ fn relay_of(admin: &Admin, address: &str) -> Option<String> {
 }
 
 /// Changes what becomes of a message that nobody is trying.
-pub(super) async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<AdminReply, AdminError> {
+async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), AdminError> {
     let message = id(text)?;
     let (shard, row) = find(admin, message).await?;
-    let refused = |reason: &str| Err(AdminError::Refused(format!("{text}: {reason}")));
+    let refused = |reason: &str| Err(AdminError::refused(format!("{text}: {reason}")));
     let said = format!("{change:?}");
     let command = match change {
-        QueueChange::Retry if is_held(&row) => return refused("the message is on hold; see: mailnode queue release"),
+        QueueChange::Retry if is_held(&row) => {
+            return Err(AdminError::refused("the message is on hold")
+                .about(text)
+                .remedy("see: mailnode queue release"));
+        }
         QueueChange::Release if !is_held(&row) => return refused("the message is not on hold"),
         QueueChange::Retry | QueueChange::Release => QueueCommand::Retry { message },
         QueueChange::Remove => QueueCommand::Remove { message },
@@ -139,7 +150,7 @@ pub(super) async fn change(admin: &Admin, text: &str, change: QueueChange) -> Re
                 removal.store(cluster, admin.services.clock.now()).await;
             }
             tracing::debug!(target: TRACE, id = %message, said, "{}", TraceEvent::ChangedByOperator);
-            Ok(AdminReply::Done)
+            Ok(())
         }
     }
 }
@@ -150,10 +161,10 @@ fn target(admin: &Admin, text: &str) -> Result<String, AdminError> {
     let address = target_address(admin, text)?;
     match admin.services.directory.resolve(&address).map_err(unreadable)? {
         Resolution::Targets(targets) if targets.iter().any(|target| matches!(target, Target::Outside(_))) => {
-            Err(AdminError::Refused(format!("{address} is an alias: specify one of its targets")))
+            Err(AdminError::refused(format!("{address} is an alias: specify one of its targets")))
         }
         Resolution::Nowhere(NoTarget::Unknown | NoTarget::Loop) => {
-            Err(AdminError::Refused(format!("{address}: no such local user")))
+            Err(AdminError::refused(format!("{address}: no such local user")))
         }
         Resolution::Targets(_) | Resolution::Nowhere(NoTarget::NotLocal) => Ok(address),
     }
@@ -220,7 +231,7 @@ pub(super) async fn find(admin: &Admin, message: MessageId) -> Result<(GroupId, 
         }
         Ok(None)
     });
-    found.await?.ok_or_else(|| AdminError::NotFound(format!("{message}: no such message in the queue")))
+    found.await?.ok_or_else(|| AdminError::not_found(format!("{message}: no such message in the queue")))
 }
 
 type Opened = Result<(GroupId, ReadView), AdminError>;
@@ -236,7 +247,7 @@ async fn open_all(admin: &Admin) -> Vec<Opened> {
     let open = async |shard: GroupId| {
         // What is here is good enough for a look, and answers without a quorum too.
         let rows = if here.contains(&shard) { cluster.read_stale(shard) } else { cluster.read(shard).await };
-        rows.map(|rows| (shard, rows)).map_err(|error| AdminError::Unavailable(format!("{shard}: {error}")))
+        rows.map(|rows| (shard, rows)).map_err(|error| AdminError::unavailable(format!("{shard}: {error}")))
     };
     join_all(cluster.shards().map(open)).await
 }
@@ -245,12 +256,12 @@ pub(super) async fn blocking<T: Send + 'static>(
     read: impl FnOnce() -> Result<T, ReadError> + Send + 'static,
 ) -> Result<T, AdminError> {
     let read = cluster::runtime::blocking(read).await;
-    read.map_err(|error| AdminError::Unavailable(error.to_string()))?.map_err(unreadable)
+    read.map_err(|error| AdminError::unavailable(error.to_string()))?.map_err(unreadable)
 }
 
 pub(super) fn id(text: &str) -> Result<MessageId, AdminError> {
     OperationId::from_hex(text)
-        .ok_or_else(|| AdminError::Refused(format!("{text:?} is not a message ID: expected 32 hexadecimal digits")))
+        .ok_or_else(|| AdminError::refused(format!("{text:?} is not a message ID: expected 32 hexadecimal digits")))
 }
 
 pub(super) fn item(message: MessageId, row: QueueRow, expiry: &Expiry) -> QueueItem {

@@ -2,9 +2,10 @@
 
 use super::Admin;
 use super::arguments::domain;
-use super::errors::{about, unreadable};
+use super::errors::{about, no_account, no_domain, unreadable};
 use mail::quota::usage_of;
-use mail_api::admin::{AdminError, AdminReply, QuotaChange, QuotaItem};
+use mail_api::admin::{AdminError, QuotaItem};
+use mail_api::execute;
 use model::directory::DirectoryCommand;
 use model::directory::quota::{Quota, Scope, Usage, visit};
 use model::directory::row::SettingValue;
@@ -13,6 +14,13 @@ use model::{AccountId, GroupId};
 
 /// What the default is called.
 const DEFAULT: &str = "default";
+
+execute! { admin: Admin;
+    QuotaShow { of } => show(admin, &Subject::find(admin, &of)?).await,
+    QuotaSet { of, bytes, messages } => change(admin, &of, Some(Quota { bytes, messages })).await,
+    QuotaRemove { of } => change(admin, &of, None).await,
+    QuotaList => list(admin).await,
+}
 
 /// Whom a command is about, as the directory knows them.
 enum Subject {
@@ -24,19 +32,17 @@ enum Subject {
 impl Subject {
     fn find(admin: &Admin, name: &str) -> Result<Subject, AdminError> {
         let directory = &admin.services.directory;
-        let missing = |reason: &str| AdminError::NotFound(format!("{name}: {reason}"));
+
         if name == DEFAULT {
             return Ok(Subject::Default);
         }
         if !name.contains('@') {
             let domain = domain(name)?;
             let is_local = directory.is_local_domain(&domain).map_err(unreadable)?;
-            return is_local
-                .then_some(Subject::Domain(domain))
-                .ok_or_else(|| missing("no such domain, see: mailnode domain list"));
+            return is_local.then_some(Subject::Domain(domain)).ok_or_else(|| no_domain().about(name));
         }
         let known = directory.account(name).map_err(unreadable)?;
-        let (id, row) = known.ok_or_else(|| missing("no such account, see: mailnode account list"))?;
+        let (id, row) = known.ok_or_else(|| no_account().about(name))?;
         Ok(Subject::Account { id, shard: row.shard, address: row.address })
     }
 
@@ -49,13 +55,8 @@ impl Subject {
     }
 }
 
-pub(super) async fn change(admin: &Admin, name: &str, change: QuotaChange) -> Result<AdminReply, AdminError> {
+async fn change(admin: &Admin, name: &str, quota: Option<Quota>) -> Result<(), AdminError> {
     let subject = Subject::find(admin, name)?;
-    let quota = match change {
-        QuotaChange::Show => return show(admin, &subject).await,
-        QuotaChange::Set { bytes, messages } => Some(Quota { bytes, messages }),
-        QuotaChange::Remove => None,
-    };
     let has_default =
         admin.services.directory.with_rows(|rows| Scope::Default.read(rows)).map_err(unreadable)?.is_some();
     if !has_default && quota.is_some() && subject.scope() != Scope::Default {
@@ -64,8 +65,7 @@ pub(super) async fn change(admin: &Admin, name: &str, change: QuotaChange) -> Re
     }
     // For the same reason the default stays, without limits.
     let quota = if subject.scope() == Scope::Default { Some(quota.unwrap_or_default()) } else { quota };
-    set(admin, subject.scope(), quota).await.map_err(about(name))?;
-    Ok(AdminReply::Done)
+    set(admin, subject.scope(), quota).await.map_err(about(name))
 }
 
 async fn set(admin: &Admin, scope: Scope<'_>, quota: Option<Quota>) -> Result<(), AdminError> {
@@ -74,7 +74,7 @@ async fn set(admin: &Admin, scope: Scope<'_>, quota: Option<Quota>) -> Result<()
 }
 
 /// The quota that counts, and for an account what it stores.
-async fn show(admin: &Admin, subject: &Subject) -> Result<AdminReply, AdminError> {
+async fn show(admin: &Admin, subject: &Subject) -> Result<[QuotaItem; 1], AdminError> {
     let directory = &admin.services.directory;
     let set_for = |scope: Scope<'_>| directory.with_rows(|rows| scope.read(rows)).map_err(unreadable);
     let item = match subject {
@@ -86,15 +86,15 @@ async fn show(admin: &Admin, subject: &Subject) -> Result<AdminReply, AdminError
         Subject::Account { id, shard, address } => {
             let quota = directory.with_rows(|rows| Quota::of(rows, *id, address)).map_err(unreadable)?;
             let rows = admin.services.cluster.read(*shard).await;
-            let rows = rows.map_err(|error| AdminError::Unavailable(error.to_string()))?;
+            let rows = rows.map_err(|error| AdminError::unavailable(error.to_string()))?;
             item(address, quota, Some(usage_of(&rows, *id).map_err(unreadable)?))
         }
     };
-    Ok(AdminReply::Quotas(vec![item]))
+    Ok([item])
 }
 
 /// Everything that is set: the default, domains, then accounts.
-pub(super) async fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
+async fn list(admin: &Admin) -> Result<Vec<QuotaItem>, AdminError> {
     let items = admin.read_directory(|rows| {
         let (mut items, mut accounts) = (Vec::new(), Vec::new());
         visit(rows, &mut |scope, quota| match scope {
@@ -108,7 +108,7 @@ pub(super) async fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
         }
         Ok(items)
     });
-    Ok(AdminReply::Quotas(items.await?))
+    items.await
 }
 
 fn item(of: &str, quota: Quota, used: Option<Usage>) -> QuotaItem {

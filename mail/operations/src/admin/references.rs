@@ -2,6 +2,7 @@
 
 use super::paging::fitting;
 use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use mail_api::admin::Note;
 use model::directory::rename::{Referrer, refers_to};
 use model::directory::view::{self, NoTarget};
 use model::directory::{aliases, forward, groups};
@@ -11,7 +12,7 @@ use model::{Read, ReadError};
 pub(super) struct Reference {
     pub referrer: Referrer,
     /// What people call it.
-    pub name: String,
+    pub name: Note,
     /// Whether it has no other target.
     pub is_sole: bool,
 }
@@ -29,21 +30,22 @@ pub(super) fn to(rows: &dyn Read, address: &str) -> Result<Vec<Reference>, ReadE
     let (mut page, mut as_sender) = (view::aliases_after(rows, None, ADMIN_PAGE_ITEMS_MAX)?, Vec::new());
     while let Some((last, _)) = page.last() {
         for (alias, row) in &page {
-            check(Referrer::Alias(alias.clone()), alias.clone(), &row.targets)?;
+            check(Referrer::Alias(alias.clone()), Note::new(alias, &[alias]), &row.targets)?;
             if aliases::senders(rows, alias)?.is_some_and(|senders| senders.listed.contains(address)) {
-                let (referrer, name) = (Referrer::Alias(alias.clone()), format!("the senders of {alias}"));
+                let referrer = Referrer::Alias(alias.clone());
+                let name = Note::new(format!("the senders of {alias}"), &[alias]);
                 as_sender.push(Reference { referrer, name, is_sole: false });
             }
         }
         page = view::aliases_after(rows, Some(last), ADMIN_PAGE_ITEMS_MAX)?;
     }
     for (domain, row) in view::domains(rows)? {
-        let name = format!("the catch-all address of {domain}");
+        let name = Note::new(format!("the catch-all address of {domain}"), &[&domain]);
         check(Referrer::CatchAll(domain), name, row.catch_all.as_slice())?;
     }
     for (account, row) in forward::all(rows)? {
         let owner = view::account(rows, account)?.map(|row| row.address).unwrap_or_default();
-        check(Referrer::Forward(account), format!("the forwarding of {owner}"), &row.targets)?;
+        check(Referrer::Forward(account), Note::new(format!("the forwarding of {owner}"), &[&owner]), &row.targets)?;
     }
     found.append(&mut as_sender);
     Ok(found)
@@ -74,6 +76,7 @@ pub(super) fn dead_ends(rows: &dyn Read, targets: &[String]) -> Result<Vec<(Stri
 }
 
 /// A sentence for each of the [`dead_ends`], as many as fit into a reply.
-pub(super) fn warnings(rows: &dyn Read, targets: &[String]) -> Result<Vec<String>, ReadError> {
-    Ok(fitting(dead_ends(rows, targets)?.iter().map(|(target, reason)| format!("{target} leads nowhere: {reason}"))))
+pub(super) fn warnings(rows: &dyn Read, targets: &[String]) -> Result<Vec<Note>, ReadError> {
+    let warning = |(target, reason): &(String, &str)| Note::new(format!("{target} leads nowhere: {reason}"), &[target]);
+    Ok(fitting(dead_ends(rows, targets)?.iter().map(warning)))
 }

@@ -4,19 +4,25 @@
 use super::accounts::{existing, owner};
 use super::arguments::{address, check_single, new_address};
 use super::auth::links;
-use super::errors::{NO_ACCOUNT, NOT_LOCAL, explained, interrupted, unreadable};
+use super::errors::{explained, interrupted, no_account, not_local, unreadable};
 use super::jmap_objects::Object;
 use super::paging::fitting;
 use super::{Admin, references};
 use mail::accounts::{Account, renamed};
-use mail_api::admin::{AddressChange, AdminError, AdminReply};
+use mail_api::admin::{AddressChange, AdminError, Note};
+use mail_api::execute;
 use model::directory::quota::Quota;
 use model::directory::{DirectoryCommand, rename, view};
 use model::limits::ACCOUNT_NAME_BYTES_MAX;
 use model::mailbox::journal::Kind;
 use model::{Feature, Read, ReadError, Refusal};
 
-pub(super) async fn set_address(admin: &Admin, typed_old: &str, typed_new: &str) -> Result<AdminReply, AdminError> {
+execute! { admin: Admin;
+    AccountRename { old, new } => set_address(admin, &old, &new).await,
+    AccountName { address, name } => set_display_name(admin, &address, &name).await,
+}
+
+pub(super) async fn set_address(admin: &Admin, typed_old: &str, typed_new: &str) -> Result<AddressChange, AdminError> {
     admin.needs_format(Feature::Rename, "renaming accounts").await?;
     check_single(typed_new)?;
     links::refuse_if_linked(admin, typed_old, "address")?;
@@ -30,9 +36,12 @@ pub(super) async fn set_address(admin: &Admin, typed_old: &str, typed_new: &str)
     let (former, current) = directory.with_rows(owners).map_err(unreadable)?;
     if former.is_none() || former != current {
         let wording = [
-            (Refusal::NoAccount, NO_ACCOUNT),
-            (Refusal::NotFound, &format!("cannot become {new}: {NOT_LOCAL}")),
-            (Refusal::Exists, &format!("cannot become {new}, which already exists as an account or alias")),
+            (Refusal::NoAccount, no_account()),
+            (Refusal::NotFound, not_local().about(format!("cannot become {new}"))),
+            (
+                Refusal::Exists,
+                AdminError::exists(format!("cannot become {new}, which already exists as an account or alias")),
+            ),
         ];
         explained(reply, typed_old, &wording)?;
     }
@@ -40,23 +49,23 @@ pub(super) async fn set_address(admin: &Admin, typed_old: &str, typed_new: &str)
     let account = owner(admin, &new)?;
     let quota = |address| directory.with_rows(|rows| Quota::of(rows, account.id, address)).map_err(unreadable);
     let warning = format!("the quota of the new domain applies from now on; see: mailnode quota show {new}");
-    warnings.extend((quota(&old)? != quota(&new)?).then_some(warning));
+    warnings.extend((quota(&old)? != quota(&new)?).then(|| Note::new(warning, &[&new])));
     renamed::move_subscriptions(admin.services.mailboxes.proposer(), &account, &old).await.map_err(interrupted)?;
     // An address that the owner has chosen stays.
     own_identity(admin, account)
         .edit(|identity| identity.retain(|name, value| name != "email" || *value != old))
         .await?;
-    Ok(AdminReply::Changed(AddressChange { updated, warnings, ..AddressChange::default() }))
+    Ok(AddressChange { updated, warnings, ..AddressChange::default() })
 }
 
 /// A warning if the new address has so far led to someone else, as a sub-address or by a domain alias.
-fn shadowed(rows: &dyn Read, old: &str, new: &str) -> Result<Option<String>, ReadError> {
+fn shadowed(rows: &dyn Read, old: &str, new: &str) -> Result<Option<Note>, ReadError> {
     let other = view::named_by(rows, new)?.map(|(name, _)| name).filter(|name| name != old && name != new);
-    Ok(other.map(|other| format!("mail to {new} no longer goes to {other}")))
+    Ok(other.map(|other| Note::new(format!("mail to {new} no longer goes to {other}"), &[new, &other])))
 }
 
 /// Afterwards the old address can be removed or given to someone else.
-async fn update_referrers(admin: &Admin, old: &str) -> Result<Vec<String>, AdminError> {
+async fn update_referrers(admin: &Admin, old: &str) -> Result<Vec<Note>, AdminError> {
     let (address, mut updated) = (old.to_owned(), Vec::new());
     for reference in admin.read_directory(move |rows| references::to(rows, &address)).await? {
         let command = DirectoryCommand::UpdateReferrer { referrer: reference.referrer, old: old.to_owned() };
@@ -66,16 +75,18 @@ async fn update_referrers(admin: &Admin, old: &str) -> Result<Vec<String>, Admin
     Ok(fitting(updated))
 }
 
-pub(super) async fn set_display_name(admin: &Admin, address: &str, name: &str) -> Result<AdminReply, AdminError> {
+async fn set_display_name(admin: &Admin, address: &str, name: &str) -> Result<AddressChange, AdminError> {
     admin.needs_format(Feature::Rename, "changing display names").await?;
-    check_display_name(name).map_err(AdminError::Refused)?;
+    check_display_name(name).map_err(AdminError::refused)?;
     let (account, _) = existing(admin, address)?;
     let command = DirectoryCommand::SetDisplayName { account, name: name.trim().to_owned() };
     explained(admin.try_to_change_directory(command).await?, address, &[])?;
     own_identity(admin, owner(admin, address)?).edit(|identity| drop(identity.remove("name"))).await?;
     let link = links::to_passwords(admin, account)?;
-    let warning = link.map(|link| format!("the next synchronisation restores the name that {} has", link.source));
-    Ok(AdminReply::Changed(AddressChange { warnings: Vec::from_iter(warning), ..AddressChange::default() }))
+    let note =
+        |source: &str| Note::new(format!("the next synchronisation restores the name that {source} has"), &[source]);
+    let warning = link.map(|link| note(&link.source));
+    Ok(AddressChange { warnings: Vec::from_iter(warning), ..AddressChange::default() })
 }
 
 pub(super) fn check_display_name(name: &str) -> Result<(), String> {

@@ -2,10 +2,11 @@
 
 use super::arguments::existing_domain;
 use super::auth::links;
-use super::errors::{NO_DOMAIN, explained, unreadable};
+use super::errors::{explained, no_domain, unreadable};
 use super::{Admin, accounts, api_tokens, audit};
 use faults::Fault;
-use mail_api::admin::{AdminError, AdminReply, Caller, Credential, Interface, Role, RoleName};
+use mail_api::admin::{AddressChange, AdminError, Caller, Credential, Interface, Role, RoleName};
+use mail_api::execute;
 use model::directory::{DirectoryCommand, roles};
 use model::limits::ROLE_DOMAINS_MAX;
 use model::{AccountId, Feature, Read, ReadError};
@@ -14,12 +15,16 @@ use std::collections::BTreeSet;
 /// Before a token's name in the name of its caller.
 const TOKEN: &str = "token ";
 
-pub(super) async fn set(
+execute! { admin: Admin, caller: Caller;
+    AccountRole { address, role } => set(admin, caller, &address, role).await,
+}
+
+async fn set(
     admin: &Admin,
     caller: &Caller,
     name: &str,
     role: Option<Role>,
-) -> Result<AdminReply, AdminError> {
+) -> Result<Option<AddressChange>, AdminError> {
     admin.needs_format(Feature::Console, "changing roles").await?;
     let (account, _) = accounts::existing(admin, name)?;
     let role = role.map(|role| checked(admin, role)).transpose()?.map(|role| match role.name {
@@ -31,16 +36,10 @@ pub(super) async fn set(
     let is_granted = role.is_some();
     explained(admin.try_to_change_directory(DirectoryCommand::SetRole { account, role }).await?, name, &[])?;
     // The holder of a password link would get the role.
-    if is_granted && !made_last_link(admin, caller, name).await? {
+    if is_granted && audit::link_creator(admin, name).await?.as_ref() != Some(&caller.name) {
         admin.change_directory(DirectoryCommand::SetPasswordLink { account, link: None }).await?;
     }
     Ok(links::done_with(links::role_warning(admin, account)?))
-}
-
-async fn made_last_link(admin: &Admin, caller: &Caller, name: &str) -> Result<bool, AdminError> {
-    let openings = audit::openings(admin, name).await?;
-    let last = openings.iter().find(|opening| opening.action.starts_with("account password-link "));
-    Ok(last.is_some_and(|opening| opening.actor == caller.name))
 }
 
 pub(super) fn of(rows: &dyn Read, account: AccountId) -> Result<Option<Role>, ReadError> {
@@ -57,15 +56,15 @@ pub(super) fn checked(admin: &Admin, role: Role) -> Result<Role, AdminError> {
     match (role.name, role.domains.len()) {
         (RoleName::DomainAdmin, 1..=ROLE_DOMAINS_MAX) => {}
         (RoleName::DomainAdmin, _) => {
-            return Err(AdminError::Refused(format!("the role domain-admin needs 1 to {ROLE_DOMAINS_MAX} domains")));
+            return Err(AdminError::refused(format!("the role domain-admin needs 1 to {ROLE_DOMAINS_MAX} domains")));
         }
         (_, 0) => {}
-        _ => return Err(AdminError::Refused("only the role domain-admin can be limited to domains".to_owned())),
+        _ => return Err(AdminError::refused("only the role domain-admin can be limited to domains")),
     }
     let local = |typed: &String| {
         let domain = existing_domain(admin, typed)?;
         let is_local = admin.services.directory.is_local_domain(&domain).map_err(unreadable)?;
-        is_local.then_some(domain).ok_or_else(|| AdminError::Refused(format!("{typed}: {NO_DOMAIN}")))
+        is_local.then_some(domain).ok_or_else(|| no_domain().about(typed).into_refused())
     };
     let domains: BTreeSet<String> = role.domains.iter().map(local).collect::<Result<_, _>>()?;
     Ok(Role { name: role.name, domains: Vec::from_iter(domains) })
@@ -97,7 +96,7 @@ pub(super) fn confirm(admin: &Admin, caller: &Caller) -> Result<(), AdminError> 
         (Interface::Console, _) if caller.name.contains('@') => of_enabled(admin, &caller.name)?.map(|(_, role)| role),
         _ => return Ok(()),
     };
-    let revoked = || AdminError::Forbidden(format!("{} no longer has the role {}", caller.name, caller.role));
+    let revoked = || AdminError::forbidden(format!("{} no longer has the role {}", caller.name, caller.role));
     role.filter(|role| *role == caller.role).map(drop).ok_or_else(revoked)
 }
 

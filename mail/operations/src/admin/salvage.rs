@@ -4,42 +4,48 @@ use super::{Admin, accounts};
 use cluster::{SalvageError, Salvaged};
 use mail::accounts::Account;
 use mail::jobs::salvage::{QUEUE, assign, waiting};
-use mail_api::admin::{AdminError, AdminReply};
+use mail_api::admin::{AdminError, SetAsideItem};
+use mail_api::execute;
 use model::NodeId;
 use std::io;
 use std::path::PathBuf;
 
+execute! { admin: Admin;
+    ClusterSalvage { directory: path } => directory(admin, path).await,
+    SetAside { assign } => set_aside(admin, assign).await,
+}
+
 /// Sets aside the mail that only the data directory `directory` has.
-pub(super) async fn directory(admin: &Admin, directory: PathBuf) -> Result<AdminReply, AdminError> {
+async fn directory(admin: &Admin, directory: PathBuf) -> Result<mail_api::admin::Salvaged, AdminError> {
     let shown = directory.display().to_string();
     let is_read_only =
         |error: &io::Error| matches!(error.kind(), io::ErrorKind::PermissionDenied | io::ErrorKind::ReadOnlyFilesystem);
     match admin.services.cluster.salvage(directory).await {
-        Ok(Salvaged { messages, is_inexact }) => Ok(AdminReply::Salvaged { messages, is_inexact }),
-        Err(error @ SalvageError::Unavailable(_)) => Err(AdminError::Unavailable(error.to_string())),
+        Ok(Salvaged { messages, is_inexact }) => Ok(mail_api::admin::Salvaged { messages, is_inexact }),
+        Err(error @ SalvageError::Unavailable(_)) => Err(AdminError::unavailable(error.to_string())),
         Err(SalvageError::Io(error) | SalvageError::Open(storage::OpenError::Io(error))) if is_read_only(&error) => {
             let remedy = "move it into the node's own data directory, and give it the same owner";
-            Err(AdminError::Refused(format!("{shown}: {error}; {remedy}")))
+            Err(AdminError::refused(format!("{shown}: {error}; {remedy}")))
         }
-        Err(error) => Err(AdminError::Refused(format!("{shown}: {error}"))),
+        Err(error) => Err(AdminError::refused(format!("{shown}: {error}"))),
     }
 }
 
 /// `decision` is an owner, and the address of the account that gets its mail.
-pub(super) async fn set_aside(admin: &Admin, decision: Option<(String, String)>) -> Result<AdminReply, AdminError> {
+async fn set_aside(admin: &Admin, decision: Option<(String, String)>) -> Result<Vec<SetAsideItem>, AdminError> {
     let proposer = admin.services.mailboxes.proposer();
-    let failed = |error: Box<dyn std::error::Error + Send + Sync>| AdminError::Unavailable(error.to_string());
+    let failed = |error: Box<dyn std::error::Error + Send + Sync>| AdminError::unavailable(error.to_string());
     if let Some((owner, into)) = decision {
         if owner == QUEUE {
-            return Err(AdminError::Refused("queued mail returns to the queue, not to an account".to_owned()));
+            return Err(AdminError::refused("queued mail returns to the queue, not to an account"));
         }
         if !waiting(proposer).await.map_err(failed)?.iter().any(|item| item.owner == owner) {
-            return Err(AdminError::NotFound(format!("{owner}: no mail is set aside on this node")));
+            return Err(AdminError::not_found(format!("{owner}: no mail is set aside on this node")));
         }
         let (id, row) = accounts::existing(admin, &into)?;
         assign(proposer, &owner, &Account { id, shard: row.shard, address: row.address }).await.map_err(failed)?;
     }
-    waiting(proposer).await.map(AdminReply::SetAside).map_err(failed)
+    waiting(proposer).await.map_err(failed)
 }
 
 /// Refuses if a node reports set-aside mail, which nothing would show after its removal.
@@ -47,8 +53,7 @@ pub(super) async fn check_removable(admin: &Admin, node: NodeId, name: &str) -> 
     let report = admin.services.cluster.overview().await.remove(&node);
     match report.and_then(|report| report.health).map_or(0, |health| health.history.set_aside) {
         0 => Ok(()),
-        count => Err(AdminError::Refused(format!(
-            "{name} has the only copy of set-aside messages ({count}); run there: mailnode cluster set-aside"
-        ))),
+        count => Err(AdminError::refused(format!("{name} has the only copy of set-aside messages ({count})"))
+            .remedy("run there: mailnode cluster set-aside")),
     }
 }

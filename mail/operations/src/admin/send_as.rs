@@ -4,7 +4,8 @@ use super::Admin;
 use super::accounts::existing;
 use super::errors::{explained, unreadable};
 use mail::directory::{local_domain, normalise_new_address};
-use mail_api::admin::{AdminError, AdminReply};
+use mail_api::admin::AdminError;
+use mail_api::execute;
 use model::directory::DirectoryCommand;
 use model::directory::registry;
 use model::directory::send_as::{self, FromCheck};
@@ -12,20 +13,26 @@ use model::limits::SEND_AS_PER_ACCOUNT_MAX;
 use model::{Feature, Refusal};
 use std::collections::BTreeSet;
 
-pub(super) async fn change(admin: &Admin, name: &str, senders: &[String], add: bool) -> Result<AdminReply, AdminError> {
-    let grants = Vec::from_iter(parse_grants(senders).map_err(AdminError::Refused)?);
+execute! { admin: Admin;
+    AccountSendAs { address, senders, add } => change(admin, &address, &senders, add).await,
+    FromCheck { enforce } => from_check(admin, enforce).await,
+}
+
+async fn change(admin: &Admin, name: &str, senders: &[String], add: bool) -> Result<(), AdminError> {
+    let grants = Vec::from_iter(parse_grants(senders).map_err(AdminError::refused)?);
     let (account, _) = existing(admin, name)?;
     admin.needs_format(Feature::SendAs, "changing send-as addresses").await?;
     let listed = admin.read_directory(move |rows| send_as::grants(rows, account)).await?;
     let missing = grants.iter().find(|grant| !listed.contains(*grant)).map_or("a sender", String::as_str);
-    let unlisted =
-        format!("{missing} is not on the account's list, nothing removed; see: mailnode account send-as list");
+    let unlisted = AdminError::not_found(format!("{missing} is not on the account's list, nothing removed"))
+        .remedy("see: mailnode account send-as list");
     let (add, remove) = if add { (grants, Vec::new()) } else { (Vec::new(), grants) };
     let reply = admin.try_to_change_directory(DirectoryCommand::SendAs { account, add, remove }).await?;
-    explained(reply, name, &[(Refusal::Limit, &too_many()), (Refusal::NotFound, &unlisted)]).map(|_| AdminReply::Done)
+    explained(reply, name, &[(Refusal::Limit, AdminError::refused(too_many())), (Refusal::NotFound, unlisted)])
+        .map(drop)
 }
 
-pub(super) async fn from_check(admin: &Admin, enforce: Option<bool>) -> Result<AdminReply, AdminError> {
+async fn from_check(admin: &Admin, enforce: Option<bool>) -> Result<String, AdminError> {
     let mode = match enforce {
         None => admin.services.directory.with_rows(FromCheck::read).map_err(unreadable)?,
         Some(enforce) => {
@@ -35,7 +42,7 @@ pub(super) async fn from_check(admin: &Admin, enforce: Option<bool>) -> Result<A
             mode
         }
     };
-    Ok(AdminReply::FromCheck(mode.as_str().to_owned()))
+    Ok(mode.as_str().to_owned())
 }
 
 /// Addresses and domains as typed, in the form in which the directory stores them.

@@ -3,7 +3,8 @@
 use super::Admin;
 use super::arguments::domain;
 use mail::settings::relay::relay_name;
-use mail_api::admin::{AdminError, AdminReply, SendingLimitChange, SendingLimitItem};
+use mail_api::admin::{AdminError, SendingLimitChange, SendingLimitItem};
+use mail_api::execute;
 use model::directory::DirectoryCommand;
 use model::directory::row::SettingValue;
 use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, as_source, setting, visit};
@@ -11,20 +12,24 @@ use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, as_source, se
 /// What the default is called.
 const DEFAULT: &str = "default";
 
-pub(super) async fn change(admin: &Admin, name: &str, change: SendingLimitChange) -> Result<AdminReply, AdminError> {
+execute! { admin: Admin;
+    SendingLimit { of, change: how } => change(admin, &of, how).await,
+    SendingLimitList => list(admin).await,
+}
+
+async fn change(admin: &Admin, name: &str, change: SendingLimitChange) -> Result<(), AdminError> {
     let destination = if name == DEFAULT { None } else { Some(destination(name)?) };
     let limit = match change {
         SendingLimitChange::Set { connections: Some(0), .. } => {
-            return Err(AdminError::Refused(
-                "the connection limit must be at least 1; to pause delivery, see: mailnode queue hold".into(),
-            ));
+            return Err(AdminError::refused("the connection limit must be at least 1")
+                .remedy("to pause delivery, see: mailnode queue hold"));
         }
         SendingLimitChange::Set { connections, per_minute } => Some(SendingLimit { connections, per_minute }),
         SendingLimitChange::Remove => None,
     };
     let value = limit.map(|limit| SettingValue(limit.to_string()));
     admin.change_directory(DirectoryCommand::SetSetting { name: setting(destination.as_deref()), value }).await?;
-    Ok(AdminReply::Done)
+    Ok(())
 }
 
 /// As the queue names it: a domain in A-labels, a relay in the form of `--route`, or a source.
@@ -33,14 +38,14 @@ fn destination(name: &str) -> Result<String, AdminError> {
         return Ok(source);
     }
     if name.contains(':') {
-        return relay_name(name).map_err(AdminError::Refused);
+        return relay_name(name).map_err(AdminError::refused);
     }
     let domain = domain(name)?;
     Ok(idna::domain_to_ascii(&domain).unwrap_or(domain))
 }
 
 /// Everything that is set, and the default always.
-pub(super) async fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
+async fn list(admin: &Admin) -> Result<Vec<SendingLimitItem>, AdminError> {
     let items = admin.read_directory(|rows| {
         let mut default = SendingLimit::default();
         let mut items = Vec::new();
@@ -58,7 +63,7 @@ pub(super) async fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
         items.insert(0, item(DEFAULT, default));
         Ok(items)
     });
-    Ok(AdminReply::SendingLimits(items.await?))
+    items.await
 }
 
 fn item(of: &str, SendingLimit { connections, per_minute }: SendingLimit) -> SendingLimitItem {

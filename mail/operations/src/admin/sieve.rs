@@ -1,35 +1,38 @@
 //! Global Sieve scripts, and failures of those of accounts.
 
 use super::Admin;
-use super::errors::{about, unreadable};
+use super::errors::{about, no_account, unreadable};
 use mail::scripts::global::GLOBAL_SCRIPT_BYTES_MAX;
 use mail::time::rfc3339;
-use mail_api::admin::{AdminError, AdminReply, SieveFailureItem};
+use mail_api::admin::{AdminError, SieveFailureItem};
+use mail_api::execute;
 use model::directory::DirectoryCommand;
 use model::directory::registry;
 use model::directory::row::SettingValue;
 use protocols::jmap::{SieveFailure, failures as latest};
 use protocols::sieve::compile_new;
+use std::collections::BTreeMap;
 
 /// The longest name, in bytes.
 const NAME_BYTES_MAX: usize = 100;
 
-pub(super) fn list(admin: &Admin) -> Result<AdminReply, AdminError> {
-    admin
-        .services
-        .directory
-        .with_rows(|rows| registry::SIEVE_SCRIPT.all(rows))
-        .map(AdminReply::Scripts)
-        .map_err(unreadable)
+execute! { admin: Admin;
+    SieveSet { name, text } => set(admin, &name, text).await,
+    SieveList => list(admin),
+    SieveFailures { address } => failures(admin, &address).await,
+}
+
+fn list(admin: &Admin) -> Result<BTreeMap<String, String>, AdminError> {
+    admin.services.directory.with_rows(|rows| registry::SIEVE_SCRIPT.all(rows)).map_err(unreadable)
 }
 
 /// The latest failure of each script of an account.
-pub(super) async fn failures(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+async fn failures(admin: &Admin, name: &str) -> Result<Vec<SieveFailureItem>, AdminError> {
     let known = admin.services.directory.account(name).map_err(unreadable)?;
-    let unknown = || AdminError::NotFound(format!("{name}: no such account, see: mailnode account list"));
+    let unknown = || no_account().about(name);
     let (account, row) = known.ok_or_else(unknown)?;
     let rows =
-        admin.services.cluster.read(row.shard).await.map_err(|error| AdminError::Unavailable(error.to_string()))?;
+        admin.services.cluster.read(row.shard).await.map_err(|error| AdminError::unavailable(error.to_string()))?;
     let item = |(_, script, failure): (String, String, SieveFailure)| SieveFailureItem {
         script,
         failed: rfc3339(failure.failed_at),
@@ -38,11 +41,11 @@ pub(super) async fn failures(admin: &Admin, name: &str) -> Result<AdminReply, Ad
         error: failure.description,
     };
     let all = latest(&rows, account).map_err(unreadable)?;
-    Ok(AdminReply::SieveFailures(all.into_iter().map(item).collect()))
+    Ok(all.into_iter().map(item).collect())
 }
 
-pub(super) async fn set(admin: &Admin, name: &str, text: Option<String>) -> Result<AdminReply, AdminError> {
-    let refused = |reason: &str| Err(AdminError::Refused(format!("{name}: {reason}")));
+async fn set(admin: &Admin, name: &str, text: Option<String>) -> Result<(), AdminError> {
+    let refused = |reason: &str| Err(AdminError::refused(format!("{name}: {reason}")));
     if name.is_empty() || name.len() > NAME_BYTES_MAX || name.chars().any(char::is_control) {
         return refused(&format!("invalid script name: use 1 to {NAME_BYTES_MAX} bytes without control characters"));
     }
@@ -57,18 +60,12 @@ pub(super) async fn set(admin: &Admin, name: &str, text: Option<String>) -> Resu
             }
         }
         None => {
-            if !admin
-                .services
-                .directory
-                .with_rows(|rows| registry::SIEVE_SCRIPT.all(rows))
-                .map_err(unreadable)?
-                .contains_key(name)
-            {
-                return Err(AdminError::NotFound(format!("{name}: no such script, see: mailnode sieve global list")));
+            if !list(admin)?.contains_key(name) {
+                return Err(AdminError::not_found(format!("{name}: no such script")).see("mailnode sieve global list"));
             }
         }
     }
     let command = DirectoryCommand::SetSetting { name: registry::SIEVE_SCRIPT.of(name), value: text.map(SettingValue) };
     admin.change_directory(command).await.map_err(about(name))?;
-    Ok(AdminReply::Done)
+    Ok(())
 }

@@ -1,21 +1,30 @@
 //! Undelete for administrators, who alone can reach the mail of removed accounts.
 
 use super::arguments::address;
-use super::errors::{NO_LEADER, unavailable};
+use super::errors::{no_leader, unavailable};
 use super::{Admin, accounts};
 use mail::accounts::{Account, Proposer};
 use mail::limits::undelete::RETENTION_SECONDS_MAX;
 use mail::time::rfc3339;
 use mail::undelete::DeletedMail;
-use mail_api::admin::{AdminError, AdminReply};
-use mail_api::undelete::{AddressOwners, RetainedAccount, Selection, UndeleteAction};
+use mail_api::admin::AdminError;
+use mail_api::execute;
+use mail_api::undelete::{AddressOwners, DeletedPage, RetainedAccount, Selection, UndeleteAction};
 use model::Feature;
 use model::directory::registry;
 use model::directory::undelete::{self, Retired};
 use model::directory::{DirectoryCommand, view};
 use protocols::imap::store::StoreError;
 
-pub(super) async fn owners(admin: &Admin, name: &str) -> Result<AdminReply, AdminError> {
+execute! { admin: Admin;
+    Undelete { address, removed, selection, action } => page(admin, (&address, removed), &selection, action).await,
+    UndeleteRemoved => removed(admin).await,
+    UndeleteOwners { address } => owners(admin, &address).await,
+    UndeleteAccount { address, removed, new_address } => add_account(admin, &address, removed, &new_address).await,
+    UndeleteRetention { seconds } => retention(admin, seconds).await,
+}
+
+async fn owners(admin: &Admin, name: &str) -> Result<AddressOwners, AdminError> {
     let services = &admin.services;
     services.directory.catch_up_for_change(&services.cluster).await.map_err(|error| unavailable(&error))?;
     let address = address(admin, name)?;
@@ -23,21 +32,21 @@ pub(super) async fn owners(admin: &Admin, name: &str) -> Result<AdminReply, Admi
         let removed = undelete::retired(rows, &address)?.iter().map(|old| (old.account.0, rfc3339(old.at))).collect();
         Ok(AddressOwners { exists: view::account_id(rows, &address)?.is_some(), removed })
     });
-    Ok(AdminReply::Owners(owners.await?))
+    owners.await
 }
 
-pub(super) async fn removed(admin: &Admin) -> Result<AdminReply, AdminError> {
+async fn removed(admin: &Admin) -> Result<Vec<RetainedAccount>, AdminError> {
     let all = admin.read_directory(|rows| undelete::retired_before(rows, u64::MAX)).await?;
     let item = |old: Retired| RetainedAccount { address: old.address, id: old.account.0, removed: rfc3339(old.at) };
-    Ok(AdminReply::RetainedAccounts(all.into_iter().map(item).collect()))
+    Ok(all.into_iter().map(item).collect())
 }
 
-pub(super) async fn page(
+async fn page(
     admin: &Admin,
     (name, removed): (&str, Option<u64>),
     selection: &Selection,
     action: UndeleteAction,
-) -> Result<AdminReply, AdminError> {
+) -> Result<DeletedPage, AdminError> {
     admin.needs_format(Feature::Undelete, "using undelete").await?;
     let proposer = Proposer { cluster: admin.services.cluster.clone(), clock: admin.services.clock.clone() };
     let (mail, retired) = match removed {
@@ -60,23 +69,23 @@ pub(super) async fn page(
     {
         admin.change_directory(DirectoryCommand::ForgetRetired { address, account }).await?;
     }
-    Ok(AdminReply::Deleted(page))
+    Ok(page)
 }
 
-pub(super) async fn add_account(admin: &Admin, name: &str, removed: u64, new: &str) -> Result<AdminReply, AdminError> {
+async fn add_account(admin: &Admin, name: &str, removed: u64, new: &str) -> Result<Option<String>, AdminError> {
     let shard = retired(admin, name, removed).await?.shard;
     accounts::add(admin, new, None, false, Some(shard)).await
 }
 
-pub(super) async fn retention(admin: &Admin, seconds: Option<u64>) -> Result<AdminReply, AdminError> {
+async fn retention(admin: &Admin, seconds: Option<u64>) -> Result<u64, AdminError> {
     let Some(seconds) = seconds else {
-        return admin.read_directory(undelete::retention_seconds).await.map(AdminReply::Retention);
+        return admin.read_directory(undelete::retention_seconds).await;
     };
     if seconds > RETENTION_SECONDS_MAX {
-        return Err(AdminError::Refused("the retention can be ten years at most".to_owned()));
+        return Err(AdminError::refused("the retention can be ten years at most"));
     }
     super::settings::set_row(admin, registry::UNDELETE_RETENTION, seconds.to_string()).await?;
-    Ok(AdminReply::Retention(seconds))
+    Ok(seconds)
 }
 
 fn existing(admin: &Admin, name: &str) -> Result<Account, AdminError> {
@@ -87,7 +96,7 @@ fn existing(admin: &Admin, name: &str) -> Result<Account, AdminError> {
 async fn retired(admin: &Admin, name: &str, id: u64) -> Result<Retired, AdminError> {
     let address = address(admin, name)?;
     let all = admin.read_directory(move |rows| undelete::retired(rows, &address)).await?;
-    let unknown = || AdminError::NotFound(format!("{name}: no removed account with the ID {id} is retained"));
+    let unknown = || AdminError::not_found(format!("{name}: no removed account with the ID {id} is retained"));
     all.into_iter().find(|old| old.account.0 == id).ok_or_else(unknown)
 }
 
@@ -100,16 +109,16 @@ fn target(admin: &Admin, mail: &DeletedMail, name: &str) -> Result<Account, Admi
     } else {
         return target;
     };
-    Err(AdminError::Refused(format!("{name}: {reason}")))
+    Err(AdminError::refused(format!("{name}: {reason}")))
 }
 
 fn failed(error: StoreError) -> AdminError {
     match error {
         StoreError::OverQuota => {
-            AdminError::Refused("the mail exceeds the quota; select less, or raise it: mailnode quota set".to_owned())
+            AdminError::refused("the mail exceeds the quota").remedy("select less, or raise it: mailnode quota set")
         }
-        StoreError::Cannot => AdminError::Refused("not a valid folder name or message ID".to_owned()),
-        StoreError::Unavailable => AdminError::Unavailable(NO_LEADER.to_owned()),
-        other => AdminError::Unavailable(other.to_string()),
+        StoreError::Cannot => AdminError::refused("not a valid folder name or message ID"),
+        StoreError::Unavailable => no_leader(),
+        other => AdminError::unavailable(other.to_string()),
     }
 }

@@ -6,24 +6,30 @@ use super::jmap_objects::{Object, Properties};
 use chrono::DateTime;
 use mail::limits::admin::{VACATION_SUBJECT_BYTES_MAX, VACATION_TEXT_BYTES_MAX};
 use mail::time::rfc3339;
-use mail_api::admin::{AdminError, AdminReply, Vacation};
+use mail_api::admin::{AdminError, Vacation};
+use mail_api::execute;
 use model::mailbox::journal::Kind;
 use model::{Feature, UnixMillis};
 use serde_json::{Value, json};
 
-pub(super) async fn show(admin: &Admin, address: &str) -> Result<AdminReply, AdminError> {
-    Ok(AdminReply::Vacation(shown(&object(admin, address)?.get().await?)))
+execute! { admin: Admin;
+    VacationShow { address } => show(admin, &address).await,
+    VacationSet { address, vacation } => set(admin, &address, vacation).await,
 }
 
-pub(super) async fn set(admin: &Admin, address: &str, new: Option<Vacation>) -> Result<AdminReply, AdminError> {
+async fn show(admin: &Admin, address: &str) -> Result<Vacation, AdminError> {
+    Ok(shown(&object(admin, address)?.get().await?))
+}
+
+async fn set(admin: &Admin, address: &str, new: Option<Vacation>) -> Result<Vacation, AdminError> {
     admin.needs_format(Feature::Filing, "setting vacation replies").await?;
     let (object, now) = (object(admin, address)?, admin.services.clock.now());
     let changes = match new {
-        Some(new) => checked(&merged(new, shown(&object.get().await?), now), now).map_err(AdminError::Refused)?,
+        Some(new) => checked(&merged(new, shown(&object.get().await?), now), now).map_err(AdminError::refused)?,
         None => json!({ "isEnabled": false }),
     };
     let edit = |stored: &mut Properties| stored.extend(changes.as_object().cloned().unwrap_or_default());
-    Ok(AdminReply::Vacation(shown(&object.edit(edit).await?)))
+    Ok(shown(&object.edit(edit).await?))
 }
 
 fn object<'a>(admin: &'a Admin, address: &str) -> Result<Object<'a>, AdminError> {

@@ -5,31 +5,24 @@ use super::state::{Alert, Kind, Notification, Problem, State};
 use mail::health::{Finding, Kind as Found, Level, is_disk_hung};
 use mail::recipients::Policy;
 use mail::time::rfc3339;
-use mail_api::admin::{AdminError, AlertCommand, AlertItem, AlertList, AlertReply, AlertTestItem};
+use mail_api::admin::{AdminError, AlertItem, AlertList, AlertTestItem};
 use protocols::address::Address;
 
 impl Alerts {
-    /// Executes a command.
+    /// The open alerts, and where notifications go.
     ///
     /// # Errors
-    /// `Unavailable` when the directory cannot be read; `Refused` for a test without a destination.
-    pub async fn execute(&self, command: AlertCommand) -> Result<AlertReply, AdminError> {
-        let recipients = self.recipients().await.map_err(AdminError::Unavailable)?;
+    /// `Unavailable` when the directory cannot be read.
+    pub async fn list(&self) -> Result<AlertList, AdminError> {
+        let recipients = self.recipients().await.map_err(AdminError::unavailable)?;
         let webhook = self.host.options().webhook.is_some();
-        match command {
-            AlertCommand::List => {
-                let state = self.state().map_err(AdminError::Unavailable)?;
-                let local = if is_disk_hung(&self.cluster) { State::default() } else { self.local_state().await };
-                let outbox = state.outbox.iter().chain(&local.outbox);
-                let webhook_pending = outbox.filter(|queued| webhook && queued.webhook_pending).count();
-                let alerts = state.open.into_iter().chain(local.open).map(item).collect();
-                Ok(AlertReply::List(AlertList { alerts, recipients, webhook, webhook_pending }))
-            }
-            AlertCommand::Test if recipients.is_empty() && !webhook => Err(AdminError::Refused(
-                "alerts have no destination; set one: mailnode settings set alert-to ADDRESS".to_owned(),
-            )),
-            AlertCommand::Test => Ok(AlertReply::Tested(self.test(recipients, webhook).await)),
-        }
+
+        let state = self.state().map_err(AdminError::unavailable)?;
+        let local = if is_disk_hung(&self.cluster) { State::default() } else { self.local_state().await };
+        let outbox = state.outbox.iter().chain(&local.outbox);
+        let webhook_pending = outbox.filter(|queued| webhook && queued.webhook_pending).count();
+        let alerts = state.open.into_iter().chain(local.open).map(item).collect();
+        Ok(AlertList { alerts, recipients, webhook, webhook_pending })
     }
 
     /// The open alerts of the kinds that a survey does not always check itself. Blocks.
@@ -43,7 +36,17 @@ impl Alerts {
         self.state().unwrap_or_default().open.into_iter().filter_map(item).collect()
     }
 
-    async fn test(&self, recipients: Vec<String>, webhook: bool) -> Vec<AlertTestItem> {
+    /// Sends a test notification to every destination.
+    ///
+    /// # Errors
+    /// `Unavailable` when the directory cannot be read; `Refused` without a destination.
+    pub async fn test(&self) -> Result<Vec<AlertTestItem>, AdminError> {
+        let recipients = self.recipients().await.map_err(AdminError::unavailable)?;
+        let webhook = self.host.options().webhook.is_some();
+        if recipients.is_empty() && !webhook {
+            return Err(AdminError::refused("alerts have no destination")
+                .remedy("set one: mailnode settings set alert-to ADDRESS"));
+        }
         let problem = Problem::new(Kind::Test, &self.hostname, "This is a test. Nothing is wrong.");
         let notification = Notification::new(Alert::new(problem, self.clock.now()), None);
         let mut items = Vec::new();
@@ -59,7 +62,7 @@ impl Alerts {
             items
                 .push(AlertTestItem { destination: "webhook".to_owned(), error: self.post(&notification).await.err() });
         }
-        items
+        Ok(items)
     }
 }
 

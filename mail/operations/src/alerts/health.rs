@@ -121,7 +121,7 @@ mod tests {
         state.begin(&Problem::new(Kind::LoginSource, "ldap", ""), 0);
         state.begin(&Problem::new(Kind::Disk, "a", ""), 0);
         let mut findings = Findings::default();
-        findings.checked::<()>(&[Found::LoginSource], Err(AdminError::Unavailable("unreadable".to_owned())));
+        findings.checked::<()>(&[Found::LoginSource], Err(AdminError::unavailable("unreadable")));
         findings.found.push(Finding::new(Found::NodeDown, Level::Warning, "c", ""));
         let kinds = [Kind::LoginSource, Kind::Disk, Kind::NodeDown];
         for change in Debounce::default().due(&state, &kinds, &observation(findings), Instant::now(), Duration::ZERO) {
@@ -138,7 +138,7 @@ mod tests {
         }
         let warning = |kind, subject| Finding::new(kind, Level::Warning, subject, "");
         let found = vec![warning(Found::Backup, ""), warning(Found::Job, "a")];
-        let unreadable = Err(AdminError::Unavailable("unreadable".to_owned()));
+        let unreadable = Err(AdminError::unavailable("unreadable"));
         let seen = observation(crate::admin::survey::with_nodes(Findings { found, unchecked: Vec::new() }, unreadable));
         for change in Debounce::default().due(&state, KINDS, &seen, Instant::now(), Duration::ZERO) {
             change.apply(&mut state, 1);

@@ -8,8 +8,7 @@ use crate::doctor::{addresses_of, block_lists, is_open, result};
 use futures::future::BoxFuture;
 use mail::dns::Resolver;
 use mail::limits::alerts::{DELAYS_PER_DNS_ROUND, DOMAINS_PER_ROUND};
-use mail_api::AdminService;
-use mail_api::admin::{AdminCommand, AdminReply, Caller, DnsRecordItem, Severity};
+use mail_api::admin::{Caller, DnsRecordItem, Severity, command};
 use model::directory::registry;
 use model::directory::settings::Swap;
 use std::collections::BTreeSet;
@@ -32,10 +31,8 @@ impl RecordSensor {
     }
 
     async fn check(&self, alerts: &Alerts, domain: &str, stored: Option<String>) -> Checked {
-        let command = AdminCommand::DnsRecords { domain: domain.to_owned(), check: true };
-        let Ok(AdminReply::DnsRecords(mut records)) = self.admin.handle(Caller::local("alerts"), command).await else {
-            return None;
-        };
+        let command = command::DnsRecords { domain: domain.to_owned(), check: true };
+        let mut records = mail_api::call(&*self.admin, Caller::local("alerts"), command).await.ok()?;
         // Without the hosts' addresses the other records cannot be judged.
         if records.iter().any(|record| record.kind == "A" && result(record) == "unknown") {
             return None;

@@ -12,32 +12,125 @@ use futures::future::BoxFuture;
 use mail::backup_settings::{Settings, State};
 use mail::limits::backup::{FLUSH_TIMEOUT, POLL_WAIT};
 use mail::mailbox::Mailboxes;
-use mail_api::admin::{BackupAccess, BackupCommand, BackupReply};
+use mail_api::admin::{
+    BackupAccess, BackupItem, BackupReply, BackupSaved, BackupSet, BackupSize, BackupTask, BackupVerified,
+    RestoreReport, command,
+};
 use model::{GroupId, UnixMillis};
 use std::sync::atomic::Ordering::Relaxed;
 
+/// A command at work.
+pub type Running = BoxFuture<'static, Result<BackupReply>>;
+
+/// What a command does in its task.
+pub trait Run: BackupTask {
+    fn run(
+        self,
+        backup: Backup,
+        mailboxes: Mailboxes,
+        work: Work,
+    ) -> impl Future<Output = Result<Self::Outcome>> + Send;
+}
+
+impl Run for command::BackupSet {
+    async fn run(self, backup: Backup, _: Mailboxes, work: Work) -> Result<BackupSet> {
+        backup.set(self.access, (self.every_seconds, self.keep_seconds), work).await
+    }
+}
+
+impl Run for command::BackupOff {
+    async fn run(self, backup: Backup, _: Mailboxes, _: Work) -> Result<Option<String>> {
+        let settings = backup.latest_settings().await?.ok_or_else(not_set)?;
+        let unsaved = backup.flush().await.err().map(|error| error.to_string());
+        backup.store(Settings { state: State::Off, ..settings }).await.map(|()| unsaved)
+    }
+}
+
+impl Run for command::BackupNow {
+    async fn run(self, backup: Backup, _: Mailboxes, work: Work) -> Result<BackupSaved> {
+        backup.now(self.snapshot, self.full, &work).await
+    }
+}
+
+impl Run for command::BackupList {
+    async fn run(self, backup: Backup, _: Mailboxes, work: Work) -> Result<Vec<BackupItem>> {
+        backup.with(self.0, work, inspect::list).await
+    }
+}
+
+impl Run for command::BackupVerify {
+    async fn run(self, backup: Backup, _: Mailboxes, work: Work) -> Result<BackupVerified> {
+        let Self(access) = self;
+        let (generation, is_own) = (backup.progress.borrow().generation, access.is_none());
+        let verified = backup.with(access, work, inspect::verify).await?;
+        if is_own {
+            let is_damaged = verified.damaged_generations.contains(&generation);
+            backup.update(generation, |progress| progress.verified = (backup.clock.now(), is_damaged));
+        }
+        Ok(verified)
+    }
+}
+
+impl Run for command::BackupPrune {
+    async fn run(self, backup: Backup, _: Mailboxes, work: Work) -> Result<BackupSize> {
+        let Self { keep_seconds, dry_run } = self;
+        let is_off = backup.latest_settings().await?.is_some_and(|settings| settings.state == State::Off);
+        let keep_s = match keep_seconds {
+            Some(keep_s) if is_off => keep_s,
+            // Also refuses while it is paused: the cluster that was backed up may still run.
+            _ => keep_seconds.unwrap_or(backup.active_settings().await?.keep_s),
+        };
+        let now = backup.clock.trusted_now().ok_or_else(|| {
+            BackupError::Refused(format!("nothing was pruned: this node's clock {}", backup.cluster.clock_trust()))
+        })?;
+        let horizon = now.saturating_sub(keep_s.saturating_mul(1000));
+        let prune = move |repository: &Repository| prune::prune(repository, horizon, dry_run);
+        let pruned = backup.with(None, work, prune).await?;
+        backup.progress.send_modify(|progress| drop(progress.outcomes.remove(&Job::Prune)));
+        Ok(pruned)
+    }
+}
+
+impl Run for command::BackupRestore {
+    async fn run(self, backup: Backup, mailboxes: Mailboxes, work: Work) -> Result<RestoreReport> {
+        let permit = backup.account_restores.clone().acquire_owned().await?;
+        let restore = move |repository: &Repository| {
+            let _permit = permit;
+            restore::restore_account(repository, &mailboxes, &self.request)
+        };
+        backup.with(Some(self.access), work, restore).await
+    }
+}
+
 impl Backup {
-    /// Executes a command. One that takes long replies [`BackupReply::Running`] and must be polled.
+    /// Starts a command. One that takes long replies [`BackupReply::Running`] and must be polled. `wrap` encloses the
+    /// whole task, not only its first poll.
     ///
     /// # Errors
     /// Why the command failed.
-    pub async fn execute(&self, command: BackupCommand, mailboxes: &Mailboxes) -> Result<BackupReply> {
-        self.execute_within(command, mailboxes, |task| task).await
+    pub async fn execute<C: Run>(
+        &self,
+        command: C,
+        mailboxes: &Mailboxes,
+        wrap: impl FnOnce(Running) -> Running,
+    ) -> Result<BackupReply> {
+        let work = self.work();
+        let running = command.run(self.clone(), mailboxes.clone(), work.clone());
+        let running = wrap(async { running.await.map(C::finished) }.boxed());
+        self.poll(self.tasks.start(work, running)?).await
     }
 
-    /// As [`Self::execute`]; `wrap` encloses the whole task, not only its first poll.
-    pub(crate) async fn execute_within(
-        &self,
-        command: BackupCommand,
-        mailboxes: &Mailboxes,
-        wrap: impl FnOnce(BoxFuture<'static, Result<BackupReply>>) -> BoxFuture<'static, Result<BackupReply>>,
-    ) -> Result<BackupReply> {
-        let (backup, mailboxes, work) = (self.clone(), mailboxes.clone(), self.work());
-        let task = match command {
-            BackupCommand::Poll { task } => task,
-            command => self.tasks.start(work.clone(), wrap(backup.run_command(command, mailboxes, work).boxed()))?,
-        };
+    /// The next reply of a command that is running.
+    ///
+    /// # Errors
+    /// Why the command failed.
+    pub async fn poll(&self, task: u32) -> Result<BackupReply> {
         self.tasks.poll(task).await
+    }
+
+    pub(crate) async fn retention_seconds(&self) -> Result<Option<u64>> {
+        let kept = |settings: Settings| if settings.state == State::Off { u64::MAX } else { settings.keep_s };
+        Ok(self.latest_settings().await?.map(kept))
     }
 
     /// Saves the last changes, then ends the jobs and commands of this node.
@@ -54,58 +147,6 @@ impl Backup {
         self.enter(settings.generation);
         let saved = timeout(FLUSH_TIMEOUT, self.request(settings.generation, false, &self.work())).await;
         saved.map_err(|_| BackupError::Unavailable("the upload did not finish in time".into()))?.map(drop)
-    }
-
-    async fn run_command(self, command: BackupCommand, mailboxes: Mailboxes, work: Work) -> Result<BackupReply> {
-        match command {
-            BackupCommand::Poll { task } => self.tasks.poll(task).await,
-            BackupCommand::Set { access, every_seconds, keep_seconds } => {
-                self.set(access, (every_seconds, keep_seconds), work).await
-            }
-            BackupCommand::Off => {
-                let settings = self.latest_settings().await?.ok_or_else(not_set)?;
-                let unsaved = self.flush().await.err().map(|error| error.to_string());
-                self.store(Settings { state: State::Off, ..settings }).await.map(|()| BackupReply::Off(unsaved))
-            }
-            BackupCommand::Now { snapshot, full } => self.now(snapshot, full, &work).await,
-            BackupCommand::List(access) => self.with(access, work, inspect::list).await.map(BackupReply::Listed),
-            BackupCommand::Verify(access) => {
-                let (generation, is_own) = (self.progress.borrow().generation, access.is_none());
-                let verified = self.with(access, work, inspect::verify).await?;
-                if is_own {
-                    let is_damaged = verified.damaged_generations.contains(&generation);
-                    self.update(generation, |progress| progress.verified = (self.clock.now(), is_damaged));
-                }
-                Ok(BackupReply::Verified(verified))
-            }
-            BackupCommand::Prune { keep_seconds, dry_run } => {
-                let is_off = self.latest_settings().await?.is_some_and(|settings| settings.state == State::Off);
-                let keep_s = match keep_seconds {
-                    Some(keep_s) if is_off => keep_s,
-                    // Also refuses while it is paused: the cluster that was backed up may still run.
-                    _ => keep_seconds.unwrap_or(self.active_settings().await?.keep_s),
-                };
-                let now = self.clock.trusted_now().ok_or_else(|| {
-                    BackupError::Refused(format!(
-                        "nothing was pruned: this node's clock {}",
-                        self.cluster.clock_trust()
-                    ))
-                })?;
-                let horizon = now.saturating_sub(keep_s.saturating_mul(1000));
-                let prune = move |repository: &Repository| prune::prune(repository, horizon, dry_run);
-                let pruned = self.with(None, work, prune).await?;
-                self.progress.send_modify(|progress| drop(progress.outcomes.remove(&Job::Prune)));
-                Ok(BackupReply::Pruned(pruned))
-            }
-            BackupCommand::RestoreAccount { access, request } => {
-                let permit = self.account_restores.clone().acquire_owned().await?;
-                let restore = move |repository: &Repository| {
-                    let _permit = permit;
-                    restore::restore_account(repository, &mailboxes, &request)
-                };
-                self.with(Some(access), work, restore).await.map(BackupReply::Restored)
-            }
-        }
     }
 
     /// Runs `operation` on the backup that `access` names, or on the cluster's own.
@@ -136,7 +177,7 @@ impl Backup {
         }
     }
 
-    async fn now(&self, snapshot: bool, full: bool, work: &Work) -> Result<BackupReply> {
+    async fn now(&self, snapshot: bool, full: bool, work: &Work) -> Result<BackupSaved> {
         let mut settings = self.active_settings().await?;
         if full {
             settings.generation = self.clock.now().max(settings.generation + 1);
@@ -150,7 +191,7 @@ impl Backup {
         if progress.groups.values().any(|saved| Some(saved.snapshot_at) > progress.checkpoint) {
             progress = self.request(settings.generation, false, work).await?;
         }
-        Ok(BackupReply::Saved {
+        Ok(BackupSaved {
             until: mail::time::rfc3339_millis(progress.checkpoint.unwrap_or_default()),
             unreadable: progress.groups.values().map(|saved| saved.unreadable).sum(),
         })

@@ -11,7 +11,7 @@ use mail::limits::backup::{KEEP_S, SNAPSHOT_EVERY_S};
 use mail::replication::format::supports;
 use mail::replication::propose::propose_until;
 use mail::replication::reading::read_until;
-use mail_api::admin::{BackupAccess, BackupReply, BackupTarget};
+use mail_api::admin::{BackupAccess, BackupSet, BackupTarget};
 use model::{Command, Feature, GroupId};
 use std::path::Path;
 
@@ -66,7 +66,7 @@ impl Backup {
         access: BackupAccess,
         (every_s, keep_s): (Option<u64>, Option<u64>),
         work: Work,
-    ) -> Result<BackupReply> {
+    ) -> Result<BackupSet> {
         if !supports(&self.cluster, Feature::Backup).await? {
             let reason = "upgrade all nodes to this release before setting a backup; see: mailnode node list";
             return Err(BackupError::Refused(reason.into()));
@@ -94,7 +94,7 @@ impl Backup {
             }
             None => error,
         })?;
-        Ok(BackupReply::Set { new_key, every_seconds, keep_seconds })
+        Ok(BackupSet { new_key, every_seconds, keep_seconds })
     }
 
     /// Writes the header, which also tries the target, and decides whether the generation continues. Blocks.

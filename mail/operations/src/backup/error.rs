@@ -1,7 +1,7 @@
 //! Why a backup cannot be written or read, and the problems that a command survives.
 
 use mail::limits::backup::PROBLEMS_NAMED_MAX;
-use mail_api::admin::AdminError;
+use mail_api::admin::{AdminError, ErrorCode};
 
 pub type Result<T, E = BackupError> = std::result::Result<T, E>;
 
@@ -14,7 +14,10 @@ pub enum BackupError {
     /// The request is wrong, as with another key.
     #[error("{0}")]
     Refused(String),
-    /// The target, the cluster or the local disk has failed; trying again may help.
+    /// The target has failed; trying again may help.
+    #[error("{0}")]
+    Target(String),
+    /// The cluster or the local disk has failed; trying again may help.
     #[error("{0}")]
     Unavailable(String),
 }
@@ -43,8 +46,9 @@ unavailable_from!(
 impl From<BackupError> for AdminError {
     fn from(error: BackupError) -> Self {
         match error {
-            BackupError::Damaged(reason) | BackupError::Refused(reason) => AdminError::Refused(reason),
-            BackupError::Unavailable(reason) => AdminError::Unavailable(reason),
+            BackupError::Damaged(reason) | BackupError::Refused(reason) => AdminError::refused(reason),
+            BackupError::Target(reason) => AdminError::unavailable(reason).code(ErrorCode::BackupTarget),
+            BackupError::Unavailable(reason) => AdminError::unavailable(reason),
         }
     }
 }

@@ -22,6 +22,7 @@ mod service;
 mod target;
 mod tasks;
 
+pub use commands::{Run, Running};
 pub use configure::check_outside;
 pub use error::BackupError;
 pub use format::{HEADER, Key, Repository, Work};

@@ -99,6 +99,7 @@ fn named_by(command: &Command) -> Vec<MessageId> {
         Command::Directory(_)
         | Command::Checksum
         | Command::Audited(..)
+        | Command::AuditedAbout(..)
         | Command::Resume(_)
         | Command::Noop
         | Command::ClockInDoubt(_) => Vec::new(),

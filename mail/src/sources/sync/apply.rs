@@ -29,7 +29,7 @@ impl Sources {
     pub(in crate::sources) async fn new_run(&self) -> Result<Run, AdminError> {
         self.catch_up().await?;
         if !supports(&self.cluster, Feature::LoginSources).await.map_err(unavailable)? {
-            return Err(AdminError::Refused("login sources need all nodes to be upgraded".to_owned()));
+            return Err(AdminError::refused("login sources need all nodes to be upgraded"));
         }
         let revision = self.directory.with_rows(links::revision).map_err(unavailable)?;
         Ok(Run { id: ids::operation(self.clock.now()), revision })

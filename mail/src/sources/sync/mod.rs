@@ -38,7 +38,7 @@ impl Sources {
     /// When the source or the directory is unavailable. The next run continues one that was interrupted.
     pub async fn sync(&self, source: &Source, options: SyncOptions) -> Result<SyncReport, AdminError> {
         if !source.has_passwords() {
-            return Err(AdminError::Refused(format!("{}: an OpenID provider cannot list its users", source.name)));
+            return Err(AdminError::refused(format!("{}: an OpenID provider cannot list its users", source.name)));
         }
         let result = self.run(source, options).await;
         if !options.dry_run {
@@ -118,5 +118,5 @@ fn log(source: &str, result: &Result<SyncReport, AdminError>) -> &'static str {
 }
 
 pub(super) fn unavailable(error: impl Display) -> AdminError {
-    AdminError::Unavailable(error.to_string())
+    AdminError::unavailable(error.to_string())
 }

@@ -118,5 +118,5 @@ impl SpamFilter {
 }
 
 fn incomplete(error: impl Display) -> AdminError {
-    AdminError::Unavailable(format!("the release is incomplete, repeat the command: {error}"))
+    AdminError::unavailable(format!("the release is incomplete, repeat the command: {error}"))
 }

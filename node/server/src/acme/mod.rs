@@ -10,20 +10,19 @@ pub use challenges::Responder;
 pub use {authority::Client, name_service::Names};
 
 use crate::limits::acme::CONFIGURE_RETRY_INTERVAL;
-use mail_api::admin::{AcmeOptions, AdminError, CertificateCommand, CertificateReply};
+use mail_api::admin::AcmeOptions;
 use mail_operations::acme::Acme;
 
 /// Stores the options of `--acme`, as soon as the cluster has a quorum and is upgraded.
 pub async fn turn_on(acme: Acme, options: AcmeOptions) {
     loop {
         if acme.is_supported().await.unwrap_or(false) {
-            match acme.execute(CertificateCommand::On { options: Box::new(options.clone()), reset: false }, None).await
-            {
-                Ok(CertificateReply::Acme(Some(status))) => {
-                    return tracing::info!(directory = status.directory, "ACME is on");
+            match acme.turn_on(options.clone(), false).await {
+                Ok(status) => return tracing::info!(directory = status.directory, "ACME is on"),
+                Err(error) if error.is_refusal() => {
+                    return tracing::error!(error = error.text, "the ACME options were rejected");
                 }
-                Err(AdminError::Refused(error)) => return tracing::error!(error, "the ACME options were rejected"),
-                _ => {}
+                Err(_) => {}
             }
         }
         tokio::time::sleep(CONFIGURE_RETRY_INTERVAL).await;

@@ -8,7 +8,7 @@ use crate::config::SERVICE_DATA;
 use crate::limits::{
     CLI_CHANGE_PATIENCE, CLI_LOOK_PATIENCE, CLI_SALVAGE_PATIENCE, CLI_START_INTERVAL, CLI_START_PATIENCE,
 };
-use mail_api::admin::AuthCommand;
+use mail_api::admin::{Command, Descriptor, command};
 use std::io::{self, Write};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
@@ -46,6 +46,13 @@ pub enum ClientError {
     /// The node says no.
     #[error(transparent)]
     Node(#[from] AdminError),
+}
+
+impl ClientError {
+    /// Whether the node has answered that asking again will not help.
+    pub fn is_refusal(&self) -> bool {
+        matches!(self, ClientError::Node(error) if error.is_refusal())
+    }
 }
 
 impl Client {
@@ -90,14 +97,19 @@ impl Client {
     ///
     /// # Errors
     /// When the node refuses it or does not answer in time.
-    pub fn call(&mut self, command: AdminCommand) -> Result<AdminReply, ClientError> {
-        let is_slow = command.changes() || matches!(command, AdminCommand::Auth(AuthCommand::Test { .. }));
-        let patience = match command {
-            AdminCommand::ClusterSalvage { .. } | AdminCommand::SetAside { .. } => CLI_SALVAGE_PATIENCE,
-            _ if is_slow => self.change_patience,
-            _ => self.look_patience,
+    pub fn call<C: Command>(&mut self, command: C) -> Result<C::Reply, ClientError> {
+        Ok(C::decode(self.send(command.into())?).ok_or_else(|| io::Error::other("unexpected reply from the node"))?)
+    }
+
+    fn send(&mut self, command: AdminCommand) -> Result<AdminReply, ClientError> {
+        let Descriptor { text: asked, effect, .. } = command.describe();
+        let patience = if command::ClusterSalvage::of(&command).is_some() || command::SetAside::of(&command).is_some() {
+            CLI_SALVAGE_PATIENCE
+        } else if effect.changes() || command::AuthTest::of(&command).is_some() {
+            self.change_patience
+        } else {
+            self.look_patience
         };
-        let asked = command.to_string();
         self.stream.set_write_timeout(Some(patience))?;
         self.stream.set_read_timeout(Some(patience))?;
         let request = frame::encode(&Request { version: VERSION, command })?;
@@ -116,7 +128,7 @@ impl Client {
         }
     }
 
-    /// The connection beneath, for what follows [`AdminCommand::Transfer`].
+    /// The connection beneath, for what follows [`command::Transfer`].
     pub(super) fn into_stream(self) -> UnixStream {
         self.stream
     }
@@ -136,22 +148,20 @@ impl Client {
         }
     }
 
-    /// A whole listing, page after page. `ask` makes the command for a page, `take` the items of a reply, `name` the
-    /// word of an item that the next page starts after.
+    /// A whole listing, page after page. `ask` makes the command for a page, and `name` the word of an item that
+    /// the next page starts after.
     ///
     /// # Errors
     /// As [`Self::call`].
-    pub fn list<T>(
+    pub fn list<T, C: Command<Reply = Vec<T>>>(
         &mut self,
-        ask: impl Fn(Page) -> AdminCommand,
-        take: fn(AdminReply) -> Option<Vec<T>>,
+        ask: impl Fn(Page) -> C,
         name: fn(&T) -> String,
     ) -> Result<Vec<T>, ClientError> {
         let mut all: Vec<T> = Vec::new();
         loop {
             let page = Page { after: all.last().map(name) };
-            let items =
-                take(self.call(ask(page))?).ok_or_else(|| io::Error::other("unexpected reply from the node"))?;
+            let items = self.call(ask(page))?;
             if items.is_empty() {
                 return Ok(all);
             }

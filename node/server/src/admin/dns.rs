@@ -2,7 +2,7 @@
 
 use super::dns_check::{check, spf_term};
 use super::service::NodeAdmin;
-use super::{AdminError, AdminReply, DnsRecordItem, ListenerItem};
+use super::{AdminError, DnsRecordItem, ListenerItem};
 use crate::discovery::autoconfig::port;
 use crate::discovery::mta_sts::{self, host_names};
 use crate::discovery::servers::public_hostname;
@@ -58,15 +58,19 @@ impl Host {
 }
 
 /// `domain` is local and normalised.
-pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -> Result<AdminReply, AdminError> {
-    let keys = key_manager(&admin.services).ensure(domain).await.map_err(AdminError::Unavailable)?;
+pub(super) async fn records(
+    admin: &NodeAdmin,
+    domain: &str,
+    must_check: bool,
+) -> Result<Vec<DnsRecordItem>, AdminError> {
+    let keys = key_manager(&admin.services).ensure(domain).await.map_err(AdminError::unavailable)?;
     let ascii =
-        idna::domain_to_ascii(domain).map_err(|_| AdminError::Refused(format!("{domain}: not a domain name")))?;
+        idna::domain_to_ascii(domain).map_err(|_| AdminError::refused(format!("{domain}: not a domain name")))?;
     let server = admin.services.config.dns;
     let dns = tokio::task::spawn_blocking(move || Dns::without_hosts_file(server))
         .await
-        .map_err(|error| AdminError::Unavailable(error.to_string()))?
-        .map_err(|error| AdminError::Unavailable(error.to_string()))?;
+        .map_err(|error| AdminError::unavailable(error.to_string()))?
+        .map_err(|error| AdminError::unavailable(error.to_string()))?;
     let services = &admin.services;
     let (public, hosts, sources, certificates) = futures::join!(
         join_all(public_hostname(services).map(|name| resolved(&dns, name))),
@@ -85,7 +89,7 @@ pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -
     }));
     records.extend(policy_records(&ascii, admin.services.settings.current().report_address.as_deref()));
     let authorities = tokio::task::spawn_blocking(authorities).await;
-    let authorities = Arc::new(authorities.map_err(|error| AdminError::Unavailable(error.to_string()))?);
+    let authorities = Arc::new(authorities.map_err(|error| AdminError::unavailable(error.to_string()))?);
     let acme = services.acme.status().await?;
     // Without such a certificate the node has no policy to show.
     if services.tls.is_trusted(&services.config.hostname, &authorities) {
@@ -110,7 +114,7 @@ pub(super) async fn records(admin: &NodeAdmin, domain: &str, must_check: bool) -
         check(&dns, &addresses, &mut records).await;
         allow_missing_autodiscover(&mut records);
     }
-    Ok(AdminReply::DnsRecords(records))
+    Ok(records)
 }
 
 /// The nodes' host names, each once.

@@ -1,7 +1,7 @@
 //! `doctor` in a running node, which also knows the cluster, its certificate and the records of its domains.
 
 use super::service::NodeAdmin;
-use super::{AdminError, AdminReply, dns, obstacle, status};
+use super::{AdminError, dns, obstacle, status};
 use crate::http_client::authorities;
 use futures::FutureExt;
 use futures::future::join_all;
@@ -14,7 +14,7 @@ use mail_operations::doctor;
 use model::directory::view;
 use std::sync::Arc;
 
-pub(super) async fn check(node: &NodeAdmin, admin: &Admin, request: DoctorRequest) -> Result<AdminReply, AdminError> {
+pub(super) async fn check(node: &NodeAdmin, admin: &Admin, request: DoctorRequest) -> Result<Vec<Finding>, AdminError> {
     let services = &node.services;
     let here = services.config.name.as_str();
     let values = if is_disk_hung(&services.cluster) { services.settings.last() } else { services.settings.current() };
@@ -42,7 +42,7 @@ pub(super) async fn check(node: &NodeAdmin, admin: &Admin, request: DoctorReques
     for source in figures.synchronised {
         findings.push(Finding::ok("login", format!("the login source {source} is synchronised")));
     }
-    Ok(AdminReply::Findings(findings))
+    Ok(findings)
 }
 
 async fn certificate(node: &NodeAdmin) -> Finding {
@@ -62,8 +62,8 @@ async fn records(node: &NodeAdmin, admin: &Admin) -> Result<Vec<Finding>, AdminE
     let skipped = |text| Severity::Skipped.finding("records", text, "run: mailnode dns DOMAIN --check");
     let checks = domains.into_iter().map(|domain| async move {
         match dns::records(node, &domain, true).await {
-            Ok(AdminReply::DnsRecords(records)) => doctor::domain(&domain, &records),
-            _ => skipped(format!("the records of {domain} are not available now")),
+            Ok(records) => doctor::domain(&domain, &records),
+            Err(_) => skipped(format!("the records of {domain} are not available now")),
         }
     });
     let mut findings = join_all(checks).await;

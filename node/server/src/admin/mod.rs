@@ -26,12 +26,12 @@ pub use client::{Client, ClientError};
 pub use dns_check::check as check_dns;
 pub use mail::health::fault_tolerance::{ranges, some_of};
 pub use mail_api::admin::{
-    AccessChange, AccessItem, AccountItem, AdminCommand, AdminError, AdminReply, Adopt, AliasItem, DkimChange,
-    DkimKeyItem, DnsCheckItem, DnsRecordItem, DomainItem, FolderItem, FolderUse, GroupItem, ImportItem, ImportOutcome,
-    InvitationItem, Labels, ListenerItem, MessageItem, MoveItem, NodeItem, NodeStanding, Page, QueueChange,
-    QueueFilter, QueueItem, QuotaChange, QuotaItem, ReceivedReports, RecipientItem, RemovedAccount, RepairReport,
-    ReplicaItem, ReportItem, ReportSourceItem, SecondFactorItem, SendingLimitChange, SendingLimitItem, ShardItem,
-    SieveFailureItem, StatusReport, TokenItem, TraceItem, TraceReport, TransferRequest, group_name,
+    AccessItem, AccountItem, AdminCommand, AdminError, AdminReply, Adopt, AliasItem, DkimKeyItem, DnsCheckItem,
+    DnsRecordItem, DomainItem, FolderItem, FolderUse, GroupItem, ImportItem, ImportOutcome, InvitationItem, Labels,
+    ListenerItem, MessageItem, MoveItem, NodeItem, NodeStanding, Page, QueueChange, QueueFilter, QueueItem, QuotaItem,
+    ReceivedReports, RecipientItem, RemovedAccount, RepairReport, ReplicaItem, ReportItem, ReportSourceItem,
+    SecondFactorItem, SendingLimitChange, SendingLimitItem, ShardItem, SieveFailureItem, StatusReport, TokenItem,
+    TraceItem, TraceReport, TransferRequest, group_name,
 };
 pub use readiness::obstacle;
 pub use server::serve;

@@ -2,7 +2,7 @@
 //! nothing.
 
 use super::service::NodeAdmin;
-use super::{AdminError, AdminReply, RepairReport, group_name};
+use super::{AdminError, RepairReport, group_name};
 use cluster::GroupStatus;
 use mail::health::failure_of;
 use model::GroupId;
@@ -15,13 +15,13 @@ pub(super) async fn repair(
     shard: u32,
     write: bool,
     skip_entry: Option<u64>,
-) -> Result<AdminReply, AdminError> {
+) -> Result<RepairReport, AdminError> {
     let (state, _) = find(admin, shard)?;
     let mut done = Vec::new();
     if write {
         if let Some(index) = skip_entry {
             let skipped = wait(|done| state.skip(index, done)).await;
-            skipped.map_err(|error| AdminError::Refused(format!("{}: {error}", group_name(shard))))?;
+            skipped.map_err(|error| AdminError::refused(format!("{}: {error}", group_name(shard))))?;
             tracing::warn!(shard, entry = index, "operator requested skipping a log entry on this replica");
             done.push(format!("entry {index} will be skipped on this node"));
         }
@@ -35,8 +35,8 @@ pub(super) async fn repair(
         ));
     }
     let (state, status) = find(admin, shard)?;
-    let names = state.deferred().map_err(|error| AdminError::Unavailable(error.to_string()))?;
-    Ok(AdminReply::Repair(Box::new(RepairReport {
+    let names = state.deferred().map_err(|error| AdminError::unavailable(error.to_string()))?;
+    Ok(RepairReport {
         shard,
         failure: failure_of(&status).map(str::to_owned),
         next_entry: state.applied().map_or(0, |(index, _)| index + 1),
@@ -45,7 +45,7 @@ pub(super) async fn repair(
         some_names: names.some,
         done,
         dry_run: !write,
-    })))
+    })
 }
 
 /// A group that this node holds a replica of.
@@ -53,10 +53,10 @@ fn find(admin: &NodeAdmin, shard: u32) -> Result<(GroupState, GroupStatus), Admi
     let status = admin.services.cluster.status();
     let status = status.groups.into_iter().find(|status| status.group == GroupId(shard));
     let Some(status) = status else {
-        return Err(AdminError::Refused(format!("{}: no replica on this node", group_name(shard))));
+        return Err(AdminError::refused(format!("{}: no replica on this node", group_name(shard))));
     };
     let state = admin.services.cluster.store().state(GroupId(shard));
-    Ok((state.map_err(|error| AdminError::Unavailable(error.to_string()))?, status))
+    Ok((state.map_err(|error| AdminError::unavailable(error.to_string()))?, status))
 }
 
 async fn wait<T: Send + 'static>(ask: impl FnOnce(Done<T>)) -> io::Result<T> {

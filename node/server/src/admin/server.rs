@@ -3,9 +3,10 @@
 
 use super::frame;
 use super::protocol::{Request, Response, VERSION};
-use super::{AdminCommand, AdminError, Transfers};
+use super::{AdminError, Transfers};
 use crate::limits::{ACCEPT_FAILURE_PAUSE, ADMIN_CONNECTIONS_MAX, ADMIN_IDLE_TIMEOUT};
 use mail_api::AdminService;
+use mail_api::admin::{Command, command};
 use std::io;
 use std::sync::Arc;
 use tokio::io::AsyncWriteExt;
@@ -61,12 +62,11 @@ async fn connection(
             request = tokio::time::timeout(ADMIN_IDLE_TIMEOUT, frame::read::<Request>(&mut stream)) => request??,
         };
         let Some(request) = request else { return Ok(()) };
-        let transfer =
-            if let AdminCommand::Transfer { address } = &request.command { Some(address.clone()) } else { None };
+        let transfer = command::Transfer::of(&request.command).map(|transfer| transfer.address.clone());
         let result = if request.version == VERSION {
-            handler.handle(caller.clone(), request.command).await.map_err(plain)
+            handler.handle(caller.clone(), request.command).await
         } else {
-            Err(AdminError::Version(VERSION))
+            Err(AdminError::version(VERSION))
         };
         if let (Ok(_), Some(address), Some(transfers)) = (&result, transfer, &transfers) {
             return transfers.serve(&address, stream, stop).await;
@@ -75,14 +75,9 @@ async fn connection(
     }
 }
 
-/// The socket's protocol has one kind of refusal.
-fn plain(error: AdminError) -> AdminError {
-    if error.is_refusal() { AdminError::Refused(error.to_string()) } else { error }
-}
-
 #[cfg(test)]
 mod tests {
-    use super::super::{AdminReply, Client, ClientError, Page, bind};
+    use super::super::{AdminCommand, AdminReply, Client, ClientError, Page, bind};
     use super::*;
     use futures::FutureExt;
     use futures::future::BoxFuture;
@@ -96,18 +91,17 @@ mod tests {
             _: mail_api::admin::Caller,
             command: AdminCommand,
         ) -> BoxFuture<'_, Result<AdminReply, AdminError>> {
-            let result = match command {
-                AdminCommand::AccountPassword { .. } => Ok(AdminReply::Password("generated".to_owned())),
-                AdminCommand::AliasList(Page { after: Some(_) }) => Ok(AdminReply::Aliases(Vec::new())),
-                AdminCommand::AliasList(_) => {
-                    let item = super::super::AliasItem {
-                        address: "a@b".to_owned(),
-                        targets: vec!["c@d".to_owned()],
-                        ..Default::default()
-                    };
-                    Ok(AdminReply::Aliases(vec![item]))
-                }
-                _ => Err(AdminError::Refused("no".to_owned())),
+            let result = if command::AccountPassword::of(&command).is_some() {
+                command::AccountPassword::encode(&Some("generated".to_owned()))
+            } else if let Some(command::AliasList(Page { after })) = Command::of(&command) {
+                let item = super::super::AliasItem {
+                    address: "a@b".to_owned(),
+                    targets: vec!["c@d".to_owned()],
+                    ..Default::default()
+                };
+                command::AliasList::encode(&Vec::from_iter(after.is_none().then_some(item)))
+            } else {
+                Err(AdminError::refused("no"))
             };
             async { result }.boxed()
         }
@@ -128,12 +122,12 @@ mod tests {
     async fn commands_go_there_and_replies_come_back_even_in_a_deep_directory() {
         with_server(|data| {
             let mut client = Client::connect(&data).unwrap();
-            let ask = AdminCommand::AccountPassword { address: "ann@example.org".into(), password: None };
-            assert_eq!(client.call(ask).unwrap(), AdminReply::Password("generated".into()));
-            let error = client.call(AdminCommand::Status).unwrap_err();
-            assert!(matches!(error, ClientError::Node(AdminError::Refused(_))));
-            let take = |reply| if let AdminReply::Aliases(items) = reply { Some(items) } else { None };
-            let all = client.list(AdminCommand::AliasList, take, |item| item.address.clone()).unwrap();
+            let ask = command::AccountPassword { address: "ann@example.org".into(), password: None };
+            assert_eq!(client.call(ask).unwrap(), Some("generated".into()));
+            let error = client.call(command::Status).unwrap_err();
+            assert!(error.is_refusal());
+
+            let all = client.list(command::AliasList, |item| item.address.clone()).unwrap();
             assert_eq!(all.len(), 1);
         })
         .await;
@@ -146,9 +140,11 @@ mod tests {
             stream.write_all(&u32::MAX.to_be_bytes()).unwrap();
             assert!(frame::read_blocking::<Response>(&mut stream).is_err());
             let mut stream = super::super::socket::connect(&data).unwrap();
-            stream.write_all(&frame::encode(&Request { version: 2, command: AdminCommand::Status }).unwrap()).unwrap();
+            stream
+                .write_all(&frame::encode(&Request { version: 2, command: command::Status.into() }).unwrap())
+                .unwrap();
             let response: Response = frame::read_blocking(&mut stream).unwrap();
-            assert_eq!(response.result, Err(AdminError::Version(VERSION)));
+            assert_eq!(response.result, Err(AdminError::version(VERSION)));
         })
         .await;
     }
@@ -161,7 +157,7 @@ mod tests {
         let data = directory.path().to_owned();
         let asked = tokio::task::spawn_blocking(move || {
             let client = Client::connect(&data).unwrap().with_patience(std::time::Duration::from_millis(50));
-            { client }.call(AdminCommand::Status).unwrap_err().to_string()
+            { client }.call(command::Status).unwrap_err().to_string()
         });
         let text = asked.await.unwrap();
         assert!(text.contains("no response to `status`") && text.contains(&std::process::id().to_string()), "{text}");

@@ -1,6 +1,6 @@
 //! Executes the admin commands about this machine, for [`mail_operations::admin::Admin`].
 
-use super::{AdminError, AdminReply, ListenerItem, dns, repair, reports, status, trace, verify};
+use super::{ListenerItem, dns, repair, reports, status, trace, verify};
 use crate::context::Services;
 use crate::discovery::servers;
 use crate::net::Permits;
@@ -12,8 +12,9 @@ use mail::auth::passkeys::Passkeys;
 use mail::health::{Finding, Findings};
 use mail::mailbox::Mailboxes;
 use mail_api::admin::VerifyItem;
+use mail_api::execute;
 use mail_operations::admin::account_lines::Accounts;
-use mail_operations::admin::{Admin, LocalCommand, LocalNode};
+use mail_operations::admin::{Admin, LocalNode};
 use std::sync::Arc;
 use std::time::Instant;
 
@@ -63,30 +64,22 @@ pub fn commands(services: &Services, facts: NodeFacts, passkeys: Passkeys, mailb
     })
 }
 
-impl LocalNode for NodeAdmin {
-    fn execute<'a>(&'a self, admin: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>> {
-        async move {
-            match command {
-                LocalCommand::Status => status::report(self, admin).await,
-                LocalCommand::DnsRecords { domain, check } => {
-                    let domain = mail_operations::admin::dkim::local(admin, &domain)?;
-                    dns::records(self, &domain, check).await
-                }
-                LocalCommand::Trace { about } => trace::show(self, &about).await,
-                LocalCommand::ReportList { domain } => reports::list(self, domain.as_deref()).await,
-                LocalCommand::Verify { start } => {
-                    Ok(AdminReply::Verify(verify::verify(self, start, QUESTION_TIMEOUT).await))
-                }
-                LocalCommand::Alert(command) => self.facts.alerts.execute(command).await.map(AdminReply::Alert),
-                LocalCommand::Doctor(request) => super::doctor::check(self, admin, request).await,
-                LocalCommand::ShardRepair { shard, write, skip_entry } => {
-                    repair::repair(self, shard, write, skip_entry).await
-                }
-            }
-        }
-        .boxed()
-    }
+execute! { node: NodeAdmin, admin: Admin;
+    Status => status::report(node, admin).await,
+    DnsRecords { domain, check } => {
+        let domain = mail_operations::admin::dkim::local(admin, &domain)?;
+        dns::records(node, &domain, check).await
+    },
+    Trace { about } => trace::show(node, &about).await,
+    ReportList { domain } => reports::list(node, domain.as_deref()).await,
+    Verify { start } => Ok(verify::verify(node, start, QUESTION_TIMEOUT).await),
+    AlertList => node.facts.alerts.list().await,
+    AlertTest => node.facts.alerts.test().await,
+    Doctor(request) => super::doctor::check(node, admin, request).await,
+    ShardRepair { shard, write, skip_entry } => repair::repair(node, shard, write, skip_entry).await,
+}
 
+impl LocalNode for NodeAdmin {
     fn findings(&self) -> BoxFuture<'_, Findings> {
         super::findings::of_machine(self).boxed()
     }

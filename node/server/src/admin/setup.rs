@@ -68,5 +68,5 @@ fn origin(mut bound: SocketAddr, public: &[IpAddr]) -> String {
 
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + Send + 'static) -> Result<T, AdminError> {
     let result = tokio::task::spawn_blocking(work).await.unwrap_or_else(|error| Err(error.into()));
-    result.map_err(|error| AdminError::Unavailable(error.to_string()))
+    result.map_err(|error| AdminError::unavailable(error.to_string()))
 }

@@ -2,7 +2,7 @@
 
 use super::readiness::obstacle;
 use super::service::NodeAdmin;
-use super::{AdminError, AdminReply, StatusReport};
+use super::{AdminError, StatusReport};
 use cluster::Role;
 use mail::health::fault_tolerance::outlook;
 use mail::health::{Finding, Kind, Obstacle, bounded};
@@ -14,7 +14,7 @@ use mail_operations::admin::survey::{Depth, Survey};
 use model::Read;
 use model::directory::view;
 
-pub(super) async fn report(node: &NodeAdmin, admin: &Admin) -> Result<AdminReply, AdminError> {
+pub(super) async fn report(node: &NodeAdmin, admin: &Admin) -> Result<StatusReport, AdminError> {
     let services = &node.services;
     let spam = services.spam.clone();
     let counts = admin.read_directory(move |rows: &dyn Read| {
@@ -66,7 +66,7 @@ pub(super) async fn report(node: &NodeAdmin, admin: &Admin) -> Result<AdminReply
         unavailable_listeners: node.facts.unavailable_listeners.clone(),
     };
     cluster.findings.found.iter().for_each(|finding| add_line(&mut report, finding));
-    Ok(AdminReply::Status(Box::new(report)))
+    Ok(report)
 }
 
 fn job_item(job: JobStatus) -> JobItem {

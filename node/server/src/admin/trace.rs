@@ -1,19 +1,19 @@
 //! The way of a message as operators see it.
 
 use super::service::NodeAdmin;
-use super::{AdminError, AdminReply, TraceItem, TraceReport};
+use super::{AdminError, TraceItem, TraceReport};
 use crate::observe::trace::way;
 use chrono::{DateTime, SecondsFormat};
 use mail::trace::sentence;
 use serde_json::{Map, Value};
 
-pub(super) async fn show(admin: &NodeAdmin, about: &str) -> Result<AdminReply, AdminError> {
+pub(super) async fn show(admin: &NodeAdmin, about: &str) -> Result<TraceReport, AdminError> {
     let way = way(&admin.services.cluster, &admin.services.config, about.trim().trim_matches(['<', '>']))
         .await
-        .map_err(|error| AdminError::Unavailable(error.to_string()))?;
+        .map_err(|error| AdminError::unavailable(error.to_string()))?;
     let missing = way.missing.into_iter().map(|(node, reason)| format!("{node}: {reason}"));
     let events = way.events.into_iter().map(|(node, event)| item(node, event));
-    Ok(AdminReply::Trace(TraceReport { events: events.collect(), missing: missing.collect() }))
+    Ok(TraceReport { events: events.collect(), missing: missing.collect() })
 }
 
 fn item(node: String, mut event: Map<String, Value>) -> TraceItem {

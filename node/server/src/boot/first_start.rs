@@ -13,8 +13,7 @@ use mail::ids;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::replication::propose::propose_until;
 use mail::settings::founding_defaults;
-use mail_api::AdminService;
-use mail_api::admin::{AdminCommand, AdminReply, Caller, SetupCommand};
+use mail_api::admin::{Caller, command};
 use mail_operations::admin::Admin;
 use mail_operations::admin::setup::begin_first_run;
 use model::directory::registry;
@@ -41,8 +40,8 @@ impl FirstAccount {
     pub async fn add_setup_link(&mut self, admin: &Admin) {
         if matches!(self.password, Password::Plain(_)) {
             // A failure is logged, and is no reason to take no mail.
-            let reply = admin.handle(Caller::local("first start"), AdminCommand::Setup(SetupCommand::Link)).await;
-            self.setup_link = if let Ok(AdminReply::PasswordLink(link)) = reply { Some(link.url) } else { None };
+            let link = mail_api::call(admin, Caller::local("first start"), command::SetupLink).await;
+            self.setup_link = link.ok().map(|link| link.url);
         }
     }
 }

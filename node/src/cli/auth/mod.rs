@@ -5,59 +5,187 @@ mod oidc;
 mod output;
 mod pam;
 
-use super::arguments::Listing;
-use super::arguments::auth::{AuthCommand as Typed, CommonFlags, SourceKind};
+use super::arguments::{Consent, Listing};
 use super::exit::{Exit, Failure, tell};
 use super::listing::{json, print};
-use super::run::unexpected;
+use super::run::call;
 use super::{address, consent, password, waiting};
-use mail_api::admin::{AuthCommand, AuthReply, LoginOutcome, Source, SourceChange, SourceItem, SourceOptions, SyncJob};
-use node_server::admin::{AdminCommand, AdminReply, Client};
+use clap::{Args, Subcommand};
+use mail_api::admin::{LoginOutcome, Source, SourceChange, SourceOptions, SyncJob, command};
+use node_server::admin::Client;
 use std::io::{self, IsTerminal};
 use std::path::Path;
 
-pub fn run(data: &Path, command: Typed) -> Result<Exit, Failure> {
-    let change = |command| address::change(&mut Client::connect(data)?, AdminCommand::Auth(command));
+const ADD_HELP: &str = "\
+The source is tried first, and stored only if it works.
+
+Examples:
+  mailnode auth add pam --domain example.org
+  mailnode auth add ldap --help";
+
+const TEST_HELP: &str = "\
+Changes nothing here, but the source may count a wrong password.
+The exit code is 1 when the login would be rejected, and 4 when the source is unavailable.";
+
+const SYNC_HELP: &str = "\
+The node continues when the command is interrupted. The exit code is 1 when the run has stopped
+because too many users or aliases have vanished, and 4 when the source is unavailable.";
+
+/// `auth …`
+#[derive(Debug, Subcommand)]
+pub enum AuthCommand {
+    /// Add a login source for some domains
+    #[command(subcommand, after_help = ADD_HELP)]
+    Add(Box<SourceKind>),
+    /// Change a login source; options that are not given keep their values
+    #[command(subcommand)]
+    Set(Box<SourceKind>),
+    /// List login sources and their last synchronisation
+    List(Listing),
+    /// Show the options of a login source
+    Show {
+        /// Name of the source
+        name: String,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Remove a login source; its accounts and their mail stay
+    Remove {
+        /// Name of the source
+        name: String,
+        /// Whether it asks
+        #[command(flatten)]
+        consent: Consent,
+    },
+    /// Show each step of a login, and the cause of a failure
+    #[command(after_help = TEST_HELP)]
+    Test {
+        /// Address that logs in
+        address: String,
+        /// Read a password to check from standard input, instead of asking on the terminal
+        #[arg(long)]
+        password_stdin: bool,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Copy the users of PAM or LDAP to accounts now
+    #[command(after_help = SYNC_HELP)]
+    Sync {
+        /// Name of the source [default: all]
+        name: Option<String>,
+        /// Only show what would change
+        #[arg(long)]
+        dry_run: bool,
+        /// Disable the accounts of vanished users even if they are many
+        #[arg(long, requires = "name")]
+        force: bool,
+        /// How it is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Link an account to the PAM or LDAP user with its address; removes its local password
+    Link {
+        /// Address of the account
+        address: String,
+        /// Link it to this user of the OpenID provider instead, and keep its password
+        #[arg(long)]
+        subject: Option<String>,
+    },
+    /// Make a linked account a local one
+    Unlink {
+        /// Address of the account
+        address: String,
+        /// Remove only the link to this source [default: all]
+        #[arg(long, value_name = "NAME")]
+        source: Option<String>,
+    },
+}
+
+/// The kind of a source, with its flags.
+#[derive(Debug, Subcommand)]
+pub enum SourceKind {
+    /// The system's users, through PAM
+    Pam(Box<SourceFlags<pam::PamFlags>>),
+    /// LDAP or Active Directory
+    Ldap(Box<SourceFlags<ldap::LdapFlags>>),
+    /// Single sign-on with an OpenID provider
+    Oidc(Box<SourceFlags<oidc::OidcFlags>>),
+}
+
+/// All flags of one kind.
+#[derive(Debug, Args)]
+pub struct SourceFlags<Own: Args> {
+    /// Of every kind
+    #[command(flatten)]
+    pub common: CommonFlags,
+    /// Of this kind
+    #[command(flatten)]
+    pub own: Own,
+}
+
+/// The flags that every kind has.
+#[derive(Debug, Args)]
+pub struct CommonFlags {
+    /// Name of the source [default: its kind]
+    #[arg(long)]
+    pub name: Option<String>,
+    /// Local domain whose users it has; repeat it to give all of them
+    #[arg(long = "domain", value_name = "DOMAIN", value_delimiter = ',')]
+    pub domains: Vec<String>,
+    /// Take over existing accounts that have a user's address and no role
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true", hide_possible_values = true)]
+    pub adopt: Option<bool>,
+    /// PAM and LDAP: time between synchronisations; 0 for only on request [default: 15m]
+    #[arg(long, value_name = "DURATION", value_parser = seconds)]
+    pub sync_interval: Option<u64>,
+    /// PAM and LDAP: in an outage, accept a password that was right this recently [default: 0]
+    #[arg(long, value_name = "DURATION", value_parser = seconds)]
+    pub outage_grace: Option<u64>,
+    /// Time limit of one login [default: 10s]
+    #[arg(long, value_name = "DURATION", value_parser = seconds)]
+    pub timeout: Option<u64>,
+    /// Store the source without trying it
+    #[arg(long)]
+    pub no_probe: bool,
+    /// How it is shown
+    #[command(flatten)]
+    pub listing: Listing,
+}
+
+fn seconds(text: &str) -> Result<u64, &'static str> {
+    mail::units::seconds(text).ok_or("expected 0, or a duration such as 30s, 15m or 8h")
+}
+
+pub fn run(data: &Path, command: AuthCommand) -> Result<Exit, Failure> {
     match command {
-        Typed::Add(kind) => store(data, *kind, true),
-        Typed::Set(kind) => store(data, *kind, false),
-        Typed::List(how) => output::sources(&list(data)?, how),
-        Typed::Show { name, listing } => output::source(&show(data, name)?, listing),
-        Typed::Remove { name, consent } => {
+        AuthCommand::Add(kind) => store(data, *kind, true),
+        AuthCommand::Set(kind) => store(data, *kind, false),
+        AuthCommand::List(how) => output::sources(&call(data, command::AuthList)?, how),
+        AuthCommand::Show { name, listing } => output::source(&call(data, command::AuthShow(name))?, listing),
+        AuthCommand::Remove { name, consent } => {
             consent::ask(consent, &format!("Nobody will be able to log in through {name}. Accounts and mail stay."))?;
-            change(AuthCommand::Remove(name))
+            call(data, command::AuthRemove(name)).map(|()| Exit::Done)
         }
-        Typed::Test { address, password_stdin, listing } => test(data, address, password_stdin, listing),
-        Typed::Sync { name, dry_run, force, listing } => sync(data, name, dry_run, force, listing),
-        Typed::Link { address, subject } => change(AuthCommand::Link { address, subject }),
-        Typed::Unlink { address, source } => change(AuthCommand::Unlink { address, source }),
+        AuthCommand::Test { address, password_stdin, listing } => test(data, address, password_stdin, listing),
+        AuthCommand::Sync { name, dry_run, force, listing } => sync(data, name, dry_run, force, listing),
+        AuthCommand::Link { address, subject } => {
+            address::change(&mut Client::connect(data)?, command::AuthLink { address, subject })
+        }
+        AuthCommand::Unlink { address, source } => {
+            address::change(&mut Client::connect(data)?, command::AuthUnlink { address, source })
+        }
     }
-}
-
-/// Connects each time: the node does not wait while a secret is typed.
-fn call(data: &Path, command: AuthCommand) -> Result<AuthReply, Failure> {
-    let reply = Client::connect(data)?.call(AdminCommand::Auth(command))?;
-    if let AdminReply::Auth(reply) = reply { Ok(reply) } else { Err(unexpected()) }
-}
-
-fn list(data: &Path) -> Result<Vec<SourceItem>, Failure> {
-    if let AuthReply::Sources(items) = call(data, AuthCommand::List)? { Ok(items) } else { Err(unexpected()) }
-}
-
-fn show(data: &Path, name: String) -> Result<SourceItem, Failure> {
-    if let AuthReply::Source(item) = call(data, AuthCommand::Show(name))? { Ok(*item) } else { Err(unexpected()) }
 }
 
 fn store(data: &Path, kind: SourceKind, is_new: bool) -> Result<Exit, Failure> {
     let blank = blank(&kind);
-    let mut source = if is_new { blank } else { show(data, blank.name)?.source };
+    let mut source = if is_new { blank } else { call(data, command::AuthShow(blank.name))?.source };
     let CommonFlags { no_probe, listing, .. } = apply(kind, &mut source)?;
-    let change = Box::new(SourceChange { source: source.clone(), probe: !no_probe });
-    match call(data, if is_new { AuthCommand::Add(change) } else { AuthCommand::Set(change) })? {
-        AuthReply::Stored(stored) if listing.json => json(&stored),
-        AuthReply::Stored(stored) => print(&output::stored(&source, &stored)),
-        _ => Err(unexpected()),
-    }
+    let change = SourceChange { source: source.clone(), probe: !no_probe };
+    let stored = if is_new { call(data, command::AuthAdd(change))? } else { call(data, command::AuthSet(change))? };
+    if listing.json { json(&stored) } else { print(&output::stored(&source, &stored)) }
 }
 
 /// A source with the given name and all defaults.
@@ -102,8 +230,8 @@ fn apply(kind: SourceKind, source: &mut Source) -> io::Result<CommonFlags> {
 fn test(data: &Path, address: String, password_stdin: bool, how: Listing) -> Result<Exit, Failure> {
     let ask = || password::existing(&format!("Password for {address} (leave empty to check the rest): "));
     let password = (password_stdin || io::stdin().is_terminal()).then(ask).transpose()?;
-    let command = AuthCommand::Test { address, password: password.filter(|typed| !typed.is_empty()) };
-    let AuthReply::Tested(test) = call(data, command)? else { return Err(unexpected()) };
+    let command = command::AuthTest { address, password: password.filter(|typed| !typed.is_empty()) };
+    let test = call(data, command)?;
     let (exit, verdict) = match test.outcome {
         LoginOutcome::Accepted => (Exit::Done, "the password is accepted"),
         LoginOutcome::Possible => (Exit::Done, "a login is possible; no password was checked"),
@@ -117,14 +245,18 @@ fn test(data: &Path, address: String, password_stdin: bool, how: Listing) -> Res
 fn sync(data: &Path, name: Option<String>, dry_run: bool, force: bool, how: Listing) -> Result<Exit, Failure> {
     let names = match name {
         Some(name) => vec![name],
-        None => list(data)?.into_iter().filter(|item| item.sync.is_some()).map(|item| item.source.name).collect(),
+        None => call(data, command::AuthList)?
+            .into_iter()
+            .filter(|item| item.sync.is_some())
+            .map(|item| item.source.name)
+            .collect(),
     };
     if names.is_empty() {
         return Ok(tell(&"there is no PAM or LDAP source; see: mailnode auth add --help", Exit::Refused));
     }
     let (mut jobs, mut exit) = (Vec::new(), Exit::Done);
     for name in names {
-        let job = finished(data, AuthCommand::Sync { name, dry_run, force })?;
+        let job = finished(data, command::AuthSync { name, dry_run, force })?;
         if let Some(report) = job.report.as_ref().filter(|_| !how.json) {
             print(&output::report(report))?;
         }
@@ -138,12 +270,12 @@ fn sync(data: &Path, name: Option<String>, dry_run: bool, force: bool, how: List
     if how.json { json(&jobs).and(Ok(exit)) } else { Ok(exit) }
 }
 
-fn finished(data: &Path, mut command: AuthCommand) -> Result<SyncJob, Failure> {
-    let mut job = SyncJob::default();
+fn finished(data: &Path, command: command::AuthSync) -> Result<SyncJob, Failure> {
+    let mut job = call(data, command)?;
     waiting::until_done(|| {
-        let AuthReply::Job(latest) = call(data, command.clone())? else { return Err(unexpected()) };
-        job = *latest;
-        command = AuthCommand::Job(job.id.clone());
+        if job.is_running() {
+            job = call(data, command::AuthJob(job.id.clone()))?;
+        }
         Ok(job.is_running().then(|| format!("synchronising {}", job.source)))
     })?;
     Ok(job)

@@ -2,11 +2,11 @@
 
 mod list;
 
-use super::arguments::ImapAccountsArguments;
 use super::exit::{Exit, Failure};
 use super::imap_server::Endpoint;
 use super::import::about;
 use super::listing::{json, print};
+use super::mail::ImapAccountsArguments;
 use crate::migration::{ImapServer, ImapSource, Intake, Report, Stop, Surveyed, Wishes, print_line, survey};
 use indicatif::HumanBytes;
 use list::Entry;

@@ -1,7 +1,7 @@
 //! Imports Sieve scripts as Pigeonhole stores them: `~/sieve/NAME.sieve`, and `~/.dovecot.sieve` for the active one.
 
 use super::{Failure, Report, TransferClient, decode, invalid};
-use mail_api::admin::{TransferReply, TransferRequest};
+use mail_api::admin::{ErrorKind, TransferReply, TransferRequest};
 use node_server::admin::{AdminError, ClientError};
 use node_server::text_file;
 use protocols::limits::sieve::SCRIPT_BYTES_MAX;
@@ -55,7 +55,7 @@ fn ask(
     report: &mut Report,
 ) -> Result<Option<TransferReply>, Failure> {
     match node.call(request) {
-        Err(ClientError::Node(AdminError::Refused(reason))) => {
+        Err(ClientError::Node(AdminError { kind: ErrorKind::Refused, text: reason, .. })) => {
             report.problem(place, reason);
             Ok(None)
         }

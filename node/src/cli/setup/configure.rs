@@ -3,9 +3,8 @@
 use super::plan::Plan;
 use crate::cli::exit::Failure;
 use crate::cli::listing::print;
-use crate::cli::run::{unexpected, weakness};
-use mail_api::admin::{SetupCommand, SetupReply};
-use node_server::admin::AdminCommand;
+use crate::cli::run::weakness;
+use mail_api::admin::{SetupAdministrator, SetupDomain, command};
 use node_server::boot::PASSWORD_FILE;
 use std::{fs, io};
 
@@ -20,12 +19,12 @@ pub fn run(plan: &mut Plan) -> Result<String, Failure> {
         plan.file.write(&plan.config.data)?;
     }
     if plan.outside_checks {
-        plan.call(AdminCommand::Setup(SetupCommand::OutsideChecks { enabled: true }))?;
+        plan.call(command::SetupOutsideChecks { enabled: true })?;
     }
     acme(plan)?;
     // A further node may join while the wizard is still open.
     if !is_further_node {
-        plan.call(AdminCommand::Setup(SetupCommand::Finish))?;
+        plan.call(command::SetupFinish)?;
     }
     Ok(domain)
 }
@@ -45,8 +44,8 @@ fn joined(plan: &mut Plan) -> Result<(), Failure> {
 }
 
 fn domain(plan: &Plan) -> Result<String, Failure> {
-    let reply = plan.step(SetupCommand::Domain { name: plan.file.domain.clone() })?;
-    let SetupReply::Domain { name, is_added, has_others } = reply else { return Err(unexpected()) };
+    let SetupDomain { name, is_added, has_others } =
+        plan.call(command::SetupDomain { name: plan.file.domain.clone() })?;
     if is_added {
         print(&format!("Added the domain {name}.\n"))?;
     }
@@ -60,8 +59,8 @@ fn account(plan: &Plan, address: &str) -> Result<(), Failure> {
     let (password, first) = (plan.password.clone(), plan.config.data.join(PASSWORD_FILE));
     // The first start has created it for this setup, with a password that nobody has seen.
     let is_unclaimed = plan.file.account.is_some() && first.exists();
-    let reply = plan.step(SetupCommand::Administrator { address: address.to_owned(), password, is_unclaimed })?;
-    let SetupReply::Administrator { is_unchanged, generated } = reply else { return Err(unexpected()) };
+    let command = command::SetupAdministrator { address: address.to_owned(), password, is_unclaimed };
+    let SetupAdministrator { is_unchanged, generated } = plan.call(command)?;
     if is_unchanged {
         return print(&format!("{address} exists already and keeps its password.\n")).map(drop);
     }
@@ -80,7 +79,7 @@ fn account(plan: &Plan, address: &str) -> Result<(), Failure> {
 
 fn acme(plan: &mut Plan) -> Result<(), Failure> {
     let Some(options) = plan.acme.take() else { return Ok(()) };
-    if let SetupReply::Acme(Some(directory)) = plan.step(SetupCommand::Acme(Box::new(options)))? {
+    if let Some(directory) = plan.call(command::SetupAcme(Box::new(options)))? {
         print(&format!("Certificates are ordered from {directory}, under its terms of service.\n"))?;
     }
     plan.file.acme_decided = true;

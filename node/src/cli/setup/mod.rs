@@ -10,19 +10,60 @@ mod plan;
 mod publish;
 mod questions;
 
-use super::arguments::SetupArguments;
+use super::arguments::PasswordSource;
 use super::exit::{Exit, Failure};
-use super::run::unexpected;
 use super::{doctor, systemd};
-use mail_api::admin::{SetupCommand, SetupReply};
-use node_server::admin::{AdminCommand, AdminReply, Client, ClientError, StatusReport};
+use clap::Args;
+use mail_api::admin::{Command, command};
+use node_server::admin::{Client, ClientError, StatusReport};
 use node_server::boot::{self, privileges};
-use node_server::config::{self, Config, Settings, SetupFile};
+use node_server::config::{self, AcmeFlags, Config, Settings, SetupFile};
 use node_server::limits::CLI_WAIT_INTERVAL;
 use plan::Plan;
 use std::io;
+use std::net::IpAddr;
 use std::path::Path;
 use std::time::Duration;
+
+pub const SETUP_HELP: &str = "\
+On a terminal, setup asks for what the flags leave open. It uses a running node or starts the
+systemd service; otherwise it goes on as the node. It can be interrupted and repeated.
+Unless you decline or have a certificate, it turns ACME on, which accepts the CA's terms.
+
+Examples:
+  mailnode setup
+  mailnode setup --link
+  mailnode setup --hostname mail.example.org --account ann@example.org --outside-checks
+  mailnode setup --hostname mail2.example.org --join mail.example.org:7025 --token TOKEN";
+
+/// `setup`
+#[derive(Debug, Args)]
+pub struct SetupArguments {
+    /// Only print a link for setting up the running node in a browser; it works once
+    #[arg(long, conflicts_with_all = ["SetupFile", "PasswordSource", "outside_checks", "no_wait", "no_acme"])]
+    pub link: bool,
+    /// What later starts keep
+    #[command(flatten)]
+    pub file: SetupFile,
+    /// The password of the first account
+    #[command(flatten)]
+    pub password: PasswordSource,
+    /// Address for the A or AAAA record; may be repeated [default: this machine's public addresses]
+    #[arg(long, value_name = "ADDR", env = "MAILNODE_PUBLIC_ADDRESS", hide_env = true, value_delimiter = ',')]
+    pub public_address: Vec<IpAddr>,
+    /// From now on, test port 25 against Gmail and look up the nodes in Spamhaus and SpamCop
+    #[arg(long)]
+    pub outside_checks: bool,
+    /// Do not wait for the DNS records and the certificate
+    #[arg(long)]
+    pub no_wait: bool,
+    /// Do not turn ACME on
+    #[arg(long)]
+    pub no_acme: bool,
+    /// How certificates are ordered
+    #[command(flatten)]
+    pub acme: AcmeFlags,
+}
 
 /// The node shares the terminal with setup, so it logs only what needs attention.
 pub const LOG_FILTER: &str = "warn";
@@ -70,8 +111,7 @@ pub fn run(settings: Settings, arguments: SetupArguments) -> Result<Exit, Failur
 }
 
 fn print_link(data: &Path) -> Result<Exit, Failure> {
-    let reply = Client::connect(data)?.call(AdminCommand::Setup(SetupCommand::Link))?;
-    let AdminReply::PasswordLink(link) = reply else { return Err(unexpected()) };
+    let link = Client::connect(data)?.call(command::SetupLink)?;
     eprintln!("{}", boot::SETUP_LINK_HINT);
     // Alone on standard output, for scripts.
     super::listing::print(&format!("{}\n", link.url))
@@ -142,24 +182,13 @@ fn wait_for_node(data: &Path, is_alive: impl Fn() -> bool) -> bool {
 }
 
 fn status(data: &Path) -> Result<StatusReport, Failure> {
-    match Client::connect_now(data)?.call(AdminCommand::Status)? {
-        AdminReply::Status(report) => Ok(*report),
-        _ => Err(unexpected()),
-    }
+    Ok(Client::connect_now(data)?.call(command::Status)?)
 }
 
 impl Plan {
     /// On a connection of its own: the node closes idle ones, and may restart while setup waits.
-    fn call(&self, command: AdminCommand) -> Result<AdminReply, ClientError> {
+    fn call<C: Command>(&self, command: C) -> Result<C::Reply, ClientError> {
         Client::connect(&self.config.data)?.call(command)
-    }
-
-    fn step(&self, command: SetupCommand) -> Result<SetupReply, Failure> {
-        if let AdminReply::Setup(reply) = self.call(AdminCommand::Setup(command))? {
-            Ok(reply)
-        } else {
-            Err(unexpected())
-        }
     }
 }
 

@@ -1,7 +1,8 @@
 //! Gathers all that `setup` needs from flags, an earlier run, the running node and the terminal. Changes nothing.
 
+use super::SetupArguments;
 use super::questions::{ask, confirm};
-use crate::cli::arguments::{PasswordSource, SetupArguments};
+use crate::cli::arguments::PasswordSource;
 use crate::cli::password::MISMATCH;
 use crate::cli::run::given;
 use mail::directory::{local_domain, normalise_new_address};

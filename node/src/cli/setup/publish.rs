@@ -5,10 +5,9 @@ use super::{pause, status};
 use crate::cli::doctor;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::listing::print;
-use crate::cli::run::unexpected;
-use mail_api::admin::{CertificateCommand, DoctorRequest, Finding, SetupCommand, SetupProgress, SetupReply};
+use mail_api::admin::{DoctorRequest, ErrorKind, Finding, SetupProgress, command};
 use mail_operations::doctor::result;
-use node_server::admin::{AdminCommand, AdminError, Client, ClientError};
+use node_server::admin::{Client, ClientError};
 use node_server::limits::{CLI_WAIT_INTERVAL, SETUP_POLL_INTERVAL_MAX};
 use std::net::SocketAddr;
 
@@ -33,11 +32,7 @@ pub fn run(plan: &Plan, domain: &str) -> Result<Exit, Failure> {
     print("The needed DNS records are published.\n")?;
     if missing_certificate(plan, domain)?.is_some() {
         // Ends the back-off from the time when the name had no address.
-        plan.call(AdminCommand::Certificate(CertificateCommand::Renew {
-            names: Vec::new(),
-            all: false,
-            new_key: false,
-        }))?;
+        plan.call(command::CertificateRenew { names: Vec::new(), all: false, new_key: false })?;
         wait(|| missing_certificate(plan, domain))?;
     }
     let mut after = findings(plan)?;
@@ -57,10 +52,7 @@ fn findings(plan: &Plan) -> Result<Vec<Finding>, Failure> {
 
 fn progress(plan: &Plan, domain: &str) -> Result<SetupProgress, Failure> {
     let (domain, public_addresses) = (Some(domain.to_owned()), plan.public_addresses.clone());
-    match plan.step(SetupCommand::Progress { domain, public_addresses })? {
-        SetupReply::Progress(progress) => Ok(progress),
-        _ => Err(unexpected()),
-    }
+    Ok(plan.call(command::SetupProgress { domain, public_addresses })?)
 }
 
 /// Polls until nothing is missing, and prints what is whenever that changes.
@@ -70,7 +62,9 @@ fn wait(missing: impl Fn() -> Result<Option<String>, Failure>) -> Result<(), Fai
         let what = match missing() {
             Ok(None) => return Ok(()),
             Ok(Some(what)) => what,
-            Err(Failure::Client(ClientError::Node(AdminError::Unavailable(why)))) => format!("the cluster: {why}"),
+            Err(Failure::Client(ClientError::Node(why))) if why.kind == ErrorKind::Unavailable => {
+                format!("the cluster: {why}")
+            }
             Err(failure) => return Err(failure),
         };
         if what != printed {

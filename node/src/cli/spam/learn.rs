@@ -1,15 +1,14 @@
 //! `spam learn` and `spam forget`. A file or an account that fails is reported, and the others are still processed.
 
 use super::messages::Messages;
-use super::{call, output};
-use crate::cli::arguments::spam::{Forget, Learn};
+use super::{Forget, Learn, output};
 use crate::cli::consent;
 use crate::cli::exit::{Exit, Failure, tell};
 use crate::cli::listing::{json, print};
-use crate::cli::run::unexpected;
+use crate::cli::run::call;
 use crate::cli::status::count;
-use mail_api::admin::{SpamCommand, SpamForgotten, SpamLabel, SpamLearned, SpamMessage, SpamReply};
-use node_server::admin::{AdminCommand, AdminReply, Client};
+use mail_api::admin::{SpamForgotten, SpamLabel, SpamLearned, SpamMessage, command};
+use node_server::admin::Client;
 use node_server::limits::SPAM_BATCH_MESSAGES_MAX;
 use std::path::{Path, PathBuf};
 
@@ -18,21 +17,21 @@ const CONSECUTIVE_FAILURES_MAX: usize = 5;
 
 pub fn learn(data: &Path, arguments: &Learn) -> Result<Exit, Failure> {
     let mut total = SpamLearned::default();
-    let mut send = |request| {
-        let SpamReply::Learned(learned) = call(data, request)? else { return Err(unexpected()) };
+    let mut add = |learned: SpamLearned| {
         total.spam += learned.spam;
         total.ham += learned.ham;
         for (reason, number) in &learned.skipped {
             *total.skipped.entry(reason.clone()).or_default() += number;
         }
-        Ok(learned)
+        learned
     };
     let exit = if arguments.spam || arguments.ham {
         let label = if arguments.spam { SpamLabel::Spam } else { SpamLabel::Ham };
-        let request = |messages| SpamCommand::Learn { label, messages, account: arguments.account.clone() };
-        in_batches(&arguments.sources, |messages| send(request(messages)).map(drop))?
+        let request = |messages| command::SpamLearn { label, messages, account: arguments.account.clone() };
+        in_batches(&arguments.sources, |messages| call(data, request(messages)).map(&mut add).map(drop))?
     } else {
-        let mut learn_account = |account: &str| send(SpamCommand::LearnAccount { account: account.to_owned() });
+        let mut learn_account =
+            |account: &str| call(data, command::SpamLearnAccount { account: account.to_owned() }).map(&mut add);
         match accounts(data, arguments)?.as_slice() {
             [only] => learn_account(only).map(|_| Exit::Done)?,
             several => each_account(several, arguments.listing.json, learn_account)?,
@@ -44,17 +43,15 @@ pub fn learn(data: &Path, arguments: &Learn) -> Result<Exit, Failure> {
 
 pub fn forget(data: &Path, Forget { files, account, all: _, consent, listing }: &Forget) -> Result<Exit, Failure> {
     let (mut total, mut exit) = (SpamForgotten::default(), Exit::Done);
-    let mut send = |request| {
-        let SpamReply::Forgotten(forgotten) = call(data, request)? else { return Err(unexpected()) };
-        total.samples += forgotten.samples;
-        Ok(())
-    };
     if files.is_empty() {
         let source = account.as_deref().unwrap_or("all accounts, traps and files");
         consent::ask(*consent, &format!("The spam filter will forget what it has learned from {source}."))?;
-        send(SpamCommand::Forget { account: account.clone() })?;
+        total = call(data, command::SpamForget { account: account.clone() })?;
     } else {
-        exit = in_batches(files, |messages| send(SpamCommand::Unlearn { messages, account: account.clone() }))?;
+        exit = in_batches(files, |messages| {
+            total.samples += call(data, command::SpamUnlearn { messages, account: account.clone() })?.samples;
+            Ok(())
+        })?;
     }
     let text = format!("forgot {}\n", count(total.samples, "sample", "samples"));
     let shown = if listing.json { json(&total) } else { print(&text) };
@@ -63,8 +60,7 @@ pub fn forget(data: &Path, Forget { files, account, all: _, consent, listing }: 
 
 fn accounts(data: &Path, arguments: &Learn) -> Result<Vec<String>, Failure> {
     if arguments.all {
-        let take = |reply| if let AdminReply::Accounts(items) = reply { Some(items) } else { None };
-        let items = Client::connect(data)?.list(AdminCommand::AccountList, take, |item| item.address.clone())?;
+        let items = Client::connect(data)?.list(command::AccountList, |item| item.address.clone())?;
         return Ok(items.into_iter().map(|item| item.address).collect());
     }
     let names = Vec::from_iter(arguments.sources.iter().map(|name| name.to_string_lossy().into_owned()));

@@ -4,26 +4,156 @@ mod learn;
 mod messages;
 mod output;
 
-use super::arguments::Listing;
-use super::arguments::spam::{Entry, Owner, SpamCommand};
+use super::arguments::{Consent, Listing};
 use super::consent;
 use super::exit::{Exit, Failure};
 use super::listing::{json, print};
-use super::run::unexpected;
+use super::run::call;
 use super::status::count;
-use mail_api::admin::{SpamCommand as Request, SpamList, SpamReply, SpamScope};
-use node_server::admin::{AdminCommand, AdminReply, Client};
-use std::path::Path;
+use clap::{ArgGroup, Args, Subcommand};
+use mail_api::admin::{SpamList, SpamScope, command};
+use std::path::{Path, PathBuf};
+
+const LEARN_HELP: &str = "\
+A FILE is one message, an mbox, or - for standard input.
+
+Examples:
+  mailnode spam learn --all
+  mailnode spam learn ann@example.org
+  mailnode spam learn --spam junk/*.eml";
+
+/// `spam …`
+#[derive(Debug, Subcommand)]
+pub enum SpamCommand {
+    /// Show rates, corrections and what the model has learned
+    Status(Listing),
+    /// Explain the verdict on a message, without delivering or learning it
+    Test {
+        /// The message, or - for standard input
+        file: PathBuf,
+        /// Also use this account's lists, history and part of the model
+        #[arg(long, value_name = "ADDRESS")]
+        account: Option<String>,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Learn from the Inbox and Junk folders of accounts, or from files
+    #[command(after_help = LEARN_HELP)]
+    Learn(Learn),
+    /// Forget learned files, an account's samples, or all samples
+    Forget(Forget),
+    /// Keep a sender's authenticated mail out of Junk
+    Allow(Entry),
+    /// File a sender's mail in Junk
+    Block(Entry),
+    /// Remove a sender from the allow or block list
+    Unlist(Entry),
+    /// List allowed and blocked senders
+    Lists {
+        /// The only list to show
+        #[command(flatten)]
+        owner: Owner,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// List the accounts whose outgoing mail is held
+    Held(Listing),
+    /// End an account's hold and send its held mail
+    Release {
+        /// Account address
+        account: String,
+        /// Delete its held, deferred and scheduled mail to other servers instead
+        #[arg(long)]
+        discard: bool,
+        /// Confirmation
+        #[command(flatten)]
+        consent: Consent,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
+}
+
+/// `spam learn`
+#[derive(Debug, Args)]
+#[command(group(ArgGroup::new("label").args(["spam", "ham"])))]
+pub struct Learn {
+    /// Account addresses; with --spam or --ham, files
+    #[arg(value_name = "ACCOUNT|FILE", required_unless_present = "all")]
+    pub sources: Vec<PathBuf>,
+    /// Learn from all accounts
+    #[arg(long, conflicts_with_all = ["sources", "label", "account"])]
+    pub all: bool,
+    /// The files are spam
+    #[arg(long)]
+    pub spam: bool,
+    /// The files are good mail
+    #[arg(long)]
+    pub ham: bool,
+    /// Learn the files as this account's mail
+    #[arg(long, value_name = "ADDRESS", requires = "label")]
+    pub account: Option<String>,
+    /// Output format
+    #[command(flatten)]
+    pub listing: Listing,
+}
+
+/// `spam forget`
+#[derive(Debug, Args)]
+#[command(group(ArgGroup::new("samples").args(["files", "account", "all"]).required(true).multiple(true)))]
+pub struct Forget {
+    /// Messages to forget
+    #[arg(value_name = "FILE")]
+    pub files: Vec<PathBuf>,
+    /// The account that the files were learned for; without files, forget all its samples
+    #[arg(long, value_name = "ADDRESS")]
+    pub account: Option<String>,
+    /// Forget everything that the model has learned
+    #[arg(long, conflicts_with_all = ["files", "account"])]
+    pub all: bool,
+    /// Confirmation
+    #[command(flatten)]
+    pub consent: Consent,
+    /// Output format
+    #[command(flatten)]
+    pub listing: Listing,
+}
+
+/// An entry of a list.
+#[derive(Debug, Args)]
+pub struct Entry {
+    /// Address, or domain with its subdomains; applies to all accounts by default
+    pub sender: String,
+    /// The list
+    #[command(flatten)]
+    pub owner: Owner,
+    /// Output format
+    #[command(flatten)]
+    pub listing: Listing,
+}
+
+/// The owner of a list.
+#[derive(Debug, Args)]
+pub struct Owner {
+    /// Use this account's list
+    #[arg(long, value_name = "ADDRESS", conflicts_with = "domain")]
+    pub account: Option<String>,
+    /// Use this local domain's list
+    #[arg(long)]
+    pub domain: Option<String>,
+}
 
 pub fn run(data: &Path, command: SpamCommand) -> Result<Exit, Failure> {
     match command {
         SpamCommand::Status(how) => {
-            let SpamReply::Status(status) = call(data, Request::Status)? else { return Err(unexpected()) };
+            let status = call(data, command::SpamStatus)?;
             if how.json { json(&status) } else { print(&output::status(&status)) }
         }
         SpamCommand::Test { file, account, listing: how } => {
-            let request = Request::Test { message: messages::single(&file)?, account };
-            let SpamReply::Verdict(verdict) = call(data, request)? else { return Err(unexpected()) };
+            let request = command::SpamTest { message: messages::single(&file)?, account };
+            let verdict = call(data, request)?;
             if how.json { json(&verdict) } else { print(&output::verdict(&verdict)) }
         }
         SpamCommand::Learn(arguments) => learn::learn(data, &arguments),
@@ -33,27 +163,19 @@ pub fn run(data: &Path, command: SpamCommand) -> Result<Exit, Failure> {
         SpamCommand::Unlist(entry) => set_entry(data, entry, None),
         SpamCommand::Lists { owner, listing: how } => lists(data, &owner, how),
         SpamCommand::Held(how) => {
-            let SpamReply::Held(holds) = call(data, Request::Held)? else { return Err(unexpected()) };
+            let holds = call(data, command::SpamHeld)?;
             output::holds(&holds, how)
         }
         SpamCommand::Release { account, discard, consent, listing: how } => {
             if discard {
                 consent::ask(consent, &format!("This deletes all queued mail of {account} to other servers."))?;
             }
-            let request = Request::Release { account, discard };
-            let SpamReply::Released(released) = call(data, request)? else { return Err(unexpected()) };
+            let request = command::SpamRelease { account, discard };
+            let released = call(data, request)?;
             let verb = if discard { "discarded" } else { "released" };
             let text = format!("{verb} {}\n", count(released.messages, "message", "messages"));
             if how.json { json(&released) } else { print(&text) }
         }
-    }
-}
-
-/// Connects for each request: the node would close a connection that waits for a slow pipe.
-fn call(data: &Path, request: Request) -> Result<SpamReply, Failure> {
-    match Client::connect(data)?.call(AdminCommand::Spam(request))? {
-        AdminReply::Spam(reply) => Ok(reply),
-        _ => Err(unexpected()),
     }
 }
 
@@ -63,16 +185,16 @@ fn scope(Owner { account, domain }: &Owner) -> Option<SpamScope> {
 
 fn set_entry(data: &Path, entry: Entry, list: Option<SpamList>) -> Result<Exit, Failure> {
     let scope = scope(&entry.owner).unwrap_or(SpamScope::Cluster);
-    let request = Request::SetEntry { scope, sender: entry.sender, list };
-    let SpamReply::Sender(sender) = call(data, request)? else { return Err(unexpected()) };
+    let request = command::SpamSetEntry { scope, sender: entry.sender, list };
+    let sender = call(data, request)?;
     if entry.listing.json { json(&serde_json::json!({ "sender": sender, "list": list })) } else { Ok(Exit::Done) }
 }
 
 fn lists(data: &Path, owner: &Owner, how: Listing) -> Result<Exit, Failure> {
     let (mut entries, mut cursor) = (Vec::new(), None);
     loop {
-        let request = Request::Lists { scope: scope(owner), cursor };
-        let SpamReply::Lists(page) = call(data, request)? else { return Err(unexpected()) };
+        let request = command::SpamLists { scope: scope(owner), cursor };
+        let page = call(data, request)?;
         entries.extend(page.items);
         cursor = page.next;
         if cursor.is_none() {

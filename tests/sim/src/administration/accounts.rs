@@ -13,7 +13,7 @@ use futures::FutureExt;
 use mail::body::BodyWriter;
 use mail::recipients::LocalTarget;
 use mail::scripts::Arrival;
-use mail_api::admin::{AdminCommand, AdminReply, ImportItem, ImportOutcome, QuotaChange};
+use mail_api::admin::{AdminCommand, ImportItem, ImportOutcome, command};
 use protocols::address::Address;
 use protocols::smtp::Mail;
 use std::sync::Arc;
@@ -30,17 +30,16 @@ pub async fn run(world: Arc<World>, administration: Arc<Administration>, number:
     let (address, alias) = (format!("u{number}@{DOMAIN}"), format!("alias{number}@{DOMAIN}"));
     sleep(Duration::from_millis(random.below(length.as_millis() as u64))).await;
     // Refused until a cluster that is being upgraded has raised its format.
-    while execute(&world, AdminCommand::AccountCheck { accounts: Vec::new() }).await.result.is_err() {
+    while execute(&world, command::AccountCheck { accounts: Vec::new() }).await.result.is_err() {
         pause(&mut random).await;
     }
     let created = execute(&world, creation(&address, number)).await;
     expect_done(&world, &format!("creating {address}"), &created, Repeat::IsRefused);
-    let aliased =
-        execute(&world, AdminCommand::AliasAdd { address: alias.clone(), targets: vec![address.clone()] }).await;
+    let aliased = execute(&world, command::AliasAdd { address: alias.clone(), targets: vec![address.clone()] }).await;
     expect_done(&world, &format!("adding {alias}"), &aliased, Repeat::Succeeds);
     pause(&mut random).await;
-    let change = QuotaChange::Set { bytes: None, messages: Some(QUOTA_MESSAGES) };
-    let limited = execute(&world, AdminCommand::Quota { of: address.clone(), change }).await;
+    let limit = command::QuotaSet { of: address.clone(), bytes: None, messages: Some(QUOTA_MESSAGES) };
+    let limited = execute(&world, limit).await;
     expect_done(&world, &format!("setting the quota of {address}"), &limited, Repeat::Succeeds);
     if number == 1 {
         super::password_link::race(&world, &address).await;
@@ -68,7 +67,7 @@ pub async fn run(world: Arc<World>, administration: Arc<Administration>, number:
 
 /// Returns the id of the account, unless the reply was lost.
 async fn remove(world: &World, address: &str) -> Option<u64> {
-    let command = AdminCommand::AccountRemove { address: address.to_owned() };
+    let command = command::AccountRemove { address: address.to_owned() };
     let mut answer = execute(world, command.clone()).await;
     expect_done(world, &format!("removing {address}"), &answer, Repeat::IsRefused);
     if answer.result.is_err() {
@@ -83,7 +82,7 @@ async fn remove(world: &World, address: &str) -> Option<u64> {
         sleep(Duration::from_millis(100)).await;
         world.start(answer.machine);
     }
-    if let Ok(AdminReply::Removed(account)) = answer.result { Some(account.id) } else { None }
+    answer.reply::<command::AccountRemove>().map(|account| account.id)
 }
 
 pub(crate) async fn pause(random: &mut Random) {
@@ -94,7 +93,7 @@ pub(crate) async fn pause(random: &mut Random) {
 fn creation(address: &str, number: u64) -> AdminCommand {
     let address = address.to_owned();
     if number.is_multiple_of(4) {
-        return AdminCommand::AccountAdd { address, password: None, admin: false };
+        return command::AccountAdd { address, password: None, admin: false }.into();
     }
     import(address)
 }
@@ -102,7 +101,7 @@ fn creation(address: &str, number: u64) -> AdminCommand {
 pub(crate) fn import(address: String) -> AdminCommand {
     let hash = Some(HASH.to_owned());
     let item = ImportItem { address, hash, ..ImportItem::default() };
-    AdminCommand::AccountImport { accounts: vec![item] }
+    command::AccountImport { accounts: vec![item] }.into()
 }
 
 /// What becomes of a command that has been applied before.
@@ -115,10 +114,9 @@ pub(super) enum Repeat {
 /// A command may only be refused because an earlier attempt may have been applied.
 pub(super) fn expect_done(world: &World, what: &str, answer: &Answer, repeat: Repeat) {
     let is_done = match &answer.result {
-        Ok(AdminReply::Imported(outcomes)) => {
-            outcomes == &[ImportOutcome::Made] || answer.was_retried && outcomes == &[ImportOutcome::AlreadyThere]
-        }
-        Ok(_) => true,
+        Ok(_) => answer.reply::<command::AccountImport>().is_none_or(|outcomes| {
+            outcomes == [ImportOutcome::Made] || answer.was_retried && outcomes == [ImportOutcome::AlreadyThere]
+        }),
         Err(_) => answer.was_retried && repeat == Repeat::IsRefused,
     };
     if !is_done {

@@ -8,7 +8,7 @@ use crate::world::admin_node::Node;
 use crate::world::administration::DOMAIN;
 use cluster::runtime::timeout;
 use futures::future::join;
-use mail_api::admin::{AdminCommand, AdminReply, ApiTokenCommand, AuditQuery, Caller, Credential, RoleName};
+use mail_api::admin::{AdminCommand, AdminReply, AuditQuery, Caller, Credential, RoleName, command};
 use mail_api::{AdminAccess, AdminService};
 use model::directory::view;
 use std::sync::Arc;
@@ -36,20 +36,20 @@ pub async fn run(world: Arc<World>) {
                 world.violation(format!("audit: machine {machine} has {} without its record", alias(round)));
             }
         }
-        for command in [add(round), AdminCommand::AliasRemove { address: alias(round) }, add(round)] {
+        for command in [add(round), command::AliasRemove { address: alias(round) }.into(), add(round)] {
             let attempt = || execute_as(&world, &caller, command.clone());
             let (one, other) = join(attempt(), attempt()).await;
             if !matches!(
                 (&one.result, &other.result),
                 (Ok(AdminReply::Replayed), Ok(_)) | (Ok(_), Ok(AdminReply::Replayed))
             ) {
-                world.violation(format!("audit: two attempts of {command} were answered {one:?} and {other:?}"));
+                world.violation(format!("audit: two attempts of {command:?} were answered {one:?} and {other:?}"));
             }
         }
         check_log(&world, round).await;
         pause(&mut random).await;
     }
-    execute(&world, AdminCommand::ApiToken(ApiTokenCommand::Revoke { name: token })).await;
+    execute(&world, command::ApiTokenRevoke { name: token }).await;
     match execute_as(&world, &caller, add(ROUNDS)).await.result {
         Ok(_) => world.violation("audit: a revoked token has made a change".to_owned()),
         Err(_) => world.happened("revoked token refused"),
@@ -61,9 +61,9 @@ async fn sign_in(world: &World) -> (String, Caller) {
     let mut random = world.random.lock().fork();
     loop {
         let (name, role) = (format!("t{}", random.below(u64::MAX)), RoleName::Admin.into());
-        let create = ApiTokenCommand::Create { name: name.clone(), role, valid_seconds: 365 * 86_400 };
-        if let Ok(AdminReply::ApiTokens(mut items)) = execute(world, AdminCommand::ApiToken(create)).await.result
-            && let Some(secret) = items.pop().and_then(|item| item.secret)
+        let create = command::ApiTokenCreate { name: name.clone(), role, valid_seconds: 365 * 86_400 };
+        if let Some([item]) = execute(world, create).await.reply::<command::ApiTokenCreate>()
+            && let Some(secret) = item.secret
             && let Some(Ok(Some(caller))) =
                 on(
                     world,
@@ -83,21 +83,21 @@ fn alias(round: u64) -> String {
 }
 
 fn add(round: u64) -> AdminCommand {
-    AdminCommand::AliasAdd { address: alias(round), targets: vec!["far@remote.example".to_owned()] }
+    command::AliasAdd { address: alias(round), targets: vec!["far@remote.example".to_owned()] }.into()
 }
 
 fn lacks_record(node: &Node, round: u64) -> bool {
     let lacks = node.directory.with_rows(|rows| {
-        let (has_alias, action) = (view::alias(rows, &alias(round))?.is_some(), add(round).to_string());
-        Ok(has_alias && model::audit::list(rows, None, usize::MAX)?.iter().all(|record| record.action != action))
+        let (has_alias, action) = (view::alias(rows, &alias(round))?.is_some(), add(round).describe().text);
+        Ok(has_alias && model::audit::list(rows, None, usize::MAX)?.iter().all(|row| row.record.action != action))
     });
     lacks.unwrap_or(false)
 }
 
 async fn check_log(world: &World, round: u64) {
     let query = AuditQuery { search: Some(alias(round)), cursor: None, limit: 10 };
-    match execute(world, AdminCommand::Audit(query)).await.result {
-        Ok(AdminReply::Audit(page)) if page.items.len() == 2 || !page.unavailable.is_empty() => {}
+    match execute(world, command::Audit(query)).await.reply::<command::Audit>() {
+        Some(page) if page.items.len() == 2 || !page.unavailable.is_empty() => {}
         other => {
             world.violation(format!("audit: {} was added and removed once, but the log has {other:?}", alias(round)))
         }

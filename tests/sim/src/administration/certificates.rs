@@ -4,7 +4,7 @@ use super::{execute, on};
 use crate::world::ca::Ca;
 use crate::world::{LOOK, World};
 use cluster::runtime::{sleep, spawn, timeout};
-use mail_api::admin::{AcmeOptions, AdminCommand, CertificateCommand};
+use mail_api::admin::{AcmeOptions, command};
 use mail_operations::acme::OrderStatus;
 use std::sync::Arc;
 
@@ -12,7 +12,7 @@ use std::sync::Arc;
 pub async fn run(world: Arc<World>, ca: Ca) {
     spawn(validate(world.clone(), ca));
     let options = Box::new(AcmeOptions { directory: Some("https://ca.example/".into()), ..AcmeOptions::default() });
-    let command = AdminCommand::Certificate(CertificateCommand::On { options, reset: false });
+    let command = command::CertificateOn { options, reset: false };
     // A node that has just joined may not know the cluster's format yet.
     while execute(&world, command.clone()).await.result.is_err() {
         sleep(LOOK).await;

@@ -5,7 +5,7 @@ use super::execute;
 use crate::world::World;
 use crate::world::administration::Administration;
 use cluster::runtime::sleep;
-use mail_api::admin::{AdminCommand, AdminReply, DkimChange, DkimKeyItem};
+use mail_api::admin::{DkimKeyItem, command};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,32 +19,32 @@ pub async fn run(world: Arc<World>, administration: Arc<Administration>, domain:
     let mut random = world.random.lock().fork();
     if NEW_DOMAINS.contains(&domain) {
         sleep(Duration::from_millis(random.range(1, 3_000))).await;
-        let add = || execute(&world, AdminCommand::DomainAdd { name: domain.to_owned() });
+        let add = || execute(&world, command::DomainAdd { name: domain.to_owned() });
         futures::future::join(add(), add()).await;
     }
     let rotates_at = random.below(steps);
     for step in 0..steps {
-        let change = if step == rotates_at { DkimChange::Rotate { overlap_seconds: 0 } } else { DkimChange::List };
+        let rotates = step == rotates_at;
         let delay = Duration::from_micros(random.below(15_000));
         let second = async {
             sleep(delay).await;
-            publish(&world, &administration, domain, change.clone()).await
+            publish(&world, &administration, domain, rotates).await
         };
-        futures::future::join(publish(&world, &administration, domain, change.clone()), second).await;
+        futures::future::join(publish(&world, &administration, domain, rotates), second).await;
         sleep(Duration::from_millis(random.range(1, 3_000))).await;
     }
 }
 
-/// Executes a command and publishes the records in its reply, which it returns.
-pub async fn publish(
-    world: &World,
-    administration: &Administration,
-    domain: &str,
-    change: DkimChange,
-) -> Vec<DkimKeyItem> {
+/// Lists or rotates the keys, publishes their records, and returns them.
+pub async fn publish(world: &World, administration: &Administration, domain: &str, rotates: bool) -> Vec<DkimKeyItem> {
     // A replica that lags refuses to list a new domain.
-    let command = AdminCommand::Dkim { domain: domain.to_owned(), change };
-    let Ok(AdminReply::DkimKeys(keys)) = execute(world, command).await.result else { return Vec::new() };
+    let keys = match rotates {
+        true => execute(world, command::DkimRotate { domain: domain.to_owned(), overlap_seconds: 0 })
+            .await
+            .reply::<command::DkimRotate>(),
+        false => execute(world, command::DkimList { domain: domain.to_owned() }).await.reply::<command::DkimList>(),
+    };
+    let keys = keys.unwrap_or_default();
     for DkimKeyItem { state, record, selector, .. } in &keys {
         let (name, text) =
             (record.name.trim_end_matches('.').to_owned(), record.value.replace("\" \"", "").replace('"', ""));

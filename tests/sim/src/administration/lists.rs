@@ -6,7 +6,7 @@ use super::{execute, on};
 use crate::world::World;
 use crate::world::admin_node::Node;
 use crate::world::administration::DOMAIN;
-use mail_api::admin::{AddressCommand, AdminCommand, Forwarding};
+use mail_api::admin::{Command, Forwarding, command};
 use model::directory::view::{self, Target};
 use model::{Read, ReadError};
 use std::sync::Arc;
@@ -21,7 +21,7 @@ fn list() -> String {
 
 /// Creates the list before the faults begin: a late repetition of `alias add` would replace its members.
 pub async fn prepare(world: &World) {
-    let added = execute(world, AdminCommand::AliasAdd { address: list(), targets: vec![remote("first")] }).await;
+    let added = execute(world, command::AliasAdd { address: list(), targets: vec![remote("first")] }).await;
     expect_done(world, "adding the list", &added, Repeat::Succeeds);
 }
 
@@ -38,7 +38,7 @@ struct Expected {
 /// One administrator.
 pub async fn run(world: Arc<World>, number: u64) {
     let mut random = world.random.lock().fork();
-    let restrict = AdminCommand::Address(AddressCommand::Senders { address: list(), senders: vec!["members".into()] });
+    let restrict = command::AliasSenders { address: list(), senders: vec!["members".into()] };
     // Refused until a cluster that is being upgraded has raised its format.
     while execute(&world, restrict.clone()).await.result.is_err() {
         pause(&mut random).await;
@@ -46,20 +46,20 @@ pub async fn run(world: Arc<World>, number: u64) {
     let name = |step| format!("r{number}-{step}@{DOMAIN}");
     expect_done(&world, "creating a member", &execute(&world, import(name(0))).await, Repeat::IsRefused);
     change(&world, members(name(0), true), Repeat::Succeeds).await;
-    let group = AdminCommand::Group { name: format!("g{number}"), members: vec![name(0)], add: true };
+    let group = command::Group { name: format!("g{number}"), members: vec![name(0)], add: true };
     expect_done(&world, "joining a group", &execute(&world, group).await, Repeat::Succeeds);
     let by_group = format!("g{number}@{DOMAIN}");
-    let alias = AdminCommand::AliasAdd { address: by_group.clone(), targets: vec![format!("group:g{number}")] };
+    let alias = command::AliasAdd { address: by_group.clone(), targets: vec![format!("group:g{number}")] };
     while execute(&world, alias.clone()).await.result.is_err() {
         pause(&mut random).await;
     }
     let present = vec![remote(&format!("forward{number}"))];
     let forward = Some(Forwarding { targets: present.clone(), keeps_copy: true });
-    change(&world, AddressCommand::Forward { address: name(0), forward }, Repeat::Succeeds).await;
+    change(&world, command::AccountForward { address: name(0), forward }, Repeat::Succeeds).await;
     let mut expected = Expected { addresses: vec![by_group, name(0)], present, absent: Vec::new() };
     for step in 1..=RENAMES {
         on(&world, world.any_machine(), |node| deliver(node, name(step - 1))).await;
-        change(&world, AddressCommand::Rename { old: name(step - 1), new: name(step) }, Repeat::Succeeds).await;
+        change(&world, command::AccountRename { old: name(step - 1), new: name(step) }, Repeat::Succeeds).await;
         expected.addresses.push(name(step));
         let member = remote(&format!("m{number}-{step}"));
         // An attempt with an unknown outcome may be applied after a removal.
@@ -84,14 +84,14 @@ fn remote(local: &str) -> String {
     format!("{local}@remote.example")
 }
 
-fn members(member: String, add: bool) -> AddressCommand {
-    AddressCommand::Members { address: list(), members: vec![member], add }
+fn members(member: String, add: bool) -> command::AliasMembers {
+    command::AliasMembers { address: list(), members: vec![member], add }
 }
 
 /// Returns whether the command was retried.
-async fn change(world: &World, command: AddressCommand, repeat: Repeat) -> bool {
-    let answer = execute(world, AdminCommand::Address(command.clone())).await;
-    expect_done(world, &command.to_string(), &answer, repeat);
+async fn change(world: &World, command: impl Command, repeat: Repeat) -> bool {
+    let answer = execute(world, command.clone()).await;
+    expect_done(world, &command.describe().text, &answer, repeat);
     answer.was_retried
 }
 

@@ -9,7 +9,7 @@ use crate::world::login_source::{DOMAIN, FakeSource};
 use cluster::runtime::{Instant, sleep};
 use mail::sources::User;
 use mail::sources::sync::SyncOptions;
-use mail_api::admin::{AdminCommand, AuthCommand, Source, SourceChange};
+use mail_api::admin::{Source, SourceChange, command};
 use model::directory::links::{self, LinkKind};
 use model::directory::sync::Linked;
 use model::directory::view::{self, Target};
@@ -35,17 +35,17 @@ fn list() -> String {
 
 /// Creates the list before the faults begin: a late repetition would undo a rename of its member.
 pub async fn prepare(world: &World) {
-    execute(world, AdminCommand::DomainAdd { name: DOMAIN.to_owned() }).await;
-    execute(world, AdminCommand::AliasAdd { address: list(), targets: vec![format!("u0@{DOMAIN}")] }).await;
+    execute(world, command::DomainAdd { name: DOMAIN.to_owned() }).await;
+    execute(world, command::AliasAdd { address: list(), targets: vec![format!("u0@{DOMAIN}")] }).await;
 }
 
 /// The source changes for `length`. A directory that never matches it shows as a client that does not end.
 pub async fn run(world: Arc<World>, fake: FakeSource, length: Duration) {
     let (world, end) = (&*world, Instant::now() + length);
     let mut random = world.random.lock().fork();
-    let add = AdminCommand::Auth(AuthCommand::Add(Box::new(SourceChange { source: source(), probe: false })));
+    let add = command::AuthAdd(SourceChange { source: source(), probe: false });
     // Refused until a cluster that is being upgraded has raised its format.
-    while execute(world, AdminCommand::Auth(AuthCommand::Show(NAME.to_owned()))).await.result.is_err() {
+    while execute(world, command::AuthShow(NAME.to_owned())).await.result.is_err() {
         execute(world, add.clone()).await;
         pause(&mut random).await;
     }

@@ -29,7 +29,7 @@ use futures::future::BoxFuture;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::replication::propose::propose_until;
 use mail_api::AdminService;
-use mail_api::admin::{AdminCommand, AdminReply, Caller};
+use mail_api::admin::{AdminCommand, AdminReply, Caller, command};
 use model::directory::DirectoryCommand;
 use model::{Command, GroupId, Reply};
 use std::sync::Arc;
@@ -41,7 +41,7 @@ const ACCOUNTS: u64 = 8;
 
 /// Adds the domains that exist before the faults begin.
 pub async fn prepare(world: &World) {
-    execute(world, AdminCommand::DomainAdd { name: DOMAIN.to_owned() }).await;
+    execute(world, command::DomainAdd { name: DOMAIN.to_owned() }).await;
     lists::prepare(world).await;
     login_source::prepare(world).await;
     for domain in dkim::OLD_DOMAINS {
@@ -99,9 +99,16 @@ pub struct Answer {
     pub machine: Machine,
 }
 
+impl Answer {
+    /// `None` when it was refused or replayed, or is the reply to another command.
+    pub fn reply<C: mail_api::admin::Command>(&self) -> Option<C::Reply> {
+        C::decode(self.result.clone().ok()?)
+    }
+}
+
 /// Repeats a command on random machines until one executes or refuses it.
-pub async fn execute(world: &World, command: AdminCommand) -> Answer {
-    execute_as(world, &Caller::local("root"), command).await
+pub async fn execute(world: &World, command: impl Into<AdminCommand>) -> Answer {
+    execute_as(world, &Caller::local("root"), command.into()).await
 }
 
 async fn execute_as(world: &World, caller: &Caller, command: AdminCommand) -> Answer {

@@ -5,7 +5,7 @@ use crate::world::World;
 use crate::world::administration::Administration;
 use cluster::runtime::sleep;
 use futures::future::join_all;
-use mail_api::admin::{AdminCommand, AdminReply, SettingsCommand, SettingsEdit, SettingsReply};
+use mail_api::admin::{SettingsEdit, command};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -34,9 +34,10 @@ pub async fn change(world: &World, administration: &Administration, values: &[(&
     let items = |value: &str| value.split_whitespace().map(str::to_owned).collect();
     let values = values.iter().map(|(name, value)| ((*name).to_owned(), items(value))).collect();
     let edit = SettingsEdit { values, confirmed: true, ..SettingsEdit::default() };
-    match execute(world, AdminCommand::Settings(SettingsCommand::Change(edit))).await.result {
-        Ok(AdminReply::Settings(SettingsReply::Changed(outcome))) => administration.settings.lock().push(outcome),
-        Err(reason) if reason.contains("require junk-score") => {}
-        other => world.violation(format!("settings: a change was answered with {other:?}")),
+    let answer = execute(world, command::SettingsChange(edit)).await;
+    match (answer.reply::<command::SettingsChange>(), answer.result) {
+        (Some(outcome), _) => administration.settings.lock().push(outcome),
+        (_, Err(reason)) if reason.contains("require junk-score") => {}
+        (_, other) => world.violation(format!("settings: a change was answered with {other:?}")),
     }
 }

@@ -7,7 +7,7 @@ use crate::random::Random;
 use crate::world::World;
 use crate::world::administration::DOMAIN;
 use cluster::runtime::{Instant, sleep};
-use mail_api::admin::AdminCommand;
+use mail_api::admin::command;
 use model::AccountId;
 use model::directory::spam::{AddressHash, Label, Origin, Sample};
 use std::sync::Arc;
@@ -35,7 +35,7 @@ pub async fn run(world: Arc<World>, length: Duration) {
         change(world, &mut random, account).await;
         sleep(Duration::from_millis(random.range(200, 2_000))).await;
     }
-    execute(world, AdminCommand::AccountRemove { address }).await;
+    execute(world, command::AccountRemove { address }).await;
     world.happened("spam filter trained");
 }
 

@@ -10,7 +10,7 @@ use cluster::runtime::sleep;
 use mail::accounts::Account;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::replication::propose::propose_until;
-use mail_api::admin::{AdminCommand, QuotaChange};
+use mail_api::admin::command;
 use model::directory::import::NewAccount;
 use model::directory::quota::Quota;
 use model::directory::row::Credentials;
@@ -62,10 +62,10 @@ pub async fn run(world: Arc<World>, accounts: Vec<Account>, steps: u64) {
         let Some(account) = random.pick(&accounts) else { return };
         let address = &account.address;
         let alias = format!("also{step}@{DOMAIN}");
-        let command = AdminCommand::AliasAdd { address: alias.clone(), targets: vec![address.clone()] };
+        let command = command::AliasAdd { address: alias.clone(), targets: vec![address.clone()] };
         expect_done(&world, &format!("adding {alias}"), &execute(&world, command).await, Repeat::Succeeds);
-        let change = QuotaChange::Set { bytes: QUOTA.bytes, messages: QUOTA.messages };
-        let limited = execute(&world, AdminCommand::Quota { of: address.clone(), change }).await;
+        let limit = command::QuotaSet { of: address.clone(), bytes: QUOTA.bytes, messages: QUOTA.messages };
+        let limited = execute(&world, limit).await;
         expect_done(&world, &format!("setting the quota of {address}"), &limited, Repeat::Succeeds);
         if on(&world, world.any_machine(), |node| differs(node, account.clone(), alias)).await == Some(true) {
             return world.violation(format!("admin: a node's directory lacks the alias or the quota of {address}"));

@@ -4,8 +4,8 @@
 use crate::world::bucket::Bucket;
 use crate::world::{World, groups};
 use cluster::runtime::{Instant, sleep};
-use mail_api::admin::{BackupAccess, BackupCommand, BackupReply, BackupTarget, RestoreOptions};
-use mail_operations::backup::{Key, Repository, RestorePoint, Work, verify};
+use mail_api::admin::{BackupAccess, BackupReply, BackupSaved, BackupTarget, RestoreOptions, command};
+use mail_operations::backup::{Key, Repository, RestorePoint, Run, Work, verify};
 use model::directory::registry;
 use model::memory::MemoryTxn;
 use model::{GroupId, Read, Txn};
@@ -28,7 +28,7 @@ pub async fn operate(world: Arc<World>, bucket: Arc<Bucket>, length: Duration) {
         bucket.failure_percent.store(*random.pick(&[0, 5, 25, 100]).unwrap_or(&0), Relaxed);
         sleep(Duration::from_millis(random.range(200, 1_500))).await;
         if random.chance(40) {
-            let _ = execute(&world, BackupCommand::Prune { keep_seconds: Some(random.below(4)), dry_run: false }).await;
+            let _ = execute(&world, command::BackupPrune { keep_seconds: Some(random.below(4)), dry_run: false }).await;
         }
         bucket.failure_percent.store(0, Relaxed);
         let problems = verify(&repository(&bucket)).map(|verified| verified.problems).unwrap_or_default();
@@ -45,8 +45,8 @@ pub async fn check(world: &World, bucket: &Arc<Bucket>) {
     for _ in 0..ROUNDS_MAX {
         // A restore leaves out the latest results of deliveries.
         sleep(Duration::from_secs(2)).await;
-        last = execute(world, BackupCommand::Now { snapshot: false, full: false }).await;
-        if matches!(last, Ok(BackupReply::Saved { unreadable: 0, .. })) {
+        last = execute(world, command::BackupNow { snapshot: false, full: false }).await;
+        if matches!(last, Ok(BackupReply::Saved(BackupSaved { unreadable: 0, .. }))) {
             left.retain(|group| !compare(world, bucket, *group));
         }
         if left.is_empty() {
@@ -92,13 +92,13 @@ fn copy(group: GroupId, rows: &dyn Read) -> MemoryTxn {
     scanned.map(|()| copy).expect("rows in memory can be read")
 }
 
-fn set() -> BackupCommand {
+fn set() -> command::BackupSet {
     let access = BackupAccess {
         target: BackupTarget { url: "bucket".into(), ..Default::default() },
         key: Some(KEY.into()),
         other_keys: Vec::new(),
     };
-    BackupCommand::Set { access, every_seconds: Some(4), keep_seconds: Some(6) }
+    command::BackupSet { access, every_seconds: Some(4), keep_seconds: Some(6) }
 }
 
 fn repository(bucket: &Arc<Bucket>) -> Repository {
@@ -106,16 +106,17 @@ fn repository(bucket: &Arc<Bucket>) -> Repository {
     Repository { target: bucket.clone(), url: "bucket".into(), key, work: Work::default() }
 }
 
-async fn execute(world: &World, mut command: BackupCommand) -> Result<BackupReply, String> {
+async fn execute(world: &World, command: impl Run) -> Result<BackupReply, String> {
     let machine = world.any_machine();
     let life = world.life(machine).ok_or("the machine is off")?;
     let backup = life.backup.lock().clone();
     let (backup, mailboxes) = backup.zip(life.mailboxes.lock().clone()).ok_or("the node is starting")?;
     drop(life);
     let poll = |_| async move {
+        let mut reply = backup.execute(command, &mailboxes, |task| task).await;
         for _ in 0..POLLS_MAX {
-            match backup.execute(command, &mailboxes).await.map_err(|error| error.to_string())? {
-                BackupReply::Running { task, .. } => command = BackupCommand::Poll { task },
+            match reply.map_err(|error| error.to_string())? {
+                BackupReply::Running { task, .. } => reply = backup.poll(task).await,
                 reply => return Ok(reply),
             }
         }

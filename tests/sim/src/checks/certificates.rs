@@ -5,7 +5,7 @@ use crate::administration::{execute, on};
 use crate::world::ca::{Ca, NAMES};
 use crate::world::{LOOK, World};
 use cluster::runtime::{sleep, timeout};
-use mail_api::admin::{AdminCommand, CertificateCommand};
+use mail_api::admin::command;
 use std::time::Duration;
 
 /// Longer than the back-off after a certificate has expired before any leader fetched it.
@@ -25,7 +25,7 @@ pub async fn check(world: &World, ca: &Ca) {
             Err(_) => world.violation(format!("acme: not every node has a renewed certificate for {name}")),
         }
     }
-    execute(world, AdminCommand::Certificate(CertificateCommand::Off)).await;
+    execute(world, command::CertificateOff).await;
     ca.state.lock().abuses.iter().for_each(|abuse| world.violation(format!("acme: {abuse}")));
 }
 

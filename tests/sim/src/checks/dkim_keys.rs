@@ -9,7 +9,6 @@ use crate::world::administration::Administration;
 use crate::world::host::true_clock;
 use cluster::runtime::{Instant, sleep};
 use mail::dkim::{DomainKey, KeyState, Record, read, states};
-use mail_api::admin::DkimChange;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
@@ -47,7 +46,7 @@ pub async fn check(world: &Arc<World>, administration: &Administration) {
 /// Publishes records until the successors of the signing keys have their time.
 async fn complete_rotation(world: &World, administration: &Administration, domain: &str) {
     let deadline = Instant::now() + PATIENCE;
-    while !publish(world, administration, domain, DkimChange::List).await.iter().any(|key| key.state == "waiting") {
+    while !publish(world, administration, domain, false).await.iter().any(|key| key.state == "waiting") {
         if Instant::now() >= deadline {
             return world.violation(format!("dkim: the rotation of {domain} does not complete"));
         }

@@ -7,7 +7,7 @@ use crate::world::administration::Administration;
 use crate::world::{LOOK, World};
 use cluster::runtime::{sleep, timeout};
 use mail::settings::Values;
-use mail_api::admin::{AdminCommand, AdminReply, SettingTexts, SettingsCommand, SettingsReply};
+use mail_api::admin::{SettingTexts, command};
 use std::time::Duration;
 
 /// The faults are over, and all replicas have caught up.
@@ -17,8 +17,8 @@ const PATIENCE: Duration = Duration::from_secs(20);
 pub async fn check(world: &World, administration: &Administration) {
     // Makes every change whose outcome is still unknown stale.
     change(world, administration, &[("greylist", "true")]).await;
-    let answer = execute(world, AdminCommand::Settings(SettingsCommand::History)).await;
-    let Ok(AdminReply::Settings(SettingsReply::History(history))) = answer.result else {
+    let answer = execute(world, command::SettingsHistory).await;
+    let Some(history) = answer.reply::<command::SettingsHistory>() else {
         return world.violation("settings: there is no history".to_owned());
     };
     for outcome in administration.settings.lock().iter().filter(|outcome| !outcome.changes.is_empty()) {

@@ -18,10 +18,10 @@ use mail::runner::Runner;
 use mail::settings::{Overrides, Settings};
 use mail::sources::Sources;
 use mail::spam::SpamFilter;
-use mail_api::admin::{AdminError, AdminReply, SettingSource};
+use mail_api::admin::{AdminError, Execute, SettingSource};
 use mail_operations::acme::Acme;
 use mail_operations::admin::account_lines::Accounts;
-use mail_operations::admin::{Admin, LocalCommand, LocalNode, Services};
+use mail_operations::admin::{Admin, LocalNode, Services};
 use mail_operations::backup::Backup;
 use protocols::dkim::Algorithm;
 use std::sync::Arc;
@@ -175,11 +175,16 @@ impl KeyGenerator for SeededKeys {
 /// A simulated node has no listeners or files.
 struct NoMachine;
 
-impl LocalNode for NoMachine {
-    fn execute<'a>(&'a self, _: &'a Admin, command: LocalCommand) -> BoxFuture<'a, Result<AdminReply, AdminError>> {
-        Box::pin(std::future::ready(Err(AdminError::Refused(format!("{command:?} needs a real machine")))))
+impl<C: mail_api::admin::Command> Execute<C, Admin> for NoMachine {
+    fn execute<'a>(&'a self, _: &'a Admin, command: C) -> BoxFuture<'a, Result<C::Reply, AdminError>> {
+        Box::pin(std::future::ready(Err(AdminError::refused(format!(
+            "{} needs a real machine",
+            command.describe().text
+        )))))
     }
+}
 
+impl LocalNode for NoMachine {
     fn parse_accounts(&self, _: &[u8]) -> Result<Accounts, String> {
         Err("files need a real machine".to_owned())
     }

@@ -2,7 +2,7 @@
 
 use super::shared::{not_empty, with_password};
 use crate::api::prelude::*;
-use mail_api::admin::{AddressChange, AddressCommand, Forwarding, Vacation};
+use mail_api::admin::{AddressChange, Forwarding, Vacation};
 
 inputs! {
     struct NewAccount {
@@ -30,33 +30,31 @@ pub fn routes() -> Vec<Route> {
 fn accounts() -> Vec<Route> {
     vec![
         post("/accounts", "addAccount", "Add an account", async |call, NewAccount { address, password }| {
-            with_password(&call, AdminCommand::AccountAdd { address, password, admin: false }).await
+            with_password(&call, command::AccountAdd { address, password, admin: false }).await
         }),
         get("/accounts/{address}", "showAccount", "Show an account", async |call, _: Nothing| {
-            let command = AdminCommand::AccountShow { address: call.path("address") };
-            ask!(call, command, AdminReply::Account(account) => account)
+            call.run(command::AccountShow { address: call.path("address") }).await
         }),
         delete("/accounts/{address}", "removeAccount", "Remove an account and its mail", async |call, _: Nothing| {
-            let command = AdminCommand::AccountRemove { address: call.path("address") };
-            ask!(call, command, AdminReply::Removed(removed) => removed)
+            call.run(command::AccountRemove { address: call.path("address") }).await
         }),
         put(
             "/accounts/{address}/enabled",
             "setEnabled",
             "Allow or refuse logins",
             async |call, Enabled { enabled }| {
-                call.done(AdminCommand::AccountEnable { address: call.path("address"), enabled }).await
+                call.done(command::AccountEnable { address: call.path("address"), enabled }).await
             },
         ),
         put("/accounts/{address}/shared", "setShared", "Mark a shared mailbox", async |call, Shared { shared }| {
-            call.done(AdminCommand::AccountShare { address: call.path("address"), shared }).await
+            call.done(command::AccountShare { address: call.path("address"), shared }).await
         }),
         put("/accounts/{address}/name", "setName", "Set the display name", async |call, DisplayName { name }| {
-            call.changed(AdminCommand::Address(AddressCommand::Name { address: call.path("address"), name })).await
+            call.changed(command::AccountName { address: call.path("address"), name }).await
         }),
         post("/accounts/{address}/rename", "renameAccount", "Change the address", async |call, new: NewAddress| {
-            let command = AddressCommand::Rename { old: call.path("address"), new: new.address };
-            call.changed(AdminCommand::Address(command)).await
+            let command = command::AccountRename { old: call.path("address"), new: new.address };
+            call.changed(command).await
         }),
     ]
 }
@@ -71,15 +69,15 @@ fn mail_handling() -> Vec<Route> {
             forward(call, None)
         }),
         get("/accounts/{address}/vacation", "showVacation", "Show the vacation reply", async |call, _: Nothing| {
-            vacation(&call, AddressCommand::VacationShow { address: call.path("address") }).await
+            call.run(command::VacationShow { address: call.path("address") }).await
         }),
         put("/accounts/{address}/vacation", "setVacation", "Set the vacation reply", async |call, new: NewVacation| {
             let NewVacation { from, until, subject, text } = new;
             let new = Some(Vacation { enabled: true, from, until, subject, text });
-            vacation(&call, AddressCommand::VacationSet { address: call.path("address"), vacation: new }).await
+            call.run(command::VacationSet { address: call.path("address"), vacation: new }).await
         }),
         delete("/accounts/{address}/vacation", "endVacation", "End the vacation reply", async |call, _: Nothing| {
-            vacation(&call, AddressCommand::VacationSet { address: call.path("address"), vacation: None }).await
+            call.run(command::VacationSet { address: call.path("address"), vacation: None }).await
         }),
         post("/accounts/{address}/send-as", "addSendAs", "Allow other senders", async |call, SendAs { senders }| {
             send_as(&call, not_empty("senders", senders)?, true).await
@@ -88,20 +86,15 @@ fn mail_handling() -> Vec<Route> {
             send_as(&call, vec![call.path("sender")], false).await
         }),
         get("/accounts/{address}/sieve-errors", "listSieveErrors", "List Sieve errors", async |call, _: Nothing| {
-            let command = AdminCommand::SieveFailures { address: call.path("address") };
-            ask!(call, command, AdminReply::SieveFailures(items) => Items::all(items))
+            call.run(command::SieveFailures { address: call.path("address") }).await.map(Items::all)
         }),
     ]
 }
 
 async fn forward(call: Call, forward: Option<Forwarding>) -> Result<AddressChange, Problem> {
-    call.changed(AdminCommand::Address(AddressCommand::Forward { address: call.path("address"), forward })).await
-}
-
-async fn vacation(call: &Call, command: AddressCommand) -> Result<Vacation, Problem> {
-    ask!(call, AdminCommand::Address(command), AdminReply::Vacation(vacation) => vacation)
+    call.changed(command::AccountForward { address: call.path("address"), forward }).await
 }
 
 async fn send_as(call: &Call, senders: Vec<String>, add: bool) -> Result<(), Problem> {
-    call.done(AdminCommand::AccountSendAs { address: call.path("address"), senders, add }).await
+    call.done(command::AccountSendAs { address: call.path("address"), senders, add }).await
 }

@@ -2,7 +2,7 @@
 
 use super::shared::not_empty;
 use crate::api::prelude::*;
-use mail_api::admin::{AddressChange, AddressCommand};
+use mail_api::admin::AddressChange;
 
 inputs! {
     struct Targets { targets: Vec<String> }
@@ -17,10 +17,10 @@ pub fn routes() -> Vec<Route> {
     vec![
         put("/aliases/{address}", "setAlias", "Add or replace an alias", async |call, Targets { targets }| {
             let targets = not_empty("targets", targets)?;
-            call.changed(AdminCommand::AliasAdd { address: call.path("address"), targets }).await
+            call.changed(command::AliasAdd { address: call.path("address"), targets }).await
         }),
         delete("/aliases/{address}", "removeAlias", "Remove an alias", async |call, _: Nothing| {
-            call.changed(AdminCommand::AliasRemove { address: call.path("address") }).await
+            call.changed(command::AliasRemove { address: call.path("address") }).await
         }),
         post("/aliases/{address}/members", "addMembers", "Add members", async |call, Members { members }| {
             change_alias(&call, not_empty("members", members)?, true).await
@@ -30,10 +30,10 @@ pub fn routes() -> Vec<Route> {
         }),
         put("/aliases/{address}/senders", "setSenders", "Restrict the senders", async |call, Senders { senders }| {
             let (address, senders) = (call.path("address"), not_empty("senders", senders)?);
-            call.changed(AdminCommand::Address(AddressCommand::Senders { address, senders })).await
+            call.changed(command::AliasSenders { address, senders }).await
         }),
         get("/groups", "listGroups", "List groups", async |call, _: Nothing| {
-            ask!(call, AdminCommand::GroupList, AdminReply::Groups(items) => items).map(Items::all)
+            call.run(command::GroupList).await.map(Items::all)
         }),
         delete("/groups/{name}", "removeGroup", "Remove a group", async |call, _: Nothing| {
             change_group(&call, Vec::new(), false).await
@@ -48,9 +48,9 @@ pub fn routes() -> Vec<Route> {
 }
 
 async fn change_alias(call: &Call, members: Vec<String>, add: bool) -> Result<AddressChange, Problem> {
-    call.changed(AdminCommand::Address(AddressCommand::Members { address: call.path("address"), members, add })).await
+    call.changed(command::AliasMembers { address: call.path("address"), members, add }).await
 }
 
 async fn change_group(call: &Call, members: Vec<String>, add: bool) -> Result<(), Problem> {
-    call.done(AdminCommand::Group { name: call.path("name"), members, add }).await
+    call.done(command::Group { name: call.path("name"), members, add }).await
 }

@@ -4,8 +4,8 @@ use super::shared::within;
 use crate::api::prelude::*;
 use crate::limits::API_BACKUP_SECONDS_MAX;
 use mail_api::admin::{
-    AccountRestore, BackupAccess, BackupCommand, BackupItem, BackupJob, BackupReply, BackupStatus, BackupTarget,
-    ConsoleCommand, ConsoleReply, RestoreOptions,
+    AccountRestore, BackupAccess, BackupItem, BackupJob, BackupReply, BackupSet, BackupStatus, BackupTarget,
+    BackupTask, ErrorCode, RestoreOptions,
 };
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
@@ -63,14 +63,6 @@ struct BackupState {
 }
 
 #[derive(Serialize, ToSchema)]
-struct BackupSet {
-    /// Set if the node has generated the key. It is not shown again, and nothing can be restored without it.
-    new_key: Option<String>,
-    every_seconds: u64,
-    keep_seconds: u64,
-}
-
-#[derive(Serialize, ToSchema)]
 struct BackupOff {
     /// Why the last changes could not be saved.
     unsaved: Option<String>,
@@ -83,80 +75,61 @@ pub fn routes() -> Vec<Route> {
         }),
         put("/backup", "setBackup", "Start or change the continuous backup", set),
         delete("/backup", "stopBackup", "Stop the backup", async |call, _: Nothing| {
-            match finish(&call, BackupCommand::Off).await? {
-                BackupReply::Off(unsaved) => Ok(BackupOff { unsaved }),
-                _ => Err(Problem::unexpected_reply()),
-            }
+            Ok(BackupOff { unsaved: finish(&call, command::BackupOff).await? })
         }),
         get("/backup/generations", "listGenerations", "List what can be restored", |call, _: Nothing| {
             list(call, BackupChoice { target: None })
         }),
         post("/backup/inspect", "inspectBackup", "List the generations of any backup", list),
         post("/backup/now", "backUpNow", "Save everything acknowledged", |call, BackupRun { snapshot, full }| {
-            start(call, BackupCommand::Now { snapshot, full })
+            start(call, command::BackupNow { snapshot, full })
         }),
         post("/backup/verify", "verifyBackup", "Read and check a backup", async |call, BackupChoice { target }| {
-            start(call, BackupCommand::Verify(target.map(access).transpose()?)).await
+            start(call, command::BackupVerify(target.map(access).transpose()?)).await
         }),
         post("/backup/prune", "pruneBackup", "Delete what has expired", |call, Pruning { keep_seconds, dry_run }| {
-            start(call, BackupCommand::Prune { keep_seconds, dry_run })
+            start(call, command::BackupPrune { keep_seconds, dry_run })
         }),
         post("/backup/restore", "restoreAccount", "Restore the missing mail of an account", restore),
         get("/backup/jobs/{id}", "showBackupJob", "Follow a job", async |call, _: Nothing| {
-            job(&call, ConsoleCommand::Job(call.path("id"))).await
+            call.run(command::BackupJob(call.path("id"))).await
         }),
     ]
 }
 
 /// Returns after the first reply. A command that fails at once fails the request.
-async fn start(call: Call, command: BackupCommand) -> Result<BackupJob, Problem> {
-    let reply = send(&call, command).await?;
-    job(&call, ConsoleCommand::Detach(reply)).await
-}
-
-async fn job(call: &Call, command: ConsoleCommand) -> Result<BackupJob, Problem> {
-    ask!(call, AdminCommand::Console(command), AdminReply::Console(ConsoleReply::Job(job)) => *job)
+async fn start(call: Call, command: impl BackupTask) -> Result<BackupJob, Problem> {
+    let reply = call.run(command).await?;
+    call.run(command::BackupDetach(reply)).await
 }
 
 /// Waits for the result, for commands that transfer little.
-async fn finish(call: &Call, mut command: BackupCommand) -> Result<BackupReply, Problem> {
-    loop {
-        match send(call, command).await? {
-            BackupReply::Running { task, .. } => command = BackupCommand::Poll { task },
-            reply => return Ok(reply),
-        }
+async fn finish<C: BackupTask>(call: &Call, command: C) -> Result<C::Outcome, Problem> {
+    let mut reply = call.run(command).await?;
+    while let BackupReply::Running { task, .. } = reply {
+        reply = call.run(command::BackupPoll { task }).await?;
     }
-}
-
-async fn send(call: &Call, command: BackupCommand) -> Result<BackupReply, Problem> {
-    ask!(call, AdminCommand::Backup(command), AdminReply::Backup(reply) => reply)
+    C::outcome(reply).ok_or_else(Problem::unexpected_reply)
 }
 
 async fn status(call: &Call) -> Result<Option<BackupStatus>, Problem> {
-    ask!(call, AdminCommand::Status, AdminReply::Status(report) => report.backup)
+    call.run(command::Status).await.map(|report| report.backup)
 }
 
 async fn set(call: Call, new: NewBackup) -> Result<BackupSet, Problem> {
     let every_seconds = within("every_seconds", new.every_seconds, 1..=API_BACKUP_SECONDS_MAX)?;
     let keep_seconds = within("keep_seconds", new.keep_seconds, 1..=API_BACKUP_SECONDS_MAX)?;
     let access = access(new.target)?;
-    let about_target = format!(" {}: ", access.target.url);
-    match finish(&call, BackupCommand::Set { access, every_seconds, keep_seconds }).await {
-        Ok(BackupReply::Set { new_key, every_seconds, keep_seconds }) => {
-            Ok(BackupSet { new_key, every_seconds, keep_seconds })
-        }
-        Ok(_) => Err(Problem::unexpected_reply()),
+
+    match finish(&call, command::BackupSet { access, every_seconds, keep_seconds }).await {
         // The target is tried before anything is stored. A 503 would tell clients that the outcome is unknown.
-        Err(Problem::Failed(Kind::Unavailable, why)) if why.contains(&about_target) => Err(Kind::Refused.because(why)),
-        Err(problem) => Err(problem),
+        Err(Problem::Admin(error)) if error.code == Some(ErrorCode::BackupTarget) => Err(error.into_refused().into()),
+        result => result,
     }
 }
 
 async fn list(call: Call, BackupChoice { target }: BackupChoice) -> Result<Items<BackupItem>, Problem> {
-    match finish(&call, BackupCommand::List(target.map(access).transpose()?)).await? {
-        BackupReply::Listed(items) => Ok(Items::all(items)),
-        _ => Err(Problem::unexpected_reply()),
-    }
+    finish(&call, command::BackupList(target.map(access).transpose()?)).await.map(Items::all)
 }
 
 async fn restore(call: Call, given: Restore) -> Result<BackupJob, Problem> {
@@ -172,7 +145,7 @@ async fn restore(call: Call, given: Restore) -> Result<BackupJob, Problem> {
         }
     };
     let request = AccountRestore { address, options: RestoreOptions { at, skip_damaged }, dry_run };
-    start(call, BackupCommand::RestoreAccount { access: access(target)?, request }).await
+    start(call, command::BackupRestore { access: access(target)?, request }).await
 }
 
 /// Spells the URL as the command line does, since targets are compared as text.

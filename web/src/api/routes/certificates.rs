@@ -5,8 +5,7 @@ use crate::api::prelude::*;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use mail_api::admin::{
-    AcmeOptions, AcmeStatus, CertificateCommand, CertificateItem, CertificateList, CertificateReply, ChallengeKind,
-    HmacKey, LocalCertificate,
+    AcmeOptions, AcmeStatus, CertificateItem, CertificateList, ChallengeKind, HmacKey, LocalCertificate,
 };
 
 inputs! {
@@ -61,21 +60,19 @@ pub fn routes() -> Vec<Route> {
         post("/certificates/renew", "renewCertificates", "Order certificates now", renew),
         put("/acme", "turnAcmeOn", "Turn ACME on, which accepts the CA's terms of service", turn_on),
         delete("/acme", "turnAcmeOff", "Stop ordering certificates", async |call, _: Nothing| {
-            call.done(AdminCommand::Certificate(CertificateCommand::Off)).await
+            call.done(command::CertificateOff).await
         }),
     ]
 }
 
 async fn list(call: Call, cursor: Cursor) -> Result<Certificates, Problem> {
-    let command = AdminCommand::Certificate(CertificateCommand::List { from: cursor.number::<u32>()? as usize });
-    let CertificateList { acme, local, certificates, next } =
-        ask!(call, command, AdminReply::Certificate(CertificateReply::List(list)) => *list)?;
+    let command = command::CertificateList { from: cursor.number::<u32>()? as usize };
+    let CertificateList { acme, local, certificates, next } = call.run(command).await?;
     Ok(Certificates { acme, local, items: certificates, next: next.map(|next| next.to_string()) })
 }
 
 async fn renew(call: Call, Renewal { names, all, new_key }: Renewal) -> Result<Items<String>, Problem> {
-    let command = AdminCommand::Certificate(CertificateCommand::Renew { names, all, new_key });
-    ask!(call, command, AdminReply::Certificate(CertificateReply::Renewing(names)) => Items::all(names))
+    call.run(command::CertificateRenew { names, all, new_key }).await.map(Items::all)
 }
 
 async fn turn_on(call: Call, new: NewAcme) -> Result<AcmeStatus, Problem> {
@@ -86,8 +83,7 @@ async fn turn_on(call: Call, new: NewAcme) -> Result<AcmeStatus, Problem> {
     let (external_account, dns_key) = (external_account.map(key).transpose()?, dns_key.map(key).transpose()?);
     let dns_server = dns_server.map(|server| (server.host, server.port));
     let options = AcmeOptions { directory, roots, contact, external_account, challenges, dns_server, dns_key };
-    let command = AdminCommand::Certificate(CertificateCommand::On { options: Box::new(options), reset });
-    ask!(call, command, AdminReply::Certificate(CertificateReply::Acme(Some(status))) => status)
+    call.run(command::CertificateOn { options: Box::new(options), reset }).await
 }
 
 fn key(SharedKey { name, algorithm, secret }: SharedKey) -> Result<HmacKey, Problem> {

@@ -44,29 +44,29 @@ pub fn routes() -> Vec<Route> {
 fn nodes() -> Vec<Route> {
     vec![
         get("/nodes", "listNodes", "List nodes", async |call, _: Nothing| {
-            ask!(call, AdminCommand::NodeList, AdminReply::Nodes(items) => items).map(Items::all)
+            call.run(command::NodeList).await.map(Items::all)
         }),
         delete("/nodes/{name}", "removeNode", "Start to remove a node permanently", async |call, _: Nothing| {
-            call.done(AdminCommand::NodeRemove { name: call.path("name") }).await
+            call.done(command::NodeRemove { name: call.path("name") }).await
         }),
         post("/nodes/{name}/drain", "drainNode", "Move leaders and clients away", async |call, _: Nothing| {
-            call.done(AdminCommand::NodeDrain { name: call.path("name") }).await
+            call.done(command::NodeDrain { name: call.path("name") }).await
         }),
         post("/nodes/{name}/undrain", "undrainNode", "End draining", async |call, _: Nothing| {
-            call.done(AdminCommand::NodeUndrain { name: call.path("name") }).await
+            call.done(command::NodeUndrain { name: call.path("name") }).await
         }),
         post("/nodes/{name}/replace", "replaceNode", "Start to replace a node", async |call, Successor { new }| {
-            call.done(AdminCommand::NodeReplace { old: call.path("name"), new }).await
+            call.done(command::NodeReplace { old: call.path("name"), new }).await
         }),
         put("/nodes/{name}/address", "setNodeAddress", "Find a moved node", async |call, NodeAddress { address }| {
-            call.done(AdminCommand::NodeAddress { name: call.path("name"), address }).await
+            call.done(command::NodeAddress { name: call.path("name"), address }).await
         }),
         get("/join-tokens", "listJoinTokens", "List join tokens", async |call, _: Nothing| {
-            ask!(call, AdminCommand::TokenList, AdminReply::Invitations(items) => items).map(Items::all)
+            call.run(command::TokenList).await.map(Items::all)
         }),
         post("/join-tokens", "createJoinToken", "Create a join token, by default for an hour", create_token),
         delete("/join-tokens/{id}", "revokeJoinToken", "Revoke a join token", async |call, _: Nothing| {
-            call.done(AdminCommand::TokenRevoke { id: call.path("id") }).await
+            call.done(command::TokenRevoke { id: call.path("id") }).await
         }),
     ]
 }
@@ -74,13 +74,13 @@ fn nodes() -> Vec<Route> {
 fn shards() -> Vec<Route> {
     vec![
         get("/shards", "listShards", "List shards; 0 is the directory", async |call, _: Nothing| {
-            ask!(call, AdminCommand::ShardList, AdminReply::Shards(items) => items).map(Items::all)
+            call.run(command::ShardList).await.map(Items::all)
         }),
         post("/shards/rebalance", "rebalanceShards", "Spread replicas evenly", async |call, Rebalance { dry_run }| {
-            ask!(call, AdminCommand::ShardRebalance { dry_run }, AdminReply::Moves(items) => items).map(Items::all)
+            call.run(command::ShardRebalance { dry_run }).await.map(Items::all)
         }),
         post("/shards/{shard}/move", "moveShard", "Move a replica", async |call, ReplicaMove { from, to }| {
-            call.done(AdminCommand::ShardMove { shard: call.number("shard")?, from, to }).await
+            call.done(command::ShardMove { shard: call.number("shard")?, from, to }).await
         }),
         get("/shards/{shard}/repair", "inspectReplica", "Inspect this node's replica", |call, _: Nothing| {
             repair(call, false, None)
@@ -92,14 +92,14 @@ fn shards() -> Vec<Route> {
 }
 
 async fn create_token(call: Call, validity: Validity) -> Result<JoinToken, Problem> {
-    let command = AdminCommand::TokenCreate { valid_seconds: validity.or(HOUR_SECONDS)? };
-    let item = ask!(call, command, AdminReply::Token(item) => item)?;
+    let command = command::TokenCreate { valid_seconds: validity.or(HOUR_SECONDS)? };
+    let item = call.run(command).await?;
     let (id, join) = (item.id().to_owned(), item.join_command());
     let TokenItem { token, address, valid_seconds } = item;
     Ok(JoinToken { id, token, address, valid_seconds, join })
 }
 
 async fn repair(call: Call, write: bool, skip_entry: Option<u64>) -> Result<RepairReport, Problem> {
-    let command = AdminCommand::ShardRepair { shard: call.number("shard")?, write, skip_entry };
-    ask!(call, command, AdminReply::Repair(report) => *report)
+    let command = command::ShardRepair { shard: call.number("shard")?, write, skip_entry };
+    call.run(command).await
 }

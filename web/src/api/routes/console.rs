@@ -2,7 +2,7 @@
 
 use crate::api::prelude::*;
 use crate::limits::ACCOUNT_TABLE_BYTES_MAX;
-use mail_api::admin::{AccountTable, ConsoleCommand, ConsoleReply, HistorySpan};
+use mail_api::admin::{AccountTable, HistorySpan};
 
 inputs! {
     struct HistoryQuery {
@@ -19,35 +19,36 @@ inputs! {
     }
 }
 
-/// Runs a [`ConsoleCommand`] and unwraps the reply of the same name.
-macro_rules! console {
-    ($call:expr, $name:ident $(($argument:expr))?) => {{
-        let command = AdminCommand::Console(ConsoleCommand::$name $(($argument))?);
-        ask!($call, command, AdminReply::Console(ConsoleReply::$name(reply)) => reply)
-    }};
-}
-
 pub fn routes() -> Vec<Route> {
     vec![
         get("/overview", "getOverview", "Show health and what needs attention", async |call, _: Nothing| {
-            console!(call, Overview)
+            call.run(command::ConsoleOverview).await
         }),
-        get("/cluster", "getCluster", "Show nodes, shards and moves", async |call, _: Nothing| console!(call, Cluster)),
+        get("/cluster", "getCluster", "Show nodes, shards and moves", async |call, _: Nothing| {
+            call.run(command::ConsoleCluster).await
+        }),
         get("/history", "getHistory", "Show figures over time", async |call, query: HistoryQuery| {
-            console!(call, History(query.span.unwrap_or_default())).map(|history| *history)
+            call.run(command::ConsoleHistory(query.span.unwrap_or_default())).await
         }),
-        get("/domains", "listDomains", "List or search domains", async |call, query| console!(call, Domains(query))),
+        get("/domains", "listDomains", "List or search domains", async |call, query| {
+            call.run(command::ConsoleDomains(query)).await
+        }),
         get("/accounts", "listAccounts", "List or search accounts", async |call, query| {
-            console!(call, Accounts(query))
+            call.run(command::ConsoleAccounts(query)).await
         }),
-        get("/aliases", "listAliases", "List or search aliases", async |call, query| console!(call, Aliases(query))),
-        get("/queue", "listQueue", "List or search the queue", async |call, query| console!(call, Queue(query))),
+        get("/aliases", "listAliases", "List or search aliases", async |call, query| {
+            call.run(command::ConsoleAliases(query)).await
+        }),
+        get("/queue", "listQueue", "List or search the queue", async |call, query| {
+            call.run(command::ConsoleQueue(query)).await
+        }),
         get("/queue/{id}", "getQueuedMessage", "Show a queued message", async |call, _: Nothing| {
-            console!(call, Queued(call.path("id"))).map(|details| *details)
+            call.run(command::ConsoleQueued(call.path("id"))).await
         }),
         upload("/account-table", "importAccountTable", "Import a file of accounts", async |call, query: TableQuery| {
             let (dry_run, without_passwords) = (query.dry_run == Some(true), query.without_passwords == Some(true));
-            console!(call, Table(AccountTable { bytes: call.body.to_vec(), dry_run, without_passwords }))
+            call.run(command::ConsoleTable(AccountTable { bytes: call.body.to_vec(), dry_run, without_passwords }))
+                .await
         })
         .body_limit(ACCOUNT_TABLE_BYTES_MAX),
     ]

@@ -2,8 +2,8 @@
 
 use super::shared::{DAY_SECONDS, HOUR_SECONDS, Password, Validity, with_password};
 use crate::api::prelude::*;
-use mail_api::admin::{AccessChange, AccessItem};
-use mail_api::password_link::{LinkCommand, LinkItem};
+use mail_api::admin::AccessItem;
+use mail_api::password_link::LinkItem;
 
 inputs! {
     struct NewPassword {
@@ -39,66 +39,66 @@ pub fn routes() -> Vec<Route> {
             "setPassword",
             "Set the password",
             async |call, NewPassword { password }| {
-                with_password(&call, AdminCommand::AccountPassword { address: call.path("address"), password }).await
+                with_password(&call, command::AccountPassword { address: call.path("address"), password }).await
             },
         ),
         post("/accounts/{address}/password-link", "createLink", "Create a password link, by default for a day", link),
         delete("/accounts/{address}/password-link", "revokeLink", "Revoke the link", async |call, _: Nothing| {
-            call.done(AdminCommand::PasswordLink(LinkCommand::Revoke { address: call.path("address") })).await
+            call.done(command::LinkRevoke { address: call.path("address") }).await
         }),
         post("/accounts/{address}/access", "openMailbox", "Create a temporary IMAP password for this node", open),
         get("/accounts/{address}/sessions", "listSessions", "List sessions", |call, _: Nothing| {
-            list(call, AccessChange::List, "session")
+            list(call, |address| command::AccessList { address }, "session")
         }),
         delete("/accounts/{address}/sessions", "endSessions", "End all sessions", async |call, _: Nothing| {
-            call.done(access(&call, AccessChange::EndSessions)).await
+            call.done(command::SessionsEnd { address: call.path("address") }).await
         }),
         delete("/accounts/{address}/sessions/{id}", "endSession", "End a session", remove),
         get("/accounts/{address}/app-passwords", "listAppPasswords", "List app passwords", |call, _: Nothing| {
-            list(call, AccessChange::List, "app-password")
+            list(call, |address| command::AccessList { address }, "app-password")
         }),
         post("/accounts/{address}/app-passwords", "addAppPassword", "Add an app password", add_app_password),
         delete("/accounts/{address}/app-passwords/{id}", "removeAppPassword", "Remove an app password", remove),
         get("/accounts/{address}/passkeys", "listPasskeys", "List passkeys", |call, _: Nothing| {
-            list(call, AccessChange::ListPasskeys, "passkey")
+            list(call, |address| command::PasskeyList { address }, "passkey")
         }),
         delete("/accounts/{address}/passkeys/{id}", "removePasskey", "Remove a passkey", async |call, _: Nothing| {
-            call.done(access(&call, AccessChange::RemovePasskey { id: call.number("id")? })).await
+            call.done(command::PasskeyRemove { address: call.path("address"), id: call.number("id")? }).await
         }),
         post("/accounts/{address}/second-factor", "setSecondFactor", "Turn TOTP on", async |call, _: Nothing| {
-            let command = access(&call, AccessChange::SetSecondFactor);
-            ask!(call, command, AdminReply::SecondFactor(factor) => factor)
+            let command = command::SecondFactorSet { address: call.path("address") };
+            call.run(command).await
         }),
         delete("/accounts/{address}/second-factor", "removeSecondFactor", "Turn TOTP off", async |call, _: Nothing| {
-            call.done(access(&call, AccessChange::RemoveSecondFactor)).await
+            call.done(command::SecondFactorRemove { address: call.path("address") }).await
         }),
     ]
 }
 
-fn access(call: &Call, change: AccessChange) -> AdminCommand {
-    AdminCommand::Access { address: call.path("address"), change }
-}
-
 async fn link(call: Call, validity: Validity) -> Result<LinkItem, Problem> {
-    let command = LinkCommand::Create { address: call.path("address"), valid_seconds: validity.or(DAY_SECONDS)? };
-    ask!(call, AdminCommand::PasswordLink(command), AdminReply::PasswordLink(link) => link)
+    let command = command::LinkCreate { address: call.path("address"), valid_seconds: validity.or(DAY_SECONDS)? };
+    call.run(command).await
 }
 
 async fn open(call: Call, validity: Validity) -> Result<Password, Problem> {
     let valid_seconds = validity.or(HOUR_SECONDS)?;
-    with_password(&call, AdminCommand::AccountAccess { address: call.path("address"), valid_seconds }).await
+    with_password(&call, command::AccountAccess { address: call.path("address"), valid_seconds }).await
 }
 
 async fn add_app_password(call: Call, NewAppPassword { name, protocols }: NewAppPassword) -> Result<Password, Problem> {
-    with_password(&call, access(&call, AccessChange::AddAppPassword { name, protocols })).await
+    with_password(&call, command::AppPasswordAdd { address: call.path("address"), name, protocols }).await
 }
 
 async fn remove(call: Call, _: Nothing) -> Result<(), Problem> {
-    call.done(access(&call, AccessChange::Remove { id: call.number("id")? })).await
+    call.done(command::AccessRemove { address: call.path("address"), id: call.number("id")? }).await
 }
 
-async fn list(call: Call, change: AccessChange, kind: &str) -> Result<Items<CredentialItem>, Problem> {
-    let all = ask!(call, access(&call, change), AdminReply::Accesses(all) => all)?;
+async fn list<C: Command<Reply = Vec<AccessItem>>>(
+    call: Call,
+    of: fn(String) -> C,
+    kind: &str,
+) -> Result<Items<CredentialItem>, Problem> {
+    let all = call.run(of(call.path("address"))).await?;
     let shown = |item| {
         let AccessItem { id, name, protocols, created, used, expires, .. } = item;
         CredentialItem { id: id.to_string(), name, protocols, created, used, expires }

@@ -1,7 +1,7 @@
 //! Status, trace, reports, checks and alerts.
 
 use crate::api::prelude::*;
-use mail_api::admin::{AlertCommand, AlertReply, DoctorRequest, StatusReport, VerifyItem};
+use mail_api::admin::{DoctorRequest, StatusReport, VerifyItem};
 
 inputs! {
     struct TraceQuery {
@@ -20,24 +20,17 @@ pub fn routes() -> Vec<Route> {
     vec![
         get("/status", "showStatus", "Show the state of this node and the cluster", |call, _: Nothing| status(call)),
         get("/trace", "trace", "Follow messages through all nodes", async |call, TraceQuery { about }| {
-            let command = AdminCommand::Trace { about };
-            ask!(call, command, AdminReply::Trace(report) => report)
+            call.run(command::Trace { about }).await
         }),
         get("/reports", "listReports", "List DMARC and TLS reports", async |call, ReportQuery { domain }| {
-            let command = AdminCommand::ReportList { domain };
-            ask!(call, command, AdminReply::Reports(reports) => reports)
+            call.run(command::ReportList { domain }).await
         }),
         post("/doctor", "runDoctor", "Check DNS, ports and certificates", async |call, Checks { outside_checks }| {
-            let command = AdminCommand::Doctor(DoctorRequest { outside_checks });
-            ask!(call, command, AdminReply::Findings(items) => Items::all(items))
+            call.run(command::Doctor(DoctorRequest { outside_checks })).await.map(Items::all)
         }),
-        get("/alerts", "listAlerts", "List open alerts", async |call, _: Nothing| {
-            let command = AdminCommand::Alert(AlertCommand::List);
-            ask!(call, command, AdminReply::Alert(AlertReply::List(list)) => list)
-        }),
+        get("/alerts", "listAlerts", "List open alerts", async |call, _: Nothing| call.run(command::AlertList).await),
         post("/alerts/test", "testAlerts", "Send a test alert", async |call, _: Nothing| {
-            let command = AdminCommand::Alert(AlertCommand::Test);
-            ask!(call, command, AdminReply::Alert(AlertReply::Tested(items)) => Items::all(items))
+            call.run(command::AlertTest).await.map(Items::all)
         }),
         get("/verification", "showVerification", "Show each node's last scrub", |call, _: Nothing| verify(call, false)),
         post("/verification", "startVerification", "Start a scrub on all nodes", |call, _: Nothing| verify(call, true)),
@@ -45,9 +38,9 @@ pub fn routes() -> Vec<Route> {
 }
 
 async fn status(call: Call) -> Result<StatusReport, Problem> {
-    ask!(call, AdminCommand::Status, AdminReply::Status(report) => *report)
+    call.run(command::Status).await
 }
 
 async fn verify(call: Call, start: bool) -> Result<Items<VerifyItem>, Problem> {
-    ask!(call, AdminCommand::Verify { start }, AdminReply::Verify(items) => Items::all(items))
+    call.run(command::Verify { start }).await.map(Items::all)
 }

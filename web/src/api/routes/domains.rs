@@ -3,7 +3,7 @@
 use super::shared::{DAY_SECONDS, within};
 use crate::api::prelude::*;
 use crate::limits::API_VALID_SECONDS;
-use mail_api::admin::{AddressChange, AddressCommand, DkimChange, DkimKeyItem};
+use mail_api::admin::AddressChange;
 
 inputs! {
     struct NewDomain { name: String }
@@ -22,10 +22,10 @@ inputs! {
 pub fn routes() -> Vec<Route> {
     vec![
         post("/domains", "addDomain", "Add a domain", async |call, NewDomain { name }| {
-            call.done(AdminCommand::DomainAdd { name }).await
+            call.done(command::DomainAdd { name }).await
         }),
         delete("/domains/{domain}", "removeDomain", "Remove an empty domain", async |call, _: Nothing| {
-            call.done(AdminCommand::DomainRemove { name: call.path("domain") }).await
+            call.done(command::DomainRemove { name: call.path("domain") }).await
         }),
         put("/domains/{domain}/catch-all", "setCatchAll", "Set the catch-all address", |call, Target { target }| {
             catch_all(call, Some(target))
@@ -44,29 +44,24 @@ pub fn routes() -> Vec<Route> {
             "listDnsRecords",
             "List the records to publish",
             async |call, DnsQuery { check }| {
-                let command = AdminCommand::DnsRecords { domain: call.path("domain"), check };
-                ask!(call, command, AdminReply::DnsRecords(items) => Items::all(items))
+                call.run(command::DnsRecords { domain: call.path("domain"), check }).await.map(Items::all)
             },
         ),
-        get("/domains/{domain}/dkim", "listDkimKeys", "List DKIM keys", |call, _: Nothing| {
-            dkim(call, DkimChange::List)
+        get("/domains/{domain}/dkim", "listDkimKeys", "List DKIM keys", async |call, _: Nothing| {
+            call.run(command::DkimList { domain: call.path("domain") }).await.map(Items::all)
         }),
         post("/domains/{domain}/dkim", "rotateDkimKeys", "Rotate DKIM keys", async |call, given: Rotation| {
             let overlap = within("overlap_seconds", given.overlap_seconds, API_VALID_SECONDS)?;
-            dkim(call, DkimChange::Rotate { overlap_seconds: overlap.unwrap_or(2 * DAY_SECONDS) }).await
+            let overlap_seconds = overlap.unwrap_or(2 * DAY_SECONDS);
+            call.run(command::DkimRotate { domain: call.path("domain"), overlap_seconds }).await.map(Items::all)
         }),
     ]
 }
 
 async fn catch_all(call: Call, target: Option<String>) -> Result<AddressChange, Problem> {
-    call.changed(AdminCommand::CatchAll { domain: call.path("domain"), target }).await
+    call.changed(command::CatchAll { domain: call.path("domain"), target }).await
 }
 
 async fn alias(call: Call, target: Option<String>) -> Result<AddressChange, Problem> {
-    call.changed(AdminCommand::Address(AddressCommand::DomainAlias { domain: call.path("domain"), target })).await
-}
-
-async fn dkim(call: Call, change: DkimChange) -> Result<Items<DkimKeyItem>, Problem> {
-    let command = AdminCommand::Dkim { domain: call.path("domain"), change };
-    ask!(call, command, AdminReply::DkimKeys(items) => Items::all(items))
+    call.changed(command::DomainAlias { domain: call.path("domain"), target }).await
 }

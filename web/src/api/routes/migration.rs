@@ -2,7 +2,7 @@
 
 use super::shared::Cursor;
 use crate::api::prelude::*;
-use mail_api::admin::ImportItem;
+use mail_api::admin::{ExportPage, ImportItem};
 
 inputs! {
     struct AccountBatch {
@@ -16,8 +16,8 @@ inputs! {
 pub fn routes() -> Vec<Route> {
     vec![
         get("/export/accounts", "exportAccounts", "Export accounts with their hashes", async |call, cursor: Cursor| {
-            let command = AdminCommand::AccountExport { after: cursor.number()? };
-            let (items, next) = ask!(call, command, AdminReply::Exported { items, next } => (items, next))?;
+            let command = command::AccountExport { after: cursor.number()? };
+            let ExportPage { items, next } = call.run(command).await?;
             Ok(Items { items, next: next.map(|next| next.to_string()) })
         }),
         get(
@@ -25,8 +25,7 @@ pub fn routes() -> Vec<Route> {
             "exportAliases",
             "Export aliases; lists lack targets",
             async |call, Cursor { cursor }| {
-                let items =
-                    ask!(call, AdminCommand::AliasExport { after: cursor }, AdminReply::Aliases(items) => items)?;
+                let items = call.run(command::AliasExport { after: cursor }).await?;
                 Ok(Items { next: items.last().map(|item| item.address.clone()), items })
             },
         ),
@@ -34,13 +33,9 @@ pub fn routes() -> Vec<Route> {
             "/account-batches",
             "addAccounts",
             "Add many accounts",
-            async |call, AccountBatch { accounts, dry_run }| {
-                let command = if dry_run {
-                    AdminCommand::AccountCheck { accounts }
-                } else {
-                    AdminCommand::AccountImport { accounts }
-                };
-                ask!(call, command, AdminReply::Imported(outcomes) => Items::all(outcomes))
+            async |call, AccountBatch { accounts, dry_run }| match dry_run {
+                true => call.run(command::AccountCheck { accounts }).await.map(Items::all),
+                false => call.run(command::AccountImport { accounts }).await.map(Items::all),
             },
         ),
     ]

@@ -2,7 +2,7 @@
 
 use crate::api::prelude::*;
 use crate::limits::API_QUEUE_CHANGES_MAX;
-use mail_api::admin::{Page, QueueChange, QueueFilter, QueueItem, QueueState};
+use mail_api::admin::{ErrorKind, Page, QueueChange, QueueFilter, QueueItem, QueueState};
 use std::time::SystemTime;
 
 inputs! {
@@ -53,7 +53,7 @@ pub fn routes() -> Vec<Route> {
 }
 
 async fn change(call: Call, change: QueueChange) -> Result<(), Problem> {
-    call.done(AdminCommand::QueueChange { id: call.path("id"), change }).await
+    call.done(command::QueueChange { id: call.path("id"), change }).await
 }
 
 async fn change_many(call: Call, selection: QueueSelection) -> Result<QueueProgress, Problem> {
@@ -68,9 +68,8 @@ async fn change_many(call: Call, selection: QueueSelection) -> Result<QueueProgr
         QueueAction::Remove => (QueueChange::Remove, None),
     };
     let is_broad_release = change == QueueChange::Release && from.is_none();
-    let list =
-        AdminCommand::QueueList { page: Page { after: cursor }, filter: QueueFilter { from, to, held, state, q } };
-    let mut items = ask!(call, list, AdminReply::Queue(items) => items)?;
+    let list = command::QueueList { page: Page { after: cursor }, filter: QueueFilter { from, to, held, state, q } };
+    let mut items = call.run(list).await?;
     items.truncate(API_QUEUE_CHANGES_MAX);
     let mut progress = QueueProgress { count: 0, refused: Vec::new(), next: items.last().map(|item| item.id.clone()) };
     // What a user has scheduled is sent early only by its id.
@@ -82,9 +81,11 @@ async fn change_many(call: Call, selection: QueueSelection) -> Result<QueueProgr
             continue;
         }
         let id = item.id;
-        match call.run(AdminCommand::QueueChange { id, change: change.clone() }).await {
+        match call.run(command::QueueChange { id, change: change.clone() }).await {
             Ok(_) | Err(Problem::Replayed) => progress.count += 1,
-            Err(Problem::Failed(Kind::Refused | Kind::NotFound, reason)) => progress.refused.push(reason),
+            Err(Problem::Admin(error)) if matches!(error.kind, ErrorKind::Refused | ErrorKind::NotFound) => {
+                progress.refused.push(error.text)
+            }
             Err(problem) => return Err(problem),
         }
     }

@@ -1,7 +1,7 @@
 //! Storage quotas, and limits on outgoing mail.
 
 use crate::api::prelude::*;
-use mail_api::admin::{QuotaChange, SendingLimitChange};
+use mail_api::admin::SendingLimitChange;
 
 inputs! {
     /// What is left out is unlimited.
@@ -13,23 +13,22 @@ inputs! {
 pub fn routes() -> Vec<Route> {
     vec![
         get("/quotas", "listQuotas", "List the quotas that are set", async |call, _: Nothing| {
-            ask!(call, AdminCommand::QuotaList, AdminReply::Quotas(items) => items).map(Items::all)
+            call.run(command::QuotaList).await.map(Items::all)
         }),
         get(
             "/quotas/{of}",
             "showQuota",
             "Show the quota of an address, domain or `default`",
-            async |call, _: Nothing| {
-                let command = AdminCommand::Quota { of: call.path("of"), change: QuotaChange::Show };
-                ask!(call, command, AdminReply::Quotas(items) => items)?.pop().ok_or_else(Problem::unexpected_reply)
-            },
+            async |call, _: Nothing| call.run(command::QuotaShow { of: call.path("of") }).await.map(|[quota]| quota),
         ),
-        put("/quotas/{of}", "setQuota", "Set a quota", |call, NewQuota { bytes, messages }| {
-            quota(call, QuotaChange::Set { bytes, messages })
+        put("/quotas/{of}", "setQuota", "Set a quota", async |call, NewQuota { bytes, messages }| {
+            call.done(command::QuotaSet { of: call.path("of"), bytes, messages }).await
         }),
-        delete("/quotas/{of}", "removeQuota", "Remove a quota", |call, _: Nothing| quota(call, QuotaChange::Remove)),
+        delete("/quotas/{of}", "removeQuota", "Remove a quota", async |call, _: Nothing| {
+            call.done(command::QuotaRemove { of: call.path("of") }).await
+        }),
         get("/sending-limits", "listSendingLimits", "List limits on outgoing mail", async |call, _: Nothing| {
-            ask!(call, AdminCommand::SendingLimitList, AdminReply::SendingLimits(items) => items).map(Items::all)
+            call.run(command::SendingLimitList).await.map(Items::all)
         }),
         put("/sending-limits/{of}", "setSendingLimit", "Limit a domain, relay or `default`", |call, new: NewLimit| {
             limit(call, SendingLimitChange::Set { connections: new.connections, per_minute: new.per_minute })
@@ -40,10 +39,6 @@ pub fn routes() -> Vec<Route> {
     ]
 }
 
-async fn quota(call: Call, change: QuotaChange) -> Result<(), Problem> {
-    call.done(AdminCommand::Quota { of: call.path("of"), change }).await
-}
-
 async fn limit(call: Call, change: SendingLimitChange) -> Result<(), Problem> {
-    call.done(AdminCommand::SendingLimit { of: call.path("of"), change }).await
+    call.done(command::SendingLimit { of: call.path("of"), change }).await
 }

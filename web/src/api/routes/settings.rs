@@ -1,7 +1,7 @@
 //! The cluster's settings and global Sieve scripts.
 
 use crate::api::prelude::*;
-use mail_api::admin::{SettingsCommand, SettingsEdit, SettingsOutcome, SettingsReply};
+use mail_api::admin::{SettingsEdit, SettingsOutcome};
 use mail_api::gate::NETWORKS_SETTING;
 use std::collections::BTreeMap;
 
@@ -28,26 +28,24 @@ struct SieveScript {
 pub fn routes() -> Vec<Route> {
     vec![
         get("/settings", "listSettings", "List settings, without secrets", async |call, _: Nothing| {
-            let command = AdminCommand::Settings(SettingsCommand::List);
-            ask!(call, command, AdminReply::Settings(SettingsReply::List(items)) => Items::all(items))
+            call.run(command::SettingsList).await.map(Items::all)
         }),
         patch("/settings", "changeSettings", "Change some settings", |call, new| change(call, new, false)),
         put("/settings", "applySettings", "Set these settings and unset all others", |call, new| {
             change(call, new, true)
         }),
         get("/settings/history", "listSettingsHistory", "List the latest changes", async |call, _: Nothing| {
-            let command = AdminCommand::Settings(SettingsCommand::History);
-            ask!(call, command, AdminReply::Settings(SettingsReply::History(items)) => Items::all(items))
+            call.run(command::SettingsHistory).await.map(Items::all)
         }),
         get("/sieve-scripts", "listSieveScripts", "List global Sieve scripts", async |call, _: Nothing| {
-            let scripts = ask!(call, AdminCommand::SieveList, AdminReply::Scripts(scripts) => scripts)?;
+            let scripts = call.run(command::SieveList).await?;
             Ok(Items::all(scripts.into_iter().map(|(name, text)| SieveScript { name, text }).collect()))
         }),
         put("/sieve-scripts/{name}", "setSieveScript", "Store a global script", async |call, ScriptText { text }| {
-            call.done(AdminCommand::SieveSet { name: call.path("name"), text: Some(text) }).await
+            call.done(command::SieveSet { name: call.path("name"), text: Some(text) }).await
         }),
         delete("/sieve-scripts/{name}", "removeSieveScript", "Remove a global script", async |call, _: Nothing| {
-            call.done(AdminCommand::SieveSet { name: call.path("name"), text: None }).await
+            call.done(command::SieveSet { name: call.path("name"), text: None }).await
         }),
     ]
 }
@@ -60,6 +58,6 @@ async fn change(call: Call, new: NewSettings, replace: bool) -> Result<SettingsO
             call.peer
         )));
     }
-    let command = AdminCommand::Settings(SettingsCommand::Change(SettingsEdit { values, replace, dry_run, confirmed }));
-    ask!(call, command, AdminReply::Settings(SettingsReply::Changed(outcome)) => outcome)
+    let command = command::SettingsChange(SettingsEdit { values, replace, dry_run, confirmed });
+    call.run(command).await
 }

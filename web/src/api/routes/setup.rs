@@ -1,7 +1,7 @@
 //! The steps of setup that no other route covers, and the test message.
 
 use crate::api::prelude::*;
-use mail_api::admin::{AcmeOptions, SetupCommand, SetupReply};
+use mail_api::admin::AcmeOptions;
 
 inputs! {
     struct SetupHost {
@@ -34,48 +34,43 @@ inputs! {
 }
 
 pub fn routes() -> Vec<Route> {
-    use AdminCommand::Setup;
     vec![
-        get(
-            "/setup",
-            "getSetup",
-            "Show the answers of setup",
-            async |call, _: Nothing| ask!(call, Setup(SetupCommand::Status), AdminReply::Setup(SetupReply::Status(status)) => *status),
-        ),
+        get("/setup", "getSetup", "Show the answers of setup", async |call, _: Nothing| {
+            call.run(command::SetupStatus).await
+        }),
         put("/setup/administrator", "setUpAdministrator", "Rename the first administrator", administrator),
         put("/setup/host", "setUpHost", "Name the first node, which restarts it", host),
         put("/setup/outside-checks", "setUpOutsideChecks", "Allow or end checks by third parties", outside_checks),
         post("/setup/acme", "setUpAcme", "Turn ACME on, unless there are certificates", acme),
         get("/setup/progress", "getSetupProgress", "Check DNS records and certificate", async |call, _: Nothing| {
-            let command = Setup(SetupCommand::Progress { domain: None, public_addresses: Vec::new() });
-            ask!(call, command, AdminReply::Setup(SetupReply::Progress(progress)) => progress)
+            let command = command::SetupProgress { domain: None, public_addresses: Vec::new() };
+            call.run(command).await
         }),
         post("/setup/finish", "finishSetup", "End setup and its link", async |call, _: Nothing| {
-            call.done(Setup(SetupCommand::Finish)).await
+            call.done(command::SetupFinish).await
         }),
         post("/test-messages", "sendTestMessage", "Send a test message", async |call, body: TestRecipient| {
-            let command = Setup(SetupCommand::TestMessage { to: body.to });
-            ask!(call, command, AdminReply::Setup(SetupReply::Sent(message)) => message)
+            call.run(command::SetupTestMessage { to: body.to }).await
         }),
     ]
 }
 
 async fn administrator(call: Call, body: SetupAdministrator) -> Result<(), Problem> {
-    call.done(AdminCommand::Setup(SetupCommand::FirstAddress { address: body.address })).await
+    call.done(command::SetupFirstAddress { address: body.address }).await
 }
 
 async fn host(call: Call, body: SetupHost) -> Result<(), Problem> {
     let wrong = |text| Kind::Refused.because(format!("{text:?}: expected an IP address such as 192.0.2.1"));
     let parsed = body.public_addresses.iter().map(|text| text.parse().map_err(|_| wrong(text)));
     let public_addresses = parsed.collect::<Result<_, _>>()?;
-    call.done(AdminCommand::Setup(SetupCommand::Host { hostname: body.hostname, public_addresses })).await
+    call.done(command::SetupHost { hostname: body.hostname, public_addresses }).await
 }
 
 async fn outside_checks(call: Call, body: SetupOutsideChecks) -> Result<(), Problem> {
-    call.done(AdminCommand::Setup(SetupCommand::OutsideChecks { enabled: body.enabled })).await
+    call.done(command::SetupOutsideChecks { enabled: body.enabled }).await
 }
 
 async fn acme(call: Call, body: SetupAcme) -> Result<(), Problem> {
     let options = Box::new(AcmeOptions { directory: Some(body.directory), ..AcmeOptions::default() });
-    call.run(AdminCommand::Setup(SetupCommand::Acme(options))).await.map(drop)
+    call.run(command::SetupAcme(options)).await.map(drop)
 }

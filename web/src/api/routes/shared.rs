@@ -37,9 +37,11 @@ impl Cursor {
     }
 }
 
-pub async fn with_password(call: &Call, command: AdminCommand) -> Result<Password, Problem> {
-    let password = ask!(call, command, AdminReply::Password(password) => Some(password), AdminReply::Done => None)?;
-    Ok(Password { password })
+pub async fn with_password(
+    call: &Call,
+    command: impl Command<Reply: Into<Option<String>>>,
+) -> Result<Password, Problem> {
+    Ok(Password { password: call.run(command).await?.into() })
 }
 
 pub fn within(field: &str, value: Option<u64>, range: RangeInclusive<u64>) -> Result<Option<u64>, Problem> {

@@ -1,7 +1,7 @@
 //! Login sources, their synchronisation, and the links of accounts.
 
 use crate::api::prelude::*;
-use mail_api::admin::{AuthCommand, AuthReply, Source, SourceChange};
+use mail_api::admin::{Source, SourceChange};
 use serde_json::Value;
 
 inputs! {
@@ -31,63 +31,56 @@ inputs! {
     }
 }
 
-/// Runs an [`AuthCommand`] and unwraps its reply.
-macro_rules! auth {
-    ($call:expr, $command:expr => $reply:ident) => {
-        ask!($call, AdminCommand::Auth($command), AdminReply::Auth(AuthReply::$reply(reply)) => reply)
-    };
-}
-
 pub fn routes() -> Vec<Route> {
     vec![
         get("/auth/sources", "listSources", "List login sources", async |call, _: Nothing| {
-            auth!(call, AuthCommand::List => Sources).map(Items::all)
+            call.run(command::AuthList).await.map(Items::all)
         }),
         post("/auth/sources", "addSource", "Try and add a login source", async |call, new: NewSource| {
             let change = new.parse()?;
-            auth!(call, AuthCommand::Add(change) => Stored)
+            call.run(command::AuthAdd(change)).await
         }),
         get("/auth/sources/{name}", "showSource", "Show a login source", async |call, _: Nothing| {
-            auth!(call, AuthCommand::Show(call.path("name")) => Source).map(|item| *item)
+            call.run(command::AuthShow(call.path("name"))).await
         }),
         put("/auth/sources/{name}", "setSource", "Try and replace a login source", async |call, new: NewSource| {
             let change = new.parse()?;
             if change.source.name != call.path("name") {
                 return Err(Kind::Refused.because("name: a login source cannot be renamed"));
             }
-            auth!(call, AuthCommand::Set(change) => Stored)
+            call.run(command::AuthSet(change)).await
         }),
         delete("/auth/sources/{name}", "removeSource", "Remove a login source", async |call, _: Nothing| {
-            call.done(AdminCommand::Auth(AuthCommand::Remove(call.path("name")))).await
+            call.done(command::AuthRemove(call.path("name"))).await
         }),
         post("/auth/sources/{name}/sync", "syncSource", "Synchronise now", async |call, given: SyncRequest| {
-            let command = AuthCommand::Sync { name: call.path("name"), dry_run: given.dry_run, force: given.force };
-            auth!(call, command => Job).map(|job| *job)
+            let command = command::AuthSync { name: call.path("name"), dry_run: given.dry_run, force: given.force };
+            call.run(command).await
         }),
         get("/auth/jobs/{id}", "showSyncJob", "Follow a synchronisation", async |call, _: Nothing| {
-            auth!(call, AuthCommand::Job(call.path("id")) => Job).map(|job| *job)
+            call.run(command::AuthJob(call.path("id"))).await
         }),
         post("/auth/test", "testLogin", "Test a login", async |call, login: TestedLogin| {
             let TestedLogin { address, password } = login;
-            auth!(call, AuthCommand::Test { address, password } => Tested)
+            call.run(command::AuthTest { address, password }).await
         }),
         put("/auth/links/{address}", "linkAccount", "Link to a source", async |call, Linking { subject }| {
-            call.changed(AdminCommand::Auth(AuthCommand::Link { address: call.path("address"), subject })).await
+            call.changed(command::AuthLink { address: call.path("address"), subject }).await
         }),
         delete("/auth/links/{address}", "unlinkAccount", "Remove links", async |call, LinkedSource { source }| {
-            call.changed(AdminCommand::Auth(AuthCommand::Unlink { address: call.path("address"), source })).await
+            call.changed(command::AuthUnlink { address: call.path("address"), source }).await
         }),
     ]
 }
 
 impl NewSource {
     /// [`Source`] ignores unknown fields, for stored rows of later releases. A misspelt `user_filter` must be an error.
-    fn parse(self) -> Result<Box<SourceChange>, Problem> {
+    fn parse(self) -> Result<SourceChange, Problem> {
         let invalid = |error: serde_json::Error| Kind::InvalidRequest.because(format!("source: {error}"));
         let source = Source::deserialize(&self.source).map_err(invalid)?;
         match unknown_field(&self.source, &serde_json::to_value(&source).map_err(invalid)?) {
             Some(name) => Err(Kind::InvalidRequest.because(format!("source: unknown field `{name}`"))),
-            None => Ok(Box::new(SourceChange { source, probe: !self.no_probe })),
+            None => Ok(SourceChange { source, probe: !self.no_probe }),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The spam filter: its state, tests, samples, lists and holds.
 
 use crate::api::prelude::*;
-use mail_api::admin::{SpamCommand, SpamLabel, SpamList, SpamMessage, SpamReply, SpamScope};
+use mail_api::admin::{SpamLabel, SpamList, SpamMessage, SpamScope};
 
 inputs! {
     struct Recipient {
@@ -24,50 +24,38 @@ inputs! {
     struct EntryOwner { account: Option<String>, domain: Option<String> }
 }
 
-/// Runs a [`SpamCommand`] and unwraps its reply.
-macro_rules! spam {
-    ($call:expr, $command:expr => $reply:ident) => {
-        ask!($call, AdminCommand::Spam($command), AdminReply::Spam(SpamReply::$reply(reply)) => reply)
-    };
-}
-
 pub fn routes() -> Vec<Route> {
     vec![
         get("/spam", "showSpamStatus", "Show the spam filter's rates and model", async |call, _: Nothing| {
-            spam!(call, SpamCommand::Status => Status).map(|status| *status)
+            call.run(command::SpamStatus).await
         }),
         upload("/spam/test", "testSpam", "Explain the verdict on a message", async |call, Recipient { account }| {
             let message = message(&call)?;
-            spam!(call, SpamCommand::Test { message, account } => Verdict)
+            call.run(command::SpamTest { message, account }).await
         })
         .body_limit(SpamMessage::BYTES_MAX),
         upload("/spam/samples", "learnMessage", "Learn a message", async |call, NewSample { label, account }| {
             let messages = vec![message(&call)?];
-            spam!(call, SpamCommand::Learn { label, messages, account } => Learned)
+            call.run(command::SpamLearn { label, messages, account }).await
         })
         .body_limit(SpamMessage::BYTES_MAX),
-        delete(
-            "/spam/samples",
-            "forgetSamples",
-            "Forget all samples",
-            async |call, _: Nothing| spam!(call, SpamCommand::Forget { account: None } => Forgotten),
-        ),
+        delete("/spam/samples", "forgetSamples", "Forget all samples", async |call, _: Nothing| {
+            call.run(command::SpamForget { account: None }).await
+        }),
         upload("/spam/forget", "forgetMessage", "Forget a message", async |call, Recipient { account }| {
             let messages = vec![message(&call)?];
-            spam!(call, SpamCommand::Unlearn { messages, account } => Forgotten)
+            call.run(command::SpamUnlearn { messages, account }).await
         })
         .body_limit(SpamMessage::BYTES_MAX),
         post("/spam/accounts/{address}/learn", "learnAccount", "Learn Inbox and Junk", async |call, _: Nothing| {
-            let command = SpamCommand::LearnAccount { account: call.path("address") };
-            spam!(call, command => Learned)
+            call.run(command::SpamLearnAccount { account: call.path("address") }).await
         }),
         post("/spam/accounts/{address}/forget", "forgetAccount", "Forget its samples", async |call, _: Nothing| {
-            let command = SpamCommand::Forget { account: Some(call.path("address")) };
-            spam!(call, command => Forgotten)
+            call.run(command::SpamForget { account: Some(call.path("address")) }).await
         }),
         get("/spam/lists", "listSpamEntries", "List allowed and blocked senders", async |call, query: EntryQuery| {
             let scope = scope(query.account, query.domain)?;
-            spam!(call, SpamCommand::Lists { scope, cursor: query.cursor } => Lists)
+            call.run(command::SpamLists { scope, cursor: query.cursor }).await
         }),
         put("/spam/lists/{sender}", "setSpamEntry", "Allow or block a sender", async |call, new: NewSpamEntry| {
             set_entry(&call, scope(new.account, new.domain)?, Some(new.list)).await
@@ -76,15 +64,15 @@ pub fn routes() -> Vec<Route> {
             set_entry(&call, scope(owner.account, owner.domain)?, None).await
         }),
         get("/spam/holds", "listSpamHolds", "List accounts whose mail is held", async |call, _: Nothing| {
-            spam!(call, SpamCommand::Held => Held).map(Items::all)
+            call.run(command::SpamHeld).await.map(Items::all)
         }),
         post(
             "/spam/holds/{address}/release",
             "releaseSpamHold",
             "End a hold",
             async |call, SpamRelease { discard }| {
-                let command = SpamCommand::Release { account: call.path("address"), discard };
-                spam!(call, command => Released)
+                let command = command::SpamRelease { account: call.path("address"), discard };
+                call.run(command).await
             },
         ),
     ]
@@ -103,5 +91,5 @@ fn scope(account: Option<String>, domain: Option<String>) -> Result<Option<SpamS
 
 async fn set_entry(call: &Call, scope: Option<SpamScope>, list: Option<SpamList>) -> Result<(), Problem> {
     let (scope, sender) = (scope.unwrap_or(SpamScope::Cluster), call.path("sender"));
-    spam!(call, SpamCommand::SetEntry { scope, sender, list } => Sender).map(drop)
+    call.run(command::SpamSetEntry { scope, sender, list }).await.map(drop)
 }

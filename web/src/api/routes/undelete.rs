@@ -64,11 +64,12 @@ pub fn routes() -> Vec<Route> {
         get("/accounts/{address}/owners", "listOwners", "List the accounts that have or had an address", owners),
         post("/accounts/{address}/recreate", "recreateAccount", "Add an account for a removed one's mail", recreate),
         get("/removed-accounts", "listRemovedAccounts", "List restorable accounts", async |call, _: Nothing| {
-            ask!(call, AdminCommand::UndeleteRemoved, AdminReply::RetainedAccounts(items) => items).map(Items::all)
+            call.run(command::UndeleteRemoved).await.map(Items::all)
         }),
         get("/removed-accounts/{id}/remaining", "showRemoval", "Follow a removal", async |call, InShard { shard }| {
-            let command = AdminCommand::AccountLeft { account: call.number("id")?, shard };
-            ask!(call, command, AdminReply::Left(messages) => Remaining { messages })
+            call.run(command::AccountLeft { account: call.number("id")?, shard })
+                .await
+                .map(|messages| Remaining { messages })
         }),
     ]
 }
@@ -98,17 +99,17 @@ fn progress(DeletedPage { count, next, .. }: DeletedPage) -> Progress {
 async fn page(call: Call, given: DeletedSelection, action: UndeleteAction) -> Result<DeletedPage, Problem> {
     let DeletedSelection { removed, folder, since, ids, cursor, .. } = given;
     let (address, selection) = (call.path("address"), Selection { folder, since, ids, cursor });
-    ask!(call, AdminCommand::Undelete { address, removed, selection, action }, AdminReply::Deleted(page) => page)
+    call.run(command::Undelete { address, removed, selection, action }).await
 }
 
 async fn owners(call: Call, _: Nothing) -> Result<Owners, Problem> {
-    let command = AdminCommand::UndeleteOwners { address: call.path("address") };
-    let owners = ask!(call, command, AdminReply::Owners(owners) => owners)?;
+    let command = command::UndeleteOwners { address: call.path("address") };
+    let owners = call.run(command).await?;
     let item = |(id, removed)| RetainedAccount { address: call.path("address"), id, removed };
     Ok(Owners { exists: owners.exists, removed: owners.removed.into_iter().map(item).collect() })
 }
 
 async fn recreate(call: Call, Recreation { removed, address }: Recreation) -> Result<Password, Problem> {
     let new_address = address.unwrap_or_else(|| call.path("address"));
-    with_password(&call, AdminCommand::UndeleteAccount { address: call.path("address"), removed, new_address }).await
+    with_password(&call, command::UndeleteAccount { address: call.path("address"), removed, new_address }).await
 }

@@ -10,7 +10,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use futures::SinkExt;
 use mail_api::AdminService;
-use mail_api::admin::{AdminCommand, Caller};
+use mail_api::admin::{Caller, command};
 use mail_api::fake::{FakeNode, PASSWORD};
 use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
@@ -23,9 +23,9 @@ type Client = WebSocketStream<TcpStream>;
 /// A node with one account, on a free port, until the sender is dropped.
 async fn node(bounds: Bounds) -> (String, watch::Sender<()>) {
     let node = FakeNode::default();
-    node.handle(Caller::local("root"), AdminCommand::DomainAdd { name: "example.org".into() }).await.unwrap();
-    let add = AdminCommand::AccountAdd { address: "ann@example.org".into(), password: None, admin: false };
-    node.handle(Caller::local("root"), add).await.unwrap();
+    node.handle(Caller::local("root"), command::DomainAdd { name: "example.org".into() }.into()).await.unwrap();
+    let add = command::AccountAdd { address: "ann@example.org".into(), password: None, admin: false };
+    node.handle(Caller::local("root"), add.into()).await.unwrap();
     let socket = Arc::new(TcpListener::bind("127.0.0.1:0").await.unwrap());
     let address = socket.local_addr().unwrap().to_string();
     let (stopping, is_stopping) = watch::channel(());

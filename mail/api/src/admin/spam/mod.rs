@@ -4,9 +4,9 @@ mod command;
 mod message;
 mod reply;
 
-pub use command::{SpamCommand, SpamLabel, SpamList, SpamScope};
+pub use command::{SpamLabel, SpamList, SpamScope};
 pub use message::SpamMessage;
 pub use reply::{
     SpamFigures, SpamForgotten, SpamHold, SpamLearned, SpamListEntry, SpamListPage, SpamReason, SpamReleased,
-    SpamReply, SpamSamples, SpamStatus, SpamVerdict,
+    SpamSamples, SpamStatus, SpamVerdict,
 };

@@ -5,21 +5,6 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
-/// The reply to a [`super::SpamCommand`].
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum SpamReply {
-    Status(Box<SpamStatus>),
-    Verdict(SpamVerdict),
-    Learned(SpamLearned),
-    Forgotten(SpamForgotten),
-    /// The sender of a changed entry, normalised.
-    Sender(String),
-    Lists(SpamListPage),
-    Held(Vec<SpamHold>),
-    Released(SpamReleased),
-}
-
 /// What the filter has done and learned.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct SpamStatus {

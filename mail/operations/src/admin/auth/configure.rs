@@ -3,12 +3,12 @@
 use super::{named, redirect_uri, within_time_limit};
 use crate::admin::Admin;
 use crate::admin::arguments::existing_domain;
-use crate::admin::errors::{NO_DOMAIN, unreadable};
+use crate::admin::errors::{no_domain, unreadable};
 use mail::limits::admin::{
     SOURCE_NAME_BYTES_MAX, SOURCE_PERIOD_SECONDS_MAX, SOURCE_TIMEOUT_SECONDS_MAX, SOURCES_BYTES_MAX,
 };
 use mail::sources::{Steps, configured};
-use mail_api::admin::AdminError::{self, Refused};
+use mail_api::admin::AdminError;
 use mail_api::admin::{AuthStep, LdapOptions, SECRET_MASK, Source, SourceChange, SourceOptions, SourceStored};
 use model::Feature;
 use model::directory::registry;
@@ -37,7 +37,7 @@ impl Snapshot {
     async fn swap(mut self, admin: &Admin, name: &str, json: Option<String>) -> Result<(), AdminError> {
         let (old, bytes) = (self.json.remove(name), json.as_ref().map_or(0, String::len));
         if bytes > SETTING_BYTES_MAX || self.json.values().map(String::len).sum::<usize>() + bytes > SOURCES_BYTES_MAX {
-            return Err(Refused(format!(
+            return Err(AdminError::refused(format!(
                 "a source can have at most {SETTING_BYTES_MAX} bytes of options, and all together {SOURCES_BYTES_MAX}"
             )));
         }
@@ -58,13 +58,13 @@ pub async fn add(admin: &Admin, mut change: SourceChange) -> Result<SourceStored
     let (snapshot, name) = (Snapshot::read(admin).await?, &change.source.name);
     let is_allowed = |byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-');
     if !(1..=SOURCE_NAME_BYTES_MAX).contains(&name.len()) || name.starts_with('-') || !name.bytes().all(is_allowed) {
-        return Err(Refused(format!(
+        return Err(AdminError::refused(format!(
             "{name:?}: a name has 1 to {SOURCE_NAME_BYTES_MAX} lower-case letters, digits and inner hyphens"
         )));
     }
     if snapshot.sources.iter().any(|source| source.name == *name) {
-        let reason = "already exists; choose another name, or change it with: mailnode auth set";
-        return Err(AdminError::Exists(format!("the login source {name} {reason}")));
+        let error = AdminError::exists(format!("the login source {name} already exists"));
+        return Err(error.remedy("choose another name, or change it with: mailnode auth set"));
     }
     unmask(&mut change.source.options, None)?;
     store(admin, snapshot, change).await
@@ -74,13 +74,19 @@ pub async fn set(admin: &Admin, mut change: SourceChange) -> Result<SourceStored
     let snapshot = Snapshot::read(admin).await?;
     let old = named(admin, &change.source.name)?;
     if old.options.kind() != change.source.options.kind() {
-        return Err(Refused(format!("{} is of the kind {}, which cannot change", old.name, old.options.kind())));
+        return Err(AdminError::refused(format!(
+            "{} is of the kind {}, which cannot change",
+            old.name,
+            old.options.kind()
+        )));
     }
     if let (SourceOptions::Pam(before), SourceOptions::Pam(after)) = (&old.options, &change.source.options)
         && before.link_by_uid != after.link_by_uid
     {
         let advice = "remove the source, and add it under a new name with --adopt";
-        return Err(Refused(format!("link-by-uid cannot change, since no account would match its user; {advice}")));
+        return Err(AdminError::refused(format!(
+            "link-by-uid cannot change, since no account would match its user; {advice}"
+        )));
     }
     unmask(&mut change.source.options, Some(old.options))?;
     store(admin, snapshot, change).await
@@ -97,13 +103,13 @@ async fn store(admin: &Admin, snapshot: Snapshot, change: SourceChange) -> Resul
     source.domains = local_domains(admin, &source.domains)?;
     check_overlap(&source, &snapshot.sources)?;
     check_periods(&source)?;
-    let (client, steps) = (admin.services.sources.new_client(&source).map_err(Refused)?, Steps::default());
+    let (client, steps) = (admin.services.sources.new_client(&source).map_err(AdminError::refused)?, Steps::default());
     if change.probe
         && let Err(error) = within_time_limit(&source, client.probe(&steps)).await
     {
         return Err(probe_failure(&steps.into_list(), &error.to_string()));
     }
-    let json = serde_json::to_string(&source).map_err(|error| Refused(error.to_string()))?;
+    let json = serde_json::to_string(&source).map_err(|error| AdminError::refused(error.to_string()))?;
     snapshot.swap(admin, &source.name, Some(json)).await?;
     Ok(SourceStored { steps: steps.into_list(), redirect_uri: redirect_uri(admin, &source) })
 }
@@ -111,7 +117,7 @@ async fn store(admin: &Admin, snapshot: Snapshot, change: SourceChange) -> Resul
 /// A refusal, because `Unavailable` would tell a client that the outcome is unknown.
 fn probe_failure(steps: &[AuthStep], cause: &str) -> AdminError {
     let step = steps.iter().rfind(|step| !step.ok).map_or("probe", |step| &step.name);
-    Refused(format!(
+    AdminError::refused(format!(
         "the step \"{step}\" failed: {}.\nNothing was stored. Fix the cause and try again, or store the source \
          without trying it (--no-probe).",
         cause.replace('\n', " ").trim_end_matches('.')
@@ -121,13 +127,13 @@ fn probe_failure(steps: &[AuthStep], cause: &str) -> AdminError {
 /// Keeps their order: PAM users have their addresses in the first.
 fn local_domains(admin: &Admin, typed: &[String]) -> Result<Vec<String>, AdminError> {
     if typed.is_empty() {
-        return Err(Refused("a login source needs at least one domain (--domain)".to_owned()));
+        return Err(AdminError::refused("a login source needs at least one domain (--domain)"));
     }
     let (directory, mut domains) = (&admin.services.directory, Vec::new());
     for name in typed {
         let domain = existing_domain(admin, name)?;
         if !directory.is_local_domain(&domain).map_err(unreadable)? {
-            return Err(Refused(format!("{name}: {NO_DOMAIN}")));
+            return Err(no_domain().about(name).into_refused());
         }
         if !domains.contains(&domain) {
             domains.push(domain);
@@ -141,7 +147,7 @@ fn check_overlap(source: &Source, all: &[Source]) -> Result<(), AdminError> {
     {
         if let Some(domain) = other.domains.iter().find(|domain| source.domains.contains(domain)) {
             let rule = "a domain can have one source of passwords and one OpenID provider";
-            return Err(Refused(format!("{domain} already has the login source {}; {rule}", other.name)));
+            return Err(AdminError::refused(format!("{domain} already has the login source {}; {rule}", other.name)));
         }
     }
     Ok(())
@@ -149,15 +155,15 @@ fn check_overlap(source: &Source, all: &[Source]) -> Result<(), AdminError> {
 
 fn check_periods(source: &Source) -> Result<(), AdminError> {
     if source.timeout_seconds.is_some_and(|seconds| !(1..=SOURCE_TIMEOUT_SECONDS_MAX).contains(&seconds)) {
-        return Err(Refused(format!("the timeout must be 1 to {SOURCE_TIMEOUT_SECONDS_MAX} seconds")));
+        return Err(AdminError::refused(format!("the timeout must be 1 to {SOURCE_TIMEOUT_SECONDS_MAX} seconds")));
     }
     let longest = source.outage_grace_seconds.max(source.sync_interval_seconds.unwrap_or(0));
     if longest > 0 && !source.has_passwords() {
-        return Err(Refused("an OpenID provider has no sync interval and no outage grace".to_owned()));
+        return Err(AdminError::refused("an OpenID provider has no sync interval and no outage grace"));
     }
     if longest > SOURCE_PERIOD_SECONDS_MAX {
         let days = SOURCE_PERIOD_SECONDS_MAX / 86_400;
-        return Err(Refused(format!("the sync interval and the outage grace can be at most {days} days")));
+        return Err(AdminError::refused(format!("the sync interval and the outage grace can be at most {days} days")));
     }
     Ok(())
 }
@@ -168,7 +174,7 @@ fn unmask(new: &mut SourceOptions, old: Option<SourceOptions>) -> Result<(), Adm
     if let Some(secret) = new.secret().filter(|secret| secret.0 == SECRET_MASK) {
         let reason = "give the bind password or client secret again (--bind-password-file, --client-secret-file): \
             a stored one is kept only while the servers, the issuer and the TLS options stay the same";
-        *secret = old.as_mut().and_then(SourceOptions::secret).cloned().ok_or_else(|| Refused(reason.to_owned()))?;
+        *secret = old.as_mut().and_then(SourceOptions::secret).cloned().ok_or_else(|| AdminError::refused(reason))?;
     }
     Ok(())
 }

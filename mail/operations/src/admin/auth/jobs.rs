@@ -23,7 +23,7 @@ impl SyncJobs {
         let mut jobs = self.0.lock();
         if jobs.len() >= SYNC_JOBS_MAX {
             let busy =
-                || AdminError::Unavailable(format!("at most {SYNC_JOBS_MAX} synchronisations can run at a time"));
+                || AdminError::unavailable(format!("at most {SYNC_JOBS_MAX} synchronisations can run at a time"));
             let oldest = jobs.iter().position(|job| !job.is_running()).ok_or_else(busy)?;
             jobs.remove(oldest);
         }
@@ -40,7 +40,7 @@ impl SyncJobs {
 
 pub async fn start(admin: &Admin, source: Source, options: SyncOptions) -> Result<SyncJob, AdminError> {
     if !source.has_passwords() {
-        return Err(AdminError::Refused(format!("{}: an OpenID provider has no list of users", source.name)));
+        return Err(AdminError::refused(format!("{}: an OpenID provider has no list of users", source.name)));
     }
     let id = new_id(admin);
     let mut job = SyncJob { id: id.clone(), source: source.name.clone(), ..SyncJob::default() };

@@ -5,13 +5,17 @@ use crate::admin::errors::{about, unreadable};
 use crate::admin::{Admin, arguments};
 use mail::sources::sync::original_address;
 use mail::sources::{SourceError, Steps};
-use mail_api::admin::AdminError::{self, Refused};
-use mail_api::admin::{AddressChange, AdminReply, Source, SourceOptions};
+use mail_api::admin::AdminError;
+use mail_api::admin::{AddressChange, Note, Source, SourceOptions};
 use model::directory::links::{self, Link, LinkKind};
 use model::directory::{domain_of, roles};
 use model::{AccountId, Read, ReadError};
 
-pub(super) async fn link(admin: &Admin, name: &str, subject: Option<String>) -> Result<AdminReply, AdminError> {
+pub(super) async fn link(
+    admin: &Admin,
+    name: &str,
+    subject: Option<String>,
+) -> Result<Option<AddressChange>, AdminError> {
     let (account, row) = existing(admin, name)?;
     let (source, id) = match subject {
         Some(subject) => provider_user(admin, &row.address, &subject)?,
@@ -23,7 +27,7 @@ pub(super) async fn link(admin: &Admin, name: &str, subject: Option<String>) -> 
 
 fn provider_user(admin: &Admin, address: &str, subject: &str) -> Result<(Source, String), AdminError> {
     if subject.trim().is_empty() {
-        return Err(Refused("the subject is empty".to_owned()));
+        return Err(AdminError::refused("the subject is empty"));
     }
     if let Some(source) = admin.services.sources.provider(domain_of(address)).map_err(unreadable)?
         && let SourceOptions::Oidc(options) = &source.options
@@ -31,40 +35,47 @@ fn provider_user(admin: &Admin, address: &str, subject: &str) -> Result<(Source,
         let id = format!("{} {subject}", options.issuer);
         return Ok((source, id));
     }
-    Err(Refused(format!("{address}: its domain has no OpenID provider, see: mailnode auth list")))
+    Err(AdminError::refused(format!("{address}: its domain has no OpenID provider")).see("mailnode auth list"))
 }
 
 async fn password_user(admin: &Admin, address: &str) -> Result<(Source, String), AdminError> {
     let sources = &admin.services.sources;
     let Some(source) = sources.password_source(domain_of(address)).map_err(unreadable)? else {
         let reason = "its domain has no PAM or LDAP source; a link to an OpenID provider needs the user's subject";
-        return Err(Refused(format!("{address}: {reason}")));
+        return Err(AdminError::refused(format!("{address}: {reason}")));
     };
     let failed = |error| match error {
-        SourceError::Unavailable(cause) => AdminError::Unavailable(format!("{}: {cause}", source.name)),
-        SourceError::Rejected(cause) | SourceError::Disabled(cause) => Refused(format!("{address}: {cause}")),
+        SourceError::Unavailable(cause) => AdminError::unavailable(format!("{}: {cause}", source.name)),
+        SourceError::Rejected(cause) | SourceError::Disabled(cause) => {
+            AdminError::refused(format!("{address}: {cause}"))
+        }
     };
     let (client, steps) = (sources.client(&source).map_err(failed)?, Steps::default());
     let user = client.find(address, &steps).await.map_err(failed)?;
-    let user = user.ok_or_else(|| Refused(format!("{address}: {} has no user with this address", source.name)))?;
+    let user =
+        user.ok_or_else(|| AdminError::refused(format!("{address}: {} has no user with this address", source.name)))?;
     Ok((source, user.id))
 }
 
-pub(super) async fn unlink(admin: &Admin, name: &str, source: Option<String>) -> Result<AdminReply, AdminError> {
+pub(super) async fn unlink(
+    admin: &Admin,
+    name: &str,
+    source: Option<String>,
+) -> Result<Option<AddressChange>, AdminError> {
     let (account, row) = existing(admin, name)?;
     let all = admin.services.directory.with_rows(|rows| of(rows, account)).map_err(unreadable)?;
     let (chosen, kept): (Vec<_>, Vec<_>) =
         all.into_iter().partition(|(_, link)| source.as_ref().is_none_or(|name| *name == link.source));
     if chosen.is_empty() {
         let source = source.as_deref().unwrap_or("a login source");
-        return Err(AdminError::NotFound(format!("{name}: not linked to {source}")));
+        return Err(AdminError::not_found(format!("{name}: not linked to {source}")));
     }
     for (kind, _) in chosen {
         admin.services.sources.unlink(account, kind).await.map_err(about(name))?;
     }
     let has_password = !row.credentials.is_external() || kept.iter().any(|(kind, _)| *kind == LinkKind::Password);
-    let warning = format!("the account has no password now; set one: mailnode account password {}", row.address);
-    Ok(done_with((!has_password).then_some(warning)))
+    let text = format!("the account has no password now; set one: mailnode account password {}", row.address);
+    Ok(done_with((!has_password).then(|| Note::new(text, &[&row.address]))))
 }
 
 /// The links of an account, that of its password first.
@@ -82,23 +93,20 @@ pub fn to_passwords(admin: &Admin, account: AccountId) -> Result<Option<Link>, A
 pub fn refuse_if_linked(admin: &Admin, name: &str, part: &str) -> Result<(), AdminError> {
     let Some((account, row)) = arguments::account(admin, name)? else { return Ok(()) };
     let Some(Link { source, .. }) = to_passwords(admin, account)? else { return Ok(()) };
-    Err(Refused(format!(
-        "{name}: its {part} comes from the login source {source}; change it there, or make the account local first: \
-         mailnode auth unlink {}",
-        row.address
-    )))
+    let error = AdminError::refused(format!("{name}: its {part} comes from the login source {source}"));
+    Err(error.remedy(format!("change it there, or make the account local first: mailnode auth unlink {}", row.address)))
 }
 
 /// For an account that has both a role and a link.
-pub fn role_warning(admin: &Admin, account: AccountId) -> Result<Option<String>, AdminError> {
+pub fn role_warning(admin: &Admin, account: AccountId) -> Result<Option<Note>, AdminError> {
     let read = |rows: &dyn Read| Ok(roles::of(rows, account)?.and(of(rows, account)?.into_iter().next()));
     Ok(admin.services.directory.with_rows(read).map_err(unreadable)?.map(|(_, Link { source, .. })| {
-        format!("the operators of the login source {source} can use this role; keep a local administrator for outages")
+        let advice = "keep a local administrator for outages";
+        Note::new(format!("the operators of the login source {source} can use this role; {advice}"), &[&source])
     }))
 }
 
 /// The reply to a change that may not have the effect that was meant.
-pub fn done_with(warning: Option<String>) -> AdminReply {
-    let changed = |warning| AdminReply::Changed(AddressChange { warnings: vec![warning], ..AddressChange::default() });
-    warning.map_or(AdminReply::Done, changed)
+pub fn done_with(warning: Option<Note>) -> Option<AddressChange> {
+    warning.map(|warning| AddressChange { warnings: vec![warning], ..AddressChange::default() })
 }

@@ -13,31 +13,25 @@ use cluster::runtime::timeout;
 use mail::limits::sources::TIME_LIMIT_MARGIN;
 use mail::sources::sync::SyncOptions;
 use mail::sources::{Pending, SourceError, Sources, time_limit};
-use mail_api::admin::{
-    AdminError, AdminReply, AuthCommand, AuthReply, SECRET_MASK, SIGN_ON_CALLBACK, Source, SourceItem, SyncState,
-    SyncStatus,
-};
+use mail_api::admin::{AdminError, SECRET_MASK, SIGN_ON_CALLBACK, Source, SourceItem, SyncState, SyncStatus};
+use mail_api::execute;
 use model::ReadError;
 use std::collections::BTreeMap;
 
-pub(super) async fn execute(admin: &Admin, command: AuthCommand) -> Result<AdminReply, AdminError> {
-    use AuthCommand::*;
-    // Another node may just have changed a source. Without a quorum this replica answers.
-    admin.services.directory.catch_up().await;
-    Ok(AdminReply::Auth(match command {
-        List => AuthReply::Sources(list(admin)?),
-        Show(name) => AuthReply::Source(Box::new(item(admin, named(admin, &name)?)?)),
-        Add(change) => AuthReply::Stored(configure::add(admin, *change).await?),
-        Set(change) => AuthReply::Stored(configure::set(admin, *change).await?),
-        Remove(name) => return configure::remove(admin, &name).await.map(|()| AdminReply::Done),
-        Test { address, password } => AuthReply::Tested(login_test::run(admin, &address, password.as_deref()).await?),
-        Sync { name, dry_run, force } => {
-            AuthReply::Job(Box::new(jobs::start(admin, named(admin, &name)?, SyncOptions { dry_run, force }).await?))
-        }
-        Job(id) => AuthReply::Job(Box::new(jobs::find(admin, &id).await?)),
-        Link { address, subject } => return links::link(admin, &address, subject).await,
-        Unlink { address, source } => return links::unlink(admin, &address, source).await,
-    }))
+execute! { admin: Admin;
+    AuthList => list(admin.refreshed().await),
+    AuthShow(name) => item(admin, named(admin.refreshed().await, &name)?),
+    AuthAdd(change) => configure::add(admin.refreshed().await, change).await,
+    AuthSet(change) => configure::set(admin.refreshed().await, change).await,
+    AuthRemove(name) => configure::remove(admin.refreshed().await, &name).await,
+    AuthTest { address, password } => login_test::run(admin.refreshed().await, &address, password.as_deref()).await,
+    AuthSync { name, dry_run, force } => {
+        let source = named(admin.refreshed().await, &name)?;
+        jobs::start(admin, source, SyncOptions { dry_run, force }).await
+    },
+    AuthJob(id) => jobs::find(admin.refreshed().await, &id).await,
+    AuthLink { address, subject } => links::link(admin.refreshed().await, &address, subject).await,
+    AuthUnlink { address, source } => links::unlink(admin.refreshed().await, &address, source).await,
 }
 
 /// The names of all PAM and LDAP sources, each with what is wrong with its synchronisation. Blocks.
@@ -77,7 +71,7 @@ fn problem(Source { name, domains, .. }: &Source, status: &SyncStatus) -> Option
 
 fn named(admin: &Admin, name: &str) -> Result<Source, AdminError> {
     let source = admin.services.sources.named(name).map_err(unreadable)?;
-    source.ok_or_else(|| AdminError::NotFound(format!("{name}: no such login source, see: mailnode auth list")))
+    source.ok_or_else(|| AdminError::not_found(format!("{name}: no such login source")).see("mailnode auth list"))
 }
 
 fn redirect_uri(admin: &Admin, source: &Source) -> Option<String> {

@@ -64,7 +64,7 @@ fn scope(admin: &Admin, caller: &Caller, asked: Option<&str>) -> Result<Option<V
     let asked = asked.filter(|domain| !domain.is_empty()).map(|domain| existing_domain(admin, domain)).transpose()?;
     match (asked, caller.domains()) {
         (Some(domain), Some(own)) if !own.contains(&domain) => {
-            Err(AdminError::Forbidden(format!("{domain} is not one of your domains")))
+            Err(AdminError::forbidden(format!("{domain} is not one of your domains")))
         }
         (Some(domain), _) => Ok(Some(vec![domain])),
         (None, own) => Ok(own.map(|own| BTreeSet::from_iter(own).into_iter().cloned().collect())),

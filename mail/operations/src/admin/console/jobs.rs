@@ -6,7 +6,7 @@ use crate::admin::Admin;
 use crate::backup::BackupError;
 use mail::ids;
 use mail::limits::backup::JOBS_KEPT_MAX;
-use mail_api::admin::{AdminError, BackupCommand, BackupJob, BackupReply, BackupSaved};
+use mail_api::admin::{AdminError, BackupJob, BackupReply};
 use model::{NodeId, hex};
 use parking_lot::Mutex;
 use serde::de::DeserializeOwned;
@@ -25,11 +25,11 @@ impl Jobs {
         let mut running = None;
         match reply {
             Ok(BackupReply::Running { task, bytes }) => (running, job.bytes) = (Some(task), bytes),
-            Ok(BackupReply::Saved { until, unreadable }) => job.saved = Some(BackupSaved { until, unreadable }),
+            Ok(BackupReply::Saved(saved)) => job.saved = Some(saved),
             Ok(BackupReply::Verified(verified)) => job.verified = Some(verified),
             Ok(BackupReply::Pruned(size)) => job.pruned = Some(size),
             Ok(BackupReply::Restored(report)) => job.restored = Some(report),
-            Ok(BackupReply::Off(_) | BackupReply::Set { .. } | BackupReply::Listed(_)) => {}
+            Ok(BackupReply::Off(_) | BackupReply::Set(_) | BackupReply::Listed(_)) => {}
             Err(error) => job.error = Some(error.to_string()),
         }
         job.running = running.is_some();
@@ -47,10 +47,11 @@ pub fn detach(admin: &Admin, reply: BackupReply) -> BackupJob {
     let (services, state) = (&admin.services, admin.console.clone());
     let mut job = BackupJob { id: new_id(admin), ..BackupJob::default() };
     let mut running = state.jobs.update(&mut job, Ok(reply));
-    let (first, backup, mailboxes) = (job.clone(), services.backup.clone(), services.mailboxes.clone());
+    let first = job.clone();
+    let backup = services.backup.clone();
     cluster::runtime::spawn(async move {
         while let Some(task) = running {
-            let reply = backup.execute(BackupCommand::Poll { task }, &mailboxes).await;
+            let reply = backup.poll(task).await;
             running = state.jobs.update(&mut job, reply);
         }
     });
@@ -77,10 +78,10 @@ pub async fn on_its_node<Job: DeserializeOwned>(
     let node = id.split_once('-').and_then(|(node, _)| node.parse().ok()).map(NodeId);
     let job = match node.and_then(|node| peers.nodes.get_key_value(&node)) {
         Some((node, row)) => {
-            let silent = || AdminError::Unavailable(format!("the job's node {} does not answer", row.facts.name));
+            let silent = || AdminError::unavailable(format!("the job's node {} does not answer", row.facts.name));
             peers.ask::<Option<Job>>(*node, &question).await.ok_or_else(silent)?
         }
         None => local,
     };
-    job.ok_or_else(|| AdminError::NotFound("no such job; if its node has restarted, start it again".to_owned()))
+    job.ok_or_else(|| AdminError::not_found("no such job").remedy("if its node has restarted, start it again"))
 }

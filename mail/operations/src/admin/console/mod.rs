@@ -1,4 +1,4 @@
-//! Executes [`ConsoleCommand`]s. An open console repeats them every few seconds, so none scans accounts or the queue.
+//! The console's commands. An open console repeats them every few seconds, so none scans accounts or the queue.
 
 mod directory_search;
 pub(super) mod history;
@@ -17,10 +17,25 @@ use crate::listing::Follower;
 use crate::listing::directory::DirectoryIndex;
 use crate::listing::queue::QueueIndex;
 use mail::history::Recorder;
-use mail_api::admin::{AdminError, Caller, ConsoleCommand, ConsoleReply};
+use mail_api::admin::Caller;
+use mail_api::execute;
 use model::GroupId;
 use parking_lot::Mutex;
 use std::collections::BTreeMap;
+
+execute! { admin: Admin, caller: Caller;
+    ConsoleOverview => overview::overview(admin).await,
+    ConsoleCluster => overview::cluster_map(admin).await,
+    ConsoleHistory(span) => history::of_cluster(admin, span).await,
+    ConsoleDomains(search) => directory_search::domains(admin, caller, search).await,
+    ConsoleAccounts(search) => directory_search::accounts(admin, caller, search).await,
+    ConsoleAliases(search) => directory_search::aliases(admin, caller, search).await,
+    ConsoleQueue(search) => queue_search::search(admin, search).await,
+    ConsoleQueued(id) => queued::show(admin, caller, &id).await,
+    ConsoleTable(table) => table::import(admin, caller, table).await,
+    BackupDetach(reply) => Ok(jobs::detach(admin, reply)),
+    BackupJob(id) => jobs::find(admin, id).await,
+}
 
 /// What a node keeps in memory for these commands.
 pub struct ConsoleState {
@@ -44,25 +59,4 @@ impl ConsoleState {
         self.directory.drop_if_idle();
         self.queues.values().for_each(Follower::drop_if_idle);
     }
-}
-
-pub(super) async fn execute(
-    admin: &Admin,
-    caller: &Caller,
-    command: ConsoleCommand,
-) -> Result<ConsoleReply, AdminError> {
-    use ConsoleCommand::*;
-    Ok(match command {
-        Overview => ConsoleReply::Overview(overview::overview(admin).await?),
-        Cluster => ConsoleReply::Cluster(overview::cluster_map(admin).await?),
-        History(span) => ConsoleReply::History(history::of_cluster(admin, span).await?.into()),
-        Domains(search) => ConsoleReply::Domains(directory_search::domains(admin, caller, search).await?),
-        Accounts(search) => ConsoleReply::Accounts(directory_search::accounts(admin, caller, search).await?),
-        Aliases(search) => ConsoleReply::Aliases(directory_search::aliases(admin, caller, search).await?),
-        Queue(search) => ConsoleReply::Queue(queue_search::search(admin, search).await?),
-        Queued(id) => ConsoleReply::Queued(Box::new(queued::show(admin, caller, &id).await?)),
-        Detach(reply) => ConsoleReply::Job(Box::new(jobs::detach(admin, reply))),
-        Job(id) => ConsoleReply::Job(Box::new(jobs::find(admin, id).await?)),
-        Table(table) => ConsoleReply::Table(table::import(admin, caller, table).await?),
-    })
 }

@@ -9,13 +9,13 @@ use serde::Serialize;
 pub fn limit(asked: Option<u32>) -> Result<usize, AdminError> {
     match asked.map_or(PAGE_ITEMS, |limit| limit as usize) {
         limit @ 1..=ADMIN_PAGE_ITEMS_MAX => Ok(limit),
-        _ => Err(AdminError::Refused(format!("limit must be from 1 to {ADMIN_PAGE_ITEMS_MAX}"))),
+        _ => Err(AdminError::refused(format!("limit must be from 1 to {ADMIN_PAGE_ITEMS_MAX}"))),
     }
 }
 
 pub fn text(asked: Option<&str>) -> Result<&str, AdminError> {
     let text = Some(asked.unwrap_or_default().trim()).filter(|text| text.len() <= SEARCH_BYTES_MAX);
-    text.ok_or_else(|| AdminError::Refused(format!("a search text has at most {SEARCH_BYTES_MAX} bytes")))
+    text.ok_or_else(|| AdminError::refused(format!("a search text has at most {SEARCH_BYTES_MAX} bytes")))
 }
 
 /// The items of the first `limit` keys, as many as fit a reply, and the last key used if any are left.

@@ -6,10 +6,8 @@ use crate::admin::{Admin, rights};
 use cluster::runtime::{Instant, blocking};
 use mail::auth::passwords::generated;
 use mail::limits::console::{TABLE_IMPORT_TIME, TABLE_LINES_MAX};
-use mail_api::AdminService;
 use mail_api::admin::{
-    AccountTable, AdminCommand, AdminError, AdminReply, Caller, ImportItem, ImportOutcome, LineOutcome, TableLine,
-    TableReport,
+    AccountTable, AdminError, Caller, Command, ImportItem, ImportOutcome, LineOutcome, TableLine, TableReport, command,
 };
 use std::collections::BTreeSet;
 
@@ -31,10 +29,10 @@ pub async fn import(admin: &Admin, caller: &Caller, table: AccountTable) -> Resu
         let mut batch = next_batch(&mut entries);
         batch.retain(|entry| {
             let allowed =
-                rights::check(admin, caller, &AdminCommand::AccountCheck { accounts: vec![entry.item.clone()] });
+                rights::check(admin, caller, &command::AccountCheck { accounts: vec![entry.item.clone()] }.describe());
             allowed.map_err(|error| report.lines.push(line(entry, ImportOutcome::Wrong(error.to_string())))).is_ok()
         });
-        for (entry, outcome) in send(admin, caller, batch, |accounts| AdminCommand::AccountCheck { accounts }).await? {
+        for (entry, outcome) in send(admin, caller, batch, |accounts| command::AccountCheck { accounts }).await? {
             match outcome {
                 ImportOutcome::Made if !table.dry_run => fresh.push(entry),
                 outcome => report.lines.push(line(&entry, outcome)),
@@ -43,8 +41,7 @@ pub async fn import(admin: &Admin, caller: &Caller, table: AccountTable) -> Resu
     }
     let (mut fresh, started) = (fresh.into_iter().peekable(), Instant::now());
     while fresh.peek().is_some() && started.elapsed() < TABLE_IMPORT_TIME {
-        let made =
-            send(admin, caller, next_batch(&mut fresh), |accounts| AdminCommand::AccountImport { accounts }).await?;
+        let made = send(admin, caller, next_batch(&mut fresh), |accounts| command::AccountImport { accounts }).await?;
         report.lines.extend(made.into_iter().map(|(entry, outcome)| line(&entry, outcome)));
     }
     report
@@ -75,7 +72,7 @@ async fn parse(admin: &Admin, bytes: Vec<u8>, without_passwords: bool) -> Result
         });
         Ok(Parsed { entries, report: TableReport { lines, notes: accounts.notes }, filled_in })
     });
-    parsed.await.map_err(|error| AdminError::Unavailable(error.to_string()))?.map_err(AdminError::Refused)
+    parsed.await.map_err(|error| AdminError::unavailable(error.to_string()))?.map_err(AdminError::refused)
 }
 
 /// Gives a line without a password one that is never shown.
@@ -85,17 +82,15 @@ fn fill_in_password(line: &mut Line) -> Option<(u64, String)> {
     Some((line.number as u64, item.address.clone()))
 }
 
-async fn send(
+async fn send<C: Command<Reply = Vec<ImportOutcome>>>(
     admin: &Admin,
     caller: &Caller,
     batch: Vec<Entry>,
-    command: fn(Vec<ImportItem>) -> AdminCommand,
+    command: fn(Vec<ImportItem>) -> C,
 ) -> Result<Vec<(Entry, ImportOutcome)>, AdminError> {
     let accounts = batch.iter().map(|entry| entry.item.clone()).collect();
-    match admin.handle(caller.clone(), command(accounts)).await? {
-        AdminReply::Imported(outcomes) => Ok(batch.into_iter().zip(outcomes).collect()),
-        _ => Err(AdminError::Unavailable("unexpected reply to an import".to_owned())),
-    }
+    let outcomes = mail_api::call(admin, caller.clone(), command(accounts)).await?;
+    Ok(batch.into_iter().zip(outcomes).collect())
 }
 
 fn line(entry: &Entry, outcome: ImportOutcome) -> TableLine {

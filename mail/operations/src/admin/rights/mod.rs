@@ -1,40 +1,46 @@
 //! Checks a command against its caller's role.
 
 mod redaction;
-mod table;
+
 mod trace;
 
-pub(super) use redaction::redact;
+pub(super) use redaction::viewer;
 
 use super::errors::unreadable;
 use super::{Admin, arguments};
-use mail_api::admin::{AdminCommand, AdminError, AuthCommand, Caller, RoleName};
+use mail_api::admin::{AdminError, Caller, Descriptor, Effect, ErrorCode, Reach, RoleName};
 use model::directory::{roles, view};
 use std::collections::BTreeSet;
 
 /// Returns the domain that the command concerns, if it is only one.
-pub(super) fn check(admin: &Admin, caller: &Caller, command: &AdminCommand) -> Result<Option<String>, AdminError> {
-    let (rule, is_admin) = (table::rule(command), caller.role.name == RoleName::Admin);
-    if !is_admin && !rule.roles.contains(&caller.role.name) {
-        return Err(AdminError::Forbidden(format!("the role {} does not allow this", caller.role)));
+pub(super) fn check(admin: &Admin, caller: &Caller, descriptor: &Descriptor) -> Result<Option<String>, AdminError> {
+    let Descriptor { rights, effect, .. } = descriptor;
+    let is_admin = caller.role.name == RoleName::Admin;
+    if !is_admin && !rights.roles.contains(&caller.role.name) {
+        return Err(AdminError::forbidden(format!("the role {} does not allow this", caller.role)));
     }
-    let is_change = command.changes() || matches!(command, AdminCommand::AccountCheck { .. });
+    let is_change = effect.changes() || *effect == Effect::Plans;
     let mut domains = BTreeSet::new();
-    for subject in rule.subjects {
-        let forbidden = |reason: &str| Err(AdminError::Forbidden(format!("{subject}: {reason}")));
+    for subject in &rights.subjects {
+        let forbidden = |reason: &str| Err(AdminError::forbidden(format!("{subject}: {reason}")));
         let domain = domain_of(subject);
         if caller.domains().is_some_and(|own| !domain.as_ref().is_some_and(|domain| own.contains(domain))) {
             return forbidden("not in one of your domains");
         }
         domains.insert(domain);
-        if rule.protects_roles && !is_admin && has_role(admin, subject)? {
+        if rights.reach != Reach::Any && !is_admin && has_role(admin, subject)? {
             return forbidden("this account has a role, so only an administrator can do that");
         }
         if !is_admin && is_change && stands_for_role(admin, subject)? {
             return forbidden("this address belongs to an account with a role, so only an administrator can do that");
         }
+        if rights.reach == Reach::Others
+            && arguments::account(admin, subject)?.is_some_and(|(_, row)| row.address == caller.name)
+        {
+            let own = AdminError::refused("this is your own account").code(ErrorCode::OwnAccount);
+            return Err(own.about(subject).remedy("ask another administrator, or use the command line"));
+        }
     }
-    refuse_lockout(admin, caller, command)?;
     Ok(domains.pop_first().flatten().filter(|_| domains.is_empty()))
 }
 
@@ -42,7 +48,7 @@ pub(super) fn check(admin: &Admin, caller: &Caller, command: &AdminCommand) -> R
 /// that name would take the mail.
 fn stands_for_role(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
     let address = match arguments::address(admin, typed) {
-        Err(AdminError::Refused(_)) => return Ok(false),
+        Err(error) if error.is_refusal() => return Ok(false),
         address => address?,
     };
     let directory = &admin.services.directory;
@@ -53,20 +59,6 @@ fn stands_for_role(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
 fn has_role(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
     let Some((account, _)) = arguments::account(admin, typed)? else { return Ok(false) };
     Ok(admin.services.directory.with_rows(|rows| roles::of(rows, account)).map_err(unreadable)?.is_some())
-}
-
-fn refuse_lockout(admin: &Admin, caller: &Caller, command: &AdminCommand) -> Result<(), AdminError> {
-    use AdminCommand::*;
-    if let AccountRole { address, .. }
-    | AccountRemove { address }
-    | AccountEnable { address, enabled: false }
-    | Auth(AuthCommand::Unlink { address, .. }) = command
-        && arguments::account(admin, address)?.is_some_and(|(_, row)| row.address == caller.name)
-    {
-        let reason = "this is your own account; ask another administrator, or use the command line";
-        return Err(AdminError::Refused(format!("{address}: {reason}")));
-    }
-    Ok(())
 }
 
 /// The normalised domain of an address, or the domain itself.

@@ -1,6 +1,6 @@
 //! Confines a trace to the mail of a domain administrator's domains.
 
-use super::redaction::{Tenant, words};
+use super::redaction::Tenant;
 use mail::trace::{Subject, TraceEvent, sentence};
 use mail_api::admin::TraceItem;
 use std::cmp::Reverse;
@@ -88,4 +88,8 @@ fn field<'a>(event: &'a TraceItem, name: &'static str) -> impl Iterator<Item = &
 fn addresses(event: &TraceItem) -> impl Iterator<Item = &str> {
     let details = event.details.iter().filter(|(name, _)| *name != "message_id");
     details.flat_map(|(_, text)| words(text)).filter(|word| word.contains('@'))
+}
+
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(|letter: char| letter.is_whitespace() || "<>,;:()[]".contains(letter))
 }

@@ -13,26 +13,18 @@ use mail::replication::format::supports;
 use mail::settings::TABLE;
 use mail::settings::stored::{self, Stored};
 use mail::time::rfc3339;
-use mail_api::admin::{
-    AdminError, SettingItem, SettingSource, SettingsCommand, SettingsEdit, SettingsOutcome, SettingsReply,
-    SettingsRevision,
-};
+use mail_api::admin::{AdminError, SettingItem, SettingSource, SettingsEdit, SettingsOutcome, SettingsRevision};
+use mail_api::execute;
 use model::directory::DirectoryCommand;
 use model::directory::registry::SettingKey;
 use model::directory::settings::Swap;
 use model::{Feature, Refusal, Reply};
 use nodes::Nodes;
 
-pub(super) async fn execute(admin: &Admin, command: SettingsCommand) -> Result<SettingsReply, AdminError> {
-    if !command.changes() {
-        // Without a quorum, the copy here is what is in force here.
-        admin.services.directory.catch_up().await;
-    }
-    Ok(match command {
-        SettingsCommand::List => SettingsReply::List(list(admin).await?),
-        SettingsCommand::History => SettingsReply::History(fitting(admin.read_directory(stored::history).await?)),
-        SettingsCommand::Change(edit) => SettingsReply::Changed(change(admin, edit).await?),
-    })
+execute! { admin: Admin;
+    SettingsList => list(admin).await,
+    SettingsHistory => Ok(fitting(admin.refreshed().await.read_directory(stored::history).await?)),
+    SettingsChange(edit) => change(if edit.dry_run { admin.refreshed().await } else { admin }, edit).await,
 }
 
 /// A sentence for each node that overrides settings so that it differs from the cluster's value or from another node.
@@ -53,7 +45,8 @@ pub(super) async fn set_row(admin: &Admin, key: SettingKey, row: String) -> Resu
     change(admin, SettingsEdit { values, confirmed: true, ..SettingsEdit::default() }).await.map(drop)
 }
 
-async fn list(admin: &Admin) -> Result<Vec<SettingItem>, AdminError> {
+pub(super) async fn list(admin: &Admin) -> Result<Vec<SettingItem>, AdminError> {
+    admin.refreshed().await;
     let (stored, nodes) = (admin.read_directory(Stored::read_all).await?, Nodes::read(admin).await?);
     let overrides = admin.services.settings.overrides();
     let in_force = overrides.over(&stored.values);
@@ -77,7 +70,7 @@ async fn list(admin: &Admin) -> Result<Vec<SettingItem>, AdminError> {
     Ok(items.collect())
 }
 
-async fn change(admin: &Admin, edit: SettingsEdit) -> Result<SettingsOutcome, AdminError> {
+pub(super) async fn change(admin: &Admin, edit: SettingsEdit) -> Result<SettingsOutcome, AdminError> {
     if !edit.dry_run {
         admin.needs_format(Feature::SettingSwaps, "changing settings").await?;
     }
@@ -94,23 +87,23 @@ async fn change(admin: &Admin, edit: SettingsEdit) -> Result<SettingsOutcome, Ad
         let caught_up = admin.services.directory.catch_up_for_change(&admin.services.cluster).await;
         if reply != Reply::Refused(Refusal::Stale) {
             let too_long = format!("all values together can have {} KiB", model::limits::SETTING_BYTES_MAX / 1024);
-            return explained(reply, "settings", &[(Refusal::Limit, &too_long)]).map(|_| outcome);
+            return explained(reply, "settings", &[(Refusal::Limit, AdminError::refused(too_long))]).map(|_| outcome);
         }
         caught_up.map_err(|error| unavailable(&error))?;
     }
-    Err(AdminError::Unavailable(format!("settings: {}", refusal_words(Refusal::Stale))))
+    Err(AdminError::unavailable(format!("settings: {}", refusal_words(Refusal::Stale))))
 }
 
 /// The outcome of an edit if its swaps succeed. There are none when nothing is to be written.
 async fn prepare(admin: &Admin, edit: SettingsEdit) -> Result<(SettingsOutcome, Vec<Swap>), AdminError> {
     let nodes = Nodes::read(admin).await?;
     let (time, node) = (rfc3339(admin.services.clock.now()), admin.services.cluster.status().node_name);
-    let actor = AuditScope::current().map(|scope| scope.record.actor.clone());
+    let actor = AuditScope::current().map(|scope| scope.row.record.actor.clone());
     let prepared = admin.read_directory(move |rows| {
         let old = Stored::read_all(rows)?;
         let values = match plan::edited(&old, &edit) {
             Ok(values) => values,
-            Err(reason) => return Ok(Err(AdminError::Refused(reason))),
+            Err(error) => return Ok(Err(error)),
         };
         let changes = plan::changes(&old.values, &values);
         let overrides =

@@ -2,22 +2,25 @@
 
 use mail::settings::stored::{Stored, normalised};
 use mail::settings::{Definition, TABLE, Values, find, parse, relay};
-use mail_api::admin::{SECRET_MASK, SettingChange, SettingTexts, SettingsEdit};
+use mail_api::admin::{AdminError, ErrorCode, SECRET_MASK, SettingChange, SettingTexts, SettingsEdit};
 use model::directory::registry::UNDELETE_RETENTION;
 use std::collections::BTreeSet;
 
 /// The new values, or why the edit is refused.
-pub(super) fn edited(stored: &Stored, edit: &SettingsEdit) -> Result<SettingTexts, String> {
+pub(super) fn edited(stored: &Stored, edit: &SettingsEdit) -> Result<SettingTexts, AdminError> {
     let old = &stored.values;
     let mut new = old.clone();
     // An export by this release lacks the settings of a later one.
     new.retain(|name, _| !edit.replace || find(name).is_none());
     for (name, given) in &edit.values {
-        let setting = find(name).ok_or_else(|| format!("unknown setting {name:?}; see: mailnode settings list"))?;
-        let mut given = unmasked(setting, given, items(old, name))?;
+        let unknown = || AdminError::refused(format!("unknown setting {name:?}")).remedy("see: mailnode settings list");
+        let setting = find(name).ok_or_else(unknown)?;
+        let mut given = unmasked(setting, given, items(old, name)).map_err(AdminError::refused)?;
         setting.check(&given).map_err(|reason| match given.concat().as_str() {
-            "" | "never" | "none" => format!("{reason}; for the default, run: mailnode settings unset {name}"),
-            _ => reason,
+            "" | "never" | "none" => {
+                AdminError::refused(reason).remedy(format!("for the default, run: mailnode settings unset {name}"))
+            }
+            _ => AdminError::refused(reason),
         })?;
         // A DNS list that is named twice would count twice.
         let mut seen = BTreeSet::new();
@@ -25,19 +28,19 @@ pub(super) fn edited(stored: &Stored, edit: &SettingsEdit) -> Result<SettingText
         new.insert(name.clone(), given.into_iter().map(|item| normalised(setting, item)).collect());
     }
     new.retain(|_, items| !items.is_empty());
-    Values::checked(&stored.with_defaults(&new))?;
+    Values::checked(&stored.with_defaults(&new)).map_err(AdminError::refused)?;
     if !edit.confirmed && !edit.dry_run {
+        let unconfirmed = |code, cause: &str| Err(AdminError::refused(cause).code(code).remedy("confirm with --yes"));
         if edit.values.is_empty() && new != *old {
-            return Err("no settings are given, so all would be unset; confirm with --yes".to_owned());
+            return unconfirmed(ErrorCode::UnsetsAllSettings, "no settings are given, so all would be unset");
         }
         if retention_seconds(&new) < retention_seconds(old) {
-            return Err("a shorter undelete-retention erases older deleted mail; confirm with --yes".to_owned());
+            return unconfirmed(ErrorCode::ShortensRetention, "a shorter undelete-retention erases older deleted mail");
         }
         if let Some(host) = heir_of_login(old, &new, edit) {
-            return Err(format!(
-                "the stored relay-login would be sent to {host}; unset it first, change both with `settings apply`, \
-                 or confirm with --yes"
-            ));
+            let error = AdminError::refused(format!("the stored relay-login would be sent to {host}"));
+            let remedy = "unset it first, change both with `settings apply`, or confirm with --yes";
+            return Err(error.code(ErrorCode::MovesRelayLogin).remedy(remedy));
         }
     }
     Ok(new)

@@ -1,17 +1,14 @@
 //! The steps that add what is missing and leave what exists.
 
-use super::{default_domain, unexpected};
+use super::default_domain;
 use crate::admin::arguments::existing_domain;
 use crate::admin::{Admin, accounts, domains, settings, unreadable};
 use crate::doctor::{WELL_KNOWN_LISTS, WELL_KNOWN_SERVER};
-use mail_api::admin::{
-    AcmeOptions, AdminError, AdminReply, CertificateCommand, CertificateReply, SettingTexts, SettingsCommand,
-    SettingsEdit, SettingsReply, SetupReply,
-};
+use mail_api::admin::{AcmeOptions, AdminError, SettingTexts, SettingsEdit, SetupAdministrator, SetupDomain};
 use model::directory::view;
 use protocols::address::is_at_or_below;
 
-pub(super) async fn domain(admin: &Admin, name: Option<&str>) -> Result<SetupReply, AdminError> {
+pub(super) async fn domain(admin: &Admin, name: Option<&str>) -> Result<SetupDomain, AdminError> {
     let name = match name {
         Some(name) => existing_domain(admin, name)?,
         None => nearest_domain(admin).await?,
@@ -21,7 +18,7 @@ pub(super) async fn domain(admin: &Admin, name: Option<&str>) -> Result<SetupRep
         domains::add(admin, &name).await?;
     }
     let has_others = public_domains(admin).await?.iter().any(|other| *other != name);
-    Ok(SetupReply::Domain { name, is_added, has_others })
+    Ok(SetupDomain { name, is_added, has_others })
 }
 
 pub(super) async fn nearest_domain(admin: &Admin) -> Result<String, AdminError> {
@@ -40,20 +37,18 @@ pub(super) async fn administrator(
     address: &str,
     password: Option<String>,
     is_unclaimed: bool,
-) -> Result<SetupReply, AdminError> {
-    let reply = match admin.services.directory.account(address).map_err(unreadable)? {
+) -> Result<SetupAdministrator, AdminError> {
+    let generated = match admin.services.directory.account(address).map_err(unreadable)? {
         None => accounts::add(admin, address, password, true, None).await?,
         Some(_) if is_unclaimed => accounts::set_password(admin, address, password).await?,
-        Some(_) => return Ok(SetupReply::Administrator { is_unchanged: true, generated: None }),
+        Some(_) => return Ok(SetupAdministrator { is_unchanged: true, generated: None }),
     };
-    let generated = if let AdminReply::Password(password) = reply { Some(password) } else { None };
-    Ok(SetupReply::Administrator { is_unchanged: false, generated })
+
+    Ok(SetupAdministrator { is_unchanged: false, generated })
 }
 
 pub(super) async fn outside_checks(admin: &Admin, enabled: bool) -> Result<(), AdminError> {
-    let SettingsReply::List(items) = settings::execute(admin, SettingsCommand::List).await? else {
-        return Err(unexpected());
-    };
+    let items = settings::list(admin).await?;
     let mut values = SettingTexts::new();
     for (name, hosts) in [("check-smtp", &[WELL_KNOWN_SERVER][..]), ("check-dnsbl", &WELL_KNOWN_LISTS)] {
         let (old, new) = if enabled { (&[][..], hosts) } else { (hosts, &[][..]) };
@@ -62,25 +57,18 @@ pub(super) async fn outside_checks(admin: &Admin, enabled: bool) -> Result<(), A
         }
     }
     if !values.is_empty() {
-        settings::execute(admin, SettingsCommand::Change(SettingsEdit { values, ..SettingsEdit::default() })).await?;
+        settings::change(admin, SettingsEdit { values, ..SettingsEdit::default() }).await?;
     }
     Ok(())
 }
 
-pub(super) async fn acme(admin: &Admin, options: Box<AcmeOptions>) -> Result<Option<String>, AdminError> {
+pub(super) async fn acme(admin: &Admin, options: AcmeOptions) -> Result<Option<String>, AdminError> {
     if has_own_certificate(admin) || admin.services.acme.status().await?.is_some() {
         return Ok(None);
     }
-    match certificates(admin, CertificateCommand::On { options, reset: false }).await? {
-        CertificateReply::Acme(status) => Ok(status.map(|status| status.directory)),
-        _ => Err(unexpected()),
-    }
+    Ok(Some(admin.services.acme.turn_on(options, false).await?.directory))
 }
 
 pub(super) fn has_own_certificate(admin: &Admin) -> bool {
     admin.services.local_node.certificate().is_some_and(|local| !local.self_signed)
-}
-
-pub(super) async fn certificates(admin: &Admin, command: CertificateCommand) -> Result<CertificateReply, AdminError> {
-    admin.services.acme.execute(command, admin.services.local_node.certificate()).await
 }

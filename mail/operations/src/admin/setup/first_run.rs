@@ -55,14 +55,14 @@ pub(super) fn current(admin: &Admin) -> Result<Option<(FirstRun, String)>, Admin
 fn required(admin: &Admin) -> Result<(FirstRun, String), AdminError> {
     let reason = "this cluster is already set up; log in at /admin, or for a lost password run: \
                   mailnode account password-link ADDRESS";
-    current(admin)?.ok_or_else(|| AdminError::Refused(reason.to_owned()))
+    current(admin)?.ok_or_else(|| AdminError::refused(reason))
 }
 
 pub(super) async fn link(admin: &Admin) -> Result<LinkItem, AdminError> {
     let (run, address) = required(admin)?;
-    let refused = |reason: &str| AdminError::Refused(reason.to_owned());
+    let refused = |reason: &str| AdminError::refused(reason);
     if run.founder != admin.services.cluster.status().node {
-        return Err(refused("this node has joined a cluster; create the link on the cluster's first node"));
+        return Err(refused("this node has joined a cluster").remedy("create the link on the cluster's first node"));
     }
     let origin = host::machine(admin).await?.direct_origin;
     let origin = origin.ok_or_else(|| refused("this node has no HTTPS port; run setup without --link"))?;
@@ -72,15 +72,13 @@ pub(super) async fn link(admin: &Admin) -> Result<LinkItem, AdminError> {
 
 pub(super) async fn set_host(admin: &Admin, typed: &str, public_addresses: Vec<IpAddr>) -> Result<(), AdminError> {
     let (run, _) = required(admin)?;
-    let hostname = full_hostname(typed.trim()).map_err(|why| AdminError::Refused(format!("{typed:?}: {why}")))?;
+    let hostname = full_hostname(typed.trim()).map_err(|why| AdminError::refused(format!("{typed:?}: {why}")))?;
     if public_addresses.len() > SETUP_ADDRESSES_MAX {
-        return Err(AdminError::Refused(format!("expected at most {SETUP_ADDRESSES_MAX} public addresses")));
+        return Err(AdminError::refused(format!("expected at most {SETUP_ADDRESSES_MAX} public addresses")));
     }
     let is_fixed = host::machine(admin).await?.hostname_change == HostnameChange::Fixed;
     if is_fixed && hostname != admin.services.hostname {
-        return Err(AdminError::Refused(
-            "change the host name in the node's configuration, then restart it".to_owned(),
-        ));
+        return Err(AdminError::refused("change the host name in the node's configuration, then restart it"));
     }
     // A swap cannot reopen a setup that has finished meanwhile. It also stores the audit record before the restart.
     let swaps = vec![Swap::new(
@@ -94,10 +92,10 @@ pub(super) async fn set_host(admin: &Admin, typed: &str, public_addresses: Vec<I
 
 pub(super) async fn set_address(admin: &Admin, typed: &str) -> Result<(), AdminError> {
     let (run, old) = required(admin)?;
-    check_single(typed).map_err(|_| AdminError::Refused(format!("{typed:?}: expected one plain address")))?;
+    check_single(typed).map_err(|_| AdminError::refused(format!("{typed:?}: expected one plain address")))?;
     let new = new_address(admin, typed.trim())?;
     if !domain_of(&new).contains('.') {
-        return Err(AdminError::Refused(format!("{typed:?}: expected a full domain such as example.org")));
+        return Err(AdminError::refused(format!("{typed:?}: expected a full domain such as example.org")));
     }
     if new == old {
         return Ok(());
@@ -110,7 +108,7 @@ pub(super) async fn set_address(admin: &Admin, typed: &str) -> Result<(), AdminE
     // The old address is a placeholder or a typo. If its domain stayed local, no mail to that domain would leave.
     aliases::remove(admin, &old).await?;
     match domains::remove(admin, domain_of(&old)).await {
-        Err(error @ AdminError::Unavailable(_)) => Err(error),
+        Err(error) if !error.is_refusal() => Err(error),
         // It is refused while accounts or aliases use it.
         _ => Ok(()),
     }
@@ -124,7 +122,7 @@ async fn is_in_use(admin: &Admin, id: AccountId, former_domain: &str) -> Result<
     let domain = services.directory.with_rows(|rows| view::domain(rows, former_domain)).map_err(unreadable)?;
     let has_catch_all = domain.is_some_and(|domain| domain.catch_all.is_some());
     let rows = services.cluster.read(account.shard).await;
-    let rows = rows.map_err(|error| AdminError::Unavailable(error.to_string()))?;
+    let rows = rows.map_err(|error| AdminError::unavailable(error.to_string()))?;
     // Unlike the number of messages, this remembers those that POP3 has fetched.
     let mailbox = mailbox::row::account(&rows, id).map_err(unreadable)?;
     let had_mail = mailbox.is_some_and(|mailbox| mailbox.index.is_none_or(|index| index.threads > 0));

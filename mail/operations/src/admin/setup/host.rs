@@ -36,7 +36,7 @@ pub struct Machine {
 }
 
 pub(super) fn of(admin: &Admin) -> Result<&dyn SetupHost, AdminError> {
-    admin.services.local_node.setup_host().ok_or_else(|| AdminError::Refused("setup needs a real machine".to_owned()))
+    admin.services.local_node.setup_host().ok_or_else(|| AdminError::refused("setup needs a real machine"))
 }
 
 pub(super) async fn machine(admin: &Admin) -> Result<Machine, AdminError> {

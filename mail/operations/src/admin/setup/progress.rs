@@ -1,12 +1,11 @@
 //! How far setup has come: its answers, the DNS records and the certificate.
 
-use super::configure::{certificates, has_own_certificate, nearest_domain};
-use super::{first_run, host, unexpected};
-use crate::admin::{Admin, LocalCommand};
+use super::configure::{has_own_certificate, nearest_domain};
+use super::{first_run, host};
+use crate::admin::Admin;
 use crate::doctor::{address_record, is_needed, to_publish, zone};
 use mail_api::admin::{
-    AdminError, AdminReply, CertificateCommand, CertificateReply, CertificateState, DnsRecordItem, PendingCertificate,
-    SetupProgress, SetupStatus,
+    AdminError, CertificateState, DnsRecordItem, PendingCertificate, SetupProgress, SetupStatus, command,
 };
 use model::directory::domain_of;
 use std::net::IpAddr;
@@ -43,10 +42,10 @@ pub(super) async fn check(
     let status = status(admin).await?;
     let domain = domain.unwrap_or(status.domain);
     let addresses = if addresses.is_empty() { status.public_addresses } else { addresses };
-    let command = LocalCommand::DnsRecords { domain: domain.clone(), check: true };
+    let command = command::DnsRecords { domain: domain.clone(), check: true };
     let own = addresses.iter().map(|address| address_record(&status.hostname, *address)).collect();
-    let (own, reply) = futures::join!(host::of(admin)?.check(own), admin.services.local_node.execute(admin, command));
-    let AdminReply::DnsRecords(records) = reply? else { return Err(unexpected()) };
+    let (own, records) = futures::join!(host::of(admin)?.check(own), admin.services.local_node.execute(admin, command));
+    let records = records?;
     let split = |records: Vec<DnsRecordItem>| -> (Vec<_>, Vec<_>) {
         records.into_iter().partition(|record| is_needed(record, &domain))
     };
@@ -60,9 +59,7 @@ pub(super) async fn check(
 
 async fn pending_certificate(admin: &Admin) -> Result<Option<PendingCertificate>, AdminError> {
     // The first page has the hosts.
-    let CertificateReply::List(list) = certificates(admin, CertificateCommand::List { from: 0 }).await? else {
-        return Err(unexpected());
-    };
+    let list = admin.services.acme.list(0, None).await?;
     let own = list.certificates.into_iter().find(|item| item.name == admin.services.hostname);
     let is_missing = !has_own_certificate(admin) && own.as_ref().is_none_or(|item| item.expires_at.is_none());
     Ok(list.acme.filter(|_| is_missing).map(|acme| PendingCertificate {

@@ -12,7 +12,7 @@ use protocols::address::Address;
 use protocols::mime::automatic::notice_header;
 
 pub(super) async fn send(admin: &Admin, typed: &str) -> Result<TestMessage, AdminError> {
-    let refused = |reason: &str| AdminError::Refused(format!("{typed:?}: {reason}"));
+    let refused = |reason: &str| AdminError::refused(format!("{typed:?}: {reason}"));
     let to = Address::parse(typed.trim()).map_err(|_| refused("expected an address such as ann@example.net"))?;
     let (hostname, now) = (&admin.services.hostname, admin.services.clock.now());
     let policy = Policy { directory: &admin.services.directory, hostname, now };
@@ -30,6 +30,6 @@ pub(super) async fn send(admin: &Admin, typed: &str) -> Result<TestMessage, Admi
     tracing::debug!(target: TRACE, %id, %to, "{}", TraceEvent::TestMessageCreated);
     let mail = OwnMail { id, to, text, lifetime_ms: TEST_MESSAGE_LIFETIME_MS };
     let queued = host::of(admin)?.delivery().queue_own(policy, mail).await;
-    queued.map_err(|error| AdminError::Unavailable(error.to_string()))?;
+    queued.map_err(|error| AdminError::unavailable(error.to_string()))?;
     Ok(TestMessage { id: id.to_string() })
 }

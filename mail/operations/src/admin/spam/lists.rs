@@ -1,6 +1,6 @@
 //! Changes and lists the allowed and blocked senders.
 
-use crate::admin::errors::{NO_DOMAIN, unreadable};
+use crate::admin::errors::{no_domain, unreadable};
 use crate::admin::paging::page_of;
 use crate::admin::rights::domain_of;
 use crate::admin::{Admin, accounts, arguments};
@@ -14,8 +14,8 @@ use model::{Read, ReadError};
 pub async fn set(admin: &Admin, scope: &SpamScope, sender: &str, list: Option<SpamList>) -> Result<String, AdminError> {
     let listing = list.map(|list| if list == SpamList::Allow { Listing::Allow } else { Listing::Block });
     admin.services.spam.set_list_entry(resolve(admin, scope)?, sender, listing).await.map_err(|error| match error {
-        ListError::Refused(reason) => AdminError::Refused(reason),
-        ListError::Unavailable(reason) => AdminError::Unavailable(reason),
+        ListError::Refused(reason) => AdminError::refused(reason),
+        ListError::Unavailable(reason) => AdminError::unavailable(reason),
     })
 }
 
@@ -73,9 +73,7 @@ fn resolve(admin: &Admin, scope: &SpamScope) -> Result<Scope, AdminError> {
         SpamScope::Domain(name) => {
             let domain = arguments::existing_domain(admin, name)?;
             let is_local = admin.services.directory.is_local_domain(&domain).map_err(unreadable)?;
-            is_local
-                .then_some(Scope::Domain(domain))
-                .ok_or_else(|| AdminError::NotFound(format!("{name}: {NO_DOMAIN}")))
+            is_local.then_some(Scope::Domain(domain)).ok_or_else(|| no_domain().about(name))
         }
     }
 }

@@ -11,42 +11,42 @@ use super::errors::unreadable;
 use super::{Admin, accounts};
 use mail::spam::outgoing::{HeldAccount, HeldMail};
 use mail::time::rfc3339;
-use mail_api::admin::{
-    AdminError, Caller, SpamCommand, SpamHold, SpamMessage, SpamReason, SpamReleased, SpamReply, SpamVerdict,
-};
+use mail_api::admin::{AdminError, Caller, SpamHold, SpamMessage, SpamReason, SpamReleased, SpamVerdict};
+use mail_api::execute;
 use model::{AccountId, Feature};
 
-pub(super) async fn execute(admin: &Admin, caller: &Caller, command: SpamCommand) -> Result<SpamReply, AdminError> {
-    use SpamCommand::*;
-    if command.changes() {
-        admin.needs_format(Feature::SpamFilter, "using the spam filter").await?;
-    } else {
-        // Without a quorum, the copy here is what is in force here.
-        admin.services.directory.catch_up().await;
-    }
-    let id = |name: Option<String>| name.map(|name| accounts::existing(admin, &name).map(|(id, _)| id)).transpose();
-    Ok(match command {
-        Status => SpamReply::Status(status::report(admin).await?.into()),
-        Test { message, account } => SpamReply::Verdict(test(admin, message, id(account)?).await?),
-        LearnAccount { account } => SpamReply::Learned(samples::learn_account(admin, &account).await?),
-        Learn { label, messages, account } => {
-            SpamReply::Learned(samples::learn(admin, label, messages, id(account)?).await?)
-        }
-        Unlearn { messages, account } => SpamReply::Forgotten(samples::unlearn(admin, messages, id(account)?).await?),
-        Forget { account } => SpamReply::Forgotten(samples::forget(admin, id(account)?).await?),
-        SetEntry { scope, sender, list } => SpamReply::Sender(lists::set(admin, &scope, &sender, list).await?),
-        Lists { scope, cursor } => SpamReply::Lists(lists::page(admin, caller, scope, cursor).await?),
-        Held => SpamReply::Held(admin.services.spam.held_accounts().map_err(unreadable)?.iter().map(hold).collect()),
-        Release { account, discard } => SpamReply::Released(release(admin, &account, discard).await?),
-    })
+execute! { admin: Admin, caller: Caller;
+    SpamStatus => status::report(admin.refreshed().await).await,
+    SpamTest { message, account } => test(admin.refreshed().await, message, id(admin, account)?).await,
+    SpamLearnAccount { account } => samples::learn_account(upgraded(admin).await?, &account).await,
+    SpamLearn { label, messages, account } => {
+        samples::learn(upgraded(admin).await?, label, messages, id(admin, account)?).await
+    },
+    SpamUnlearn { messages, account } => samples::unlearn(upgraded(admin).await?, messages, id(admin, account)?).await,
+    SpamForget { account } => samples::forget(upgraded(admin).await?, id(admin, account)?).await,
+    SpamSetEntry { scope, sender, list } => lists::set(upgraded(admin).await?, &scope, &sender, list).await,
+    SpamLists { scope, cursor } => lists::page(admin.refreshed().await, caller, scope, cursor).await,
+    SpamHeld => {
+        let held = admin.refreshed().await.services.spam.held_accounts();
+        Ok(held.map_err(unreadable)?.iter().map(hold).collect())
+    },
+    SpamRelease { account, discard } => release(upgraded(admin).await?, &account, discard).await,
+}
+
+async fn upgraded(admin: &Admin) -> Result<&Admin, AdminError> {
+    admin.needs_format(Feature::SpamFilter, "using the spam filter").await.map(|()| admin)
+}
+
+fn id(admin: &Admin, name: Option<String>) -> Result<Option<AccountId>, AdminError> {
+    name.map(|name| accounts::existing(admin, &name).map(|(id, _)| id)).transpose()
 }
 
 async fn test(admin: &Admin, message: SpamMessage, account: Option<AccountId>) -> Result<SpamVerdict, AdminError> {
     let node = admin.services.local_node.clone();
     let dns = cluster::runtime::blocking(move || node.resolver()).await.ok().flatten();
-    let dns = dns.ok_or_else(|| AdminError::Unavailable("no resolver; check /etc/resolv.conf or --dns".to_owned()))?;
+    let dns = dns.ok_or_else(|| AdminError::unavailable("no resolver").remedy("check /etc/resolv.conf or --dns"))?;
     let verdict = admin.services.spam.explain(message.into_bytes(), account, &*dns).await;
-    let verdict = verdict.map_err(|error| AdminError::Unavailable(format!("the spam filter failed: {error}")))?;
+    let verdict = verdict.map_err(|error| AdminError::unavailable(format!("the spam filter failed: {error}")))?;
     let reasons = verdict.reasons.iter().map(|reason| SpamReason {
         name: reason.name().into_owned(),
         points: reason.points.as_f64(),
@@ -65,6 +65,6 @@ async fn release(admin: &Admin, name: &str, discard: bool) -> Result<SpamRelease
     let (account, _) = accounts::existing(admin, name)?;
     let messages =
         admin.services.spam.release(account, if discard { HeldMail::Discard } else { HeldMail::Send }).await?;
-    let not_held = || AdminError::NotFound(format!("{name}: its mail is not held; see: mailnode spam held"));
+    let not_held = || AdminError::not_found(format!("{name}: its mail is not held")).remedy("see: mailnode spam held");
     messages.map(|messages| SpamReleased { messages }).ok_or_else(not_held)
 }

@@ -68,7 +68,7 @@ fn learned(Counts { spam, ham, known, own, unconfirmed, older, unreadable }: Cou
 
 fn failed(error: LearnError) -> AdminError {
     match error {
-        LearnError::Unavailable => AdminError::Unavailable(error.to_string()),
-        LearnError::Off | LearnError::NotAMessage => AdminError::Refused(error.to_string()),
+        LearnError::Unavailable => AdminError::unavailable(error.to_string()),
+        LearnError::Off | LearnError::NotAMessage => AdminError::refused(error.to_string()),
     }
 }

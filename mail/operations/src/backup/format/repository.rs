@@ -175,7 +175,7 @@ impl Repository {
     }
 
     fn failed(&self, action: &str, error: &io::Error) -> BackupError {
-        BackupError::Unavailable(format!("cannot {action} {}: {error}", self.url))
+        BackupError::Target(format!("cannot {action} {}: {error}", self.url))
     }
 }
 

@@ -1,10 +1,10 @@
 //! The command line's side of a transfer. Blocking. Messages are sent without waiting for replies, which come when it settles.
 
 use super::super::client::{Client, ClientError};
-use super::super::{AdminCommand, AdminError, frame};
+use super::super::{AdminError, frame};
 use super::{END, GIVEN_UP};
 use crate::limits::{CLI_CHANGE_PATIENCE, TRANSFER_PIECE_BYTES_MAX};
-use mail_api::admin::{FolderItem, Labels, MessageItem, TransferReply, TransferRequest};
+use mail_api::admin::{FolderItem, Labels, MessageItem, TransferReply, TransferRequest, command};
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::os::unix::net::UnixStream;
 use std::path::Path;
@@ -22,7 +22,7 @@ impl TransferClient {
     /// When no node runs there, or it knows no such account.
     pub fn open(data: &Path, address: &str) -> Result<TransferClient, ClientError> {
         let mut client = Client::connect(data)?;
-        client.call(AdminCommand::Transfer { address: address.to_owned() })?;
+        client.call(command::Transfer { address: address.to_owned() })?;
         let stream = client.into_stream();
         stream.set_read_timeout(Some(CLI_CHANGE_PATIENCE))?;
         stream.set_write_timeout(Some(CLI_CHANGE_PATIENCE))?;

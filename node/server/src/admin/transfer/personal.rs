@@ -64,5 +64,5 @@ fn script_error(error: ScriptError) -> AdminError {
 }
 
 fn refused(reason: impl ToString) -> AdminError {
-    AdminError::Refused(reason.to_string())
+    AdminError::refused(reason.to_string())
 }

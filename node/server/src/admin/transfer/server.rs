@@ -1,6 +1,6 @@
 //! The node's side of a transfer: one request after the other, until the client closes the connection.
 
-use super::super::{AdminError, AdminReply, frame};
+use super::super::{AdminError, frame};
 use super::{END, GIVEN_UP, personal, rows};
 use crate::admin::protocol::{Response, VERSION};
 use crate::limits::{TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
@@ -9,7 +9,7 @@ use mail::directory::Directory;
 use mail::jmap::Outbox;
 use mail::mailbox::{Filling, Mailboxes};
 use mail::scripts::AccountScripts;
-use mail_api::admin::{Adopt, FolderUse, Labels, TransferReply, TransferRequest};
+use mail_api::admin::{Adopt, Command, FolderUse, Labels, TransferReply, TransferRequest, command};
 use mail_operations::admin::unreadable;
 use model::mailbox::kept_uids::Adoption;
 use model::mailbox::{MailboxCommand, StoreMode};
@@ -33,13 +33,13 @@ pub struct Transfers {
 }
 
 impl Transfers {
-    /// Serves a connection for one mailbox, from the reply to [`crate::admin::AdminCommand::Transfer`] on.
+    /// Serves a connection for one mailbox, from the reply to [`command::Transfer`] on.
     ///
     /// # Errors
     /// When the connection ends early or carries something else than requests.
     pub async fn serve(&self, address: &str, mut stream: UnixStream, stop: &CancellationToken) -> io::Result<()> {
         let opened = self.open(address).await;
-        let result = opened.as_ref().map(|_| AdminReply::Done).map_err(Clone::clone);
+        let result = opened.as_ref().map_err(Clone::clone).and_then(|_| command::Transfer::encode(&()));
         stream.write_all(&frame::encode(&Response { version: VERSION, result })?).await?;
         let Ok(owner) = opened else { return Ok(()) };
         tracing::info!(account = owner.address, "mailbox import or export started by an operator");
@@ -55,7 +55,7 @@ impl Transfers {
 
     async fn open(&self, name: &str) -> Result<Account, AdminError> {
         let known = self.directory.account(name).map_err(unreadable)?;
-        let missing = || AdminError::Refused(format!("{name}: no such account, see: mailnode account list"));
+        let missing = || AdminError::refused(format!("{name}: no such account")).see("mailnode account list");
         let (id, row) = known.ok_or_else(missing)?;
         let owner = Account { id, shard: row.shard, address: row.address };
         // Its shard knows it only since its first mail or login.
@@ -234,7 +234,7 @@ impl Session {
             Ok(body) => body,
             Err(StoreError::Unavailable) => {
                 let reason = "the message is damaged, or no reachable node has it; see: mailnode verify";
-                return self.reply(Err(AdminError::Unavailable(reason.to_owned()))).await;
+                return self.reply(Err(AdminError::unavailable(reason))).await;
             }
             Err(error) => return self.reply(Err(in_words(error))).await,
         };
@@ -257,12 +257,12 @@ fn names(labels: Labels) -> FlagNames {
 /// What prevents a transfer, for the operator.
 pub(super) fn in_words(error: StoreError) -> AdminError {
     match error {
-        StoreError::Unavailable | StoreError::NoQuorum => AdminError::Unavailable(
+        StoreError::Unavailable | StoreError::NoQuorum => AdminError::unavailable(
             "the mailbox is temporarily unavailable; see: mailnode status. Run the command again later to resume"
                 .to_owned(),
         ),
-        StoreError::DiskFull => AdminError::Unavailable("a node's disk is nearly full".to_owned()),
-        StoreError::Internal => AdminError::Unavailable("internal error; see the node's log".to_owned()),
-        error => AdminError::Refused(error.to_string()),
+        StoreError::DiskFull => AdminError::unavailable("a node's disk is nearly full"),
+        StoreError::Internal => AdminError::unavailable("internal error").remedy("see the node's log"),
+        error => AdminError::refused(error.to_string()),
     }
 }

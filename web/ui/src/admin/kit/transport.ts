@@ -11,11 +11,13 @@ const TIMEOUT_MS = { read: 30_000, change: 120_000 };
 const COMMAND_HINT = /[,;] see: mailnode .*$/;
 
 export class ApiError extends Error {
-  /** `status` is 0 without a response. `kind` is the last part of the problem's type. */
+  /** `status` is 0 without a response. `kind` is the last part of the problem's type, `code` its cause. */
   constructor(
     readonly status: number,
     readonly kind: string,
     message: string,
+    readonly code = kind,
+    readonly remedy = "",
   ) {
     super(message);
   }
@@ -95,6 +97,8 @@ async function once(url: string, init: RequestInit, timeoutMs: number): Promise<
       status,
       problem?.type?.split(":").at(-1) ?? "",
       problem?.detail?.replace(COMMAND_HINT, "") ?? t("status", { status }),
+      problem?.code,
+      problem?.remedy ?? "",
     );
   } catch {
     init.signal?.throwIfAborted();

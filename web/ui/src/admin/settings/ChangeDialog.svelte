@@ -1,9 +1,11 @@
 <!-- Stores values. If the node wants a confirmation, it shows why, and asks for one for exactly these values. -->
 <script lang="ts">
   import type { Snippet } from "svelte";
-  import { api, Checkbox, FormDialog, Notice, showToast, type Schema } from "../kit";
+  import { api, type ApiError, Checkbox, FormDialog, Notice, showToast, type Schema } from "../kit";
   import { overrideText } from "./display";
   import { t } from "./text";
+
+  const CONFIRMABLE = ["shortens-retention", "unsets-all-settings", "moves-relay-login"];
 
   interface Props {
     title: string;
@@ -24,9 +26,9 @@
       showToast(t("saved"));
       close();
     } catch (error) {
-      const { message } = error as Error;
-      if (!message.endsWith("--yes")) throw error;
-      const reason = message.includes("undelete-retention") ? t("erases") : message.split(";")[0];
+      const { code, message, remedy } = error as ApiError;
+      if (!CONFIRMABLE.includes(code)) throw error;
+      const reason = code === "shortens-retention" ? t("erases") : message.replace(`; ${remedy}`, "");
       refusal = { values: JSON.stringify(body.values), reason, confirmed: false };
     }
   }

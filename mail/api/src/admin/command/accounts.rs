@@ -1,0 +1,145 @@
+//! Accounts, their groups and quotas, and their import and export.
+
+use super::prelude::*;
+
+commands! { Accounts:
+    /// Without a password, the node generates one and replies it.
+    "account-add" AccountAdd { address: String, password: Option<String>, admin: bool } -> "password?" Option<String> {
+        text: format!("account add {address}{}", flag("admin", *admin)),
+        rights: allow(if *admin { &[] } else { &[DomainAdmin] }, [address]),
+        effect: Changes(Directory, Atomic), risk: dangerous_if(*admin), redact: nothing,
+    }
+
+    /// Removes an account with the aliases that lead to it alone, then its mail in the background.
+    "account-remove" AccountRemove { address: String } -> "removed" RemovedAccount {
+        text: format!("account remove {address}"),
+        rights: on_others(&[DomainAdmin], [address]), effect: Changes(Directory, Steps), risk: Dangerous,
+        redact: |removed, viewer| {
+            removed.aliases.retain(|alias| !is_hidden(alias, viewer));
+            notes(&mut removed.still_there, viewer);
+        },
+    }
+
+    /// How many messages of a removed account are still on disk; `None` when nothing of it is.
+    "account-left" AccountLeft { account: u64, shard: u32 } -> "left" Option<u64> {
+        text: "account remove --wait",
+        rights: readers(), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
+    /// Says whether an account may log in.
+    "account-enable" AccountEnable { address: String, enabled: bool } -> "changed?" Option<AddressChange> {
+        text: format!("account {} {address}", if *enabled { "enable" } else { "disable" }),
+        rights: if *enabled { on_users(&[DomainAdmin], [address]) } else { on_others(&[DomainAdmin], [address]) },
+        effect: Changes(Directory, Atomic), risk: Harmless, redact: any_foreign_notes,
+    }
+
+    /// Says whether an account belongs to no person: others see its mailboxes as shared ones.
+    "account-share" AccountShare { address: String, shared: bool } -> "done" () {
+        text: format!("account share {address}{}", flag("off", !shared)),
+        rights: on_users(&[DomainAdmin], [address]),
+        effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
+    }
+
+    "account-show" AccountShow { address: String } -> "account" AccountDetails {
+        text: format!("account show {address}"),
+        rights: allow(ALL, [address]), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
+    "account-list" AccountList(page: Page) -> "accounts" Vec<AccountItem> {
+        text: "account list",
+        rights: allow(&[HelpDesk, ReadOnly], []), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
+    /// Changes the addresses and domains that an account may send as besides its own: all or nothing.
+    "account-send-as" AccountSendAs { address: String, senders: Vec<String>, add: bool } -> "done" () {
+        text: format!("account send-as {} {address}{}", add_or_remove(*add), words(senders)),
+        rights: on_users(&[DomainAdmin], senders.iter().chain([address])),
+        effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
+    }
+
+    /// Shows or sets whether mail with a `From` address that the account may not use is rejected or only logged.
+    /// Replies `enforce` or `log`.
+    "from-check" FromCheck { enforce: Option<bool> } -> "from-check" String {
+        text: format!("account from-check{}", enforce.map_or("", |enforce| if enforce { " enforce" } else { " log" })),
+        rights: if enforce.is_some() { admins() } else { readers() },
+        effect: if enforce.is_some() { Changes(Directory, Atomic) } else { Reads }, risk: Harmless, redact: nothing,
+    }
+
+    /// What would become of at most `IMPORT_BATCH_ACCOUNTS_MAX` accounts of another server, in their order.
+    "account-check" AccountCheck { accounts: Vec<ImportItem> } -> "imported" Vec<ImportOutcome> {
+        text: format!("account import --dry-run (batch of {})", accounts.len()),
+        rights: to_import(accounts), effect: Plans, risk: Harmless, redact: nothing,
+    }
+
+    /// Creates those of these accounts that can be created.
+    "account-import" AccountImport { accounts: Vec<ImportItem> } -> "imported" Vec<ImportOutcome> {
+        text: format!("account import (batch of {})", accounts.len()),
+        rights: to_import(accounts),
+        effect: Changes(Directory, Batch), risk: dangerous_if(has_admin(accounts)), redact: nothing,
+    }
+
+    /// Accounts with their hashes, by id. `after` is 0, or `next` of the previous page.
+    "account-export" AccountExport { after: u64 } -> "exported" ExportPage {
+        text: "account export",
+        rights: admins(), effect: Exports, risk: Dangerous, redact: nothing,
+    }
+
+    /// Copies mail into or out of a mailbox: the connection then carries [`TransferRequest`]s.
+    "transfer" Transfer { address: String } -> "done" () {
+        text: format!("import or export {address}"),
+        rights: allow(&[], [address]), effect: Changes(Node, Atomic), risk: Opens(address), redact: nothing,
+    }
+
+    /// Adds accounts to a group, or removes them from it. To remove none removes all.
+    "group" Group { name: String, members: Vec<String>, add: bool } -> "done" () {
+        text: format!("group {} {name}{}", add_or_remove(*add), words(members)),
+        rights: admins(), effect: Changes(Directory, Steps), risk: Harmless, redact: nothing,
+    }
+
+    "group-list" GroupList -> "groups" Vec<GroupItem> {
+        text: "group list",
+        rights: readers(), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
+    /// `of` is an account, a domain, or `default`.
+    "quota/{of}/show" QuotaShow { of: String } -> "quotas" [QuotaItem; 1] {
+        text: format!("quota show {of}"),
+        rights: allow(ALL, [of]), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
+    /// `None` is no limit.
+    "quota/{of}/set" QuotaSet { of: String, bytes: Option<u64>, messages: Option<u64> } -> "done" () {
+        text: match (bytes, messages) {
+            (None, None) => format!("quota set {of} --unlimited"),
+            (None, _) => format!("quota set {of}{}", option("messages", *messages)),
+            (Some(bytes), _) => format!("quota set {of} {bytes}{}", option("messages", *messages)),
+        },
+        rights: to_quota([of]), effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
+    }
+
+    /// The domain's quota, or else the default, counts again.
+    "quota/{of}/remove" QuotaRemove { of: String } -> "done" () {
+        text: format!("quota remove {of}"),
+        rights: to_quota([of]), effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
+    }
+
+    /// The quotas that are set.
+    "quota-list" QuotaList -> "quotas" Vec<QuotaItem> {
+        text: "quota list",
+        rights: readers(), effect: Reads, risk: Harmless, redact: nothing,
+    }
+}
+
+fn has_admin(accounts: &[ImportItem]) -> bool {
+    accounts.iter().any(|item| item.admin)
+}
+
+fn to_import(accounts: &[ImportItem]) -> Rights<'_> {
+    let names = accounts.iter().flat_map(|item| item.aliases.iter().chain(&item.send_as).chain([&item.address]));
+    // What is no address is reported with its line.
+    allow(if has_admin(accounts) { &[] } else { &[DomainAdmin] }, names.filter(|name| name.contains('@')))
+}
+
+fn to_quota([of]: [&String; 1]) -> Rights<'_> {
+    if of.contains('@') { on_users(&[DomainAdmin], [of]) } else { allow(&[], [of]) }
+}

@@ -1,0 +1,79 @@
+//! Domains, their DNS records, DKIM keys and certificates.
+
+use super::prelude::*;
+
+commands! { Domains:
+    "domain-add" DomainAdd { name: String } -> "done" () {
+        text: format!("domain add {name}"),
+        rights: allow(&[], [name]), effect: Changes(Directory, Steps), risk: Harmless, redact: nothing,
+    }
+
+    /// Only one without accounts and aliases.
+    "domain-remove" DomainRemove { name: String } -> "done" () {
+        text: format!("domain remove {name}"),
+        rights: allow(&[], [name]), effect: Changes(Directory, Atomic), risk: Dangerous, redact: nothing,
+    }
+
+    "domain-list" DomainList(page: Page) -> "domains" Vec<DomainItem> {
+        text: "domain list",
+        rights: allow(&[HelpDesk, ReadOnly], []), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
+    /// Where mail to unknown addresses goes. Without a target it is refused.
+    "catch-all" CatchAll { domain: String, target: Option<String> } -> "changed" AddressChange {
+        text: format!("catch-all {domain} {}", target.as_deref().unwrap_or("--off")),
+        rights: allow(&[DomainAdmin], [domain]),
+        effect: Changes(Directory, Atomic), risk: Harmless, redact: foreign_notes,
+    }
+
+    /// Gives a domain all addresses of `target`, or makes it independent again. It is added if it is not local yet.
+    "address/domain-alias" DomainAlias { domain: String, target: Option<String> } -> "changed" AddressChange {
+        text: format!("domain alias {domain} {}", target.as_deref().unwrap_or("--off")),
+        rights: admins(), effect: Changes(Directory, Steps), risk: Harmless, redact: foreign_notes,
+    }
+
+    /// The records that a domain needs; with `check`, compared with what the DNS has.
+    "dns-records" DnsRecords { domain: String, #[serde(default)] check: bool } -> "dns-records" Vec<DnsRecordItem> {
+        text: format!("dns {domain}{}", flag("check", *check)),
+        rights: allow(ALL, [domain]), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
+    /// Creates the keys if there are none.
+    "dkim/{domain}/list" DkimList { domain: String } -> "dkim-keys" Vec<DkimKeyItem> {
+        text: format!("domain dkim list {domain}"),
+        rights: allow(ALL, [domain]), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
+    /// Creates keys that sign after `overlap_seconds`. Until then their records are published.
+    "dkim/{domain}/rotate" DkimRotate { domain: String, overlap_seconds: u64 } -> "dkim-keys" Vec<DkimKeyItem> {
+        text: format!("domain dkim rotate {domain} --after {}m", overlap_seconds / 60),
+        rights: allow(&[DomainAdmin], [domain]), effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
+    }
+
+    /// Turns ACME on, which accepts the CA's terms of service. Options that are left out keep their stored values, or
+    /// with `reset` get their defaults.
+    "certificate/on" CertificateOn { options: Box<AcmeOptions>, reset: bool } -> "certificate/acme" AcmeStatus {
+        text: "certificate on",
+        rights: admins(), effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
+    }
+
+    /// Stops ordering and renewing. Options, keys and certificates are kept.
+    "certificate/off" CertificateOff -> "certificate/acme" Option<AcmeStatus> {
+        text: "certificate off",
+        rights: admins(), effect: Changes(Directory, Atomic), risk: Dangerous, redact: nothing,
+    }
+
+    /// Names, those of hosts first. `from` is 0, or `next` of the previous page.
+    "certificate/list" CertificateList { from: usize } -> "certificate/list" admin::CertificateList {
+        text: "certificate list",
+        rights: readers(), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
+    /// Ends the back-off of certificates that are missing or due, and orders `names` or `all` even if they are not.
+    /// Replies the names that the leader tries next.
+    "certificate/renew" CertificateRenew { names: Vec<String>, all: bool, new_key: bool }
+    -> "certificate/renewing" Vec<String> {
+        text: format!("certificate renew{}{}{}", words(names), flag("all", *all), flag("new-key", *new_key)),
+        rights: admins(), effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
+    }
+}

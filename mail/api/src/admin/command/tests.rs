@@ -1,0 +1,90 @@
+//! `released.txt` has the commands of 0.12.3 in their serialised form, with the properties that they had there.
+
+use super::*;
+use crate::admin::{AddressChange, Note, Retained, Risk, TraceItem};
+use serde_json::{Value, json};
+
+/// Whether `whole` is `part` with further fields, which a sample leaves to their defaults.
+fn has(whole: &Value, part: &Value) -> bool {
+    match (whole, part) {
+        (Value::Object(whole), Value::Object(part)) => {
+            part.iter().all(|(name, part)| whole.get(name).is_some_and(|whole| has(whole, part)))
+        }
+        (Value::Array(whole), Value::Array(part)) => {
+            whole.len() == part.len() && whole.iter().zip(part).all(|(whole, part)| has(whole, part))
+        }
+        _ => whole == part,
+    }
+}
+
+fn properties(Descriptor { rights, effect, risk, .. }: Descriptor) -> String {
+    let list = |items: Vec<String>, mark| if items.is_empty() { "-".to_owned() } else { items.join(mark) };
+    let roles = list(rights.roles.iter().map(|role| format!("{role:?}")).collect(), "+");
+    let subjects = list(rights.subjects.into_iter().cloned().collect(), ",");
+    let flags = [
+        (" changes", effect.changes()),
+        (" directory", effect.needs_current_directory()),
+        (" audited", effect.is_audited()),
+        (" shard", effect.changes_shard()),
+        (" dangerous", risk != Risk::Harmless),
+        (" opens", matches!(risk, Risk::Opens(_))),
+    ];
+    let flags: String = flags.into_iter().filter_map(|(name, is_set)| is_set.then_some(name)).collect();
+    format!("{roles} {subjects} {:?} {:?}{flags}", rights.reach, effect.shape())
+}
+
+#[test]
+fn released_commands_keep_their_form_and_their_properties() {
+    for (sent, expected) in include_str!("released.txt").lines().map(|line| line.split_once(" => ").unwrap()) {
+        let command: AdminCommand = serde_json::from_str(sent).unwrap_or_else(|error| panic!("{sent}: {error}"));
+        assert!(has(&json!(command), &serde_json::from_str(sent).unwrap()), "{sent}: {}", json!(command));
+        assert_eq!(properties(command.describe()), expected, "{sent}");
+    }
+    assert!(serde_json::from_str::<AdminCommand>(r#"{"auth":"later"}"#).is_err());
+}
+
+#[test]
+fn replies_keep_their_released_form() {
+    fn check<C: Command<Reply: PartialEq + fmt::Debug>>(reply: C::Reply, sent: Value) {
+        assert_eq!(json!(C::encode(&reply).unwrap()), sent);
+        assert_eq!(C::decode(serde_json::from_value(sent).unwrap()), Some(reply));
+    }
+    check::<DomainAdd>((), json!("done"));
+    check::<AccountAdd>(None, json!("done"));
+    check::<AccountAdd>(Some("new".into()), json!({ "password": "new" }));
+    check::<AccountLeft>(None, json!({ "left": null }));
+    check::<CertificateOff>(None, json!({ "certificate": { "acme": null } }));
+    let change = AddressChange { warnings: vec![Note::new("look", &[])], ..AddressChange::default() };
+    check::<CatchAll>(change, json!({ "changed": { "replaced": [], "updated": [], "warnings": ["look"] } }));
+    assert_eq!(DomainAdd::decode(AdminReply::Replayed), None);
+    assert_eq!(NodeList::decode(ShardList::encode(&Vec::new()).unwrap()), None);
+}
+
+#[test]
+fn a_note_is_hidden_by_its_subjects_and_not_by_its_words() {
+    struct Tenant;
+    impl Viewer for Tenant {
+        fn owns(&self, name: &str) -> bool {
+            name.ends_with("own.example")
+        }
+
+        fn is_others(&self, name: &str) -> bool {
+            !self.owns(name)
+        }
+
+        fn confine_trace(&self, _: &str, _: &mut Vec<TraceItem>) {}
+    }
+    let own = Note::new("reworded", &["a@own.example"]);
+    let notes = vec![own.clone(), Note::new("reworded", &["a@own.example", "b@other.example"])];
+    let mut change = AddressChange { replaced: Vec::new(), updated: notes.clone(), warnings: notes };
+    AliasRemove { address: "a@own.example".into() }.redact(&mut change, &Tenant);
+    assert_eq!([change.updated, change.warnings], [[own.clone()], [own]]);
+}
+
+#[test]
+fn a_retention_gives_up_history_unless_it_is_a_dry_run() {
+    let prune = |dry_run| BackupPrune { keep_seconds: Some(360), dry_run };
+    assert_eq!(prune(false).describe().risk, Risk::KeepsOnly(Retained::Backups, 360));
+    assert_eq!(prune(true).describe().risk, Risk::Harmless);
+    assert_eq!(UndeleteRetention { seconds: Some(0) }.describe().risk, Risk::KeepsOnly(Retained::DeletedMail, 0));
+}

@@ -1,0 +1,229 @@
+//! `account …`
+
+use super::address::AccountAddressCommand;
+use super::arguments::{Consent, Listing, PasswordSource};
+use super::exit::{Exit, Failure};
+use super::password_link::PasswordLinkArguments;
+use super::roles::RoleArguments;
+use super::run::{done, given, weakness};
+use super::send_as::{FromCheckMode, SendAsCommand};
+use super::time::parse_validity;
+use super::{address, consent, listing, waiting};
+use clap::Subcommand;
+use mail::auth::passwords::strength::Weak;
+use mail_api::admin::{Command, command};
+use node_server::accounts_file::FileFormat;
+use node_server::admin::{Client, some_of};
+use std::path::PathBuf;
+
+const IMPORT_HELP: &str = "\
+CSV needs a header line, and may use commas, semicolons or tabs.
+Columns, in any order: address, name, password or hash, aliases, admin, disabled, send_as.
+JSON Lines and JSON arrays use the same field names. Other columns are reported and skipped.
+Hashes use Dovecot's notation, such as {SSHA512}... or {BLF-CRYPT}...
+Aliases and send-as entries are separated by spaces, commas or semicolons, or are JSON arrays.
+
+The whole file is validated first. Invalid lines are reported and skipped.
+Existing accounts are not changed, so running the command again resumes an interrupted import.
+
+Examples:
+  mailnode account import accounts.csv --dry-run
+  mailnode account import accounts.jsonl";
+
+/// `account …`
+#[derive(Debug, Subcommand)]
+pub enum AccountCommand {
+    /// Create an account
+    #[command(
+        after_help = "Examples:\n  mailnode account add ann@example.org\n  echo 'correct horse battery' | mailnode account add ann@example.org --password-stdin"
+    )]
+    Add {
+        /// Account address
+        address: String,
+        /// How its password is given
+        #[command(flatten)]
+        password: PasswordSource,
+        /// Make the account an administrator, with all rights in the admin console
+        #[arg(long)]
+        admin: bool,
+    },
+    /// Change an account's password
+    #[command(
+        after_help = "Closes sessions and connections that used the old password.\nApp passwords and passkeys stay valid; see:\n  mailnode app-password remove --help\n  mailnode passkey remove --help"
+    )]
+    Password {
+        /// Account address
+        address: String,
+        /// How the new one is given
+        #[command(flatten)]
+        password: PasswordSource,
+    },
+    /// Set what an account may do in the admin console
+    Role(RoleArguments),
+    /// Print a link that lets the user choose a new password, once
+    PasswordLink(PasswordLinkArguments),
+    /// Print a temporary password for IMAP access to an account on this node, for migration
+    #[command(
+        after_help = "The account's own password is unchanged.\nThe temporary one cannot send mail and expires when the node restarts.\nExample:\n  mailnode account access ann@example.org --valid 2d"
+    )]
+    Access {
+        /// Account address
+        address: String,
+        /// Password lifetime, such as 30m, 1h or 2d
+        #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_validity)]
+        valid: u64,
+    },
+    /// List accounts
+    List(Listing),
+    /// Show one account
+    Show {
+        /// Account address
+        address: String,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Names, forwarding and the vacation reply
+    #[command(flatten)]
+    Address(AccountAddressCommand),
+    /// Manage additional sender addresses of an account
+    #[command(subcommand)]
+    SendAs(SendAsCommand),
+    /// Show or set how SMTP submission treats a From address that the account may not use
+    #[command(
+        after_help = "The mode applies to the whole cluster. Envelope senders and JMAP are always checked.\nExample:\n  mailnode account from-check enforce"
+    )]
+    FromCheck {
+        /// New mode; without it, the current mode is printed
+        mode: Option<FromCheckMode>,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Disable logins and close the account's sessions; it still receives mail
+    Disable {
+        /// Account address
+        address: String,
+    },
+    /// Enable logins for a disabled account
+    Enable {
+        /// Account address
+        address: String,
+    },
+    /// Mark an account as shared, so that users with access see its mailboxes under Shared/
+    #[command(
+        after_help = "Grant access with the IMAP command SETACL.\nExample:\n  mailnode account share info@example.org"
+    )]
+    Share {
+        /// Account address
+        address: String,
+        /// Show its mailboxes under Other Users/ again
+        #[arg(long)]
+        off: bool,
+    },
+    /// Remove an account, all its mail, and aliases that have no other target
+    #[command(after_help = "The mail can be restored or erased for good with: mailnode undelete")]
+    Remove {
+        /// Account address
+        address: String,
+        /// Confirmation
+        #[command(flatten)]
+        consent: Consent,
+        /// Wait until the mail has been deleted from disk
+        #[arg(long)]
+        wait: bool,
+    },
+    /// Create accounts from CSV, JSON or Dovecot's passwd-file
+    #[command(after_help = IMPORT_HELP)]
+    Import {
+        /// File to read, or - for standard input
+        file: PathBuf,
+        /// File format [default: detected from the content]
+        #[arg(long)]
+        format: Option<FileFormat>,
+        /// Validate the file without creating accounts
+        #[arg(long)]
+        dry_run: bool,
+        /// How the report is shown
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Export accounts and password hashes in the format of `account import`
+    #[command(after_help = "Example:\n  mailnode account export accounts.csv")]
+    Export {
+        /// File to write, readable only by its owner [default: standard output]
+        file: Option<PathBuf>,
+        /// File format [default: detected from the file name]
+        #[arg(long)]
+        format: Option<FileFormat>,
+        /// Overwrite the file if it exists
+        #[arg(long)]
+        force: bool,
+    },
+}
+
+pub fn run(client: &mut Client, command: AccountCommand) -> Result<Exit, Failure> {
+    match command {
+        AccountCommand::Add { address, password, admin } => {
+            let password = given(&address, &password)?;
+            let weakness = weakness(&address, password.as_deref());
+            with_password(client, command::AccountAdd { address, password, admin }, weakness)
+        }
+        AccountCommand::Password { address, password } => {
+            let password = given(&address, &password)?;
+            let weakness = weakness(&address, password.as_deref());
+            with_password(client, command::AccountPassword { address, password }, weakness)
+        }
+        AccountCommand::Role(arguments) => super::roles::set(client, arguments),
+        AccountCommand::PasswordLink(arguments) => super::password_link::run(client, arguments),
+        AccountCommand::Access { address, valid } => {
+            let password = client.call(command::AccountAccess { address, valid_seconds: valid })?;
+            // Alone on its line, for scripts.
+            listing::print(&format!("{password}\n"))
+        }
+        // They are carried out before this is called.
+        AccountCommand::Import { .. } | AccountCommand::Export { .. } => Ok(Exit::Done),
+        AccountCommand::Disable { address } => done(client, command::AccountEnable { address, enabled: false }),
+        AccountCommand::Enable { address } => {
+            address::change(client, command::AccountEnable { address, enabled: true })
+        }
+        AccountCommand::Share { address, off } => done(client, command::AccountShare { address, shared: !off }),
+        AccountCommand::Remove { address, consent, wait } => {
+            consent::ask(consent, &format!("{address} and all its mail will be removed."))?;
+            remove_account(client, address, wait)
+        }
+        AccountCommand::Show { address, listing } => super::send_as::show_account(client, address, listing),
+        AccountCommand::Address(command) => address::account(client, command),
+        AccountCommand::SendAs(command) => super::send_as::run(client, command),
+        AccountCommand::FromCheck { mode, listing } => super::send_as::from_check(client, mode, listing),
+        AccountCommand::List(how) => {
+            let items = client.list(command::AccountList, |item| item.address.clone())?;
+            listing::accounts(&items, how)
+        }
+    }
+}
+
+fn remove_account(client: &mut Client, address: String, wait: bool) -> Result<Exit, Failure> {
+    let removed = client.call(command::AccountRemove { address })?;
+    if !removed.aliases.is_empty() {
+        listing::print(&format!("also removed aliases: {}\n", some_of(&removed.aliases)))?;
+    }
+    if !removed.still_there.is_empty() {
+        listing::print(&format!("still referenced by: {}\n", address::some_notes(&removed.still_there)))?;
+    }
+    if wait { waiting::for_mail(client, &removed) } else { Ok(Exit::Done) }
+}
+
+fn with_password(
+    client: &mut Client,
+    command: impl Command<Reply = Option<String>>,
+    weakness: Option<Weak>,
+) -> Result<Exit, Failure> {
+    if let Some(password) = client.call(command)? {
+        println!("password: {password}");
+    }
+    if let Some(weak) = weakness {
+        eprintln!("mailnode: warning: weak password accepted ({weak})");
+    }
+    Ok(Exit::Done)
+}

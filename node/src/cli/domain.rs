@@ -1,0 +1,57 @@
+//! `domain …`
+
+use super::arguments::Listing;
+use super::exit::{Exit, Failure};
+use super::identity::DkimCommand;
+use super::run::done;
+use super::{address, identity, listing};
+use clap::Subcommand;
+use mail_api::admin::command;
+use node_server::admin::Client;
+
+/// `domain …`
+#[derive(Debug, Subcommand)]
+pub enum DomainCommand {
+    /// Add a domain
+    Add {
+        /// Domain name, such as example.org
+        name: String,
+    },
+    /// Give a domain all addresses of another one, and add it if it is new
+    #[command(after_help = "Example:\n  mailnode domain alias example.net example.org\n  mailnode dns example.net")]
+    Alias {
+        /// The domain that becomes an alias
+        domain: String,
+        /// The local domain that has the accounts
+        #[arg(required_unless_present = "off")]
+        target: Option<String>,
+        /// Make it an independent domain again
+        #[arg(long, conflicts_with = "target")]
+        off: bool,
+    },
+    /// List local domains
+    List(Listing),
+    /// Manage DKIM signing keys
+    #[command(subcommand)]
+    Dkim(DkimCommand),
+    /// Remove a domain that has no accounts or aliases
+    Remove {
+        /// Domain name
+        name: String,
+    },
+}
+
+pub fn run(client: &mut Client, command: DomainCommand) -> Result<Exit, Failure> {
+    match command {
+        DomainCommand::Add { name } => done(client, command::DomainAdd { name }),
+        DomainCommand::Remove { name } => done(client, command::DomainRemove { name }),
+        DomainCommand::Alias { domain, target, off: _ } => {
+            address::change(client, command::DomainAlias { domain, target })
+        }
+        DomainCommand::Dkim(command) => identity::dkim(client, command),
+        DomainCommand::List(how) => {
+            let items = client.list(command::DomainList, |item| item.name.clone())?;
+            listing::domains(&items, how)
+        }
+    }
+}
