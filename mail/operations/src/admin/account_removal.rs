@@ -8,7 +8,7 @@ use mail::jobs::remove_mailboxes;
 use mail::limits::admin::LEFT_COUNTED_MAX;
 use mail::replication::format::active_format;
 use mail::replication::rules::retains;
-use mail_api::admin::{AdminError, Note, RemovedAccount};
+use mail_api::admin::{AdminError, ErrorCode, Note, RemovedAccount};
 use mail_api::execute;
 use model::directory::links::Standing;
 use model::directory::rename::Referrer;
@@ -27,10 +27,11 @@ execute! { admin: Admin;
 async fn remove(admin: &Admin, name: &str) -> Result<RemovedAccount, AdminError> {
     let address = address(admin, name)?;
     let found = admin.services.directory.account(&address).map_err(unreadable)?;
-    let Some((account, found)) = found else { return Err(AdminError::not_found(format!("{name}: no such account"))) };
+    let missing = || AdminError::not_found("no such account").code(ErrorCode::NoAccount).about(name);
+    let (account, found) = found.ok_or_else(missing)?;
     // `ann@` and `"ann"@` can be two accounts: a repeated removal of the first must not remove the second.
     if found.address.starts_with('"') && !name.trim_start().starts_with('"') {
-        return Err(AdminError::not_found(format!("{name}: no such account; did you mean '{}'?", found.address)));
+        return Err(missing().remedy(format!("did you mean '{}'?", found.address)));
     }
     let (address, shard) = (found.address, found.shard);
     let account_address = address.clone();

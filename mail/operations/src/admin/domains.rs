@@ -36,7 +36,7 @@ pub(super) async fn remove(admin: &Admin, name: &str) -> Result<(), AdminError> 
     let sources = admin.services.sources.all().map_err(unreadable)?;
     if let Some(source) = sources.iter().find(|source| source.domains.contains(&removed)) {
         let remedy = "remove that source, or change its domains";
-        return Err(AdminError::refused(format!("{name}: still has the login source {}; {remedy}", source.name)));
+        return Err(AdminError::refused(format!("{name}: still has the login source {}", source.name)).remedy(remedy));
     }
     let reply = admin.try_to_change_directory(DirectoryCommand::RemoveDomain { name: removed.clone() }).await?;
     let in_use = AdminError::refused("still has accounts or aliases, or another domain is an alias of it");

@@ -25,7 +25,7 @@ async fn directory(admin: &Admin, directory: PathBuf) -> Result<mail_api::admin:
         Err(error @ SalvageError::Unavailable(_)) => Err(AdminError::unavailable(error.to_string())),
         Err(SalvageError::Io(error) | SalvageError::Open(storage::OpenError::Io(error))) if is_read_only(&error) => {
             let remedy = "move it into the node's own data directory, and give it the same owner";
-            Err(AdminError::refused(format!("{shown}: {error}; {remedy}")))
+            Err(AdminError::refused(format!("{shown}: {error}")).remedy(remedy))
         }
         Err(error) => Err(AdminError::refused(format!("{shown}: {error}"))),
     }

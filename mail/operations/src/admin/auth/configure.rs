@@ -84,9 +84,9 @@ pub async fn set(admin: &Admin, mut change: SourceChange) -> Result<SourceStored
         && before.link_by_uid != after.link_by_uid
     {
         let advice = "remove the source, and add it under a new name with --adopt";
-        return Err(AdminError::refused(format!(
-            "link-by-uid cannot change, since no account would match its user; {advice}"
-        )));
+        return Err(
+            AdminError::refused("link-by-uid cannot change, since no account would match its user").remedy(advice)
+        );
     }
     unmask(&mut change.source.options, Some(old.options))?;
     store(admin, snapshot, change).await
