@@ -6,7 +6,7 @@ use mail::directory::{
     AddressError, Directory, local_domain, normalise_address, normalise_domain, normalise_new_address,
     normalise_target, unquoted,
 };
-use mail_api::admin::AdminError;
+use mail_api::admin::{AdminError, GROUP_PREFIX};
 use model::AccountId;
 use model::directory::row::AccountRow;
 use model::directory::{groups, view};
@@ -35,7 +35,7 @@ pub(super) fn target_address(admin: &Admin, text: &str) -> Result<String, AdminE
 
 /// A member of an alias: an address or `group:NAME`.
 pub(super) fn member(directory: &Directory, text: &str) -> Result<String, AdminError> {
-    match text.strip_prefix(groups::TARGET_PREFIX) {
+    match text.strip_prefix(GROUP_PREFIX) {
         Some(name) => Ok(format!("{}{}", groups::TARGET_PREFIX, group(name)?)),
         None => normalised_target(directory, text),
     }
