@@ -2,7 +2,7 @@
 
 use super::aliases::removed_with_account;
 use super::arguments::address;
-use super::errors::{about, unreadable};
+use super::errors::{about, blocking, unreadable};
 use super::{Admin, references};
 use mail::jobs::remove_mailboxes;
 use mail::limits::admin::LEFT_COUNTED_MAX;
@@ -76,11 +76,9 @@ async fn left(admin: &Admin, account: u64, shard: u32) -> Result<Option<u64>, Ad
     if !admin.services.cluster.shards().any(|known| known == GroupId(shard)) {
         return Err(AdminError::not_found(format!("{shard}: no such shard")).see("mailnode shard list"));
     }
-    let unavailable = |error: String| AdminError::unavailable(error);
-    let rows = admin.services.cluster.read(GroupId(shard)).await.map_err(|error| unavailable(error.to_string()))?;
-    let counted = cluster::runtime::blocking(move || count(&rows, AccountId(account))).await;
-    let counted = counted.map_err(|error| unavailable(error.to_string()))?.map_err(unreadable)?;
-    Ok(counted)
+    let rows = admin.services.cluster.read(GroupId(shard)).await;
+    let rows = rows.map_err(|error| AdminError::unavailable(error.to_string()))?;
+    blocking(move || count(&rows, AccountId(account))).await
 }
 
 fn count(rows: &dyn Read, account: AccountId) -> Result<Option<u64>, ReadError> {

@@ -37,7 +37,6 @@ async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AddressCh
     let (targets, address) = (admin.read_directory(parse).await??, new_address(admin, alias)?);
     check_deliverable(admin, &address, targets.clone()).await?;
     let replaced = members(admin, &address)?.filter(|old| *old != targets).unwrap_or_default();
-
     let wording = [
         (Refusal::NotFound, not_local()),
         (Refusal::Exists, AdminError::exists("already exists as an account")),

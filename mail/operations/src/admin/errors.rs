@@ -65,6 +65,14 @@ pub fn unreadable(error: ReadError) -> AdminError {
     AdminError::unavailable(error.to_string())
 }
 
+/// Reads rows on a thread that may block.
+pub(super) async fn blocking<T: Send + 'static>(
+    read: impl FnOnce() -> Result<T, ReadError> + Send + 'static,
+) -> Result<T, AdminError> {
+    let read = cluster::runtime::blocking(read).await;
+    read.map_err(|error| AdminError::unavailable(error.to_string()))?.map_err(unreadable)
+}
+
 /// A shard has failed in the middle of a command that can be repeated.
 pub(super) fn interrupted(error: protocols::StoreError) -> AdminError {
     AdminError::unavailable(format!("not completed ({error})")).remedy("repeat the command")

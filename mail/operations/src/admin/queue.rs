@@ -2,7 +2,7 @@
 
 use super::Admin;
 use super::arguments::target_address;
-use super::errors::{accepted, unreadable};
+use super::errors::{accepted, blocking, unreadable};
 use super::paging::fitting;
 use crate::listing::Pattern;
 use crate::listing::queue::{ids_beginning, state, text};
@@ -250,13 +250,6 @@ async fn open_all(admin: &Admin) -> Vec<Opened> {
         rows.map(|rows| (shard, rows)).map_err(|error| AdminError::unavailable(format!("{shard}: {error}")))
     };
     join_all(cluster.shards().map(open)).await
-}
-
-pub(super) async fn blocking<T: Send + 'static>(
-    read: impl FnOnce() -> Result<T, ReadError> + Send + 'static,
-) -> Result<T, AdminError> {
-    let read = cluster::runtime::blocking(read).await;
-    read.map_err(|error| AdminError::unavailable(error.to_string()))?.map_err(unreadable)
 }
 
 pub(super) fn id(text: &str) -> Result<MessageId, AdminError> {

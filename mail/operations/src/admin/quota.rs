@@ -1,8 +1,9 @@
 //! Quotas of accounts, of domains and the default one.
 
 use super::Admin;
+use super::accounts::existing;
 use super::arguments::domain;
-use super::errors::{about, no_account, no_domain, unreadable};
+use super::errors::{about, no_domain, unreadable};
 use mail::quota::usage_of;
 use mail_api::admin::{AdminError, QuotaItem};
 use mail_api::execute;
@@ -32,7 +33,6 @@ enum Subject {
 impl Subject {
     fn find(admin: &Admin, name: &str) -> Result<Subject, AdminError> {
         let directory = &admin.services.directory;
-
         if name == DEFAULT {
             return Ok(Subject::Default);
         }
@@ -41,8 +41,7 @@ impl Subject {
             let is_local = directory.is_local_domain(&domain).map_err(unreadable)?;
             return is_local.then_some(Subject::Domain(domain)).ok_or_else(|| no_domain().about(name));
         }
-        let known = directory.account(name).map_err(unreadable)?;
-        let (id, row) = known.ok_or_else(|| no_account().about(name))?;
+        let (id, row) = existing(admin, name)?;
         Ok(Subject::Account { id, shard: row.shard, address: row.address })
     }
 

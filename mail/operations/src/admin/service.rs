@@ -3,7 +3,7 @@
 use super::LocalNode;
 use super::account_import::ShardCounts;
 use super::console::ConsoleState;
-use super::errors::{accepted, unavailable, unreadable};
+use super::errors::{accepted, blocking, unavailable};
 use crate::acme::Acme;
 use crate::backup::Backup;
 use cluster::{Clock, Cluster};
@@ -98,8 +98,7 @@ impl Admin {
         read: impl FnOnce(&dyn Read) -> Result<T, ReadError> + Send + 'static,
     ) -> Result<T, AdminError> {
         let directory = self.services.directory.clone();
-        let read = cluster::runtime::blocking(move || directory.with_rows(read)).await;
-        read.map_err(|error| AdminError::unavailable(error.to_string()))?.map_err(unreadable)
+        blocking(move || directory.with_rows(read)).await
     }
 
     /// Waits until this node's replica of the directory has every acknowledged change.

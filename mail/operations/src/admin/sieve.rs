@@ -1,7 +1,8 @@
 //! Global Sieve scripts, and failures of those of accounts.
 
 use super::Admin;
-use super::errors::{about, no_account, unreadable};
+use super::accounts::existing;
+use super::errors::{about, unreadable};
 use mail::scripts::global::GLOBAL_SCRIPT_BYTES_MAX;
 use mail::time::rfc3339;
 use mail_api::admin::{AdminError, SieveFailureItem};
@@ -28,9 +29,7 @@ fn list(admin: &Admin) -> Result<BTreeMap<String, String>, AdminError> {
 
 /// The latest failure of each script of an account.
 async fn failures(admin: &Admin, name: &str) -> Result<Vec<SieveFailureItem>, AdminError> {
-    let known = admin.services.directory.account(name).map_err(unreadable)?;
-    let unknown = || no_account().about(name);
-    let (account, row) = known.ok_or_else(unknown)?;
+    let (account, row) = existing(admin, name)?;
     let rows =
         admin.services.cluster.read(row.shard).await.map_err(|error| AdminError::unavailable(error.to_string()))?;
     let item = |(_, script, failure): (String, String, SieveFailure)| SieveFailureItem {

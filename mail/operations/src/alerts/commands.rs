@@ -16,7 +16,6 @@ impl Alerts {
     pub async fn list(&self) -> Result<AlertList, AdminError> {
         let recipients = self.recipients().await.map_err(AdminError::unavailable)?;
         let webhook = self.host.options().webhook.is_some();
-
         let state = self.state().map_err(AdminError::unavailable)?;
         let local = if is_disk_hung(&self.cluster) { State::default() } else { self.local_state().await };
         let outbox = state.outbox.iter().chain(&local.outbox);

@@ -1,10 +1,9 @@
 //! Reads the audit log, which is spread over all groups.
 
 use super::subjects;
-use crate::admin::errors::{no_leader, unreadable};
+use crate::admin::errors::{blocking, no_leader, unreadable};
 use crate::admin::{Admin, accounts};
 use cluster::ReadView;
-use cluster::runtime::blocking;
 use futures::future::join_all;
 use mail::limits::admin::{ADMIN_PAGE_ITEMS_MAX, AUDIT_SEARCHED_MAX, OPENINGS_LISTED_MAX};
 use mail::time::rfc3339;
@@ -31,7 +30,7 @@ async fn list(admin: &Admin, caller: &Caller, query: AuditQuery) -> Result<Audit
     };
     let (views, unavailable) = open(admin).await;
     let limit = query.limit.clamp(1, ADMIN_PAGE_ITEMS_MAX);
-    let (records, next) = read(move || page(&views, before, limit, is_wanted)).await?;
+    let (records, next) = blocking(move || page(&views, before, limit, is_wanted)).await?;
     Ok(AuditPage { items: records.into_iter().map(item).collect(), next: next.map(|id| id.to_hex()), unavailable })
 }
 
@@ -73,7 +72,7 @@ pub async fn with_key(admin: &Admin, key: IdempotencyKey, in_shards: bool) -> Re
         return with_key_in_directory(admin, Some(key));
     }
     let (views, unavailable) = open(admin).await;
-    match read(move || views.iter().find_map(|rows| audit::with_key(rows, &key).transpose()).transpose()).await? {
+    match blocking(move || views.iter().find_map(|rows| audit::with_key(rows, &key).transpose()).transpose()).await? {
         None if !unavailable.is_empty() => Err(no_leader()),
         found => Ok(found),
     }
@@ -128,12 +127,6 @@ async fn open(admin: &Admin) -> (Vec<ReadView>, Vec<String>) {
         views.extend(rows.or_else(|_| cluster.read_stale(group)).ok());
     }
     (views, unavailable)
-}
-
-async fn read<T: Send + 'static>(
-    read: impl FnOnce() -> Result<T, ReadError> + Send + 'static,
-) -> Result<T, AdminError> {
-    blocking(read).await.map_err(|error| AdminError::unavailable(error.to_string()))?.map_err(unreadable)
 }
 
 fn item(row: Row) -> AuditItem {

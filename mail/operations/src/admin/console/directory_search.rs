@@ -2,7 +2,7 @@
 
 use super::page;
 use crate::admin::arguments::existing_domain;
-use crate::admin::queue::blocking;
+use crate::admin::errors::blocking;
 use crate::admin::{self, Admin};
 use crate::listing::Pattern;
 use crate::listing::directory::{DirectoryIndex, account_text, alias_text};

@@ -2,7 +2,8 @@
 
 use super::peers::{Peers, Question};
 use super::{page, queued};
-use crate::admin::queue::{blocking, id};
+use crate::admin::errors::blocking;
+use crate::admin::queue::id;
 use crate::admin::{Admin, fitting};
 use crate::listing::Pattern;
 use crate::listing::queue::{self, QueueIndex, WAITING_FOR_RELAY};

@@ -1,7 +1,6 @@
 //! Checks a command against its caller's role.
 
 mod redaction;
-
 mod trace;
 
 pub(super) use redaction::viewer;

@@ -43,7 +43,6 @@ pub(super) async fn administrator(
         Some(_) if is_unclaimed => accounts::set_password(admin, address, password).await?,
         Some(_) => return Ok(SetupAdministrator { is_unchanged: true, generated: None }),
     };
-
     Ok(SetupAdministrator { is_unchanged: false, generated })
 }
 

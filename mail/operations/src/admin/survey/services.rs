@@ -3,7 +3,8 @@
 use super::{Depth, Figures};
 use crate::admin::auth::sync_problems;
 use crate::admin::console::indexed_queue;
-use crate::admin::queue::{QueueSummary, blocking, queue_summary};
+use crate::admin::errors::blocking;
+use crate::admin::queue::{QueueSummary, queue_summary};
 use crate::admin::settings::differing_settings;
 use crate::admin::{Admin, Services};
 use crate::backup::Backup;
