@@ -10,8 +10,6 @@ const QUARANTINED: &str = "quarantined:";
 /// Follows [`QUARANTINED`].
 const NOT_FORWARDED: &str = "spam is not forwarded,";
 const TLS_REQUIRED: &str = " (TLS is required for relay authentication)";
-/// [`TLS_REQUIRED`] in release 0.1.0.
-const FORMER_TLS_REQUIRED: &str = " (TLS is required for the relay's password)";
 
 /// Why a message is on hold. An operator's hold has no reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -89,8 +87,7 @@ impl RelayFault {
         pending_texts(row).filter(|_| row.next_attempt_at != HELD).find_map(|last_text| {
             // A result that quotes a host begins with its name instead.
             let (status, text) = last_text.strip_prefix("451 ")?.split_once(' ')?;
-            let is_tls = text.ends_with(TLS_REQUIRED) || text.ends_with(FORMER_TLS_REQUIRED);
-            (is_tls || matches!(status, "4.7.8" | "4.3.5")).then_some(text)
+            (text.ends_with(TLS_REQUIRED) || matches!(status, "4.7.8" | "4.3.5")).then_some(text)
         })
     }
 }
@@ -163,12 +160,11 @@ mod tests {
     fn relay_faults_are_stored_as_earlier_releases_store_them() {
         let tls = RelayFault::Tls(EnhancedCode::new(4, 7, 5));
         for (fault, stored) in [
-            (Some(RelayFault::Login), "451 4.7.8 r"),
-            (Some(RelayFault::Address), "451 4.3.5 r"),
-            (Some(tls), "451 4.7.5 r (TLS is required for relay authentication)"),
-            (None, "451 4.7.5 r (TLS is required for the relay's password)"),
+            (RelayFault::Login, "451 4.7.8 r"),
+            (RelayFault::Address, "451 4.3.5 r"),
+            (tls, "451 4.7.5 r (TLS is required for relay authentication)"),
         ] {
-            assert!(fault.is_none_or(|fault| fault.reply("r".into()).to_string() == stored), "{stored}");
+            assert_eq!(fault.reply("r".into()).to_string(), stored);
             assert_eq!(RelayFault::text_of(&row(0, 1, stored)), stored.get("451 4.7.8 ".len()..));
             assert_eq!(RelayFault::text_of(&row(HELD, 1, stored)), None);
         }
