@@ -70,11 +70,6 @@ impl JobHandle {
         backoff(self.with_record(|record| record.count_panic(self.describe(panic)))).min(RESTART_WAIT_MAX)
     }
 
-    /// The pause that the failures in a row call for.
-    pub(super) fn retry_wait(&self) -> Duration {
-        backoff(self.with_record(|record| record.streak_length(self.instance)))
-    }
-
     fn extend_streak(&self, error: String) {
         let led = self.runner.led.borrow().clone();
         self.with_record(|record| record.extend_streak(self.instance, error, &led));
@@ -90,6 +85,6 @@ impl JobHandle {
     }
 }
 
-fn backoff(failures: u32) -> Duration {
+pub(super) fn backoff(failures: u32) -> Duration {
     BACKOFF_FIRST * 2u32.saturating_pow(failures.saturating_sub(1))
 }

@@ -1,6 +1,7 @@
 //! Jobs that work in rounds. One task takes the instances in turn, so that 32 shards need one timer and scan one at a
 //! time. A round that has begun outlasts its leadership.
 
+use super::handle::backoff;
 use super::{JobHandle, Outcome, Runner, Scope, changed, is_current};
 use crate::live::Live;
 use cluster::runtime::{Instant, catch_panic, timeout_at};
@@ -58,7 +59,7 @@ impl Runner {
 
 async fn run<S: Clone>(mut job: JobHandle, scope: Scope, schedule: Schedule, initial: S, round: Round<S>) {
     let mut led = job.runner.led.clone();
-    // The state of each, and when it is due if not at the next tick.
+    // The state of each, when it is due if not at the next tick, and its failures in a row.
     let mut instances = BTreeMap::new();
     let mut tick = Instant::now() + schedule.interval.get();
     let mut is_last = false;
@@ -67,8 +68,8 @@ async fn run<S: Clone>(mut job: JobHandle, scope: Scope, schedule: Schedule, ini
         let current = scope.instances(&led.borrow_and_update());
         instances.retain(|instance, _| current.contains(instance));
         for instance in current {
-            let new = || (initial.clone(), schedule.is_prompt.then(Instant::now));
-            let (state, due) = instances.entry(instance).or_insert_with(new);
+            let new = || (initial.clone(), schedule.is_prompt.then(Instant::now), 0u32);
+            let (state, due, failures) = instances.entry(instance).or_insert_with(new);
             let is_due = is_last || due.map_or(is_tick, |at| at <= Instant::now());
             if !is_due || !is_current(instance, &led.borrow()) {
                 continue;
@@ -77,8 +78,9 @@ async fn run<S: Clone>(mut job: JobHandle, scope: Scope, schedule: Schedule, ini
             let wait = match catch_panic(async { round(state, job.group()).await }).await {
                 Ok(outcome) => {
                     let backoff_max = schedule.backoff_max.as_ref().filter(|_| outcome.is_err());
+                    *failures = if outcome.is_ok() { 0 } else { *failures + 1 };
                     job.report(outcome);
-                    backoff_max.map(|max| job.retry_wait().min(max.get()))
+                    backoff_max.map(|max| backoff(*failures).min(max.get()))
                 }
                 Err(panic) => {
                     *state = initial.clone();
@@ -90,7 +92,7 @@ async fn run<S: Clone>(mut job: JobHandle, scope: Scope, schedule: Schedule, ini
         if is_tick {
             tick = Instant::now() + schedule.interval.get();
         }
-        let wake = instances.values().filter_map(|(_, due)| *due).fold(tick, Instant::min);
+        let wake = instances.values().filter_map(|(_, due, _)| *due).fold(tick, Instant::min);
         let is_stopped = job.runner.stop.run_until_cancelled(timeout_at(wake, changed(&mut led))).await.is_none();
         if is_last || (is_stopped && !schedule.runs_at_stop) {
             return;

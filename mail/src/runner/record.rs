@@ -99,10 +99,6 @@ impl Record {
         }
     }
 
-    pub fn streak_length(&self, instance: Instance) -> u32 {
-        self.streaks.get(&instance).map_or(0, |streak| streak.length)
-    }
-
     pub fn status(&self, led: &Leaderships) -> JobStatus {
         let panics = self.panics.as_ref().filter(|panics| panics.length > FAILURES_TOLERATED && panics.is_recent());
         let failures =

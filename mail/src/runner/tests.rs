@@ -156,6 +156,16 @@ async fn a_prompt_job_runs_after_an_election_and_backs_off_after_failures() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_job_backs_off_on_an_impaired_node_as_well() {
+    let (node, runner) = Node::start(&[(1, 1)]);
+    node.0.lock().broken = Some(GroupId(1));
+    node.0.lock().is_impaired = true;
+    runner.repeat("scan", Scope::Shards, Schedule::every(SECOND).backing_off(HOUR), node.clone(), Node::round);
+    // After 1, 2, 4 and 8 seconds.
+    assert_eq!(node.rounds_within(13 * SECOND).await, [1; 4]);
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_shutdown_waits_for_a_last_round_only_where_one_is_scheduled() {
     let (node, runner) = Node::start(&[(1, 1)]);
     runner.repeat("save", Scope::Node, Schedule::every(HOUR).and_at_stop(), node.clone(), Node::round);
