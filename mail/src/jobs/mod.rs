@@ -116,13 +116,10 @@ impl Jobs {
 pub fn start(runner: &Runner, proposer: &Proposer, retry: Live<Retry>) {
     runner.serve("snooze", Shards, proposer.clone(), snooze::serve);
     runner.serve("salvage", Node, proposer.clone(), salvage::run);
-    runner.repeat(
-        "abandoned-copies",
-        Shards,
-        Schedule::every(COPY_LOOK_INTERVAL),
-        proposer.clone(),
-        |proposer, shard| reaper::undo_abandoned(proposer, shard).boxed(),
-    );
+    let looks = Schedule::every(COPY_LOOK_INTERVAL);
+    runner.repeat("abandoned-copies", Shards, looks, proposer.clone(), |proposer, shard| {
+        reaper::undo_abandoned(proposer, shard).boxed()
+    });
     let scans = Schedule::every(ORPHAN_SCAN_INTERVAL).promptly().backing_off(ORPHAN_SCAN_INTERVAL);
     runner.repeat("deleted-folders", Shards, scans, proposer.clone(), |proposer, shard| {
         reaper::resume(proposer, shard).boxed()

@@ -33,7 +33,10 @@ impl JobHandle {
             Err(error) if self.runner.host.is_impaired() => {
                 tracing::debug!(job = self.name, error = self.describe(error), "job interrupted, will retry");
             }
-            Err(error) => self.extend_streak(self.describe(error)),
+            Err(error) => {
+                let led = self.runner.led.borrow().clone();
+                self.with_record(|record| record.extend_streak(self.instance, self.describe(error), &led));
+            }
         }
     }
 
@@ -68,11 +71,6 @@ impl JobHandle {
         tracing::error!(job = self.name, error = self.describe(panic), "job panicked, restarting");
         self.note(&Err::<(), _>(panic));
         backoff(self.with_record(|record| record.count_panic(self.describe(panic)))).min(RESTART_WAIT_MAX)
-    }
-
-    fn extend_streak(&self, error: String) {
-        let led = self.runner.led.borrow().clone();
-        self.with_record(|record| record.extend_streak(self.instance, error, &led));
     }
 
     fn describe(&self, error: impl Display) -> String {

@@ -18,7 +18,7 @@ type Round<S> = for<'a> fn(&'a mut S, GroupId) -> BoxFuture<'a, Outcome>;
 /// When the rounds of a job are due.
 #[derive(Default)]
 pub struct Schedule {
-    interval: Live<Duration>,
+    interval: Duration,
     is_prompt: bool,
     backoff_max: Option<Live<Duration>>,
     runs_at_stop: bool,
@@ -26,8 +26,8 @@ pub struct Schedule {
 
 impl Schedule {
     /// A pause of `interval` before each round. A change of leader does not restart it.
-    pub fn every(interval: impl Into<Live<Duration>>) -> Schedule {
-        Schedule { interval: interval.into(), ..Schedule::default() }
+    pub fn every(interval: Duration) -> Schedule {
+        Schedule { interval, ..Schedule::default() }
     }
 
     /// Also a round as soon as the job starts or a leadership begins.
@@ -61,7 +61,7 @@ async fn run<S: Clone>(mut job: JobHandle, scope: Scope, schedule: Schedule, ini
     let mut led = job.runner.led.clone();
     // The state of each, when it is due if not at the next tick, and its failures in a row.
     let mut instances = BTreeMap::new();
-    let mut tick = Instant::now() + schedule.interval.get();
+    let mut tick = Instant::now() + schedule.interval;
     let mut is_last = false;
     loop {
         let is_tick = Instant::now() >= tick;
@@ -90,7 +90,7 @@ async fn run<S: Clone>(mut job: JobHandle, scope: Scope, schedule: Schedule, ini
             *due = wait.map(|wait| Instant::now() + wait);
         }
         if is_tick {
-            tick = Instant::now() + schedule.interval.get();
+            tick = Instant::now() + schedule.interval;
         }
         let wake = instances.values().filter_map(|(_, due, _)| *due).fold(tick, Instant::min);
         let is_stopped = job.runner.stop.run_until_cancelled(timeout_at(wake, changed(&mut led))).await.is_none();

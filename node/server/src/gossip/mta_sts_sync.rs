@@ -31,13 +31,8 @@ pub async fn load(services: &Services, policies: &Policies) {
 pub fn start(services: &Services, policies: Policies) {
     let runner = &services.runner;
     let news = Schedule::every(POLICIES_NEWS_INTERVAL);
-    runner.repeat(
-        "mta-sts-gossip",
-        Scope::Node,
-        news,
-        (services.clone(), policies.clone()),
-        |(services, policies), _| tell(services, policies).boxed(),
-    );
+    let state = (services.clone(), policies.clone());
+    runner.repeat("mta-sts-gossip", Scope::Node, news, state, |(services, all), _| tell(services, all).boxed());
     let renewals = Schedule::every(POLICIES_RENEW_INTERVAL);
     runner.repeat("mta-sts-renewal", Scope::Node, renewals, policies.clone(), |all, _| all.renew().map(Ok).boxed());
     let saves = Schedule::every(POLICIES_SAVE_INTERVAL).and_at_stop();

@@ -67,12 +67,8 @@ impl SearchIndex {
             run(&shared, &cluster, folder, &job);
             let _ = ended.send(());
         })?;
-        services.runner.serve(
-            "search-index",
-            Scope::Node,
-            (services.cluster.clone(), index.shared.clone()),
-            watch::run,
-        );
+        let watched = (services.cluster.clone(), index.shared.clone());
+        services.runner.serve("search-index", Scope::Node, watched, watch::run);
         let (shared, stop) = (index.shared.clone(), services.stop.clone());
         services.runner.tasks.spawn(async move {
             stop.cancelled().await;
