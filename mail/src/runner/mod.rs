@@ -100,7 +100,8 @@ impl Host for Cluster {
     }
 
     fn is_impaired(&self) -> bool {
-        Obstacle::find(self, &Outages::default()).is_some()
+        // An obstacle concerns only the groups with a replica here, but jobs also write to the others.
+        !self.lost_quorums().is_empty() || Obstacle::find(self, &Outages::default()).is_some()
     }
 
     fn now(&self) -> UnixMillis {
