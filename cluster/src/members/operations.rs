@@ -115,7 +115,7 @@ impl Cluster {
         self.context().directory.last_rows().map_or(1, |rows| rows.active_format)
     }
 
-    /// Whether that format has a feature. `false` may be wrong, so this is only for optimisations and polling.
+    /// Whether that format has a feature. `false` may be wrong, so the caller must be correct without the feature.
     pub fn supports_stale(&self, feature: Feature) -> bool {
         feature.is_in(self.active_format_stale())
     }

@@ -28,7 +28,6 @@ use crate::live::Live;
 use crate::metrics::Metrics;
 use crate::quota::Unlimited;
 use crate::recipients::{LocalTarget, Resolved, local_targets};
-use crate::replication::format::supports_if_known;
 use crate::replication::propose::propose_until;
 use crate::retry::Retry;
 use crate::scripts::{Arrival, Filters};
@@ -289,7 +288,8 @@ impl Delivery {
     /// # Errors
     /// The reply when they cannot be staged.
     pub async fn prepare_rows(&self, mut queued: Vec<NewQueued>) -> Result<Vec<NewQueued>, Reply> {
-        let names_accounts = supports_if_known(&self.cluster, Feature::SickNodes).await;
+        // Not confirmed: the accounts come from the same local directory, and queuing must not wait for its leader.
+        let names_accounts = self.cluster.supports_stale(Feature::SickNodes);
         queued.iter_mut().for_each(|new| to_format(&mut new.row, names_accounts));
         if queued.len() <= INLINE_ROWS_MAX {
             return Ok(queued);

@@ -4,7 +4,6 @@ use super::{Delivery, address_to, shard_for};
 use crate::limits::ACCEPT_PATIENCE;
 use crate::live::Live;
 use crate::recipients::Policy;
-use crate::replication::format::supports_if_known;
 use crate::replication::propose::propose_until;
 use crate::retry::Retry;
 use cluster::runtime::blocking;
@@ -57,7 +56,7 @@ impl Delivery {
         let content = Content { smtp_utf8: !to.is_ascii(), ..Content::default() };
         let mut row = from_nobody(to.to_string(), &body, content, self.clock.now(), lifetime_ms);
         address_to(&mut row, &targets);
-        super::to_format(&mut row, supports_if_known(&self.cluster, Feature::SickNodes).await);
+        super::to_format(&mut row, self.cluster.supports_stale(Feature::SickNodes));
         let command = Command::Queue(QueueCommand::Enqueue(vec![NewQueued { message: id, body, row }]));
         // The same shard wherever it is proposed: each remembers its own operations.
         let shard = shard_for(self.cluster.shards(), id, |_| false);

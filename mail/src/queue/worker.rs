@@ -19,7 +19,6 @@ use crate::limits::queue::{QUEUE_TROUBLE_WAIT, SLOW_AFTER, TURN_PATIENCE};
 use crate::live::Live;
 use crate::metrics::Metrics;
 use crate::recipients::{LocalTarget, outgoing_sender};
-use crate::replication::format::supports_if_known;
 use crate::retry::{Expiry, Retry};
 use crate::scripts::Arrival;
 use crate::trace::TraceEvent;
@@ -258,7 +257,7 @@ impl Worker {
         let mut composed = composed.await??;
         if let (Some(new), Some(expansion)) = (&mut composed, expansion) {
             crate::delivery::address_to(&mut new.row, &expansion.targets);
-            crate::delivery::to_format(&mut new.row, supports_if_known(&self.cluster, Feature::SickNodes).await);
+            crate::delivery::to_format(&mut new.row, self.cluster.supports_stale(Feature::SickNodes));
         }
         Ok(composed)
     }

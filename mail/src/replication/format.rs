@@ -18,7 +18,7 @@ pub async fn supports(cluster: &Cluster, feature: Feature) -> Result<bool, Propo
     Ok(feature.is_in(active_format(cluster, feature.since()).await?))
 }
 
-/// As [`supports`], for work that must go on while the directory has no quorum, such as accepting mail.
+/// As [`supports`], for work that must go on while the directory has no quorum. It may wait out an election.
 pub async fn supports_if_known(cluster: &Cluster, feature: Feature) -> bool {
     supports(cluster, feature).await.unwrap_or_else(|_| {
         tracing::warn!(?feature, "cannot confirm the active format, continuing without the feature");
