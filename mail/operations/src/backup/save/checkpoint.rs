@@ -22,9 +22,7 @@ async fn write_checkpoints(context: &Context, handle: &JobHandle) {
     let (backup, generation) = (&context.backup, context.settings.generation);
     let (mut changes, mut attempted) = (backup.progress.subscribe(), (0, 0));
     while changes.changed().await.is_ok() {
-        let confirmed = active_format(&backup.cluster, model::FORMAT).await;
-        let format = confirmed.unwrap_or_else(|_| backup.cluster.active_format_stale());
-        let Some((request, checkpoint)) = due(context, &changes.borrow_and_update(), format) else { continue };
+        let Some((request, mut checkpoint)) = due(context, &changes.borrow_and_update()) else { continue };
         let at = checkpoint.at;
         // The time has gone back, and no group has reported since.
         if backup.clock.trusted_now().is_some_and(|now| is_far_ahead(at, now)) {
@@ -36,6 +34,7 @@ async fn write_checkpoints(context: &Context, handle: &JobHandle) {
             continue;
         }
         attempted = (request, at);
+        checkpoint.format = active_format(&backup.cluster, model::FORMAT).await.unwrap_or(checkpoint.format);
         let written = blocking_with(context, move |context| write(context, &checkpoint)).await;
         if written.is_ok() {
             backup.update(generation, |progress| progress.checkpoint = progress.checkpoint.max(Some(at)));
@@ -46,7 +45,7 @@ async fn write_checkpoints(context: &Context, handle: &JobHandle) {
 }
 
 /// The next checkpoint, with the latest request that it satisfies.
-fn due(context: &Context, progress: &Progress, format: u32) -> Option<(u64, Checkpoint)> {
+fn due(context: &Context, progress: &Progress) -> Option<(u64, Checkpoint)> {
     if progress.groups.len() <= context.backup.cluster.shards().count() {
         return None;
     }
@@ -59,6 +58,7 @@ fn due(context: &Context, progress: &Progress, format: u32) -> Option<(u64, Chec
         || progress.outcomes.get(&Job::Checkpoint).is_none_or(|last| last.error.is_some() || request > last.request);
     let groups = progress.groups.values().map(|saved| saved.indexes).collect();
     let (every_s, keep_s) = (context.settings.every_s, context.settings.keep_s);
+    let format = context.backup.cluster.active_format_stale();
     is_due.then_some((request, Checkpoint { format, at, groups, every_s, keep_s }))
 }
 
