@@ -5,7 +5,9 @@ use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr
 use std::io::{self, BufRead, IsTerminal, Write};
 
 /// The error when the second entry differs from the first.
-pub const MISMATCH: &str = "passwords do not match";
+#[derive(Debug, thiserror::Error)]
+#[error("passwords do not match")]
+pub struct Mismatch;
 
 /// The first line of standard input that is not blank.
 pub fn from_standard_input() -> io::Result<String> {
@@ -24,7 +26,7 @@ pub fn from_terminal(address: &str) -> io::Result<Option<String>> {
         return Ok(None);
     }
     if ask("Again: ")? != first {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, MISMATCH));
+        return Err(io::Error::new(io::ErrorKind::InvalidInput, Mismatch));
     }
     Ok(Some(first))
 }

@@ -69,8 +69,16 @@ impl Report {
 
     /// The counts in a line. It says "0 problems" only if nothing was left out.
     pub fn summary(&self) -> String {
-        let (copied, bytes) = (self.copied, HumanBytes(self.bytes));
-        let mut text = format!("{copied} copied ({bytes}), {} already present", self.already_there);
+        self.counts(&format!(" ({})", HumanBytes(self.bytes)))
+    }
+
+    /// For what is not mail, and so is not measured.
+    pub fn summary_without_size(&self) -> String {
+        self.counts("")
+    }
+
+    fn counts(&self, size: &str) -> String {
+        let mut text = format!("{} copied{size}, {} already present", self.copied, self.already_there);
         if self.left_out_count > 0 {
             let _ = write!(text, ", {} left out", self.left_out_count);
         }

@@ -98,8 +98,7 @@ pub fn import(data: &Path, command: PersonalImport) -> Result<Exit, Failure> {
     if listing.json {
         json(&report)?;
     } else {
-        // Only mail is measured.
-        print(&format!("{}\n", report.summary().replacen(" (0 B)", "", 1)))?;
+        print(&format!("{}\n", report.summary_without_size()))?;
     }
     Ok(if report.problem_count == 0 { Exit::Done } else { Exit::Refused })
 }

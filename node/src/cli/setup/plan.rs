@@ -3,7 +3,7 @@
 use super::SetupArguments;
 use super::questions::{ask, confirm};
 use crate::cli::arguments::PasswordSource;
-use crate::cli::password::MISMATCH;
+use crate::cli::password::Mismatch;
 use crate::cli::run::given;
 use mail::directory::{local_domain, normalise_new_address};
 use mail::ip::is_public;
@@ -137,9 +137,7 @@ fn domain_of_account(file: &SetupFile) -> Option<String> {
 fn password(account: &str, source: &PasswordSource) -> io::Result<Option<String>> {
     loop {
         match given(account, source) {
-            Err(error) if error.to_string() == MISMATCH => {
-                eprintln!("{error}");
-            }
+            Err(error) if error.get_ref().is_some_and(|cause| cause.is::<Mismatch>()) => eprintln!("{error}"),
             result => return result,
         }
     }
