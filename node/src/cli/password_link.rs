@@ -33,8 +33,7 @@ pub fn run(client: &mut Client, arguments: PasswordLinkArguments) -> Result<Exit
     if revoke {
         return done(client, command::LinkRevoke { address });
     }
-    let command = command::LinkCreate { address, valid_seconds: valid };
-    let link = client.call(command)?;
+    let link = client.call(command::LinkCreate { address, valid_seconds: valid })?;
     if how.json {
         return listing::json(&link);
     }

@@ -66,11 +66,15 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::Token(command) => members::token(&mut client, command),
         Command::Node(command) => members::node(&mut client, command),
         Command::Shard(command) => members::shard(&mut client, command),
-        Command::Trace { about, listing: how } => trace(&mut client, about, how),
+        Command::Trace { about, listing: how } => listing::trace(&client.call(command::Trace { about })?, how),
         Command::Sieve(SieveCommand::Global(command)) => sieve_global::run(&mut client, command),
-        Command::Sieve(SieveCommand::Errors { address, listing: how }) => sieve_errors(&mut client, address, how),
+        Command::Sieve(SieveCommand::Errors { address, listing: how }) => {
+            listing::sieve_failures(&client.call(command::SieveFailures { address })?, how)
+        }
         Command::Queue(command) => queue::run(&mut client, command),
-        Command::Reports(ReportsCommand::List { domain, listing: how }) => reports(&mut client, domain, how),
+        Command::Reports(ReportsCommand::List { domain, listing: how }) => {
+            listing::reports(&client.call(command::ReportList { domain })?, how)
+        }
         // These are carried out before.
         Command::Import(_)
         | Command::Auth(_)
@@ -91,18 +95,6 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
 fn status(client: &mut Client, how: Listing, lists_jobs: bool) -> Result<Exit, Failure> {
     let report = client.call(command::Status)?;
     if lists_jobs { status::show_jobs(&report.jobs, how) } else { status::show(&report, how) }
-}
-
-fn trace(client: &mut Client, about: String, how: Listing) -> Result<Exit, Failure> {
-    listing::trace(&client.call(command::Trace { about })?, how)
-}
-
-fn sieve_errors(client: &mut Client, address: String, how: Listing) -> Result<Exit, Failure> {
-    listing::sieve_failures(&client.call(command::SieveFailures { address })?, how)
-}
-
-fn reports(client: &mut Client, domain: Option<String>, how: Listing) -> Result<Exit, Failure> {
-    listing::reports(&client.call(command::ReportList { domain })?, how)
 }
 
 /// Shows it until it is interrupted; a node that does not answer is asked again.

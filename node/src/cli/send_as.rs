@@ -64,7 +64,7 @@ pub fn run(client: &mut Client, command: SendAsCommand) -> Result<Exit, Failure>
             done(client, command::AccountSendAs { address, senders, add: false })
         }
         SendAsCommand::List { address, listing: how } => {
-            let senders = details(client, address)?.send_as;
+            let senders = client.call(command::AccountShow { address })?.send_as;
             if how.json {
                 return listing::json(&senders);
             }
@@ -80,7 +80,7 @@ pub fn from_check(client: &mut Client, mode: Option<FromCheckMode>, how: Listing
 }
 
 pub fn show_account(client: &mut Client, address: String, how: Listing) -> Result<Exit, Failure> {
-    let account = details(client, address)?;
+    let account = client.call(command::AccountShow { address })?;
     if how.json {
         return listing::json(&account);
     }
@@ -101,8 +101,4 @@ pub fn show_account(client: &mut Client, address: String, how: Listing) -> Resul
         ("forward", forward.unwrap_or_default()),
     ];
     listing::print(&table(&rows.map(|(label, value)| vec![label.to_owned(), value])))
-}
-
-fn details(client: &mut Client, address: String) -> Result<AccountDetails, Failure> {
-    Ok(client.call(command::AccountShow { address })?)
 }

@@ -25,8 +25,7 @@ pub fn show_jobs(jobs: &[JobItem], how: Listing) -> Result<Exit, Failure> {
         let error = error.map_or("-".to_owned(), |(at, error)| format!("{at} {error}"));
         [&job.name, &job.scope, state, &job.failures.to_string(), success, &error].map(str::to_owned).to_vec()
     };
-    let head = ["JOB", "SCOPE", "STATE", "FAILURES", "LAST SUCCESS", "LAST ERROR"].map(str::to_owned).to_vec();
-    if how.json { json(&jobs) } else { print(&table(&Vec::from_iter([head].into_iter().chain(jobs.iter().map(row))))) }
+    super::listing::show(jobs, how, &["JOB", "SCOPE", "STATE", "FAILURES", "LAST SUCCESS", "LAST ERROR"], row)
 }
 
 fn text(report: &StatusReport) -> String {

@@ -230,8 +230,7 @@ fn apply(kind: SourceKind, source: &mut Source) -> io::Result<CommonFlags> {
 fn test(data: &Path, address: String, password_stdin: bool, how: Listing) -> Result<Exit, Failure> {
     let ask = || password::existing(&format!("Password for {address} (leave empty to check the rest): "));
     let password = (password_stdin || io::stdin().is_terminal()).then(ask).transpose()?;
-    let command = command::AuthTest { address, password: password.filter(|typed| !typed.is_empty()) };
-    let test = call(data, command)?;
+    let test = call(data, command::AuthTest { address, password: password.filter(|typed| !typed.is_empty()) })?;
     let (exit, verdict) = match test.outcome {
         LoginOutcome::Accepted => (Exit::Done, "the password is accepted"),
         LoginOutcome::Possible => (Exit::Done, "a login is possible; no password was checked"),

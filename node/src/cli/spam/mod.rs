@@ -152,8 +152,7 @@ pub fn run(data: &Path, command: SpamCommand) -> Result<Exit, Failure> {
             if how.json { json(&status) } else { print(&output::status(&status)) }
         }
         SpamCommand::Test { file, account, listing: how } => {
-            let request = command::SpamTest { message: messages::single(&file)?, account };
-            let verdict = call(data, request)?;
+            let verdict = call(data, command::SpamTest { message: messages::single(&file)?, account })?;
             if how.json { json(&verdict) } else { print(&output::verdict(&verdict)) }
         }
         SpamCommand::Learn(arguments) => learn::learn(data, &arguments),
@@ -162,16 +161,12 @@ pub fn run(data: &Path, command: SpamCommand) -> Result<Exit, Failure> {
         SpamCommand::Block(entry) => set_entry(data, entry, Some(SpamList::Block)),
         SpamCommand::Unlist(entry) => set_entry(data, entry, None),
         SpamCommand::Lists { owner, listing: how } => lists(data, &owner, how),
-        SpamCommand::Held(how) => {
-            let holds = call(data, command::SpamHeld)?;
-            output::holds(&holds, how)
-        }
+        SpamCommand::Held(how) => output::holds(&call(data, command::SpamHeld)?, how),
         SpamCommand::Release { account, discard, consent, listing: how } => {
             if discard {
                 consent::ask(consent, &format!("This deletes all queued mail of {account} to other servers."))?;
             }
-            let request = command::SpamRelease { account, discard };
-            let released = call(data, request)?;
+            let released = call(data, command::SpamRelease { account, discard })?;
             let verb = if discard { "discarded" } else { "released" };
             let text = format!("{verb} {}\n", count(released.messages, "message", "messages"));
             if how.json { json(&released) } else { print(&text) }
@@ -185,16 +180,14 @@ fn scope(Owner { account, domain }: &Owner) -> Option<SpamScope> {
 
 fn set_entry(data: &Path, entry: Entry, list: Option<SpamList>) -> Result<Exit, Failure> {
     let scope = scope(&entry.owner).unwrap_or(SpamScope::Cluster);
-    let request = command::SpamSetEntry { scope, sender: entry.sender, list };
-    let sender = call(data, request)?;
+    let sender = call(data, command::SpamSetEntry { scope, sender: entry.sender, list })?;
     if entry.listing.json { json(&serde_json::json!({ "sender": sender, "list": list })) } else { Ok(Exit::Done) }
 }
 
 fn lists(data: &Path, owner: &Owner, how: Listing) -> Result<Exit, Failure> {
     let (mut entries, mut cursor) = (Vec::new(), None);
     loop {
-        let request = command::SpamLists { scope: scope(owner), cursor };
-        let page = call(data, request)?;
+        let page = call(data, command::SpamLists { scope: scope(owner), cursor })?;
         entries.extend(page.items);
         cursor = page.next;
         if cursor.is_none() {

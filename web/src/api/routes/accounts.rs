@@ -53,8 +53,7 @@ fn accounts() -> Vec<Route> {
             call.changed(command::AccountName { address: call.path("address"), name }).await
         }),
         post("/accounts/{address}/rename", "renameAccount", "Change the address", async |call, new: NewAddress| {
-            let command = command::AccountRename { old: call.path("address"), new: new.address };
-            call.changed(command).await
+            call.changed(command::AccountRename { old: call.path("address"), new: new.address }).await
         }),
     ]
 }

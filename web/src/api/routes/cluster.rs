@@ -92,14 +92,12 @@ fn shards() -> Vec<Route> {
 }
 
 async fn create_token(call: Call, validity: Validity) -> Result<JoinToken, Problem> {
-    let command = command::TokenCreate { valid_seconds: validity.or(HOUR_SECONDS)? };
-    let item = call.run(command).await?;
+    let item = call.run(command::TokenCreate { valid_seconds: validity.or(HOUR_SECONDS)? }).await?;
     let (id, join) = (item.id().to_owned(), item.join_command());
     let TokenItem { token, address, valid_seconds } = item;
     Ok(JoinToken { id, token, address, valid_seconds, join })
 }
 
 async fn repair(call: Call, write: bool, skip_entry: Option<u64>) -> Result<RepairReport, Problem> {
-    let command = command::ShardRepair { shard: call.number("shard")?, write, skip_entry };
-    call.run(command).await
+    call.run(command::ShardRepair { shard: call.number("shard")?, write, skip_entry }).await
 }

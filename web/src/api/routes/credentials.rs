@@ -66,8 +66,7 @@ pub fn routes() -> Vec<Route> {
             call.done(command::PasskeyRemove { address: call.path("address"), id: call.number("id")? }).await
         }),
         post("/accounts/{address}/second-factor", "setSecondFactor", "Turn TOTP on", async |call, _: Nothing| {
-            let command = command::SecondFactorSet { address: call.path("address") };
-            call.run(command).await
+            call.run(command::SecondFactorSet { address: call.path("address") }).await
         }),
         delete("/accounts/{address}/second-factor", "removeSecondFactor", "Turn TOTP off", async |call, _: Nothing| {
             call.done(command::SecondFactorRemove { address: call.path("address") }).await
@@ -76,8 +75,7 @@ pub fn routes() -> Vec<Route> {
 }
 
 async fn link(call: Call, validity: Validity) -> Result<LinkItem, Problem> {
-    let command = command::LinkCreate { address: call.path("address"), valid_seconds: validity.or(DAY_SECONDS)? };
-    call.run(command).await
+    call.run(command::LinkCreate { address: call.path("address"), valid_seconds: validity.or(DAY_SECONDS)? }).await
 }
 
 async fn open(call: Call, validity: Validity) -> Result<Password, Problem> {

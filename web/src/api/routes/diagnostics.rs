@@ -1,7 +1,7 @@
 //! Status, trace, reports, checks and alerts.
 
 use crate::api::prelude::*;
-use mail_api::admin::{DoctorRequest, StatusReport, VerifyItem};
+use mail_api::admin::{DoctorRequest, VerifyItem};
 
 inputs! {
     struct TraceQuery {
@@ -18,7 +18,9 @@ inputs! {
 
 pub fn routes() -> Vec<Route> {
     vec![
-        get("/status", "showStatus", "Show the state of this node and the cluster", |call, _: Nothing| status(call)),
+        get("/status", "showStatus", "Show the state of this node and the cluster", async |call, _: Nothing| {
+            call.run(command::Status).await
+        }),
         get("/trace", "trace", "Follow messages through all nodes", async |call, TraceQuery { about }| {
             call.run(command::Trace { about }).await
         }),
@@ -35,10 +37,6 @@ pub fn routes() -> Vec<Route> {
         get("/verification", "showVerification", "Show each node's last scrub", |call, _: Nothing| verify(call, false)),
         post("/verification", "startVerification", "Start a scrub on all nodes", |call, _: Nothing| verify(call, true)),
     ]
-}
-
-async fn status(call: Call) -> Result<StatusReport, Problem> {
-    call.run(command::Status).await
 }
 
 async fn verify(call: Call, start: bool) -> Result<Items<VerifyItem>, Problem> {

@@ -16,8 +16,7 @@ inputs! {
 pub fn routes() -> Vec<Route> {
     vec![
         get("/export/accounts", "exportAccounts", "Export accounts with their hashes", async |call, cursor: Cursor| {
-            let command = command::AccountExport { after: cursor.number()? };
-            let ExportPage { items, next } = call.run(command).await?;
+            let ExportPage { items, next } = call.run(command::AccountExport { after: cursor.number()? }).await?;
             Ok(Items { items, next: next.map(|next| next.to_string()) })
         }),
         get(

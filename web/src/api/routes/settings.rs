@@ -58,6 +58,5 @@ async fn change(call: Call, new: NewSettings, replace: bool) -> Result<SettingsO
             call.peer
         )));
     }
-    let command = command::SettingsChange(SettingsEdit { values, replace, dry_run, confirmed });
-    call.run(command).await
+    call.run(command::SettingsChange(SettingsEdit { values, replace, dry_run, confirmed })).await
 }

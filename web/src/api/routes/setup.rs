@@ -43,8 +43,7 @@ pub fn routes() -> Vec<Route> {
         put("/setup/outside-checks", "setUpOutsideChecks", "Allow or end checks by third parties", outside_checks),
         post("/setup/acme", "setUpAcme", "Turn ACME on, unless there are certificates", acme),
         get("/setup/progress", "getSetupProgress", "Check DNS records and certificate", async |call, _: Nothing| {
-            let command = command::SetupProgress { domain: None, public_addresses: Vec::new() };
-            call.run(command).await
+            call.run(command::SetupProgress { domain: None, public_addresses: Vec::new() }).await
         }),
         post("/setup/finish", "finishSetup", "End setup and its link", async |call, _: Nothing| {
             call.done(command::SetupFinish).await

@@ -54,8 +54,7 @@ pub fn routes() -> Vec<Route> {
             call.done(command::AuthRemove(call.path("name"))).await
         }),
         post("/auth/sources/{name}/sync", "syncSource", "Synchronise now", async |call, given: SyncRequest| {
-            let command = command::AuthSync { name: call.path("name"), dry_run: given.dry_run, force: given.force };
-            call.run(command).await
+            call.run(command::AuthSync { name: call.path("name"), dry_run: given.dry_run, force: given.force }).await
         }),
         get("/auth/jobs/{id}", "showSyncJob", "Follow a synchronisation", async |call, _: Nothing| {
             call.run(command::AuthJob(call.path("id"))).await

@@ -71,8 +71,7 @@ pub fn routes() -> Vec<Route> {
             "releaseSpamHold",
             "End a hold",
             async |call, SpamRelease { discard }| {
-                let command = command::SpamRelease { account: call.path("address"), discard };
-                call.run(command).await
+                call.run(command::SpamRelease { account: call.path("address"), discard }).await
             },
         ),
     ]

@@ -103,8 +103,7 @@ async fn page(call: Call, given: DeletedSelection, action: UndeleteAction) -> Re
 }
 
 async fn owners(call: Call, _: Nothing) -> Result<Owners, Problem> {
-    let command = command::UndeleteOwners { address: call.path("address") };
-    let owners = call.run(command).await?;
+    let owners = call.run(command::UndeleteOwners { address: call.path("address") }).await?;
     let item = |(id, removed)| RetainedAccount { address: call.path("address"), id, removed };
     Ok(Owners { exists: owners.exists, removed: owners.removed.into_iter().map(item).collect() })
 }

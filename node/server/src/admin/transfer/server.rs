@@ -258,8 +258,7 @@ fn names(labels: Labels) -> FlagNames {
 pub(super) fn in_words(error: StoreError) -> AdminError {
     match error {
         StoreError::Unavailable | StoreError::NoQuorum => AdminError::unavailable(
-            "the mailbox is temporarily unavailable; see: mailnode status. Run the command again later to resume"
-                .to_owned(),
+            "the mailbox is temporarily unavailable; see: mailnode status. Run the command again later to resume",
         ),
         StoreError::DiskFull => AdminError::unavailable("a node's disk is nearly full"),
         StoreError::Internal => AdminError::unavailable("internal error").remedy("see the node's log"),
