@@ -68,8 +68,7 @@ impl Backup {
         work: Work,
     ) -> Result<BackupSet> {
         if !supports(&self.cluster, Feature::Backup).await? {
-            let reason = "upgrade all nodes to this release before setting a backup; see: mailnode node list";
-            return Err(BackupError::Refused(reason.into()));
+            return Err(BackupError::UpgradeNeeded);
         }
         let before = self.latest_settings().await?;
         let (known_key, generated) = (key_of(&access, before.as_ref())?, Key::generate());

@@ -11,7 +11,7 @@ use crate::replication::format::supports;
 use crate::replication::propose::propose_until;
 use crate::sources::Sources;
 use cluster::runtime::{blocking, sleep};
-use mail_api::admin::{AdminError, Source};
+use mail_api::admin::{AdminError, ErrorCode, Source};
 use model::directory::DirectoryCommand;
 use model::directory::links::{self, Run};
 use model::directory::sync::{Linked, UserChange};
@@ -29,7 +29,9 @@ impl Sources {
     pub(in crate::sources) async fn new_run(&self) -> Result<Run, AdminError> {
         self.catch_up().await?;
         if !supports(&self.cluster, Feature::LoginSources).await.map_err(unavailable)? {
-            return Err(AdminError::refused("login sources need all nodes to be upgraded"));
+            return Err(
+                AdminError::refused("login sources need all nodes to be upgraded").code(ErrorCode::UpgradeNeeded)
+            );
         }
         let revision = self.directory.with_rows(links::revision).map_err(unavailable)?;
         Ok(Run { id: ids::operation(self.clock.now()), revision })
