@@ -53,7 +53,7 @@ toolchain=$(rustc --print sysroot)
 for path in "$root" "$toolchain" "$cargo_home/registry" "$cargo_home/config.toml" "${CXX-}"; do
   [[ $path != /* || ! -e $path ]] || options+=(--volume "$path:$path:ro")
 done
-for variable in CXX RUSTFLAGS CARGO_INCREMENTAL CARGO_TARGET_DIR "${!CARGO_PROFILE_@}"; do
+for variable in CXX RUSTFLAGS RUSTC_WORKSPACE_WRAPPER CARGO_INCREMENTAL CARGO_TARGET_DIR "${!CARGO_PROFILE_@}"; do
   options+=(--env "$variable")
 done
 
