@@ -1,11 +1,11 @@
 //! The audit log: who changed what. A record travels in the entry of its change, so it is in that entry's group.
 //! A change with several entries repeats its record in each.
 
+use crate::codec;
 use crate::ids::{AccountId, OperationId, UnixMillis};
 use crate::key::Key;
 use crate::limits::{AUDIT_RECORDS_EXPIRED_PER_ENTRY, AUDIT_RETENTION_MS};
 use crate::txn::{Read, ReadError, Txn, first_in, prefix_end};
-use crate::{Command, codec};
 use faults::Fault;
 use serde::{Deserialize, Serialize};
 
@@ -62,14 +62,6 @@ pub struct Row {
 }
 
 impl Row {
-    /// The entry's command that stores it, with `command` or alone.
-    pub fn around(self, command: Option<Command>) -> Command {
-        match self.subjects {
-            Some(subjects) => Command::AuditedAbout(self.record.into(), subjects, command.map(Box::new)),
-            None => Command::Audited(self.record.into(), command.map(Box::new)),
-        }
-    }
-
     fn decode(bytes: &[u8]) -> Result<Row, ReadError> {
         if bytes.first() != Some(&WITH_SUBJECTS) {
             return Ok(Row { record: codec::decode(bytes)?, subjects: None });

@@ -66,6 +66,14 @@ impl Command {
         }
     }
 
+    /// The command that stores an audit row, with `command` or alone.
+    pub fn audited(row: audit::Row, command: Option<Command>) -> Command {
+        match row.subjects {
+            Some(subjects) => Command::AuditedAbout(row.record.into(), subjects, command.map(Box::new)),
+            None => Command::Audited(row.record.into(), command.map(Box::new)),
+        }
+    }
+
     /// The command without its audit record and the doubt about its time.
     pub fn inner(&self) -> &Command {
         match self {

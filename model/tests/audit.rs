@@ -57,8 +57,11 @@ fn records_with_and_without_subjects_share_a_log() {
     let mut directory = Group::new(GroupId::DIRECTORY);
     let old = Row { record: record(1), subjects: None };
     let new = Row { record: record(2), subjects: Some(subjects()) };
-    directory.apply(old.clone().around(None));
-    directory.apply(new.clone().around(Some(Command::Directory(DirectoryCommand::AddDomain { name: "x".into() }))));
+    directory.apply(Command::audited(old.clone(), None));
+    directory.apply(Command::audited(
+        new.clone(),
+        Some(Command::Directory(DirectoryCommand::AddDomain { name: "x".into() })),
+    ));
     assert!(view::domain(&directory.rows, "x").unwrap().is_some());
     assert_eq!(audit::openings(&directory.rows, ANN, 9).unwrap(), [new, old]);
 }

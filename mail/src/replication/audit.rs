@@ -49,7 +49,7 @@ impl AuditScope {
     /// The command to propose, and the scope that must hear its reply.
     pub(super) fn attach(command: Command) -> (Command, Option<Arc<AuditScope>>) {
         match Self::current().filter(|_| is_change(&command) && !faults::planted(Fault::AuditAfterChange)) {
-            Some(scope) => (scope.row.clone().around(Some(command)), Some(scope)),
+            Some(scope) => (Command::audited(scope.row.clone(), Some(command)), Some(scope)),
             None => (command, None),
         }
     }

@@ -122,7 +122,7 @@ fn store(admin: &Admin, row: &Row, is_unfinished: bool) -> BoxFuture<'static, bo
     let operation = ids::operation(services.clock.now());
     let mut row = row.clone();
     row.record.is_unfinished = is_unfinished;
-    let command = row.around(None);
+    let command = model::Command::audited(row, None);
     let propose = async move {
         let stored = propose_through(&cluster, GroupId::DIRECTORY, operation, command, AUDIT_RETRY_PERIOD).await;
         stored.inspect_err(|error| tracing::warn!(%error, "failed to store an audit record")).is_ok()
