@@ -129,7 +129,7 @@ async fn a_scoped_job_starts_and_stops_with_each_leadership() {
         node.0.lock().rounds.push(job.group().0);
         tasks.track_future(std::future::pending::<()>())
     });
-    let steps: [(&[(u32, u64)], &[u32], usize); 4] =
+    let steps: [(&[_], &[_], _); 4] =
         [(&[(0, 1)], &[], 0), (&[(1, 1), (2, 1)], &[1, 2], 2), (&[(1, 1), (2, 2)], &[2], 2), (&[(1, 1)], &[], 1)];
     for (led, started, running) in steps {
         node.lead(led);
