@@ -150,6 +150,7 @@ fn until(what: &str, condition: impl Fn() -> bool) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn every_living_destination_gets_one_copy_through_stops_and_a_kill() {
     let hosts: Vec<Arc<Host>> = (1..=HOSTS).map(serve).collect();
     let of =

@@ -71,6 +71,7 @@ fn a_link_works_once_on_any_node_until_it_expires() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn links_are_revoked_guesses_are_throttled_and_the_second_factor_stays() {
     if !installed(&["curl"]) {
         return;

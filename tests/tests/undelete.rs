@@ -196,6 +196,7 @@ fn deleted_mail_makes_room_on_a_low_disk() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn deleted_mail_travels_in_snapshots_and_is_purged_from_every_disk() {
     let mut cluster = Cluster::first(Shape { relays: false });
     cluster.add_account(ANN);

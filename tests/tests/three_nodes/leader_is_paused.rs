@@ -6,6 +6,7 @@ use tests::cluster::PATIENCE;
 const USER: &str = "ann@example.org";
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_leader_that_sleeps_is_replaced_and_what_it_says_on_waking_is_true() {
     let loaded = Loaded::start(3);
     let cluster = &loaded.cluster;

@@ -62,6 +62,7 @@ fn from_four_to_one_under_load() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_drained_node_may_be_killed_without_anybody_waiting() {
     let mut loaded = Loaded::start(3);
     let load = loaded.work();

@@ -178,6 +178,7 @@ fn garbage_and_replayed_datagrams_change_nothing() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn forged_first_packets_do_not_keep_a_restarted_node_out() {
     let mut cluster = Cluster::first(Shape { relays: false });
     while cluster.size() < 3 {

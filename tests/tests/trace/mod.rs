@@ -180,6 +180,7 @@ fn the_trace_names_the_folder_and_the_reason() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_flood_is_bounded_and_displaces_only_its_own_refusals() {
     const FLOODER: &str = "11.0.0.66";
     let site = Site::start(&[]);
