@@ -78,6 +78,21 @@ impl Office {
         wait_until(&format!("mail to {to}"), PATIENCE, || seen() == count);
     }
 
+    /// Queues a message for later. The sender's INBOX gets the original.
+    fn schedule(&self, user: &str, to: &[&str]) {
+        self.receive(user, user);
+        let email = self.jmap(user, "Email/query", json!({}))["ids"][0].take();
+        let from = json!({ "email": full(user), "parameters": { "HOLDFOR": "3600" } });
+        let to = Vec::from_iter(to.iter().map(|to| json!({ "email": full(to) })));
+        let later = json!({ "emailId": email, "identityId": "own", "envelope": { "mailFrom": from, "rcptTo": to } });
+        self.jmap(user, "EmailSubmission/set", json!({ "create": { "s": later } }));
+    }
+
+    fn queued(&self, filter: &str) -> Vec<String> {
+        let queue: Vec<Value> = serde_json::from_str(&self.run(&format!("queue list --json {filter}"))).unwrap();
+        queue.iter().map(|item| item["id"].as_str().unwrap().to_owned()).collect()
+    }
+
     fn jmap(&self, user: &str, method: &str, arguments: Value) -> Value {
         self.node.jmap((&full(user), PASSWORD), method, arguments)
     }
@@ -131,23 +146,70 @@ fn queued_mail_goes_to_its_account_and_not_to_the_next_holder_of_the_address() {
     }
     let office = Office::start(&[]);
     office.node.add_account(&full("cyd@"), PASSWORD);
-    office.receive("ann@", "ann@");
-    let email = office.jmap("ann@", "Email/query", json!({}))["ids"][0].take();
-    let from = json!({ "email": full("ann@"), "parameters": { "HOLDFOR": "3600" } });
-    let to = ["bob@", "cyd+Archive@"].map(|to| json!({ "email": full(to) }));
-    let later = json!({ "emailId": email, "identityId": "own", "envelope": { "mailFrom": from, "rcptTo": to } });
-    office.jmap("ann@", "EmailSubmission/set", json!({ "create": { "s": later } }));
+    office.schedule("ann@", &["bob@", "cyd+Archive@"]);
     office.run("account remove bob@");
     office.run("account rename cyd@ lee@");
     office.run("alias remove cyd@");
     ["bob@", "cyd@"].iter().for_each(|user| office.node.add_account(&full(user), PASSWORD));
-    let queue: Value = serde_json::from_str(&office.run("queue list --json")).unwrap();
-    office.run(&format!("queue retry {}", queue[0]["id"].as_str().unwrap()));
+    assert_eq!(office.queued("--to cyd+Archive@"), Vec::<String>::new());
+    office.run(&format!("queue retry {}", office.queued("--to lee+Archive@")[0]));
     office.has("lee@", "Archive", 1);
     let bounce = office.has("ann@", "INBOX", 2).ok("FETCH 2 BODY[]").unwrap().text();
     assert!(bounce.contains("rfc822; bob@example.org") && bounce.contains("5.1.1"), "{bounce}");
     office.has("bob@", "INBOX", 0);
     office.has("cyd@", "Archive", 0);
+}
+
+#[test]
+fn a_bounce_goes_to_the_senders_account_and_not_to_the_next_holder_of_the_address() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let office = Office::start(&[]);
+    office.node.add_account(&full("gone@"), PASSWORD);
+    ["ann@", "bob@"].iter().for_each(|user| office.schedule(user, &["gone@"]));
+    office.run("account remove gone@");
+    office.run("account remove bob@");
+    office.run("account rename ann@ lee@");
+    office.run("alias remove ann@");
+    ["ann@", "bob@"].iter().for_each(|user| office.node.add_account(&full(user), PASSWORD));
+    for id in office.queued("--to gone@") {
+        office.run(&format!("queue retry {id}"));
+    }
+    let bounce = office.has("lee@", "INBOX", 2).ok("FETCH 2 BODY[]").unwrap().text();
+    assert!(bounce.contains("rfc822; gone@example.org"), "{bounce}");
+    wait_until("the queue is empty", PATIENCE, || office.queued("--to example.org").is_empty());
+    office.has("ann@", "INBOX", 0);
+    office.has("bob@", "INBOX", 0);
+}
+
+#[test]
+fn queued_mail_follows_an_undeleted_account_and_a_redirection_to_the_next_holder() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let office = Office::start(&[]);
+    ["cyd@", "dee@"].iter().for_each(|user| office.node.add_account(&full(user), PASSWORD));
+    office.schedule("ann@", &["bob@", "cyd@", "dee@"]);
+    office.run("account remove bob@");
+    office.run("undelete bob@");
+    assert!(
+        office
+            .node
+            .cli_with_input(&["account", "password", &full("bob@"), "--password-stdin"], PASSWORD)
+            .status
+            .success()
+    );
+    office.run("account remove cyd@");
+    office.node.add_account(&full("cyd@"), PASSWORD);
+    office.run("account rename dee@ lee@");
+    let id = &office.queued("--to bob@")[0];
+    office.run(&format!("queue redirect {id} cyd@ cyd@"));
+    office.run(&format!("queue redirect {id} lee@ lee+Archive@"));
+    office.run(&format!("queue retry {id}"));
+    office.has("bob@", "INBOX", 1);
+    office.has("cyd@", "INBOX", 1);
+    office.has("lee@", "Archive", 1);
 }
 
 #[test]

@@ -64,7 +64,6 @@ impl Router {
         let _hold = self.bodies.hold(&named);
         if !self.missing(named).await?.is_empty() {
             tracing::warn!("proposal rejected: a referenced body is missing on this node");
-            faults::mark("proposal without its body");
             return Err(ProposeError::Unavailable);
         }
         replica.propose(proposal.clone(), deadline).await.map(|(reply, _)| reply)

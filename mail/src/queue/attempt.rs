@@ -254,12 +254,13 @@ impl Worker {
     ) -> FuturesUnordered<BoxFuture<'a, Vec<RecipientResult>>> {
         // Recipients of several domains that were grouped for a relay must go there, even if the routes change now.
         let sender = self.outside.get();
+        let now = self.clock.now();
         let Sorted { results, local, mut outside } = if job.row.recipients.len() > SORTED_INLINE_MAX {
             let (row, directory, sender) = (job.row.clone(), self.directory.clone(), Arc::clone(&sender));
             // Recipients without a result stay pending.
-            blocking(move || sort(&row, &directory, &*sender)).await.unwrap_or_default()
+            blocking(move || sort(&row, now, &directory, &*sender)).await.unwrap_or_default()
         } else {
-            sort(&job.row, &self.directory, &*sender)
+            sort(&job.row, now, &self.directory, &*sender)
         };
         self.learn(job, known, results);
         if turn.as_ref().is_some_and(|turn| turn.destination() == LOCAL) {

@@ -10,6 +10,7 @@ pub mod attempt;
 pub mod claims;
 pub mod destinations;
 mod held;
+pub mod holders;
 pub mod look;
 pub mod notice;
 pub mod outside;

@@ -47,7 +47,10 @@ impl Worker {
 
     /// A row does not name its sender's account, but only accounts that receive mail for an address may send from it.
     async fn read_due(&self, job: &Job) -> Result<Due, Failure> {
-        let Resolution::Targets(targets) = self.directory.resolve(&job.row.sender)? else { return Ok(Due::Send) };
+        let Some(sender) = super::holders::sender(&job.row, self.clock.now(), &self.directory)? else {
+            return Ok(Due::Send);
+        };
+        let Resolution::Targets(targets) = self.directory.resolve(&sender)? else { return Ok(Due::Send) };
         let (rows, message) = (self.cluster.read(job.shard).await?, job.message);
         let read = self.readers.run(move || {
             for target in targets.iter() {

@@ -260,7 +260,8 @@ impl ShardQueue {
             look::due(&view, asked, |row| {
                 let has_turn =
                     |destination: &str| reserved.contains(destination) || worker.destinations.has_turn(destination);
-                first_destination(row, &worker.directory, &*outside, has_turn).unwrap_or_else(|| LOCAL.to_owned())
+                first_destination(row, worker.clock.now(), &worker.directory, &*outside, has_turn)
+                    .unwrap_or_else(|| LOCAL.to_owned())
             })
         });
         let found = looked.await?;

@@ -1,18 +1,19 @@
 //! Sorts the pending recipients of a queue message by where they lead now: mailboxes here, destinations outside, nowhere.
 
 use super::Outside;
+use super::holders::{self, Holder, since_acceptance};
 use super::notice::envelope_recipient;
 use super::result::{Obstacle, RecipientResult};
 use crate::directory::{Directory, Resolution};
 use crate::recipients::{LocalTarget, as_written, local_targets};
-use model::directory::import::{successor, was_contested, was_removed};
+use model::UnixMillis;
 use model::directory::view::{self, NoTarget, Target};
-use model::queue::row::{Progress, QueueRecipient, QueueRow};
-use model::{AccountId, ReadError};
+use model::queue::row::{QueueRecipient, QueueRow};
 use protocols::address::Address;
 use protocols::smtp::Recipient;
 use std::cmp::Ordering;
 use std::collections::HashSet;
+use std::ops::Range;
 
 /// The recipients of a message, sorted.
 #[derive(Debug, Default, PartialEq)]
@@ -45,10 +46,10 @@ enum Way {
 }
 
 /// Sorts.
-pub fn sort(row: &QueueRow, directory: &Directory, outside: &dyn Outside) -> Sorted {
+pub fn sort(row: &QueueRow, now: UnixMillis, directory: &Directory, outside: &dyn Outside) -> Sorted {
     let mut sorted = Sorted::default();
     for (place, kept) in (0_u32..).zip(&row.recipients).filter(|(_, kept)| kept.progress.is_pending()) {
-        match way(kept, directory) {
+        match way(kept, &since_acceptance(row, now), directory) {
             Way::Decided(obstacle) => sorted.results.push(obstacle.result(place)),
             Way::Local(targets, to) => sorted.local.push((place, with_original_recipient(targets, &to, directory))),
             Way::Outside(recipient) => sorted.add(place, recipient, outside),
@@ -61,6 +62,7 @@ pub fn sort(row: &QueueRow, directory: &Directory, outside: &dyn Outside) -> Sor
 /// the others of the message. `None` when it needs none.
 pub fn first_destination(
     row: &QueueRow,
+    now: UnixMillis,
     directory: &Directory,
     outside: &dyn Outside,
     has_turn: impl Fn(&str) -> bool,
@@ -71,7 +73,7 @@ pub fn first_destination(
         if busy.contains(domain) {
             continue;
         }
-        let Way::Outside(recipient) = way(kept, directory) else { continue };
+        let Way::Outside(recipient) = way(kept, &since_acceptance(row, now), directory) else { continue };
         let destination = outside.destination(recipient.address.domain());
         if has_turn(&destination) {
             return Some(destination);
@@ -99,17 +101,21 @@ impl Sorted {
     }
 }
 
-fn way(kept: &QueueRecipient, directory: &Directory) -> Way {
+fn way(kept: &QueueRecipient, period: &Range<UnixMillis>, directory: &Directory) -> Way {
     let Some(recipient) = envelope_recipient(kept) else {
         return Way::Decided(Obstacle::refused(1, 3, "invalid address"));
     };
     let address = &recipient.address;
-    // The directory keeps local parts without quotes.
-    let name = format!("{}@{}", address.local_part(), address.domain());
-    let resolution = match kept.progress {
-        Progress::PendingFor(account) => resolve_account(account, &name, directory),
-        Progress::Pending | Progress::Delivered | Progress::Failed => directory.resolve(&name).map(Some),
-    };
+    let resolution = holders::of_recipient(address, kept.progress, period, directory).map(|holder| match holder {
+        Holder::Same(resolution) => Some(resolution),
+        Holder::Moved(account, moved) => {
+            let name = format!("{}@{}", address.local_part(), address.domain());
+            let folder = view::split_subaddress(&name).1.map(str::to_owned);
+            Some(Resolution::Targets([Target::Account { account, address: moved, folder }].into()))
+        }
+        Holder::Removed => Some(Resolution::Nowhere(NoTarget::Unknown)),
+        Holder::Missing => None,
+    });
     match resolution {
         Ok(Some(Resolution::Targets(targets))) => {
             let local = local_targets(as_written(address, &targets).iter().map(|target| (address, target)));
@@ -125,29 +131,6 @@ fn way(kept: &QueueRecipient, directory: &Directory) -> Way {
         Ok(None) => Way::Decided(Obstacle::later(2, 0, "the recipient's account is missing from the directory")),
         Err(_) => Way::Decided(Obstacle::later(3, 0, "the directory is temporarily unavailable")),
     }
-}
-
-/// The mailbox of the account that had `address` when the message was accepted: the next holder of an address gets none
-/// of its mail. `None` if that account is of a lost history, and has not been salvaged.
-fn resolve_account(account: AccountId, address: &str, directory: &Directory) -> Result<Option<Resolution>, ReadError> {
-    if let Resolution::Targets(targets) = directory.resolve(address)?
-        && matches!(*targets, [Target::Account { account: holder, .. }] if holder == account)
-    {
-        return Ok(Some(Resolution::Targets(targets)));
-    }
-    directory.with_rows(|rows| {
-        let (plain, folder) = view::split_subaddress(address);
-        let account = match successor(rows, account, address)?.or(successor(rows, account, &plain)?) {
-            Some(successor) => successor,
-            None if was_contested(rows, account)? => return Ok(None),
-            None => account,
-        };
-        let Some(row) = view::account(rows, account)? else {
-            return Ok(was_removed(rows, account)?.then_some(Resolution::Nowhere(NoTarget::Unknown)));
-        };
-        let target = Target::Account { account, address: row.address, folder: folder.map(str::to_owned) };
-        Ok(Some(Resolution::Targets([target].into())))
-    })
 }
 
 /// A row names the mailbox; the alias by which the message came is its original recipient. A client or a redirect may have put

@@ -243,8 +243,12 @@ impl Worker {
     }
 
     async fn compose_one(&self, job: &Job, notice: Notice, now: u64) -> io::Result<Option<model::queue::NewQueued>> {
+        let Some(sender) = super::holders::sender(&job.row, now, &self.directory).map_err(io::Error::other)? else {
+            tracing::info!(id = %job.message, "delivery status notification dropped: the sender's account was removed");
+            return Ok(None);
+        };
         let (row, by, body) = (job.row.clone(), job.by, self.open(job).await?);
-        let expansion = self.directory.expand(&row.sender).ok().and_then(Result::ok);
+        let expansion = self.directory.expand(&sender).ok().and_then(Result::ok);
         let sender_is_local = expansion.is_some();
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
         let directory = self.directory.clone();

@@ -2,7 +2,7 @@
 
 use super::links::{self, LinkKind};
 use super::row::{AccountRow, Credentials, key};
-use super::{access, account_ids, domain_of, is_address, is_over_bounds, refused, spam, view};
+use super::{access, account_ids, domain_of, holders, is_address, is_over_bounds, refused, spam, view};
 use crate::ids::{AccountId, GroupId, UnixMillis};
 use crate::limits::SHARDS;
 use crate::reply::{Refusal, Reply};
@@ -73,9 +73,10 @@ pub(super) fn set_enabled(txn: &mut dyn Txn, address: &str, enabled: bool) -> Re
     Ok(Reply::Done)
 }
 
-pub(super) fn remove(txn: &mut dyn Txn, address: &str) -> Result<Reply, ReadError> {
+pub(super) fn remove(txn: &mut dyn Txn, now: UnixMillis, address: &str) -> Result<Reply, ReadError> {
     let Some(account) = view::account_id(txn, address)? else { return refused(Refusal::NotFound) };
     txn.delete(&key::address(address));
+    holders::record_loss(txn, now, address, account)?;
     txn.delete(&key::account(account));
     txn.delete(&key::send_as(account));
     txn.delete(&key::forward(account));

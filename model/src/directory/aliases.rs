@@ -1,8 +1,9 @@
 //! Aliases and lists: their members, and who may write to them.
 
 use super::row::{AliasRow, key};
-use super::{domain_of, groups, is_address, is_over_bounds, put, refused, send_as, view};
+use super::{domain_of, groups, holders, is_address, is_over_bounds, put, refused, rename, send_as, view};
 use crate::format::Feature;
+use crate::ids::UnixMillis;
 use crate::limits::{ALIAS_BYTES_MAX, ALIAS_TARGETS_BEFORE_FORMAT_18_MAX, ALIAS_TARGETS_MAX};
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn};
@@ -76,9 +77,13 @@ pub(super) fn set(txn: &mut dyn Txn, address: &str, targets: &[String]) -> Resul
     Ok(put(txn, &key::alias(address), &AliasRow { targets: targets.to_vec() }))
 }
 
-pub(super) fn remove(txn: &mut dyn Txn, address: &str) -> Result<Reply, ReadError> {
-    if view::alias(txn, address)?.is_none() {
-        return refused(Refusal::NotFound);
+pub(super) fn remove(txn: &mut dyn Txn, now: UnixMillis, address: &str) -> Result<Reply, ReadError> {
+    let Some(alias) = view::alias(txn, address)? else { return refused(Refusal::NotFound) };
+    // A renamed account could still send from it.
+    if let Some(account) = rename::former_owner(txn, address)?
+        && view::account(txn, account)?.is_none_or(|row| alias.targets == [row.address])
+    {
+        holders::record_loss(txn, now, address, account)?;
     }
     for key in [key::alias, key::list_senders, key::former_address] {
         txn.delete(&key(address));

@@ -8,6 +8,7 @@ pub mod domain_aliases;
 mod domains;
 pub mod forward;
 pub mod groups;
+pub mod holders;
 pub mod import;
 pub mod links;
 pub mod members;
@@ -328,7 +329,7 @@ pub fn apply(
             accounts::add(txn, now, address, *shard, credentials, *admin)?
         }
         SetCredentials { address, credentials } => accounts::set_credentials(txn, address, credentials)?,
-        RemoveAccount { address } => accounts::remove(txn, address)?,
+        RemoveAccount { address } => accounts::remove(txn, now, address)?,
         RetireAccount { address } => undelete::retire(txn, now, address)?,
         ForgetRetired { address, account } => undelete::forget(txn, address, *account),
         SalvageAccount { id, address, account, enabled } => {
@@ -336,7 +337,7 @@ pub fn apply(
         }
         SkipAccountIds => account_ids::skip(txn, now)?,
         SetAlias { address, targets } => aliases::set(txn, address, targets)?,
-        RemoveAlias { address } => aliases::remove(txn, address)?,
+        RemoveAlias { address } => aliases::remove(txn, now, address)?,
         SetNode { node, row } => set_node(txn, *node, row)?,
         SetSetting { name, value } => settings::set(txn, name, value.as_ref()),
         Members(command) => members::apply(txn, now, command)?,
@@ -354,7 +355,7 @@ pub fn apply(
         RedeemPasswordLink { account, hash, credentials } => {
             password_link::redeem(txn, now, *account, hash, credentials)?
         }
-        RenameAccount { old, new } => rename::set_address(txn, old, new)?,
+        RenameAccount { old, new } => rename::set_address(txn, now, old, new)?,
         UpdateReferrer { referrer, old } => rename::update_referrer(txn, referrer, old)?,
         SetDisplayName { account, name } => rename::set_display_name(txn, *account, name)?,
         SetForward { account, forward } => forward::set(txn, *account, forward.as_ref())?,

@@ -65,6 +65,8 @@ registry! {
         REMOVED_ALIAS: Family<str> = "removed-alias ";
         /// In UTC milliseconds.
         REPORTS_SENT_UNTIL: SettingKey = "reports-sent-until";
+        /// By removed account: the id of the account that continues it.
+        RESTORED_AS: Family<AccountId> = "restored-as ";
         /// By destination or source.
         SENDING_LIMIT: Family<str> = "sending-limit ";
         SENDING_LIMIT_DEFAULT: SettingKey = "sending-limit";
@@ -182,6 +184,7 @@ mod tests {
             (QUOTA_DEFAULT, "quota"),
             (REMOVED_ALIAS.of("x"), "removed-alias x"),
             (REPORTS_SENT_UNTIL, "reports-sent-until"),
+            (RESTORED_AS.of(AccountId(7)), "restored-as 7"),
             (SENDING_LIMIT.of("x"), "sending-limit x"),
             (SENDING_LIMIT_DEFAULT, "sending-limit"),
             (SETTINGS_HISTORY.of(7), "settings history 7"),

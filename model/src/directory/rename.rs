@@ -1,8 +1,8 @@
 //! New names for an account: its address and its display name. Mail, credentials and rights go by the account's id.
 
 use super::row::{AliasRow, key};
-use super::{aliases, domain_of, forward, is_address, is_within_bounds, put, refused, view};
-use crate::ids::AccountId;
+use super::{aliases, domain_of, forward, holders, is_address, is_within_bounds, put, refused, view};
+use crate::ids::{AccountId, UnixMillis};
 use crate::limits::ACCOUNT_NAME_BYTES_MAX;
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn};
@@ -33,7 +33,7 @@ pub fn refers_to(from: &dyn Read, target: &str, address: &str) -> Result<bool, R
     Ok(target.starts_with(user) && view::named_by(from, target)?.is_some_and(|(name, _)| name == address))
 }
 
-pub(super) fn set_address(txn: &mut dyn Txn, old: &str, new: &str) -> Result<Reply, ReadError> {
+pub(super) fn set_address(txn: &mut dyn Txn, now: UnixMillis, old: &str, new: &str) -> Result<Reply, ReadError> {
     let Some((account, mut row)) = view::account_by_address(txn, old)? else { return refused(Refusal::NoAccount) };
     if !is_address(new) || !is_within_bounds(new) {
         return refused(Refusal::Invalid);
@@ -44,11 +44,12 @@ pub(super) fn set_address(txn: &mut dyn Txn, old: &str, new: &str) -> Result<Rep
     if view::account_id(txn, new)?.is_some() || view::alias(txn, new)?.is_some_and(|alias| alias.targets != [old]) {
         return refused(Refusal::Exists);
     }
-    aliases::remove(txn, new)?;
+    aliases::remove(txn, now, new)?;
     row.address = new.to_owned();
     txn.put(&key::account(account), &row.encode());
     txn.put(&key::address(new), &account.0.to_be_bytes());
     txn.delete(&key::address(old));
+    holders::record_loss(txn, now, old, account)?;
     if !faults::planted(Fault::RenameDropsAddress) {
         put(txn, &key::alias(old), &AliasRow { targets: vec![row.address] });
     }

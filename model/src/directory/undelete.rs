@@ -61,7 +61,7 @@ pub(super) fn retire(txn: &mut dyn Txn, now: UnixMillis, address: &str) -> Resul
     let Some((account, row)) = view::account_by_address(txn, address)? else { return refused(Refusal::NotFound) };
     let retired = Retired { account, address: address.to_owned(), shard: row.shard, at: now };
     put(txn, &prefix(address).number(account.0).done(), &retired);
-    accounts::remove(txn, address)
+    accounts::remove(txn, now, address)
 }
 
 pub(super) fn forget(txn: &mut dyn Txn, address: &str, account: AccountId) -> Reply {

@@ -126,6 +126,8 @@ pub enum QueueCommand {
         /// All or none.
         messages: Vec<NewQueued>,
     },
+    /// As `Redirect`, to the mailbox of this account. Format 19.
+    RedirectTo { message: MessageId, from: String, to: String, account: AccountId },
 }
 
 /// The next attempt of a message that is on hold.
@@ -142,6 +144,7 @@ impl QueueCommand {
             EnqueueBy { .. } => Some(Feature::DeliverBy),
             EnqueueSmall(_) => Some(Feature::SmallQueueBodies),
             EnqueueFrom { .. } => Some(Feature::SpamFilter),
+            RedirectTo { .. } => Some(Feature::SickNodes),
         }
     }
 
@@ -203,7 +206,10 @@ pub fn apply(
             true
         }),
         QueueCommand::Redirect { message, from, to } => {
-            amend(txn, now, *message, outcome, |row| redirect(row, from, to))
+            amend(txn, now, *message, outcome, |row| redirect(row, from, to, Progress::Pending))
+        }
+        QueueCommand::RedirectTo { message, from, to, account } => {
+            amend(txn, now, *message, outcome, |row| redirect(row, from, to, Progress::PendingFor(*account)))
         }
         QueueCommand::EnqueueBy { by, messages } => {
             let reply = enqueue_all(txn, messages, outcome);
@@ -348,7 +354,7 @@ fn amend(
     Ok(Reply::Done)
 }
 
-fn redirect(row: &mut QueueRow, from: &str, to: &str) -> bool {
+fn redirect(row: &mut QueueRow, from: &str, to: &str, progress: Progress) -> bool {
     let is_meant = |recipient: &&mut QueueRecipient| recipient.progress.is_pending() && recipient.address == from;
     let mut is_changed = false;
     for recipient in row.recipients.iter_mut().filter(is_meant) {
@@ -356,7 +362,7 @@ fn redirect(row: &mut QueueRow, from: &str, to: &str) -> bool {
         let kind = if from.is_ascii() { "rfc822" } else { "utf-8" };
         recipient.original.get_or_insert_with(|| format!("{kind};{from}"));
         recipient.address = to.to_owned();
-        recipient.progress = Progress::Pending;
+        recipient.progress = progress;
         is_changed = true;
     }
     is_changed

@@ -211,6 +211,7 @@ pub fn queue_commands() -> Vec<Sample<QueueCommand>> {
         8 EnqueueBy { by: DeliverBy { at: 9, mode: ByMode::Return, trace: false }, messages: queued(43) },
         9 EnqueueSmall(queued(44)),
         17 EnqueueFrom { account: ANN, small: true, messages: queued(45) },
+        19 RedirectTo { message, from: "b@y".into(), to: "c@y".into(), account: model::AccountId(7) },
         1 Remove { message },
     )
 }

@@ -2,16 +2,18 @@
 
 use super::Admin;
 use super::arguments::target_address;
-use super::errors::{accepted, blocking, unreadable};
+use super::errors::{accepted, blocking, unavailable, unreadable};
 use super::paging::fitting;
 use crate::listing::Pattern;
 use crate::listing::queue::{ids_beginning, state, text};
 use cluster::ReadView;
 use futures::future::join_all;
 use mail::TRACE;
-use mail::directory::Resolution;
+use mail::directory::{Directory, Resolution};
 use mail::hold_reason::{HoldReason, RelayFault};
 use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use mail::queue::holders::readdress;
+use mail::replication::format::supports;
 use mail::retry::Expiry;
 use mail::settings::relay;
 use mail::submissions::SubmissionResults;
@@ -35,10 +37,11 @@ async fn list(admin: &Admin, page: &Page, filter: QueueFilter) -> Result<Vec<Que
     let after = page.after.as_deref().map(id).transpose()?;
     let views = shards(admin).await?;
     let (values, now) = (admin.services.settings.current(), admin.services.clock.now());
+    let directory = admin.services.directory.clone();
     let items = blocking(move || {
         let mut all = Vec::new();
         for (_, rows) in &views {
-            all.extend(matching(rows, after, &filter, now)?);
+            all.extend(matching(rows, &directory, after, &filter, now)?);
         }
         // Ids begin with the time of acceptance.
         all.sort_by_key(|(message, _)| *message);
@@ -51,6 +54,7 @@ async fn list(admin: &Admin, page: &Page, filter: QueueFilter) -> Result<Vec<Que
 /// A page of the messages of a shard that are meant, after `after`.
 fn matching(
     rows: &ReadView,
+    directory: &Directory,
     mut after: Option<MessageId>,
     filter: &QueueFilter,
     now: UnixMillis,
@@ -66,7 +70,10 @@ fn matching(
         let page = view::list(rows, after, ADMIN_PAGE_ITEMS_MAX)?;
         let is_last = page.len() < ADMIN_PAGE_ITEMS_MAX;
         after = page.last().map(|(message, _)| *message).or(after);
-        found.extend(page.into_iter().filter(|(message, row)| is_meant(row, filter, now) && is_found(message, row)));
+        for (message, mut row) in page.into_iter().filter(|(message, row)| is_found(message, row)) {
+            readdress(&mut row, now, directory)?;
+            found.extend(is_meant(&row, filter, now).then_some((message, row)));
+        }
         if is_last || found.len() >= ADMIN_PAGE_ITEMS_MAX {
             return Ok(found);
         }
@@ -96,9 +103,15 @@ fn is_held(row: &QueueRow) -> bool {
 async fn show(admin: &Admin, text: &str) -> Result<[QueueItem; 1], AdminError> {
     let message = id(text)?;
     let (_, row) = find(admin, message).await?;
-    let mut item = item(message, row, &admin.services.settings.current().expiry);
+    let mut item = item(message, readdressed(admin, row).await?, &admin.services.settings.current().expiry);
     add_relays(admin, &mut item);
     Ok([item])
+}
+
+/// The row as operators see it.
+pub(super) async fn readdressed(admin: &Admin, mut row: QueueRow) -> Result<QueueRow, AdminError> {
+    let (directory, now) = (admin.services.directory.clone(), admin.services.clock.now());
+    blocking(move || readdress(&mut row, now, &directory).map(|()| row)).await
 }
 
 pub(super) fn add_relays(admin: &Admin, item: &mut QueueItem) {
@@ -131,7 +144,7 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
         QueueChange::Retry | QueueChange::Release => QueueCommand::Retry { message },
         QueueChange::Remove => QueueCommand::Remove { message },
         QueueChange::Hold => QueueCommand::Schedule { message, at: HELD },
-        QueueChange::Redirect { from, to } => QueueCommand::Redirect { message, from, to: target(admin, &to)? },
+        QueueChange::Redirect { from, to } => redirection(admin, message, row, from, &to).await?,
     };
     if matches!(command, QueueCommand::Schedule { .. } | QueueCommand::Redirect { .. }) {
         admin.needs_format(Feature::QueueHolds, "holding or redirecting messages").await?;
@@ -155,18 +168,38 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
     }
 }
 
-/// The address that a recipient is replaced by: a mailbox here or an address elsewhere, but no alias, which is expanded when
-/// mail is accepted.
-fn target(admin: &Admin, text: &str) -> Result<String, AdminError> {
-    let address = target_address(admin, text)?;
-    match admin.services.directory.resolve(&address).map_err(unreadable)? {
+/// Replaces a recipient, named as listed or as stored, by a mailbox here or an address elsewhere. An alias with outside
+/// targets is refused, since those are expanded when mail is accepted.
+async fn redirection(
+    admin: &Admin,
+    message: MessageId,
+    row: QueueRow,
+    from: String,
+    to: &str,
+) -> Result<QueueCommand, AdminError> {
+    let listed = readdressed(admin, row.clone()).await?.recipients;
+    let named =
+        listed.iter().zip(row.recipients).find(|(listed, _)| listed.progress.is_pending() && listed.address == from);
+    let from = named.map_or(from, |(_, stored)| stored.address);
+    let to = target_address(admin, to)?;
+    match admin.services.directory.resolve(&to).map_err(unreadable)? {
         Resolution::Targets(targets) if targets.iter().any(|target| matches!(target, Target::Outside(_))) => {
-            Err(AdminError::refused(format!("{address} is an alias: specify one of its targets")))
+            Err(AdminError::refused(format!("{to} is an alias: specify one of its targets")))
         }
         Resolution::Nowhere(NoTarget::Unknown | NoTarget::Loop) => {
-            Err(AdminError::refused(format!("{address}: no such local user")))
+            Err(AdminError::refused(format!("{to}: no such local user")))
         }
-        Resolution::Targets(_) | Resolution::Nowhere(NoTarget::NotLocal) => Ok(address),
+        Resolution::Targets(targets)
+            if let [Target::Account { account, .. }] = *targets
+                && supports(&admin.services.cluster, Feature::SickNodes)
+                    .await
+                    .map_err(|error| unavailable(&error))? =>
+        {
+            Ok(QueueCommand::RedirectTo { message, from, to, account })
+        }
+        Resolution::Targets(_) | Resolution::Nowhere(NoTarget::NotLocal) => {
+            Ok(QueueCommand::Redirect { message, from, to })
+        }
     }
 }
 

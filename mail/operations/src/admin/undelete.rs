@@ -13,7 +13,7 @@ use mail_api::undelete::{AddressOwners, DeletedPage, RetainedAccount, Selection,
 use model::Feature;
 use model::directory::registry;
 use model::directory::undelete::{self, Retired};
-use model::directory::{DirectoryCommand, view};
+use model::directory::{DirectoryCommand, holders, view};
 use protocols::imap::store::StoreError;
 
 execute! { admin: Admin;
@@ -59,7 +59,16 @@ async fn page(
     let page = match &action {
         UndeleteAction::List => mail.list(selection).await,
         UndeleteAction::Purge => mail.purge(selection).await,
-        UndeleteAction::Restore(into) => mail.restore(selection, &target(admin, &mail, into)?).await,
+        UndeleteAction::Restore(into) => {
+            let target = target(admin, &mail, into)?;
+            let (address, old, new) = (target.address.clone(), mail.account, target.id);
+            if let Some(link) =
+                admin.read_directory(move |rows| holders::continuation(rows, &address, old, new)).await?
+            {
+                admin.change_directory(link).await?;
+            }
+            mail.restore(selection, &target).await
+        }
     };
     let page = page.map_err(failed)?;
     if let Some(Retired { address, account, .. }) = retired

@@ -83,7 +83,11 @@ fn named_by(command: &Command) -> Vec<MessageId> {
             }
             Claim { messages, .. } => messages.clone(),
             Report { message, notices, .. } | Note { message, notices, .. } => [vec![*message], ids(notices)].concat(),
-            Retry { message } | Remove { message } | Schedule { message, .. } | Redirect { message, .. } => {
+            Retry { message }
+            | Remove { message }
+            | Schedule { message, .. }
+            | Redirect { message, .. }
+            | RedirectTo { message, .. } => {
                 vec![*message]
             }
         },

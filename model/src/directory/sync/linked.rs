@@ -6,7 +6,7 @@ use crate::directory::quota::{Quota, Scope};
 use crate::directory::registry;
 use crate::directory::row::{AccountRow, key};
 use crate::directory::{access, aliases, groups, refused, rename, settings, view};
-use crate::ids::AccountId;
+use crate::ids::{AccountId, UnixMillis};
 use crate::limits::{ALIASES_PER_LINK_MAX, GROUPS_PER_LINK_MAX};
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn};
@@ -42,7 +42,13 @@ impl Linked {
     }
 
     /// May have written before it refuses.
-    pub(super) fn change(mut self, txn: &mut dyn Txn, kind: LinkKind, change: &UserChange) -> Result<Reply, ReadError> {
+    pub(super) fn change(
+        mut self,
+        txn: &mut dyn Txn,
+        now: UnixMillis,
+        kind: LinkKind,
+        change: &UserChange,
+    ) -> Result<Reply, ReadError> {
         use UserChange::*;
         let reply = match change {
             Create { .. } | Adopt { .. } => return refused(Refusal::Stale),
@@ -50,7 +56,7 @@ impl Linked {
             Rename { old, .. } if *old != self.row.address => return refused(Refusal::Stale),
             Rename { old, new } => {
                 self.link.managed.aliases.remove(new);
-                rename::set_address(txn, old, new)?
+                rename::set_address(txn, now, old, new)?
             }
             UpdateReferrer { referrer, old } => rename::update_referrer(txn, referrer, old)?,
             SetName(name) => rename::set_display_name(txn, self.account, name)?,
@@ -58,7 +64,7 @@ impl Linked {
             SetStanding(standing) => self.set_standing(txn, *standing),
             SetQuota(bytes) => self.set_quota(txn, *bytes)?,
             AddAlias(alias) => self.add_alias(txn, alias)?,
-            RemoveAlias(alias) => self.remove_alias(txn, alias)?,
+            RemoveAlias(alias) => self.remove_alias(txn, now, alias)?,
             JoinGroup(group) => self.join(txn, group)?,
             LeaveGroup(group) => self.leave(txn, group),
         };
@@ -111,9 +117,9 @@ impl Linked {
         aliases::set(txn, alias, std::slice::from_ref(&self.row.address))
     }
 
-    fn remove_alias(&mut self, txn: &mut dyn Txn, alias: &str) -> Result<Reply, ReadError> {
+    fn remove_alias(&mut self, txn: &mut dyn Txn, now: UnixMillis, alias: &str) -> Result<Reply, ReadError> {
         if self.owns_alias(txn, alias)? {
-            aliases::remove(txn, alias)?;
+            aliases::remove(txn, now, alias)?;
         }
         self.link.managed.aliases.remove(alias);
         Ok(Reply::Done)

@@ -107,7 +107,7 @@ fn apply_change(
         (Some(linked), _) if linked.link.is_newer_than(batch.run) => refused(Refusal::Stale),
         (Some(mut linked), _) => {
             (linked.link.revision, linked.link.changed_by) = (links::revision(txn)?, batch.run.id);
-            linked.change(txn, batch.kind, change)
+            linked.change(txn, now, batch.kind, change)
         }
         (None, UserChange::Create { address, shard }) => {
             match accounts::add(txn, now, address, *shard, &Credentials::external(""), false)? {

@@ -10,7 +10,9 @@ use crate::listing::queue::{self, QueueIndex, WAITING_FOR_RELAY};
 use cluster::Cluster;
 use cluster::runtime::timeout;
 use futures::future::join_all;
+use mail::directory::Directory;
 use mail::limits::console::ANSWER_TIMEOUT;
+use mail::queue::holders::readdress;
 use mail::replication::reading::read_until;
 use mail::retry::Expiry;
 use mail_api::admin::{AdminError, QueueCounts, QueueEntry, QueuePage, QueueSearch, QueueState};
@@ -99,6 +101,7 @@ pub async fn local(admin: &Admin, mut shards: Vec<GroupId>, search: Option<&Queu
         shards = catch_up(&cluster, shards).await;
     }
     let now = admin.services.clock.now();
+    let directory = admin.services.directory.clone();
     blocking(move || {
         let (mut part, mut views) = (Part::default(), BTreeMap::new());
         for (&shard, follower) in state.queues.iter().filter(|(shard, _)| shards.contains(shard)) {
@@ -111,7 +114,7 @@ pub async fn local(admin: &Admin, mut shards: Vec<GroupId>, search: Option<&Queu
         }
         part.shards = views.keys().copied().collect();
         if let Some(matches) = matches {
-            (part.items, part.next) = matches.read(&views, &values.expiry, now)?;
+            (part.items, part.next) = matches.read(&views, &directory, &values.expiry, now)?;
         }
         Ok(part)
     })
@@ -190,16 +193,19 @@ impl Matches {
     fn read(
         &self,
         views: &BTreeMap<GroupId, ReadView>,
+        directory: &Directory,
         expiry: &Expiry,
         now: UnixMillis,
     ) -> Result<(Vec<QueueEntry>, Option<String>), ReadError> {
         let (items, next) = page::fill(&Vec::from_iter(&self.found), self.limit, |&(message, (shard, class))| {
-            let Some(row) = view::message(&views[shard], *message)? else { return Ok(None) };
+            let Some(mut row) = view::message(&views[shard], *message)? else { return Ok(None) };
             // Time alone changes no index: a message is counted and listed as scheduled until it is claimed.
             let state = queue::state(&row, if *class == QueueState::Scheduled as u8 { 0 } else { now });
             let has_id = self.ids.as_ref().is_some_and(|ids| ids.contains(message));
             let pattern = if has_id { &self.by_state } else { &self.by_text };
-            Ok(pattern.matches(&queue::text(&row), state as u8).then(|| queued::entry(*message, row, state, expiry)))
+            let is_found = pattern.matches(&queue::text(&row), state as u8);
+            readdress(&mut row, now, directory)?;
+            Ok(is_found.then(|| queued::entry(*message, row, state, expiry)))
         })?;
         Ok((items, next.map(|(message, _)| message.to_hex())))
     }

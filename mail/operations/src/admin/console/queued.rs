@@ -2,7 +2,7 @@
 
 use super::queue_search::catch_up;
 use crate::admin::Admin;
-use crate::admin::queue::{add_relays, find, id, item};
+use crate::admin::queue::{add_relays, find, id, item, readdressed};
 use crate::listing::queue::state;
 use cluster::Cluster;
 use cluster::runtime::blocking;
@@ -30,7 +30,7 @@ pub async fn show(admin: &Admin, caller: &Caller, text: &str) -> Result<QueueDet
     catch_up(cluster, cluster.groups().collect()).await;
     let (shard, row) = find(admin, message).await?;
     let (hash, state) = (row.hash, state(&row, admin.services.clock.now()));
-    let mut entry = entry(message, row, state, &admin.services.settings.current().expiry);
+    let mut entry = entry(message, readdressed(admin, row).await?, state, &admin.services.settings.current().expiry);
     add_relays(admin, &mut entry.item);
     if caller.role.name != RoleName::Admin {
         return Ok(QueueDetails { entry, subject: None, from: None });

@@ -17,8 +17,8 @@ use mail::replication::propose::propose_until;
 use mail::replication::reading::read_until;
 use mail::time::rfc3339_millis;
 use mail_api::admin::{AccountRestore, RestoreReport};
-use model::directory::DirectoryCommand;
 use model::directory::row::AccountRow;
+use model::directory::{DirectoryCommand, holders};
 use model::mailbox::{MailboxCommand, view};
 use model::{AccountId, Command, Flags, FolderId, GroupId, Reply};
 use protocols::imap::store::{FlagNames, StoreError};
@@ -79,6 +79,8 @@ pub fn restore_account(
         repair(&plan, mailboxes.proposer().cluster.store(), findings)?;
         let account = existing.map_or_else(|| recreate(&live, &owner, findings), Ok)?;
         live.wait(mailboxes.proposer().create_account(&account))?;
+        let link = holders::continuation(&live.read(GroupId::DIRECTORY)?, &account.address, owner.id, account.id)?;
+        link.map(|link| live.change_directory(link)).transpose()?;
         (0..plan.folders.len())
             .try_for_each(|number| restore_folder(&plan, &live, &account, number))
             .map_err(resumable)?;

@@ -1,0 +1,61 @@
+//! Which accounts have lost an address, and when. Queued mail names addresses, and can wait for longer than an account
+//! keeps one. Since held mail never expires, neither do these rows.
+
+use super::row::{AccountRow, key};
+use super::{DirectoryCommand, registry, view};
+use crate::format::Feature;
+use crate::ids::{AccountId, UnixMillis};
+use crate::key::number_at;
+use crate::txn::{Read, ReadError, Txn, first_in};
+use std::ops::Range;
+
+/// The counter with the id of the account that lost `address` at `time`.
+fn loss(address: &str, time: UnixMillis) -> Vec<u8> {
+    key::counter(&format!("former holder {address}\0{time:020}"))
+}
+
+pub(super) fn record_loss(
+    txn: &mut dyn Txn,
+    now: UnixMillis,
+    address: &str,
+    account: AccountId,
+) -> Result<(), ReadError> {
+    if view::supports(txn, Feature::SickNodes)? {
+        txn.put(&loss(address, now), &account.0.to_be_bytes());
+    }
+    Ok(())
+}
+
+/// The accounts that lost `address` within `period`, the earliest first.
+pub fn former(from: &dyn Read, address: &str, period: &Range<UnixMillis>) -> Result<Vec<AccountId>, ReadError> {
+    let losses =
+        first_in(from, &loss(address, period.start)..&loss(address, period.end.max(period.start)), usize::MAX)?;
+    Ok(losses.iter().filter_map(|(_, account)| number_at(account, 0).map(AccountId)).collect())
+}
+
+/// The account, or the one as which it was restored after its removal.
+pub fn living(from: &dyn Read, mut account: AccountId) -> Result<Option<(AccountId, AccountRow)>, ReadError> {
+    loop {
+        if let Some(row) = view::account(from, account)? {
+            return Ok(Some((account, row)));
+        }
+        // There is no cycle: each link led from a removed account to one that existed.
+        let link = view::setting(from, &registry::RESTORED_AS.of(account))?;
+        let Some(next) = link.and_then(|id| id.parse().ok()) else { return Ok(None) };
+        account = AccountId(next);
+    }
+}
+
+/// The command that makes `new` continue `old`, if that was removed, once had `address` and is not continued yet.
+pub fn continuation(
+    from: &dyn Read,
+    address: &str,
+    old: AccountId,
+    new: AccountId,
+) -> Result<Option<DirectoryCommand>, ReadError> {
+    let is_continued = living(from, old)?.is_none()
+        && view::account(from, new)?.is_some()
+        && former(from, address, &(0..UnixMillis::MAX))?.contains(&old);
+    let name = registry::RESTORED_AS.of(old);
+    Ok(is_continued.then(|| DirectoryCommand::SetSetting { name, value: Some(new.0.to_string().into()) }))
+}
