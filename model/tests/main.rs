@@ -14,6 +14,7 @@ mod filing;
 mod folders;
 mod frozen;
 mod golden;
+mod holders;
 mod import;
 mod kept_uids;
 mod large;

@@ -81,7 +81,7 @@ pub(super) fn remove(txn: &mut dyn Txn, now: UnixMillis, address: &str) -> Resul
     let Some(alias) = view::alias(txn, address)? else { return refused(Refusal::NotFound) };
     // A renamed account could still send from it.
     if let Some(account) = rename::former_owner(txn, address)?
-        && view::account(txn, account)?.is_none_or(|row| alias.targets == [row.address])
+        && view::account(txn, account)?.is_some_and(|row| alias.targets == [row.address])
     {
         holders::record_loss(txn, now, address, account)?;
     }
