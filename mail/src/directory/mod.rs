@@ -8,7 +8,7 @@
 mod known;
 mod local_replica;
 mod names;
-mod stored_names;
+pub(crate) mod stored_names;
 
 pub use local_replica::LocalDirectory;
 pub use names::{

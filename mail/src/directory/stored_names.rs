@@ -9,7 +9,7 @@ use model::limits::ADDRESS_BYTES_MAX;
 use model::{Read, ReadError};
 
 /// The keys that an address typed by a person may have, in the order of lookup.
-pub(super) fn candidates(typed: &str) -> Vec<String> {
+pub(crate) fn candidates(typed: &str) -> Vec<String> {
     let plain = unquoted(typed).unwrap_or_else(|_| typed.to_owned());
     let (Some((literal, _)), Some((local, domain))) = (typed.rsplit_once('@'), plain.rsplit_once('@')) else {
         return Vec::new();
@@ -54,6 +54,6 @@ fn spellings(local: &str) -> impl Iterator<Item = String> {
     [Some(lower), folded, Some(quoted)].into_iter().flatten()
 }
 
-fn exists(rows: &dyn Read, key: &str) -> Result<bool, ReadError> {
+pub(crate) fn exists(rows: &dyn Read, key: &str) -> Result<bool, ReadError> {
     Ok(view::account_id(rows, key)?.is_some() || view::alias(rows, key)?.is_some())
 }

@@ -1,10 +1,12 @@
 //! Follows the accounts that had a queued message's addresses when it was accepted. The next holder of an address gets
 //! neither their mail nor its bounces.
 
-use crate::directory::{Directory, Resolution, normalise_address};
+use super::notice::envelope_recipient;
+use crate::directory::stored_names::{candidates, exists};
+use crate::directory::{Directory, Resolution, normalise_domain, unquoted};
 use model::directory::import::{successor, was_contested, was_removed};
 use model::directory::view::{self, NoTarget, Target};
-use model::directory::{domain_aliases, holders};
+use model::directory::{domain_aliases, holders, rename};
 use model::queue::row::{Progress, QueueRow};
 use model::{AccountId, Read, ReadError, UnixMillis};
 use protocols::address::Address;
@@ -57,9 +59,10 @@ pub(super) fn of_recipient(
 
 /// The address at which the sender is now; `None` if its account was removed.
 pub(super) fn sender(row: &QueueRow, now: UnixMillis, directory: &Directory) -> Result<Option<String>, ReadError> {
-    Ok(match of_address(&row.sender, &since_acceptance(row, now), directory)? {
-        Holder::Same(_) => Some(row.sender.clone()),
-        Holder::Moved(_, address) => Some(with_detail(address, &row.sender)),
+    let sender = unquoted(&row.sender).unwrap_or_else(|_| row.sender.clone());
+    Ok(match of_address(&sender, &since_acceptance(row, now), directory)? {
+        Holder::Same(_) => Some(sender),
+        Holder::Moved(_, address) => Some(with_detail(address, &sender, directory)?),
         Holder::Removed | Holder::Missing => None,
     })
 }
@@ -71,10 +74,10 @@ pub(super) fn sender(row: &QueueRow, now: UnixMillis, directory: &Directory) -> 
 pub fn readdress(row: &mut QueueRow, now: UnixMillis, directory: &Directory) -> Result<(), ReadError> {
     let period = since_acceptance(row, now);
     for recipient in row.recipients.iter_mut().filter(|recipient| recipient.progress.is_pending()) {
-        if let Ok(address) = Address::parse(&recipient.address)
-            && let Holder::Moved(_, address) = of_recipient(&address, recipient.progress, &period, directory)?
+        if let Some(to) = envelope_recipient(recipient)
+            && let Holder::Moved(_, address) = of_recipient(&to.address, recipient.progress, &period, directory)?
         {
-            recipient.address = with_detail(address, &recipient.address);
+            recipient.address = with_detail(address, &recipient.address, directory)?;
         }
     }
     Ok(())
@@ -83,24 +86,24 @@ pub fn readdress(row: &mut QueueRow, now: UnixMillis, directory: &Directory) -> 
 /// For an address that is bound to no account: a sender, or a recipient that was queued before format 19.
 fn of_address(address: &str, period: &Range<UnixMillis>, directory: &Directory) -> Result<Holder, ReadError> {
     let resolution = directory.resolve(address)?;
-    let is_local = !matches!(resolution, Resolution::Nowhere(NoTarget::NotLocal));
-    let Some(address) = normalise_address(address).ok().filter(|_| is_local) else {
+    if resolution == Resolution::Nowhere(NoTarget::NotLocal) {
         return Ok(Holder::Same(resolution));
-    };
+    }
     directory.with_rows(|rows| {
-        let Some(account) = former_holder(rows, &address, period)? else { return Ok(Holder::Same(resolution)) };
+        let Some(account) = former_holder(rows, address, period)? else { return Ok(Holder::Same(resolution)) };
         Ok(holders::living(rows, account)?
             .map_or(Holder::Removed, |(account, row)| Holder::Moved(account, row.address)))
     })
 }
 
+/// Tries the names in the order in which an address is resolved, up to the first that is in use.
 fn former_holder(rows: &dyn Read, address: &str, period: &Range<UnixMillis>) -> Result<Option<AccountId>, ReadError> {
     let (local, domain) = address.rsplit_once('@').unwrap_or((address, ""));
-    let in_target = domain_aliases::target(rows, domain)?.map(|target| format!("{local}@{target}"));
-    for address in [Some(address.to_owned()), in_target].into_iter().flatten() {
-        for name in [address.clone(), view::split_subaddress(&address).0] {
+    let target = normalise_domain(domain).map_or(Ok(None), |domain| domain_aliases::target(rows, &domain))?;
+    for address in [Some(address.to_owned()), target.map(|target| format!("{local}@{target}"))].into_iter().flatten() {
+        for name in [candidates(&address), candidates(&view::split_subaddress(&address).0)].concat() {
             let first = holders::former(rows, &name, period)?.first().copied();
-            if first.is_some() || view::account_id(rows, &name)?.is_some() {
+            if first.is_some() || exists(rows, &name)? {
                 return Ok(first);
             }
         }
@@ -113,6 +116,128 @@ fn is_mailbox_of(resolution: &Resolution, wanted: AccountId) -> bool {
         if matches!(**targets, [Target::Account { account, .. }] if account == wanted))
 }
 
-fn with_detail(address: String, former: &str) -> String {
-    view::with_subaddress(&address, view::split_subaddress(former).1).unwrap_or(address)
+/// `address` with the sub-address of `former`, unless that names another account or alias.
+fn with_detail(address: String, former: &str, directory: &Directory) -> Result<String, ReadError> {
+    let Some(detailed) = view::with_subaddress(&address, view::split_subaddress(former).1) else { return Ok(address) };
+    Ok(if directory.with_rows(|rows| rename::refers_to(rows, &detailed, &address))? { detailed } else { address })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::directory::DirectorySource;
+    use model::directory::DirectoryCommand::{self, *};
+    use model::directory::recovery::FORMAT_COUNTER;
+    use model::directory::row::{Credentials, key};
+    use model::memory::MemoryTxn;
+    use model::queue::row::{Content, DsnEnvelope, Notify, QueueRecipient};
+    use model::{BodyHash, GroupId, Outcome, Reply, Txn};
+
+    const ACCEPTED_AT: UnixMillis = 10;
+    const NOW: UnixMillis = 100;
+
+    struct Rows(MemoryTxn);
+
+    impl DirectorySource for Rows {
+        fn rows(&self) -> Result<Box<dyn Read + '_>, ReadError> {
+            Ok(Box::new(self.0.clone()))
+        }
+    }
+
+    /// The commands come a millisecond apart, after the message was accepted.
+    fn after(commands: &[DirectoryCommand]) -> Directory {
+        let mut rows = MemoryTxn::new();
+        rows.put(&key::counter(FORMAT_COUNTER), &u64::from(model::FORMAT).to_be_bytes());
+        let domains = ["x.org", "y.org"].map(|name| AddDomain { name: name.into() });
+        let alias = SetDomainAlias { domain: "y.org".into(), target: Some("x.org".into()) };
+        for (now, command) in (ACCEPTED_AT..).zip(domains.iter().chain([&alias]).chain(commands)) {
+            let reply = model::directory::apply(&mut rows, now, command, &mut Outcome::default()).unwrap();
+            assert!(!matches!(reply, Reply::Refused(_)), "{command:?}");
+        }
+        Directory::new(Rows(rows))
+    }
+
+    fn add(user: &str) -> DirectoryCommand {
+        let credentials = Credentials::foreign(String::new());
+        AddAccount { address: format!("{user}@x.org"), shard: GroupId(1), credentials, admin: false }
+    }
+
+    fn remove(user: &str) -> DirectoryCommand {
+        RemoveAccount { address: format!("{user}@x.org") }
+    }
+
+    fn move_to_lee(user: &str) -> DirectoryCommand {
+        RenameAccount { old: format!("{user}@x.org"), new: "lee@x.org".into() }
+    }
+
+    /// From and to `address`, as a release before format 19 has queued it.
+    fn row(address: &str) -> QueueRow {
+        let recipient = QueueRecipient {
+            address: address.into(),
+            original: None,
+            notify: Notify::default(),
+            progress: Progress::Pending,
+            last_text: String::new(),
+        };
+        QueueRow {
+            sender: address.into(),
+            dsn: DsnEnvelope::default(),
+            content: Content::default(),
+            accepted_at: ACCEPTED_AT,
+            expires_at: NOW,
+            next_attempt_at: NOW,
+            attempts: 0,
+            delay_told: false,
+            hash: BodyHash([0; 32]),
+            size: 1,
+            lease: None,
+            recipients: vec![recipient],
+        }
+    }
+
+    fn bounce_to(directory: &Directory, from: &str) -> Option<String> {
+        sender(&row(from), NOW, directory).unwrap()
+    }
+
+    #[test]
+    fn a_recipient_queued_before_format_19_is_not_the_next_holder() {
+        let unalias = RemoveAlias { address: "ann@x.org".into() };
+        let directory =
+            after(&[add("ann"), add("bob"), move_to_lee("ann"), unalias, remove("bob"), add("ann"), add("bob")]);
+        let holder = |address: &str, period: Range<UnixMillis>| {
+            of_recipient(&Address::parse(address).unwrap(), Progress::Pending, &period, &directory).unwrap()
+        };
+        assert!(matches!(holder("Ann+Work@y.org", ACCEPTED_AT..NOW), Holder::Moved(AccountId(1), _)));
+        assert!(matches!(holder("bob@x.org", ACCEPTED_AT..NOW), Holder::Removed));
+        assert!(matches!(holder("bob@x.org", NOW - 1..NOW), Holder::Same(_)));
+    }
+
+    #[test]
+    fn an_alias_is_not_taken_for_the_account_that_it_shadows() {
+        let shadows = ["ann+list@x.org", "ann@y.org"];
+        let [plus, domain] = shadows.map(|alias| SetAlias { address: alias.into(), targets: vec!["bob@x.org".into()] });
+        let directory = after(&[add("ann"), add("bob"), plus, domain, remove("ann")]);
+        for from in shadows.into_iter().chain(["", "ann@example.net"]) {
+            assert_eq!(bounce_to(&directory, from).as_deref(), Some(from));
+        }
+        assert_eq!(bounce_to(&directory, "ann+shop@x.org"), None);
+    }
+
+    #[test]
+    fn a_sub_address_is_kept_unless_it_is_another_account() {
+        let directory = after(&[add("ann"), add("lee+shop"), move_to_lee("ann")]);
+        assert_eq!(bounce_to(&directory, "ann+work@x.org").as_deref(), Some("lee+work@x.org"));
+        assert_eq!(bounce_to(&directory, "ann+shop@x.org").as_deref(), Some("lee@x.org"));
+    }
+
+    #[test]
+    fn a_local_part_that_needs_quotes_is_followed_however_it_is_stored() {
+        for stored in ["odd two", r#""odd two""#] {
+            let directory = after(&[add(stored), move_to_lee(stored)]);
+            assert_eq!(bounce_to(&directory, r#""odd two"@x.org"#).as_deref(), Some("lee@x.org"));
+            let mut queued = row("odd two@x.org");
+            readdress(&mut queued, NOW, &directory).unwrap();
+            assert_eq!(queued.recipients[0].address, "lee@x.org");
+        }
+    }
 }
