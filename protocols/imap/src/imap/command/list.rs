@@ -113,10 +113,6 @@ impl Choosing {
 }
 
 impl Running for Choosing {
-    fn reply(self: Box<Self>, _: &mut Core, _: Result<Reply, StoreError>) -> Step {
-        Finish::internal().into()
-    }
-
     fn resume(mut self: Box<Self>, core: &mut Core) -> Step {
         let mut steps = 0;
         for (name, line) in self.tree.range_mut(std::mem::take(&mut self.next)..) {

@@ -11,9 +11,7 @@ use crate::imap::core::Core;
 use crate::imap::mailbox_name::{is_below, of_other_user};
 use crate::imap::parser::list::{ListArguments, ListReturn, ListSelect, StatusItem};
 use crate::imap::parser::notify::{Events, NotifyArguments};
-use crate::imap::store::{
-    AccountChanges, FolderId, Limit, MailboxInfo, MailboxStatus, Reply, Request, Rights, StoreError,
-};
+use crate::imap::store::{AccountChanges, FolderId, Limit, MailboxInfo, MailboxStatus, Reply, Request, Rights};
 use crate::imap::types::{ModSeq, Uid, UidSet};
 use crate::imap::watch::Watch;
 use crate::limits::imap::{METADATA_ENTRIES_MAX, NOTIFY_ENTRIES_MAX, NOTIFY_MAILBOXES_MAX, NOTIFY_OWN_NAMES_MAX};
@@ -247,10 +245,6 @@ struct Telling {
 }
 
 impl Running for Telling {
-    fn reply(self: Box<Self>, _: &mut Core, _: Result<Reply, StoreError>) -> Step {
-        Finish::internal().into()
-    }
-
     fn resume(mut self: Box<Self>, core: &mut Core) -> Step {
         let returning = ListReturn { subscribed: true, ..ListReturn::default() };
         let arguments = ListArguments { returning, extended: true, ..ListArguments::default() };

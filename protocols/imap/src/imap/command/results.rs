@@ -7,7 +7,6 @@ use super::sync::Then;
 use crate::imap::core::Core;
 use crate::imap::encode;
 use crate::imap::order::ThreadPart;
-use crate::imap::store::{Reply, StoreError};
 use crate::limits::imap::OUTPUT_BYTES_PAUSE;
 
 /// A part of a response.
@@ -93,10 +92,6 @@ impl Response {
 }
 
 impl Running for Response {
-    fn reply(self: Box<Self>, _: &mut Core, _: Result<Reply, StoreError>) -> Step {
-        Finish::internal().into()
-    }
-
     fn resume(mut self: Box<Self>, core: &mut Core) -> Step {
         while let Some(piece) = self.pieces.front() {
             if core.out.len() >= OUTPUT_BYTES_PAUSE {

@@ -7,7 +7,7 @@ use crate::imap::core::Core;
 use crate::imap::encode::{self, StateItems};
 use crate::imap::parser::select::{QresyncArguments, SelectArguments};
 use crate::imap::snapshot::Snapshot;
-use crate::imap::store::{Flags, Reply, Request, Selected, StoreError};
+use crate::imap::store::{Flags, Reply, Request, Selected};
 use crate::imap::types::UidSet;
 
 pub(super) fn start(core: &mut Core, arguments: SelectArguments) -> Step {
@@ -147,10 +147,6 @@ struct Changed {
 }
 
 impl Running for Changed {
-    fn reply(self: Box<Self>, _: &mut Core, _: Result<Reply, StoreError>) -> Step {
-        Finish::internal().into()
-    }
-
     fn resume(mut self: Box<Self>, core: &mut Core) -> Step {
         let Some(snapshot) = &core.selected else { return self.finish.into() };
         let uid_only = core.features.uid_only;

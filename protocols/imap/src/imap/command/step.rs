@@ -43,7 +43,9 @@ pub(crate) enum Step {
 /// A command that waits.
 pub(crate) trait Running: Send {
     /// The store has answered.
-    fn reply(self: Box<Self>, core: &mut Core, reply: Result<Reply, StoreError>) -> Step;
+    fn reply(self: Box<Self>, _core: &mut Core, _reply: Result<Reply, StoreError>) -> Step {
+        Step::Finish(Finish::internal())
+    }
 
     /// What was written has been taken, or others had their turn.
     fn resume(self: Box<Self>, _core: &mut Core) -> Step {

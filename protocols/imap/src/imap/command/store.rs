@@ -5,7 +5,7 @@ use crate::imap::core::Core;
 use crate::imap::encode::{self, StateItems};
 use crate::imap::parser::command::Addressing;
 use crate::imap::parser::store::StoreArguments;
-use crate::imap::store::{Reply, Request, StoreError, Stored};
+use crate::imap::store::{Reply, Request, Stored};
 use crate::imap::types::UidSet;
 
 pub(super) fn start(core: &mut Core, arguments: StoreArguments, addressing: Addressing) -> Step {
@@ -109,10 +109,6 @@ pub(super) fn tell_flags(core: &mut Core, uids: &UidSet, finish: Finish) -> Step
 }
 
 impl Running for Telling {
-    fn reply(self: Box<Self>, _: &mut Core, _: Result<Reply, StoreError>) -> Step {
-        Finish::internal().into()
-    }
-
     fn resume(mut self: Box<Self>, core: &mut Core) -> Step {
         let Some(snapshot) = &core.selected else { return self.finish.into() };
         if !self.items.flags && !self.items.modseq && self.overtaken.is_empty() {

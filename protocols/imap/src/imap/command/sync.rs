@@ -117,10 +117,6 @@ struct Telling {
 }
 
 impl Running for Telling {
-    fn reply(self: Box<Self>, _: &mut Core, _: Result<Reply, StoreError>) -> Step {
-        Finish::internal().into()
-    }
-
     fn resume(mut self: Box<Self>, core: &mut Core) -> Step {
         // From the last to the first, so that no number moves before it is told.
         while let Some(sequence) = self.applied.expunged.pop() {
