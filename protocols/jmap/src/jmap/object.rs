@@ -6,7 +6,7 @@ use super::error::{MethodError, SetError};
 use super::exchange::{Created, Done, Step, Work};
 use super::patch;
 use super::properties::Invalid;
-use super::standard::{self, Get, GetChanges, Wanted};
+use super::standard::{self, Get, GetChanges, Wanted, or_null};
 use super::store::Store;
 use crate::limits::jmap::TRIES_MAX;
 use model::limits::{
@@ -220,17 +220,16 @@ impl SetAnswer {
                 Of::Destroy(id) => destroyed.push(id),
             }
         }
-        let some = |list: Map<String, Value>| if list.is_empty() { Value::Null } else { Value::Object(list) };
         json!({
             "accountId": self.account_id,
             "oldState": self.old_state.to_string(),
             "newState": state.to_string(),
-            "created": some(created),
-            "updated": some(updated),
+            "created": or_null(created),
+            "updated": or_null(updated),
             "destroyed": if destroyed.is_empty() { Value::Null } else { json!(destroyed) },
-            "notCreated": some(self.not_created),
-            "notUpdated": some(self.not_updated),
-            "notDestroyed": some(self.not_destroyed),
+            "notCreated": or_null(self.not_created),
+            "notUpdated": or_null(self.not_updated),
+            "notDestroyed": or_null(self.not_destroyed),
         })
     }
 }

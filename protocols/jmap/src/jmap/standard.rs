@@ -68,6 +68,11 @@ pub fn got(account_id: &str, state: &str, list: Vec<Value>, not_found: Vec<Strin
     json!({ "accountId": account_id, "state": state, "list": list, "notFound": not_found })
 }
 
+/// A map of a response, which is null when empty (RFC 8620 section 5.3).
+pub fn or_null(members: Map<String, Value>) -> Value {
+    if members.is_empty() { Value::Null } else { Value::Object(members) }
+}
+
 /// The state of a type for the client, given the owner's. A guest has one of its own, which hidden folders do not change.
 pub fn state(store: &dyn Store, owners: impl std::fmt::Display) -> String {
     store.guest().map_or_else(|| owners.to_string(), |guest| guest.state.to_string())

@@ -1,11 +1,12 @@
 //! Blob/copy (RFC 8620 section 6.3).
 
-use super::{Budget, check_size, check_writable, find, not_stored, or_null};
+use super::{Budget, check_size, check_writable, find, not_stored};
 use crate::jmap::arguments::{check_set_size, copy_target, read};
 use crate::jmap::compose::Composition;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Step, Work};
 use crate::jmap::ids::BlobId;
+use crate::jmap::standard::or_null;
 use crate::jmap::store::Store;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};

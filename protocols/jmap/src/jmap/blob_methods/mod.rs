@@ -106,7 +106,3 @@ fn not_stored(error: StoreError) -> SetError {
         _ => SetError::new("serverUnavailable", "the blob cannot be stored now, try again later"),
     }
 }
-
-fn or_null(members: Map<String, Value>) -> Value {
-    if members.is_empty() { Value::Null } else { Value::Object(members) }
-}

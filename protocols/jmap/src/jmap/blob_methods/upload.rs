@@ -1,11 +1,12 @@
 //! Blob/upload (RFC 9404 section 4.1): blobs out of text, base64 and ranges of other blobs.
 
-use super::{Budget, check_size, check_writable, find, not_stored, or_null};
+use super::{Budget, check_size, check_writable, find, not_stored};
 use crate::jmap::arguments::{check_account, check_set_size, read};
 use crate::jmap::compose::{Composition, Piece};
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Step, Work};
 use crate::jmap::ids::BlobId;
+use crate::jmap::standard::or_null;
 use crate::jmap::store::Store;
 use crate::limits::jmap::DATA_SOURCES_MAX;
 use base64::Engine as _;

@@ -7,12 +7,13 @@ use crate::jmap::arguments::{check_account, check_set_size, read};
 use crate::jmap::compose::Composition;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Outcome, Step, Work};
+use crate::jmap::guest;
 use crate::jmap::ids::{BlobId, parse_mailbox};
 use crate::jmap::object::unknown;
 use crate::jmap::properties::Invalid;
 use crate::jmap::snooze::{self, Snoozes};
+use crate::jmap::standard::{self, or_null};
 use crate::jmap::store::Store;
-use crate::jmap::{guest, standard};
 use model::limits::{KEYWORD_BYTES_MAX, KEYWORDS_PER_FOLDER_MAX};
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, EmailResult};
@@ -292,26 +293,25 @@ impl Answer {
                 (Of::Destroy(id), Some(error)) => drop(self.not_destroyed.insert(id, error.to_json())),
             }
         }
-        let some = |list: Map<String, Value>| if list.is_empty() { Value::Null } else { Value::Object(list) };
         if self.is_import {
             return Ok(json!({
                 "accountId": self.account_id,
                 "oldState": self.old_state,
                 "newState": state,
-                "created": some(created),
-                "notCreated": some(self.not_created),
+                "created": or_null(created),
+                "notCreated": or_null(self.not_created),
             }));
         }
         Ok(json!({
             "accountId": self.account_id,
             "oldState": self.old_state,
             "newState": state,
-            "created": some(created),
-            "updated": some(updated),
+            "created": or_null(created),
+            "updated": or_null(updated),
             "destroyed": if destroyed.is_empty() { Value::Null } else { json!(destroyed) },
-            "notCreated": some(self.not_created),
-            "notUpdated": some(self.not_updated),
-            "notDestroyed": some(self.not_destroyed),
+            "notCreated": or_null(self.not_created),
+            "notUpdated": or_null(self.not_updated),
+            "notDestroyed": or_null(self.not_destroyed),
         }))
     }
 }

@@ -259,17 +259,17 @@ fn respond(
         list.insert(name, error.to_json());
     }
     show_created(store, created, names)?;
-    let some = |list: &Map<String, Value>| if list.is_empty() { Value::Null } else { Value::Object(list.clone()) };
+    let [created, updated, not_created, not_updated, not_destroyed] = lists.map(standard::or_null);
     Ok(json!({
         "accountId": account_id,
         "oldState": old_state,
         "newState": standard::state(store, index_of(store)?.mailboxes),
-        "created": some(created),
-        "updated": some(updated),
+        "created": created,
+        "updated": updated,
         "destroyed": if destroyed.is_empty() { Value::Null } else { json!(destroyed) },
-        "notCreated": some(not_created),
-        "notUpdated": some(not_updated),
-        "notDestroyed": some(not_destroyed),
+        "notCreated": not_created,
+        "notUpdated": not_updated,
+        "notDestroyed": not_destroyed,
     }))
 }
 

@@ -8,6 +8,7 @@ use crate::jmap::exchange::{Created, Step};
 use crate::jmap::object::{Members, Of, Planned, SetAnswer, SetArguments, encoded, not_found};
 use crate::jmap::patch;
 use crate::jmap::properties::Invalid;
+use crate::jmap::standard::or_null;
 use crate::jmap::store::Store;
 use crate::limits::jmap::SIEVE_SCRIPTS_MAX;
 use model::hex;
@@ -96,8 +97,7 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
         match names.remove(&id) {
             Some(name) => planned.add(Of::Create(name, id, Value::Object(shown)), ObjectAction::Create(value)),
             None => {
-                let shown = if shown.is_empty() { Value::Null } else { Value::Object(shown) };
-                planned.add(Of::Update(id, shown), ObjectAction::Update { value, unchanged_since: None });
+                planned.add(Of::Update(id, or_null(shown)), ObjectAction::Update { value, unchanged_since: None });
             }
         }
     }
