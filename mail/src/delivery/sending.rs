@@ -13,6 +13,7 @@ use crate::scripts::{Arrival, Filters};
 use crate::trace::TraceEvent;
 use cluster::runtime::blocking;
 use model::directory::view::Target;
+use model::mailbox::row::seconds;
 use model::queue::QueueCommand;
 use model::{AccountId, BodyRef, Command, MessageId, Reply as Applied};
 use protocols::address::Address;
@@ -52,11 +53,7 @@ impl Sent {
         let original = Some(OriginalRecipient { address_type: kind.to_owned(), address: from.clone() });
         let recipient = Recipient { original, notify: redirect.notify, ..Recipient::new(redirect.address) };
         let (now, is_edited) = (delivery.clock.now(), redirect.edited.is_some());
-        let received = by_script(
-            filters.policy(now).hostname,
-            &arrival.id.to_hex(),
-            i64::try_from(now / 1000).unwrap_or_default(),
-        );
+        let received = by_script(filters.policy(now).hostname, &arrival.id.to_hex(), seconds(now));
         let verdict = target.verdict.as_ref().map(|own| Verdict::of(own.shared_reasons(), own.threshold));
         let content =
             Content::Redirected { body: arrival.body.clone(), from, edited: redirect.edited, received, verdict };

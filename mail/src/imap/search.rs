@@ -35,7 +35,7 @@ pub async fn run(
     let cancelled = CancellationToken::new();
     let _ends_with_this_future = cancelled.clone().drop_guard();
     let lookup = mailboxes.lookup(owner, folder, patience, cancelled).await?;
-    let now = i64::try_from(mailboxes.proposer.clock.now() / 1000).unwrap_or(i64::MAX);
+    let now = row::seconds(mailboxes.proposer.clock.now());
     let stale = lookup.stale;
     let (lookup, Narrowed { mut matched, left }) = search_prefilter::narrow(mailboxes, owner, lookup, &plan).await?;
     let is_narrowed = !matched.is_empty();

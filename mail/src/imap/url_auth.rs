@@ -11,6 +11,7 @@ use hmac::{Hmac, Mac as _};
 use model::limits::OBJECTS_PER_ENTRY_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectResult};
+use model::mailbox::row::seconds;
 use model::{AccountId, Read, ReadError, hex};
 use protocols::imap::store::{Access, AuthorizedUrl, Limit, PartFolder, PartSource, StoreError};
 use sha2::Sha256;
@@ -106,7 +107,7 @@ impl MailboxSession {
     /// When that cannot be known now.
     pub(super) async fn fetch_url(&self, url: AuthorizedUrl) -> Result<Option<Vec<u8>>, StoreError> {
         let reader = self.owner()?;
-        let now = i64::try_from(self.mailboxes.proposer.clock.now() / 1000).unwrap_or(i64::MAX);
+        let now = seconds(self.mailboxes.proposer.clock.now());
         let Ok(owner) = self.identities.proven(&url.user) else { return Ok(None) };
         let Some(mailbox) = url.message.mailbox.clone() else { return Ok(None) };
         let known = self.mailboxes.read(owner.shard, move |from| key(from, owner.id, &mailbox)).await?;

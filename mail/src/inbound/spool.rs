@@ -16,6 +16,7 @@ use crate::spam::judge::Parsed;
 use crate::trace::TraceEvent;
 use cluster::{Bodies, Push};
 use model::directory::view::Target;
+use model::mailbox::row::seconds;
 use model::{AccountId, BodyRef, MessageId, UnixMillis};
 use protocols::authentication::Results;
 use protocols::smtp::Envelope;
@@ -355,8 +356,4 @@ fn received_field(services: &Inbound, id: MessageId, envelope: &Envelope, peer: 
     });
     // RFC 8689 section 4.1: all copies of the message are tagged.
     field + if envelope.mail.requires_tls { received::REQUIRES_TLS } else { "" }
-}
-
-fn seconds(at: UnixMillis) -> i64 {
-    i64::try_from(at / 1000).unwrap_or(i64::MAX)
 }

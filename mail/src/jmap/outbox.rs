@@ -6,6 +6,7 @@ use crate::recipients::{Fanout, LIST_TOO_LARGE, Policy, Sender};
 use crate::sending_rate::SendingRate;
 use futures::future::BoxFuture;
 use model::directory::view::Target;
+use model::mailbox::row::seconds;
 use model::{AccountId, BodyRef, MessageId, UnixMillis};
 use protocols::imap::store::StoreError;
 use protocols::jmap::compose::{Composition, Piece};
@@ -75,7 +76,7 @@ impl Outbox {
             return Err(if can_wait { Refused::TooMany(limit) } else { Refused::OverHourlyLimit(limit) });
         }
         let is_local = |target: &Target| matches!(target, Target::Account { .. });
-        let received = by_http(&self.hostname, &id.to_hex(), i64::try_from(now / 1000).unwrap_or_default());
+        let received = by_http(&self.hostname, &id.to_hex(), seconds(now));
         let mut body = async |wanted: bool, top: String| {
             if !resolved.iter().flat_map(|to| &to.targets).any(|target| is_local(target) == wanted) {
                 return Ok(None);

@@ -21,6 +21,7 @@ use futures::future::{BoxFuture, ready};
 use futures::stream::{StreamExt, iter};
 use model::directory::DirectoryCommand;
 use model::directory::registry;
+use model::mailbox::row::seconds;
 use model::{Command, GroupId, OperationId, UnixMillis, hex};
 use protocols::address::Address;
 use protocols::reports::tls::{Policy, Sessions};
@@ -219,7 +220,7 @@ impl Reporter {
         let address = to.to_string();
         let id = OperationId::new(report.due, schedule::name(report.kind, report.day, report.author.domain, &address));
         let id = if faults::planted(Fault::ReportIdRandom) { ids::operation(report.due) } else { id };
-        let time = i64::try_from(self.clock.now() / 1000).unwrap_or_default();
+        let time = seconds(self.clock.now());
         let text = compose(report.kind, &report.author, &Envelope { to, time, id: &id.to_hex() }, &report.file);
         if bytes_max.is_some_and(|max| text.len() as u64 > max) {
             return Err(io::Error::new(io::ErrorKind::FileTooLarge, "the report exceeds the recipient's size limit"));

@@ -16,7 +16,7 @@ use crate::recipients::{LocalTarget, Policy};
 use cluster::Bodies;
 use model::mailbox::deliver::is_filtered;
 use model::mailbox::name::INBOX;
-use model::mailbox::row::SpecialUse;
+use model::mailbox::row::{SpecialUse, seconds};
 use model::mailbox::view::folder_id;
 use model::{BodyRef, Flags, MessageId, Read, ReadError, UnixMillis};
 use protocols::address::Address;
@@ -220,7 +220,7 @@ impl Filters {
             recipient: target.recipient.clone(),
             owner: owner_address(target),
             mailbox: mailbox.to_owned(),
-            now: i64::try_from(now / 1000).unwrap_or(i64::MAX),
+            now: seconds(now),
             zone_minutes: 0,
             hostname: self.hostname.clone(),
             id: format!("{}.{:x}", arrival.id, target.account.0),
