@@ -92,11 +92,6 @@ impl Reply {
         matches!(self.code, 200..=399)
     }
 
-    /// Whether it says to try later (4xx).
-    pub fn is_temporary(&self) -> bool {
-        matches!(self.code, 400..=499)
-    }
-
     /// Whether it refuses for good (5xx).
     pub fn is_permanent(&self) -> bool {
         matches!(self.code, 500..=599)
