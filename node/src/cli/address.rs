@@ -2,6 +2,7 @@
 
 use super::arguments::Listing;
 use super::exit::{Exit, Failure};
+use super::import::about;
 use super::listing;
 use super::time::{parse_end, parse_start};
 use clap::{Args, Subcommand};
@@ -244,8 +245,7 @@ fn vacation(client: &mut Client, arguments: VacationArguments) -> Result<Exit, F
 }
 
 fn read(path: PathBuf) -> io::Result<String> {
-    let text =
-        text_file::read(&path).map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", path.display())))?;
+    let text = text_file::read(&path).map_err(|error| about(&path, &error))?;
     if !text.guessed_lines().is_empty() {
         warn(&format!("{} is not UTF-8 and was read as Windows-1252; check the text", path.display()));
     }

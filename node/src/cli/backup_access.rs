@@ -1,6 +1,7 @@
 //! How `backup` and `restore` reach a backup: through the running node, or from this process.
 
 use super::exit::Failure;
+use super::import::about;
 use super::run::unexpected;
 use clap::Args;
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
@@ -55,7 +56,7 @@ pub fn read(url: String, options: AccessOptions) -> io::Result<BackupAccess> {
         credentials: variable("AWS_ACCESS_KEY_ID").zip(variable("AWS_SECRET_ACCESS_KEY")),
         url,
     };
-    let key = options.key_file.map(|path| read_key(&path).map_err(|error| in_file(&path, &error)));
+    let key = options.key_file.map(|path| read_key(&path).map_err(|error| about(&path, &error)));
     let key = key.transpose()?;
     Ok(BackupAccess { target, other_keys: key.as_deref().map(other_readings).unwrap_or_default(), key })
 }
@@ -72,11 +73,6 @@ fn other_readings(file: &[u8]) -> Vec<String> {
     let Ok(text) = Text::decode(file) else { return Vec::new() };
     let differs = |reading: &&str| Key::parse(reading.as_bytes()).is_ok_and(|key| Key::parse(file) != Ok(key));
     text.as_str().lines().chain([text.as_str()]).filter(differs).map(str::to_owned).collect()
-}
-
-/// Adds the path to an error.
-pub fn in_file(path: &Path, error: &io::Error) -> io::Error {
-    io::Error::other(format!("{}: {error}", path.display()))
 }
 
 /// Has the node of `data` execute a command, however long that takes.

@@ -152,6 +152,7 @@ fn read(file: &Path) -> io::Result<Zeroizing<Vec<u8>>> {
     }
 }
 
+/// Adds the path to an error.
 pub(super) fn about(file: &Path, error: &io::Error) -> io::Error {
     io::Error::new(error.kind(), format!("{}: {error}", file.display()))
 }

@@ -1,8 +1,9 @@
 //! `restore`: everything into an empty data directory, or one account into the running cluster.
 
 use super::arguments::Listing;
-use super::backup_access::{self, AccessOptions, here, in_file, on_node, target};
+use super::backup_access::{self, AccessOptions, here, on_node, target};
 use super::exit::{Exit, Failure, tell};
+use super::import::about;
 use super::listing::{json, print};
 use super::status::count;
 use super::time::parse_time;
@@ -72,7 +73,7 @@ pub fn run(data: &Path, arguments: RestoreArguments) -> Result<Exit, Failure> {
 }
 
 fn everything(data: &Path, access: &BackupAccess, options: RestoreOptions, how: Listing) -> Result<Exit, Failure> {
-    if !is_vacant(data).map_err(|error| in_file(data, &error))? {
+    if !is_vacant(data).map_err(|error| about(data, &error))? {
         let advice = "name an empty data directory with --data, or restore one account with --account";
         return Ok(tell(&format!("{} is not empty; {advice}", data.display()), Exit::Refused));
     }
@@ -86,7 +87,7 @@ fn everything(data: &Path, access: &BackupAccess, options: RestoreOptions, how: 
     }
     let restored = here(access, data.join(SCRATCH), |repository| {
         let point = RestorePoint::find(repository, options)?;
-        let restoring = Restoring::begin(data).map_err(|error| in_file(data, &error))?;
+        let restoring = Restoring::begin(data).map_err(|error| about(data, &error))?;
         let filled = fill(data, repository, access, point);
         if filled.is_err() {
             restoring.clear()?;

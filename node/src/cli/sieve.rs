@@ -2,17 +2,19 @@
 
 use super::arguments::Listing;
 use super::exit::{Exit, Failure, tell};
+use super::import::about;
 use super::listing::print;
 use super::sieve_global::{GLOBAL_HELP, GlobalCommand};
 use chrono::Local;
 use clap::Subcommand;
 use node_server::limits::SIEVE_MESSAGE_BYTES_MAX;
+use node_server::text_file;
 use protocols::address::Address;
 use protocols::limits::managesieve::SCRIPT_BYTES_MAX;
 use protocols::mime::{addresses, fields};
 use protocols::sieve::{Account, Library, Occasion, Script, compile_new, run};
 use std::fs::File;
-use std::io::{self, Read as _};
+use std::io;
 use std::path::{Path, PathBuf};
 
 /// `sieve …`
@@ -136,14 +138,8 @@ fn wrong(text: &str) -> Failure {
 
 /// Reads a file of a bounded size; errors name it.
 pub(super) fn read(path: &Path, bytes_max: u64) -> io::Result<Vec<u8>> {
-    let named = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", path.display()));
-    let mut bytes = Vec::new();
-    File::open(path).map_err(named)?.take(bytes_max + 1).read_to_end(&mut bytes).map_err(named)?;
-    if bytes.len() as u64 > bytes_max {
-        let text = format!("{}: larger than {bytes_max} bytes", path.display());
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
-    }
-    Ok(bytes)
+    let bytes = File::open(path).and_then(|file| text_file::bytes(file, bytes_max));
+    Ok(bytes.map_err(|error| about(path, &error))?.to_vec())
 }
 
 /// The account of a script that is a file.
