@@ -3,7 +3,7 @@
 use super::arguments::{Consent, Listing};
 use super::exit::{Exit, Failure};
 use super::time::parse_time;
-use super::{consent, listing};
+use super::{consent, listing, status};
 use clap::Args;
 use mail_api::admin::{Command, command};
 use mail_api::undelete::{AddressOwners, DeletedMessage, DeletedPage, RetainedAccount, Selection, UndeleteAction};
@@ -150,7 +150,7 @@ impl Undelete<'_> {
             match (self.arguments.listing.json, password) {
                 (true, Some(password)) => listing::json(&json!({ verb: count, "password": password })),
                 (true, None) => listing::json(&json!({ verb: count })),
-                (false, _) => listing::print(&format!("{verb} {count} message{}\n", if count == 1 { "" } else { "s" })),
+                (false, _) => listing::print(&format!("{verb} {}\n", status::count(count, "message", "messages"))),
             }?;
         }
         if done.is_ok() && count == 0 {

@@ -3,6 +3,7 @@
 use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing::{json, print};
+use super::status::count;
 use super::waiting::until_done;
 use indicatif::HumanBytes;
 use mail_api::admin::{VerifyItem, command};
@@ -47,8 +48,8 @@ fn ask(client: &mut Client, start: bool) -> Result<Vec<VerifyItem>, Failure> {
 
 fn lines(item: &VerifyItem) -> Vec<String> {
     let VerifyItem { node, messages, repaired_bodies, damaged_bodies, .. } = item;
-    let (bytes, noun) = (HumanBytes(item.bytes), if *messages == 1 { "message" } else { "messages" });
-    let counts = format!(" {messages} {noun} ({bytes}), {repaired_bodies} repaired, {damaged_bodies} damaged");
+    let (bytes, messages) = (HumanBytes(item.bytes), count(*messages, "message", "messages"));
+    let counts = format!(" {messages} ({bytes}), {repaired_bodies} repaired, {damaged_bodies} damaged");
     let mut lines = vec![format!("{node}:{}", if item.groups == 0 { "" } else { &counts })];
     lines.extend(item.damaged_messages.iter().map(|it| format!("  damaged: {} ({})", it.description, it.file)));
     if item.damaged_messages.len() >= cluster::limits::LOST_MESSAGES_SHOWN_MAX {

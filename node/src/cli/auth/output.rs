@@ -3,6 +3,7 @@
 use crate::cli::arguments::Listing;
 use crate::cli::exit::{Exit, Failure};
 use crate::cli::listing::{json, print, show};
+use crate::cli::status::count;
 use mail_api::admin::{AuthStep, Source, SourceItem, SourceStored, SyncReport};
 use node_server::terminal::printable::printable;
 use node_server::terminal::table;
@@ -98,5 +99,5 @@ pub fn report(report: &SyncReport) -> String {
         planned if report.dry_run || report.stopped.is_some() => format!("not applied: {planned}"),
         applied => applied,
     };
-    format!("{text}{}: {} user{}; {summary}\n", report.source, report.users, if report.users == 1 { "" } else { "s" })
+    format!("{text}{}: {}; {summary}\n", report.source, count(report.users, "user", "users"))
 }
