@@ -74,13 +74,30 @@ pub(super) fn sender(row: &QueueRow, now: UnixMillis, directory: &Directory) -> 
 pub fn readdress(row: &mut QueueRow, now: UnixMillis, directory: &Directory) -> Result<(), ReadError> {
     let period = since_acceptance(row, now);
     for recipient in row.recipients.iter_mut().filter(|recipient| recipient.progress.is_pending()) {
-        if let Some(to) = envelope_recipient(recipient)
-            && let Holder::Moved(_, address) = of_recipient(&to.address, recipient.progress, &period, directory)?
-        {
-            recipient.address = with_detail(address, &recipient.address, directory)?;
-        }
+        let Some(to) = envelope_recipient(recipient) else { continue };
+        let address = match of_recipient(&to.address, recipient.progress, &period, directory)? {
+            Holder::Moved(_, address) => address,
+            Holder::Same(_) => {
+                let (plain, _) = view::split_subaddress(&recipient.address);
+                let Some(address) = directory.with_rows(|rows| renamed(rows, &plain, recipient.progress))? else {
+                    continue;
+                };
+                address
+            }
+            Holder::Removed | Holder::Missing => continue,
+        };
+        recipient.address = with_detail(address, &recipient.address, directory)?;
     }
     Ok(())
+}
+
+/// The new address of the recipient's account, while its former one is an alias.
+fn renamed(rows: &dyn Read, former: &str, progress: Progress) -> Result<Option<String>, ReadError> {
+    let Progress::PendingFor(account) = progress else { return Ok(None) };
+    if rename::former_owner(rows, former)? != Some(account) {
+        return Ok(None);
+    }
+    Ok(view::account(rows, account)?.map(|row| row.address))
 }
 
 /// For an address that is bound to no account: a sender, or a recipient that was queued before format 19.
