@@ -129,7 +129,7 @@ impl Command {
     /// As [`Self::bodies`], with those that are kept in rows.
     pub fn all_bodies(&self) -> Vec<&BodyRef> {
         match self.inner() {
-            Command::Queue(QueueCommand::EnqueueFrom { messages, .. }) => {
+            Command::Queue(QueueCommand::EnqueueSmall(messages) | QueueCommand::EnqueueFrom { messages, .. }) => {
                 messages.iter().map(|new| &new.body).collect()
             }
             command => command.bodies(),

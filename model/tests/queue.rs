@@ -217,6 +217,13 @@ fn a_small_body_is_a_row_as_long_as_its_message_is_and_no_file() {
 }
 
 #[test]
+fn a_small_body_can_be_salvaged_from_its_entry() {
+    let small = Command::Queue(QueueCommand::EnqueueSmall(vec![queued(ID, &["a@x", "b@y"])]));
+    assert_eq!(small.all_bodies().len(), 1);
+    assert_eq!(model::salvage::recipients(&Group::new(GroupId(1)).rows, &small).unwrap(), ["a@x", "b@y"]);
+}
+
+#[test]
 fn the_submitter_is_a_row_as_long_as_its_message_is() {
     for small in [false, true] {
         let (mut shard, account) = (Group::new(GroupId(1)), AccountId(7));

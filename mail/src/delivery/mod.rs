@@ -28,6 +28,7 @@ use crate::live::Live;
 use crate::metrics::Metrics;
 use crate::quota::Unlimited;
 use crate::recipients::{LocalTarget, Resolved, local_targets};
+use crate::replication::format::supports_if_known;
 use crate::replication::propose::propose_until;
 use crate::retry::Retry;
 use crate::scripts::{Arrival, Filters};
@@ -225,7 +226,7 @@ impl Delivery {
         handling: &Handling,
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
         if let Some(targets) = route.mailboxes {
-            return self.deliver_directly(message, id, route.shard, targets, answers).await;
+            return self.deliver_directly(message, id, (route.shard, targets), answers, handling).await;
         }
         let resumed = (id != message.id).then(|| Message { id, ..message.clone() });
         self.enqueue(resumed.as_ref().unwrap_or(message), (route.shard, id), handling, |_| true).await?;
@@ -236,9 +237,9 @@ impl Delivery {
         &self,
         message: &Message,
         id: MessageId,
-        shard: GroupId,
-        mut targets: Vec<LocalTarget>,
+        (shard, mut targets): (GroupId, Vec<LocalTarget>),
         answers: Answers,
+        handling: &Handling,
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
         let Some(body) = &message.local_body else { return Err(unavailable()) };
         let arrival = Arrival { id, mail: message.mail.clone(), body: body.clone() };
@@ -273,7 +274,7 @@ impl Delivery {
                 rest.recipients.iter_mut().for_each(|to| to.targets.retain(|target| of_target(target).is_err()));
             }
             let entry = (self.queue_shard(message.id), operation);
-            self.enqueue(&rest, entry, &Handling::default(), |place| is_queued.get(place) == Some(&true)).await?;
+            self.enqueue(&rest, entry, handling, |place| is_queued.get(place) == Some(&true)).await?;
         }
         Ok(results
             .into_iter()
@@ -324,10 +325,12 @@ impl Delivery {
         let queued = enqueue::rows_withholding(message, wanted, handling.withheld.as_ref(), &self.retry.get());
         let queued = self.prepare_rows(queued).await?;
         let is_small = small_body::fit(&queued) && self.cluster.supports_stale(Feature::SmallQueueBodies);
-        let command = if is_small { QueueCommand::EnqueueSmall(queued) } else { QueueCommand::Enqueue(queued) };
-        let command = Command::Queue(match (handling.submitter, self.spam()) {
-            (Some(account), Some(spam)) => spam.with_submitter(account, command).await,
-            _ => command,
+        let command = Command::Queue(match handling.submitter {
+            Some(account) if supports_if_known(&self.cluster, Feature::SpamFilter).await => {
+                QueueCommand::EnqueueFrom { account, small: is_small, messages: queued }
+            }
+            _ if is_small => QueueCommand::EnqueueSmall(queued),
+            _ => QueueCommand::Enqueue(queued),
         });
         match propose_until(&self.cluster, shard, operation, command, ACCEPT_PATIENCE).await {
             Ok(Applied::Done) => {

@@ -10,7 +10,7 @@ use model::{AccountId, Command, Reply, UnixMillis};
 
 impl Worker {
     fn screened(&self, job: &Job) -> Option<(&SpamFilter, AccountId)> {
-        self.delivery.spam().zip(job.submitter)
+        self.delivery.spam().zip(job.submitter).filter(|_| job.is_outgoing)
     }
 
     /// When a message is given up. Its lifetime starts again when its account is released.

@@ -4,7 +4,7 @@
 use super::notice::envelope_recipient;
 use crate::directory::stored_names::{candidates, exists};
 use crate::directory::{Directory, Resolution, normalise_domain, unquoted};
-use model::directory::import::{successor, was_contested, was_removed};
+use model::directory::import::{continues, successor, was_contested, was_removed};
 use model::directory::view::{self, NoTarget, Target};
 use model::directory::{domain_aliases, holders, rename};
 use model::queue::row::{Progress, QueueRow};
@@ -37,7 +37,7 @@ pub(super) fn of_recipient(
 ) -> Result<Holder, ReadError> {
     // The directory keeps local parts without quotes.
     let address = format!("{}@{}", address.local_part(), address.domain());
-    let Progress::PendingFor(account) = progress else { return of_address(&address, period, directory) };
+    let Progress::PendingFor(account) = progress else { return of_address(&address, None, period, directory) };
     let resolution = directory.resolve(&address)?;
     if is_mailbox_of(&resolution, account) {
         return Ok(Holder::Same(resolution));
@@ -58,9 +58,14 @@ pub(super) fn of_recipient(
 }
 
 /// The address at which the sender is now; `None` if its account was removed.
-pub(super) fn sender(row: &QueueRow, now: UnixMillis, directory: &Directory) -> Result<Option<String>, ReadError> {
+pub(super) fn sender(
+    row: &QueueRow,
+    submitter: Option<AccountId>,
+    now: UnixMillis,
+    directory: &Directory,
+) -> Result<Option<String>, ReadError> {
     let sender = unquoted(&row.sender).unwrap_or_else(|_| row.sender.clone());
-    Ok(match of_address(&sender, &since_acceptance(row, now), directory)? {
+    Ok(match of_address(&sender, submitter, &since_acceptance(row, now), directory)? {
         Holder::Same(_) => Some(sender),
         Holder::Moved(_, address) => Some(with_detail(address, &sender, directory)?),
         Holder::Removed | Holder::Missing => None,
@@ -101,31 +106,57 @@ fn renamed(rows: &dyn Read, former: &str, progress: Progress) -> Result<Option<S
 }
 
 /// For an address that is bound to no account: a sender, or a recipient that was queued before format 19.
-fn of_address(address: &str, period: &Range<UnixMillis>, directory: &Directory) -> Result<Holder, ReadError> {
+fn of_address(
+    address: &str,
+    submitter: Option<AccountId>,
+    period: &Range<UnixMillis>,
+    directory: &Directory,
+) -> Result<Holder, ReadError> {
     let resolution = directory.resolve(address)?;
     if resolution == Resolution::Nowhere(NoTarget::NotLocal) {
         return Ok(Holder::Same(resolution));
     }
     directory.with_rows(|rows| {
-        let Some(account) = former_holder(rows, address, period)? else { return Ok(Holder::Same(resolution)) };
+        let Some(account) = holder(rows, address, submitter, period)? else { return Ok(Holder::Same(resolution)) };
         Ok(holders::living(rows, account)?
             .map_or(Holder::Removed, |(account, row)| Holder::Moved(account, row.address)))
     })
 }
 
 /// Tries the names in the order in which an address is resolved, up to the first that is in use.
-fn former_holder(rows: &dyn Read, address: &str, period: &Range<UnixMillis>) -> Result<Option<AccountId>, ReadError> {
+fn holder(
+    rows: &dyn Read,
+    address: &str,
+    submitter: Option<AccountId>,
+    period: &Range<UnixMillis>,
+) -> Result<Option<AccountId>, ReadError> {
     let (local, domain) = address.rsplit_once('@').unwrap_or((address, ""));
     let target = normalise_domain(domain).map_or(Ok(None), |domain| domain_aliases::target(rows, &domain))?;
     for address in [Some(address.to_owned()), target.map(|target| format!("{local}@{target}"))].into_iter().flatten() {
         for name in [candidates(&address), candidates(&view::split_subaddress(&address).0)].concat() {
-            let first = holders::former(rows, &name, period)?.first().copied();
+            let own = submitter.map_or(Ok(None), |submitter| if_own(rows, submitter, &name, period))?;
+            let first = own.or(holders::former(rows, &name, period)?.first().copied());
             if first.is_some() || exists(rows, &name)? {
                 return Ok(first);
             }
         }
     }
     Ok(None)
+}
+
+/// The submitter, if it has sent from its own address. That needs no time of a loss, which a wrong clock may have
+/// stamped, and which a salvaged duplicate of an account does not have.
+fn if_own(
+    rows: &dyn Read,
+    submitter: AccountId,
+    address: &str,
+    period: &Range<UnixMillis>,
+) -> Result<Option<AccountId>, ReadError> {
+    let since = if period.is_empty() { 0 } else { period.start };
+    let is_own = view::account_id(rows, address)? == Some(submitter)
+        || holders::former(rows, address, &(since..UnixMillis::MAX))?.contains(&submitter)
+        || continues(rows, submitter, address)?;
+    if is_own { Ok(Some(submitter)) } else { successor(rows, submitter, address) }
 }
 
 fn is_mailbox_of(resolution: &Resolution, wanted: AccountId) -> bool {
@@ -144,6 +175,7 @@ mod tests {
     use super::*;
     use crate::directory::DirectorySource;
     use model::directory::DirectoryCommand::{self, *};
+    use model::directory::import::NewAccount;
     use model::directory::recovery::FORMAT_COUNTER;
     use model::directory::row::{Credentials, key};
     use model::memory::MemoryTxn;
@@ -213,7 +245,7 @@ mod tests {
     }
 
     fn bounce_to(directory: &Directory, from: &str) -> Option<String> {
-        sender(&row(from), NOW, directory).unwrap()
+        sender(&row(from), None, NOW, directory).unwrap()
     }
 
     #[test]
@@ -227,6 +259,37 @@ mod tests {
         assert!(matches!(holder("Ann+Work@y.org", ACCEPTED_AT..NOW), Holder::Moved(AccountId(1), _)));
         assert!(matches!(holder("bob@x.org", ACCEPTED_AT..NOW), Holder::Removed));
         assert!(matches!(holder("bob@x.org", NOW - 1..NOW), Holder::Same(_)));
+    }
+
+    #[test]
+    fn the_submitter_gets_its_bounce_whenever_the_loss_of_its_address_is_dated() {
+        let unalias = RemoveAlias { address: "ann@x.org".into() };
+        let directory = after(&[add("ann"), move_to_lee("ann"), unalias, add("ann"), add("bob")]);
+        let bounce_to = |submitter, accepted_at, now| {
+            let row = QueueRow { accepted_at, ..row("ann@x.org") };
+            sender(&row, Some(AccountId(submitter)), now, &directory).unwrap().unwrap()
+        };
+        assert_eq!(bounce_to(1, 1, 2), "lee@x.org", "the loss is dated in the future");
+        assert_eq!(bounce_to(1, NOW, NOW - 1), "lee@x.org", "the message is");
+        assert_eq!(bounce_to(2, 1, NOW), "ann@x.org", "the next holder's message is dated before the loss");
+        assert_eq!(bounce_to(3, 1, NOW), "lee@x.org", "sent for the former holder");
+        assert_eq!(bounce_to(3, NOW - 1, NOW), "ann@x.org", "sent for the next holder");
+    }
+
+    #[test]
+    fn a_salvaged_duplicate_and_the_holder_of_its_address_get_their_own_bounces() {
+        let account = NewAccount {
+            address: "salvaged-2@x.org".into(),
+            name: String::new(),
+            shard: GroupId(1),
+            credentials: Credentials::foreign(String::new()),
+            admin: false,
+            aliases: Vec::new(),
+        };
+        let salvage = SalvageAccount { id: AccountId(2), address: "ann@x.org".into(), account, enabled: false };
+        let directory = after(&[add("ann"), salvage]);
+        let bounce_to = |submitter| sender(&row("ann@x.org"), Some(AccountId(submitter)), NOW, &directory).unwrap();
+        assert_eq!([1, 2].map(bounce_to).map(Option::unwrap), ["ann@x.org", "salvaged-2@x.org"]);
     }
 
     #[test]

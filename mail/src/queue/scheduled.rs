@@ -47,7 +47,7 @@ impl Worker {
 
     /// A row does not name its sender's account, but only accounts that receive mail for an address may send from it.
     async fn read_due(&self, job: &Job) -> Result<Due, Failure> {
-        let Some(sender) = super::holders::sender(&job.row, self.clock.now(), &self.directory)? else {
+        let Some(sender) = self.sender(job, self.clock.now()).await? else {
             return Ok(Due::Send);
         };
         let Resolution::Targets(targets) = self.directory.resolve(&sender)? else { return Ok(Due::Send) };

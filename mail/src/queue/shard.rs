@@ -364,7 +364,7 @@ impl ShardQueue {
                 continue;
             };
             self.start.running.lock().insert(message);
-            let submitter = submitter.filter(|_| turn.destination() != LOCAL);
+            let is_outgoing = turn.destination() != LOCAL;
             let (shard, turn) = (self.start.shard, Some(turn));
             self.begin(Job {
                 shard,
@@ -373,6 +373,7 @@ impl ShardQueue {
                 by,
                 body,
                 submitter,
+                is_outgoing,
                 submission,
                 lease_until: lease.until,
                 claims,

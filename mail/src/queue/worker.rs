@@ -3,6 +3,7 @@
 
 use super::attempt::Cut;
 use super::destinations::{Destinations, Turn};
+use super::holders;
 use super::notice::{self, Occasion};
 use super::pace::Feedback;
 use super::parcel::{Parcel, Surveys};
@@ -79,8 +80,10 @@ pub struct Job {
     pub by: Option<DeliverBy>,
     /// Its body, when that is a row and no file.
     pub body: Option<Arc<BodyReader>>,
-    /// The account that submitted it, if that was recorded and it goes to other servers.
+    /// The account that submitted it, if that was recorded.
     pub submitter: Option<AccountId>,
+    /// Whether it goes to other servers.
+    pub is_outgoing: bool,
     /// The account that has a JMAP submission for it.
     pub submission: Option<AccountId>,
     /// When the claim ends.
@@ -242,8 +245,14 @@ impl Worker {
         queued
     }
 
+    /// See [`holders::sender`].
+    pub(super) async fn sender(&self, job: &Job, now: u64) -> Result<Option<String>, ReadError> {
+        let (row, submitter, directory) = (job.row.clone(), job.submitter, self.directory.clone());
+        self.readers.run(move || holders::sender(&row, submitter, now, &directory)).await
+    }
+
     async fn compose_one(&self, job: &Job, notice: Notice, now: u64) -> io::Result<Option<model::queue::NewQueued>> {
-        let Some(sender) = super::holders::sender(&job.row, now, &self.directory).map_err(io::Error::other)? else {
+        let Some(sender) = self.sender(job, now).await.map_err(io::Error::other)? else {
             tracing::info!(id = %job.message, "delivery status notification dropped: the sender's account was removed");
             return Ok(None);
         };

@@ -12,7 +12,7 @@ use crate::limits::{
     SCRAM_SALT_BYTES_MAX, SHARDS,
 };
 use crate::reply::{Imported, Refusal, Reply};
-use crate::txn::{Read, ReadError, Txn, first_in, prefix_end};
+use crate::txn::{Pairs, Read, ReadError, Txn, first_in, prefix_end};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -117,12 +117,21 @@ pub fn substitute_address(id: AccountId, address: &str) -> String {
 /// The accounts that still have such an address. Their name is their own address.
 pub fn substitutes(from: &dyn Read) -> Result<Vec<AccountRow>, ReadError> {
     let mut accounts = Vec::new();
-    let successions = row::key::counter(SUCCESSION);
-    let successors = first_in(from, &successions..&prefix_end(&successions), usize::MAX)?;
-    for id in BTreeSet::from_iter(successors.iter().filter_map(|(_, id)| number_at(id, 0).map(AccountId))) {
+    for id in BTreeSet::from_iter(successions(from)?.iter().filter_map(|(_, id)| number_at(id, 0).map(AccountId))) {
         accounts.extend(view::account(from, id)?.filter(|row| row.address == substitute_address(id, &row.address)));
     }
     Ok(accounts)
+}
+
+/// Whether `account` is the [`successor`] of one that had `address`.
+pub fn continues(from: &dyn Read, account: AccountId, address: &str) -> Result<bool, ReadError> {
+    let end = format!(" {address}");
+    Ok(successions(from)?.iter().any(|(key, id)| number_at(id, 0) == Some(account.0) && key.ends_with(end.as_bytes())))
+}
+
+fn successions(from: &dyn Read) -> Result<Pairs, ReadError> {
+    let prefix = row::key::counter(SUCCESSION);
+    first_in(from, &prefix..&prefix_end(&prefix), usize::MAX)
 }
 
 fn succession(id: AccountId, address: &str) -> String {

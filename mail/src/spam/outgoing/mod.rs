@@ -1,14 +1,13 @@
 //! Holds the outgoing mail of an account that sends spam or collects bounces.
 //!
 //! ```text
-//! submission: records the account → screening, in the queue: judges and counts → tally: sums of all nodes, in memory
+//! submission records the account → screening, in the queue: judges and counts → tally: sums of all nodes, in memory
 //!     → hold: a row of the directory → the queue puts the account's messages on hold → release
 //! ```
 
 mod hold;
 mod release;
 mod screening;
-mod submission;
 mod tally;
 
 pub use hold::{Cause, HeldAccount};

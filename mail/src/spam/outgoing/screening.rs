@@ -25,7 +25,7 @@ impl SpamFilter {
         &self.outgoing
     }
 
-    pub(super) fn holds_outgoing(&self) -> bool {
+    fn holds_outgoing(&self) -> bool {
         self.is_on() && self.settings.current().spam_hold_outgoing
     }
 
