@@ -184,6 +184,25 @@ fn a_bounce_goes_to_the_senders_account_and_not_to_the_next_holder_of_the_addres
 }
 
 #[test]
+fn a_deleted_message_that_was_scheduled_in_anothers_name_is_cancelled() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let office = Office::start(&[]);
+    office.run("account send-as add ann@ bob@");
+    office.receive("bob@", "ann@");
+    let email = office.jmap("ann@", "Email/query", json!({}))["ids"][0].take();
+    let from = json!({ "email": full("bob@"), "parameters": { "HOLDFOR": "3600" } });
+    let envelope = json!({ "mailFrom": from, "rcptTo": [{ "email": "eve@example.net" }] });
+    let later = json!({ "emailId": email, "identityId": "own", "envelope": envelope });
+    office.jmap("ann@", "EmailSubmission/set", json!({ "create": { "s": later } }));
+    office.jmap("ann@", "Email/set", json!({ "destroy": [email] }));
+    office.run(&format!("queue retry {}", office.queued("--to example.net")[0]));
+    wait_until("the queue is empty", PATIENCE, || office.queued("--to example.net").is_empty());
+    assert_eq!(office.relay.counts().recipients, Vec::<String>::new());
+}
+
+#[test]
 fn queued_mail_follows_an_undeleted_account_and_a_redirection_to_the_next_holder() {
     if !installed(&["curl"]) {
         return;

@@ -28,7 +28,6 @@ use crate::live::Live;
 use crate::metrics::Metrics;
 use crate::quota::Unlimited;
 use crate::recipients::{LocalTarget, Resolved, local_targets};
-use crate::replication::format::supports_if_known;
 use crate::replication::propose::propose_until;
 use crate::retry::Retry;
 use crate::scripts::{Arrival, Filters};
@@ -325,8 +324,9 @@ impl Delivery {
         let queued = enqueue::rows_withholding(message, wanted, handling.withheld.as_ref(), &self.retry.get());
         let queued = self.prepare_rows(queued).await?;
         let is_small = small_body::fit(&queued) && self.cluster.supports_stale(Feature::SmallQueueBodies);
+        // Not confirmed: queuing must not wait for the directory's leader, and the login has come from the same rows.
         let command = Command::Queue(match handling.submitter {
-            Some(account) if supports_if_known(&self.cluster, Feature::SpamFilter).await => {
+            Some(account) if self.cluster.supports_stale(Feature::SpamFilter) => {
                 QueueCommand::EnqueueFrom { account, small: is_small, messages: queued }
             }
             _ if is_small => QueueCommand::EnqueueSmall(queued),

@@ -134,7 +134,7 @@ fn holder(
     let target = normalise_domain(domain).map_or(Ok(None), |domain| domain_aliases::target(rows, &domain))?;
     for address in [Some(address.to_owned()), target.map(|target| format!("{local}@{target}"))].into_iter().flatten() {
         for name in [candidates(&address), candidates(&view::split_subaddress(&address).0)].concat() {
-            let own = submitter.map_or(Ok(None), |submitter| if_own(rows, submitter, &name, period))?;
+            let own = submitter.map_or(Ok(None), |submitter| if_own(rows, submitter, &name))?;
             let first = own.or(holders::former(rows, &name, period)?.first().copied());
             if first.is_some() || exists(rows, &name)? {
                 return Ok(first);
@@ -144,17 +144,11 @@ fn holder(
     Ok(None)
 }
 
-/// The submitter, if it has sent from its own address. That needs no time of a loss, which a wrong clock may have
+/// The submitter, if the address is or was its own. That needs no time of a loss, which a wrong clock may have
 /// stamped, and which a salvaged duplicate of an account does not have.
-fn if_own(
-    rows: &dyn Read,
-    submitter: AccountId,
-    address: &str,
-    period: &Range<UnixMillis>,
-) -> Result<Option<AccountId>, ReadError> {
-    let since = if period.is_empty() { 0 } else { period.start };
+fn if_own(rows: &dyn Read, submitter: AccountId, address: &str) -> Result<Option<AccountId>, ReadError> {
     let is_own = view::account_id(rows, address)? == Some(submitter)
-        || holders::former(rows, address, &(since..UnixMillis::MAX))?.contains(&submitter)
+        || holders::former(rows, address, &(0..UnixMillis::MAX))?.contains(&submitter)
         || continues(rows, submitter, address)?;
     if is_own { Ok(Some(submitter)) } else { successor(rows, submitter, address) }
 }
@@ -270,7 +264,7 @@ mod tests {
             sender(&row, Some(AccountId(submitter)), now, &directory).unwrap().unwrap()
         };
         assert_eq!(bounce_to(1, 1, 2), "lee@x.org", "the loss is dated in the future");
-        assert_eq!(bounce_to(1, NOW, NOW - 1), "lee@x.org", "the message is");
+        assert_eq!(bounce_to(1, NOW - 1, NOW), "lee@x.org", "the message is dated after the loss");
         assert_eq!(bounce_to(2, 1, NOW), "ann@x.org", "the next holder's message is dated before the loss");
         assert_eq!(bounce_to(3, 1, NOW), "lee@x.org", "sent for the former holder");
         assert_eq!(bounce_to(3, NOW - 1, NOW), "ann@x.org", "sent for the next holder");

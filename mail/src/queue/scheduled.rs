@@ -5,10 +5,10 @@ use super::worker::{Job, Worker};
 use crate::directory::Resolution;
 use crate::ids;
 use crate::replication::rules::by_latest_rules;
-use model::directory::view::Target;
+use model::directory::view::{self, Target};
 use model::mailbox::MailboxCommand;
 use model::queue::QueueCommand;
-use model::{Command, Reply};
+use model::{AccountId, Command, ReadError, Reply};
 use protocols::jmap::scheduled::{Due, due};
 use std::time::Duration;
 
@@ -45,24 +45,26 @@ impl Worker {
         }
     }
 
-    /// A row does not name its sender's account, but only accounts that receive mail for an address may send from it.
     async fn read_due(&self, job: &Job) -> Result<Due, Failure> {
-        let Some(sender) = self.sender(job, self.clock.now()).await? else {
-            return Ok(Due::Send);
-        };
-        let Resolution::Targets(targets) = self.directory.resolve(&sender)? else { return Ok(Due::Send) };
+        let accounts = self.senders(job).await?;
         let (rows, message) = (self.cluster.read(job.shard).await?, job.message);
-        let read = self.readers.run(move || {
-            for target in targets.iter() {
-                if let Target::Account { account, .. } = target
-                    && let Some(next) = due(&rows, *account, message)?
-                {
-                    return Ok(next);
-                }
-            }
-            Ok(Due::Send)
-        });
-        Ok(read.await?)
+        let found = move || accounts.iter().find_map(|account| due(&rows, *account, message).transpose()).transpose();
+        Ok(self.readers.run(found).await?.unwrap_or(Due::Send))
+    }
+
+    /// The accounts that may have scheduled it. Before format 17 no submitter was recorded.
+    async fn senders(&self, job: &Job) -> Result<Vec<AccountId>, ReadError> {
+        if let Some(account) = job.submitter {
+            let exists = self.directory.with_rows(|rows| view::account(rows, account))?.is_some();
+            return Ok(Vec::from_iter(exists.then_some(account)));
+        }
+        let Some(sender) = self.sender(job, self.clock.now()).await? else { return Ok(Vec::new()) };
+        let Resolution::Targets(targets) = self.directory.resolve(&sender)? else { return Ok(Vec::new()) };
+        let account = |target: &Target| match target {
+            Target::Account { account, .. } => Some(*account),
+            Target::Outside(_) => None,
+        };
+        Ok(targets.iter().filter_map(account).collect())
     }
 
     async fn change_account(&self, job: &Job, command: MailboxCommand) -> Result<Reply, Failure> {

@@ -257,7 +257,7 @@ impl Worker {
             return Ok(None);
         };
         let (row, by, body) = (job.row.clone(), job.by, self.open(job).await?);
-        let expansion = self.directory.expand(&sender).ok().and_then(Result::ok);
+        let expansion = self.directory.expand(&sender).map_err(io::Error::other)?.ok();
         let sender_is_local = expansion.is_some();
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
         let directory = self.directory.clone();

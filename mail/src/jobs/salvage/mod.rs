@@ -5,6 +5,7 @@ mod waiting;
 pub use waiting::{QUEUE, assign, waiting};
 
 use crate::accounts::{Account, Proposer};
+use crate::directory::login_name;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::jobs::{SALVAGE_INTERVAL, SALVAGE_RETRY_WAIT};
 use crate::replication::format::supports;
@@ -219,8 +220,16 @@ impl Salvage {
     /// Of an id that two accounts had, only the sender's address tells which one it was.
     async fn submitter(&self, id: AccountId, sender: String) -> Result<Option<AccountId>> {
         self.read(GroupId::DIRECTORY, move |rows| {
-            let is_holder = !was_contested(rows, id)? || view::account_id(rows, &sender)? == Some(id);
-            Ok(successor(rows, id, &sender)?.or(is_holder.then_some(id)))
+            let sender = login_name(&sender);
+            for address in [sender.clone(), view::split_subaddress(&sender).0] {
+                if let Some(successor) = successor(rows, id, &address)? {
+                    return Ok(Some(successor));
+                }
+                if view::account_id(rows, &address)? == Some(id) {
+                    return Ok(Some(id));
+                }
+            }
+            Ok((!was_contested(rows, id)?).then_some(id))
         })
         .await
     }
