@@ -41,6 +41,7 @@ fn damaged_files_and_rows_are_never_served_and_are_repaired() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() {
     run_once("regained-lead");
 }
