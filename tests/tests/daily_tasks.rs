@@ -80,9 +80,13 @@ impl Office {
 
     /// Queues a message for later. The sender's INBOX gets the original.
     fn schedule(&self, user: &str, to: &[&str]) {
+        self.send_after(3600, user, to);
+    }
+
+    fn send_after(&self, seconds: u32, user: &str, to: &[&str]) {
         self.receive(user, user);
         let email = self.jmap(user, "Email/query", json!({}))["ids"][0].take();
-        let from = json!({ "email": full(user), "parameters": { "HOLDFOR": "3600" } });
+        let from = json!({ "email": full(user), "parameters": { "HOLDFOR": seconds.to_string() } });
         let to = Vec::from_iter(to.iter().map(|to| json!({ "email": full(to) })));
         let later = json!({ "emailId": email, "identityId": "own", "envelope": { "mailFrom": from, "rcptTo": to } });
         self.jmap(user, "EmailSubmission/set", json!({ "create": { "s": later } }));
@@ -167,7 +171,9 @@ fn a_bounce_goes_to_the_senders_account_and_not_to_the_next_holder_of_the_addres
     }
     let office = Office::start(&[]);
     office.node.add_account(&full("gone@"), PASSWORD);
-    ["ann@", "bob@"].iter().for_each(|user| office.schedule(user, &["gone@"]));
+    office.schedule("ann@", &["gone@"]);
+    // Too soon to count as scheduled, which a removal would cancel.
+    office.send_after(60, "bob@", &["gone@"]);
     office.run("account remove gone@");
     office.run("account remove bob@");
     office.run("account rename ann@ lee@");
@@ -181,6 +187,19 @@ fn a_bounce_goes_to_the_senders_account_and_not_to_the_next_holder_of_the_addres
     wait_until("the queue is empty", PATIENCE, || office.queued("--to example.org").is_empty());
     office.has("ann@", "INBOX", 0);
     office.has("bob@", "INBOX", 0);
+}
+
+#[test]
+fn removing_an_account_cancels_its_scheduled_mail() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let office = Office::start(&[]);
+    office.schedule("ann@", &["eve@example.net", "bob@"]);
+    office.schedule("bob@", &["zoe@example.com"]);
+    office.run("account remove ann@");
+    office.run("undelete ann@");
+    assert_eq!(["example.net", "bob@", "example.com"].map(|to| office.queued(&format!("--to {to}")).len()), [0, 0, 1]);
 }
 
 #[test]

@@ -2,8 +2,10 @@
 
 mod proposer;
 pub mod renamed;
+mod scheduled;
 
 pub use proposer::Proposer;
+pub(crate) use scheduled::cancel_scheduled;
 
 use crate::ids;
 use crate::replication::propose::propose_until;

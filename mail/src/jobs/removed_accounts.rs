@@ -1,7 +1,7 @@
 //! Deletes the mailboxes of accounts that the directory no longer has. The node that removes an account does so at once;
 //! if it is interrupted, or a late delivery creates them again, the leader of the shard finds the orphaned mailboxes.
 
-use crate::accounts::Proposer;
+use crate::accounts::{Proposer, cancel_scheduled};
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::jobs::REAP_ENTRIES_MAX;
@@ -61,6 +61,7 @@ pub async fn remove_mailboxes(
         let operation = ids::operation(clock.now());
         propose_until(cluster, shard, operation, command, ADMIN_PROPOSE_TIMEOUT).await
     };
+    cancel_scheduled(cluster, clock, shard, account).await?;
     // Refused only when the shard never had it or removed it before; the reaping tells.
     propose(MailboxCommand::RemoveAccount { account }).await?;
     for _ in 0..REAP_ENTRIES_MAX {

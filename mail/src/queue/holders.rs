@@ -37,7 +37,7 @@ pub(super) fn of_recipient(
 ) -> Result<Holder, ReadError> {
     // The directory keeps local parts without quotes.
     let address = format!("{}@{}", address.local_part(), address.domain());
-    let Progress::PendingFor(account) = progress else { return of_address(&address, None, period, directory) };
+    let Progress::PendingFor(account) = progress else { return of_address(&address, period, directory) };
     let resolution = directory.resolve(&address)?;
     if is_mailbox_of(&resolution, account) {
         return Ok(Holder::Same(resolution));
@@ -57,7 +57,8 @@ pub(super) fn of_recipient(
     })
 }
 
-/// The address at which the sender is now; `None` if its account was removed.
+/// The address at which the sender is now; `None` if its account was removed. The submitter stands in for a removed
+/// account in whose name it has sent.
 pub(super) fn sender(
     row: &QueueRow,
     submitter: Option<AccountId>,
@@ -65,11 +66,18 @@ pub(super) fn sender(
     directory: &Directory,
 ) -> Result<Option<String>, ReadError> {
     let sender = unquoted(&row.sender).unwrap_or_else(|_| row.sender.clone());
-    Ok(match of_address(&sender, submitter, &since_acceptance(row, now), directory)? {
-        Holder::Same(_) => Some(sender),
-        Holder::Moved(_, address) => Some(with_detail(address, &sender, directory)?),
-        Holder::Removed | Holder::Missing => None,
-    })
+    let (holder, submitter_address, is_submitter_removed) = directory.with_rows(|rows| {
+        let holder = holder(rows, &sender, submitter, &since_acceptance(row, now))?;
+        let address = |account| Ok(holders::living(rows, account)?.map(|(_, row)| row.address));
+        let is_removed = submitter.map_or(Ok(false), |submitter| was_removed(rows, submitter))?;
+        Ok((holder.map(address).transpose()?, submitter.map_or(Ok(None), address)?, is_removed))
+    })?;
+    match holder {
+        Some(Some(address)) => with_detail(address, &sender, directory).map(Some),
+        Some(None) => Ok(submitter_address),
+        // An alias may have gone to somebody else with the account.
+        None => Ok((submitter_address.is_some() || !is_submitter_removed).then_some(sender)),
+    }
 }
 
 /// Gives the pending recipients the addresses that their accounts have now, for operators.
@@ -105,19 +113,14 @@ fn renamed(rows: &dyn Read, former: &str, progress: Progress) -> Result<Option<S
     Ok(view::account(rows, account)?.map(|row| row.address))
 }
 
-/// For an address that is bound to no account: a sender, or a recipient that was queued before format 19.
-fn of_address(
-    address: &str,
-    submitter: Option<AccountId>,
-    period: &Range<UnixMillis>,
-    directory: &Directory,
-) -> Result<Holder, ReadError> {
+/// For a recipient that is bound to no account, as those that were queued before format 19.
+fn of_address(address: &str, period: &Range<UnixMillis>, directory: &Directory) -> Result<Holder, ReadError> {
     let resolution = directory.resolve(address)?;
     if resolution == Resolution::Nowhere(NoTarget::NotLocal) {
         return Ok(Holder::Same(resolution));
     }
     directory.with_rows(|rows| {
-        let Some(account) = holder(rows, address, submitter, period)? else { return Ok(Holder::Same(resolution)) };
+        let Some(account) = holder(rows, address, None, period)? else { return Ok(Holder::Same(resolution)) };
         Ok(holders::living(rows, account)?
             .map_or(Holder::Removed, |(account, row)| Holder::Moved(account, row.address)))
     })
@@ -268,6 +271,28 @@ mod tests {
         assert_eq!(bounce_to(2, 1, NOW), "ann@x.org", "the next holder's message is dated before the loss");
         assert_eq!(bounce_to(3, 1, NOW), "lee@x.org", "sent for the former holder");
         assert_eq!(bounce_to(3, NOW - 1, NOW), "ann@x.org", "sent for the next holder");
+    }
+
+    #[test]
+    fn a_bounce_stays_here_when_the_senders_former_domain_is_removed() {
+        let directory = after(&[
+            AddDomain { name: "old.org".into() },
+            add("ann"),
+            RenameAccount { old: "ann@x.org".into(), new: "ann@old.org".into() },
+            RenameAccount { old: "ann@old.org".into(), new: "lee@x.org".into() },
+            RemoveAlias { address: "ann@old.org".into() },
+            RemoveDomain { name: "old.org".into() },
+        ]);
+        assert_eq!(bounce_to(&directory, "ann@old.org").as_deref(), Some("lee@x.org"));
+    }
+
+    #[test]
+    fn the_bounce_of_mail_in_anothers_name_needs_a_living_submitter() {
+        let directory = after(&[add("ann"), add("bob"), add("boss"), remove("ann"), remove("boss"), add("info")]);
+        let bounce_to = |from, submitter| sender(&row(from), Some(AccountId(submitter)), NOW, &directory).unwrap();
+        assert_eq!(bounce_to("info@x.org", 1), None);
+        assert_eq!(bounce_to("info@x.org", 2).as_deref(), Some("info@x.org"));
+        assert_eq!(bounce_to("boss@x.org", 2).as_deref(), Some("bob@x.org"));
     }
 
     #[test]

@@ -5,7 +5,7 @@ use super::worker::{Job, Worker};
 use crate::directory::Resolution;
 use crate::ids;
 use crate::replication::rules::by_latest_rules;
-use model::directory::view::{self, Target};
+use model::directory::view::Target;
 use model::mailbox::MailboxCommand;
 use model::queue::QueueCommand;
 use model::{AccountId, Command, ReadError, Reply};
@@ -55,8 +55,7 @@ impl Worker {
     /// The accounts that may have scheduled it. Before format 17 no submitter was recorded.
     async fn senders(&self, job: &Job) -> Result<Vec<AccountId>, ReadError> {
         if let Some(account) = job.submitter {
-            let exists = self.directory.with_rows(|rows| view::account(rows, account))?.is_some();
-            return Ok(Vec::from_iter(exists.then_some(account)));
+            return Ok(vec![account]);
         }
         let Some(sender) = self.sender(job, self.clock.now()).await? else { return Ok(Vec::new()) };
         let Resolution::Targets(targets) = self.directory.resolve(&sender)? else { return Ok(Vec::new()) };

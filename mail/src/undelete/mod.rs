@@ -4,7 +4,7 @@
 mod filter;
 mod headers;
 
-use crate::accounts::{Account, Proposer};
+use crate::accounts::{Account, Proposer, cancel_scheduled};
 use crate::limits::undelete::SETTLE_TIME_MAX;
 use crate::limits::{FILES_PER_ENTRY, READ_PATIENCE};
 use crate::quota::{read_directory, usage_of};
@@ -129,6 +129,10 @@ impl DeletedMail {
         while let Some(command) = self.read(move |rows| reaping_step(rows, account, is_removed)).await? {
             if began.elapsed() > SETTLE_TIME_MAX {
                 return Ok(false);
+            }
+            if matches!(command, MailboxCommand::RemoveAccount { .. }) {
+                let Proposer { cluster, clock } = &self.proposer;
+                cancel_scheduled(cluster, &**clock, self.shard, account).await.map_err(|_| StoreError::Unavailable)?;
             }
             match self.proposer.propose(self.shard, command).await {
                 // The reaper was faster, and the account is gone.

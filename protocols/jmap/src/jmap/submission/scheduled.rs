@@ -69,6 +69,23 @@ pub fn due(rows: &dyn Read, account: AccountId, message: MessageId) -> Result<Op
     Ok(Some(Due::Decide(MailboxCommand::Submissions { account, changes })))
 }
 
+/// The queued messages of an account that are scheduled or cancelled.
+///
+/// # Errors
+/// When rows cannot be read.
+pub fn waiting(rows: &dyn Read, account: AccountId) -> Result<Vec<MessageId>, ReadError> {
+    let mut found = Vec::new();
+    for (_, row) in objects(rows, account, Kind::SUBMISSION, None, OBJECTS_PER_KIND_MAX as usize)? {
+        let kept: Kept = serde_json::from_slice(&row.value).unwrap_or_default();
+        if [IS_SCHEDULED, "isCancelled"].iter().any(|name| kept.get(*name) == Some(&Value::Bool(true))) {
+            for message in messages(&kept) {
+                found.extend(model::queue::view::message(rows, message)?.map(|_| message));
+            }
+        }
+    }
+    Ok(found)
+}
+
 /// The command that takes over a submission of a lost history: one that is missing, or its cancellation.
 ///
 /// # Errors
