@@ -18,8 +18,12 @@ pub(crate) async fn cancel_scheduled(
     account: AccountId,
 ) -> Result<(), ProposeError> {
     let rows = read_until(cluster, shard, READ_PATIENCE).await.map_err(|_| ProposeError::Unavailable)?;
-    let messages = blocking(move || waiting(&rows, account)).await.ok().and_then(Result::ok);
-    for message in messages.ok_or(ProposeError::Unavailable)? {
+    let messages = blocking(move || waiting(&rows, account)).await.map_err(|_| ProposeError::Unavailable)?;
+    let messages = messages.map_err(|error| {
+        tracing::warn!(%shard, ?account, %error, "failed to read the submissions of a removed account");
+        ProposeError::Unavailable
+    })?;
+    for message in messages {
         let command = Command::Queue(QueueCommand::Remove { message });
         propose_until(cluster, shard, ids::operation(clock.now()), command, ADMIN_PROPOSE_TIMEOUT).await?;
         tracing::info!(id = %message, "scheduled message cancelled: its account was removed");

@@ -68,7 +68,12 @@ pub(super) fn sender(
     let sender = unquoted(&row.sender).unwrap_or_else(|_| row.sender.clone());
     let (holder, submitter_address, is_submitter_removed) = directory.with_rows(|rows| {
         let holder = holder(rows, &sender, submitter, &since_acceptance(row, now))?;
-        let address = |account| Ok(holders::living(rows, account)?.map(|(_, row)| row.address));
+        // A contested id may be another account's.
+        let submitter = match submitter {
+            Some(id) if was_contested(rows, id)? => None,
+            certain => certain,
+        };
+        let address = |account| Ok::<_, ReadError>(holders::living(rows, account)?.map(|(_, row)| row.address));
         let is_removed = submitter.map_or(Ok(false), |submitter| was_removed(rows, submitter))?;
         Ok((holder.map(address).transpose()?, submitter.map_or(Ok(None), address)?, is_removed))
     })?;

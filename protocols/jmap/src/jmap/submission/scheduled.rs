@@ -5,8 +5,9 @@
 //! time takes the deletion back. This departs from RFC 8621 section 7.5, by which destroying an Email never cancels.
 
 use super::Kept;
-use super::get::messages;
+use super::get::{messages, send_at};
 use crate::jmap::object::encoded;
+use crate::limits::jmap::UNDO_SECONDS_MAX;
 use bytes::Bytes;
 use chrono::{DateTime, FixedOffset};
 use memchr::memmem;
@@ -77,10 +78,12 @@ pub fn waiting(rows: &dyn Read, account: AccountId) -> Result<Vec<MessageId>, Re
     let mut found = Vec::new();
     for (_, row) in objects(rows, account, Kind::SUBMISSION, None, OBJECTS_PER_KIND_MAX as usize)? {
         let kept: Kept = serde_json::from_slice(&row.value).unwrap_or_default();
-        if [IS_SCHEDULED, "isCancelled"].iter().any(|name| kept.get(*name) == Some(&Value::Bool(true))) {
-            for message in messages(&kept) {
-                found.extend(model::queue::view::message(rows, message)?.map(|_| message));
-            }
+        let is_marked = [IS_SCHEDULED, "isCancelled"].iter().any(|name| kept.get(*name) == Some(&Value::Bool(true)));
+        for message in messages(&kept) {
+            let Some(queued) = model::queue::view::message(rows, message)? else { continue };
+            // One whose Email was destroyed on success has no mark.
+            let is_later = send_at(&kept) > queued.accepted_at.saturating_add(1_000 * UNDO_SECONDS_MAX);
+            found.extend((is_marked || (is_later && queued.attempts == 0)).then_some(message));
         }
     }
     Ok(found)
