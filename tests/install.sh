@@ -3,6 +3,7 @@
 # serve the webmail page and take mail.
 #   tests/install.sh                  compiles our crates; dependencies come from $CARGO_TARGET_DIR if they are there
 #   CXX=c++ tests/install.sh          also compiles RocksDB as that command does for users (much longer)
+#   tests/install.sh --keep FILE      also copies the binary there if it passes
 #   tests/install.sh --binary FILE    checks a built binary only
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -55,10 +56,13 @@ mail() { python3 "$root/tests/docker/mail.py" "$1" "$2" 127.0.0.1 "$(port "$3")"
 folder=$(mktemp -d)
 trap clean_up EXIT
 trap 'exit 130' INT TERM
+# Cargo moves the binary out of the target directory.
+keep=
+[ "${1-}" != --keep ] || keep=$(realpath -m "${2:?where to keep the binary}")
 case ${1-} in
   --binary) install -D -m 0755 "${2:?the binary}" "$folder/bin/mailnode" ;;
-  '') step "cargo install --locked --git file://$root node"; install_from_git ;;
-  *) printf 'usage: %s [--binary FILE]\n' "$0" >&2; exit 2 ;;
+  '' | --keep) step "cargo install --locked --git file://$root node"; install_from_git ;;
+  *) printf 'usage: %s [--keep FILE | --binary FILE]\n' "$0" >&2; exit 2 ;;
 esac
 
 step "first start, in an empty directory"
@@ -84,5 +88,7 @@ export MAIL_PASSWORD
 printf '%s\n' "$MAIL_PASSWORD" | mailnode account add "$user" --password-stdin
 digest=$(mail send starttls submission first 1000)
 mail read implicit imaps | grep "^1 first $digest\$" || fail "the message did not come back as it was sent"
+
+[ -z "$keep" ] || install -D "$folder/bin/mailnode" "$keep"
 
 step "passed: installed from outside"
