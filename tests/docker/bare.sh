@@ -60,6 +60,7 @@ done
 step "cargo test --workspace $*"
 docker run --init --name "$name" "${options[@]}" --workdir "$root" --volume "$CARGO_TARGET_DIR:$CARGO_TARGET_DIR" \
   --network none --hostname bare --add-host bare:127.0.1.1 --sysctl net.ipv4.ip_unprivileged_port_start=1024 \
+  --sysctl net.ipv6.conf.all.disable_ipv6=0 \
   --tmpfs /home/tester --env HOME=/home/tester --env USER=tester --env "PATH=$toolchain/bin:/usr/bin:/bin" \
   --tmpfs "$cargo_home" --env "CARGO_HOME=$cargo_home" --env CARGO_NET_OFFLINE=true \
   "$image" "${as_user[@]}" cargo test --workspace --no-fail-fast "$@" || fail "the tests on a bare Debian"

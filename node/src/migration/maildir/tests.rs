@@ -117,7 +117,7 @@ fn a_directory_without_permission_is_in_the_report() {
     let found = read(directory.path(), &mut report);
     // Root may read everything.
     let is_root = rustix::process::geteuid().is_root();
-    assert_eq!((found[0].1.len(), found[1].1.len()), (1, usize::from(is_root)));
+    assert_eq!((found[0].1.len(), found[1].1.len()), (usize::from(is_root), 1));
     assert_eq!(report.problem_count, u64::from(!is_root));
     fs::set_permissions(&closed, Permissions::from_mode(0o700)).unwrap();
     assert!(matches!(MaildirSource::open(&directory.path().join("none")), Err(Stop::Source(_))));
