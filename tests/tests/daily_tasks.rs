@@ -196,10 +196,30 @@ fn removing_an_account_cancels_its_scheduled_mail() {
     }
     let office = Office::start(&[]);
     office.schedule("ann@", &["eve@example.net", "bob@"]);
+    let destroyed = office.jmap("ann@", "EmailSubmission/query", json!({}))["ids"].take();
+    assert_eq!(office.jmap("ann@", "EmailSubmission/set", json!({ "destroy": destroyed }))["destroyed"], destroyed);
+    office.schedule("ann@", &["ida@example.net"]);
     office.schedule("bob@", &["zoe@example.com"]);
     office.run("account remove ann@");
     office.run("undelete ann@");
     assert_eq!(["example.net", "bob@", "example.com"].map(|to| office.queued(&format!("--to {to}")).len()), [0, 0, 1]);
+}
+
+#[test]
+fn undelete_does_not_send_a_scheduled_message_after_all() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let office = Office::start(&[]);
+    office.schedule("ann@", &["eve@example.net"]);
+    let emails = office.jmap("ann@", "Email/query", json!({}))["ids"].take();
+    office.jmap("ann@", "Email/set", json!({ "destroy": emails }));
+    office.run("undelete ann@");
+    office.has("ann@", "INBOX", 1);
+    assert_eq!(office.jmap("ann@", "EmailSubmission/get", json!({}))["list"][0]["undoStatus"], "canceled");
+    office.run(&format!("queue retry {}", office.queued("--to example.net")[0]));
+    wait_until("the queue is empty", PATIENCE, || office.queued("--to example.net").is_empty());
+    assert_eq!(office.relay.counts().recipients, Vec::<String>::new());
 }
 
 #[test]

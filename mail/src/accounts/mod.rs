@@ -1,11 +1,11 @@
 //! Who an account is, for every service, and how its shard learns of it.
 
 mod proposer;
+mod removal;
 pub mod renamed;
-mod scheduled;
 
 pub use proposer::Proposer;
-pub(crate) use scheduled::cancel_scheduled;
+pub(crate) use removal::remove_from_shard;
 
 use crate::ids;
 use crate::replication::propose::propose_until;

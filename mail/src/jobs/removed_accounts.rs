@@ -1,7 +1,7 @@
 //! Deletes the mailboxes of accounts that the directory no longer has. The node that removes an account does so at once;
 //! if it is interrupted, or a late delivery creates them again, the leader of the shard finds the orphaned mailboxes.
 
-use crate::accounts::{Proposer, cancel_scheduled};
+use crate::accounts::{Proposer, remove_from_shard};
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::jobs::REAP_ENTRIES_MAX;
@@ -56,16 +56,11 @@ pub async fn remove_mailboxes(
     shard: GroupId,
     account: AccountId,
 ) -> Result<(), ProposeError> {
-    let propose = |command| async move {
-        let command = by_latest_rules(cluster, command).await?;
-        let operation = ids::operation(clock.now());
-        propose_until(cluster, shard, operation, command, ADMIN_PROPOSE_TIMEOUT).await
-    };
-    cancel_scheduled(cluster, clock, shard, account).await?;
-    // Refused only when the shard never had it or removed it before; the reaping tells.
-    propose(MailboxCommand::RemoveAccount { account }).await?;
+    remove_from_shard(cluster, clock, shard, account).await?;
     for _ in 0..REAP_ENTRIES_MAX {
-        if propose(MailboxCommand::Reap { account }).await? != (Reply::Reaped { more: true }) {
+        let command = by_latest_rules(cluster, MailboxCommand::Reap { account }).await?;
+        let reply = propose_until(cluster, shard, ids::operation(clock.now()), command, ADMIN_PROPOSE_TIMEOUT).await?;
+        if reply != (Reply::Reaped { more: true }) {
             break;
         }
     }

@@ -4,6 +4,7 @@
 use super::notice::envelope_recipient;
 use crate::directory::stored_names::{candidates, exists};
 use crate::directory::{Directory, Resolution, normalise_domain, unquoted};
+use cluster::limits::CLOCK_STOP_PLAUSIBLE_MS;
 use model::directory::import::{continues, successor, was_contested, was_removed};
 use model::directory::view::{self, NoTarget, Target};
 use model::directory::{domain_aliases, holders, rename};
@@ -57,32 +58,71 @@ pub(super) fn of_recipient(
     })
 }
 
-/// The address at which the sender is now; `None` if its account was removed. The submitter stands in for a removed
-/// account in whose name it has sent.
+/// Who is told about a message.
+enum Sender {
+    /// Whoever has its sender's address.
+    Same,
+    /// The account that had that address, which has this one now.
+    Holder(String),
+    /// The account that has sent in another's name.
+    Submitter(String),
+    Removed,
+}
+
+/// An account that has had an address.
+enum Claim {
+    /// The submitter of the message.
+    Own(AccountId),
+    /// Another one, by the time at which it lost the address.
+    Former(AccountId),
+}
+
+/// The address at which the sender is now; `None` if its account was removed.
 pub(super) fn sender(
     row: &QueueRow,
     submitter: Option<AccountId>,
     now: UnixMillis,
     directory: &Directory,
 ) -> Result<Option<String>, ReadError> {
-    let sender = unquoted(&row.sender).unwrap_or_else(|_| row.sender.clone());
-    let (holder, submitter_address, is_submitter_removed) = directory.with_rows(|rows| {
-        let holder = holder(rows, &sender, submitter, &since_acceptance(row, now))?;
-        // A contested id may be another account's.
-        let submitter = match submitter {
-            Some(id) if was_contested(rows, id)? => None,
-            certain => certain,
-        };
-        let address = |account| Ok::<_, ReadError>(holders::living(rows, account)?.map(|(_, row)| row.address));
-        let is_removed = submitter.map_or(Ok(false), |submitter| was_removed(rows, submitter))?;
-        Ok((holder.map(address).transpose()?, submitter.map_or(Ok(None), address)?, is_removed))
-    })?;
-    match holder {
-        Some(Some(address)) => with_detail(address, &sender, directory).map(Some),
-        Some(None) => Ok(submitter_address),
-        // An alias may have gone to somebody else with the account.
-        None => Ok((submitter_address.is_some() || !is_submitter_removed).then_some(sender)),
+    let address = unquoted(&row.sender).unwrap_or_else(|_| row.sender.clone());
+    Ok(match directory.with_rows(|rows| follow_sender(rows, &address, submitter, since_acceptance(row, now)))? {
+        Sender::Same => Some(address),
+        Sender::Holder(moved) => Some(with_detail(moved, &address, directory)?),
+        Sender::Submitter(own) => Some(own),
+        Sender::Removed => None,
+    })
+}
+
+/// The submitter stands in for another account whose address may have changed hands. Only the clocks could tell in
+/// which holder's name it has sent, and they may all have been ahead.
+fn follow_sender(
+    rows: &dyn Read,
+    address: &str,
+    submitter: Option<AccountId>,
+    period: Range<UnixMillis>,
+) -> Result<Sender, ReadError> {
+    let stand_in = submitter.map_or(Ok(None), |submitter| stand_in(rows, submitter))?;
+    let earliest = period.start.min(period.end).saturating_add_signed(-CLOCK_STOP_PLAUSIBLE_MS);
+    let period = if stand_in.is_some() { earliest..UnixMillis::MAX } else { period };
+    Ok(match (holder(rows, address, submitter, &period)?, stand_in) {
+        // An alias, too, may have gone to somebody else with a removed account.
+        (Some(Claim::Former(_)), Some(stand_in)) | (None, Some(stand_in @ Sender::Removed)) => stand_in,
+        (Some(Claim::Own(account) | Claim::Former(account)), _) => {
+            holders::living(rows, account)?.map_or(Sender::Removed, |(_, row)| Sender::Holder(row.address))
+        }
+        (None, _) => Sender::Same,
+    })
+}
+
+/// `None` for an account of a lost history, whose id may be another account's.
+fn stand_in(rows: &dyn Read, submitter: AccountId) -> Result<Option<Sender>, ReadError> {
+    if was_contested(rows, submitter)? {
+        return Ok(None);
     }
+    Ok(match holders::living(rows, submitter)? {
+        Some((_, row)) => Some(Sender::Submitter(row.address)),
+        None => was_removed(rows, submitter)?.then_some(Sender::Removed),
+    })
 }
 
 /// Gives the pending recipients the addresses that their accounts have now, for operators.
@@ -125,7 +165,9 @@ fn of_address(address: &str, period: &Range<UnixMillis>, directory: &Directory) 
         return Ok(Holder::Same(resolution));
     }
     directory.with_rows(|rows| {
-        let Some(account) = holder(rows, address, None, period)? else { return Ok(Holder::Same(resolution)) };
+        let Some(Claim::Former(account)) = holder(rows, address, None, period)? else {
+            return Ok(Holder::Same(resolution));
+        };
         Ok(holders::living(rows, account)?
             .map_or(Holder::Removed, |(account, row)| Holder::Moved(account, row.address)))
     })
@@ -137,13 +179,14 @@ fn holder(
     address: &str,
     submitter: Option<AccountId>,
     period: &Range<UnixMillis>,
-) -> Result<Option<AccountId>, ReadError> {
+) -> Result<Option<Claim>, ReadError> {
     let (local, domain) = address.rsplit_once('@').unwrap_or((address, ""));
     let target = normalise_domain(domain).map_or(Ok(None), |domain| domain_aliases::target(rows, &domain))?;
     for address in [Some(address.to_owned()), target.map(|target| format!("{local}@{target}"))].into_iter().flatten() {
         for name in [candidates(&address), candidates(&view::split_subaddress(&address).0)].concat() {
             let own = submitter.map_or(Ok(None), |submitter| if_own(rows, submitter, &name))?;
-            let first = own.or(holders::former(rows, &name, period)?.first().copied());
+            let first =
+                own.map(Claim::Own).or(holders::former(rows, &name, period)?.first().copied().map(Claim::Former));
             if first.is_some() || exists(rows, &name)? {
                 return Ok(first);
             }
@@ -274,8 +317,11 @@ mod tests {
         assert_eq!(bounce_to(1, 1, 2), "lee@x.org", "the loss is dated in the future");
         assert_eq!(bounce_to(1, NOW - 1, NOW), "lee@x.org", "the message is dated after the loss");
         assert_eq!(bounce_to(2, 1, NOW), "ann@x.org", "the next holder's message is dated before the loss");
-        assert_eq!(bounce_to(3, 1, NOW), "lee@x.org", "sent for the former holder");
-        assert_eq!(bounce_to(3, NOW - 1, NOW), "ann@x.org", "sent for the next holder");
+        let much_later = NOW.saturating_add_signed(CLOCK_STOP_PLAUSIBLE_MS);
+        for (accepted_at, now) in [(1, 2), (1, NOW), (NOW - 1, NOW), (much_later, NOW)] {
+            assert_eq!(bounce_to(3, accepted_at, now), "bob@x.org", "sent for either holder");
+        }
+        assert_eq!(bounce_to(3, much_later, much_later), "ann@x.org", "sent for the next holder");
     }
 
     #[test]

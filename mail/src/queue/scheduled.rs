@@ -5,6 +5,7 @@ use super::worker::{Job, Worker};
 use crate::directory::Resolution;
 use crate::ids;
 use crate::replication::rules::by_latest_rules;
+use model::directory::import::was_removed;
 use model::directory::view::Target;
 use model::mailbox::MailboxCommand;
 use model::queue::QueueCommand;
@@ -48,7 +49,12 @@ impl Worker {
     async fn read_due(&self, job: &Job) -> Result<Due, Failure> {
         let accounts = self.senders(job).await?;
         let (rows, message) = (self.cluster.read(job.shard).await?, job.message);
-        let found = move || accounts.iter().find_map(|account| due(&rows, *account, message).transpose()).transpose();
+        let directory = self.directory.clone();
+        let due_in = move |account| {
+            let is_removed = directory.with_rows(|directory| was_removed(directory, account))?;
+            due(&rows, account, is_removed, message)
+        };
+        let found = move || accounts.into_iter().find_map(|account| due_in(account).transpose()).transpose();
         Ok(self.readers.run(found).await?.unwrap_or(Due::Send))
     }
 

@@ -4,7 +4,7 @@
 mod filter;
 mod headers;
 
-use crate::accounts::{Account, Proposer, cancel_scheduled};
+use crate::accounts::{Account, Proposer, remove_from_shard};
 use crate::limits::undelete::SETTLE_TIME_MAX;
 use crate::limits::{FILES_PER_ENTRY, READ_PATIENCE};
 use crate::quota::{read_directory, usage_of};
@@ -132,7 +132,8 @@ impl DeletedMail {
             }
             if matches!(command, MailboxCommand::RemoveAccount { .. }) {
                 let Proposer { cluster, clock } = &self.proposer;
-                cancel_scheduled(cluster, &**clock, self.shard, account).await.map_err(|_| StoreError::Unavailable)?;
+                remove_from_shard(cluster, &**clock, self.shard, account).await.map_err(|_| StoreError::Unavailable)?;
+                continue;
             }
             match self.proposer.propose(self.shard, command).await {
                 // The reaper was faster, and the account is gone.

@@ -1,7 +1,7 @@
 //! A new submission out of its properties (RFC 8621 section 7.5).
 
 use super::envelope::{self, Envelope};
-use super::scheduled::{IS_SCHEDULED, with_date};
+use super::scheduled::{EMAIL_CREATED, IS_SCHEDULED, with_date};
 use super::{Kept, Outgoing};
 use crate::jmap::blob::Source;
 use crate::jmap::error::{MethodError, SetError};
@@ -82,6 +82,7 @@ pub fn create(store: &dyn Store, properties: Members, created: &Created) -> Resu
         "envelope": envelope,
         "sendAt": send_at,
         IS_SCHEDULED: is_scheduled,
+        EMAIL_CREATED: email.created,
     });
     let (encoding, held) = (TransferEncoding::Identity, None);
     let content = Source { hash: email.hash, size: email.size, range: content, encoding, held, derived: None };

@@ -1,5 +1,6 @@
 //! EmailSubmission/get and /changes (RFC 8621 sections 7.1 and 7.2).
 
+use super::scheduled::has_returned;
 use super::{Kept, delivery_status};
 use crate::jmap::arguments::{check_account, read};
 use crate::jmap::email::header::utc_date;
@@ -9,7 +10,7 @@ use crate::jmap::standard::{self, Get, Wanted};
 use crate::jmap::store::Store;
 use model::limits::OBJECTS_PER_KIND_MAX;
 use model::mailbox::journal::{self, Kind};
-use model::mailbox::object::objects;
+use model::mailbox::object::{ObjectRow, objects};
 use model::{OperationId, UnixMillis};
 use serde_json::{Map, Value, json};
 
@@ -29,16 +30,21 @@ const PROPERTIES: [&str; 10] = [
 /// The submissions that are kept, by id.
 pub fn all(store: &dyn Store) -> Result<Vec<(String, Kept)>, MethodError> {
     let rows = objects(store.rows(), store.account(), Kind::SUBMISSION, None, OBJECTS_PER_KIND_MAX as usize)?;
-    let read = |(id, row): (Vec<u8>, model::mailbox::object::ObjectRow)| {
-        (String::from_utf8_lossy(&id).into_owned(), serde_json::from_slice(&row.value).unwrap_or_default())
-    };
-    Ok(rows.into_iter().map(read).collect())
+    rows.into_iter().map(|(id, row)| Ok((String::from_utf8_lossy(&id).into_owned(), decoded(store, &row)?))).collect()
 }
 
 /// One submission.
 pub fn find(store: &dyn Store, id: &str) -> Result<Option<Kept>, MethodError> {
     let row = model::mailbox::object::object(store.rows(), store.account(), Kind::SUBMISSION, id.as_bytes())?;
-    Ok(row.map(|row| serde_json::from_slice(&row.value).unwrap_or_default()))
+    row.map(|row| decoded(store, &row)).transpose()
+}
+
+fn decoded(store: &dyn Store, row: &ObjectRow) -> Result<Kept, MethodError> {
+    let mut kept: Kept = serde_json::from_slice(&row.value).unwrap_or_default();
+    if has_returned(store.rows(), store.account(), &kept)? {
+        kept.insert("isCancelled".into(), true.into());
+    }
+    Ok(kept)
 }
 
 /// The state of submissions.

@@ -1,8 +1,9 @@
 //! Messages that are sent later: they leave with the Date of sending, and not at all when their Email is deleted by then.
 //!
 //! The decision is made once, when the first queued message of the submission is due, and stored in the submission by
-//! compare-and-set. So it covers deletions by every protocol, all recipients share it, and restoring the Email before that
-//! time takes the deletion back. This departs from RFC 8621 section 7.5, by which destroying an Email never cancels.
+//! compare-and-set. So it covers deletions by every protocol, all recipients share it, and moving the Email out of Trash
+//! before that time takes the deletion back. This departs from RFC 8621 section 7.5, by which destroying an Email never
+//! cancels.
 
 use super::Kept;
 use super::get::{messages, send_at};
@@ -20,12 +21,18 @@ use model::mailbox::object::{ObjectAction, ObjectChange, object, objects};
 use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::{MailboxCommand, lookup, view};
-use model::{AccountId, Flags, MessageId, Read, ReadError, UnixMillis};
+use model::queue::row::QueueRow;
+use model::queue::{self, HELD, submitter};
+use model::{AccountId, Flags, MessageId, OperationId, Read, ReadError, UnixMillis};
 use protocols_base::mime::{FilterMode, SentDate, fields, filter_fields, write};
 use serde_json::Value;
+use std::collections::BTreeSet;
 
 /// Property of a stored submission: true until the decision is made.
 pub(super) const IS_SCHEDULED: &str = "isScheduled";
+/// Property of a stored submission: the MODSEQ of its Email's creation. An Email that is undeleted or restored has its
+/// former id, but a later MODSEQ.
+pub(super) const EMAIL_CREATED: &str = "emailCreated";
 
 /// What the queue does with a held message that is due.
 #[derive(Debug, PartialEq)]
@@ -38,11 +45,17 @@ pub enum Due {
     Cancel(Option<MailboxCommand>),
 }
 
-/// The next step for a queued message; `None` when it belongs to no submission of this account.
+/// The next step for a queued message; `None` when it belongs to no submission of this account. `is_removed` is the
+/// directory's word on the account, which the shard learns later.
 ///
 /// # Errors
 /// When rows cannot be read.
-pub fn due(rows: &dyn Read, account: AccountId, message: MessageId) -> Result<Option<Due>, ReadError> {
+pub fn due(
+    rows: &dyn Read,
+    account: AccountId,
+    is_removed: bool,
+    message: MessageId,
+) -> Result<Option<Due>, ReadError> {
     let all = objects(rows, account, Kind::SUBMISSION, None, OBJECTS_PER_KIND_MAX as usize)?;
     let hex = message.to_hex();
     let found =
@@ -51,17 +64,15 @@ pub fn due(rows: &dyn Read, account: AccountId, message: MessageId) -> Result<Op
             messages(&kept).contains(&message).then_some((id, row.changed, kept))
         });
     let Some((id, changed, mut kept)) = found else { return Ok(None) };
-    let email = match kept.get("emailId").and_then(Value::as_str).and_then(EmailId::parse) {
-        Some(email) => lookup::email(rows, account, email)?,
-        None => None,
-    };
+    let email = email_of(rows, account, &kept)?;
     if kept.get("isCancelled") == Some(&Value::Bool(true)) {
         return Ok(Some(Due::Cancel(email.map(|email| mark_as_draft(account, email.id)))));
     }
     if kept.remove(IS_SCHEDULED) != Some(Value::Bool(true)) {
         return Ok(Some(Due::Send));
     }
-    if email.map_or(Ok(true), |email| is_deleted(rows, account, &email))? {
+    let original = email.filter(|email| !is_removed && is_original(email, &kept));
+    if original.map_or(Ok(true), |email| is_deleted(rows, account, &email))? {
         kept.insert("isCancelled".into(), true.into());
     }
     let action = ObjectAction::Update { value: encoded(&kept), unchanged_since: Some(changed) };
@@ -70,23 +81,52 @@ pub fn due(rows: &dyn Read, account: AccountId, message: MessageId) -> Result<Op
     Ok(Some(Due::Decide(MailboxCommand::Submissions { account, changes })))
 }
 
+/// Whether the Email of a scheduled message has been destroyed and has come back. [`due`] is bound to cancel it.
+pub(super) fn has_returned(rows: &dyn Read, account: AccountId, kept: &Kept) -> Result<bool, ReadError> {
+    Ok(kept.get(IS_SCHEDULED) == Some(&Value::Bool(true))
+        && email_of(rows, account, kept)?.is_some_and(|email| !is_original(&email, kept)))
+}
+
+fn email_of(rows: &dyn Read, account: AccountId, kept: &Kept) -> Result<Option<lookup::Email>, ReadError> {
+    let id = kept.get("emailId").and_then(Value::as_str).and_then(EmailId::parse);
+    id.map_or(Ok(None), |id| lookup::email(rows, account, id))
+}
+
+fn is_original(email: &lookup::Email, kept: &Kept) -> bool {
+    kept.get(EMAIL_CREATED).and_then(Value::as_u64).is_none_or(|created| created == email.created)
+}
+
 /// The queued messages of an account that are scheduled or cancelled.
 ///
 /// # Errors
 /// When rows cannot be read.
-pub fn waiting(rows: &dyn Read, account: AccountId) -> Result<Vec<MessageId>, ReadError> {
-    let mut found = Vec::new();
+pub fn waiting(rows: &dyn Read, account: AccountId, now: UnixMillis) -> Result<BTreeSet<MessageId>, ReadError> {
+    let mut found = BTreeSet::new();
+    // Their submissions may have been destroyed.
+    for (at, message) in queue::view::due(rows, (now, OperationId([0; 16])), HELD - 1, usize::MAX)? {
+        if submitter::of(rows, message)? == Some(account)
+            && queue::view::message(rows, message)?.is_some_and(|row| is_for_later(&row, at, now))
+        {
+            found.insert(message);
+        }
+    }
+    // These may be on hold, or older than the record of submitters.
     for (_, row) in objects(rows, account, Kind::SUBMISSION, None, OBJECTS_PER_KIND_MAX as usize)? {
         let kept: Kept = serde_json::from_slice(&row.value).unwrap_or_default();
         let is_marked = [IS_SCHEDULED, "isCancelled"].iter().any(|name| kept.get(*name) == Some(&Value::Bool(true)));
         for message in messages(&kept) {
-            let Some(queued) = model::queue::view::message(rows, message)? else { continue };
+            let Some(queued) = queue::view::message(rows, message)? else { continue };
             // One whose Email was destroyed on success has no mark.
-            let is_later = send_at(&kept) > queued.accepted_at.saturating_add(1_000 * UNDO_SECONDS_MAX);
-            found.extend((is_marked || (is_later && queued.attempts == 0)).then_some(message));
+            found.extend((is_marked || is_for_later(&queued, send_at(&kept), now)).then_some(message));
         }
     }
     Ok(found)
+}
+
+/// Whether it still waits for its time, and for longer than an "Undo" does.
+fn is_for_later(row: &QueueRow, send_at: UnixMillis, now: UnixMillis) -> bool {
+    let undo_until = row.accepted_at.saturating_add(1_000 * UNDO_SECONDS_MAX);
+    row.attempts == 0 && row.lease.is_none() && send_at > undo_until.max(now)
 }
 
 /// The command that takes over a submission of a lost history: one that is missing, or its cancellation.
@@ -99,7 +139,9 @@ pub fn salvage(
     id: Vec<u8>,
     value: Bytes,
 ) -> Result<Option<MailboxCommand>, ReadError> {
-    let lost: Kept = serde_json::from_slice(&value).unwrap_or_default();
+    let mut lost: Kept = serde_json::from_slice(&value).unwrap_or_default();
+    // A salvaged Email has a MODSEQ of this history.
+    let value = if lost.remove(EMAIL_CREATED).is_some() { encoded(&lost) } else { value };
     let (action, effect) = match object(rows, account, Kind::SUBMISSION, &id)? {
         None => (ObjectAction::Create(value), Effect::Nothing),
         Some(_) if lost.get("isCancelled") == Some(&Value::Bool(true)) => {

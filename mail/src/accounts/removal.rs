@@ -1,32 +1,37 @@
-//! Cancels the scheduled messages of a removed account, whose Emails are deleted with it.
+//! Removes an account from its shard. Its scheduled messages are cancelled, since their Emails are deleted with it.
 
 use crate::ids;
 use crate::limits::{ADMIN_PROPOSE_TIMEOUT, READ_PATIENCE};
 use crate::replication::propose::propose_until;
 use crate::replication::reading::read_until;
+use crate::replication::rules::by_latest_rules;
 use cluster::runtime::blocking;
 use cluster::{Clock, Cluster, ProposeError};
+use model::mailbox::MailboxCommand;
 use model::queue::QueueCommand;
 use model::{AccountId, Command, GroupId};
 use protocols::jmap::scheduled::waiting;
 
-/// Must succeed before the shard removes the account: only its submissions tell which messages are scheduled.
-pub(crate) async fn cancel_scheduled(
+/// Leaves its mail to be reaped.
+pub(crate) async fn remove_from_shard(
     cluster: &Cluster,
     clock: &dyn Clock,
     shard: GroupId,
     account: AccountId,
 ) -> Result<(), ProposeError> {
+    let propose = |command| propose_until(cluster, shard, ids::operation(clock.now()), command, ADMIN_PROPOSE_TIMEOUT);
     let rows = read_until(cluster, shard, READ_PATIENCE).await.map_err(|_| ProposeError::Unavailable)?;
-    let messages = blocking(move || waiting(&rows, account)).await.map_err(|_| ProposeError::Unavailable)?;
+    let now = clock.now();
+    let messages = blocking(move || waiting(&rows, account, now)).await.map_err(|_| ProposeError::Unavailable)?;
     let messages = messages.map_err(|error| {
         tracing::warn!(%shard, ?account, %error, "failed to read the submissions of a removed account");
         ProposeError::Unavailable
     })?;
     for message in messages {
-        let command = Command::Queue(QueueCommand::Remove { message });
-        propose_until(cluster, shard, ids::operation(clock.now()), command, ADMIN_PROPOSE_TIMEOUT).await?;
+        propose(Command::Queue(QueueCommand::Remove { message })).await?;
         tracing::info!(id = %message, "scheduled message cancelled: its account was removed");
     }
+    // Refused only when the shard never had it or has removed it before.
+    propose(by_latest_rules(cluster, MailboxCommand::RemoveAccount { account }).await?).await?;
     Ok(())
 }
