@@ -203,6 +203,8 @@ fn removing_an_account_cancels_its_scheduled_mail() {
     office.run("account remove ann@");
     office.run("undelete ann@");
     assert_eq!(["example.net", "bob@", "example.com"].map(|to| office.queued(&format!("--to {to}")).len()), [0, 0, 1]);
+    let drafts = office.jmap("ann@", "Email/query", json!({ "filter": { "hasKeyword": "$draft" } }));
+    assert_eq!(drafts["ids"].as_array().unwrap().len(), 1);
 }
 
 #[test]

@@ -10,7 +10,7 @@ use cluster::{Clock, Cluster, ProposeError};
 use model::mailbox::MailboxCommand;
 use model::queue::QueueCommand;
 use model::{AccountId, Command, GroupId};
-use protocols::jmap::scheduled::waiting;
+use protocols::jmap::scheduled::{Cancellation, cancel_all};
 
 /// Leaves its mail to be reaped.
 pub(crate) async fn remove_from_shard(
@@ -22,11 +22,15 @@ pub(crate) async fn remove_from_shard(
     let propose = |command| propose_until(cluster, shard, ids::operation(clock.now()), command, ADMIN_PROPOSE_TIMEOUT);
     let rows = read_until(cluster, shard, READ_PATIENCE).await.map_err(|_| ProposeError::Unavailable)?;
     let now = clock.now();
-    let messages = blocking(move || waiting(&rows, account, now)).await.map_err(|_| ProposeError::Unavailable)?;
-    let messages = messages.map_err(|error| {
+    let found = blocking(move || cancel_all(&rows, account, now)).await.map_err(|_| ProposeError::Unavailable)?;
+    let Cancellation { marks, messages } = found.map_err(|error| {
         tracing::warn!(%shard, ?account, %error, "failed to read the submissions of a removed account");
         ProposeError::Unavailable
     })?;
+    // The Emails may be undeleted, and must not look sent then.
+    for mark in marks {
+        propose(by_latest_rules(cluster, mark).await?).await?;
+    }
     for message in messages {
         propose(Command::Queue(QueueCommand::Remove { message })).await?;
         tracing::info!(id = %message, "scheduled message cancelled: its account was removed");

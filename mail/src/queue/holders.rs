@@ -4,6 +4,7 @@
 use super::notice::envelope_recipient;
 use crate::directory::stored_names::{candidates, exists};
 use crate::directory::{Directory, Resolution, normalise_domain, unquoted};
+use crate::recipients::Policy;
 use cluster::limits::CLOCK_STOP_PLAUSIBLE_MS;
 use model::directory::import::{continues, successor, was_contested, was_removed};
 use model::directory::view::{self, NoTarget, Target};
@@ -58,14 +59,10 @@ pub(super) fn of_recipient(
     })
 }
 
-/// Who is told about a message.
-enum Sender {
-    /// Whoever has its sender's address.
-    Same,
-    /// The account that had that address, which has this one now.
-    Holder(String),
-    /// The account that has sent in another's name.
-    Submitter(String),
+/// What has become of the account that has submitted a message.
+enum Submitter {
+    /// With the address that it has now.
+    Living(AccountId, String),
     Removed,
 }
 
@@ -78,50 +75,44 @@ enum Claim {
 }
 
 /// The address at which the sender is now; `None` if its account was removed.
+///
+/// The submitter is told itself when it may no longer use the address, or when that may have changed hands: only the
+/// clocks could tell in which holder's name it has sent, and they may all have been ahead.
 pub(super) fn sender(
     row: &QueueRow,
     submitter: Option<AccountId>,
-    now: UnixMillis,
-    directory: &Directory,
+    policy: Policy<'_>,
 ) -> Result<Option<String>, ReadError> {
+    let Policy { directory, now, .. } = policy;
     let address = unquoted(&row.sender).unwrap_or_else(|_| row.sender.clone());
-    Ok(match directory.with_rows(|rows| follow_sender(rows, &address, submitter, since_acceptance(row, now)))? {
-        Sender::Same => Some(address),
-        Sender::Holder(moved) => Some(with_detail(moved, &address, directory)?),
-        Sender::Submitter(own) => Some(own),
-        Sender::Removed => None,
-    })
-}
-
-/// The submitter stands in for another account whose address may have changed hands. Only the clocks could tell in
-/// which holder's name it has sent, and they may all have been ahead.
-fn follow_sender(
-    rows: &dyn Read,
-    address: &str,
-    submitter: Option<AccountId>,
-    period: Range<UnixMillis>,
-) -> Result<Sender, ReadError> {
-    let stand_in = submitter.map_or(Ok(None), |submitter| stand_in(rows, submitter))?;
-    let earliest = period.start.min(period.end).saturating_add_signed(-CLOCK_STOP_PLAUSIBLE_MS);
-    let period = if stand_in.is_some() { earliest..UnixMillis::MAX } else { period };
-    Ok(match (holder(rows, address, submitter, &period)?, stand_in) {
-        // An alias, too, may have gone to somebody else with a removed account.
-        (Some(Claim::Former(_)), Some(stand_in)) | (None, Some(stand_in @ Sender::Removed)) => stand_in,
-        (Some(Claim::Own(account) | Claim::Former(account)), _) => {
-            holders::living(rows, account)?.map_or(Sender::Removed, |(_, row)| Sender::Holder(row.address))
+    let read = |rows: &dyn Read| {
+        let known = submitter.map_or(Ok(None), |submitter| follow_submitter(rows, submitter))?;
+        let earliest = row.accepted_at.min(now).saturating_add_signed(-CLOCK_STOP_PLAUSIBLE_MS);
+        let period = if known.is_some() { earliest..UnixMillis::MAX } else { since_acceptance(row, now) };
+        Ok((holder(rows, &address, submitter, &period)?, known))
+    };
+    let holder = match directory.with_rows(read)? {
+        (Some(Claim::Own(account)), _) | (Some(Claim::Former(account)), None) => account,
+        (Some(Claim::Former(_)), Some(Submitter::Living(_, own))) => return Ok(Some(own)),
+        (None, Some(Submitter::Living(account, own))) => {
+            let may_use = policy.may_send_as(account, &row.sender).map_err(|reply| ReadError(reply.to_string()))?;
+            return Ok(Some(if may_use { address } else { own }));
         }
-        (None, _) => Sender::Same,
-    })
+        (_, Some(Submitter::Removed)) => return Ok(None),
+        (None, None) => return Ok(Some(address)),
+    };
+    let living = directory.with_rows(|rows| holders::living(rows, holder))?;
+    living.map(|(_, row)| with_detail(row.address, &address, directory)).transpose()
 }
 
 /// `None` for an account of a lost history, whose id may be another account's.
-fn stand_in(rows: &dyn Read, submitter: AccountId) -> Result<Option<Sender>, ReadError> {
+fn follow_submitter(rows: &dyn Read, submitter: AccountId) -> Result<Option<Submitter>, ReadError> {
     if was_contested(rows, submitter)? {
         return Ok(None);
     }
     Ok(match holders::living(rows, submitter)? {
-        Some((_, row)) => Some(Sender::Submitter(row.address)),
-        None => was_removed(rows, submitter)?.then_some(Sender::Removed),
+        Some((account, row)) => Some(Submitter::Living(account, row.address)),
+        None => was_removed(rows, submitter)?.then_some(Submitter::Removed),
     })
 }
 
@@ -289,8 +280,16 @@ mod tests {
         }
     }
 
+    fn policy(directory: &Directory, now: UnixMillis) -> Policy<'_> {
+        Policy { directory, hostname: "mail.x.org", now }
+    }
+
+    fn grant(account: u64, address: &str) -> DirectoryCommand {
+        SendAs { account: AccountId(account), add: vec![address.into()], remove: Vec::new() }
+    }
+
     fn bounce_to(directory: &Directory, from: &str) -> Option<String> {
-        sender(&row(from), None, NOW, directory).unwrap()
+        sender(&row(from), None, policy(directory, NOW)).unwrap()
     }
 
     #[test]
@@ -309,10 +308,11 @@ mod tests {
     #[test]
     fn the_submitter_gets_its_bounce_whenever_the_loss_of_its_address_is_dated() {
         let unalias = RemoveAlias { address: "ann@x.org".into() };
-        let directory = after(&[add("ann"), move_to_lee("ann"), unalias, add("ann"), add("bob")]);
+        let directory =
+            after(&[add("ann"), move_to_lee("ann"), unalias, add("ann"), add("bob"), grant(3, "ann@x.org")]);
         let bounce_to = |submitter, accepted_at, now| {
             let row = QueueRow { accepted_at, ..row("ann@x.org") };
-            sender(&row, Some(AccountId(submitter)), now, &directory).unwrap().unwrap()
+            sender(&row, Some(AccountId(submitter)), policy(&directory, now)).unwrap().unwrap()
         };
         assert_eq!(bounce_to(1, 1, 2), "lee@x.org", "the loss is dated in the future");
         assert_eq!(bounce_to(1, NOW - 1, NOW), "lee@x.org", "the message is dated after the loss");
@@ -339,11 +339,31 @@ mod tests {
 
     #[test]
     fn the_bounce_of_mail_in_anothers_name_needs_a_living_submitter() {
-        let directory = after(&[add("ann"), add("bob"), add("boss"), remove("ann"), remove("boss"), add("info")]);
-        let bounce_to = |from, submitter| sender(&row(from), Some(AccountId(submitter)), NOW, &directory).unwrap();
+        let directory = after(&[
+            add("ann"),
+            add("bob"),
+            add("boss"),
+            remove("ann"),
+            remove("boss"),
+            add("info"),
+            grant(2, "info@x.org"),
+        ]);
+        let bounce_to =
+            |from, submitter| sender(&row(from), Some(AccountId(submitter)), policy(&directory, NOW)).unwrap();
         assert_eq!(bounce_to("info@x.org", 1), None);
         assert_eq!(bounce_to("info@x.org", 2).as_deref(), Some("info@x.org"));
         assert_eq!(bounce_to("boss@x.org", 2).as_deref(), Some("bob@x.org"));
+    }
+
+    #[test]
+    fn the_bounce_of_mail_from_an_alias_goes_there_only_while_it_leads_to_the_submitter() {
+        let alias = SetAlias { address: "sales@x.org".into(), targets: vec!["bob@x.org".into()] };
+        let directory = after(&[add("ann"), add("bob"), alias]);
+        let bounce_to =
+            |from, submitter| sender(&row(from), Some(AccountId(submitter)), policy(&directory, NOW)).unwrap();
+        assert_eq!(bounce_to("sales@x.org", 2).as_deref(), Some("sales@x.org"));
+        assert_eq!(bounce_to("sales@x.org", 1).as_deref(), Some("ann@x.org"));
+        assert_eq!(bounce_to("gone@x.org", 1).as_deref(), Some("ann@x.org"));
     }
 
     #[test]
@@ -358,7 +378,8 @@ mod tests {
         };
         let salvage = SalvageAccount { id: AccountId(2), address: "ann@x.org".into(), account, enabled: false };
         let directory = after(&[add("ann"), salvage]);
-        let bounce_to = |submitter| sender(&row("ann@x.org"), Some(AccountId(submitter)), NOW, &directory).unwrap();
+        let bounce_to =
+            |submitter| sender(&row("ann@x.org"), Some(AccountId(submitter)), policy(&directory, NOW)).unwrap();
         assert_eq!([1, 2].map(bounce_to).map(Option::unwrap), ["ann@x.org", "salvaged-2@x.org"]);
     }
 

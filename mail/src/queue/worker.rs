@@ -19,7 +19,7 @@ use crate::ids;
 use crate::limits::queue::{QUEUE_TROUBLE_WAIT, SLOW_AFTER, TURN_PATIENCE};
 use crate::live::Live;
 use crate::metrics::Metrics;
-use crate::recipients::{LocalTarget, outgoing_sender};
+use crate::recipients::{LocalTarget, Policy, outgoing_sender};
 use crate::retry::{Expiry, Retry};
 use crate::scripts::Arrival;
 use crate::trace::TraceEvent;
@@ -247,8 +247,10 @@ impl Worker {
 
     /// See [`holders::sender`].
     pub(super) async fn sender(&self, job: &Job, now: u64) -> Result<Option<String>, ReadError> {
-        let (row, submitter, directory) = (job.row.clone(), job.submitter, self.directory.clone());
-        self.readers.run(move || holders::sender(&row, submitter, now, &directory)).await
+        let (row, submitter) = (job.row.clone(), job.submitter);
+        let (directory, hostname) = (self.directory.clone(), self.hostname.clone());
+        let find = move || holders::sender(&row, submitter, Policy { directory: &directory, hostname: &hostname, now });
+        self.readers.run(find).await
     }
 
     async fn compose_one(&self, job: &Job, notice: Notice, now: u64) -> io::Result<Option<model::queue::NewQueued>> {

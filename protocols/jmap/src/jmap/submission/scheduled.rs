@@ -96,28 +96,44 @@ fn is_original(email: &lookup::Email, kept: &Kept) -> bool {
     kept.get(EMAIL_CREATED).and_then(Value::as_u64).is_none_or(|created| created == email.created)
 }
 
-/// The queued messages of an account that are scheduled or cancelled.
+/// As [`Due::Cancel`], for several messages.
+#[derive(Debug, Default)]
+pub struct Cancellation {
+    /// The commands that make their Emails drafts.
+    pub marks: Vec<MailboxCommand>,
+    /// What is to be removed from the queue.
+    pub messages: BTreeSet<MessageId>,
+}
+
+/// Finds all scheduled messages of an account, and those that are cancelled but still queued.
 ///
 /// # Errors
 /// When rows cannot be read.
-pub fn waiting(rows: &dyn Read, account: AccountId, now: UnixMillis) -> Result<BTreeSet<MessageId>, ReadError> {
-    let mut found = BTreeSet::new();
+pub fn cancel_all(rows: &dyn Read, account: AccountId, now: UnixMillis) -> Result<Cancellation, ReadError> {
+    let mut found = Cancellation::default();
     // Their submissions may have been destroyed.
     for (at, message) in queue::view::due(rows, (now, OperationId([0; 16])), HELD - 1, usize::MAX)? {
         if submitter::of(rows, message)? == Some(account)
             && queue::view::message(rows, message)?.is_some_and(|row| is_for_later(&row, at, now))
         {
-            found.insert(message);
+            found.messages.insert(message);
         }
     }
     // These may be on hold, or older than the record of submitters.
     for (_, row) in objects(rows, account, Kind::SUBMISSION, None, OBJECTS_PER_KIND_MAX as usize)? {
         let kept: Kept = serde_json::from_slice(&row.value).unwrap_or_default();
         let is_marked = [IS_SCHEDULED, "isCancelled"].iter().any(|name| kept.get(*name) == Some(&Value::Bool(true)));
+        let mut is_cancelled = false;
         for message in messages(&kept) {
             let Some(queued) = queue::view::message(rows, message)? else { continue };
             // One whose Email was destroyed on success has no mark.
-            found.extend((is_marked || is_for_later(&queued, send_at(&kept), now)).then_some(message));
+            if is_marked || is_for_later(&queued, send_at(&kept), now) {
+                found.messages.insert(message);
+                is_cancelled = true;
+            }
+        }
+        if is_cancelled {
+            found.marks.extend(email_of(rows, account, &kept)?.map(|email| mark_as_draft(account, email.id)));
         }
     }
     Ok(found)
