@@ -203,6 +203,7 @@ fn removing_an_account_cancels_its_scheduled_mail() {
     office.run("account remove ann@");
     office.run("undelete ann@");
     assert_eq!(["example.net", "bob@", "example.com"].map(|to| office.queued(&format!("--to {to}")).len()), [0, 0, 1]);
+    office.node.cli_with_input(&["account", "password", &full("ann@"), "--password-stdin"], PASSWORD);
     let drafts = office.jmap("ann@", "Email/query", json!({ "filter": { "hasKeyword": "$draft" } }));
     assert_eq!(drafts["ids"].as_array().unwrap().len(), 1);
 }
@@ -222,6 +223,24 @@ fn undelete_does_not_send_a_scheduled_message_after_all() {
     office.run(&format!("queue retry {}", office.queued("--to example.net")[0]));
     wait_until("the queue is empty", PATIENCE, || office.queued("--to example.net").is_empty());
     assert_eq!(office.relay.counts().recipients, Vec::<String>::new());
+}
+
+#[test]
+fn a_deleted_scheduled_message_is_cancelled_when_its_submission_is_destroyed() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let office = Office::start(&[]);
+    office.schedule("ann@", &["ida@example.net"]);
+    office.run(&format!("queue remove {}", office.queued("--from ann@")[0]));
+    office.schedule("ann@", &["eve@example.net", "bob@"]);
+    for kind in ["Email", "EmailSubmission"] {
+        assert_eq!(office.queued("--from ann@").len(), 2);
+        let ids = office.jmap("ann@", &format!("{kind}/query"), json!({}))["ids"].take();
+        let answer = office.jmap("ann@", &format!("{kind}/set"), json!({ "destroy": ids }));
+        assert_eq!(answer["destroyed"].as_array().map(Vec::len), Some(2), "{answer}");
+    }
+    assert_eq!(office.queued("--from ann@").len(), 0);
 }
 
 #[test]

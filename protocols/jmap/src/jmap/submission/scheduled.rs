@@ -64,15 +64,14 @@ pub fn due(
             messages(&kept).contains(&message).then_some((id, row.changed, kept))
         });
     let Some((id, changed, mut kept)) = found else { return Ok(None) };
-    let email = email_of(rows, account, &kept)?;
     if kept.get("isCancelled") == Some(&Value::Bool(true)) {
+        let email = email_of(rows, account, &kept)?;
         return Ok(Some(Due::Cancel(email.map(|email| mark_as_draft(account, email.id)))));
     }
     if kept.remove(IS_SCHEDULED) != Some(Value::Bool(true)) {
         return Ok(Some(Due::Send));
     }
-    let original = email.filter(|email| !is_removed && is_original(email, &kept));
-    if original.map_or(Ok(true), |email| is_deleted(rows, account, &email))? {
+    if is_removed || is_withdrawn(rows, account, &kept)? {
         kept.insert("isCancelled".into(), true.into());
     }
     let action = ObjectAction::Update { value: encoded(&kept), unchanged_since: Some(changed) };
@@ -85,6 +84,24 @@ pub fn due(
 pub(super) fn has_returned(rows: &dyn Read, account: AccountId, kept: &Kept) -> Result<bool, ReadError> {
     Ok(kept.get(IS_SCHEDULED) == Some(&Value::Bool(true))
         && email_of(rows, account, kept)?.is_some_and(|email| !is_original(&email, kept)))
+}
+
+/// What destroying a submission does to the queue: without it, [`due`] could not cancel a deleted message.
+pub(super) fn effect_of_destroy(rows: &dyn Read, account: AccountId, kept: &Kept) -> Result<Effect, ReadError> {
+    if kept.get(IS_SCHEDULED) != Some(&Value::Bool(true)) || !is_withdrawn(rows, account, kept)? {
+        return Ok(Effect::Nothing);
+    }
+    let mut queued = Vec::new();
+    for message in messages(kept) {
+        queued.extend(queue::view::message(rows, message)?.map(|_| message));
+    }
+    Ok(if queued.is_empty() { Effect::Nothing } else { Effect::Cancel(queued) })
+}
+
+/// Whether the Email that was submitted is deleted.
+fn is_withdrawn(rows: &dyn Read, account: AccountId, kept: &Kept) -> Result<bool, ReadError> {
+    let original = email_of(rows, account, kept)?.filter(|email| is_original(email, kept));
+    original.map_or(Ok(true), |email| is_deleted(rows, account, &email))
 }
 
 fn email_of(rows: &dyn Read, account: AccountId, kept: &Kept) -> Result<Option<lookup::Email>, ReadError> {

@@ -3,7 +3,7 @@
 use super::create::create;
 use super::delivery_status::{OVERLAPS, submission_id};
 use super::get::{all, find, messages, send_at, show, state, undo_status};
-use super::scheduled::IS_SCHEDULED;
+use super::scheduled::{IS_SCHEDULED, effect_of_destroy};
 use super::{Kept, Prepared};
 use crate::jmap::arguments::read;
 use crate::jmap::email::header::utc_date;
@@ -83,7 +83,10 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
     }
     for id in set.destroy.unwrap_or_default() {
         match find(store, &id)? {
-            Some(kept) => plan.add(Of::Destroy(id), &kept, ObjectAction::Destroy, Effect::Nothing),
+            Some(kept) => {
+                let effect = effect_of_destroy(store.rows(), store.account(), &kept)?;
+                plan.add(Of::Destroy(id), &kept, ObjectAction::Destroy, effect);
+            }
             None => plan.answer.refuse(Of::Destroy(id), &not_found()),
         }
     }
