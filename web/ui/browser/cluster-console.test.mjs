@@ -33,7 +33,7 @@ const open = (path) => page.goto(`${balancer.url}/admin#/${path}`);
 const see = (text) => page.getByText(text).first().waitFor();
 const click = (name, role = "button") => page.getByRole(role, { name, exact: true }).last().click();
 const fill = (label, text) => page.getByLabel(label, { exact: true }).fill(text);
-const closed = () => page.getByRole("dialog").first().waitFor({ state: "detached" });
+const closed = () => untilEqual(() => page.getByRole("dialog").allTextContents(), []);
 const rowOf = (text) => page.getByRole("row").filter({ hasText: text }).first();
 
 async function choose(row, action) {

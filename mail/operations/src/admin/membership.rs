@@ -138,18 +138,21 @@ async fn replace(admin: &Admin, old: &str, new: &str) -> Result<(), AdminError> 
     }
     super::salvage::check_removable(admin, from, old).await?;
     let groups = admin.services.directory.with_rows(view::groups).map_err(unreadable)?;
-    for (group, row) in groups {
-        if row.replica_on(from).is_some() && row.replica_on(to).is_none() {
-            place(admin, group, from, to).await?;
-        }
+    for group in groups.into_keys() {
+        // The planner moves replicas meanwhile, above all to a node that has just joined.
+        let _: Placed = place(admin, group, from, to).await?;
     }
     set_state(admin, old, NodeState::Leaving).await
 }
 
 async fn move_shard(admin: &Admin, shard: u32, from: &str, to: &str) -> Result<(), AdminError> {
     let ((from, _), (to, _)) = (find(admin, from)?, find(admin, to)?);
-    place(admin, GroupId(shard), from, to).await?;
-    Ok(())
+    let reason = match place(admin, GroupId(shard), from, to).await? {
+        Placed::Moving => return Ok(()),
+        Placed::NotOnSource => "the source node has no replica of this shard",
+        Placed::OnDestination => "the destination node already has a replica of this shard",
+    };
+    Err(AdminError::refused(reason).about(&GroupId(shard).to_string()).see("mailnode shard list"))
 }
 
 /// What the cluster moves next so that nodes hold alike, begun now or only told. It does so by itself after a while.
@@ -166,23 +169,32 @@ async fn rebalance(admin: &Admin, dry_run: bool) -> Result<Vec<MoveItem>, AdminE
     Ok(steps.into_iter().filter_map(item).collect())
 }
 
+/// What has come of the wish to move a replica.
+#[must_use]
+enum Placed {
+    Moving,
+    NotOnSource,
+    OnDestination,
+}
+
 /// Plans are made on rows that may be old; one that is refused for that is made again.
-async fn place(admin: &Admin, group: GroupId, from: NodeId, to: NodeId) -> Result<(), AdminError> {
+async fn place(admin: &Admin, group: GroupId, from: NodeId, to: NodeId) -> Result<Placed, AdminError> {
     let name = group.to_string();
-    let refused = |reason: &str| AdminError::refused(reason).about(&name);
     for _ in 0..STALE_PLANS_MAX {
         let row = admin.services.directory.with_rows(|rows| view::group(rows, group)).map_err(unreadable)?;
-        let Some(row) = row else { return Err(refused("no such shard").see("mailnode shard list")) };
+        let Some(row) = row else {
+            return Err(AdminError::refused("no such shard").about(&name).see("mailnode shard list"));
+        };
         if row.replica_on(from).is_none() {
-            return Err(refused("the source node has no replica of this shard").see("mailnode shard list"));
+            return Ok(Placed::NotOnSource);
         }
         if row.replica_on(to).is_some() {
-            return Err(refused("the destination node already has a replica of this shard").see("mailnode shard list"));
+            return Ok(Placed::OnDestination);
         }
         let command = MemberCommand::Place { group, revision: row.revision, add: Some(to), remove: Some(from) };
         match admin.try_to_change_directory(DirectoryCommand::Members(command)).await? {
             Reply::Refused(Refusal::Stale) => {}
-            reply => return accepted(reply).map(drop).map_err(about(&name)),
+            reply => return accepted(reply).map(|_| Placed::Moving).map_err(about(&name)),
         }
     }
     Err(AdminError::unavailable(format!("{name}: too many concurrent changes")).remedy("try again"))
