@@ -59,7 +59,7 @@ fn scheduled_messages_that_are_deleted_are_cancelled_and_all_others_leave() {
 
 #[test]
 #[ignore = "long: .ci/full simulation"]
-fn a_deleted_message_that_falls_due_after_a_clock_jump_is_cancelled() {
+fn a_deleted_message_that_falls_due_after_the_faults_is_cancelled() {
     run_once("late-cancellation");
 }
 
