@@ -41,7 +41,5 @@ pub const SINK_LINE_BYTES_MAX: usize = 64 * 1024;
 pub const LONG_FAULT: Duration = Duration::from_secs(28);
 /// How long a node is away to fall behind: most of [`LONG_FAULT`].
 pub const ABSENCE: Duration = Duration::from_secs(20);
-/// A write to a slow disk: mail that needs a few in a row times out.
-pub const SLOW_WRITE: Duration = Duration::from_secs(3);
 /// Copying a disk image of some gigabytes.
 pub const COPY_PATIENCE: Duration = Duration::from_secs(180);

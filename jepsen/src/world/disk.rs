@@ -64,10 +64,19 @@ impl Disk {
 
     /// Blocks all writes. A process that is blocked cannot be killed meanwhile.
     pub fn freeze(&self) -> Result<Frozen> {
-        let child = self.control("freeze").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
+        self.block("freeze")
+    }
+
+    /// As [`Self::freeze`], with a short break every few seconds.
+    pub fn slow_down(&self) -> Result<Frozen> {
+        self.block("slow")
+    }
+
+    fn block(&self, action: &str) -> Result<Frozen> {
+        let child = self.control(action).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn();
         let mut frozen = Frozen(child.context("needs python3")?);
         let mut line = String::new();
-        BufReader::new(frozen.0.stdout.take().context("a pipe")?).read_line(&mut line)?;
+        BufReader::new(frozen.0.stdout.as_mut().context("a pipe")?).read_line(&mut line)?;
         ensure!(!line.is_empty(), "{} cannot be frozen", self.at.display());
         Ok(frozen)
     }

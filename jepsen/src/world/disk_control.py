@@ -1,6 +1,6 @@
-"""Freezes or shuts down the file system of a loop-mounted image, and refuses any other.
+"""Freezes, slows or shuts down the file system of a loop-mounted image, and refuses any other.
 
-Usage: disk_control.py freeze|shutdown MOUNT_POINT IMAGE
+Usage: disk_control.py freeze|slow|shutdown MOUNT_POINT IMAGE
 """
 
 import fcntl
@@ -8,6 +8,8 @@ import os
 import select
 import struct
 import sys
+import time
+from collections.abc import Callable
 from pathlib import Path
 
 FIFREEZE = 0xC0045877
@@ -16,6 +18,10 @@ EXT4_IOC_SHUTDOWN = 0x8004587D
 EXT4_GOING_FLAGS_NOLOGFLUSH = 2
 # Frees a harness that is itself blocked on the frozen file system.
 FROZEN_SECONDS_MAX = 300
+# A write to a slow disk: mail that needs a few in a row times out.
+SLOW_WRITE_SECONDS = 3
+# Lets the blocked writes through. With long breaks the disk would not count as slow.
+BREAK_SECONDS = 0.1
 
 
 def open_mount(mount_point: str, image: str) -> int:
@@ -28,14 +34,20 @@ def open_mount(mount_point: str, image: str) -> int:
     return descriptor
 
 
-def freeze(descriptor: int) -> None:
-    """Thaws when standard input closes, which it also does when the harness dies."""
+def freeze(descriptor: int, seconds: int = FROZEN_SECONDS_MAX) -> bool:
+    """Thaws and returns true when standard input closes, which it also does when the harness dies."""
     fcntl.ioctl(descriptor, FIFREEZE, 0)
     try:
         print("frozen", flush=True)
-        select.select([sys.stdin], [], [], FROZEN_SECONDS_MAX)
+        return bool(select.select([sys.stdin], [], [], seconds)[0])
     finally:
         fcntl.ioctl(descriptor, FITHAW, 0)
+
+
+def slow(descriptor: int) -> None:
+    """Freezes again and again, until standard input closes."""
+    while not freeze(descriptor, SLOW_WRITE_SECONDS):
+        time.sleep(BREAK_SECONDS)
 
 
 def shutdown(descriptor: int) -> None:
@@ -44,5 +56,5 @@ def shutdown(descriptor: int) -> None:
 
 
 if __name__ == "__main__":
-    action = {"freeze": freeze, "shutdown": shutdown}[sys.argv[1]]
-    action(open_mount(sys.argv[2], sys.argv[3]))
+    actions: dict[str, Callable[[int], object]] = {"freeze": freeze, "slow": slow, "shutdown": shutdown}
+    actions[sys.argv[1]](open_mount(sys.argv[2], sys.argv[3]))
