@@ -2,7 +2,8 @@
 # Shows that the simulation's checks can speak: builds it with faults that can be planted, then lets each one run over seeds
 # until a check speaks, at most SEEDS of them (1000), and nothing planted over CONTROL of them (200). Prints a
 # table; fails when a fault is not caught, or when something is found without one. The seed that last caught a fault is
-# tried first: UPDATE_SEEDS=1 writes those to tests/planted-seeds.txt.
+# tried first: UPDATE_SEEDS=1 writes those to tests/planted-seeds.txt. Options behind a seed there make a fault's rare
+# circumstances common.
 set -u
 cd "$(dirname "$0")/.." || exit 2
 # With another profile for `faults`, cargo keeps it beside the ordinary build. Naming `node` selects the features of
@@ -19,8 +20,8 @@ failed=0
 # violations FAULT: those of the first seed that has any. Replicas whose logs a fault has forked can resend entries for
 # many minutes, so a seed that takes more than 20 s of processor time is passed over.
 violations() {
-    for seed in $(sed -n "s/^$1 //p" "$known") $(seq 0 $((seeds - 1))); do
-        prlimit --cpu=20 "$sim" --seed "$seed" --plant "$1" 2>&1 | grep '^seed [0-9]*:' && return
+    for seed in $(sed -n "s/^$1 \([0-9]*\).*/\1/p" "$known") $(seq 0 $((seeds - 1))); do
+        prlimit --cpu=20 "$sim" --seed "$seed" --plant "$1" $options 2>&1 | grep '^seed [0-9]*:' && return
     done
 }
 
@@ -30,14 +31,15 @@ unplanted=$!
 echo '| fault | seed that caught it | what spoke |'
 echo '|---|---|---|'
 for fault in $("$sim" --faults); do
+    options=$(sed -n "s/^$fault [0-9]*//p" "$known")
     if ! told=$(violations "$fault"); then
         echo "| $fault | not within $seeds | |"
         failed=1
     else
         seed=$(echo "$told" | sed -n 's/^seed \([0-9]*\):.*/\1/p' | head -n 1)
         spoke=$(echo "$told" | sed -n 's/^seed [0-9]*: \([A-Za-z0-9 ]*\):.*/\1/p' | sort | uniq -c | sort -rn | awk '{ $1 = ""; print substr($0, 2) }' | paste -sd, | sed 's/,/, /g')
-        echo "| $fault | $seed | $spoke |"
-        caught="$caught$fault $seed\n"
+        echo "| $fault | $seed$options | $spoke |"
+        caught="$caught$fault $seed$options\n"
     fi
 done
 [ -z "${UPDATE_SEEDS:-}" ] || printf '%b' "$caught" > "$known"
