@@ -34,10 +34,13 @@ for fault in $("$sim" --faults); do
     options=$(sed -n "s/^$fault [0-9]*//p" "$known")
     if ! told=$(violations "$fault"); then
         echo "| $fault | not within $seeds | |"
+        caught="$caught$fault 0$options\n"
         failed=1
     else
         seed=$(echo "$told" | sed -n 's/^seed \([0-9]*\):.*/\1/p' | head -n 1)
         spoke=$(echo "$told" | sed -n 's/^seed [0-9]*: \([A-Za-z0-9 ]*\):.*/\1/p' | sort | uniq -c | sort -rn | awk '{ $1 = ""; print substr($0, 2) }' | paste -sd, | sed 's/,/, /g')
+        # The control has no options.
+        [ -z "$options" ] || "$sim" --seed "$seed" $options > /dev/null || failed=1
         echo "| $fault | $seed$options | $spoke |"
         caught="$caught$fault $seed$options\n"
     fi

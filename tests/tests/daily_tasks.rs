@@ -234,13 +234,16 @@ fn a_deleted_scheduled_message_is_cancelled_when_its_submission_is_destroyed() {
     office.schedule("ann@", &["ida@example.net"]);
     office.run(&format!("queue remove {}", office.queued("--from ann@")[0]));
     office.schedule("ann@", &["eve@example.net", "bob@"]);
-    for kind in ["Email", "EmailSubmission"] {
-        assert_eq!(office.queued("--from ann@").len(), 2);
-        let ids = office.jmap("ann@", &format!("{kind}/query"), json!({}))["ids"].take();
-        let answer = office.jmap("ann@", &format!("{kind}/set"), json!({ "destroy": ids }));
-        assert_eq!(answer["destroyed"].as_array().map(Vec::len), Some(2), "{answer}");
-    }
+    let mut imap = office.has("ann@", "INBOX", 2);
+    imap.ok("SELECT INBOX").unwrap();
+    imap.ok("MOVE 1:2 Trash").unwrap();
+    assert_eq!(office.queued("--from ann@").len(), 2);
+    let ids = office.jmap("ann@", "EmailSubmission/query", json!({}))["ids"].take();
+    let answer = office.jmap("ann@", "EmailSubmission/set", json!({ "destroy": ids }));
+    assert_eq!(answer["destroyed"].as_array().map(Vec::len), Some(2), "{answer}");
     assert_eq!(office.queued("--from ann@").len(), 0);
+    let drafts = office.jmap("ann@", "Email/query", json!({ "filter": { "hasKeyword": "$draft" } }));
+    assert_eq!(drafts["ids"].as_array().unwrap().len(), 1);
 }
 
 #[test]

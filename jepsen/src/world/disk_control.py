@@ -46,7 +46,9 @@ def freeze(descriptor: int, seconds: int = FROZEN_SECONDS_MAX) -> bool:
 
 def slow(descriptor: int) -> None:
     """Freezes again and again, until standard input closes."""
-    while not freeze(descriptor, SLOW_WRITE_SECONDS):
+    for _ in range(FROZEN_SECONDS_MAX // SLOW_WRITE_SECONDS):
+        if freeze(descriptor, SLOW_WRITE_SECONDS):
+            return
         time.sleep(BREAK_SECONDS)
 
 

@@ -86,16 +86,19 @@ pub(super) fn has_returned(rows: &dyn Read, account: AccountId, kept: &Kept) -> 
         && email_of(rows, account, kept)?.is_some_and(|email| !is_original(&email, kept)))
 }
 
-/// What destroying a submission does to the queue: without it, [`due`] could not cancel a deleted message.
-pub(super) fn effect_of_destroy(rows: &dyn Read, account: AccountId, kept: &Kept) -> Result<Effect, ReadError> {
-    if kept.get(IS_SCHEDULED) != Some(&Value::Bool(true)) || !is_withdrawn(rows, account, kept)? {
-        return Ok(Effect::Nothing);
+/// What must be cancelled when a submission is destroyed, because [`due`] cannot do so without it.
+pub(super) fn on_destroy(rows: &dyn Read, account: AccountId, kept: &Kept) -> Result<Cancellation, ReadError> {
+    let is_set = |name: &str| kept.get(name) == Some(&Value::Bool(true));
+    let mut found = Cancellation::default();
+    if is_set("isCancelled") || (is_set(IS_SCHEDULED) && is_withdrawn(rows, account, kept)?) {
+        for message in messages(kept) {
+            found.messages.extend(queue::view::message(rows, message)?.map(|_| message));
+        }
     }
-    let mut queued = Vec::new();
-    for message in messages(kept) {
-        queued.extend(queue::view::message(rows, message)?.map(|_| message));
+    if !found.messages.is_empty() {
+        found.marks.extend(email_of(rows, account, kept)?.map(|email| mark_as_draft(account, email.id)));
     }
-    Ok(if queued.is_empty() { Effect::Nothing } else { Effect::Cancel(queued) })
+    Ok(found)
 }
 
 /// Whether the Email that was submitted is deleted.

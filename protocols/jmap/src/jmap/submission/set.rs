@@ -3,7 +3,7 @@
 use super::create::create;
 use super::delivery_status::{OVERLAPS, submission_id};
 use super::get::{all, find, messages, send_at, show, state, undo_status};
-use super::scheduled::{IS_SCHEDULED, effect_of_destroy};
+use super::scheduled::{Cancellation, IS_SCHEDULED, on_destroy};
 use super::{Kept, Prepared};
 use crate::jmap::arguments::read;
 use crate::jmap::email::header::utc_date;
@@ -44,6 +44,8 @@ struct Plan {
     after: After,
     of: Vec<Of>,
     changes: Vec<SubmissionChange>,
+    /// See [`Cancellation::marks`].
+    marks: Vec<MailboxCommand>,
 }
 
 /// What happens to Emails when their submissions succeed.
@@ -65,7 +67,7 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
         destroy: on_success_destroy_email.unwrap_or_default(),
         emails: BTreeMap::new(),
     };
-    let mut plan = Plan { answer, after, of: Vec::new(), changes: Vec::new() };
+    let mut plan = Plan { answer, after, of: Vec::new(), changes: Vec::new(), marks: Vec::new() };
     let (mut new, mut outgoing) = (Vec::new(), Vec::new());
     for (name, properties) in set.create.unwrap_or_default() {
         match create(store, properties, created) {
@@ -83,10 +85,7 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
     }
     for id in set.destroy.unwrap_or_default() {
         match find(store, &id)? {
-            Some(kept) => {
-                let effect = effect_of_destroy(store.rows(), store.account(), &kept)?;
-                plan.add(Of::Destroy(id), &kept, ObjectAction::Destroy, effect);
-            }
+            Some(kept) => plan.destroy(store, id, &kept)?,
             None => plan.answer.refuse(Of::Destroy(id), &not_found()),
         }
     }
@@ -154,8 +153,22 @@ impl Plan {
         Ok(())
     }
 
+    fn destroy(&mut self, store: &dyn Store, id: String, kept: &Kept) -> Result<(), MethodError> {
+        let Cancellation { marks, messages } = on_destroy(store.rows(), store.account(), kept)?;
+        // The only update there is has cancelled it.
+        let is_updated = self.changes.iter().any(|change| change.object.id == id.as_bytes());
+        let effect = if is_updated || messages.is_empty() {
+            Effect::Nothing
+        } else {
+            self.marks.extend(marks);
+            Effect::Cancel(Vec::from_iter(messages))
+        };
+        self.add(Of::Destroy(id), kept, ObjectAction::Destroy, effect);
+        Ok(())
+    }
+
     fn propose(self, store: &dyn Store, if_in_state: Option<u64>) -> Result<Step, MethodError> {
-        let Plan { answer, after, of, mut changes } = self;
+        let Plan { answer, after, of, mut changes, marks } = self;
         if of.iter().any(|of| matches!(of, Of::Create(..))) {
             changes.extend(expired(store, OBJECTS_PER_ENTRY_MAX.saturating_sub(changes.len()))?);
         }
@@ -178,7 +191,7 @@ impl Plan {
                 None => Step::Answer(response),
             })
         };
-        Ok(Step::Do(Work::Changes(command.into_iter().collect()), Box::new(finish)))
+        Ok(Step::Do(Work::Changes(command.into_iter().chain(marks).collect()), Box::new(finish)))
     }
 }
 
