@@ -152,7 +152,7 @@ async fn move_shard(admin: &Admin, shard: u32, from: &str, to: &str) -> Result<(
         Placed::NotOnSource => "the source node has no replica of this shard",
         Placed::OnDestination => "the destination node already has a replica of this shard",
     };
-    Err(AdminError::refused(reason).about(&GroupId(shard).to_string()).see("mailnode shard list"))
+    Err(AdminError::refused(reason).about(GroupId(shard)).see("mailnode shard list"))
 }
 
 /// What the cluster moves next so that nodes hold alike, begun now or only told. It does so by itself after a while.
