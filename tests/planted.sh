@@ -1,4 +1,5 @@
 #!/bin/sh
+# shellcheck disable=SC2086  # A fault's options are meant to be split into words.
 # Shows that the simulation's checks can speak: builds it with faults that can be planted, then lets each one run over seeds
 # until a check speaks, at most SEEDS of them (1000), and nothing planted over CONTROL of them (200). Prints a
 # table; fails when a fault is not caught, or when something is found without one. The seed that last caught a fault is
