@@ -1,5 +1,7 @@
 //! One node's figures over time, in three rings of fixed size, and the merging of all nodes' rings into columns.
 
+pub mod summary;
+
 use crate::metrics::Metrics;
 use mail_api::admin::{DiskSpace, History, HistorySpan};
 use model::UnixMillis;
@@ -29,6 +31,13 @@ pub struct Step {
     /// The sum over all samples, for the shards that the node led.
     queued: u64,
     disk_permille: Option<u64>,
+    delivered: u64,
+    deferred: u64,
+    bounced: u64,
+    /// The samples that had these three; those of earlier releases did not.
+    summary_samples: u64,
+    /// How often the node was started.
+    starts: u64,
 }
 
 /// The rings of one node.
@@ -100,6 +109,11 @@ impl Step {
             latency_count: accept.counts.iter().sum(),
             latency_micros: accept.sum.as_micros() as u64,
             samples: 1,
+            delivered: metrics.deliveries_local.get(),
+            deferred: metrics.deliveries_deferred.get(),
+            bounced: metrics.bounces.get(),
+            summary_samples: 1,
+            starts: 0,
             queued: queue.due.get() + queue.active.get() + queue.deferred.get(),
             disk_permille: free_permille.map(|free| 1_000 - free.min(1_000)),
         }
@@ -117,6 +131,11 @@ impl Step {
         self.latency_count += current.latency_count - before.latency_count;
         self.latency_micros += current.latency_micros.saturating_sub(before.latency_micros);
         self.samples += current.samples;
+        self.delivered += current.delivered - before.delivered;
+        self.deferred += current.deferred - before.deferred;
+        self.bounced += current.bounced - before.bounced;
+        self.summary_samples += current.summary_samples;
+        self.starts += u64::from(before.samples == 0);
         self.queued += current.queued;
         self.disk_permille = self.disk_permille.max(current.disk_permille);
     }

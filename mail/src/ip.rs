@@ -1,6 +1,6 @@
 //! Distinguishes public IP addresses from private and reserved ones.
 
-use ipnet::{Ipv4Net, Ipv6Net};
+use ipnet::{IpNet, Ipv4Net, Ipv6Net};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 /// IPv4 addresses that are not those of one public host (RFC 6890 section 2.2.2, as IANA's registry has it today).
@@ -33,6 +33,17 @@ const NOT_PUBLIC_6: [Ipv6Net; 4] = [
     Ipv6Net::new_assert(Ipv6Addr::new(0x2002, 0, 0, 0, 0, 0, 0, 0), 16),
     Ipv6Net::new_assert(Ipv6Addr::new(0x3fff, 0, 0, 0, 0, 0, 0, 0), 20),
 ];
+
+/// Whether a network has addresses of hosts on the Internet.
+pub fn has_public(network: &IpNet) -> bool {
+    match network {
+        IpNet::V4(network) => !NOT_PUBLIC_4.iter().any(|other| other.contains(network)),
+        IpNet::V6(network) => {
+            (PUBLIC_6.contains(network) || network.contains(&PUBLIC_6))
+                && !NOT_PUBLIC_6.iter().any(|other| other.contains(network))
+        }
+    }
+}
 
 /// Whether an address is that of a host on the Internet.
 pub fn is_public(address: IpAddr) -> bool {

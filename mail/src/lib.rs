@@ -20,6 +20,7 @@ pub mod dns;
 pub mod health;
 pub mod history;
 pub mod hold_reason;
+pub mod host_port;
 pub mod ids;
 pub mod imap;
 pub mod inbound;

@@ -4,6 +4,7 @@ pub mod acme;
 pub mod admin;
 pub mod alerts;
 pub mod backup;
+pub mod callout;
 pub mod console;
 pub mod health;
 pub mod inbound;
@@ -130,6 +131,9 @@ pub const LINEAGE_PERIOD_MS: u64 = model::limits::OPERATION_MEMORY_MS - 24 * 360
 pub const FORWARDING_MARKS_MAX: usize = 8;
 /// Marks of all recipients: about 2 KB of header.
 pub const FORWARDING_MARKS_PER_MESSAGE_MAX: usize = 128;
+/// How often a route hands one message on for one recipient. A second time can be right, as when the recipient
+/// redirects it to a list of which it is a member.
+pub const ROUTED_ROUNDS_MAX: usize = 3;
 /// Return-Path, the recipient's fields and the verdict, with room to spare (RFC 5321 section 4.5.3.1.3).
 pub const TRACE_FIELDS_BYTES_MAX: usize = 8192;
 /// What is kept of a failure's description, in bytes: a few lines.

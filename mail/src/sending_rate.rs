@@ -14,6 +14,8 @@ use std::time::Duration;
 const HOUR_MS: u64 = 3_600_000;
 /// Accounts that are counted at a time.
 const ACCOUNTS_MAX: usize = 10_000;
+/// Above all account ids.
+const FIRST_UID_KEY: u128 = 1 << 64;
 
 /// The counters of a node. Clones share them.
 #[derive(Clone)]
@@ -60,8 +62,18 @@ impl SendingRate {
 
     /// Counts recipients of one message if there is room for all of them, and returns whether there was.
     pub fn take(&self, account: AccountId, recipients: u32, now: UnixMillis) -> bool {
+        self.count(u128::from(account.0), recipients, now)
+    }
+
+    /// The same for a Unix user. Its message cannot be split, so one that is over the limit by itself takes a whole
+    /// hour's allowance.
+    pub fn take_for_uid(&self, uid: u32, recipients: u32, now: UnixMillis) -> bool {
+        self.count(FIRST_UID_KEY + u128::from(uid), recipients.min(self.limit()), now)
+    }
+
+    fn count(&self, sender: u128, recipients: u32, now: UnixMillis) -> bool {
         let Some(mut state) = self.limited(now) else { return true };
-        let key = Key::from_bytes(u128::from(account.0).to_be_bytes());
+        let key = Key::from_bytes(sender.to_be_bytes());
         let has_room = state.counters.failures(key, now).saturating_add(recipients) <= state.recipients_max;
         if has_room {
             state.counters.add(key, recipients, now);
@@ -130,6 +142,14 @@ mod tests {
         let (rate, ann, now) = (SendingRate::new(2_000), AccountId(1), HOUR_MS);
         let taken = [900, 900, 900, 201, 200, 1].map(|recipients| rate.take(ann, recipients, now));
         assert_eq!(taken, [true, true, false, false, true, false]);
+    }
+
+    #[test]
+    fn a_unix_user_with_more_recipients_than_the_limit_waits_an_hour_at_most() {
+        let (rate, now) = (SendingRate::new(60), HOUR_MS);
+        assert!(rate.take_for_uid(1, 10, now) && !rate.take_for_uid(1, 500, now));
+        assert!(rate.take(AccountId(1), 60, now) && rate.take_for_uid(2, 500, now));
+        assert!(rate.take_for_uid(1, 500, now + HOUR_MS) && !rate.take_for_uid(1, 1, now + HOUR_MS));
     }
 
     #[test]

@@ -96,6 +96,8 @@ pub enum Feature {
     AuditSubjects,
     /// The value `sender` of the setting `from-check`.
     OnBehalf,
+    /// The send-as grant `*`.
+    AnySender,
 }
 
 impl Feature {
@@ -120,7 +122,7 @@ impl Feature {
             LoginSources => 16,
             SpamFilter => 17,
             Conformance => 18,
-            SickNodes | AuditSubjects | OnBehalf => 19,
+            SickNodes | AuditSubjects | OnBehalf | AnySender => 19,
         }
     }
 

@@ -14,10 +14,13 @@ from pathlib import Path
 
 import batch
 import generate
+import generate_relaying
+import generate_routing
 from against_postfix import AgainstPostfix
 from nodes import Cluster
 from properties import Properties
 from reference import Reference
+from relaying import Relaying
 from shrink import shrink
 
 CLIENTS = 6
@@ -39,19 +42,24 @@ def parse_arguments():
     option("binary", type=lambda path: Path(path).resolve(strict=True), help="the mailnode to test")
     option("--seeds", type=seeds, default="0..48", help="such as 7, 0..2000 or 3,9; one case each (default: 0..48)")
     option("--nodes", type=int, choices=(1, 3), default=1)
-    option("--properties", action="store_true", help="run the property tests instead; they need no Postfix and no root")
+    mode = partial(parser.add_mutually_exclusive_group().add_argument, action="store_true")
+    mode("--routing", help="compare sites with routes instead of scripts and quotas")
+    mode("--properties", help="run the property tests of delivery instead; they need no Postfix and no root")
+    mode("--relaying", help="try to relay as a stranger instead; this needs no Postfix and no root")
     option("--regular", action="store_true", help="leave out irregular commands and texts")
     option("--shrink", type=int, default=1, metavar="N", help="shrink the first N failing cases (default: 1)")
     option("--postfix", type=Path, default=unpacked if unpacked.exists() else Path("/"), help="where it is unpacked")
     option("--keep", type=Path, metavar="DIR", help="leave the servers' files and logs in this new directory")
     arguments = parser.parse_args()
-    if not arguments.properties and os.geteuid() != 0:
+    if not (arguments.properties or arguments.relaying) and os.geteuid() != 0:
         parser.error("Postfix needs root")
     return arguments
 
 
 def report(trial, arguments, with_site):
-    flags = "".join(f" --{name}" for name in ("properties", "regular") if getattr(arguments, name))
+    flags = "".join(
+        f" --{name}" for name in ("routing", "properties", "relaying", "regular") if getattr(arguments, name)
+    )
     lines = [*(trial.site.describe() if with_site else ()), *trial.case.describe()]
     lines += [f"! {difference}" for difference in trial.differences[:DIFFERENCES_SHOWN]]
     if len(trial.differences) > DIFFERENCES_SHOWN:
@@ -64,6 +72,10 @@ def report(trial, arguments, with_site):
 
 
 def trial_of(seed, arguments):
+    if arguments.routing or arguments.relaying:
+        generator = generate_routing if arguments.routing else generate_relaying
+        site = generator.site_of(seed)
+        return batch.Trial(seed, site, generator.case_of(seed, site))
     site = generate.site_of(seed)
     return batch.Trial(seed, site, generate.case_of(seed, site, arguments.regular or arguments.properties))
 
@@ -83,6 +95,8 @@ def start(stack, arguments):
     pool = ThreadPoolExecutor(CLIENTS)
     stack.callback(pool.shutdown, cancel_futures=True)
     cluster = Cluster(stack, directory, arguments.binary, arguments.nodes, pool)
+    if arguments.relaying:
+        return cluster, partial(batch.run_by_site, cluster=cluster, judge=Relaying(cluster), pool=pool)
     if arguments.properties:
         judge = Properties(cluster)
     else:
@@ -108,7 +122,8 @@ def main():
             for trial in (trial for trial in trials if trial.differences):
                 failed.append(trial)
                 report(trial, arguments, with_site=False)
-        for trial in failed[: arguments.shrink]:
+        # A control fails without its settings too, so shrinking would only take these away.
+        for trial in [trial for trial in failed if trial.case.topic != "control"][: arguments.shrink]:
             report(shrink(trial, run), arguments, with_site=True)
         panics = cluster.panics()
     print(*panics, f"{len(failed)} of {len(arguments.seeds)} cases fail ({time.monotonic() - began:.0f} s)", sep="\n")

@@ -38,7 +38,7 @@ class AgainstPostfix:
                     instead = "; ".join(map(str, expected[part_tag])) or "no copy"
                     text = f"{', '.join(part.recipients)}: {names.abstract(verdict.reply)}, instead of {instead}"
                     differences.append(Difference("refused", text))
-            wanted = [rules.with_mended_text(case, rules.without_outside_detail(copy)) for copy in expected[tag]]
+            wanted = [rules.with_mended_text(case, rules.without_outside_detail(case, copy)) for copy in expected[tag]]
             return differences or compare(site, case, wanted, actual[tag])
 
         return check

@@ -27,6 +27,7 @@ def run(trials, cluster, judge, pool):
     """Fills in the differences. `judge.send` returns a function that finds them in the copies of both sides."""
     numbers = {site: names.fresh() for site in dict.fromkeys(trial.site for trial in trials)}
     sites = {number: site for site, number in numbers.items()}
+    cluster.set_settings(sites)
     refusals = pool.map(cluster.configure, sites, sites.values())
     judge.configure(sites)
     refusals = dict(zip(sites.values(), refusals, strict=True))
@@ -41,3 +42,9 @@ def run(trials, cluster, judge, pool):
     full = {account.address for site in numbers for account in site.accounts if account.quota == "full"}
     strays = [copy for copy in actual[None] if copy.owner not in full or copy.folder != "INBOX"]
     trials[0].differences += [Difference("of no case in this batch", str(copy)) for copy in strays]
+
+
+def run_by_site(trials, **arguments):
+    """For sites whose settings would affect each other."""
+    for site in dict.fromkeys(trial.site for trial in trials):
+        run([trial for trial in trials if trial.site == site], **arguments)

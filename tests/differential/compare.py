@@ -18,7 +18,7 @@ class Difference:
 
 
 def place(copy):
-    return copy.owner, copy.folder, copy.kind, copy.via
+    return copy.owner, copy.folder, copy.kind, copy.via, copy.hop
 
 
 def mismatches(site, wanted, copy):
@@ -37,7 +37,8 @@ def mismatches(site, wanted, copy):
 def compare(site, case, expected, actual):
     """`expected` may have a copy for each recipient; they are merged here."""
     expected, actual = (
-        [rules.without_mended_fields(case, rules.without_srs(copy)) for copy in copies] for copies in (expected, actual)
+        [rules.without_mended_fields(case, rules.without_srs(site, case, copy)) for copy in copies]
+        for copies in (expected, actual)
     )
     # The queue only shows that mail waits for an account.
     left = [copy for copy in actual if copy.folder != QUEUE] + list({copy for copy in actual if copy.folder == QUEUE})

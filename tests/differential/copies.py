@@ -3,9 +3,10 @@
 import base64
 import hashlib
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from names import abstract, tag_in
+from scenario import RELAY
 
 OUTSIDE, QUEUE = "(outside)", "(queue)"
 # Each server records the way of a message in its own words. `Copy` has what matters of them.
@@ -29,9 +30,11 @@ class Copy:
     flags: tuple[str, ...] = ()
     fields: tuple[str, ...] = ()
     body: str = ""
+    # The server outside that got it, unless that is the relay.
+    hop: str = ""
 
     def __str__(self):
-        details = {"via": self.via, "for": " or ".join(self.to), "flags": " ".join(self.flags)}
+        details = {"at": self.hop, "via": self.via, "for": " or ".join(self.to), "flags": " ".join(self.flags)}
         return f"{self.kind} in {self.owner} {self.folder}" + "".join(
             f", {name} {value}" for name, value in details.items() if value
         )
@@ -70,8 +73,9 @@ def stored(account, folder, flags, data):
     return parse(account, folder, data, flags=flags)
 
 
-def sent(sender, recipient, data):
-    return parse(recipient, OUTSIDE, data, sender)
+def sent(hop, sender, recipient, data):
+    tag, copy = parse(recipient, OUTSIDE, data, sender)
+    return tag, replace(copy, hop="" if hop == RELAY else hop)
 
 
 def waiting(tag, recipient):

@@ -102,7 +102,7 @@ class Session:
 
 def send(port, case, real, password):
     """A verdict for each recipient. `real` translates the names of the scenario."""
-    with socket.create_connection(("127.0.0.1", port), PATIENCE) as connection:
+    with socket.create_connection(("127.0.0.1", port), PATIENCE, (case.client, 0)) as connection:
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         session = Session(connection, case, real)
         with session.lines:

@@ -16,7 +16,7 @@ from names import HOST, HOST_DOMAIN
 from processes import PATIENCE, server, wait_for
 
 OPTIONS = [
-    *("--ephemeral-ports", "--bind=127.0.0.1", "--dns=127.0.0.1:9", f"--hostname={HOST}", f"--domain={HOST_DOMAIN}"),
+    *("--ephemeral-ports", "--bind=127.0.0.1", f"--hostname={HOST}", f"--domain={HOST_DOMAIN}"),
     *("--spam-filter=false", "--search-index=false", "--recipients-per-hour=0", "--alert-to=none"),
     # What waits for a full mailbox is tried once.
     "--queue-retry-first=3600",

@@ -13,8 +13,9 @@ import message
 from mailnode import Node
 from names import PASSWORD, real, tag_in
 from processes import wait_for, wait_until_settled
-from relay import Relay
-from scenario import ALIAS_DOMAIN, DOMAIN, FOLDERS, SUBMITTER
+from relay import Hops
+from resolver import Resolver
+from scenario import ALIAS_DOMAIN, DOMAIN, FOLDERS, PROXY, RELAY, SUBMITTER
 
 # An imported hash and an app password spare the slow hashing of a real password.
 HASH = "{SHA256}" + base64.b64encode(hashlib.sha256(PASSWORD.encode()).digest()).decode()
@@ -22,15 +23,17 @@ HASH = "{SHA256}" + base64.b64encode(hashlib.sha256(PASSWORD.encode()).digest())
 MESSAGE_LIMITS = {"roomy": 100_000, "full": 1}
 
 
-def is_deferred(item):
+def is_deferred(item, has_routes):
+    """Mail waits for a full mailbox, or with routes for a hop that is down or has no MX record."""
     pending = [recipient for recipient in item["recipients"] if recipient["state"] == "pending"]
-    return not item["trying"] and pending and all("4.2.2" in recipient["said"] for recipient in pending)
+    reasons = [recipient["said"] for recipient in pending]
+    return not item["trying"] and pending and all(said if has_routes else "4.2.2" in said for said in reasons)
 
 
 class Cluster:
     def __init__(self, stack, directory, binary, size, pool):
-        self.relay, self.pool, self.passwords = stack.enter_context(Relay()), pool, {}
-        options = [f"--relay=127.0.0.1:{self.relay.port}"]
+        self.hops, self.pool, self.passwords = Hops(stack, directory / "node.sock"), pool, {}
+        options = [f"--dns=127.0.0.1:{stack.enter_context(Resolver()).port}", f"--proxy-protocol-from={PROXY}/32"]
         first = Node(stack, binary, directory / "node1", options)
         self.token = first.cli("api-token", "create", "test", "--role", "admin")
         self.nodes = [first]
@@ -47,6 +50,20 @@ class Cluster:
 
     def login(self, number, address):
         return real(address, number), self.passwords[number, address]
+
+    def set_settings(self, sites):
+        """Replaces the settings by the routes of all these sites, and the other settings of the last."""
+        values = {"relay": [RELAY], "route": []}
+        for number, site in sites.items():
+            values["route"] += [real(str(route), number) for route in site.routes]
+            values |= {name: [real(item, number) for item in items] for name, items in site.settings}
+        values = {name: [self.hops.for_mailnode(item) for item in items] for name, items in values.items()}
+        self.api("PATCH", "/settings", {"values": values})
+
+        def in_force():
+            return str([item["value"] for item in self.api("GET", "/settings")["items"] if item["name"] in values])
+
+        wait_for("the settings on all nodes", lambda: len({in_force() for _ in self.nodes}) == 1)
 
     def configure(self, number, site):
         """Returns the refusals of scripts."""
@@ -77,6 +94,8 @@ class Cluster:
         refusal = account.rules and next(self.turns).put_script(login, real(account.script(), number))
         if account.forward:
             api("PUT", f"/accounts/{address}/forward", targets=account.forward, keeps_copy=account.keeps_copy)
+        if account.send_as:
+            api("POST", f"/accounts/{address}/send-as", senders=account.send_as)
         if account.quota:
             api("PUT", f"/quotas/{address}", messages=MESSAGE_LIMITS[account.quota])
         return refusal and f"{address}: {refusal}"
@@ -108,11 +127,12 @@ class Cluster:
 
     def collect(self, sites):
         """Waits until nothing moves, and returns every tag and copy."""
-        wait_until_settled("mailnode's queue", lambda: all(map(is_deferred, self.queue())))
+        has_routes = any(site.routes or site.settings for site in sites.values())
+        wait_until_settled("mailnode's queue", lambda: all(is_deferred(item, has_routes) for item in self.queue()))
         logins = [self.login(number, account.address) for number, site in sites.items() for account in site.accounts]
         stored = self.pool.map(lambda login: list(next(self.turns).read(login)), logins)
         deferred = self.pool.map(self.take_deferred, list(self.queue()))
-        return [*itertools.chain(*stored, *deferred), *self.relay.take()]
+        return [*itertools.chain(*stored, *deferred), *self.hops.take()]
 
     def panics(self):
         return [line for node in self.nodes for line in node.log.read_text().splitlines() if "panicked at" in line]

@@ -51,6 +51,11 @@ def reserved_port():
         yield holder.getsockname()[1]
 
 
+def listens(port):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
 def greets(port):
     try:
         with socket.create_connection(("127.0.0.1", port), PATIENCE) as connection:

@@ -1,4 +1,4 @@
-"""The judge: Postfix in front of Dovecot, with a relay of its own."""
+"""The judge: Postfix in front of Dovecot, with next hops of its own."""
 
 from functools import partial
 
@@ -7,17 +7,18 @@ from dovecot import Dovecot
 from names import HOST, HOST_DOMAIN, PASSWORD, real
 from postfix import Postfix
 from processes import reserved_port, wait_until_settled
-from relay import Relay
+from relay import Hops
+from scenario import RELAY, TRUSTED_NETWORK
 
 
 class Reference:
     def __init__(self, stack, directory, postfix_root):
-        self.relay = stack.enter_context(Relay())
+        self.hops = Hops(stack, directory / "postfix.sock")
         self.ports = {name: stack.enter_context(reserved_port()) for name in ("SMTP", "SUBMISSION", "SIEVE", "LMTP")}
         values = self.ports | {"HOST": HOST, "HOST_DOMAIN": HOST_DOMAIN, "PASSWORD": PASSWORD}
-        values |= {"RELAY": self.relay.port, "DOVECOT": directory / "dovecot"}
+        values |= {"RELAY": self.hops.ports[RELAY], "TRUSTED": TRUSTED_NETWORK, "DOVECOT": directory / "dovecot"}
         self.dovecot = Dovecot(stack, directory / "dovecot", values)
-        self.postfix = Postfix(stack, directory / "postfix", postfix_root, values)
+        self.postfix = Postfix(stack, directory / "postfix", postfix_root, values, self.hops)
 
     def configure(self, sites):
         for number, site in sites.items():
@@ -33,4 +34,4 @@ class Reference:
         wait_until_settled("Postfix's queue", self.postfix.is_quiet)
         addresses = [real(account.address, number) for number, site in sites.items() for account in site.accounts]
         stored = [found for address in addresses for found in self.dovecot.read(address)]
-        return [*stored, *self.relay.take(), *self.postfix.take_deferred()]
+        return [*stored, *self.hops.take(), *self.postfix.take_deferred()]

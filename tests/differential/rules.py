@@ -9,7 +9,7 @@ from itertools import islice
 import message
 from copies import OUTSIDE, QUEUE, name_of
 from names import HOST_DOMAIN
-from scenario import ALIAS_DOMAIN, DOMAIN, FOLDERS, REJECTION, SPECIAL_FOLDERS
+from scenario import ALIAS_DOMAIN, DOMAIN, DOWN, FOLDERS, REJECTION, SPECIAL_FOLDERS
 
 # [plus folders] Postfix translates a sub-address for Dovecot: to the folder of that name in any case, unless it is a
 # special one, and else to none. Scripts still see the original. Unknown users are left alone, because Postfix accepts
@@ -21,6 +21,8 @@ PLUS_FOLDERS = "".join(
         *((name, "") for name in ("shop", *SPECIAL_FOLDERS)),
     ]
 )
+# [unlisted recipient] Postfix refuses these from everybody, unless the check comes after the permits.
+UNLISTED_RECIPIENTS = "permit_mynetworks, permit_sasl_authenticated, reject_unlisted_recipient"
 # What mailnode makes of the line.
 LONE_DOTS = {"LF dot LF": ".\r\n", "LF dot CRLF": ".\r\n", "CRLF dot LF": "\r\n"}
 
@@ -87,13 +89,47 @@ def confirms_answer(site, case, answer, copies):
     return not copies and all(account and account.actions("reject") for account in accounts)
 
 
-def without_outside_detail(copy):
+def with_routed_addresses(site, aliases):
+    """[route before alias] Postfix expands aliases first, so a routed address must be its own, and a split domain can
+    have no catch-all."""
+    routed = [route.pattern for route in site.routes if not route.kind and route.pattern.endswith(f"@{DOMAIN}")]
+    for key, targets in aliases:
+        if site.plain(key) not in routed and not (key == f"@{DOMAIN}" and site.is_split()):
+            yield key, targets
+    yield from ((address, (address,)) for address in routed)
+
+
+def leading_to(site, pattern, others):
+    """[archive of members] Postfix looks only at the address of RCPT, so its table needs each one that leads there."""
+    for address in (*site.addresses(), *others):
+        if any(pattern in (end, end.partition("@")[2]) for end in site.leads_to(address)):
+            yield address
+
+
+def verification(route):
+    """[hop down] While the hop cannot be asked, Postfix defers everybody. mailnode defers only strangers who write to a
+    split domain."""
+    if route.action != DOWN:
+        return "reject_unverified_recipient"
+    return (
+        "DUNNO"
+        if route.kind == "relay"
+        else "permit_mynetworks, permit_sasl_authenticated, reject_unverified_recipient"
+    )
+
+
+def without_outside_detail(case, copy):
     """[sub-address outside] Postfix passes the sub-address of a list on to its outside members."""
-    return replace(copy, owner=re.sub(r"\+.*@", "@", copy.owner)) if copy.folder == OUTSIDE else copy
+    is_member = (copy.folder, copy.kind) == (OUTSIDE, "message") and copy.owner not in case.recipients
+    return replace(copy, owner=re.sub(r"\+.*@", "@", copy.owner)) if is_member else copy
 
 
-def without_srs(copy):
-    """[rewritten sender] mailnode rewrites the sender of outside mail that it sends on."""
+def without_srs(site, case, copy):
+    """[rewritten sender] mailnode rewrites the sender of outside mail that it sends on, but not for a recipient that
+    only the client has named."""
+    others = [address for address in case.recipients if site.plain(address) != site.plain(copy.owner)]
+    if copy.owner in case.recipients and not any(site.plain(copy.owner) in site.leads_to(to) for to in others):
+        return copy
     found = re.fullmatch(r"SRS0=[^=]+=[^=]+=([^=]+)=(.+)@(.+)", copy.sender)
     is_rewritten = found and found[3] in (DOMAIN, ALIAS_DOMAIN, HOST_DOMAIN) and copy.folder == OUTSIDE
     return replace(copy, sender=f"{found[2]}@{found[1]}") if is_rewritten else copy

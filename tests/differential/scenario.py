@@ -12,6 +12,12 @@ REJECTION = "Not wanted"
 # Every account has these, and the special ones.
 FOLDERS = ("Work", "Lists")
 SPECIAL_FOLDERS = ("Sent", "Drafts", "Trash", "Junk")
+# Next hops; see `relay.Hops`. The first is the setting `relay`, and nothing listens at the second.
+RELAY, DOWN, UNIX_HOP = "RELAY", "DOWN", "LMTP-SOCKET"
+SMTP_HOPS, LMTP_HOPS = ("SMTP-1", "SMTP-2", "SMTP-3"), ("LMTP", UNIX_HOP)
+TRUSTED_NETWORK = "127.0.1.0/25"
+# Connections from here start with a PROXY header.
+PROXY = "127.0.3.1"
 
 
 @dataclass(frozen=True)
@@ -32,6 +38,7 @@ class Account:
     keeps_copy: bool = True
     # None, "roomy" or "full". No case changes that, so the cases of a site do not depend on each other.
     quota: str | None = None
+    send_as: tuple[str, ...] = ()
 
     def script(self):
         require = (
@@ -53,11 +60,34 @@ class Alias:
 
 
 @dataclass(frozen=True)
+class Route:
+    # "", "relay", "from" or "archive"
+    kind: str
+    pattern: str
+    action: str
+
+    def __str__(self):
+        return f"{self.kind}:{self.pattern}={self.action}".removeprefix(":")
+
+
+@dataclass(frozen=True)
 class Site:
     accounts: tuple[Account, ...]
     aliases: tuple[Alias, ...] = ()
     catch_all: str | None = None
     has_alias_domain: bool = False
+    routes: tuple[Route, ...] = ()
+    # Pairs of a name and its values, which may be none.
+    settings: tuple[tuple[str, tuple[str, ...]], ...] = ()
+
+    def is_split(self):
+        return any((route.kind, route.pattern) == ("", DOMAIN) for route in self.routes)
+
+    def recipient_route(self, address):
+        """The route that names this address, or its domain unless an account or alias has the address."""
+        address = self.plain(address)
+        routes = {route.pattern: route for route in self.routes if route.kind in ("", "relay")}
+        return routes.get(address) or (None if address in self.addresses() else routes.get(address.partition("@")[2]))
 
     def account(self, address):
         return next((account for account in self.accounts if account.address == address), None)
@@ -72,13 +102,16 @@ class Site:
 
     def only_catch_all_takes(self, address):
         address = self.plain(address)
-        return bool(self.catch_all) and address.endswith(f"@{DOMAIN}") and address not in self.addresses()
+        is_unknown = address not in self.addresses() and not self.recipient_route(address)
+        return bool(self.catch_all) and address.endswith(f"@{DOMAIN}") and is_unknown
 
     def leads_to(self, address):
         """The accounts and outside addresses that get mail for this address, before any script runs."""
         if self.only_catch_all_takes(address):
             return self.leads_to(self.catch_all)
         address = self.plain(address)
+        if self.recipient_route(address):
+            return {address}
         targets = [target for alias in self.aliases if alias.address == address for target in alias.targets]
         ends = set() if targets else {address}
         if (account := self.account(address)) and account.forward:
@@ -110,11 +143,14 @@ class Site:
             forward = f", forwards to {', '.join(account.forward)} {copy} a copy" if account.forward else ""
             yield f"account {account.address}{forward}" + (f", quota {account.quota}" if account.quota else "")
             yield from (f"    {rule}" for rule in account.rules)
+            yield from (f"    may send as {sender}" for sender in account.send_as)
         yield from (f"alias {alias.address}: {', '.join(alias.targets)}" for alias in self.aliases)
         if self.catch_all:
             yield f"catch-all {self.catch_all}"
         if self.has_alias_domain:
             yield f"domain alias {ALIAS_DOMAIN}"
+        yield from (f"route {route}" for route in self.routes)
+        yield from (f"{name} {' '.join(values)}" for name, values in self.settings if values)
 
 
 @dataclass(frozen=True)
@@ -126,9 +162,10 @@ class Case:
     # The header fields To and X-Topic.
     to: str
     topic: str
-    # Names from `dialogue.QUIRKS` and `message.QUIRKS`.
+    # Names from `dialogue.QUIRKS` and `message.QUIRKS`, or from `stranger`.
     quirks: tuple[str, ...] = ()
+    client: str = "127.0.0.1"
 
     def describe(self):
-        yield f"{self.service} from <{self.sender}> to {', '.join(self.recipients)}"
+        yield f"{self.service} from <{self.sender}> at {self.client} to {', '.join(self.recipients)}"
         yield f"    To: {self.to}; X-Topic: {self.topic}" + "".join(f"; {quirk}" for quirk in self.quirks)

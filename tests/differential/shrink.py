@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from batch import Trial
-from scenario import ALIAS_DOMAIN, OUTSIDE_SENDER, SUBMITTER
+from scenario import ALIAS_DOMAIN, DOMAIN, OUTSIDE_SENDER, SUBMITTER
 
 # Candidates that run in one batch.
 WIDTH = 4
@@ -44,6 +44,11 @@ def smaller_aliases(alias):
 
 
 def smaller_sites(site, case):
+    # Without its route, a member in the local domain would be unknown.
+    members = [target for alias in site.aliases for target in alias.targets]
+    members += [target for account in site.accounts for target in account.forward]
+    needed = {site.recipient_route(to) for to in members if to.endswith(f"@{DOMAIN}") and to not in site.addresses()}
+    yield from (replace(site, routes=rest) for rest in without_each(site.routes) if needed - {None} <= set(rest))
     if site.catch_all:
         yield replace(site, catch_all=None)
     if site.has_alias_domain and not any(address.endswith(ALIAS_DOMAIN) for address in case.recipients):
@@ -55,6 +60,7 @@ def smaller_sites(site, case):
 def pruned(site, case):
     """Without the accounts and aliases that nothing names."""
     named, waiting = set(), [SUBMITTER, *case.recipients, *filter(None, [site.catch_all])]
+    waiting += [route.action for route in site.routes if route.kind == "archive"]
     while waiting:
         if (address := site.plain(waiting.pop())) not in named:
             named.add(address)

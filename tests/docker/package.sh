@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # The Debian package on a bare Debian 12: apt installs it, systemd runs the node, it serves the webmail page, and mail is
 # sent and read, also after an upgrade and after the package was purged and installed again.
+# `mailnode-mta` adds sendmail.
 # Says so and exits 77 where no Docker engine can be reached.
 #   package.sh                  builds the package (long the first time)
 #   package.sh --binary FILE    packs a built binary (under a minute)
@@ -30,6 +31,7 @@ mail() {
   python3 "$here/mail.py" "$verb" "$tls" 127.0.0.1 "$(port "$inner")" "$user" "$@"
 }
 takes_mail() { [[ $(inside mailnode status --json) =~ \"available\":\ *true ]]; }
+has_spooled_mail() { [[ $(user=sam@example.net mail read implicit 993) = *' spooled '* ]]; }
 process() { inside systemctl show --property MainPID --value mailnode; }
 # expect_login EXIT_CODE PASSWORD, of the system user
 expect_login() {
@@ -38,7 +40,7 @@ expect_login() {
   [ "$code" = "$1" ] || fail "auth test exits with $code instead of $1"
 }
 
-# Debian with systemd running, and both packages in /packages.
+# Debian with systemd running, and the packages in /packages.
 start_debian() {
   need_base_image
   docker build --quiet --file "$here/Dockerfile.systemd" --tag mailnode-debian-systemd "$here" >/dev/null
@@ -63,6 +65,7 @@ dpkg-deb --raw-extract "$package" "$folder/old"
 sed -i 's/^Version: .*/Version: 0.0.1-1/' "$folder/old/DEBIAN/control"
 mkdir "$folder/packages"
 cp "$package" "$folder/packages/new.deb"
+cp "${package%/*}"/mailnode-mta_*.deb "$folder/packages/mta.deb"
 dpkg-deb --root-owner-group -Znone --build "$folder/old" "$folder/packages/old.deb"
 start_debian
 
@@ -103,16 +106,30 @@ inside grep mx.example.net "$settings" || fail "the upgrade has replaced the set
 [ "$(mail read implicit 993)" = "$inbox" ] || fail "other mail than before the upgrade"
 expect_login 0 "$MAIL_PASSWORD"
 
-step "removal and purge: the node ends, its mail stays"
+step "mailnode-mta: the commands of a mail transport agent"
+inside test ! -e /usr/sbin/sendmail || fail "the first package has a sendmail"
+[ "$(inside stat -c '%U:%G %a' /var/spool/mailnode)" = 'mailnode:mailnode 3733' ] || fail "the spool has other rights"
+apt install /packages/mta.deb
+inside test -x /usr/lib/sendmail -a -x /usr/bin/newaliases || fail "a command of Debian Policy 11.6 is missing"
+[ "$(inside mailq)" = 'Mail queue is empty' ] || fail "mailq does not list an empty queue"
+inside cp /usr/bin/mailnode /usr/local/bin/sendmail
+
+step "removal and purge: the node ends, its mail and the spool stay"
+apt remove mailnode-mta
+inside test ! -L /usr/sbin/sendmail || fail "sendmail outlives its package"
 apt remove mailnode
 docker top "$name" | grep -w mailnode && fail "the node runs without its package"
 inside test ! -e /run/mailnode-pam.socket || fail "the PAM socket outlives its package"
+# The copy, because the node must not pick this message up before the purge.
+printf 'Subject: spooled\n\ntext\n' | inside runuser -u sam -- /usr/local/bin/sendmail sam@example.net
 apt purge mailnode
 inside test ! -e "$settings" || fail "the purge has left settings"
 apt install /packages/new.deb
 inside systemctl enable --now mailnode
 wait_until "$START_SECONDS_MAX" "the node takes mail" takes_mail
 [ "$(mail read implicit 993)" = "$inbox" ] || fail "other mail than before the purge"
+inside systemctl enable --now mailnode-pam.socket
+wait_until 60 "the spooled message arrives" has_spooled_mail
 
 step "setup on a blank machine: it enables and starts the service"
 inside systemctl disable --now mailnode

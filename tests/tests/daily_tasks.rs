@@ -348,8 +348,8 @@ fn a_command_without_effect_says_so() {
         ("alias add shop-*@ ann@", "not a wildcard"),
         ("catch-all example.com --off", "mailnode catch-all example.org --off"),
         ("account forward ann@ me@", "nothing is forwarded"),
-        ("settings set route example.org=127.0.0.1:9 example.net=127.0.0.1:9", "route for example.org has no effect"),
-        ("domain add example.net", "route for example.net has no effect"),
+        ("settings set route example.org=127.0.0.1:9 example.net=127.0.0.1:9", "in force for example.org"),
+        ("domain add example.net", "split delivery is in force for example.net"),
     ] {
         let said = office.run(command);
         assert!(said.contains(warning) && said.matches("warning:").count() == 1, "{command}: {said}");

@@ -19,8 +19,7 @@ fn run(options: &[&OsStr]) {
     python.args(["-B"]).args([package, binary]).args(options).run().ok();
 }
 
-#[test]
-fn mail_ends_as_with_postfix_and_dovecot() {
+fn compare_with_postfix(options: &[&OsStr]) {
     if !rustix::process::geteuid().is_root() {
         return clients::skip("needs root");
     }
@@ -30,7 +29,24 @@ fn mail_ends_as_with_postfix_and_dovecot() {
     let Some(master) = unpacked("postfix", POSTFIX_MASTER) else { return };
     let root = master.ancestors().nth(Path::new(POSTFIX_MASTER).components().count()).unwrap();
     if installed(&["python3"]) {
-        run(&["--seeds=0..48".as_ref(), "--postfix".as_ref(), root.as_os_str()]);
+        run(&[options, &[OsStr::new("--postfix"), root.as_os_str()]].concat());
+    }
+}
+
+#[test]
+fn mail_ends_as_with_postfix_and_dovecot() {
+    compare_with_postfix(&["--seeds=0..48".as_ref()]);
+}
+
+#[test]
+fn mail_is_routed_as_by_postfix() {
+    compare_with_postfix(&["--seeds=32..96".as_ref(), "--routing".as_ref()]);
+}
+
+#[test]
+fn no_settings_relay_for_a_stranger() {
+    if installed(&["python3"]) {
+        run(&["--seeds=48..96".as_ref(), "--relaying".as_ref()]);
     }
 }
 

@@ -13,6 +13,7 @@ mod lineage;
 mod local;
 mod merge;
 mod new_folder;
+mod once;
 mod own;
 mod owner_notice;
 mod plan;
@@ -80,6 +81,8 @@ pub struct Handling {
     pub withheld: Option<Withheld>,
     /// Set when its sender retries after a temporary failure.
     pub transmitted: Option<Transmitted>,
+    /// How many of its recipients, the last ones, are archives.
+    pub copies: usize,
 }
 
 /// Where the entry with a message is proposed.
@@ -245,7 +248,8 @@ impl Delivery {
         self.prepare_copies(&arrival, &mut targets).await;
         let _hold = self.hold_bodies(&arrival, &[]);
         let outcomes = self.deliver_in(shard, message.id, &arrival, &targets).await?;
-        let (results, rest) = answers.settle(&message.recipients, &outcomes, handling.submitter.is_some());
+        let recipients = (message.recipients.as_slice(), handling.copies);
+        let (results, rest) = answers.settle(recipients, &outcomes, handling.submitter.is_some());
         if !rest.is_empty() {
             // The delivery has used the message's id as its operation id. After a sender's retry the rows keep the retry's
             // own id, because the earlier attempt may have queued other recipients under `id`.

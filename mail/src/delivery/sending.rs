@@ -127,7 +127,9 @@ impl Delivery {
     async fn resolve(&self, account: AccountId, recipients: Vec<Recipient>) -> Result<Vec<Resolved>, Reply> {
         let (policy, mut fanout, mut resolved) = (self.policy()?, Fanout::default(), Vec::new());
         for recipient in recipients {
-            let to = policy.check_recipient(Sender { account: Some(account), address: None }, &recipient).await?;
+            let to = policy
+                .check_recipient(Sender { account: Some(account), address: None, is_trusted: false }, &recipient)
+                .await?;
             let too_many =
                 |limit| Reply::new(550, EnhancedCode::new(5, 5, 3), format!("Too many recipients ({limit})"));
             fanout.try_add(&to).map_err(too_many)?;

@@ -8,6 +8,7 @@
 mod known;
 mod local_replica;
 mod names;
+pub mod routing;
 pub(crate) mod stored_names;
 
 pub use local_replica::LocalDirectory;
@@ -17,6 +18,7 @@ pub use names::{
 };
 
 use crate::limits::{ADMIN_PROPOSE_TIMEOUT, DIRECTORY_CATCH_UP_TIMEOUT, READ_AGAIN_WAIT, TARGETS_REMEMBERED_MAX};
+use crate::live::Live;
 use cluster::runtime::{Instant, sleep};
 use cluster::{Cluster, DirectoryState, ProposeError};
 use futures::FutureExt;
@@ -29,6 +31,7 @@ use model::directory::{domain_aliases, domain_of, forward};
 use model::{AccountId, GroupId, ReadError};
 use names::older_form;
 use parking_lot::Mutex;
+use routing::Routing;
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -56,6 +59,7 @@ pub trait DirectorySource: Send + Sync + 'static {
 #[derive(Clone)]
 pub struct Directory {
     shared: Arc<Shared>,
+    routing: Live<Arc<Routing>>,
 }
 
 struct Shared {
@@ -64,6 +68,7 @@ struct Shared {
     is_local: Known<DirectoryState, bool>,
     settings: Known<DirectoryState, Option<String>>,
     hostnames: Known<DirectoryState, Arc<[String]>>,
+    oldest_domain: Known<DirectoryState, Option<String>>,
 }
 
 #[derive(Default)]
@@ -100,8 +105,9 @@ impl Directory {
             is_local: Known::default(),
             settings: Known::default(),
             hostnames: Known::default(),
+            oldest_domain: Known::default(),
         };
-        Directory { shared: Arc::new(shared) }
+        Directory { shared: Arc::new(shared), routing: Arc::new(Routing::default()).into() }
     }
 
     /// Whom `address` (as it came, not yet normalised) stands for. An impossible address is [`NoTarget::NotLocal`]
@@ -114,12 +120,13 @@ impl Directory {
         Ok(found.map_or_else(Resolution::Nowhere, Resolution::Targets))
     }
 
-    /// As [`Self::resolve`], for a message that is being accepted: see [`view::expand`].
+    /// As [`Self::resolve`], for a message that is being accepted: see [`view::expand_routed`].
     ///
     /// # Errors
     /// When the rows cannot be read.
     pub fn expand(&self, address: &str) -> Result<Result<Arc<Expansion>, NoTarget>, ReadError> {
-        self.look_up(address, |found| &mut found.expansions, |all: &Expansion| all.targets.len(), view::expand)
+        let expand = |rows: &dyn model::Read, address: &str| view::expand_routed(rows, address, &*self.routing());
+        self.look_up(address, |found| &mut found.expansions, |all: &Expansion| all.targets.len(), expand)
     }
 
     /// Whether `address` may lead to many members, also by forwarding or a catch-all, without expanding it.

@@ -59,6 +59,23 @@ impl KeyManager {
         self.replace(domain, &known, &keys).await.map(|()| keys)
     }
 
+    /// Adds a key that signs from now on, instead of the one of its kind. If its selector is taken, nothing changes.
+    ///
+    /// # Errors
+    /// Why it was not done, in words.
+    pub async fn adopt(&self, domain: &str, key: DomainKey) -> Result<Vec<DomainKey>, String> {
+        self.catch_up().await?;
+        let (known, now) = (self.read(domain)?, self.clock.now());
+        if known.iter().any(|other| other.selector == key.selector) {
+            return Ok(known);
+        }
+        // Only a later key retires another, and that may have been made in this millisecond.
+        let is_tied = known.iter().any(|other| other.signs_from == now);
+        let mut keys = known.clone();
+        keys.push(DomainKey { signs_from: now + u64::from(is_tied), ..key });
+        self.replace(domain, &known, &keys).await.map(|()| keys)
+    }
+
     /// Forgets the keys of a domain that is not local any more.
     ///
     /// # Errors

@@ -9,6 +9,7 @@ mod own_domain;
 mod record;
 mod signatures;
 mod signing;
+mod trusted;
 
 pub(crate) use form::{Form, Source};
 pub use generate::{KeyGenerator, generate};

@@ -3,7 +3,6 @@
 
 use crate::directory::Directory;
 use model::ReadError;
-use model::directory::view;
 
 /// The nearest local domain at or above `name`, in A-labels.
 ///
@@ -19,11 +18,10 @@ pub fn local_domain_above(directory: &Directory, name: &str) -> Result<Option<St
     Ok(None)
 }
 
-/// The oldest local domain, in A-labels: the same on all nodes. Reads all domains.
+/// The default domain, unless it has no dot and so means nothing to other hosts.
 ///
 /// # Errors
 /// When the directory cannot be read.
 pub fn fallback_domain(directory: &Directory) -> Result<Option<String>, ReadError> {
-    let domains = directory.with_rows(view::domains)?.into_iter().filter(|(name, _)| name.contains('.'));
-    Ok(domains.min_by_key(|(_, row)| row.created_at).and_then(|(name, _)| idna::domain_to_ascii(&name).ok()))
+    Ok(directory.default_domain()?.filter(|name| name.contains('.')))
 }

@@ -3,6 +3,7 @@
 use super::Form;
 use super::own_domain::fallback_domain;
 use super::signing::{Signers, SigningKeys};
+use super::trusted::answers_for_author;
 use crate::body::beginning;
 use crate::directory::normalise_domain;
 use cluster::runtime::blocking;
@@ -10,7 +11,7 @@ use cluster::{BodyReader, Clock};
 use protocols::dkim::Signer;
 use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols::mime::{addresses, fields};
-use protocols::smtp::received::is_from_owner;
+use protocols::smtp::received::{is_from_owner, is_from_trusted};
 use protocols::smtp::submission::{authors, has_unverified_author, is_on_behalf};
 use std::io;
 use std::sync::Arc;
@@ -49,7 +50,9 @@ impl Signatures {
         let Some(by) = &self.by else { return Ok(String::new()) };
         // Forwarded mail gets nothing, and needs no thread to find that out.
         if !by.keys.seals.get()
-            && body.in_memory().is_some_and(|bytes| !is_written_here(bytes) && !is_from_owner(bytes))
+            && body
+                .in_memory()
+                .is_some_and(|bytes| !is_written_here(bytes) && !is_from_owner(bytes) && !is_from_trusted(bytes))
         {
             return Ok(String::new());
         }
@@ -93,11 +96,14 @@ impl By {
         })
     }
 
-    /// Who signs mail that was written here or by a user. Mail of other hosts is not signed: it may name any author.
+    /// Who signs mail that was written here, by a user or by a trusted client. Mail of other hosts is not signed: it may name any author.
     fn signers(&self, header: &[u8]) -> Option<Signers> {
         let of_author = |or_above| self.find(&domain_of_author(header)?, or_above);
         match &self.sender {
             _ if is_written_here(header) => of_author(true),
+            _ if is_from_trusted(header) => {
+                of_author(true).filter(|_| answers_for_author(&self.keys.directory, header))
+            }
             _ if !is_from_owner(header) => None,
             Some(sender) if is_on_behalf(header) && may_vouch(sender, header) => None,
             // Only the envelope was verified: the domain of From must not vouch for it.
@@ -109,7 +115,7 @@ impl By {
     }
 
     /// Who seals mail of another host that an alias or a script forwards, with what this cluster has found: the domain of the node that found
-    /// it, else the oldest local one. Its results stand above its Received field (RFC 8601 section 4), so no other host can have written them.
+    /// it, else the default domain. Its results stand above its Received field (RFC 8601 section 4), so no other host can have written them.
     fn sealers(&self, header: &[u8]) -> Option<(Signers, String)> {
         let mut ours = fields(header).take_while(|field| self.keys.seals.get() && !field.is("Received"));
         let first = ours.find(|field| field.is("Authentication-Results"))?;

@@ -9,7 +9,6 @@ use cluster::runtime::{Instant, timeout_at};
 use futures::future::join_all;
 use protocols::authentication::{Answers, Authentication, Client, Outcome, Policy, Results, Stripper, check_client};
 use protocols::dkim::Verifier;
-use protocols::smtp::server::Service;
 use protocols::smtp::{EnhancedCode, Envelope, Reply};
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -39,13 +38,13 @@ pub struct Arriving {
 impl Authenticator {
     /// `None` for LMTP, whose clients are trusted: they may have written results under the name of this host. Hosts in a private network
     /// are not checked: they are one's own, or a proxy hides the real one, and SPF says nothing about either.
-    pub fn begin(&self, service: Service, peer: IpAddr, envelope: &Envelope) -> Option<Arriving> {
-        if service == Service::Lmtp {
+    pub fn begin(&self, from: super::Client, peer: IpAddr, envelope: &Envelope) -> Option<Arriving> {
+        if from == super::Client::Agent {
             return None;
         }
         let address = peer.to_canonical();
         let client = || Client { address, helo: envelope.helo.clone(), sender: envelope.mail.sender.clone() };
-        let is_checked = service == Service::Mx && is_public(address);
+        let is_checked = from == super::Client::Stranger && is_public(address);
         let nodes = self.directory.hostnames().unwrap_or_default();
         let names = nodes.iter().chain([&self.hostname]).cloned();
         Some(Arriving {

@@ -24,13 +24,15 @@ pub async fn withhold(
         if to.targets.iter().all(is_local) {
             continue;
         }
-        let mut withheld: BTreeSet<Target> = if is_spam { outside(&to.targets) } else { BTreeSet::new() };
+        let mut withheld: BTreeSet<Target> = if is_spam { outside(directory, &to.targets) } else { BTreeSet::new() };
         let members = members(directory, to);
-        let mut cleared = if is_spam { BTreeSet::new() } else { outside(&members) };
+        let mut cleared = if is_spam { BTreeSet::new() } else { outside(directory, &members) };
         for member in members {
             let Target::Account { account, address, .. } = &member else { continue };
             let Ok(Ok(expansion)) = directory.expand(address) else { continue };
-            let forwards = outside(&expansion.targets);
+            let mut forwards = outside(directory, &expansion.targets);
+            // `members` ignores routes, so it may name an account that this message does not reach.
+            forwards.retain(|target| to.targets.contains(target));
             if forwards.is_empty() || !filter.verdict(assessment, Some(*account)).await.is_spam {
                 cleared.extend(forwards);
                 continue;
@@ -66,6 +68,12 @@ fn members(directory: &Directory, to: &Resolved) -> Vec<Target> {
     }
 }
 
-fn outside(targets: &[Target]) -> BTreeSet<Target> {
-    targets.iter().filter(|target| !is_local(target)).cloned().collect()
+fn outside(directory: &Directory, targets: &[Target]) -> BTreeSet<Target> {
+    targets.iter().filter(|target| is_forwarded(directory, target)).cloned().collect()
+}
+
+/// Whether the target is at another site. The site's own next server decides about spam itself.
+pub fn is_forwarded(directory: &Directory, target: &Target) -> bool {
+    let Target::Outside(address) = target else { return false };
+    !directory.downstream(address).is_ok_and(|downstream| downstream.is_some())
 }

@@ -54,10 +54,10 @@ pub async fn judge(
         assessment.content = Some((parsed, sender));
     }
     let mut withheld = None;
-    if !spool.recipients.iter().all(|to| to.targets.iter().all(is_local)) {
+    if !spool.given().iter().all(|to| to.targets.iter().all(is_local)) {
         let general = filter.verdict(&assessment, None).await;
-        let targets =
-            withhold((filter, &services.directory), &assessment, general.is_spam, &mut spool.recipients).await;
+        let mut targets = withhold((filter, &services.directory), &assessment, general.is_spam, spool.given()).await;
+        targets.retain(|target| !spool.is_archive(target));
         withheld = (!targets.is_empty()).then(|| Withheld { targets, summary: general.summary() });
     }
     let verdict = filter.verdict(&assessment, spool.only_account()).await;

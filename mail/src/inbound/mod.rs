@@ -3,12 +3,15 @@
 //! ```text
 //! connect  DNS lists and reverse DNS, in the background                         screening
 //! MAIL     disk, quorum, the sender of a user, HELO                             envelope, sender_policy
-//! RCPT     DNS lists, directory, quota, sending rate, greylist, content filter  envelope
+//! RCPT     DNS lists, directory, quota, greylist, callout, rate, content filter envelope
 //! DATA     authors, SPF, DKIM, DMARC, score, content filter, verdict, delivery  session, content, junk, spool
 //! ```
+//! Which of them apply depends on the [`Client`]. Mail of the sendmail command takes the same way (`sendmail`).
 //! The DNS and content filters are behind traits; the greylist takes and gives the bytes that nodes exchange.
 
 mod authentication;
+mod client;
+mod completion;
 mod content;
 mod content_filter;
 mod digest;
@@ -22,6 +25,7 @@ mod reverse_dns;
 mod score;
 mod screening;
 mod sender_policy;
+pub mod sendmail;
 mod session;
 mod spool;
 mod tarpit;
@@ -29,6 +33,7 @@ mod trace_fields;
 
 pub use crate::dns::list::{DnsList, Listing};
 pub use authentication::Authenticator;
+pub use client::Client;
 pub use content_filter::{ContentFilter, Findings};
 pub use greylist::Greylist;
 pub(crate) use header_names::HeaderNames;
@@ -41,6 +46,7 @@ use crate::body::Pieces;
 use crate::delivery::Delivery;
 use crate::directory::Directory;
 use crate::metrics::Metrics;
+use crate::queue::Callout;
 use crate::recipients::Policy;
 use crate::reports::Counts;
 use crate::sending_rate::SendingRate;
@@ -76,6 +82,8 @@ pub struct Inbound {
     pub reports: Arc<dyn ReportIntake>,
     /// Bounds what users send.
     pub sending: SendingRate,
+    /// Asks next hops whether they know a recipient; without it all count as known.
+    pub callout: Option<Callout>,
     /// Says whether the disk is too full to take mail.
     pub is_full: Arc<dyn Fn() -> bool + Send + Sync>,
 }

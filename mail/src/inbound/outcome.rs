@@ -4,6 +4,7 @@ use super::InboundSession;
 use super::spool::Spool;
 use crate::accounts::Account;
 use crate::delivery::{Message, listed};
+use crate::recipients::Resolved;
 use crate::trace::{ACCEPTED, REFUSED, TraceEvent};
 use crate::{TRACE, ids};
 use protocols::smtp::server::{Abort, Refusal, Service, Stage};
@@ -34,7 +35,8 @@ impl<F> InboundSession<F> {
         let (header_from, message_id) = message.map(|_| self.logged_names()).unwrap_or_default();
         tracing::info!(
             target: REFUSED,
-            %id, %session, service, %peer, helo, account, from, to, recipients, bytes, header_from, message_id, %reply,
+            %id, %session, service, %peer, helo, account, uid = self.client.uid(), from, to, recipients, bytes,
+            header_from, message_id, %reply,
             "{event}"
         );
     }
@@ -59,21 +61,27 @@ impl<F> InboundSession<F> {
         let (header_from, message_id) = self.logged_names();
         tracing::info!(
             target: REFUSED,
-            %id, %session, %peer, helo, from, to, header_from, message_id, reason,
+            %id, %session, %peer, helo, uid = self.client.uid(), from, to, header_from, message_id, reason,
             "{event}"
         );
     }
 
-    /// `results` has one entry for all recipients, or one for each.
-    pub(super) fn log_accepted(&self, message: &Message, helo: &str, results: &[Result<(), Reply>]) {
+    /// `results` has one entry for all of the recipients that the client has `given`, or one for each.
+    pub(super) fn log_accepted(
+        &self,
+        message: &Message,
+        given: &[Resolved],
+        helo: &str,
+        results: &[Result<(), Reply>],
+    ) {
         let (id, session, peer, from) = (message.id, self.id, self.peer, sender(&message.mail));
-        let taken = message.recipients.iter().zip(results.iter().cycle()).filter(|(_, result)| result.is_ok());
+        let taken = given.iter().zip(results.iter().cycle()).filter(|(_, result)| result.is_ok());
         let (recipients, bytes) = (taken.clone().count(), self.message_bytes);
         let to = listed(taken.map(|(to, _)| to.recipient.address.to_string()));
         let (header_from, message_id) = self.logged_names();
         tracing::info!(
             target: ACCEPTED,
-            %id, %session, from, to, recipients, bytes, %peer, helo, header_from, message_id,
+            %id, %session, from, to, recipients, bytes, %peer, helo, uid = self.client.uid(), header_from, message_id,
             "{}", TraceEvent::Accepted
         );
         if let Some(reason) = &message.quarantine {

@@ -1,11 +1,11 @@
 //! Who may send in whose name: senders at MAIL, and the authors of messages of users.
 
-use super::Inbound;
+use super::{Client, Inbound};
 use crate::accounts::Account;
-use model::directory::send_as::FromCheck;
-use protocols::smtp::server::Service;
+use model::directory::send_as::{self, FromCheck};
+use protocols::address::Address;
 use protocols::smtp::submission::{agents, authors};
-use protocols::smtp::{EnhancedCode, Mail, Reply};
+use protocols::smtp::{EnhancedCode, Reply};
 
 /// Why the From field of a user's message is accepted.
 pub enum Authorship {
@@ -22,32 +22,29 @@ pub fn domain_of(user: &Account) -> Option<&str> {
     user.address.rsplit_once('@').map(|(_, domain)| domain)
 }
 
-/// Whether a sender may begin a transaction. `user` is who logged in on submission.
+/// Whether a sender may begin a transaction. `user` is who has logged in.
 ///
 /// # Errors
 /// The reply that refuses it.
-pub async fn check_sender(
-    services: &Inbound,
-    service: Service,
-    user: Option<&Account>,
-    mail: &Mail,
-) -> Result<(), Reply> {
+pub async fn check_sender(services: &Inbound, user: Option<&Account>, sender: Option<&Address>) -> Result<(), Reply> {
     if (services.is_full)() {
         return Err(Reply::new(452, EnhancedCode::new(4, 3, 1), "Insufficient storage, try again later"));
     }
     services.delivery.check_quorum()?;
-    match (service, user, &mail.sender) {
-        // The null sender is for reports and notifications (RFC 5321 section 4.5.5); anybody may make one.
-        (Service::Mx | Service::Lmtp, _, _) | (Service::Submission, Some(_), None) => Ok(()),
-        (Service::Submission, Some(user), Some(sender)) => {
-            // RFC 6409 section 6.1: a submission server may insist on a sender that fits the login.
-            match services.policy().find_foreign(user.id, &[sender.to_string()]).await? {
-                Some(foreign) => Err(Reply::new(553, EnhancedCode::new(5, 7, 1), not_yours(user, foreign))),
-                None => Ok(()),
-            }
-        }
-        (Service::Submission, None, _) => Err(Reply::new(530, EnhancedCode::new(5, 7, 0), "Authentication required")),
+    // The null sender is for reports and notifications (RFC 5321 section 4.5.5); anybody may make one.
+    let (Some(user), Some(sender)) = (user, sender) else { return Ok(()) };
+    // RFC 6409 section 6.1: a submission server may insist on a sender that fits the login.
+    match services.policy().find_foreign(user.id, &[sender.to_string()]).await? {
+        Some(foreign) => Err(Reply::new(553, EnhancedCode::new(5, 7, 1), not_yours(user, foreign))),
+        None => Ok(()),
     }
+}
+
+/// Whether the client may use any sender and any From, so that these prove nothing about who wrote its mail.
+pub fn may_use_any_sender(services: &Inbound, client: Client) -> bool {
+    let Some(account) = client.account() else { return client.is_trusted() };
+    let grants = services.directory.with_rows(|rows| send_as::grants(rows, account));
+    grants.is_ok_and(|grants| grants.contains(send_as::ANY))
 }
 
 /// Whether everybody named in From is the user: the same rule that JMAP has for an EmailSubmission. `header` is the

@@ -4,21 +4,18 @@
 use super::digest::ContentDigest;
 use super::header_names::HeaderNames;
 use super::screening::Host;
-use super::sender_policy::Authorship;
 use super::spool::Spool;
 use super::tarpit::Tarpit;
-use super::{ContentFilter, Inbound, sender_policy};
+use super::{Client, ContentFilter, Inbound};
 use crate::accounts::Account;
-use crate::delivery::{Answers, Handling, Message, Transmitted};
+use crate::delivery::{Answers, Handling, Transmitted};
 use crate::ids::{self, SessionId};
 use crate::recipients::{Fanout, Resolved, end_loops};
 use crate::trace::{RECEIVING, TraceEvent};
+use model::MessageId;
 use model::limits::RECIPIENTS_MAX;
-use model::{AccountId, MessageId};
-use protocols::smtp::authors::with_repaired_from;
 use protocols::smtp::header_peek::HeaderFacts;
 use protocols::smtp::server::{Service, Verdict};
-use protocols::smtp::submission::{ON_BEHALF, UNVERIFIED_AUTHOR, has_tangled_blind_copies};
 use protocols::smtp::{EnhancedCode, Envelope, Reply};
 use spam::Excerpt;
 use std::io;
@@ -34,6 +31,12 @@ pub struct InboundSession<F> {
     pub(super) service: Service,
     pub(super) id: SessionId,
     pub(super) peer: IpAddr,
+    /// Who the peer is without a login.
+    pub(super) origin: Client,
+    /// Who sends the transaction's message.
+    pub(super) client: Client,
+    /// What the sendmail command was given for a missing From.
+    pub(super) full_name: Option<String>,
     /// Set for a public host that connects to the MX service.
     pub(super) host: Option<Host>,
     /// The accepted recipients of the transaction, and what they expand to.
@@ -41,8 +44,6 @@ pub struct InboundSession<F> {
     pub(super) fanout: Fanout,
     /// The places of spam traps among the accepted RCPT commands, ascending. They are not in `recipients`.
     pub(super) traps: Vec<usize>,
-    /// The account that submits the transaction's message.
-    pub(super) submitter: Option<AccountId>,
     /// The envelope sender of the transaction.
     pub(super) sender: Option<protocols::address::Address>,
     /// What the client announced for the message (RFC 1870).
@@ -61,20 +62,29 @@ pub struct InboundSession<F> {
 }
 
 impl<F: ContentFilter> InboundSession<F> {
-    /// Starts the DNS lookups about `peer` in the background.
-    pub fn new(services: Arc<Inbound>, service: Service, id: SessionId, peer: IpAddr, filter: F) -> Self {
-        let host = (service == Service::Mx).then(|| Host::meet(&services, peer)).flatten();
+    /// `origin` is who the `peer` is without a login. Starts the DNS lookups about a stranger in the background.
+    pub fn new(
+        services: Arc<Inbound>,
+        service: Service,
+        id: SessionId,
+        (peer, origin): (IpAddr, Client),
+        filter: F,
+    ) -> Self {
+        let host =
+            (service == Service::Mx && origin == Client::Stranger).then(|| Host::meet(&services, peer)).flatten();
         InboundSession {
             filter,
             services,
             service,
             id,
             peer,
+            origin,
+            client: origin,
+            full_name: None,
             host,
             recipients: Vec::new(),
             fanout: Fanout::default(),
             traps: Vec::new(),
-            submitter: None,
             sender: None,
             announced_bytes: None,
             tarpit: Tarpit::default(),
@@ -115,11 +125,17 @@ impl<F: ContentFilter> InboundSession<F> {
     /// # Errors
     /// The reply when a content filter refuses, or the message cannot be staged.
     pub async fn begin_message(&mut self, envelope: Envelope) -> Result<(), Reply> {
+        self.begin_as(ids::operation(self.services.clock.now()), envelope).await
+    }
+
+    pub(super) async fn begin_as(&mut self, id: MessageId, mut envelope: Envelope) -> Result<(), Reply> {
         self.failure = None;
+        // It may have been one of the machine's names.
+        envelope.mail.sender.clone_from(&self.sender);
         let now = self.services.clock.now();
         let recipients = std::mem::take(&mut self.recipients);
         self.fanout = Fanout::default();
-        let (peer, id) = ((self.peer, self.service), ids::operation(now));
+        let peer = (self.peer, self.client);
         (self.message, self.message_bytes, self.is_refusal_logged) = (Some(id), None, false);
         self.names = HeaderNames::default();
         self.digest = ContentDigest::default();
@@ -144,7 +160,13 @@ impl<F: ContentFilter> InboundSession<F> {
             self.lose_message(reply);
         }
         self.names.end_header();
-        self.complete_header(user, facts).await;
+        if let Some(host) = &mut self.host {
+            host.note_header(facts);
+        }
+        if let Err(reply) = self.complete_header(user, facts).await {
+            self.lose_message(reply);
+        }
+        self.spool.iter_mut().for_each(Spool::end_header);
         let header = self.spool.as_ref().map(Spool::kept_header).unwrap_or_default();
         self.filter.end_header(header, facts.ended_by_empty_line).await;
     }
@@ -158,7 +180,7 @@ impl<F: ContentFilter> InboundSession<F> {
     /// The message of `bytes` bytes is complete: checks and delivers it. An accepted message is durable (I1).
     pub async fn end_message(&mut self, bytes: u64) -> Vec<Verdict> {
         self.message_bytes = Some(bytes);
-        let answers = if self.service == Service::Lmtp { Answers::Each } else { Answers::One };
+        let answers = if self.client == Client::Agent { Answers::Each } else { Answers::One };
         let Some(mut spool) = self.spool.take() else {
             let reply = self
                 .failure
@@ -181,7 +203,8 @@ impl<F: ContentFilter> InboundSession<F> {
                 return vec![Verdict::Refuse(reply); replies];
             }
         };
-        if spool.recipients.is_empty() && !self.traps.is_empty() {
+        let given = spool.given().len();
+        if given == 0 && !self.traps.is_empty() {
             self.log_dropped(&spool, TraceEvent::Trapped, None);
             self.learn_if_trapped(judged.excerpt.as_ref());
             return vec![accepted(id); replies];
@@ -197,15 +220,22 @@ impl<F: ContentFilter> InboundSession<F> {
         };
         let digest = std::mem::take(&mut self.digest).finish();
         let transmitted = Some(Transmitted { digest, has_message_id: self.names.message_id.is_some() });
-        let handling = Handling { submitter: self.submitter, withheld: judged.withheld, transmitted };
-        let mut results = self.services.delivery.accept_with(&message, answers, &handling).await;
+        let copies = message.recipients.len().saturating_sub(given);
+        let handling = Handling { submitter: self.client.account(), withheld: judged.withheld, transmitted, copies };
+        let mut results = match self.client {
+            Client::Sendmail(_) => vec![self.services.delivery.queue_once(&message).await],
+            _ => self.services.delivery.accept_with(&message, answers, &handling).await,
+        };
+        // The client must not hear of archive copies, which come last.
+        results.truncate(given.max(1));
+        let given = message.recipients.get(..given).unwrap_or_default();
         let is_taken = results.iter().any(Result::is_ok);
         if is_taken {
-            self.services.metrics.messages_received.add((self.service != Service::Submission).into());
+            self.services.metrics.messages_received.add((!self.client.is_submitting()).into());
             self.services.metrics.messages_junk.add(is_junk.into());
-            self.log_accepted(&message, &helo, &results);
+            self.log_accepted(&message, given, &helo, &results);
             self.learn_if_trapped(judged.excerpt.as_ref());
-            self.note_submission(&message);
+            self.note_submission(given);
         }
         if let (true, Some(from), Some(mail)) = (is_taken, reporter, &message.local_body) {
             self.services.reports.take(self.services.bodies.clone(), id, message.accepted_at, from, mail.clone());
@@ -225,16 +255,16 @@ impl<F: ContentFilter> InboundSession<F> {
         }
     }
 
-    fn note_submission(&self, message: &Message) {
-        if let (Some(filter), Some(account)) = (self.services.delivery.spam(), self.submitter) {
-            filter.record_correspondents(account, message.recipients.iter().map(|to| to.recipient.address.to_string()));
+    fn note_submission(&self, recipients: &[Resolved]) {
+        if let (Some(filter), Some(account)) = (self.services.delivery.spam(), self.client.account()) {
+            filter.record_correspondents(account, recipients.iter().map(|to| to.recipient.address.to_string()));
         }
     }
 
-    /// A user who sends a message again means it.
+    /// A user who sends a message again means it. A trusted client may be a server that hands it back.
     fn end_loops(&mut self) -> Result<(), Reply> {
-        let Some(spool) = self.spool.as_mut().filter(|_| self.service != Service::Submission) else { return Ok(()) };
-        match end_loops(&self.services.directory, spool.id(), self.names.header(), &mut spool.recipients) {
+        let Some(spool) = self.spool.as_mut().filter(|_| self.client.account().is_none()) else { return Ok(()) };
+        match end_loops(&self.services.directory, spool.id(), self.names.header(), spool.given()) {
             Ok(false) => Ok(()),
             Ok(true) => Err(Reply::new(554, EnhancedCode::new(5, 4, 6), "Forwarding loop detected")),
             Err(error) => Err(not_stored(&io::Error::other(error))),
@@ -247,41 +277,6 @@ impl<F: ContentFilter> InboundSession<F> {
         {
             self.lose_message(not_stored(&error));
         }
-    }
-
-    async fn complete_header(&mut self, user: Option<&Account>, facts: &HeaderFacts) {
-        let Some(spool) = &mut self.spool else { return };
-        if let Some(host) = &mut self.host {
-            host.note_header(facts);
-        }
-        if let Some(user) = user {
-            let domain = sender_policy::domain_of(user).unwrap_or(&self.services.hostname);
-            let header = with_repaired_from(&spool.take_header(), domain);
-            self.names = HeaderNames::of(&header);
-            if has_tangled_blind_copies(&header, facts) {
-                let text = "Bcc cannot be told from the text: end lines with CRLF, and the header with an empty line";
-                return self.lose_message(Reply::new(554, EnhancedCode::new(5, 6, 0), text));
-            }
-            let warning = match sender_policy::check_authors(&self.services, user, &header).await {
-                Ok(Authorship::Own) => "",
-                Ok(Authorship::OnBehalf) => ON_BEHALF,
-                Ok(Authorship::Logged(from)) => {
-                    tracing::warn!(
-                        id = %spool.id(),
-                        account = user.address,
-                        from,
-                        "From address not allowed for this account; accepted because from-check is set to log"
-                    );
-                    UNVERIFIED_AUTHOR
-                }
-                Err(reply) => return self.lose_message(reply),
-            };
-            let now = self.services.clock.now();
-            if let Err(error) = spool.complete_header(&header, facts, warning, &self.services.hostname, now).await {
-                return self.lose_message(not_stored(&error));
-            }
-        }
-        spool.end_header();
     }
 
     /// The rest of the message is read, or the conversation would be out of step.

@@ -1,13 +1,15 @@
 //! One message while it arrives: trace fields first, then its bytes, into one body or two (mailboxes here get a
 //! Return-Path, hosts outside do not). What is found out about its sender stands above all.
 
-use super::Findings;
-use super::Inbound;
 use super::authentication::{Arriving, Authenticator};
+use super::forwarding::is_forwarded;
+use super::sender_policy::may_use_any_sender;
 use super::trace_fields::{Above, Header, Top};
+use super::{Client, Findings, Inbound};
 use crate::TRACE;
 use crate::body::{BodyWriter, Pieces};
 use crate::delivery::{Delivery, Message};
+use crate::directory::Directory;
 use crate::optional::Step;
 use crate::recipients::{JUNK, Resolved, forwarding_marks};
 use crate::spam::SpamFilter;
@@ -19,10 +21,7 @@ use model::mailbox::row::seconds;
 use model::{AccountId, BodyRef, MessageId, UnixMillis};
 use protocols::authentication::Results;
 use protocols::smtp::Envelope;
-use protocols::smtp::header_peek::HeaderFacts;
 use protocols::smtp::received::{self, Received};
-use protocols::smtp::server::Service;
-use protocols::smtp::submission;
 use std::io;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -31,7 +30,12 @@ use std::sync::Arc;
 pub struct Spool {
     id: MessageId,
     envelope: Envelope,
-    pub(super) recipients: Vec<Resolved>,
+    /// Those that the client gave, then the archive copies.
+    recipients: Vec<Resolved>,
+    /// How many the client gave.
+    given: usize,
+    client: Client,
+    directory: Directory,
     delivery: Delivery,
     /// Where bodies are staged.
     staging: (Arc<Bodies>, Pieces),
@@ -52,8 +56,9 @@ pub struct Spool {
 }
 
 impl Spool {
-    /// Begins with the trace fields. `recipients` are those of the envelope, in its order. The sender is looked into when the
-    /// peer is a host of others. With `keeps_header` the header section stays in memory, for content filters.
+    /// Begins with the trace fields. `recipients` are those of the envelope, in its order; archive copies are added.
+    /// The sender is looked into when the peer is a host of others. With `keeps_header` the header section stays in
+    /// memory, for content filters.
     ///
     /// # Errors
     /// When the bodies cannot be staged.
@@ -61,16 +66,19 @@ impl Spool {
         services: &Inbound,
         id: MessageId,
         envelope: Envelope,
-        recipients: Vec<Resolved>,
-        (peer, service): (IpAddr, Service),
+        mut recipients: Vec<Resolved>,
+        (peer, client): (IpAddr, Client),
         keeps_header: bool,
         now: UnixMillis,
     ) -> io::Result<Spool> {
+        let received = received_field(services, id, &envelope, (peer, client), now)
+            + &forwarding_marks(&services.directory, id, &recipients);
+        let given = recipients.len();
+        let copies = archive_copies(services, id, &envelope, &recipients);
+        recipients.extend(copies);
         let mut targets = recipients.iter().flat_map(|to| &to.targets);
         let (any_local, any_outside) = (targets.clone().any(is_local), targets.any(|target| !is_local(target)));
-        let received = received_field(services, id, &envelope, peer, now)
-            + &forwarding_marks(&services.directory, id, &recipients);
-        let arriving = services.authenticator.begin(service, peer, &envelope);
+        let arriving = services.authenticator.begin(client, peer, &envelope);
         let (bodies, pieces) = (&services.bodies, &services.pieces);
         let (top, new_body): (_, fn(_, _) -> _) = if keeps_header {
             let header = Header { received: received.clone(), section: Vec::new(), is_complete: false };
@@ -80,11 +88,11 @@ impl Spool {
         } else {
             (Top::Nothing, BodyWriter::new)
         };
-        let is_filtered = service != Service::Submission && services.delivery.spam().is_some_and(SpamFilter::is_on);
+        let is_filtered = !client.is_submitting() && services.delivery.spam().is_some_and(SpamFilter::is_on);
         let (top, local) = match top {
             Top::Nothing if is_filtered => (Top::Verdict, Some(BodyWriter::below_head(bodies, pieces))),
             // Spam and mail in a loop stay in the mailbox of an account that otherwise only forwards.
-            top => (top, (any_local || service != Service::Submission).then(|| new_body(bodies, pieces))),
+            top => (top, (any_local || client.account().is_none()).then(|| new_body(bodies, pieces))),
         };
         let mut spool = Spool {
             staging: (Arc::clone(bodies), pieces.clone()),
@@ -93,9 +101,12 @@ impl Spool {
             top,
             id,
             recipients,
+            given,
+            client,
+            directory: services.directory.clone(),
             envelope,
             delivery: services.delivery.clone(),
-            header: (service == Service::Submission).then(Vec::new),
+            header: client.is_submitting().then(Vec::new),
             arriving,
             results: None,
             score: String::new(),
@@ -103,7 +114,7 @@ impl Spool {
         };
         if let (Top::Nothing, Some(local)) = (&spool.top, &mut spool.local) {
             // A recipient that forwards may yet get a copy.
-            let is_settled = !any_outside || service == Service::Submission;
+            let is_settled = !any_outside || client.account().is_some();
             let top = delivery_fields(&spool.envelope, if is_settled { &spool.recipients } else { &[] });
             let push = || spool.delivery.push(id, &spool.envelope.mail, &spool.recipients);
             local.write(top.as_bytes(), push).await?;
@@ -122,6 +133,16 @@ impl Spool {
     /// What MAIL and RCPT said.
     pub fn envelope(&self) -> &Envelope {
         &self.envelope
+    }
+
+    /// The recipients that the client gave. Checks and replies concern only these.
+    pub fn given(&mut self) -> &mut [Resolved] {
+        self.recipients.get_mut(..self.given).unwrap_or_default()
+    }
+
+    /// Whether an archive copy goes there.
+    pub fn is_archive(&self, target: &Target) -> bool {
+        self.recipients.iter().skip(self.given).any(|to| to.targets.contains(target))
     }
 
     /// The next bytes of the message as the client sends it.
@@ -171,10 +192,11 @@ impl Spool {
     /// message; so does any for a user's mail. `reason` follows "because" in the trace.
     pub fn deliver_to_junk(&mut self, reason: &str) {
         tracing::debug!(target: TRACE, id = %self.id, reason, "{}", TraceEvent::ClassifiedAsJunk);
-        for to in self.recipients.iter_mut().filter(|to| to.targets.iter().any(is_local)) {
-            if !self.envelope.transport.authenticated && !to.targets.iter().all(is_local) {
+        let (directory, is_submitted) = (&self.directory, self.client.is_submitting());
+        for to in self.recipients.iter_mut().take(self.given).filter(|to| to.targets.iter().any(is_local)) {
+            if !is_submitted && to.targets.iter().any(|target| is_forwarded(directory, target)) {
                 tracing::info!(id = %self.id, alias = %to.recipient.address, "{}", TraceEvent::JunkNotForwarded);
-                to.targets.retain(is_local);
+                to.targets.retain(|target| !is_forwarded(directory, target));
             }
             for target in &mut to.targets {
                 if let Target::Account { folder, .. } = target {
@@ -204,7 +226,7 @@ impl Spool {
     }
 
     /// Bytes that go into the bodies as they are, or into the header section that is kept.
-    async fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
+    pub async fn write(&mut self, bytes: &[u8]) -> io::Result<()> {
         if let Top::Header(header) = &mut self.top
             && !header.is_complete
         {
@@ -238,36 +260,6 @@ impl Spool {
             header.section.extend_from_slice(b"\r\n");
         }
         header.is_complete = true;
-    }
-
-    /// The end of the header section: that of a user's message, from [`Self::take_header`], is written without blind copies and with what
-    /// it lacks (RFC 6409 section 8). `warning` is a field to put above it, or empty.
-    ///
-    /// # Errors
-    /// As [`Self::write`].
-    pub async fn complete_header(
-        &mut self,
-        header: &[u8],
-        facts: &HeaderFacts,
-        warning: &str,
-        hostname: &str,
-        now: UnixMillis,
-    ) -> io::Result<()> {
-        if !warning.is_empty() {
-            self.take(warning.as_bytes()).await?;
-        }
-        let header = submission::without_blind_copies(header);
-        self.take(&header).await?;
-        // The last field may have been removed or rewritten.
-        let line_open = header.last().is_some_and(|byte| *byte != b'\n');
-        let fields = submission::missing_fields(
-            &HeaderFacts { line_open, ..facts.clone() },
-            self.envelope.mail.sender.as_ref(),
-            seconds(now),
-            &self.id.to_hex(),
-            hostname,
-        );
-        self.write(fields.as_bytes()).await
     }
 
     /// All bytes are here: the message as the delivery service takes it, with what content filters found.
@@ -343,7 +335,28 @@ fn delivery_fields(envelope: &Envelope, recipients: &[Resolved]) -> String {
     }
 }
 
-fn received_field(services: &Inbound, id: MessageId, envelope: &Envelope, peer: IpAddr, now: UnixMillis) -> String {
+/// Trouble with the archive must not refuse the message. One that only spam traps get is not archived.
+fn archive_copies(services: &Inbound, id: MessageId, envelope: &Envelope, recipients: &[Resolved]) -> Vec<Resolved> {
+    if recipients.is_empty() {
+        return Vec::new();
+    }
+    services.policy().archive_copies(envelope.mail.sender.as_ref(), recipients).unwrap_or_else(|reply| {
+        tracing::warn!(%id, %reply, "no archive copy of the message");
+        Vec::new()
+    })
+}
+
+fn received_field(
+    services: &Inbound,
+    id: MessageId,
+    envelope: &Envelope,
+    (peer, client): (IpAddr, Client),
+    now: UnixMillis,
+) -> String {
+    if let Some(uid) = client.uid() {
+        return received::by_sendmail(&services.hostname, uid, &id.to_hex(), seconds(now));
+    }
+    let sender = || envelope.mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
     let only = match envelope.recipients.as_slice() {
         [only] => Some(&only.address),
         _ => None,
@@ -352,6 +365,8 @@ fn received_field(services: &Inbound, id: MessageId, envelope: &Envelope, peer: 
         helo: &envelope.helo,
         peer,
         peer_name: None,
+        hides_peer: client.is_submitting() && services.directory.routing().hides_client(&sender()),
+        is_trusted: may_use_any_sender(services, client),
         by: &services.hostname,
         transport: envelope.transport,
         tls: envelope.tls.as_ref(),

@@ -51,7 +51,7 @@ impl Outbox {
         let Outgoing { header, content, mail, recipients, send_at } = message;
         let policy = Policy { directory: &self.directory, hostname: &self.hostname, now };
         let (mut resolved, mut invalid) = (Vec::with_capacity(recipients.len()), Vec::new());
-        let sender = Sender { account: Some(owner), address: mail.sender.as_ref() };
+        let sender = Sender { account: Some(owner), address: mail.sender.as_ref(), is_trusted: false };
         let mut fanout = Fanout::default();
         for recipient in &recipients {
             match policy.check_recipient(sender, recipient).await {
@@ -81,6 +81,9 @@ impl Outbox {
         let is_local = |target: &Target| matches!(target, Target::Account { .. });
         let received =
             by_http(&self.hostname, &id.to_hex(), seconds(now)) + &forwarding_marks(&self.directory, id, &resolved);
+        let copies = policy.archive_copies(mail.sender.as_ref(), &resolved).map_err(|_| Refused::Unavailable)?;
+        let overlaps = overlaps(&resolved).take(SUBMISSION_OVERLAPS_MAX).collect();
+        resolved.extend(copies);
         let mut body = async |wanted: bool, top: String| {
             if !resolved.iter().flat_map(|to| &to.targets).any(|target| is_local(target) == wanted) {
                 return Ok(None);
@@ -100,7 +103,6 @@ impl Outbox {
         if let Some(message_id) = HeaderNames::of(&header).message_id {
             tracing::debug!(target: TRACE, %id, message_id, "{}", TraceEvent::SubmittedViaJmap);
         }
-        let overlaps = overlaps(&message.recipients).take(SUBMISSION_OVERLAPS_MAX).collect();
         Ok(Prepared { queued, overlaps })
     }
 }

@@ -48,7 +48,9 @@ impl Submitted {
                 continue;
             }
             if let Some(spam) = spam {
-                let named = row.recipients.iter().filter(|to| to.original.is_none());
+                let routing = spam.directory.routing();
+                let named =
+                    row.recipients.iter().filter(|to| to.original.is_none() && !routing.is_archive(&to.address));
                 spam.record_correspondents(owner.id, named.map(|to| to.address.clone()));
             }
             let (account, from, recipients) = (&owner.address, &row.sender, row.recipients.len());

@@ -34,6 +34,10 @@ pub const SHARD_COUNT_LIFETIME: Duration = Duration::from_secs(60);
 pub const LEFT_COUNTED_MAX: usize = 1_000_000;
 /// Bytes of JSON after which a page of a listing ends. The item that crosses the bound is included.
 pub const ADMIN_PAGE_BYTES_MAX: usize = 2 * 1024 * 1024;
+/// Aliases, targets and archives that `route explain` shows, of each: a screenful.
+pub const EXPLAINED_STEPS_MAX: usize = 50;
+/// Members that it names in the sentence about an alias: a line or two.
+pub const EXPLAINED_NAMES_MAX: usize = 5;
 /// Characters of a command in its audit record: a page of them fits a reply.
 pub const AUDIT_ACTION_CHARACTERS_MAX: usize = 500;
 /// Audit records that one page of a search looks at.

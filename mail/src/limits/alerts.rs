@@ -16,6 +16,8 @@ pub const OUTBOX_MAX: usize = 64;
 pub const DETAIL_BYTES_MAX: usize = 700;
 /// How long a notification is retried: less than the time for which shards remember operation ids.
 pub const NOTIFICATION_LIFETIME_MS: u64 = 3 * 24 * 3600 * 1000;
+/// How long after midnight the daily summary is sent: by then every node's clock has left the day.
+pub const SUMMARY_DELAY_MS: u64 = 5 * 60 * 1000;
 /// The longest pause between attempts to notify.
 pub const RETRY_MAX: Duration = Duration::from_secs(300);
 /// One request to the webhook; `alert test` waits for it.

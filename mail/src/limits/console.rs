@@ -26,6 +26,8 @@ pub const HEADER_CHARACTERS_MAX: usize = 500;
 pub const SAMPLE_INTERVAL: Duration = Duration::from_secs(5);
 /// Samples after which the history is saved: a crash loses a minute of it.
 pub const SAMPLES_PER_SAVE: u64 = 12;
+/// The part of a summary's period that a node must have sampled for no gap to be reported: samples run a little late.
+pub const SUMMARY_COMPLETE_PERCENT: u64 = 98;
 /// Lines of a table that one request checks and reports; the command line takes larger files.
 pub const TABLE_LINES_MAX: usize = 50_000;
 /// An import starts no further batch after this time, so that it answers before a proxy gives up.

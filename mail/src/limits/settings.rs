@@ -4,6 +4,8 @@ use std::time::Duration;
 
 /// One value, or one item of a list: a URL or a login with a long token fits.
 pub const ITEM_BYTES_MAX: usize = 8_192;
+/// The path of a Unix socket: Linux's `sun_path` without its terminator.
+pub const SOCKET_PATH_BYTES_MAX: usize = 107;
 /// Changes in the history. Settings change a few times a year.
 pub const HISTORY_LENGTH: u64 = 100;
 /// The items of a list that the history and a node's list of overrides repeat, in bytes: a screenful.

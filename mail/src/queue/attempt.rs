@@ -82,7 +82,9 @@ impl Known {
             self.relayed += u32::from(matches!(result.verdict, Verdict::Relayed { .. }));
             self.refused.extend((result.verdict == Verdict::Refused).then_some(result.recipient as usize));
             match result.verdict {
-                Verdict::Delivered | Verdict::Relayed { .. } => self.delivered_at = self.delivered_at.or(Some(now)),
+                Verdict::Delivered | Verdict::Relayed { .. } | Verdict::Discarded => {
+                    self.delivered_at = self.delivered_at.or(Some(now))
+                }
                 Verdict::Refused => self.refused_at = self.refused_at.or(Some(now)),
                 Verdict::Later | Verdict::Soon => {}
             }
@@ -101,7 +103,7 @@ impl Known {
     fn take_for_note(&mut self) -> Vec<RecipientResult> {
         let with_refused = self.refused_at.is_some_and(|at| at + FAILURE_NOTE_AFTER <= Instant::now());
         let goes = |result: &RecipientResult| match result.verdict {
-            Verdict::Delivered | Verdict::Relayed { .. } => true,
+            Verdict::Delivered | Verdict::Relayed { .. } | Verdict::Discarded => true,
             Verdict::Refused => with_refused,
             Verdict::Later | Verdict::Soon => false,
         };
@@ -252,15 +254,14 @@ impl Worker {
         cut: &'a Cut,
         known: &mut Known,
     ) -> FuturesUnordered<BoxFuture<'a, Vec<RecipientResult>>> {
-        // Recipients of several domains that were grouped for a relay must go there, even if the routes change now.
         let sender = self.outside.get();
         let now = self.clock.now();
         let Sorted { results, local, mut outside } = if job.row.recipients.len() > SORTED_INLINE_MAX {
-            let (row, directory, sender) = (job.row.clone(), self.directory.clone(), Arc::clone(&sender));
+            let (row, directory) = (job.row.clone(), self.directory.clone());
             // Recipients without a result stay pending.
-            blocking(move || sort(&row, now, &directory, &*sender)).await.unwrap_or_default()
+            blocking(move || sort(&row, now, &directory)).await.unwrap_or_default()
         } else {
-            sort(&job.row, now, &self.directory, &*sender)
+            sort(&job.row, now, &self.directory)
         };
         self.learn(job, known, results);
         if turn.as_ref().is_some_and(|turn| turn.destination() == LOCAL) {

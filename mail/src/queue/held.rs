@@ -10,7 +10,10 @@ use model::{AccountId, Command, Reply, UnixMillis};
 
 impl Worker {
     fn screened(&self, job: &Job) -> Option<(&SpamFilter, AccountId)> {
-        self.delivery.spam().zip(job.submitter).filter(|_| job.is_outgoing)
+        let screened = self.delivery.spam().zip(job.submitter).filter(|_| job.is_outgoing)?;
+        // An archive copy alone does not make mail outgoing.
+        let routing = self.directory.routing();
+        job.row.recipients.iter().any(|to| !routing.is_archive(&to.address)).then_some(screened)
     }
 
     /// When a message is given up. Its lifetime starts again when its account is released.
@@ -29,8 +32,10 @@ impl Worker {
     }
 
     /// Counts the recipients that other servers have accepted and rejected in one attempt.
-    pub(super) async fn count_for_submitter(&self, job: &Job, relayed: u32, bounced: Vec<usize>) {
+    pub(super) async fn count_for_submitter(&self, job: &Job, relayed: u32, mut bounced: Vec<usize>) {
         if let Some((spam, account)) = self.screened(job) {
+            let routing = self.directory.routing();
+            bounced.retain(|at| job.row.recipients.get(*at).is_some_and(|to| !routing.is_archive(&to.address)));
             spam.count_results(account, job.message, &job.row, (relayed, &bounced)).await;
         }
     }

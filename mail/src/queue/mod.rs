@@ -7,6 +7,7 @@
 //! brings it events and the way to other servers: actors and SMTP in `node/server/src/outbound/queue`, tasks and a counter in the simulation.
 
 pub mod attempt;
+mod callout;
 pub mod claims;
 pub mod destinations;
 mod held;
@@ -20,6 +21,7 @@ mod parked;
 mod places;
 pub mod plan;
 mod readers;
+mod report_targets;
 pub mod result;
 mod scheduled;
 pub mod shard;
@@ -29,7 +31,8 @@ pub mod sorting;
 mod source;
 pub mod worker;
 
+pub use callout::Callout;
 pub use claims::ClaimTerms;
-pub use outside::Outside;
+pub use outside::{NextHop, Outside, Probed};
 pub use readers::Readers;
 pub use worker::Worker;

@@ -79,7 +79,9 @@ pub fn author_domain(directory: &Directory, hostname: &str, row: &QueueRow) -> R
     if local_domain_above(directory, hostname)?.is_some() {
         return Ok(hostname.to_owned());
     }
-    let recipients = row.recipients.iter().flat_map(|to| to.original.iter().chain([&to.address]));
+    // The sender must not learn the domain of an archive copy.
+    let reported = row.recipients.iter().filter(|to| to.notify.success || to.notify.failure || to.notify.delay);
+    let recipients = reported.flat_map(|to| to.original.iter().chain([&to.address]));
     for (_, domain) in [&row.sender].into_iter().chain(recipients).filter_map(|address| address.rsplit_once('@')) {
         if let Some(domain) = local_domain_above(directory, domain)? {
             return Ok(domain);

@@ -90,7 +90,7 @@ fn give_up(result: RecipientResult) -> RecipientResult {
 /// What the row keeps of a result.
 pub fn attempt(result: &RecipientResult) -> Attempt {
     let progress = match result.verdict {
-        Verdict::Delivered | Verdict::Relayed { .. } => Progress::Delivered,
+        Verdict::Delivered | Verdict::Relayed { .. } | Verdict::Discarded => Progress::Delivered,
         Verdict::Refused => Progress::Failed,
         Verdict::Later | Verdict::Soon => Progress::Pending,
     };
@@ -276,6 +276,24 @@ mod tests {
         row.recipients[0].notify = Notify { success: true, failure: true, delay: true };
         row.sender.clear();
         assert_eq!(kinds(&planned(&row, vec![result(0, Verdict::Refused)], 1)), []);
+    }
+
+    #[test]
+    fn a_discarded_recipient_is_done_without_a_notice() {
+        let row = row(&[Notify { success: true, failure: true, delay: true }]);
+        let by = Some(DeliverBy { at: HOUR, mode: ByMode::Notify, trace: true });
+        let plan = planned_by(&row, by, vec![result(0, Verdict::Discarded)], 5 * DAY);
+        assert_eq!((&plan.attempts[0].progress, kinds(&plan)), (&Progress::Delivered, vec![]));
+    }
+
+    #[test]
+    fn no_notice_names_an_archive_copy() {
+        let row = row(&[Notify::default(), Notify { success: false, failure: false, delay: false }]);
+        for (verdict, now) in [(Verdict::Refused, 1), (Verdict::Later, 4 * HOUR), (Verdict::Later, 5 * DAY)] {
+            let plan = planned(&row, vec![result(0, verdict), result(1, verdict)], now);
+            let named = plan.notices.iter().flat_map(|notice| &notice.results).map(|result| result.recipient);
+            assert_eq!(Vec::from_iter(named), [0]);
+        }
     }
 
     #[test]

@@ -12,6 +12,8 @@ pub enum Verdict {
         /// Whether that host offers DSN.
         reports: bool,
     },
+    /// Dropped by a rule of the routing table. Nobody is notified.
+    Discarded,
     /// Refused for good.
     Refused,
     /// To be tried again: a 4xx reply, trouble on the way, or nobody knows (I8).
@@ -26,6 +28,7 @@ impl Verdict {
         match self {
             Verdict::Delivered => "Delivered",
             Verdict::Relayed { .. } => "Relayed",
+            Verdict::Discarded => "Discarded",
             Verdict::Refused => "Refused",
             Verdict::Later => "Later",
             Verdict::Soon => "Soon",
@@ -109,7 +112,7 @@ impl RecipientResult {
 /// A reason that holds for every recipient of a destination.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Obstacle {
-    /// `Refused` or `Later`.
+    /// Neither `Delivered` nor `Relayed`.
     pub verdict: Verdict,
     /// What a host said, or what went wrong in the same form.
     pub reply: Reply,
@@ -137,6 +140,12 @@ impl Obstacle {
     pub fn refused(subject: u16, detail: u16, text: impl Into<String>) -> Self {
         let reply = Reply::new(550, EnhancedCode::new(5, subject, detail), text.into());
         Obstacle { verdict: Verdict::Refused, reply, host: None }
+    }
+
+    /// A rule of the routing table drops the mail.
+    pub fn discarded() -> Self {
+        let reply = Reply::new(250, EnhancedCode::new(2, 0, 0), "discarded by the routing table");
+        Obstacle { verdict: Verdict::Discarded, reply, host: None }
     }
 
     /// The result of a recipient it stands in the way of.

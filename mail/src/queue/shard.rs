@@ -66,7 +66,7 @@ pub struct ShardQueue {
     caller: Caller,
     /// Due messages whose destination is busy.
     parked: Parked,
-    /// Has the routes by which they were parked.
+    /// Stands for the settings, and so the routing table, by which they were parked.
     outside: Arc<dyn Outside>,
     /// Destinations that have called and may have more turns. Every other destination with parked messages will call.
     ready: VecDeque<String>,
@@ -234,7 +234,7 @@ impl ShardQueue {
         let outside = worker.outside.get();
         if !Arc::ptr_eq(&outside, &self.outside) {
             self.parked.keep_only_first();
-            (self.outside, self.schedule) = (Arc::clone(&outside), Schedule::new());
+            (self.outside, self.schedule) = (outside, Schedule::new());
         }
         // Taken before the view is opened: the view may lack changes that are notified later.
         self.schedule.expect(self.caller.due.swap(UnixMillis::MAX, Ordering::AcqRel));
@@ -260,7 +260,7 @@ impl ShardQueue {
             look::due(&view, asked, |row| {
                 let has_turn =
                     |destination: &str| reserved.contains(destination) || worker.destinations.has_turn(destination);
-                first_destination(row, worker.clock.now(), &worker.directory, &*outside, has_turn)
+                first_destination(row, worker.clock.now(), &worker.directory, has_turn)
                     .unwrap_or_else(|| LOCAL.to_owned())
             })
         });

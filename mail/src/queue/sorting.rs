@@ -1,19 +1,22 @@
 //! Sorts the pending recipients of a queue message by where they lead now: mailboxes here, destinations outside, nowhere.
 
-use super::Outside;
 use super::holders::{self, Holder, since_acceptance};
 use super::notice::envelope_recipient;
+use super::outside::NextHop;
 use super::result::{Obstacle, RecipientResult};
+use crate::directory::routing::{Action, Pattern, Routing};
 use crate::directory::{Directory, Resolution};
 use crate::recipients::{LocalTarget, as_written, local_targets};
-use model::UnixMillis;
 use model::directory::view::{self, NoTarget, Target};
 use model::queue::row::{Progress, QueueRecipient, QueueRow};
+use model::{ReadError, UnixMillis};
 use protocols::address::Address;
 use protocols::smtp::Recipient;
+use std::cell::LazyCell;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, HashSet};
 use std::ops::Range;
+use std::sync::Arc;
 
 /// The recipients of a message, sorted.
 #[derive(Debug, Default, PartialEq)]
@@ -29,10 +32,12 @@ pub struct Sorted {
 /// Recipients that go the same way.
 #[derive(Debug, PartialEq)]
 pub struct Group {
-    /// What the delivery competes for: see [`Outside::destination`].
+    /// What the delivery competes for: see [`NextHop::destination`].
     pub destination: String,
-    /// The domain to find hosts for.
-    pub domain: String,
+    /// Where they go.
+    pub hop: NextHop,
+    /// Whether the envelope sender must not be rewritten (SRS).
+    pub keeps_sender: bool,
     /// Places in the row.
     pub places: Vec<u32>,
     /// Pairwise with `places`.
@@ -42,19 +47,28 @@ pub struct Group {
 enum Way {
     Decided(Obstacle),
     Local(Vec<LocalTarget>, Recipient),
-    Outside(Recipient),
+    Outside { recipient: Recipient, hop: NextHop, keeps_sender: bool },
+}
+
+/// Finds the ways of one message's recipients, by one state of the routing table.
+struct Ways<'a> {
+    directory: &'a Directory,
+    routing: Arc<Routing>,
+    sender: &'a str,
+    /// See [`since_acceptance`].
+    period: Range<UnixMillis>,
 }
 
 /// Sorts.
-pub fn sort(row: &QueueRow, now: UnixMillis, directory: &Directory, outside: &dyn Outside) -> Sorted {
-    let mut sorted = Sorted::default();
+pub fn sort(row: &QueueRow, now: UnixMillis, directory: &Directory) -> Sorted {
+    let (mut sorted, ways) = (Sorted::default(), Ways::new(row, now, directory));
     for (place, kept) in (0_u32..).zip(&row.recipients).filter(|(_, kept)| kept.progress.is_pending()) {
-        match way(kept, &since_acceptance(row, now), directory) {
+        match ways.of(kept) {
             Way::Decided(obstacle) => sorted.results.push(obstacle.result(place)),
             Way::Local(targets, to) => {
                 sorted.local.push((place, with_envelope_recipient(targets, &kept.progress, &to, directory)))
             }
-            Way::Outside(recipient) => sorted.add(place, recipient, outside),
+            Way::Outside { recipient, hop, keeps_sender } => sorted.add(place, recipient, hop, keeps_sender),
         }
     }
     // An account takes a message once, so its recipients are delivered together.
@@ -76,17 +90,20 @@ pub fn first_destination(
     row: &QueueRow,
     now: UnixMillis,
     directory: &Directory,
-    outside: &dyn Outside,
     has_turn: impl Fn(&str) -> bool,
 ) -> Option<String> {
     let (mut first, mut busy) = (None, HashSet::new());
+    let ways = Ways::new(row, now, directory);
+    // Only a rule for an address sends two recipients of one domain to different destinations.
+    let goes_by_domain =
+        LazyCell::new(|| !ways.routing.rules().iter().any(|rule| matches!(rule.pattern, Pattern::Address(_))));
     for kept in row.recipients.iter().filter(|kept| kept.progress.is_pending()) {
         let domain = kept.address.rsplit_once('@').map_or("", |(_, domain)| domain);
-        if busy.contains(domain) {
+        if busy.contains(domain) && *goes_by_domain {
             continue;
         }
-        let Way::Outside(recipient) = way(kept, &since_acceptance(row, now), directory) else { continue };
-        let destination = outside.destination(recipient.address.domain());
+        let Way::Outside { hop, .. } = ways.of(kept) else { continue };
+        let destination = hop.destination();
         if has_turn(&destination) {
             return Some(destination);
         }
@@ -97,52 +114,100 @@ pub fn first_destination(
 }
 
 impl Sorted {
-    fn add(&mut self, place: u32, recipient: Recipient, outside: &dyn Outside) {
-        let domain = recipient.address.domain().to_owned();
-        let destination = outside.destination(&domain);
-        match self.outside.iter_mut().find(|group| group.destination == destination) {
+    fn add(&mut self, place: u32, recipient: Recipient, hop: NextHop, keeps_sender: bool) {
+        let fits = |group: &&mut Group| group.keeps_sender == keeps_sender && group.hop.is_shared_with(&hop);
+        match self.outside.iter_mut().find(fits) {
             Some(group) => {
                 group.places.push(place);
                 group.recipients.push(recipient);
             }
             None => {
-                let (places, recipients) = (vec![place], vec![recipient]);
-                self.outside.push(Group { destination, domain, places, recipients });
+                let (destination, places, recipients) = (hop.destination(), vec![place], vec![recipient]);
+                self.outside.push(Group { destination, hop, keeps_sender, places, recipients });
             }
         }
     }
 }
 
-fn way(kept: &QueueRecipient, period: &Range<UnixMillis>, directory: &Directory) -> Way {
-    let Some(recipient) = envelope_recipient(kept) else {
-        return Way::Decided(Obstacle::refused(1, 3, "invalid address"));
-    };
-    let address = &recipient.address;
-    let resolution = holders::of_recipient(address, &kept.progress, period, directory).map(|holder| match holder {
-        Holder::Same(resolution) => Some(resolution),
-        Holder::Moved(account, moved) => {
-            let name = format!("{}@{}", address.local_part(), address.domain());
-            let folder = view::split_subaddress(&name).1.map(str::to_owned);
-            Some(Resolution::Targets([Target::Account { account, address: moved, folder }].into()))
+impl<'a> Ways<'a> {
+    fn new(row: &'a QueueRow, now: UnixMillis, directory: &'a Directory) -> Self {
+        Ways { directory, routing: directory.routing(), sender: &row.sender, period: since_acceptance(row, now) }
+    }
+
+    fn of(&self, kept: &QueueRecipient) -> Way {
+        let Some(recipient) = envelope_recipient(kept) else {
+            return Way::Decided(Obstacle::refused(1, 3, "invalid address"));
+        };
+        self.resolve(recipient, &kept.progress)
+            .unwrap_or_else(|_| Way::Decided(Obstacle::later(3, 0, "the directory is temporarily unavailable")))
+    }
+
+    fn resolve(&self, recipient: Recipient, progress: &Progress) -> Result<Way, ReadError> {
+        let address = &recipient.address;
+        // The directory keeps local parts without quotes.
+        let name = format!("{}@{}", address.local_part(), address.domain());
+        let is_bound = progress.account().is_some();
+        if !is_bound && self.directory.downstream(&name)?.is_some() {
+            return Ok(self.outside(recipient, true));
         }
-        Holder::Removed => Some(Resolution::Nowhere(NoTarget::Unknown)),
-        Holder::Missing => None,
-    });
-    match resolution {
-        Ok(Some(Resolution::Targets(targets))) => {
-            let local = local_targets(as_written(address, &targets).iter().map(|target| (address, target)));
-            match local {
-                Some(targets) => Way::Local(targets, recipient),
-                // Addresses are expanded when a message is accepted; this one became an alias to the outside since, or
-                // reception has ended a loop.
-                None => Way::Decided(Obstacle::refused(1, 6, "the mailbox has moved, or its forwarding is a loop")),
+        let resolution = match holders::of_recipient(address, progress, &self.period, self.directory)? {
+            Holder::Same(resolution) => resolution,
+            Holder::Moved(account, moved) => {
+                let folder = view::split_subaddress(&name).1.map(str::to_owned);
+                Resolution::Targets([Target::Account { account, address: moved, folder }].into())
+            }
+            Holder::Removed => Resolution::Nowhere(NoTarget::Unknown),
+            Holder::Missing => {
+                let text = "the recipient's account is missing from the directory";
+                return Ok(Way::Decided(Obstacle::later(2, 0, text)));
+            }
+        };
+        Ok(match resolution {
+            Resolution::Targets(targets) => {
+                let local = local_targets(as_written(address, &targets).iter().map(|target| (address, target)));
+                match local {
+                    Some(targets) if is_bound || !self.has_downstream_member(&name)? => Way::Local(targets, recipient),
+                    // Addresses are expanded when a message is accepted; this one became an alias to the outside
+                    // since, or reception has ended a loop.
+                    _ => Way::Decided(Obstacle::refused(1, 6, "the mailbox has moved, or its forwarding is a loop")),
+                }
+            }
+            Resolution::Nowhere(NoTarget::NotLocal) => self.outside(recipient, false),
+            Resolution::Nowhere(NoTarget::Unknown) => Way::Decided(Obstacle::refused(1, 1, "no such user here")),
+            Resolution::Nowhere(NoTarget::Loop) => Way::Decided(Obstacle::refused(4, 6, "alias loop detected")),
+        })
+    }
+
+    /// [`Directory::resolve`] leaves out such members of an alias, which would lose their copies without a bounce.
+    fn has_downstream_member(&self, name: &str) -> Result<bool, ReadError> {
+        if self.routing.rules().is_empty() || self.directory.account(&view::split_subaddress(name).0)?.is_some() {
+            return Ok(false);
+        }
+        let Ok(expansion) = self.directory.expand(name)? else { return Ok(false) };
+        for target in &expansion.targets {
+            if let Target::Outside(member) = target
+                && self.directory.downstream(member)?.is_some()
+            {
+                return Ok(true);
             }
         }
-        Ok(Some(Resolution::Nowhere(NoTarget::NotLocal))) => Way::Outside(recipient),
-        Ok(Some(Resolution::Nowhere(NoTarget::Unknown))) => Way::Decided(Obstacle::refused(1, 1, "no such user here")),
-        Ok(Some(Resolution::Nowhere(NoTarget::Loop))) => Way::Decided(Obstacle::refused(4, 6, "alias loop detected")),
-        Ok(None) => Way::Decided(Obstacle::later(2, 0, "the recipient's account is missing from the directory")),
-        Err(_) => Way::Decided(Obstacle::later(3, 0, "the directory is temporarily unavailable")),
+        Ok(false)
+    }
+
+    fn outside(&self, recipient: Recipient, is_downstream: bool) -> Way {
+        let to = recipient.address.to_string();
+        let action = self.routing.deciding_rule(self.sender, &to).map(|rule| &rule.action);
+        if is_downstream && !matches!(action, Some(Action::To(_) | Action::Relay(_))) {
+            // The rule is newer than `routing`.
+            return Way::Decided(Obstacle::soon(3, 0, "the routing table has just changed"));
+        }
+        let is_forwarded = recipient.original.as_ref().is_some_and(|first| !first.address.eq_ignore_ascii_case(&to));
+        // A downstream host trusts this cluster, and a sender's own relay expects that sender.
+        let keeps_sender = is_downstream || (matches!(action, Some(Action::From(_))) && !is_forwarded);
+        match NextHop::new(self.routing.next_hop(self.sender, &to), &recipient.address, is_downstream) {
+            Some(hop) => Way::Outside { recipient, hop, keeps_sender },
+            None => Way::Decided(Obstacle::discarded()),
+        }
     }
 }
 

@@ -26,6 +26,7 @@ use crate::trace::TraceEvent;
 use cluster::runtime::{blocking, sleep, timeout};
 use cluster::{BodyReader, Clock, Cluster};
 use futures::FutureExt as _;
+use model::directory::view::Target;
 use model::queue::QueueCommand;
 use model::queue::deliver_by::DeliverBy;
 use model::queue::row::{Lease, QueueRow};
@@ -46,7 +47,7 @@ pub struct Worker {
     pub directory: Directory,
     /// Local mailboxes.
     pub delivery: Delivery,
-    /// Other servers. A new one stands for new routes.
+    /// Other servers. A new one stands for new settings, which include the routing table.
     pub outside: Live<Arc<dyn Outside>>,
     /// This node's name, for reports.
     pub hostname: String,
@@ -179,7 +180,7 @@ impl Worker {
                 }
             }
         }
-        let sending = errand.outside.send(&group.domain, &parcel, &group.places);
+        let sending = errand.outside.send(&group.hop, &parcel, &group.places);
         let slow_down = || {
             turn.slow_down();
             drop(place.take());
@@ -193,9 +194,12 @@ impl Worker {
 
     /// What another server is told of a message.
     fn mail(&self, errand: &Errand<'_>, group: &Group) -> Result<Mail, ReadError> {
-        let mail = envelope(errand.row);
+        let mail = Mail { deliver_by: errand.by, ..envelope(errand.row) };
+        if group.keeps_sender {
+            return Ok(mail);
+        }
         let outgoing = |sender| outgoing_sender(&self.directory, &sender, &group.recipients, self.clock.now());
-        Ok(Mail { sender: mail.sender.map(outgoing).transpose()?, deliver_by: errand.by, ..mail })
+        Ok(Mail { sender: mail.sender.map(outgoing).transpose()?, ..mail })
     }
 
     /// Renews the claim as long as it can; returns when it must not be relied on any more.
@@ -257,8 +261,10 @@ impl Worker {
             return Ok(None);
         };
         let (row, by, body) = (job.row.clone(), job.by, self.open(job).await?);
-        let expansion = self.directory.expand(&sender).map_err(io::Error::other)?.ok();
-        let sender_is_local = expansion.is_some();
+        let targets =
+            super::report_targets::find((&self.directory, self.hostname.as_str(), now), &sender, &body).await?;
+        let is_mailbox = |target: &Target| matches!(target, Target::Account { .. });
+        let sender_is_local = targets.iter().flatten().any(is_mailbox);
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
         let directory = self.directory.clone();
         let composed = blocking(move || {
@@ -268,8 +274,8 @@ impl Worker {
             notice::compose(&bodies, &occasion, &notice)
         });
         let mut composed = composed.await??;
-        if let (Some(new), Some(expansion)) = (&mut composed, expansion) {
-            crate::delivery::address_to(&mut new.row, &expansion.targets);
+        if let (Some(new), Some(targets)) = (&mut composed, targets) {
+            crate::delivery::address_to(&mut new.row, &targets);
             crate::delivery::to_format(&mut new.row, self.cluster.supports_stale(Feature::SickNodes));
         }
         Ok(composed)

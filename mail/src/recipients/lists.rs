@@ -14,6 +14,15 @@ pub struct Sender<'a> {
     pub account: Option<AccountId>,
     /// The envelope sender. With an account, one that it may use.
     pub address: Option<&'a Address>,
+    /// Whether the client is in a trusted network, or a user of this machine.
+    pub is_trusted: bool,
+}
+
+impl Sender<'_> {
+    /// Whether it may write to any domain.
+    pub fn may_relay(&self) -> bool {
+        self.account.is_some() || self.is_trusted
+    }
 }
 
 pub(super) fn admits(rows: &dyn Read, list: &str, sender: Sender<'_>) -> Result<bool, ReadError> {

@@ -1,13 +1,13 @@
 //! Recognises a forwarded message that another server sends back, so that it is not forwarded there again.
 //!
-//! Reception writes a mark for each outside address that an alias or a forwarding leads to. Marks are keyed hashes:
-//! all recipients get the field, and must not learn of each other.
+//! Reception writes a mark for each outside address that an alias, a forwarding or a route leads to. Marks are keyed
+//! hashes: all recipients get the field, and must not learn of each other.
 
 use super::Resolved;
 use super::srs::secret;
 use crate::auth::passwords::keyed;
 use crate::directory::{Directory, Resolution, fold};
-use crate::limits::{FORWARDING_MARKS_MAX, FORWARDING_MARKS_PER_MESSAGE_MAX};
+use crate::limits::{FORWARDING_MARKS_MAX, FORWARDING_MARKS_PER_MESSAGE_MAX, ROUTED_ROUNDS_MAX};
 use crate::trace::TraceEvent;
 use model::directory::view::Target;
 use model::limits::OPERATION_MEMORY_MS;
@@ -27,6 +27,7 @@ pub fn forwarding_marks(directory: &Directory, id: MessageId, recipients: &[Reso
     let mut names = BTreeSet::new();
     for to in recipients {
         match forwarded(to).count() {
+            0 if is_routed(directory, to) => names.extend([to.recipient.address.to_string()]),
             0..=FORWARDING_MARKS_MAX => names.extend(forwarded(to).map(str::to_owned)),
             _ => names.extend([to.recipient.address.to_string()]),
         }
@@ -42,7 +43,7 @@ pub fn forwarding_marks(directory: &Directory, id: MessageId, recipients: &[Reso
 
 /// Removes the outside targets that the message with this header has been forwarded to. An account that only forwards
 /// gets the message instead. A recipient without a mailbox or another target is left to the queue, which bounces it.
-/// Returns whether that holds for all.
+/// Returns whether that holds for all, or a routed recipient keeps coming back: the queue would send that on again.
 ///
 /// # Errors
 /// When the directory cannot be read.
@@ -60,8 +61,18 @@ pub fn end_loops(
     // No queue holds a message for longer.
     let is_recent = |then: MessageId| id.millis().saturating_sub(then.millis()) < OPERATION_MEMORY_MS;
     let known = Vec::from_iter(known.filter(|(salt, _)| MessageId::from_hex(salt).is_some_and(is_recent)));
+    let marking = |name: &str| {
+        Vec::from_iter(known.iter().filter(|(salt, marks)| marks.contains(mark(&secret, salt, name).as_str())))
+    };
+    let circles = |to: &&Resolved| {
+        is_routed(directory, to) && marking(&to.recipient.address.to_string()).len() >= ROUTED_ROUNDS_MAX
+    };
+    if let Some(to) = recipients.iter().find(circles) {
+        tracing::info!(%id, alias = %to.recipient.address, "{}", TraceEvent::LoopEnded);
+        return Ok(true);
+    }
     let is_marked = |name: &str| {
-        let mut marked = known.iter().filter(|(salt, marks)| marks.contains(mark(&secret, salt, name).as_str()));
+        let mut marked = marking(name).into_iter();
         marked.next().is_some_and(|(_, marks)| !marks.contains(SHARED) || marked.next().is_some())
     };
     let mut is_hopeless = !recipients.is_empty();
@@ -97,6 +108,13 @@ pub fn end_loops(
         to.targets = if rest.is_empty() { vec![Target::Outside(to.recipient.address.to_string())] } else { rest };
     }
     Ok(is_hopeless)
+}
+
+/// Whether a recipient goes to a server behind this cluster under its own address.
+fn is_routed(directory: &Directory, to: &Resolved) -> bool {
+    let named = to.recipient.address.to_string();
+    matches!(&to.targets[..], [Target::Outside(address)] if *address == named)
+        && directory.downstream(&named).is_ok_and(|reason| reason.is_some())
 }
 
 fn account_of(target: &Target) -> Option<AccountId> {

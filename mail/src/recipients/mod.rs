@@ -1,10 +1,13 @@
 //! Resolves envelope addresses against the directory: who may use a sender address, and where a recipient leads.
 //! Used by delivery, Sieve and the queue; imports none of them.
 
+mod archive;
 mod fanout;
 mod lists;
 mod loops;
+pub mod machine;
 mod policy;
+mod routed;
 mod srs;
 mod targets;
 

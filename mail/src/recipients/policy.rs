@@ -1,8 +1,10 @@
 //! Checks sender addresses and resolves recipients against the directory. Stateless.
 
 use super::lists::{Sender, admits};
+use super::routed::passes_source_route;
 use super::srs::first_sender;
 use super::{Fanout, LIST_TOO_LARGE, Resolved, as_addressed};
+use crate::directory::routing::ROLES;
 use crate::directory::{Directory, Resolution, normalise_address};
 use crate::sources::sync::is_awaited;
 use cluster::runtime::blocking;
@@ -75,6 +77,9 @@ impl Policy<'_> {
     /// As [`Self::owns`].
     pub fn is_removed(&self, address: &Address) -> Result<bool, Reply> {
         let Some(plain) = self.caught(address)? else { return Ok(false) };
+        if self.is_downstream(address)? {
+            return Ok(false);
+        }
         self.directory.with_rows(|rows| view::is_removed(rows, &plain)).map_err(|error| unreadable(&error))
     }
 
@@ -130,8 +135,8 @@ impl Policy<'_> {
         }
     }
 
-    /// Where a recipient leads; outside only for an account. Before one is refused for good this node's copy of the directory is
-    /// brought up to date.
+    /// Where a recipient leads. A stranger reaches other servers only through aliases and routes. Before one is refused
+    /// for good this node's copy of the directory is brought up to date.
     ///
     /// # Errors
     /// The reply that refuses it.
@@ -154,15 +159,17 @@ impl Policy<'_> {
 
     /// Lists are expanded on a blocking thread.
     async fn look_up(&self, sender: Sender<'_>, recipient: &Recipient) -> Result<Resolved, Reply> {
+        self.check_access(sender)?;
         let plain = format!("{}@{}", recipient.address.local_part(), recipient.address.domain());
         if !self.directory.may_be_list(&plain).map_err(|error| unreadable(&error))? {
             return self.resolve_recipient(sender, recipient);
         }
         let (directory, hostname, now) = (self.directory.clone(), self.hostname.to_owned(), self.now);
-        let (account, address, recipient) = (sender.account, sender.address.cloned(), recipient.clone());
+        let Sender { account, is_trusted, .. } = sender;
+        let (address, recipient) = (sender.address.cloned(), recipient.clone());
         let resolved = blocking(move || {
             let policy = Policy { directory: &directory, hostname: &hostname, now };
-            policy.resolve_recipient(Sender { account, address: address.as_ref() }, &recipient)
+            policy.resolve_recipient(Sender { account, address: address.as_ref(), is_trusted }, &recipient)
         });
         resolved.await.map_err(|error| unreadable(&model::ReadError(error.to_string())))?
     }
@@ -177,6 +184,8 @@ impl Policy<'_> {
                     targets: vec![Target::Outside(sender.to_string())],
                 });
             }
+            // The old server of a split domain may have rewritten it.
+            Some(Err(_)) if self.is_downstream(address)? => {}
             Some(Err(_)) => {
                 let text = "This return address is forged or has expired";
                 return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), text));
@@ -185,23 +194,36 @@ impl Policy<'_> {
         let targets = match self.expand(address.local_part(), address.domain())? {
             Ok(expansion) => {
                 self.check_lists(&expansion, sender)?;
-                as_addressed(address, &expansion.targets)
+                self.targets_as_addressed(address, &expansion)?
             }
             Err(reason) if self.is_role(address, reason) => self.postmasters(address.domain())?,
-            Err(NoTarget::NotLocal) if sender.account.is_some() => vec![Target::Outside(address.to_string())],
-            Err(NoTarget::NotLocal) => {
-                return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), "Relaying denied"));
+            Err(NoTarget::NotLocal) if sender.may_relay() || self.is_downstream(address)? => {
+                vec![Target::Outside(address.to_string())]
             }
+            Err(NoTarget::NotLocal) => return Err(relaying_denied()),
             Err(NoTarget::Unknown) => return Err(self.unknown_user(address)),
             Err(NoTarget::Loop) => {
                 let text = format!("Alias loop detected (limit: {ALIAS_DEPTH_MAX} nested aliases)");
                 return Err(Reply::new(550, EnhancedCode::new(5, 4, 6), text));
             }
         };
+        if !sender.may_relay() && passes_source_route(address, &targets) {
+            return Err(relaying_denied());
+        }
         let resolved = Resolved { recipient: recipient.clone(), targets };
         let too_large = |limit| Reply::new(550, LIST_TOO_LARGE, format!("The list is too large ({limit})"));
         Fanout::default().check(&resolved).map_err(too_large)?;
         Ok(resolved)
+    }
+
+    fn targets_as_addressed(&self, address: &Address, expansion: &Expansion) -> Result<Vec<Target>, Reply> {
+        let mut targets = as_addressed(address, &expansion.targets);
+        self.respell(address, &mut targets).map_err(|error| unreadable(&error))?;
+        Ok(targets)
+    }
+
+    fn is_downstream(&self, address: &Address) -> Result<bool, Reply> {
+        Ok(self.directory.downstream(&address.to_string()).map_err(|error| unreadable(&error))?.is_some())
     }
 
     fn unknown_user(&self, address: &Address) -> Reply {
@@ -236,7 +258,7 @@ impl Policy<'_> {
     /// As [`Self::owns`].
     pub fn targets_of_own_mail(&self, to: &Address) -> Result<Vec<Target>, Reply> {
         Ok(match self.expand(to.local_part(), to.domain())? {
-            Ok(expansion) => as_addressed(to, &expansion.targets),
+            Ok(expansion) => self.targets_as_addressed(to, &expansion)?,
             Err(reason) if self.is_role(to, reason) => self.postmasters(to.domain()).unwrap_or_default(),
             Err(NoTarget::NotLocal) => vec![Target::Outside(to.to_string())],
             Err(NoTarget::Unknown | NoTarget::Loop) => Vec::new(),
@@ -256,7 +278,7 @@ impl Policy<'_> {
     /// or not.
     fn is_role(&self, address: &Address, reason: NoTarget) -> bool {
         let is_ours = || reason == NoTarget::Unknown || address.domain() == self.hostname.to_ascii_lowercase();
-        ["postmaster", "abuse"].iter().any(|role| address.local_part().eq_ignore_ascii_case(role)) && is_ours()
+        ROLES.iter().any(|role| address.local_part().eq_ignore_ascii_case(role)) && is_ours()
     }
 
     /// The postmaster of a domain, or else the oldest account that administers.
@@ -265,7 +287,7 @@ impl Policy<'_> {
             return Ok(postmaster.targets.clone());
         }
         let admin = self.directory.with_rows(|rows| match view::first_admin(rows)? {
-            Some((_, row)) => Ok(view::expand(rows, &row.address)?.ok()),
+            Some((_, row)) => Ok(view::expand_routed(rows, &row.address, &*self.directory.routing())?.ok()),
             None => Ok(None),
         });
         admin.map_err(|error| unreadable(&error))?.map(|admin| admin.targets).ok_or_else(|| {
@@ -280,6 +302,10 @@ fn parse_sender(text: &str) -> Option<Address> {
         let (local, domain) = text.split_once('@')?;
         Address::from_parts(local, domain).ok()
     })
+}
+
+fn relaying_denied() -> Reply {
+    Reply::new(550, EnhancedCode::new(5, 7, 1), "Relaying denied")
 }
 
 fn unreadable(error: &model::ReadError) -> Reply {

@@ -2,7 +2,7 @@
 
 use super::Values;
 use crate::limits::settings::{EXCERPT_BYTES_MAX, ITEM_BYTES_MAX};
-use mail_api::admin::SECRET_MASK;
+use mail_api::admin::{SECRET_MASK, masked_rule};
 
 /// Headings in `--help` and in the reference.
 pub mod section {
@@ -113,6 +113,7 @@ impl Definition {
                 public if public == item => item.to_owned(),
                 public => format!("{SECRET_MASK}.{public}"),
             },
+            Kind::List if self.name == "route" && self.check_item(item).is_err() => masked_rule(item),
             // `USER:PASSWORD@HOST:PORT` is refused, and the refusal is logged.
             Kind::Switch | Kind::Single | Kind::Duration | Kind::Row | Kind::List => match item.rsplit_once('@') {
                 Some((login, host)) if login.contains(':') && self.check_item(item).is_err() => {

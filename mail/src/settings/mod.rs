@@ -10,19 +10,16 @@
 mod admin_from;
 mod definition;
 pub mod filter;
-mod local_routes;
 mod origin;
 pub mod overrides;
 pub mod parse;
-pub mod relay;
 pub mod stored;
 mod table;
 mod values;
 
 pub use admin_from::AdminFrom;
 pub use definition::{Definition, Kind, section};
-pub use local_routes::route_warnings;
-pub use overrides::Overrides;
+pub use overrides::{Overrides, relay_in};
 pub use stored::founding_defaults;
 pub use table::{TABLE, find};
 pub use values::{AlertTo, Values};

@@ -3,7 +3,8 @@
 
 use super::definition::excerpt;
 use super::stored::to_json;
-use super::{Definition, Settings, find, relay};
+use super::{Definition, Settings, find};
+use crate::host_port::{HostPort, relay_host};
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::settings::PUBLISH_RETRY_WAIT;
@@ -51,7 +52,7 @@ impl Overrides {
         let mut texts = cluster.clone();
         texts.extend(self.0.iter().map(|(name, (_, items))| ((*name).to_owned(), items.clone())));
         // The password for the cluster's relay must not go to another host.
-        if relay::named_in(&texts) != relay::named_in(cluster) && !self.0.contains_key("relay-login") {
+        if relay_in(&texts) != relay_in(cluster) && !self.0.contains_key("relay-login") {
             texts.remove("relay-login");
         }
         texts
@@ -62,6 +63,11 @@ impl Overrides {
         all.filter_map(|(name, (source, items))| Some(((*name).to_owned(), Summary::of(find(name)?, *source, items))))
             .collect()
     }
+}
+
+/// The value of the setting `relay`.
+pub fn relay_in(texts: &SettingTexts) -> Option<HostPort> {
+    relay_host(texts.get("relay")?.first()?).ok()
 }
 
 impl fmt::Debug for Overrides {

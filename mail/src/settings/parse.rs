@@ -1,7 +1,9 @@
 //! Parsers of single values, the same for commands, flags, environment and files. Errors say what is expected.
 
+pub use crate::host_port::{HostPort, host_port, hostname};
+
 use super::AlertTo;
-use crate::directory::normalise_new_address;
+use crate::directory::{local_domain, normalise_new_address};
 use crate::limits::MESSAGE_BYTES_MAX;
 use crate::limits::settings::{GREETING_DELAY_SECONDS_MAX, MESSAGE_BYTES_MIN};
 use crate::limits::undelete::RETENTION_SECONDS_MAX;
@@ -9,36 +11,11 @@ use crate::units;
 use ipnet::IpNet;
 use protocols::limits::sieve::REDIRECTS_MAX;
 use protocols::sasl::Password;
-use std::fmt;
-use std::net::{IpAddr, Ipv6Addr};
+use std::net::IpAddr;
 use std::time::Duration;
 
 /// A user name and its password.
 pub type Login = (String, Password);
-
-/// A host name or address with a port.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct HostPort {
-    /// A name, or an address without brackets.
-    pub host: String,
-    /// A port.
-    pub port: u16,
-}
-
-impl fmt::Display for HostPort {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let HostPort { host, port } = self;
-        if host.contains(':') { write!(out, "[{host}]:{port}") } else { write!(out, "{host}:{port}") }
-    }
-}
-
-impl std::str::FromStr for HostPort {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<HostPort, String> {
-        host_port(text)
-    }
-}
 
 /// A DNS list of unwanted hosts.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,31 +40,9 @@ pub fn boolean(text: &str) -> Result<bool, String> {
     text.parse().map_err(|_| "expected true or false".to_owned())
 }
 
-/// A host name, in A-labels.
-pub fn hostname(text: &str) -> Result<String, String> {
-    // Greetings are ASCII (RFC 5321 section 4.1.1.1), so a Unicode name is said in A-label form.
-    let expected = || "expected a host name such as mail.example.org".to_owned();
-    let ascii = idna::domain_to_ascii(text).map_err(|_| expected())?;
-    let allowed = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'.';
-    let valid = !ascii.is_empty() && ascii.len() <= 253 && ascii.bytes().all(allowed) && !ascii.starts_with('.');
-    if valid { Ok(ascii.trim_end_matches('.').to_owned()) } else { Err(expected()) }
-}
-
 /// An address, normalised.
 pub fn mail_address(text: &str) -> Result<String, String> {
     normalise_new_address(text).map_err(|error| format!("{error}; expected an address such as reports@example.org"))
-}
-
-/// `HOST:PORT`, with an IPv6 address in brackets.
-pub fn host_port(text: &str) -> Result<HostPort, String> {
-    let expected = || "expected HOST:PORT".to_owned();
-    let (host, port) = text.rsplit_once(':').ok_or_else(expected)?;
-    let port = port.parse().ok().filter(|port| *port != 0).ok_or_else(expected)?;
-    let bracketed = host.strip_prefix('[').and_then(|host| host.strip_suffix(']')?.split('%').next());
-    if let Some(address) = bracketed.and_then(|address| address.parse::<Ipv6Addr>().ok()) {
-        return Ok(HostPort { host: address.to_string(), port });
-    }
-    Ok(HostPort { host: hostname(host).map_err(|_| expected())?, port })
 }
 
 pub(super) fn seconds(text: &str) -> Result<u64, String> {
@@ -207,6 +162,29 @@ pub fn address(text: &str) -> Result<IpAddr, String> {
 pub fn network(text: &str) -> Result<IpNet, String> {
     let network = text.parse().or_else(|_| address(text).map(IpNet::from));
     network.map_err(|_| "expected a network or address such as 10.0.0.0/8 or 192.0.2.1".to_owned())
+}
+
+pub(super) fn domain(text: &str) -> Result<String, String> {
+    local_domain(text).map_err(|error| error.to_string())
+}
+
+/// Trusting every host would make an open relay.
+pub(super) fn trusted_network(text: &str) -> Result<IpNet, String> {
+    let network = network(text)?;
+    if network.prefix_len() == 0 { Err("this would make an open relay".to_owned()) } else { Ok(network) }
+}
+
+/// Adds a Unix user's name or number, `%` and a group, or `none`, to the items before it.
+pub(super) fn sendmail_user(all: &mut Vec<String>, text: &str) -> Result<(), String> {
+    let name = text.strip_prefix('%').unwrap_or(text);
+    if name.is_empty() || name.contains(|letter: char| letter.is_whitespace() || ",:".contains(letter)) {
+        return Err("expected a user name, a uid, %GROUP or none".to_owned());
+    }
+    if all.first().is_some_and(|first| first == "none" || text == "none") {
+        return Err("expected either users or none".to_owned());
+    }
+    all.push(text.to_owned());
+    Ok(())
 }
 
 pub(super) fn webhook(text: &str) -> Result<String, String> {

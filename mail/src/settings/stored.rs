@@ -162,7 +162,7 @@ mod tests {
     fn frozen_rows_stay_readable_and_keep_what_later_releases_add() {
         let values = r#""values":{"later":["x"],"relay":["a:25"],"relay-login":["ann\npw"]}"#;
         let stored: Stored = rewritten(&format!(r#"{{"revision":7,{values},"former_expiries_ms":[1000],"new":1}}"#));
-        let (user, password) = Values::checked(&stored.values).unwrap().routes.remove(0).relay.login.unwrap();
+        let (user, password) = Values::checked(&stored.values).unwrap().routing.relay().unwrap().login.clone().unwrap();
         assert_eq!((stored.revision, user.as_str(), password.as_str()), (7, "ann", "pw"));
         rewritten::<Stored>(
             r#"{"revision":0,"values":{},"defaults":{"spam-filter":["true"]},"former_expiries_ms":[]}"#,

@@ -2,7 +2,8 @@
 //! Names and the syntax of values are stored, so a parser must keep accepting what it has accepted.
 
 use super::section::{ALERTS, CLUSTER, INBOUND, OUTBOUND, REPORTS, STORAGE, TLS};
-use super::{Definition, Kind, origin, parse, relay};
+use super::{Definition, Kind, origin, parse};
+use crate::host_port::relay_host;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -17,6 +18,15 @@ pub static TABLE: &[Definition] = &[
         help: "Name under which users reach the cluster, such as that of a load balancer [default: each node's host \
             name]",
         read: |all, text| parse::public_hostname(text).map(|value| all.public_hostname = Some(value)),
+    },
+    Definition {
+        name: "default-domain",
+        section: CLUSTER,
+        kind: Kind::Single,
+        value_name: "DOMAIN",
+        default: None,
+        help: "Local domain of addresses and logins that have none, such as root [default: the oldest domain]",
+        read: |all, text| parse::domain(text).map(|value| all.default_domain = Some(value)),
     },
     Definition {
         name: mail_api::gate::NETWORKS_SETTING,
@@ -66,6 +76,24 @@ pub static TABLE: &[Definition] = &[
         help: "Offer SCRAM-SHA-1 in IMAP for old clients. It works after the account's next password change or PLAIN \
             login",
         read: |all, text| parse::boolean(text).map(|value| all.scram_sha1 = value),
+    },
+    Definition {
+        name: "smtp-auth",
+        section: TLS,
+        kind: Kind::Switch,
+        value_name: "BOOL",
+        default: Some("false"),
+        help: "Offer AUTH on port 25 to other hosts, under TLS; loopback always has it",
+        read: |all, text| parse::boolean(text).map(|value| all.smtp_auth = value),
+    },
+    Definition {
+        name: "master-user",
+        section: TLS,
+        kind: Kind::List,
+        value_name: "ADDRESS",
+        default: None,
+        help: "Administrator who may log in as any account, as USER*MASTER; each login is audited; may be repeated",
+        read: |all, text| parse::plain_address(text).map(|item| all.master_users.push(item)),
     },
     Definition {
         name: "message-size",
@@ -215,13 +243,31 @@ pub static TABLE: &[Definition] = &[
         read: |all, text| parse::points(text).map(|value| all.reject_score = Some(value)),
     },
     Definition {
+        name: "trusted-network",
+        section: OUTBOUND,
+        kind: Kind::List,
+        value_name: "NETWORK",
+        default: None,
+        help: "Network whose hosts may send mail anywhere, as anybody, without a login; may be repeated",
+        read: |all, text| parse::trusted_network(text).map(|item| all.trusted_networks.push(item)),
+    },
+    Definition {
+        name: "sendmail-user",
+        section: OUTBOUND,
+        kind: Kind::List,
+        value_name: "USER",
+        default: None,
+        help: "Unix user, uid or %GROUP that may send with sendmail, or \"none\"; may be repeated [default: everybody]",
+        read: |all, text| parse::sendmail_user(&mut all.sendmail_users, text),
+    },
+    Definition {
         name: "relay",
         section: OUTBOUND,
         kind: Kind::Single,
         value_name: "HOST:PORT",
         default: None,
         help: "Send all outgoing mail through this host instead of looking up MX records",
-        read: |all, text| relay::host(text).map(|value| all.relay = Some(value)),
+        read: |all, text| relay_host(text).map(|value| all.relay = Some(value)),
     },
     Definition {
         name: "relay-login",
@@ -237,11 +283,11 @@ pub static TABLE: &[Definition] = &[
         name: "route",
         section: OUTBOUND,
         kind: Kind::List,
-        value_name: "DOMAIN=HOST:PORT",
+        value_name: "MATCH=ACTION",
         default: None,
-        help: "Send mail for DOMAIN (or *.DOMAIN for subdomains) to this host; prefix HOST with \"lmtp:\" for LMTP; \
-            may be repeated",
-        read: |all, text| text.parse().map(|item| all.routes.push(item)),
+        help: "Rule of the routing table, such as example.net=HOST:PORT; see `mailnode route add --help`; may be \
+            repeated",
+        read: |all, text| text.parse().map(|item| all.rules.push(item)),
     },
     Definition {
         name: "route-login",
@@ -410,6 +456,15 @@ pub static TABLE: &[Definition] = &[
         default: Some("5m"),
         help: "How long a problem must last, or be gone, before an alert is sent",
         read: |all, text| parse::duration(text).map(|value| all.alert_delay = value),
+    },
+    Definition {
+        name: "daily-summary",
+        section: ALERTS,
+        kind: Kind::Switch,
+        value_name: "BOOL",
+        default: Some("false"),
+        help: "Mail a summary of each day's traffic to the recipients of alerts",
+        read: |all, text| parse::boolean(text).map(|value| all.daily_summary = value),
     },
     Definition {
         name: "check-dnsbl",

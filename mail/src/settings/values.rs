@@ -2,12 +2,13 @@
 
 use super::filter::FilterAddress;
 use super::parse::{BlockList, HostPort, Login};
-use super::relay::{Relay, Route};
 use super::stored::Stored;
 use super::{AdminFrom, Overrides, TABLE};
+use crate::directory::routing::{Hop, Relay, Routing, Rule};
 use crate::retry::{Expiry, Retry};
+use ipnet::IpNet;
 use mail_api::admin::SettingTexts;
-use std::collections::BTreeSet;
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -48,8 +49,17 @@ pub struct Values {
     pub junk_score: Option<u32>,
     pub quarantine_score: Option<u32>,
     pub reject_score: Option<u32>,
-    /// With their logins. The relay is the route for `*`.
-    pub routes: Vec<Route>,
+    pub trusted_networks: Vec<IpNet>,
+    pub smtp_auth: bool,
+    /// Names, uids, `%` and groups, or `none`. Empty allows everybody.
+    pub sendmail_users: Vec<String>,
+    /// Normalised.
+    pub master_users: Vec<String>,
+    pub daily_summary: bool,
+    /// Built from the five fields below.
+    pub routing: Arc<Routing>,
+    pub(super) rules: Vec<Rule>,
+    pub(super) default_domain: Option<String>,
     pub(super) relay: Option<HostPort>,
     pub(super) relay_login: Option<Login>,
     pub(super) route_logins: Vec<(HostPort, Login)>,
@@ -86,8 +96,8 @@ impl Values {
         for setting in TABLE {
             texts.get(setting.name).map_or(Ok(()), |items| setting.check(items))?;
         }
-        let values = Values::parsed(texts);
-        values.contradiction().map_or_else(|| Ok(values.with_logins()), Err)
+        let values = Values::parsed(texts).with_routing();
+        values.contradiction().map_or(Ok(values), Err)
     }
 
     /// What is known without the cluster.
@@ -97,7 +107,7 @@ impl Values {
 
     /// Each source was checked alone. What has lost its counterpart to an override has no effect.
     pub(super) fn in_force(stored: &Stored, overrides: &Overrides) -> Values {
-        let mut values = Values::parsed(&overrides.over(&stored.with_defaults(&stored.values))).with_logins();
+        let mut values = Values::parsed(&overrides.over(&stored.with_defaults(&stored.values))).with_routing();
         values.expiry =
             Expiry { lifetime_ms: values.retry.lifetime_ms, former_ms: stored.former_expiries_ms[..].into() };
         values
@@ -118,15 +128,16 @@ impl Values {
     }
 
     fn contradiction(&self) -> Option<String> {
-        let is_used = |host: &HostPort| self.routes.iter().any(|route| route.relay.address == *host);
-        let mut domains = BTreeSet::new();
+        let is_used = |host: &HostPort| {
+            self.rules.iter().any(|rule| matches!(rule.hop(), Some(Hop::Host(relay)) if relay.is_at(host)))
+        };
         let is_scoring = self.spam_filter || self.junk_score.is_some();
         Some(if let Some((host, _)) = self.route_logins.iter().find(|(host, _)| !is_used(host)) {
             format!("route-login: no route uses {host}")
         } else if self.relay_login.is_some() && self.relay.is_none() {
             "relay-login requires relay".to_owned()
-        } else if let Some(twice) = self.routes.iter().find(|route| !domains.insert(&route.domains)) {
-            format!("route: duplicate route for {}", twice.domains)
+        } else if let Some(twice) = self.routing.conflict() {
+            format!("route: duplicate route for {}", twice.pattern)
         } else if !is_scoring && self.dnsbl.iter().any(|list| list.points.is_some()) {
             "dnsbl with points requires junk-score or spam-filter".to_owned()
         } else if !is_scoring && self.quarantine_score.or(self.reject_score).is_some() {
@@ -136,14 +147,18 @@ impl Values {
         })
     }
 
-    fn with_logins(mut self) -> Values {
-        for Route { relay, .. } in &mut self.routes {
-            relay.login =
-                self.route_logins.iter().rfind(|(host, _)| *host == relay.address).map(|(_, login)| login.clone());
+    fn with_routing(self) -> Values {
+        let mut rules = self.rules.clone();
+        for relay in rules.iter_mut().filter_map(Rule::relay_mut) {
+            relay.login = self.route_logins.iter().rfind(|(host, _)| relay.is_at(host)).map(|(_, login)| login.clone());
         }
         let relay = self.relay.clone().map(|address| Relay { login: self.relay_login.clone(), ..Relay::new(address) });
-        self.routes.extend(relay.map(Route::of_all));
-        self
+        Values { routing: Arc::new(Routing::new(rules, relay, self.default_domain.clone())), ..self }
+    }
+
+    /// Whether a client may relay without a login.
+    pub fn trusts(&self, peer: IpAddr) -> bool {
+        self.trusted_networks.iter().any(|network| network.contains(&peer.to_canonical()))
     }
 }
 

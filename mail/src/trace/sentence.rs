@@ -15,6 +15,7 @@ const ENVELOPE: &[Clause] = &[
     (", ", "bytes", " bytes"),
     (", sent by ", "peer", ""),
     (" (", "helo", ")"),
+    (", through sendmail by uid ", "uid", ""),
     (", logged in as ", "account", ""),
     (", Message-ID <", "message_id", ">"),
     (", held for ", "waits_seconds", " seconds"),
@@ -93,6 +94,7 @@ pub fn sentence(message: &str, details: &BTreeMap<String, String>) -> String {
 fn outcome(details: &BTreeMap<String, String>) -> &'static str {
     match details.get("verdict").and_then(|verdict| verdict.split(' ').next()) {
         Some("Delivered" | "Relayed") => " succeeded",
+        Some("Discarded") => " skipped",
         Some("Refused") => " failed permanently",
         Some("Later" | "Soon") => " failed temporarily",
         _ => "",

@@ -48,7 +48,7 @@ pub(super) fn import<'a>(
     }
     let mut results = Vec::with_capacity(accounts.len());
     for (new, grants) in accounts {
-        results.push(match obstacle(txn, new)?.or_else(|| send_as::validate(grants?)) {
+        results.push(match obstacle(txn, new)?.or(send_as::validate_grants(txn, grants)?) {
             Some(refusal) => Imported::Refused(refusal),
             None => {
                 let account = account_ids::assign_next(txn)?;

@@ -1,7 +1,8 @@
-//! Follows an address through aliases, groups, domain aliases, catch-all addresses and forwarding.
+//! Follows an address through aliases, groups, domain aliases, catch-all addresses, forwarding and routes.
 
 use super::row::key;
 use super::{aliases, domain_aliases, domain_of, forward, groups, holders, is_within_bounds, rename, view};
+use crate::format::Feature;
 use crate::ids::AccountId;
 use crate::limits::{ALIAS_DEPTH_MAX, ALIAS_FOLDERS_MAX};
 use crate::txn::{Read, ReadError};
@@ -19,7 +20,7 @@ pub enum Target {
         /// From `user+folder@`, or from the sub-address of the alias that leads here.
         folder: Option<String>,
     },
-    /// An address outside, reached through an alias or catch-all.
+    /// An address at another server, reached through an alias, a catch-all or a route.
     Outside(String),
 }
 
@@ -44,15 +45,35 @@ pub struct Expansion {
     pub restricted: BTreeSet<String>,
 }
 
+/// The routing table, as far as it concerns local domains.
+pub trait Routes {
+    /// Whether mail for an address goes to another server. `is_named` if an account or alias here has it.
+    fn diverts(&self, address: &str, is_named: bool) -> bool;
+}
+
+/// [`Routes::diverts`], once every node knows it: the queue of an older one would bounce what was accepted.
+pub fn is_diverted(from: &dyn Read, routes: &dyn Routes, address: &str, is_named: bool) -> Result<bool, ReadError> {
+    Ok(routes.diverts(address, is_named) && view::supports(from, Feature::SickNodes)?)
+}
+
 /// Whom a normalised address stands for: what it names ([`named_by`]), or else the catch-all. Targets are unique and
 /// sorted. Forwarding is ignored: it gives nobody a claim to the address.
 pub fn resolve(from: &dyn Read, address: &str) -> Result<Result<Vec<Target>, NoTarget>, ReadError> {
-    Ok(Walk::run(from, address, false)?.map(|expansion| expansion.targets))
+    Ok(Walk::run(from, address, false, None)?.map(|expansion| expansion.targets))
 }
 
 /// As [`resolve`], for a message that is being accepted: with forwarding and restrictions.
 pub fn expand(from: &dyn Read, address: &str) -> Result<Result<Expansion, NoTarget>, ReadError> {
-    Walk::run(from, address, true)
+    Walk::run(from, address, true, None)
+}
+
+/// As [`expand`], with routes. They come before the catch-all, and also apply to the members of aliases.
+pub fn expand_routed(
+    from: &dyn Read,
+    address: &str,
+    routes: &dyn Routes,
+) -> Result<Result<Expansion, NoTarget>, ReadError> {
+    Walk::run(from, address, true, Some(routes))
 }
 
 /// The account or alias that a normalised address names, and the folder of its sub-address. The exact address counts
@@ -108,6 +129,7 @@ type Reached = Result<(), NoTarget>;
 struct Walk<'a> {
     from: &'a dyn Read,
     forwards: bool,
+    routes: Option<&'a dyn Routes>,
     targets: BTreeSet<Target>,
     restricted: BTreeSet<String>,
     /// The accounts whose forwarding is being followed.
@@ -129,9 +151,14 @@ struct Step {
 }
 
 impl Walk<'_> {
-    fn run(from: &dyn Read, address: &str, forwards: bool) -> Result<Result<Expansion, NoTarget>, ReadError> {
+    fn run(
+        from: &dyn Read,
+        address: &str,
+        forwards: bool,
+        routes: Option<&dyn Routes>,
+    ) -> Result<Result<Expansion, NoTarget>, ReadError> {
         let (targets, restricted, forwarding, visited, memberships, folders) = Default::default();
-        let mut walk = Walk { from, forwards, targets, restricted, forwarding, visited, memberships, folders };
+        let mut walk = Walk { from, forwards, routes, targets, restricted, forwarding, visited, memberships, folders };
         let reached = walk.visit(address, Step { depth: 0, is_admitted: !forwards, folder: None })?;
         Ok(reached.map(|()| Expansion { targets: Vec::from_iter(walk.targets), restricted: walk.restricted }))
     }
@@ -152,7 +179,12 @@ impl Walk<'_> {
             self.targets.insert(Target::Outside(address.to_owned()));
             return Ok(Ok(()));
         };
-        let Some((address, own_folder)) = named_by(self.from, address)? else {
+        let named = named_by(self.from, address)?;
+        if let Some(routed) = self.routed(address, named.as_ref().map(|(name, _)| name.as_str()))? {
+            self.targets.insert(Target::Outside(routed));
+            return Ok(Ok(()));
+        }
+        let Some((address, own_folder)) = named else {
             // The catch-all takes mail that is sent to a removed address, but not that address's place in a list.
             if step.depth > 0 && was_named(self.from, address)? {
                 return Ok(Err(NoTarget::Unknown));
@@ -175,6 +207,22 @@ impl Walk<'_> {
             self.targets.insert(Target::Account { account, address, folder });
         }
         Ok(Ok(()))
+    }
+
+    /// The form of an address that has a route: its own, or that in the domain of which its domain is an alias.
+    fn routed(&self, address: &str, named: Option<&str>) -> Result<Option<String>, ReadError> {
+        let Some(routes) = self.routes else { return Ok(None) };
+        if is_diverted(self.from, routes, address, named.is_some())? {
+            return Ok(Some(address.to_owned()));
+        }
+        let own = domain_of(address);
+        if named.is_some_and(|name| domain_of(name) == own) {
+            return Ok(None);
+        }
+        let main = domain_aliases::target(self.from, own)?;
+        let in_main = main.map(|main| format!("{}{main}", address.strip_suffix(own).unwrap_or(address)));
+        let Some(form) = in_main else { return Ok(None) };
+        Ok(is_diverted(self.from, routes, &form, named.is_some())?.then_some(form))
     }
 
     fn visit_alias(&mut self, address: &str, folder: Option<&str>, mut step: Step) -> Result<Reached, ReadError> {

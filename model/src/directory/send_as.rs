@@ -1,6 +1,6 @@
 //! Sender addresses that an account may use besides its own, and the cluster's mode for a `From` field that is neither.
 //!
-//! A grant is a normalised address, or `@domain` for every address of a domain. The domain need not be local.
+//! A grant is a normalised address, `@domain` for every address of a domain, or [`ANY`]. The domain need not be local.
 
 use super::registry;
 use super::row::key;
@@ -13,6 +13,9 @@ use crate::limits::SEND_AS_PER_ACCOUNT_MAX;
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn};
 use std::collections::BTreeSet;
+
+/// The grant for every address. It needs [`Feature::AnySender`].
+pub const ANY: &str = "*";
 
 /// What SMTP submission does with a message whose `From` address the account may not use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,7 +76,7 @@ pub fn by_account(directory: &dyn Read) -> Result<Vec<(AccountId, BTreeSet<Strin
 pub fn is_granted(directory: &dyn Read, account: AccountId, address: &str) -> Result<bool, ReadError> {
     let grants = grants(directory, account)?;
     let (plain, _) = view::split_subaddress(address);
-    Ok([address, &plain, &format!("@{}", domain_of(address))].iter().any(|form| grants.contains(*form)))
+    Ok([address, &plain, &format!("@{}", domain_of(address)), ANY].iter().any(|form| grants.contains(*form)))
 }
 
 /// Removes grants and then adds others: all or nothing.
@@ -92,7 +95,7 @@ pub(super) fn change(
     }
     all.retain(|grant| !remove.contains(grant));
     all.extend(add.iter().cloned());
-    if let Some(refusal) = validate(&all) {
+    if let Some(refusal) = validate_grants(txn, Some(&all))? {
         return refused(refusal);
     }
     store(txn, account, &all);
@@ -100,6 +103,19 @@ pub(super) fn change(
 }
 
 /// Why an account cannot have these grants.
+pub(super) fn validate_grants(
+    rows: &dyn Read,
+    grants: Option<&BTreeSet<String>>,
+) -> Result<Option<Refusal>, ReadError> {
+    let Some(grants) = grants else { return Ok(None) };
+    if !grants.contains(ANY) || !Feature::AnySender.is_in(view::active_format(rows)?) {
+        return Ok(validate(grants));
+    }
+    let others = grants.iter().filter(|grant| *grant != ANY).cloned().collect();
+    Ok(validate(&others).or((grants.len() > SEND_AS_PER_ACCOUNT_MAX).then_some(Refusal::Limit)))
+}
+
+/// Why this is no list of addresses and `@domain`s.
 pub(super) fn validate(grants: &BTreeSet<String>) -> Option<Refusal> {
     let is_domain = |grant: &str| grant.strip_prefix('@').is_some_and(|name| !name.is_empty() && !name.contains('@'));
     if !grants.iter().all(|grant| is_address(grant) || is_domain(grant)) {

@@ -44,6 +44,7 @@ pub fn new(services: &Services, delivery: Delivery, dns: Dns) -> Alerts {
 /// The tasks run until the node stops.
 pub fn start(alerts: Alerts, services: &Services, admin: Arc<Admin>) -> Result<(), DnsError> {
     let dns = Dns::without_hosts_file(services.config.dns)?;
+    alerts.start_summary(&services.runner, Arc::clone(&admin), services.settings.live(|values| values.daily_summary));
     let health = HealthSensor(Arc::clone(&admin));
     let (records, lists) = (RecordSensor::new(admin), BlockListSensor(Arc::new(dns)));
     let sensors: Vec<(_, Box<dyn Sensor>)> =
@@ -56,7 +57,7 @@ pub fn start(alerts: Alerts, services: &Services, admin: Arc<Admin>) -> Result<(
 impl Host for Machine {
     fn options(&self) -> Options {
         let values = if is_disk_hung(&self.cluster) { self.settings.last() } else { self.settings.current() };
-        let has_relay = values.routes.iter().any(|route| route.domains == "*");
+        let has_relay = values.routing.relay().is_some();
         Options {
             to: match &values.alert_to {
                 AlertTo::Administrators => None,

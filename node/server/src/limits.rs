@@ -4,7 +4,9 @@ pub mod acme;
 pub mod ldap;
 pub mod oidc;
 pub mod pam;
+pub mod pickup;
 pub mod sessions;
+pub mod spool;
 
 use std::time::Duration;
 
@@ -305,6 +307,8 @@ pub const IMPORT_RECONNECT_WAIT: Duration = Duration::from_secs(2);
 pub const IMPORT_FILE_BYTES_MAX: u64 = 512 * 1024 * 1024;
 /// A line of a file to import, in bytes: the longest address as often as an account may have aliases.
 pub const IMPORT_LINE_BYTES_MAX: usize = 64 * 1024;
+/// How deep Postfix's parameters may refer to each other. Real ones need three levels; this ends a circle.
+pub const POSTFIX_EXPANSION_DEPTH_MAX: usize = 10;
 /// The refusal that names [`IMPORT_LINE_BYTES_MAX`].
 pub const IMPORT_LINE_TOO_LONG: &str = "the line is longer than 64 KiB";
 /// A message that `sieve test` reads, in bytes: it is held in memory.

@@ -4,10 +4,11 @@
 use crate::config::{FilterAddress, OnFailure};
 use crate::context::Services;
 use crate::dns::Dns;
-use crate::doctor::Probe;
+use crate::doctor::{Probe, read_greeting};
 use crate::milter::Connection;
 use futures::future::{BoxFuture, select_ok};
 use futures::{FutureExt, StreamExt, stream};
+use mail::directory::routing::{Endpoint, Hop};
 use mail::health::{Finding, Kind, Level, is_disk_hung};
 use mail::limits::alerts::PROBE_TIMEOUT;
 use mail::limits::health::{
@@ -18,10 +19,11 @@ use mail::metrics::{Counter, Metrics, Refusal};
 use mail::runner::JobHandle;
 use mail::settings::Values;
 use mail_operations::doctor::SmtpProbe;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
+use tokio::net::UnixStream;
 use tokio::time::{Instant, sleep, timeout};
 
 /// One kind of service.
@@ -123,26 +125,40 @@ impl Probed for Milters {
 }
 
 impl Probed for Relays {
-    type Target = (String, u16);
+    type Target = Endpoint;
     const KIND: Kind = Kind::RelayDown;
     const INTERVAL: Duration = RELAY_PROBE_INTERVAL;
     const SUSPECT_INTERVAL: Duration = RELAY_SUSPECT_INTERVAL;
 
     fn targets(values: &Values) -> Vec<Self::Target> {
-        let addresses = values.routes.iter().map(|route| &route.relay.address);
-        Vec::from_iter(BTreeSet::from_iter(addresses.map(|address| (address.host.clone(), address.port))))
+        let of_rules = values.routing.rules().iter().filter_map(|rule| match rule.hop()? {
+            Hop::Host(relay) => Some(relay),
+            Hop::Mx | Hop::Discard => None,
+        });
+        let endpoints = of_rules.chain(values.routing.relay()).map(|relay| &relay.address);
+        Vec::from_iter(BTreeMap::from_iter(endpoints.map(|at| (at.to_string(), at))).into_values().cloned())
     }
 
     fn symptoms(metrics: &Metrics) -> u64 {
         metrics.deliveries_deferred.get()
     }
 
-    fn probe<'a>(&'a self, services: &'a Services, (host, port): &'a Self::Target) -> BoxFuture<'a, Option<Finding>> {
+    fn probe<'a>(&'a self, services: &'a Services, endpoint: &'a Self::Target) -> BoxFuture<'a, Option<Finding>> {
         Box::pin(async move {
-            let greeted = timeout(PROBE_TIMEOUT, self.greet(services, host, *port)).await;
+            let greeting = async {
+                match endpoint {
+                    Endpoint::Tcp(address) => self.greet(services, &address.host, address.port).await,
+                    Endpoint::Unix(path) => read_greeting(UnixStream::connect(path).await?).await,
+                }
+            };
+            let greeted: Result<io::Result<()>, _> = timeout(PROBE_TIMEOUT, greeting).await;
             let error = greeted.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into())).err()?;
             let name = &services.config.name;
-            let text = format!("the relay {host} does not answer {name} on port {port}, so its mail waits: {error}");
+            let silent = match endpoint {
+                Endpoint::Tcp(address) => format!("{} does not answer {name} on port {}", address.host, address.port),
+                Endpoint::Unix(_) => format!("{endpoint} does not answer {name}"),
+            };
+            let text = format!("the relay {silent}, so its mail waits: {error}");
             let remedy = "check the relay, the firewall, and the settings relay and route";
             Some(Finding::new(Self::KIND, Level::Warning, name, text).remedy(remedy))
         })

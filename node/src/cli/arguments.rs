@@ -16,6 +16,8 @@ use super::queue::QueueCommand;
 use super::quota::QuotaCommand;
 use super::restore::RestoreArguments;
 use super::roles::{ApiTokenCommand, AuditArguments};
+use super::route::RouteCommand;
+use super::sendmail::SendmailCommand;
 use super::settings::SettingsCommand;
 use super::setup::SetupArguments;
 use super::sieve::SieveCommand;
@@ -74,7 +76,7 @@ pub struct Arguments {
 /// Everything that is done to a running node.
 #[derive(Debug, Subcommand)]
 pub enum Command {
-    /// Set up this server: domain, first account, DNS records and certificate
+    /// Set up this server: domain, first account, DNS and certificate
     #[command(after_help = setup::SETUP_HELP)]
     Setup(Box<SetupArguments>),
     /// Check what decides whether mail will arrive, and say what to do
@@ -175,6 +177,8 @@ pub enum Command {
     /// Manage TLS certificates and ACME
     #[command(subcommand)]
     Certificate(CertificateCommand),
+    /// Count all nodes' mail of the last 24 hours
+    Summary(Listing),
     /// List or test alerts
     #[command(subcommand)]
     Alert(AlertCommand),
@@ -192,7 +196,7 @@ pub enum Command {
     /// Manage shard placement
     #[command(subcommand)]
     Shard(ShardCommand),
-    /// Show what happened to delivered and refused mail, across all nodes
+    /// Show what happened to delivered and refused mail, on all nodes
     #[command(
         after_help = "Examples:\n  mailnode trace 019b3c5e7d2a4f6b8c0d1e2f3a4b5c6d\n  mailnode trace ann@example.org\n  \
         mailnode trace 192.0.2.7\n\n\
@@ -209,6 +213,12 @@ pub enum Command {
     /// Manage the outbound queue
     #[command(subcommand)]
     Queue(QueueCommand),
+    /// Manage the routing table, and explain where mail goes
+    #[command(subcommand)]
+    Route(RouteCommand),
+    /// The commands of a mail transport agent
+    #[command(flatten)]
+    Sendmail(SendmailCommand),
     /// Check, test and manage Sieve scripts
     #[command(subcommand)]
     Sieve(SieveCommand),
@@ -221,7 +231,7 @@ pub enum Command {
     /// Disaster recovery (last resort)
     #[command(subcommand)]
     Cluster(ClusterCommand),
-    /// Check system passwords for a node; started by systemd or by the node
+    /// Check system passwords; started by systemd or by the node
     #[command(after_help = "Without systemd, as root:\n  mailnode pam-helper --listen /run/mailnode-pam.socket")]
     PamHelper(node_server::sources::pam::helper::HelperFlags),
     /// Write shell completions to standard output

@@ -7,8 +7,7 @@ use super::run::done;
 use super::{address, identity, listing};
 use clap::Subcommand;
 use mail::directory::normalise_domain;
-use mail::settings::route_warnings;
-use mail_api::admin::command;
+use mail_api::admin::{RouteItem, command};
 use node_server::admin::Client;
 
 /// `domain …`
@@ -64,11 +63,9 @@ pub fn run(client: &mut Client, command: DomainCommand) -> Result<Exit, Failure>
     }
 }
 
-/// The domain has been added, so settings that cannot be read do not fail the command.
+/// The domain has been added, so a table that cannot be read does not fail the command.
 fn warn_of_route(client: &mut Client, typed: &str) {
-    let (Ok(added), Ok(settings)) = (normalise_domain(typed), client.call(command::SettingsList)) else { return };
-    let Some(routes) = settings.iter().find(|setting| setting.name == "route") else { return };
-    for warning in route_warnings(&routes.value, |domain| domain == added) {
-        address::warn(&warning);
-    }
+    let (Ok(added), Ok(routes)) = (normalise_domain(typed), client.call(command::RouteList)) else { return };
+    let is_about = |item: &&RouteItem| item.pattern.rsplit('@').next() == Some(added.as_str());
+    routes.rules.iter().filter(is_about).flat_map(|item| &item.notes).for_each(|note| address::warn(note));
 }

@@ -7,8 +7,11 @@ const TASKS: [(&str, &[&str]); 6] = [
     ("Set up", &["setup", "settings", "certificate", "completions", "pam-helper"]),
     ("Domains and accounts", &["domain", "dns", "account", "alias", "catch-all", "group", "quota"]),
     ("Logins and access", &["auth", "session", "app-password", "passkey", "second-factor", "api-token", "audit"]),
-    ("Mail", &["queue", "trace", "spam", "sieve", "reports", "import", "export"]),
-    ("Monitor and recover", &["status", "doctor", "alert", "verify", "undelete", "backup", "restore"]),
+    (
+        "Mail",
+        &["queue", "route", "trace", "spam", "sieve", "reports", "import", "export", "sendmail", "mailq", "newaliases"],
+    ),
+    ("Monitor and recover", &["status", "doctor", "alert", "summary", "verify", "undelete", "backup", "restore"]),
     ("Cluster", &["token", "node", "shard", "cluster"]),
 ];
 

@@ -4,11 +4,12 @@
 use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing::json;
-use super::run::unexpected;
+use super::run::{call, unexpected};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
-use mail_api::admin::{Command, command};
+use mail_api::admin::{Command, Page, command};
 use mail_operations::admin::account_lines::{Accounts, Entry, check_lines, next_batch};
-use node_server::accounts_file::{self, FileFormat};
+use node_server::accounts_file::passwd::Quota;
+use node_server::accounts_file::{self, FileFormat, Quotas};
 use node_server::admin::{Client, ImportItem, ImportOutcome};
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
 use node_server::terminal::printable::printable;
@@ -43,8 +44,12 @@ struct WrongLine {
 
 /// Imports a file into the node of `data`.
 pub fn run(data: &Path, file: &Path, format: Option<FileFormat>, dry_run: bool, how: Listing) -> Result<Exit, Failure> {
-    let parsed = read(file).and_then(|bytes| accounts_file::parse(&bytes, format).map_err(io::Error::other));
-    let Accounts { lines, notes } = parsed.map_err(|error| about(file, &error))?;
+    let mut quotas = Quotas::new();
+    let parsed = read(file)
+        .and_then(|bytes| accounts_file::parse_with_quotas(&bytes, format, &mut quotas).map_err(io::Error::other));
+    let Accounts { mut lines, notes } = parsed.map_err(|error| about(file, &error))?;
+    let items = lines.iter_mut().filter_map(|line| line.item.as_mut().ok());
+    complete(data, items.map(|item| &mut item.address).collect())?;
     for note in &notes {
         writeln!(io::stderr(), "{}", printable(&format!("{}: note: {note}", file.display())))?;
     }
@@ -69,20 +74,48 @@ pub fn run(data: &Path, file: &Path, format: Option<FileFormat>, dry_run: bool, 
         report.made = fresh.len();
         return report.show(how, "would be created");
     }
-    let total = fresh.len();
+    let (total, mut limited) = (fresh.len(), Vec::<(String, Quota)>::new());
     let written = in_batches(
         &mut client,
         fresh,
         "importing",
         |accounts| command::AccountImport { accounts },
-        |entry, outcome| report.add(entry, outcome),
+        |entry, outcome| {
+            let quota = quotas.get(&entry.line).filter(|_| outcome == ImportOutcome::Made);
+            limited.extend(quota.map(|quota| (entry.item.address.clone(), *quota)));
+            report.add(entry, outcome);
+        },
     );
+    // Also after a failure: the next run leaves these accounts unchanged.
+    let written = written.and(limited.into_iter().try_for_each(|(of, quota)| {
+        client.call(command::QuotaSet { of, bytes: quota.bytes, messages: quota.messages }).map_err(Failure::from)
+    }));
     report.name_wrong_lines(file, wrong_at_check)?;
     if let Err(failure) = written {
         eprintln!("mailnode: stopped after {} of {total} accounts; run the command again to resume", report.made);
         return Err(failure);
     }
     report.show(how, "created")
+}
+
+/// Gives names without a domain that of `default-domain`, or else the only one. Among several, it does not guess.
+pub(super) fn complete(data: &Path, mut names: Vec<&mut String>) -> Result<(), Failure> {
+    names.retain(|name| !name.is_empty() && !name.contains('@'));
+    if names.is_empty() {
+        return Ok(());
+    }
+    let setting = call(data, command::SettingsList)?.into_iter().find(|setting| setting.name == "default-domain");
+    let domain = match setting.and_then(|setting| setting.value.into_iter().next()) {
+        Some(domain) => domain,
+        None => match call(data, command::DomainList(Page::default()))?.as_slice() {
+            [only] => only.name.clone(),
+            _ => return Ok(()),
+        },
+    };
+    for name in names {
+        *name = format!("{name}@{domain}");
+    }
+    Ok(())
 }
 
 impl Report {

@@ -244,7 +244,9 @@ fn copy(
     wishes: Wishes,
     how: ImportOptions,
 ) -> Result<Exit, Failure> {
-    let mut node = TransferClient::open(data, address)?;
+    let mut address = address.to_owned();
+    super::import::complete(data, vec![&mut address])?;
+    let mut node = TransferClient::open(data, &address)?;
     if !how.dry_run {
         let (report, done) = Intake::new(node, wishes).run(source);
         return show(&report, done, how.listing);
@@ -280,7 +282,7 @@ fn show(report: &Report, done: Result<(), Stop>, how: Listing) -> Result<Exit, F
     Ok(if report.problem_count == 0 { Exit::Done } else { Exit::Refused })
 }
 
-fn failure(stop: Stop) -> Failure {
+pub(super) fn failure(stop: Stop) -> Failure {
     match stop {
         Stop::Node(error) => Failure::Client(error),
         Stop::Source(reason) => Failure::Local(io::Error::other(reason)),

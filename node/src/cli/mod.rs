@@ -20,6 +20,7 @@ mod identity;
 mod imap_accounts;
 mod imap_server;
 mod import;
+mod import_postfix;
 mod listing;
 mod mail;
 mod members;
@@ -34,15 +35,18 @@ mod recover;
 mod reference;
 mod restore;
 mod roles;
+mod route;
 mod run;
 mod salvage;
 mod send_as;
+pub mod sendmail;
 mod settings;
 mod setup;
 mod sieve;
 mod sieve_global;
 mod spam;
 mod status;
+mod summary;
 mod systemd;
 mod time;
 mod undelete;
@@ -78,6 +82,7 @@ pub fn main() -> Exit {
             Ok(()) => Exit::Done,
             Err(error) => exit::tell(&error, Exit::NotStarted),
         },
+        Some(Command::Sendmail(_)) => sendmail::misplaced(),
         Some(Command::Completions { shell }) => {
             let mut out = std::io::stdout();
             clap_complete::generate(shell, &mut Arguments::command(), "mailnode", &mut out);

@@ -30,6 +30,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::Account(AccountCommand::Export { file, format, force }) => {
             return export::run(&mut Client::connect(data)?, file.as_deref(), format, force);
         }
+        Command::Import(ImportKind::Postfix(arguments)) => return super::import_postfix::run(data, &arguments),
         Command::Import(ImportKind::Mail(command)) => return mail::import(data, command),
         Command::Import(ImportKind::Personal(command)) => return super::personal::import(data, command),
         Command::Auth(command) => return super::auth::run(data, command),
@@ -58,6 +59,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         }
         Command::Status { listing: how, watch: false, jobs } => status(&mut client, how, jobs),
         Command::Status { listing: how, watch: true, .. } => watch(data, how),
+        Command::Summary(how) => super::summary::run(&mut client, how),
         Command::Verify(how) => super::verify::run(&mut client, how),
         Command::Certificate(command) => super::certificate::run(&mut client, command),
         Command::Alert(command) => super::alert::run(&mut client, command),
@@ -72,6 +74,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
             listing::sieve_failures(&client.call(command::SieveFailures { address })?, how)
         }
         Command::Queue(command) => queue::run(&mut client, command),
+        Command::Route(command) => super::route::run(&mut client, command),
         Command::Reports(ReportsCommand::List { domain, listing: how }) => {
             listing::reports(&client.call(command::ReportList { domain })?, how)
         }
@@ -86,6 +89,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         | Command::Setup(_)
         | Command::Doctor(_)
         | Command::PamHelper(_)
+        | Command::Sendmail(_)
         | Command::Completions { .. }
         | Command::Cluster(_)
         | Command::Sieve(_) => Ok(Exit::Done),

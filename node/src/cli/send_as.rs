@@ -12,11 +12,13 @@ use node_server::terminal::table;
 const EXAMPLE: &str = "\
 An account can always send as its own address and as aliases that lead to it.
 A domain includes the addresses of other accounts in it, but no subdomains.
-It does not have to be local.
+It does not have to be local. '*' allows any address; only a full administrator
+can grant it.
 
 Examples:
   mailnode account send-as add printer@example.org scanner@example.org
-  mailnode account send-as add shop@example.org @shop.example";
+  mailnode account send-as add shop@example.org @shop.example
+  mailnode account send-as add mailman@example.org '*'";
 
 /// `account send-as …`
 #[derive(Debug, Subcommand)]
@@ -26,7 +28,7 @@ pub enum SendAsCommand {
     Add {
         /// Account address
         address: String,
-        /// Addresses, or @DOMAIN for all addresses of a domain
+        /// Addresses, @DOMAIN for all addresses of a domain, or '*' for any address
         #[arg(required = true)]
         senders: Vec<String>,
     },

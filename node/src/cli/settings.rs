@@ -8,7 +8,8 @@ use super::run::call;
 use clap::{Args, Subcommand};
 use mail::settings::Kind;
 use mail_api::admin::{
-    SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsEdit, command,
+    SECRET_MASK, SettingChange, SettingItem, SettingOverride, SettingSource, SettingTexts, SettingsEdit,
+    SettingsOutcome, command,
 };
 use node_server::config::{login_item, read_logins, read_shared, shared_setting};
 use node_server::limits::SMALL_FILE_BYTES_MAX;
@@ -191,20 +192,25 @@ fn exported(items: &[SettingItem]) -> String {
 }
 
 fn change(data: &Path, edit: SettingsEdit, how: Listing) -> Result<Exit, Failure> {
-    let outcome = call(data, command::SettingsChange(edit))?;
+    show_outcome(&call(data, command::SettingsChange(edit))?, how)
+}
+
+pub(super) fn show_outcome(outcome: &SettingsOutcome, how: Listing) -> Result<Exit, Failure> {
     if how.json {
-        return json(&outcome);
+        return json(outcome);
     }
     let mut text: String = outcome.changes.iter().flat_map(lines).map(|line| line + "\n").collect();
     if text.is_empty() {
         text += "no changes\n";
     }
-    for SettingOverride { name, node, source, value } in &outcome.overrides {
-        text += &format!("note: {name} is overridden on node {node}: {} ({source})\n", cell(value));
-    }
+    text.extend(outcome.overrides.iter().map(override_note));
     let exit = print(&text);
     outcome.warnings.iter().for_each(|warning| warn(warning));
     exit
+}
+
+pub(super) fn override_note(SettingOverride { name, node, source, value }: &SettingOverride) -> String {
+    format!("note: {name} is overridden on node {node}: {} ({source})\n", cell(value))
 }
 
 fn lines(change: &SettingChange) -> impl Iterator<Item = String> {

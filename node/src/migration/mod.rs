@@ -9,6 +9,7 @@
 //!                   admin socket ─► export: Maildir, mbox
 //! ```
 
+pub mod aliases;
 mod export;
 mod folder_labels;
 mod folder_list;
@@ -21,6 +22,7 @@ mod line_ends;
 mod maildir;
 mod mbox;
 mod names;
+pub mod postfix;
 mod progress;
 mod report;
 mod source;

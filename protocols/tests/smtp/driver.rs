@@ -40,6 +40,8 @@ pub fn config(service: Service, tls: Tls) -> Config {
         tls,
         peer_is_loopback: false,
         peer_is_private: false,
+        peer_is_trusted: false,
+        mx_offers_auth: false,
         scram: true,
         channel_binding: None,
         auth: Some(AuthMaterial::new([1; 32], [2; 32])),

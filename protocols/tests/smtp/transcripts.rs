@@ -1,7 +1,7 @@
 //! Runs the conversations in `*.txt` beside this file against the server machine, each cut into pieces of several sizes.
 //!
-//! First lines `key: value` configure the session (service, tls, loopback, private, size) up to the first `S:`. Then
-//! `C:` a line of the client, CRLF added; `C>` bytes of the client with `\r \n \xNN \\` escapes, nothing added;
+//! First lines `key: value` configure the session (service, tls, loopback, private, trusted, auth, size) up to the
+//! first `S:`. Then `C:` a line of the client, CRLF added; `C>` bytes of the client with `\r \n \xNN \\` escapes, nothing added;
 //! `S:` the reply line expected now; `E:` the event expected now (see `driver.rs`); `!` shutdown, timeout or eof;
 //! `C*N:` the line N times; `#` a comment.
 
@@ -80,6 +80,8 @@ fn parse(text: &str) -> (Config, Vec<Turn>) {
             "tls:" => config.tls = tls(rest),
             "loopback:" => config.peer_is_loopback = rest == "yes",
             "private:" => config.peer_is_private = rest == "yes",
+            "trusted:" => config.peer_is_trusted = rest == "yes",
+            "auth:" => config.mx_offers_auth = rest == "yes",
             "size:" => config.message_bytes_max = rest.parse().unwrap(),
             _ => match mark.strip_prefix("C*").and_then(|times| times.strip_suffix(':')) {
                 Some(times) => {

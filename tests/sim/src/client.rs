@@ -189,7 +189,7 @@ impl Client {
                 hash: BodyHash([0; 32]),
                 size: 0,
                 lease: None,
-                recipients: vec![recipient("somebody@example.net"), recipient("another@example.com")],
+                recipients: vec![recipient("somebody@example.net"), recipient(crate::world::queue::ROUTED)],
             };
             let new = NewQueued { message, body: stage(cluster, &bytes)?, row };
             // Half of the small ones, so that both kinds are in each queue.

@@ -3,6 +3,7 @@
 mod counterparts;
 mod outages;
 mod reserve;
+mod summary;
 
 use counterparts::{Resolver, Webhook};
 use std::fs;

@@ -5,6 +5,7 @@ mod curl;
 mod damaged;
 pub mod dkimpy;
 mod exports;
+mod fail2ban;
 mod fetched_emails;
 mod generated;
 mod gsasl;

@@ -116,7 +116,7 @@ fn connect(node: &Node, protocol: Protocol) -> (BufReader<TcpStream>, String) {
     (stream, lines.concat())
 }
 
-fn sasl(node: &Node, protocol: Protocol, mechanism: &str, message: &str) -> Outcome {
+pub fn sasl(node: &Node, protocol: Protocol, mechanism: &str, message: &str) -> Outcome {
     let message = STANDARD.encode(message);
     let (command, replies) = match protocol {
         Imap => (format!("a AUTHENTICATE {mechanism} {message}"), ["a OK", "a NO [AUTHENTICATIONF", "a NO [UNAVAIL"]),

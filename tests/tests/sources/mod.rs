@@ -2,4 +2,5 @@
 
 mod kit;
 mod ldap;
+mod names;
 mod pam;

@@ -41,7 +41,7 @@ async function open(browser, view) {
   await page.goto(base);
   if (view.login !== false) {
     if (!storageState) {
-      await page.locator("input[type=email]").fill(user);
+      await page.locator("input[inputmode=email]").fill(user);
       await page.locator("input[type=password]").fill(password);
       await page.keyboard.press("Enter");
     }

@@ -15,7 +15,7 @@ const press =
 
 /** `show` brings the page to the view, which begins with the inbox. */
 export const views = [
-  { name: "login", login: false, show: (page) => page.locator("input[type=email]").waitFor() },
+  { name: "login", login: false, show: (page) => page.locator("input[inputmode=email]").waitFor() },
   { name: "inbox" },
   { name: "conversation", show: row("Garden plans") },
   { name: "newsletter", show: row("New this week") },

@@ -34,7 +34,7 @@ pub struct AuditItem {
     pub time: String,
     /// An address, `token NAME`, or a user of the node's machine.
     pub actor: String,
-    /// `cli`, `api` or `console`.
+    /// `cli`, `api` or `console`; for the login of a master user `imap`, `pop3` or `managesieve`.
     pub interface: String,
     /// The client's IP address.
     pub peer: Option<String>,

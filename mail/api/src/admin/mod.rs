@@ -26,12 +26,14 @@ mod redaction;
 mod repair;
 mod reports;
 mod roster;
+mod routing;
 mod search;
 mod settings;
 mod setup;
 mod sieve;
 mod spam;
 mod status;
+mod summary;
 mod trace;
 mod transfer;
 mod verify;
@@ -74,6 +76,7 @@ pub use roster::{
     DiskState, InvitationItem, MoveItem, NodeItem, NodeStanding, RemovedAccount, ReplicaItem, ReplicaObstacle,
     ShardItem, TokenItem, group_name,
 };
+pub use routing::{RouteExplanation, RouteItem, RouteKind, RouteStep, RouteStepKind, RouteTable, masked_rule};
 pub use search::{
     AccountPage, AccountSearch, AliasPage, AliasSearch, DomainPage, DomainSearch, QueueCounts, QueueDetails,
     QueueEntry, QueuePage, QueueSearch, QueueState,
@@ -88,6 +91,7 @@ pub use setup::{
 pub use sieve::SieveFailureItem;
 pub use spam::*;
 pub use status::{ListenerItem, StatusReport, UnavailableListener};
+pub use summary::{MailSummary, SummaryNode};
 pub use trace::{TraceItem, TraceReport};
 pub use transfer::{Adopt, FolderItem, FolderUse, Labels, MessageItem, TransferReply, TransferRequest};
 pub use verify::{DamagedMessage, Salvaged, SetAsideItem, VerifyItem};

@@ -95,7 +95,7 @@ pub struct SettingsOutcome {
     pub changes: Vec<SettingChange>,
     /// Where the named or changed settings have no effect.
     pub overrides: Vec<SettingOverride>,
-    /// Sentences about given values that have no effect.
+    /// Sentences about consequences of the new values that may not be meant.
     #[serde(default)]
     pub warnings: Vec<String>,
 }

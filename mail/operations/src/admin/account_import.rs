@@ -157,6 +157,9 @@ async fn checked(admin: &Admin, items: &[ImportItem]) -> Result<Vec<(ImportOutco
     if items.iter().any(|item| item.disabled) {
         admin.needs_format(Feature::DisabledAccounts, "importing disabled accounts").await?;
     }
+    if items.iter().flat_map(|item| &item.send_as).any(|grant| grant == send_as::ANY) {
+        admin.needs_format(Feature::AnySender, "allowing any sender").await?;
+    }
     if items.iter().any(|item| !item.send_as.is_empty()) {
         admin.needs_format(Feature::SendAs, "importing send-as addresses").await?;
     }

@@ -80,12 +80,12 @@ async fn check_deliverable(admin: &Admin, alias: &str, targets: Vec<String>) -> 
         let change = format!("giving an alias a group or more than {ALIAS_TARGETS_BEFORE_FORMAT_18_MAX} targets");
         admin.needs_format(Feature::Conformance, &change).await?;
     }
-    let address = alias.to_owned();
+    let (address, routing) = (alias.to_owned(), admin.services.directory.routing());
     let expand = move |rows: &dyn Read| {
         let (mut changed, command) =
             (Overlay::new(rows), DirectoryCommand::SetAlias { address: address.clone(), targets });
         model::directory::apply(&mut changed, 0, &command, &mut Outcome::default())?;
-        Ok(view::expand(&changed, &address)?.map(|expansion| expansion.targets).unwrap_or_default())
+        Ok(view::expand_routed(&changed, &address, &*routing)?.map(|expansion| expansion.targets).unwrap_or_default())
     };
     let reached = admin.read_directory(expand).await?;
     Fanout::check_list(&reached, alias.len()).map_err(|limit| {
@@ -99,7 +99,8 @@ pub(super) async fn redirected(
     replaced: Vec<String>,
     targets: Vec<String>,
 ) -> Result<AddressChange, AdminError> {
-    let warnings = admin.read_directory(move |rows| references::warnings(rows, &targets)).await?;
+    let directory = admin.services.directory.clone();
+    let warnings = admin.read_directory(move |rows| references::warnings(&directory, rows, &targets)).await?;
     Ok(AddressChange { replaced, warnings, ..AddressChange::default() })
 }
 
@@ -128,20 +129,26 @@ pub(super) fn removed_with_account(alias: &str) -> SettingKey {
 }
 
 async fn list(admin: &Admin, page: Page) -> Result<Vec<AliasItem>, AdminError> {
+    let directory = admin.services.directory.clone();
     let look = move |rows: &dyn Read| {
         let page = view::aliases_after(rows, page.after.as_deref(), ADMIN_PAGE_ITEMS_MAX)?.into_iter();
         let mut items = Vec::new();
         for (address, targets) in fitting(page.map(|(address, row)| (address, row.targets))) {
-            items.push(item(rows, address, targets)?);
+            items.push(item(&directory, rows, address, targets)?);
         }
         Ok(fitting(items))
     };
     admin.read_directory(look).await
 }
 
-pub(super) fn item(rows: &dyn Read, address: String, targets: Vec<String>) -> Result<AliasItem, ReadError> {
+pub(super) fn item(
+    directory: &Directory,
+    rows: &dyn Read,
+    address: String,
+    targets: Vec<String>,
+) -> Result<AliasItem, ReadError> {
     let senders = words(aliases::senders(rows, &address)?);
-    let dead_ends = references::dead_ends(rows, &targets)?.into_iter().map(|(target, _)| target).collect();
+    let dead_ends = references::dead_ends(directory, rows, &targets)?.into_iter().map(|(target, _)| target).collect();
     Ok(AliasItem { address, targets, senders, dead_ends })
 }
 

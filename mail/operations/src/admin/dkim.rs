@@ -14,10 +14,25 @@ execute! { admin: Admin;
         let domain = local(admin, &domain)?;
         listed(admin, &domain, admin.services.dkim_keys.ensure(&domain).await)
     },
+    DkimImport { domain, selector, kind, secret } => {
+        let (domain, key) = (local(admin, &domain)?, DomainKey { selector, kind, secret, signs_from: 0 });
+        check_imported(&domain, &key)?;
+        listed(admin, &domain, admin.services.dkim_keys.adopt(&domain, key).await)
+    },
     DkimRotate { domain, overlap_seconds } => {
         let domain = local(admin, &domain)?;
         listed(admin, &domain, admin.services.dkim_keys.rotate(&domain, overlap_seconds).await)
     },
+}
+
+fn check_imported(domain: &str, key: &DomainKey) -> Result<(), AdminError> {
+    // The selector goes into a header field and a DNS name (RFC 6376 section 3.1).
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
+    if !key.selector.split('.').all(|label| !label.is_empty() && label.bytes().all(is_allowed)) {
+        return Err(AdminError::refused(format!("{:?} is not a valid selector", key.selector)));
+    }
+    let unusable = || AdminError::refused("the key is neither RSA of 2,048 to 4,096 bits nor Ed25519");
+    Record::of(domain, key).map(drop).ok_or_else(unusable)
 }
 
 fn listed(admin: &Admin, domain: &str, keys: Result<Vec<DomainKey>, String>) -> Result<Vec<DkimKeyItem>, AdminError> {

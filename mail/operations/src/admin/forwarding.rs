@@ -5,6 +5,8 @@ use super::accounts::existing;
 use super::aliases::redirected;
 use super::arguments::target_addresses;
 use super::errors::{explained, too_many_targets, unreadable};
+use super::references::is_routed;
+use mail::directory::Directory;
 use mail_api::admin::{AddressChange, AdminError, Forwarding, Note};
 use mail_api::execute;
 use model::directory::DirectoryCommand;
@@ -31,15 +33,25 @@ async fn set(admin: &Admin, name: &str, new: Option<Forwarding>) -> Result<Addre
     explained(reply, name, &[(Refusal::Limit, limit)])?;
     let replaced = old.map(|old| old.targets).filter(|old| *old != targets).unwrap_or_default();
     let mut change = redirected(admin, replaced, targets.clone()).await?;
-    change.warnings.extend(admin.read_directory(move |rows| circle_warning(rows, account, &targets)).await?);
+    let directory = admin.services.directory.clone();
+    change
+        .warnings
+        .extend(admin.read_directory(move |rows| circle_warning(&directory, rows, account, &targets)).await?);
     Ok(change)
 }
 
 /// A warning if all targets are other names of the account itself.
-fn circle_warning(rows: &dyn Read, owner: AccountId, targets: &[String]) -> Result<Option<Note>, ReadError> {
+fn circle_warning(
+    directory: &Directory,
+    rows: &dyn Read,
+    owner: AccountId,
+    targets: &[String],
+) -> Result<Option<Note>, ReadError> {
     let is_own = |target: &Target| matches!(target, Target::Account { account, folder: None, .. } if *account == owner);
     for target in targets {
-        if !view::resolve(rows, target)?.is_ok_and(|reached| reached.iter().all(is_own)) {
+        if !view::resolve(rows, target)?.is_ok_and(|reached| reached.iter().all(is_own))
+            || is_routed(directory, rows, target)?
+        {
             return Ok(None);
         }
     }

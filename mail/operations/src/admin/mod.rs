@@ -32,6 +32,7 @@ mod rename;
 mod request;
 mod rights;
 mod roles;
+mod routing;
 mod salvage;
 mod send_as;
 mod sending_limits;

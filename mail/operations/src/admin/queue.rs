@@ -4,24 +4,25 @@ use super::Admin;
 use super::arguments::target_address;
 use super::errors::{accepted, blocking, unavailable, unreadable};
 use super::paging::fitting;
+use super::references::is_routed;
 use crate::listing::Pattern;
 use crate::listing::queue::{ids_beginning, state, text};
 use cluster::ReadView;
 use futures::future::join_all;
 use mail::TRACE;
+use mail::directory::routing::Hop;
 use mail::directory::{Directory, Resolution};
 use mail::hold_reason::{HoldReason, RelayFault};
 use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail::queue::holders::readdress;
 use mail::replication::format::supports;
 use mail::retry::Expiry;
-use mail::settings::relay;
 use mail::submissions::SubmissionResults;
 use mail::time::rfc3339;
 use mail::trace::TraceEvent;
 use mail_api::admin::{AdminError, Page, QueueChange, QueueFilter, QueueItem, RecipientItem};
 use mail_api::execute;
-use model::directory::view::{NoTarget, Target};
+use model::directory::view::{NoTarget, Target, split_subaddress};
 use model::queue::row::{Progress, QueueRow};
 use model::queue::{HELD, QueueCommand, view};
 use model::{Command, Feature, GroupId, MessageId, OperationId, ReadError, Refusal, Reply, UnixMillis};
@@ -116,16 +117,16 @@ pub(super) async fn readdressed(admin: &Admin, mut row: QueueRow) -> Result<Queu
 
 pub(super) fn add_relays(admin: &Admin, item: &mut QueueItem) {
     for recipient in &mut item.recipients {
-        recipient.relay = relay_of(admin, &recipient.address);
+        recipient.relay = relay_of(admin, &item.sender, &recipient.address);
     }
 }
 
 /// Where this node's configuration sends mail for an address elsewhere, if it names a host.
-fn relay_of(admin: &Admin, address: &str) -> Option<String> {
-    let (_, domain) = address.rsplit_once('@')?;
-    let relay = relay::find(&admin.services.settings.current().routes, domain)?.to_string();
-    let found = admin.services.directory.resolve(address);
-    matches!(found, Ok(Resolution::Nowhere(NoTarget::NotLocal))).then_some(relay)
+fn relay_of(admin: &Admin, sender: &str, address: &str) -> Option<String> {
+    let directory = &admin.services.directory;
+    let Hop::Host(relay) = directory.routing().next_hop(sender, address) else { return None };
+    let is_remote = matches!(directory.resolve(address), Ok(Resolution::Nowhere(NoTarget::NotLocal)));
+    (is_remote || matches!(directory.downstream(address), Ok(Some(_)))).then(|| relay.to_string())
 }
 
 /// Changes what becomes of a message that nobody is trying.
@@ -182,6 +183,14 @@ async fn redirection(
         listed.iter().zip(row.recipients).find(|(listed, _)| listed.progress.is_pending() && listed.address == from);
     let from = named.map_or(from, |(_, stored)| stored.address);
     let to = target_address(admin, to)?;
+    if admin.services.directory.downstream(&to).map_err(unreadable)?.is_some() {
+        return Ok(QueueCommand::Redirect { message, from, to });
+    }
+    let (directory, address) = (admin.services.directory.clone(), to.clone());
+    let is_account = directory.account(&split_subaddress(&to).0).map_err(unreadable)?.is_some();
+    if !is_account && admin.read_directory(move |rows| is_routed(&directory, rows, &address)).await? {
+        return Err(AdminError::refused(format!("{to} is an alias: specify one of its targets")));
+    }
     match admin.services.directory.resolve(&to).map_err(unreadable)? {
         Resolution::Targets(targets) if targets.iter().any(|target| matches!(target, Target::Outside(_))) => {
             Err(AdminError::refused(format!("{to} is an alias: specify one of its targets")))

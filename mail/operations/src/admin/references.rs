@@ -1,11 +1,12 @@
 //! Finds what names an address, and targets that lead nowhere.
 
 use super::paging::fitting;
+use mail::directory::Directory;
 use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail_api::admin::Note;
 use model::directory::rename::{Referrer, refers_to};
 use model::directory::view::{self, NoTarget};
-use model::directory::{aliases, forward, groups, send_as};
+use model::directory::{aliases, domain_aliases, domain_of, forward, groups, send_as};
 use model::{Read, ReadError};
 
 /// An alias, catch-all or forwarding that names an address.
@@ -66,8 +67,12 @@ pub(super) fn grants_for(rows: &dyn Read, address: &str) -> Result<Vec<Note>, Re
     Ok(found)
 }
 
-/// The targets that reach no one, or only a catch-all, each with the reason.
-pub(super) fn dead_ends(rows: &dyn Read, targets: &[String]) -> Result<Vec<(String, &'static str)>, ReadError> {
+/// The targets that reach no one, or only a catch-all, each with the reason. `directory` knows the routes.
+pub(super) fn dead_ends(
+    directory: &Directory,
+    rows: &dyn Read,
+    targets: &[String],
+) -> Result<Vec<(String, &'static str)>, ReadError> {
     let (mut dead, mut memberships) = (Vec::new(), groups::Memberships::default());
     for target in targets {
         if let Some(group) = groups::of_target(target) {
@@ -86,13 +91,34 @@ pub(super) fn dead_ends(rows: &dyn Read, targets: &[String]) -> Result<Vec<(Stri
             Err(NoTarget::Unknown) if view::alias(rows, target)?.is_some() => "none of its targets exists",
             Err(NoTarget::Unknown) => "there is no such account or alias",
         };
-        dead.push((target.clone(), reason));
+        if !is_routed(directory, rows, target)? {
+            dead.push((target.clone(), reason));
+        }
     }
     Ok(dead)
 }
 
+/// Whether a route takes the address, also by way of a domain alias, or a member of the alias that it names.
+pub(super) fn is_routed(directory: &Directory, rows: &dyn Read, address: &str) -> Result<bool, ReadError> {
+    if directory.downstream(address)?.is_some() {
+        return Ok(true);
+    }
+    let routing = directory.routing();
+    if routing.rules().is_empty() {
+        return Ok(false);
+    }
+    if view::named_by(rows, address)?.is_some() {
+        return Ok(view::expand_routed(rows, address, &*routing)? != view::expand(rows, address)?);
+    }
+    let (Some((local, _)), Some(main)) = (address.rsplit_once('@'), domain_aliases::target(rows, domain_of(address))?)
+    else {
+        return Ok(false);
+    };
+    Ok(directory.downstream(&format!("{local}@{main}"))?.is_some())
+}
+
 /// A sentence for each of the [`dead_ends`], as many as fit into a reply.
-pub(super) fn warnings(rows: &dyn Read, targets: &[String]) -> Result<Vec<Note>, ReadError> {
+pub(super) fn warnings(directory: &Directory, rows: &dyn Read, targets: &[String]) -> Result<Vec<Note>, ReadError> {
     let warning = |(target, reason): &(String, &str)| Note::new(format!("{target} leads nowhere: {reason}"), &[target]);
-    Ok(fitting(dead_ends(rows, targets)?.iter().map(warning)))
+    Ok(fitting(dead_ends(directory, rows, targets)?.iter().map(warning)))
 }

@@ -22,6 +22,9 @@ async fn change(admin: &Admin, name: &str, senders: &[String], add: bool) -> Res
     let grants = Vec::from_iter(parse_grants(senders).map_err(AdminError::refused)?);
     let (account, _) = existing(admin, name)?;
     admin.needs_format(Feature::SendAs, "changing send-as addresses").await?;
+    if add && grants.iter().any(|grant| grant == send_as::ANY) {
+        admin.needs_format(Feature::AnySender, "allowing any sender").await?;
+    }
     let listed = admin.read_directory(move |rows| send_as::grants(rows, account)).await?;
     let missing = grants.iter().find(|grant| !listed.contains(*grant)).map_or("a sender", String::as_str);
     let unlisted = AdminError::not_found(format!("{missing} is not on the account's list, nothing removed"))
@@ -47,7 +50,10 @@ async fn from_check(admin: &Admin, enforce: Option<bool>) -> Result<String, Admi
 
 /// Addresses and domains as typed, in the form in which the directory stores them.
 pub(super) fn parse_grants(senders: &[String]) -> Result<BTreeSet<String>, String> {
-    let parse = |text: &String| parse_grant(text).map_err(|reason| format!("{text:?}: {reason}"));
+    let parse = |text: &String| match text.as_str() {
+        send_as::ANY => Ok(text.clone()),
+        _ => parse_grant(text).map_err(|reason| format!("{text:?}: {reason}")),
+    };
     let grants: BTreeSet<String> = senders.iter().map(parse).collect::<Result<_, _>>()?;
     if grants.len() > SEND_AS_PER_ACCOUNT_MAX { Err(too_many()) } else { Ok(grants) }
 }
@@ -86,7 +92,8 @@ mod tests {
         for typed in ["", "@", "a@", "*@example.org", "*.example.org", "Ann <a@example.org>", "a@x.org,b@x.org"] {
             assert!(parse_grant(typed).is_err(), "{typed}");
         }
-        for typed in ["scanner", "example.org", "a@@example.org"] {
+        assert!(parse_grants(&["*".to_owned()]).is_ok_and(|grants| grants.contains(send_as::ANY)));
+        for typed in ["*", "scanner", "example.org", "a@@example.org"] {
             assert!(parse_grant(typed).is_err(), "{typed}");
         }
     }

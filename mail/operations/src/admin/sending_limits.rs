@@ -2,7 +2,7 @@
 
 use super::Admin;
 use super::arguments::domain;
-use mail::settings::relay::relay_name;
+use mail::directory::routing::relay_name;
 use mail_api::admin::{AdminError, SendingLimitChange, SendingLimitItem};
 use mail_api::execute;
 use model::directory::DirectoryCommand;

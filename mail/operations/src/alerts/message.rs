@@ -2,7 +2,7 @@
 
 use super::state::{Notification, Problem};
 use mail::time::rfc3339;
-use model::MessageId;
+use model::{MessageId, UnixMillis};
 use protocols::address::Address;
 use protocols::mime::automatic::notice_header;
 use protocols::mime::write::base64_lines;
@@ -25,12 +25,7 @@ impl Notification {
     pub(super) fn mail(&self, id: MessageId, to: &Address, domain: &str, hostname: &str) -> String {
         let body =
             format!("{}\n\nSent by {hostname}. To see all open alerts: mailnode alert list\n", self.description());
-        let body = body.replace('\n', "\r\n");
-        let (encoding, body) = if body.is_ascii() { ("7bit", body) } else { ("base64", base64_lines(body.as_bytes())) };
-        let header = notice_header(domain, Some(to), &format!("[mailnode] {}", self.title()), id, self.at());
-        format!(
-            "{header}Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: {encoding}\r\n\r\n{body}"
-        )
+        text_mail(id, to, domain, &self.title(), &body, self.at())
     }
 
     pub(super) fn json(&self, hostname: &str) -> String {
@@ -48,4 +43,12 @@ impl Notification {
         });
         fields.to_string()
     }
+}
+
+/// A mail in 7 bits. The lines of `body` end in LF.
+pub(super) fn text_mail(id: MessageId, to: &Address, domain: &str, title: &str, body: &str, at: UnixMillis) -> String {
+    let body = body.replace('\n', "\r\n");
+    let (encoding, body) = if body.is_ascii() { ("7bit", body) } else { ("base64", base64_lines(body.as_bytes())) };
+    let header = notice_header(domain, Some(to), &format!("[mailnode] {title}"), id, at);
+    format!("{header}Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: {encoding}\r\n\r\n{body}")
 }

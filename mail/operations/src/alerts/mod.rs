@@ -3,6 +3,7 @@
 //! ```text
 //! sensors (health, records) → monitor: debounces → state: one row with an outbox → notify: mail, webhook
 //! blocked: what cannot be written to that row, such as a lost quorum
+//! summary: the daily mail to the same recipients
 //! ```
 
 mod blocked;
@@ -13,6 +14,7 @@ mod monitor;
 mod notify;
 mod records;
 mod state;
+mod summary;
 
 pub use health::HealthSensor;
 pub use monitor::{Observation, Sensor};

@@ -117,7 +117,7 @@ impl Alerts {
     }
 
     /// A local domain, so that the mail is signed.
-    async fn sender_domain(&self) -> Result<String, String> {
+    pub(super) async fn sender_domain(&self) -> Result<String, String> {
         let domains = self.domains().await?;
         let ascii = domains.iter().filter_map(|domain| idna::domain_to_ascii(domain).ok());
         let best = ascii.min_by_key(|domain| (!is_at_or_below(&self.hostname, domain), !domain.contains('.')));

@@ -76,6 +76,9 @@ pub(super) struct State {
     pub open: Vec<Alert>,
     /// Oldest first.
     pub outbox: Vec<Notification>,
+    /// The day, counted from 1970, whose summary was last queued for all recipients.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub summary_day: Option<u32>,
 }
 
 impl Kind {

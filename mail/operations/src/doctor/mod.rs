@@ -5,11 +5,13 @@ mod addresses;
 mod machine;
 mod outgoing;
 mod records;
+mod trust;
 
 pub use addresses::{addresses_of, block_lists};
 pub use machine::{clock, of_survey, smtp_port};
 pub use outgoing::{NextHop, SmtpProbe};
 pub use records::{address_record, domain, is_needed, is_open, result, to_publish, zone};
+pub use trust::{trusted_balancers, trusted_networks};
 
 use mail::dns::Resolver;
 use mail_api::admin::{Finding, Severity};

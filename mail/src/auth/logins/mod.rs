@@ -186,7 +186,17 @@ impl Logins {
                 let logins = self.clone();
                 let in_network = keys.in_network;
                 let wrong = Reason::WrongPassword;
-                let attempt = Attempt { logins, client: *client, name, in_network, charged, queue, wrong, open: true };
+                let attempt = Attempt {
+                    logins,
+                    client: *client,
+                    name,
+                    typed: None,
+                    in_network,
+                    charged,
+                    queue,
+                    wrong,
+                    open: true,
+                };
                 if waits {
                     sleep(KNOWN_WAIT).await;
                 }
@@ -360,6 +370,8 @@ pub struct Attempt {
     logins: Logins,
     client: Client,
     name: String,
+    /// The name as the client wrote it, which may lack the domain.
+    typed: Option<Box<str>>,
     in_network: Key,
     charged: Vec<(Kind, Key)>,
     queue: Queue,
@@ -383,7 +395,7 @@ impl Attempt {
     /// The password was right: this network is known for this account from now on. `name` is who logged in: another one
     /// than was tried here proves nothing about this attempt, which is given up.
     pub fn succeeded(mut self, name: &str) {
-        if login_name(name) != self.name {
+        if self.typed.as_deref() != Some(name) && login_name(name) != self.name {
             return;
         }
         self.close();
@@ -403,6 +415,12 @@ impl Attempt {
         log(&self.client, &self.name, reason);
         drop(self);
         sleep(pause).await;
+    }
+
+    /// Lets [`Self::succeeded`] recognise the name as the client wrote it.
+    pub fn typed_as(mut self, name: &str) -> Attempt {
+        self.typed = Some(name.into());
+        self
     }
 
     /// What the log says of wrong credentials.

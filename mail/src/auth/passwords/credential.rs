@@ -47,6 +47,8 @@ pub(super) enum Credential {
         link: String,
         expires_at: UnixMillis,
     },
+    /// The login of a master user to their own account.
+    Master(Box<Grant>),
 }
 
 impl Grant {
@@ -67,6 +69,7 @@ impl Grant {
             Credential::AppPassword(id) | Credential::Session { id, .. } => format!("{ACCESS}{id}"),
             Credential::Temporary(serial) => format!("temporary-{serial}"),
             Credential::AccessToken { link, expires_at } => format!("{TOKEN}{link}-{expires_at}"),
+            Credential::Master(master) => format!("master-{}", master.name()),
         }
     }
 
@@ -88,7 +91,7 @@ impl Grant {
         matches!(self.credential, Credential::Session { origin: Origin::Bearer, .. })
     }
 
-    /// Why the directory does not honour it any more. Temporary passwords are not in the directory.
+    /// Why the directory does not honour it any more. Temporary passwords and the list of masters are not checked here.
     pub(super) fn revocation(&self, rows: &dyn Read, now: UnixMillis) -> Result<Option<Revocation>, ReadError> {
         let Some(row) = view::account(rows, self.account)? else {
             return Ok(Some(Revocation::AccountRemoved));
@@ -97,6 +100,7 @@ impl Grant {
         Ok(match &self.credential {
             _ if !row.enabled => Some(Revocation::AccountDisabled),
             Credential::Temporary(_) => None,
+            Credential::Master(master) => master.revocation(rows, now)?.map(|_| Revocation::MasterLoginEnded),
             Credential::AccessToken { link, expires_at }
                 if now >= *expires_at || !is_linked(rows, self.account, link)? =>
             {

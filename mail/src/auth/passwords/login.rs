@@ -31,10 +31,10 @@ impl Passwords {
         username: &str,
         password: &Password,
     ) -> Result<(Account, Grant), AuthError> {
+        let username = &*self.qualified(username)?;
         if client.mechanism.takes_token() {
             return self.by_token(client, username, password).await;
         }
-        let (typed, username) = (username, &*self.qualified(username)?);
         let first = self.known(username)?;
         // Who has just shown the right password is not slowed down by others who guess at it.
         let cached =
@@ -54,11 +54,6 @@ impl Passwords {
             return Ok(found);
         }
         let (attempt, account, grant) = self.attempt(client, username, password).await?;
-        // The session opens its account by the typed name, and the sources may have changed during the check.
-        if self.qualified(typed).as_deref() != Ok(username) {
-            attempt.not_checked();
-            return Err(AuthError::Unavailable);
-        }
         if matches!(grant.credential, credential::Credential::Password(_))
             && let Err(error) = self.for_programs(account.id)
         {

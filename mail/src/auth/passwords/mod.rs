@@ -18,6 +18,9 @@ pub mod generated;
 mod link;
 mod local;
 mod login;
+mod master;
+#[cfg(test)]
+mod name_tests;
 mod owner;
 #[cfg(test)]
 mod owner_tests;
@@ -70,6 +73,7 @@ use std::sync::Arc;
 pub struct Passwords {
     shared: Arc<Shared>,
     offers_sha1: Live<bool>,
+    masters: Live<Vec<String>>,
     sources: Option<Arc<Sources>>,
 }
 
@@ -151,7 +155,7 @@ impl Passwords {
             temporary: temporary::Temporary::new(),
             watches: watch::Watches::default(),
         };
-        Ok(Passwords { shared: Arc::new(shared), offers_sha1: false.into(), sources: None })
+        Ok(Passwords { shared: Arc::new(shared), offers_sha1: false.into(), masters: Live::default(), sources: None })
     }
 
     /// Lets linked accounts log in through their sources.
@@ -162,6 +166,17 @@ impl Passwords {
     /// An account, disabled ones too.
     fn known(&self, username: &str) -> Result<Option<Known>, AuthError> {
         self.shared.directory.account(username).map_err(unreadable)
+    }
+
+    /// The account that a login opens. The typed name is no guide: the default domain, the sources or the address may
+    /// have changed since it was checked.
+    ///
+    /// # Errors
+    /// See [`AuthError`].
+    pub fn opened_by(&self, grant: &Grant) -> Result<Account, AuthError> {
+        let row = self.shared.directory.account_by_id(grant.account).map_err(unreadable)?;
+        let row = row.ok_or(AuthError::BadCredentials)?;
+        if row.enabled { Ok(account(grant.account, row)) } else { Err(disabled(&row)) }
     }
 
     /// How often may be tried.

@@ -36,6 +36,7 @@ impl Passwords {
         password: &Password,
         code: Option<&str>,
     ) -> Result<Account, LogInError> {
+        let username = &*self.qualified(username)?;
         let (attempt, account, _) = self.attempt(client, username, password).await?;
         conclude(attempt, username, self.use_up_locally(account.id, code)).await?;
         Ok(account)

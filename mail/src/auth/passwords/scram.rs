@@ -8,7 +8,7 @@ use protocols::sasl::{Material, ScramKeys};
 
 /// What a SCRAM exchange goes on with.
 pub struct ScramStart {
-    /// The keys of the account; `None` lets the exchange go on with made-up keys.
+    /// The keys of the account, or made-up ones; `None` lets the exchange make them up.
     pub keys: Option<ScramKeys>,
     /// What a client has that proves to know the password of these keys.
     pub grant: Option<Grant>,
@@ -31,6 +31,7 @@ impl Passwords {
     /// # Errors
     /// `Unavailable` when the directory cannot be read, or over the bounds of [`crate::auth::logins`].
     pub async fn scram_keys(&self, client: &Client, username: &str) -> Result<ScramStart, AuthError> {
+        let (typed, username) = (username, &*self.qualified(username)?);
         let attempt = self.shared.logins.begin(client, username).await.map_err(|Refused| AuthError::Unavailable)?;
         // For known and unknown users alike, so that timing reveals nothing. A minority uses its local replica.
         self.shared.directory.catch_up().await;
@@ -55,7 +56,9 @@ impl Passwords {
             Some(ScramKeys { salt, iterations, stored_key, server_key })
         });
         let reason = if keys.is_some() { Reason::WrongPassword } else { Reason::NoAccount };
-        Ok(ScramStart { keys, grant, denied, attempt: attempt.wrong_means(reason) })
+        // An account has one salt under both forms of its name, so a made-up one must not differ between them either.
+        let keys = keys.or_else(|| (typed != username).then(|| ScramKeys::made_up(username, &self.material())));
+        Ok(ScramStart { keys, grant, denied, attempt: attempt.wrong_means(reason).typed_as(typed) })
     }
 
     /// What one SASL exchange needs: fresh randomness and the cluster's secret.
@@ -68,7 +71,7 @@ impl Passwords {
         self.shared.fake_salt_key
     }
 
-    /// The account of a user that SCRAM has proven.
+    /// The enabled account with this name.
     ///
     /// # Errors
     /// See [`AuthError`].

@@ -53,6 +53,7 @@ impl Passwords {
         name: &str,
         origin: Origin,
     ) -> Result<String, LogInError> {
+        let username = &*self.qualified(username)?;
         let (attempt, account, grant) = self.attempt(client, username, password).await?;
         // A second factor may have been set a moment ago on another node.
         if !self.shared.directory.catch_up().await {

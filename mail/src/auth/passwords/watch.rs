@@ -65,9 +65,15 @@ impl Passwords {
         let now = self.shared.logins.unix_millis();
         let read = self.shared.directory.with_rows(|rows| grant.revocation(rows, now));
         let found = read.inspect_err(|error| tracing::debug!(%error, "the directory cannot be read")).ok().flatten();
-        let is_over =
-            matches!(grant.credential, Credential::Temporary(serial) if !self.has_temporary(grant.account, serial));
-        let reason = found.or(is_over.then_some(Revocation::TemporaryPasswordEnded))?;
+        let reason = found.or_else(|| match &grant.credential {
+            Credential::Temporary(serial) if !self.has_temporary(grant.account, *serial) => {
+                Some(Revocation::TemporaryPasswordEnded)
+            }
+            Credential::Master(master) if self.is_master(master.account) == Ok(false) => {
+                Some(Revocation::MasterLoginEnded)
+            }
+            _ => None,
+        })?;
         let signal = self.shared.watches.0.lock().remove(grant).and_then(|signal| signal.upgrade());
         if let Some(signal) = signal {
             signal.reason.get_or_init(|| reason);

@@ -113,7 +113,10 @@ impl SpamFilter {
 
     fn leads_only_outside(&self, row: &QueueRow) -> bool {
         let mut pending = row.recipients.iter().filter(|to| to.progress.is_pending());
-        pending.all(|to| matches!(self.directory.resolve(&to.address), Ok(Resolution::Nowhere(NoTarget::NotLocal))))
+        pending.all(|to| {
+            matches!(self.directory.resolve(&to.address), Ok(Resolution::Nowhere(NoTarget::NotLocal)))
+                || (to.progress.account().is_none() && matches!(self.directory.downstream(&to.address), Ok(Some(_))))
+        })
     }
 }
 

@@ -4,7 +4,7 @@
 mod csv;
 mod fields;
 mod jsonl;
-mod passwd;
+pub mod passwd;
 mod suspect;
 #[cfg(test)]
 mod tests;
@@ -13,7 +13,11 @@ use crate::table_file::encoding_note;
 use crate::text_file::Text;
 use mail_api::admin::ImportItem;
 use mail_operations::admin::account_lines::{Accounts, Line, Wrong};
+use std::collections::BTreeMap;
 use std::path::Path;
+
+/// By the number of their account's line.
+pub type Quotas = BTreeMap<usize, passwd::Quota>;
 
 /// The form of a file of accounts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -37,13 +41,26 @@ pub fn format_of(path: &Path) -> FileFormat {
 /// # Errors
 /// When no line can be read, as in an empty file or a table without a header.
 pub fn parse(bytes: &[u8], format: Option<FileFormat>) -> Result<Accounts, String> {
+    let mut quotas = Quotas::new();
+    let mut accounts = parse_with_quotas(bytes, format, &mut quotas)?;
+    if !quotas.is_empty() {
+        accounts.notes.push("quotas were skipped; `mailnode account import` sets them".to_owned());
+    }
+    Ok(accounts)
+}
+
+/// As [`parse`], and adds the quotas of a passwd-file to `quotas`.
+///
+/// # Errors
+/// As [`parse`].
+pub fn parse_with_quotas(bytes: &[u8], format: Option<FileFormat>, quotas: &mut Quotas) -> Result<Accounts, String> {
     let text = Text::decode(bytes).map_err(|error| error.to_string())?;
     let content = text.as_str();
     let mut accounts = match format {
         _ if content.trim().is_empty() => return Err("the file is empty".to_owned()),
         Some(FileFormat::Jsonl) => jsonl::parse(content)?,
         None if jsonl::is_json(content) => jsonl::parse(content)?,
-        None if passwd::is_passwd_file(content) => passwd::parse(content),
+        None if passwd::is_passwd_file(content) => passwd::parse(content, quotas),
         Some(FileFormat::Csv) | None => return csv::parse(&text).map(with_hash_note),
     };
     accounts.notes.extend(encoding_note(&text));

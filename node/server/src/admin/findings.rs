@@ -5,7 +5,8 @@ use crate::limits::BACKLOG_SHOWN_MIN;
 use crate::search::Backlog;
 use cluster::runtime::blocking;
 use mail::health::Level::{Notice, Warning};
-use mail::health::{Finding, Findings, Kind, bounded};
+use mail::health::{Finding, Findings, Kind, bounded, is_disk_hung};
+use mail_operations::doctor::trusted_balancers;
 use storage::RewriteStatus;
 
 const DISK_IS_LOW: &str = "disk space is low: deleted mail may be erased before its retention ends";
@@ -20,6 +21,8 @@ pub(super) async fn of_machine(NodeAdmin { services, facts }: &NodeAdmin) -> Fin
     );
     let mut all = Findings { found: services.outages.get(), unchecked: Vec::new() };
     all.found.extend(services.runner.findings(name));
+    let values = if is_disk_hung(cluster) { services.settings.last() } else { services.settings.current() };
+    all.found.extend(trusted_balancers(name, &values.trusted_networks, &services.config.proxy_protocol_from));
     match certificates {
         Ok(texts) => all.found.extend(texts.iter().map(|text| Finding::new(Kind::Certificate, Warning, name, text))),
         Err(_) => all.skip(&[Kind::Certificate], Some(name)),

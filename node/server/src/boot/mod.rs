@@ -13,6 +13,7 @@ mod history;
 mod https;
 mod jobs;
 mod listeners;
+mod outbound;
 pub mod privileges;
 mod protocols;
 mod push;
@@ -52,6 +53,7 @@ use mail::directory::{Directory, LocalDirectory};
 use mail::inbound::Greylist;
 use mail::jmap::Outbox;
 use mail::metrics::Metrics;
+use mail::queue::Callout;
 use mail::reports::Counts;
 use mail::runner::Runner;
 use mail::sending_rate::SendingRate;
@@ -277,6 +279,8 @@ async fn start_services(
     let fake_salt_key =
         first_start::fake_salt_key(&cluster, &*clock, &directory).await.map_err(BootError::FirstStart)?;
     let settings = Settings::new(directory.clone(), config.overrides.clone());
+    // Settings are rows of the directory, so `node_state::watch` forgets the answers of an old table.
+    let directory = directory.routed_by(settings.live(|values| Arc::clone(&values.routing)));
     tls.offers_channel_binding = settings.live(|values| values.channel_binding);
     let metrics = Arc::new(Metrics::default());
     let writer = Arc::new(ByProposal { cluster: cluster.clone(), clock: Arc::clone(&clock) });
@@ -293,6 +297,7 @@ async fn start_services(
     });
     let sources = Sources::new(cluster.clone(), directory.clone(), clock.clone(), metrics.clone(), connector);
     let passwords = passwords.with_sources(sources.clone()).offering_sha1(settings.live(|values| values.scram_sha1));
+    let passwords = passwords.with_masters(settings.live(|values| values.master_users.clone()));
     let greylist = Greylist::new(&passwords.derived_key(b"greylist"));
     let report_address = settings.live(|values| values.report_address.clone());
     let reports = Reports {
@@ -362,7 +367,10 @@ async fn serve(
         gate: services.gate.clone(),
     };
     let web = web_listeners(&sockets)?;
-    let protocols::Started { specs, delivery, mailboxes, search } = protocols::start(services, &sockets).await?;
+    let outbound = outbound::prepare(services, &sockets, &authorities).await?;
+    let callout = Callout::new(services.directory.clone(), outbound.outside.clone());
+    let protocols::Started { specs, delivery, mailboxes, search } =
+        protocols::start(services, &sockets, callout).await?;
     let network = Network::start(specs, options).await?;
     if let Err(error) = trace::start(&services.config.data) {
         tracing::warn!(%error, "message tracing is unavailable");
@@ -373,15 +381,15 @@ async fn serve(
     let alerts = crate::alerts::new(services, delivery.clone(), protocols::resolver(&services.config)?);
     let (directory, hostname) = (services.directory.clone(), services.config.hostname.clone());
     let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending: services.sending.clone() };
-    let policies = protocols::mta_sts_policies(services, &authorities).await?;
+    let policies = outbound.policies.clone();
     broadcast::hear(services, policies.clone());
     let own_policy = OwnPolicy {
         directory: services.directory.clone(),
         tls: services.tls.clone(),
         hostname: services.config.hostname.clone(),
-        authorities: authorities.clone(),
+        authorities,
     };
-    let queue = protocols::start_queue(services, delivery, network.bound(), (authorities, policies.clone())).await?;
+    let queue = outbound::start_queue(services, delivery, outbound).await?;
     let listeners = listeners::table(&network, &web, services.cluster.cluster_address());
     listeners::write(&services.config.data, &listeners)
         .map_err(|error| BootError::File { path: services.config.data.join(listeners::FILE), error })?;

@@ -115,6 +115,7 @@ pub fn give_up_root(wanted: Option<&str>, data: &Path) -> Result<RunsAs, Privile
             data.display()
         )));
     }
+    crate::spool::Spool::reserve(data);
     become_user(&user)?;
     match std::fs::read_dir(data) {
         Ok(_) => Ok(RunsAs::User(user.name)),

@@ -2,23 +2,13 @@
 
 use super::BootError;
 use super::listeners::spec;
-use super::push::destinations;
 use super::sockets::Sockets;
 use crate::actors::mailbox::MailboxActors;
 use crate::config::{BlockList, Config, Service};
 use crate::context::Services;
 use crate::dns::Dns;
-use crate::gossip::mta_sts_sync;
-use crate::http_client::{Foreign, tls_trusting};
 use crate::milter::training::TrainingFolder;
-use crate::net::{Bound, ListenerSpec, Security};
-use crate::outbound::queue::Queue;
-use crate::outbound::queue::connection::Connector;
-use crate::outbound::queue::hosts::Hosts;
-use crate::outbound::queue::idle::IdleSessions;
-use crate::outbound::queue::route::Router;
-use crate::outbound::queue::sender::Sender;
-use crate::outbound::queue::sts::Policies;
+use crate::net::{ListenerSpec, Security};
 use crate::runtime::processors;
 use crate::search::SearchIndex;
 use crate::servers::imap::Imap;
@@ -28,21 +18,14 @@ use crate::servers::smtp::{Smtp, SmtpServices};
 use mail::accounts::Proposer;
 use mail::body::Pieces;
 use mail::delivery::Delivery;
-use mail::dkim::SigningKeys;
 use mail::inbound::{Authenticator, DnsList, Inbound, Screening, Thresholds};
 use mail::mailbox::{Mailboxes, Trainer};
-use mail::queue::destinations::Destinations;
-use mail::queue::shares::Shares;
-use mail::queue::{ClaimTerms, Outside, Worker};
+use mail::queue::Callout;
 use mail::scripts::Filters;
 use mail::settings::Values;
 use protocols::smtp::server::Service as Rules;
-use rustls::RootCertStore;
 use std::fmt::Display;
 use std::sync::Arc;
-
-/// Where other hosts take mail (RFC 5321 section 4.5.4.2).
-const MX_PORT: u16 = 25;
 
 /// Every protocol with its sockets, and what is behind them.
 pub struct Started {
@@ -53,7 +36,7 @@ pub struct Started {
 }
 
 /// Starts what the protocols need.
-pub async fn start(services: &Services, sockets: &Sockets) -> Result<Started, BootError> {
+pub async fn start(services: &Services, sockets: &Sockets, callout: Callout) -> Result<Started, BootError> {
     let config = &services.config;
     let place = (&**config, sockets);
     let delivery = Delivery::new(
@@ -73,7 +56,7 @@ pub async fn start(services: &Services, sockets: &Sockets) -> Result<Started, Bo
     let dns = Arc::new(resolver(config)?);
     let shared = services.settings.derived({
         let (services, delivery, pieces) = (services.clone(), delivery.clone(), pieces.clone());
-        move |values| Arc::new(smtp(&services, values, dns.clone(), delivery.clone(), pieces.clone()))
+        move |values| Arc::new(smtp(&services, values, dns.clone(), delivery.clone(), pieces.clone(), callout.clone()))
     });
     let search = match config.search_index {
         true => SearchIndex::start(services).map_err(not_started)?,
@@ -93,6 +76,7 @@ pub async fn start(services: &Services, sockets: &Sockets) -> Result<Started, Bo
         mailboxes: mailboxes.clone(),
         tls: services.tls.speaking(&["managesieve"]),
     });
+    crate::pickup::start(services, shared.clone());
     let smtp = |rules| Arc::new(Smtp::new(rules, shared.clone()));
     let specs = vec![
         spec(place, Service::Smtp, Security::StartTls, smtp(Rules::Mx)),
@@ -108,8 +92,16 @@ pub async fn start(services: &Services, sockets: &Sockets) -> Result<Started, Bo
     Ok(Started { specs, delivery, mailboxes, search })
 }
 
-fn smtp(services: &Services, values: &Values, dns: Arc<Dns>, delivery: Delivery, pieces: Pieces) -> SmtpServices {
+fn smtp(
+    services: &Services,
+    values: &Values,
+    dns: Arc<Dns>,
+    delivery: Delivery,
+    pieces: Pieces,
+    callout: Callout,
+) -> SmtpServices {
     let store = services.cluster.store().clone();
+    let settings = services.settings.clone();
     let block_list = |list: &BlockList| DnsList::new(list.zone.clone()).counting(list.points);
     let inbound = Arc::new(Inbound {
         hostname: services.config.hostname.clone(),
@@ -138,6 +130,7 @@ fn smtp(services: &Services, values: &Values, dns: Arc<Dns>, delivery: Delivery,
         counts: values.dmarc_reports.then(|| services.reports.counts.clone()),
         reports: Arc::new(services.reports.received.clone()),
         sending: services.sending.clone(),
+        callout: Some(callout),
         is_full: Arc::new(move || store.space().full),
     });
     SmtpServices {
@@ -145,6 +138,8 @@ fn smtp(services: &Services, values: &Values, dns: Arc<Dns>, delivery: Delivery,
         passwords: services.passwords.clone(),
         tls: services.tls.speaking(&["smtp", "esmtp", "lmtp"]),
         filters: values.filters.clone(),
+        mx_offers_auth: values.smtp_auth,
+        trusts: Arc::new(move |address| settings.current().trusts(address)),
         message_bytes_max: values.message_bytes_max,
     }
 }
@@ -183,70 +178,10 @@ async fn imap(
     })
 }
 
-/// Starts the queue of outgoing mail. `bound` tells it the node's own ports, so that it never sends to itself; `trust` are the
-/// authorities whose certificates count, and the policies of other domains.
-pub async fn start_queue(
-    services: &Services,
-    delivery: Delivery,
-    bound: &[Bound],
-    trust: (Arc<RootCertStore>, Policies),
-) -> Result<Queue, BootError> {
-    let config = &services.config;
-    let own_ports: Vec<u16> =
-        bound.iter().filter(|bound| bound.name == Service::Smtp.name()).map(|bound| bound.address.port()).collect();
-    let (authorities, policies) = trust;
-    let dns = resolver(config)?;
-    let validating = dns.clone().validating(None).map_err(not_started)?;
-    let shares =
-        Shares::new(services.directory.clone(), services.cluster.clone()).coming_from(&config.source_addresses);
-    let (hostname, sources) = (config.hostname.clone(), config.source_addresses.clone());
-    let connector = Connector::new(&own_ports, authorities).map_err(not_started)?.coming_from(&sources);
-    let (hosts, idle, counts) = (Hosts::default(), IdleSessions::default(), services.reports.counts.clone());
-    let destinations = Destinations::limited(shares.clone());
-    let outside = services.settings.derived(move |values| -> Arc<dyn Outside> {
-        let dns = if values.dane { &validating } else { &dns };
-        Arc::new(Sender {
-            router: Router::new(dns.clone(), values.routes.clone(), &hostname, MX_PORT).coming_from(&sources),
-            connector: connector.clone(),
-            hostname: hostname.clone(),
-            hosts: hosts.clone(),
-            shares: shares.clone(),
-            idle: idle.clone(),
-            policies: Some(policies.clone()),
-            counts: values.tls_reports.then(|| counts.clone()),
-        })
-    });
-    let worker = Worker {
-        readers: Default::default(),
-        cluster: services.cluster.clone(),
-        directory: services.directory.clone(),
-        delivery,
-        outside,
-        hostname: config.hostname.clone(),
-        destinations,
-        clock: Arc::clone(&services.clock),
-        retry: services.settings.live(|values| values.retry),
-        expiry: services.settings.live(|values| values.expiry.clone()),
-        signing: SigningKeys::new(services.directory.clone()).sealing(services.settings.live(|values| values.arc_seal)),
-        claims: ClaimTerms::default(),
-        metrics: Arc::clone(&services.metrics),
-    };
-    Queue::start(worker, &services.runner).await.map_err(not_started)
-}
-
 pub(super) fn resolver(config: &Config) -> Result<Dns, BootError> {
     Dns::configured(config.dns).map_err(not_started)
 }
 
 pub(super) fn not_started(error: impl Display) -> BootError {
     BootError::Other(error.to_string())
-}
-
-/// The MTA-STS policies of other domains, with those that the last run saved.
-pub async fn mta_sts_policies(services: &Services, authorities: &Arc<RootCertStore>) -> Result<Policies, BootError> {
-    let tls = tls_trusting(authorities.clone()).map_err(not_started)?;
-    let client = Foreign::trusting(destinations(services, &[])?, tls);
-    let policies = Policies::new(resolver(&services.config)?, client, services.clock.clone());
-    mta_sts_sync::load(services, &policies).await;
-    Ok(policies)
 }

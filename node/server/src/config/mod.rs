@@ -20,7 +20,6 @@ pub use environment::unknown_variables;
 pub use file::{FileError, read_shared};
 pub use listeners::{Service, services};
 pub use mail::settings::filter::{FilterAddress, OnFailure, Place};
-pub use mail::settings::relay;
 pub use parse::{BlockList, HostPort, LogFormat, Token};
 pub use secrets::login_item;
 pub use settings::Settings;
@@ -268,6 +267,7 @@ pub fn with_file(settings: Settings) -> Result<Settings, ConfigError> {
 mod tests {
     use super::*;
     use clap::Parser;
+    use mail::directory::routing::{Hop, Routing};
     use protocols::sasl::Password;
 
     #[derive(clap::Parser)]
@@ -280,8 +280,20 @@ mod tests {
         Config::settle(Line::parse_from([&["mailnode"], flags].concat()).settings)
     }
 
-    fn routes_of(config: &Config) -> Vec<relay::Route> {
-        mail::settings::Values::checked(&config.overrides.over(&BTreeMap::new())).unwrap().routes
+    fn routing_of(config: &Config) -> std::sync::Arc<Routing> {
+        mail::settings::Values::checked(&config.overrides.over(&BTreeMap::new())).unwrap().routing
+    }
+
+    fn login_for(config: &Config, recipient: &str) -> Option<(String, Password)> {
+        let Hop::Host(relay) = routing_of(config).next_hop("", recipient) else { panic!("{recipient} has no relay") };
+        relay.login
+    }
+
+    #[test]
+    fn a_flag_carries_every_kind_of_route() {
+        let items = "relay:a.test=mx,rt@b.test=lmtp:unix:/run/rt,from:*=x:587,archive:*=all@b.test";
+        let routing = routing_of(&settle(&["--route", items]).unwrap());
+        assert_eq!(Vec::from_iter(routing.rules().iter().map(ToString::to_string)).join(","), items);
     }
 
     #[test]
@@ -291,13 +303,13 @@ mod tests {
         std::fs::write(path, "ann\nsecret of ann\n").unwrap();
         let config = settle(&["--relay", "mx.test:587", "--relay-login", path]).unwrap();
         let login = Some(("ann".to_owned(), Password::new("secret of ann".to_owned())));
-        assert_eq!(routes_of(&config)[0].relay.login, login);
+        assert_eq!(login_for(&config, "x@a.test"), login);
         assert!(!format!("{config:?}").contains("secret of ann"));
         assert!(settle(&["--relay-login", path]).unwrap_err().to_string().contains("requires relay"));
         let route_login = format!("mx.test:25={path}");
         let routes = ["--route", "a.test=mx.test:25,b.test=mx.test:26", "--route-login", &route_login];
         let config = settle(&routes).unwrap();
-        assert_eq!((&routes_of(&config)[0].relay.login, &routes_of(&config)[1].relay.login), (&login, &None));
+        assert_eq!((login_for(&config, "x@a.test"), login_for(&config, "x@b.test")), (login, None));
         assert!(settle(&routes[2..]).unwrap_err().to_string().contains("no route uses mx.test:25"));
         std::fs::write(path, "ann\n").unwrap();
         let wrong = settle(&["--relay", "mx.test:587", "--relay-login", path]).unwrap_err().to_string();
@@ -318,10 +330,10 @@ mod tests {
 
     #[test]
     fn a_domain_has_one_route_and_a_family_one_source() {
-        let routes = routes_of(
+        let routing = routing_of(
             &settle(&["--relay", "all.test:25", "--route", "a.test=x:25", "--route", "*.a.test=x:25"]).unwrap(),
         );
-        assert_eq!(routes.iter().map(|route| route.domains.as_str()).collect::<Vec<_>>(), ["a.test", "*.a.test", "*"]);
+        assert_eq!((routing.rules().len(), routing.relay().unwrap().to_string()), (2, "all.test:25".to_owned()));
         let error = settle(&["--route", "a.test=x:25", "--route", "A.test=y:25"]).unwrap_err().to_string();
         assert!(error.contains("duplicate route for a.test"), "{error}");
         assert_eq!(settle(&["--source-address", "192.0.2.1,::1"]).unwrap().source_addresses.len(), 2);

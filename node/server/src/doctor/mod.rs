@@ -1,14 +1,16 @@
 //! Takes the measurements that [`mail_operations::doctor`] judges, in a running node or without one.
 
+mod gateway;
 mod interfaces;
 mod probe;
 
 pub use interfaces::local_addresses;
-pub use probe::Probe;
+pub use probe::{Probe, read_greeting};
 
 use crate::config::Config;
 use crate::dns::Dns;
 use cluster::{Clock, SystemClock};
+use mail::directory::routing::Endpoint;
 use mail::limits::alerts::LOOKUP_TIMEOUT;
 use mail::settings::Values;
 use mail_api::admin::{DoctorRequest, Finding, Severity};
@@ -29,6 +31,8 @@ pub async fn check(config: &Arc<Config>, values: &Values, request: DoctorRequest
         timeout(LOOKUP_TIMEOUT, spawn_blocking(is_clock_synchronized)),
     );
     findings.extend(disk.ok());
+    let gateway = spawn_blocking(gateway::of_container).await.ok().flatten();
+    findings.extend(doctor::trusted_networks(&values.trusted_networks, &config.forwarded_from, gateway));
     findings.push(doctor::clock(SystemClock.now(), is_synchronized.ok().and_then(Result::ok).flatten()));
     findings
 }
@@ -41,7 +45,10 @@ async fn network(config: &Arc<Config>, values: &Values, request: DoctorRequest) 
     let Ok((Ok(dns), Ok(public_dns), local_addresses)) = prepared else {
         return vec![Severity::Problem.finding("resolver", "there is none", "check /etc/resolv.conf or --dns")];
     };
-    let relay = values.routes.iter().find(|route| route.domains == "*").map(|route| route.relay.address.clone());
+    let relay = match values.routing.relay().map(|relay| &relay.address) {
+        Some(Endpoint::Tcp(address)) => Some(address.clone()),
+        Some(Endpoint::Unix(_)) | None => None,
+    };
     let is_relay = relay.is_some();
     let well_known = WELL_KNOWN_SERVER.parse().ok().filter(|_| request.outside_checks);
     let server = relay.or_else(|| values.check_smtp.clone()).or(well_known);

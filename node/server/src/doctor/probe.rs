@@ -4,7 +4,7 @@ use futures::future::BoxFuture;
 use mail_operations::doctor::SmtpProbe;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
 use tokio::net::TcpSocket;
 
 /// Its server waits for TLS before it greets (RFC 8314 section 3.3).
@@ -22,17 +22,25 @@ impl SmtpProbe for Probe<'_> {
             if let Some(source) = self.0.iter().find(|source| source.is_ipv4() == server.is_ipv4()) {
                 socket.bind(SocketAddr::new(*source, 0))?;
             }
-            let mut stream = socket.connect(SocketAddr::new(server, port)).await?;
+            let stream = socket.connect(SocketAddr::new(server, port)).await?;
             if port == SUBMISSIONS_PORT {
                 return Ok(());
             }
-            let mut line = Vec::new();
-            BufReader::new((&mut stream).take(REPLY_LINE_BYTES)).read_until(b'\n', &mut line).await?;
-            match line.trim_ascii() {
-                [b'2', b'2', b'0', ..] => stream.write_all(b"QUIT\r\n").await,
-                [] => Err(io::Error::other("the connection was closed without a greeting")),
-                other => Err(io::Error::other(format!("the greeting is: {}", String::from_utf8_lossy(other)))),
-            }
+            read_greeting(stream).await
         })
+    }
+}
+
+/// Reads a server's greeting and quits.
+///
+/// # Errors
+/// When the greeting is not 220.
+pub async fn read_greeting(mut stream: impl AsyncRead + AsyncWrite + Unpin) -> io::Result<()> {
+    let mut line = Vec::new();
+    BufReader::new((&mut stream).take(REPLY_LINE_BYTES)).read_until(b'\n', &mut line).await?;
+    match line.trim_ascii() {
+        [b'2', b'2', b'0', ..] => stream.write_all(b"QUIT\r\n").await,
+        [] => Err(io::Error::other("the connection was closed without a greeting")),
+        other => Err(io::Error::other(format!("the greeting is: {}", String::from_utf8_lossy(other)))),
     }
 }

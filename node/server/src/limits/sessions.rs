@@ -27,7 +27,7 @@ pub const RELAY_POOL: PoolBounds = PoolBounds {
     strangers_max: 2_000,
     per_address_max: 50,
     per_network_max: 200,
-    per_account_max: 0,
+    per_account_max: 100,
     files_each: 2,
 };
 /// Sessions in which users send mail: few at a time, and short.

@@ -22,6 +22,8 @@ pub struct Connection {
     local: SocketAddr,
     /// A balancer stands between: neither end is this machine's own, whatever the addresses say.
     relayed: bool,
+    /// The balancer has named no client, so `peer` is its own address.
+    hides_client: bool,
     traffic: Traffic,
     /// Something was read and nothing written since.
     unanswered: bool,
@@ -65,6 +67,7 @@ impl Connection {
             peer,
             local,
             relayed: false,
+            hides_client: false,
             traffic,
             unanswered: false,
             offers_channel_binding: false,
@@ -79,7 +82,7 @@ impl Connection {
         let direct = Connection { relayed: true, ..Connection::accept(stream)? };
         Ok(match origin {
             Origin::Client { source, destination } => Connection { peer: source, local: destination, ..direct },
-            Origin::Balancer => direct,
+            Origin::Balancer => Connection { hides_client: true, ..direct },
         })
     }
 
@@ -119,6 +122,11 @@ impl Connection {
     /// Whether a password may cross it readable: under TLS, or to a peer on this machine.
     pub fn is_private(&self) -> bool {
         matches!(self.stream, Stream::Tls(_)) || self.is_from_here()
+    }
+
+    /// The address to grant rights by; `None` when a balancer has named no client.
+    pub fn client_address(&self) -> Option<IpAddr> {
+        (!self.hides_client).then(|| self.peer.ip())
     }
 
     /// Whether the peer is on this machine and no balancer in between.

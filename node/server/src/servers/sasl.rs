@@ -2,6 +2,7 @@
 //! logs failures and says when the client may hear of them.
 
 use crate::net::SessionContext;
+use mail::accounts::Account;
 use mail::auth::logins::{Attempt, Client};
 use mail::auth::passwords::{AuthError, Grant, Passwords, ScramStart};
 use protocols::sasl::exchange::{Answer, Question};
@@ -29,14 +30,15 @@ impl Login {
     pub async fn answer(&mut self, question: Question) -> Answer {
         match question {
             Question::Material => Answer::Material(self.passwords.material()),
-            Question::Password { mechanism, username, password } => {
+            Question::Password { mechanism, authzid, username, password } => {
                 // One that was begun and not finished is given up.
                 self.attempt = None;
-                let verified = self.passwords.identify(&self.client(mechanism), &username, &password).await;
-                self.grant = verified.as_ref().ok().map(|(_, grant)| grant.clone());
+                let client = self.client(mechanism);
+                let verified = self.passwords.authorize(&client, authzid.as_deref(), &username, &password).await;
+                self.grant = verified.clone().ok().flatten();
                 Answer::Password(match verified {
-                    Ok(_) => PasswordVerdict::Correct,
-                    Err(AuthError::BadCredentials) => PasswordVerdict::Wrong,
+                    Ok(Some(_)) => PasswordVerdict::Correct,
+                    Ok(None) | Err(AuthError::BadCredentials) => PasswordVerdict::Wrong,
                     Err(AuthError::Unavailable) => PasswordVerdict::Unavailable,
                     Err(denied) => PasswordVerdict::Denied(denial(denied)),
                 })
@@ -61,14 +63,17 @@ impl Login {
         }
     }
 
-    /// The client has proven to be this user. The session ends when the credential is revoked.
-    pub fn succeeded(&mut self, username: &str) {
+    /// The client has proven to be this user: gives the account to open. The session ends when the credential is revoked.
+    ///
+    /// # Errors
+    /// When the account was removed or disabled meanwhile, or cannot be read.
+    pub fn succeeded(&mut self, username: &str) -> Result<Account, AuthError> {
         if let Some(attempt) = self.attempt.take() {
             attempt.succeeded(username);
         }
-        if let Some(grant) = self.grant.take() {
-            self.context.permit.end_with(self.passwords.watch(&grant));
-        }
+        let grant = self.grant.take().ok_or(AuthError::BadCredentials)?;
+        self.context.permit.end_with(self.passwords.watch(&grant));
+        self.passwords.opened_by(&grant)
     }
 
     async fn scram_keys(&mut self, username: &str) -> ScramVerdict {

@@ -13,7 +13,7 @@ use tokio::net::{TcpListener, TcpStream};
 type Heard = Arc<Mutex<Vec<String>>>;
 
 /// A filter that answers each step as `answer` says; without an answer it closes the connection.
-async fn filter(answer: fn(u8, &str) -> Option<Vec<Vec<u8>>>) -> (SocketAddr, Heard) {
+pub async fn filter(answer: fn(u8, &str) -> Option<Vec<Vec<u8>>>) -> (SocketAddr, Heard) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let (address, heard) = (listener.local_addr().unwrap(), Heard::default());
     let log = heard.clone();

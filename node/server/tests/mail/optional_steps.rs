@@ -57,7 +57,7 @@ async fn deliver_with_panic(node: &Node) {
 async fn deliver_below(node: &Node, top: &str) {
     let ann = protocols::smtp::Recipient::new(protocols::address::Address::parse(ANN.0).unwrap());
     let policy = mail::recipients::Policy { directory: &node.world.directory, hostname: "one", now: 0 };
-    let sender = mail::recipients::Sender { account: None, address: None };
+    let sender = mail::recipients::Sender { account: None, address: None, is_trusted: false };
     let to = vec![policy.check_recipient(sender, &ann).await.unwrap()];
     let message = format!("{top}From: boom@example.org\r\nTo: ann@example.org\r\nSubject: kept\r\n\r\nhello\r\n");
     node.world.accept(Some("boom@example.org"), to, message.as_bytes()).await.unwrap();

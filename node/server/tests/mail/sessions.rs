@@ -32,6 +32,9 @@ const RECIPIENTS_PER_HOUR: u32 = 5;
 /// A world whose three services listen.
 pub struct Node {
     pub world: World,
+    pub smtp: Arc<SmtpServices>,
+    /// The addresses that relay without a login.
+    pub trusted: Arc<parking_lot::Mutex<Vec<std::net::IpAddr>>>,
     network: Network,
     full: Arc<AtomicBool>,
     _certificate: tempfile::TempDir,
@@ -39,12 +42,18 @@ pub struct Node {
 
 impl Node {
     pub async fn start(plan: Plan) -> Node {
+        Node::start_with(plan, |_| {}).await
+    }
+
+    /// `prepare` changes the world before the sessions take their services from it.
+    pub async fn start_with(plan: Plan, prepare: fn(&mut World)) -> Node {
         let enforces = plan.enforces;
         let filters = plan.filters.iter().map(|filter| Arc::new(filter.parse().unwrap())).collect();
         // A closed port.
         let dns = Arc::new(Dns::at(plan.dns.unwrap_or(([127, 0, 0, 1], 9).into())).unwrap());
         let Plan { dnsbl, dnswl, requires_name, greylists, thresholds, greeting_delay, .. } = plan.clone();
-        let world = World::start(plan).await;
+        let mut world = World::start(plan).await;
+        prepare(&mut world);
         let certificate = tempfile::tempdir().unwrap();
         let files = CertificateFiles {
             certificate: certificate.path().join("certificate.pem"),
@@ -80,10 +89,15 @@ impl Node {
             },
             counts: Some(world.counts.clone()),
             reports: Arc::new(world.received.clone()),
+            callout: world.callout.clone(),
             sending: SendingRate::new(RECIPIENTS_PER_HOUR),
             is_full: Arc::new(move || is_full.load(Ordering::Relaxed)),
         });
+        let trusted = Arc::new(parking_lot::Mutex::new(Vec::<std::net::IpAddr>::new()));
+        let listed = trusted.clone();
         let shared = Arc::new(SmtpServices {
+            mx_offers_auth: true,
+            trusts: Arc::new(move |address| listed.lock().contains(&address)),
             inbound,
             passwords: Passwords::new(world.directory.clone(), [7; 32], 1).unwrap(),
             tls: tls.clone(),
@@ -112,7 +126,7 @@ impl Node {
             gate: node_server::net::Gate::new(CancellationToken::new()),
         };
         let network = Network::start(specs, options).await.unwrap();
-        Node { world, network, full, _certificate: certificate }
+        Node { world, smtp: shared, trusted, network, full, _certificate: certificate }
     }
 
     pub async fn connect(&self, name: &str) -> Client {
@@ -125,7 +139,15 @@ impl Node {
         Client::greeted(self.open_from(address, "").await).await
     }
 
-    /// The same, which says something before it is greeted.
+    /// A balancer that names no client.
+    pub async fn connect_unnamed(&self) -> Client {
+        let balanced = self.network.bound().iter().find(|bound| bound.name == "balanced").unwrap().address;
+        let mut stream = TcpStream::connect(balanced).await.unwrap();
+        stream.write_all(b"PROXY UNKNOWN\r\n").await.unwrap();
+        Client::greeted(stream).await
+    }
+
+    /// A host of others, which says something before it is greeted.
     pub async fn open_from(&self, address: &str, said: &str) -> TcpStream {
         let balanced = self.network.bound().iter().find(|bound| bound.name == "balanced").unwrap().address;
         let mut stream = TcpStream::connect(balanced).await.unwrap();

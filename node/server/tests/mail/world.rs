@@ -4,13 +4,14 @@ use cluster::{Clock, Cluster, DirectoryState, StartOptions, SystemClock};
 use hickory_resolver::proto::dnssec::TrustAnchors;
 use mail::auth::passwords::Passwords;
 use mail::delivery::{Answers, Delivery, Message};
+use mail::directory::routing::{Relay, Routing, Rule};
 use mail::directory::{Directory, DirectorySource};
 use mail::dkim::SigningKeys;
 use mail::ids;
 use mail::jobs::Reporter;
 use mail::queue::destinations::Destinations;
 use mail::queue::shares::Shares;
-use mail::queue::{ClaimTerms, Worker};
+use mail::queue::{Callout, ClaimTerms, Worker};
 use mail::recipients::Resolved;
 use mail::reports::Counts;
 use mail::retry::Retry;
@@ -21,7 +22,6 @@ use model::mailbox::{MailboxCommand, Rules, view};
 use model::queue::row::{Content, DsnEnvelope, Lease, Progress, QueueRecipient, QueueRow};
 use model::queue::{NewQueued, QueueCommand};
 use model::{AccountId, BodyRef, Command, GroupId, ReadError, Reply, UnixMillis};
-use node_server::config::relay::{Relay, Route};
 use node_server::dns::Dns;
 use node_server::http_client::{self, Foreign, tls_trusting};
 use node_server::outbound::queue::Queue;
@@ -46,6 +46,9 @@ use std::time::Duration;
 pub const ANN: (&str, u32) = ("ann@example.org", 1);
 pub const BEN: (&str, u32) = ("ben@example.org", 2);
 
+/// The host name of another node of the cluster.
+pub const OTHER_NODE: &str = "two.example.org";
+
 /// The password of both.
 pub const PASSWORD: &str = "correct horse";
 
@@ -58,6 +61,8 @@ pub struct World {
     pub counts: Counts,
     /// Takes reports in mail for ann.
     pub received: Received,
+    /// Asks as the latest queue sends.
+    pub callout: Option<Callout>,
     plan: Plan,
     queue: Option<Queue>,
     _data: tempfile::TempDir,
@@ -75,7 +80,7 @@ impl Drop for World {
 pub struct Plan {
     pub dns: Option<SocketAddr>,
     pub relay: Option<SocketAddr>,
-    /// Next hops of some domains, as `--route` names them.
+    /// The routing table, as `--route` names it.
     pub routes: Vec<String>,
     /// Where the hosts named by the resolver listen.
     pub port: u16,
@@ -85,7 +90,7 @@ pub struct Plan {
     pub retry: Retry,
     /// Whether DMARC policies of others are applied.
     pub enforces: bool,
-    /// User name and password for the relay.
+    /// User name and password for the relay, and for the hosts of `from:` rules.
     pub login: Option<(&'static str, &'static str)>,
     /// Content filters, as `--milter` names them.
     pub filters: Vec<String>,
@@ -140,6 +145,20 @@ impl Plan {
     pub fn dns(server: SocketAddr, port: u16) -> Plan {
         Plan { dns: Some(server), relay: None, port, ..Plan::relay(server) }
     }
+
+    fn routing(&self) -> Routing {
+        let login = self.login.map(|(user, password)| (user.to_owned(), Password::new(password.to_owned())));
+        let rule = |item: &String| {
+            let mut rule: Rule = item.parse().unwrap();
+            if let Some(relay) = rule.relay_mut().filter(|_| item.starts_with("from:")) {
+                relay.login.clone_from(&login);
+            }
+            rule
+        };
+        let rules = self.routes.iter().map(rule).collect();
+        let relay = self.relay.map(|relay| Relay { login, ..Relay::new(relay.to_string().parse().unwrap()) });
+        Routing::new(rules, relay, None)
+    }
 }
 
 struct Rows(Cluster);
@@ -177,13 +196,23 @@ impl World {
         let options = StartOptions { clock: clock.clone(), ..StartOptions::alone(store.unwrap(), "one") };
         let cluster = Cluster::start(options).await.unwrap();
         let accounts = vec![add(&cluster, ANN).await, add(&cluster, BEN).await];
-        let directory = Directory::new(Rows(cluster.clone()));
+        let directory = Directory::new(Rows(cluster.clone())).routed_by(Arc::new(plan.routing()));
         let filters = Filters::new(directory.clone(), "one".to_owned());
         let delivery = Delivery::new(cluster.clone(), clock, plan.retry, Arc::default()).filtered_by(filters);
         let counts = Counts::new(Arc::new(Stopped(SystemClock.now())));
         let received = Received::new(Some(ANN.0.to_owned()).into(), data.path().join("received-reports"));
-        let mut world =
-            World { cluster, delivery, directory, accounts, counts, received, plan, queue: None, _data: data };
+        let mut world = World {
+            cluster,
+            delivery,
+            directory,
+            accounts,
+            counts,
+            received,
+            callout: None,
+            plan,
+            queue: None,
+            _data: data,
+        };
         world.start_queue().await;
         world
     }
@@ -193,15 +222,11 @@ impl World {
         let dns = plan.dns.map_or_else(Dns::system, Dns::at).unwrap();
         let dns = dns.validating(plan.anchors.clone()).unwrap();
         let policies = plan.policies.map(|port| policies(port, dns.clone(), plan.authorities.clone()));
-        let relay = plan.relay.map(|relay| Relay {
-            login: plan.login.map(|(user, password)| (user.to_owned(), Password::new(password.to_owned()))),
-            ..Relay::new(relay.to_string().parse().unwrap())
-        });
-        let mut routes: Vec<Route> = plan.routes.iter().map(|route| route.parse().unwrap()).collect();
-        routes.extend(relay.map(Route::of_all));
         let shares = Shares::new(self.directory.clone(), self.cluster.clone());
         let outside: Arc<dyn mail::queue::Outside> = Arc::new(Sender {
-            router: Router::new(dns, routes, "node.example.org", plan.port).coming_from(&plan.sources),
+            router: Router::new(dns, "node.example.org", plan.port)
+                .among(vec![OTHER_NODE.to_owned()].into())
+                .coming_from(&plan.sources),
             connector: Connector::new(&plan.own_ports, plan.authorities.clone()).unwrap().coming_from(&plan.sources),
             hostname: "node.example.org".into(),
             hosts: Hosts::default(),
@@ -211,6 +236,7 @@ impl World {
             policies,
             counts: Some(self.counts.clone()),
         });
+        self.callout = Some(Callout::new(self.directory.clone(), outside.clone().into()));
         let worker = Worker {
             readers: Default::default(),
             cluster: self.cluster.clone(),

@@ -2,7 +2,7 @@
 
 mod contacts;
 mod identities;
-mod scripts;
+pub(super) mod scripts;
 
 use super::arguments::Listing;
 use super::exit::{Exit, Failure};
@@ -39,9 +39,12 @@ pub enum ImportKind {
     /// Mail.
     #[command(flatten)]
     Mail(ImportCommand),
-    /// Everything else.
+    /// What else an account has.
     #[command(flatten)]
     Personal(PersonalImport),
+    /// Import this host's Postfix and Dovecot: domains, accounts, mail, aliases, routes and keys
+    #[command(after_help = super::import_postfix::HELP)]
+    Postfix(super::import_postfix::PostfixArguments),
 }
 
 /// `import sieve|contacts|identities`

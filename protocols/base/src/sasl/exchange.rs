@@ -15,6 +15,8 @@ pub enum Question {
     Password {
         /// How it was sent, for logs.
         mechanism: Mechanism,
+        /// Another identity that the user asks to act as. The verdict is `Correct` only if that is allowed.
+        authzid: Option<String>,
         /// The user name as the client wrote it.
         username: String,
         /// The password as it was typed.
@@ -112,7 +114,7 @@ impl Exchange {
         let turn = match (prepare_name(username), typed_password(password)) {
             (Ok(username), Ok(password)) => {
                 exchange.state = State::Password { username: username.clone() };
-                Turn::Ask(Question::Password { mechanism: Mechanism::Login, username, password })
+                Turn::Ask(Question::Password { mechanism: Mechanism::Login, authzid: None, username, password })
             }
             (Err(failure), _) | (_, Err(failure)) => exchange.fail(failure),
         };
@@ -180,15 +182,15 @@ impl Exchange {
     fn turn(&mut self, step: Step) -> Turn {
         match step {
             Step::Challenge(challenge) => Turn::Challenge(challenge),
-            // Acting for somebody else is not offered (RFC 4616 section 2).
-            Step::CheckPassword { authzid: Some(_), .. } | Step::Done { authzid: Some(_), .. } => {
+            // Only with PLAIN has the driver decided on acting for somebody else (RFC 4616 section 2).
+            Step::Done { authzid: Some(_), .. } if self.mechanism() != Mechanism::Plain => {
                 self.fail(Failure::BadCredentials)
             }
-            Step::CheckPassword { authzid: None, username, password } => {
-                Turn::Ask(Question::Password { mechanism: self.mechanism(), username, password })
+            Step::CheckPassword { authzid, username, password } => {
+                Turn::Ask(Question::Password { mechanism: self.mechanism(), authzid, username, password })
             }
             Step::NeedScram { username } => Turn::Ask(Question::Scram { username }),
-            Step::Done { authzid: None, username } => match self.state {
+            Step::Done { username, .. } => match self.state {
                 State::Sasl { denial: Some(denial), .. } => {
                     self.state = State::Denied(denial);
                     Turn::Ask(Question::Denied)
@@ -255,9 +257,15 @@ mod tests {
         };
         assert_eq!(turn, Turn::Ask(failure));
         assert_eq!(exchange.answer(Answer::Noted), Turn::Refused(Refusal::Credentials));
+    }
+
+    #[test]
+    fn the_driver_decides_on_an_authorization_identity() {
         let (mut exchange, _) = Exchange::start(Mechanism::Plain, Some(b"boss\0ann\0secret".to_vec()), None);
         let turn = exchange.answer(Answer::Material(Material::new(&[7; 18], [1; 32])));
-        assert!(matches!(turn, Turn::Ask(Question::Failure { failure: Failure::BadCredentials, .. })), "{turn:?}");
+        let Turn::Ask(Question::Password { authzid, .. }) = turn else { panic!("{turn:?}") };
+        assert_eq!(authzid.as_deref(), Some("boss"));
+        assert_eq!(exchange.answer(Answer::Password(PasswordVerdict::Correct)), Turn::Proven("ann".into()));
     }
 
     #[test]

@@ -19,6 +19,8 @@ pub enum Revocation {
     TemporaryPasswordEnded,
     /// An OpenID provider's token has expired, or the account is no longer linked to that provider.
     AccessTokenEnded,
+    /// The master user who opened the account has lost that right, or the credential.
+    MasterLoginEnded,
 }
 
 impl Revocation {
@@ -33,6 +35,7 @@ impl Revocation {
             Revocation::SessionEnded => "The session was revoked or has expired",
             Revocation::TemporaryPasswordEnded => "The temporary password has expired or was replaced",
             Revocation::AccessTokenEnded => "The access token has expired or was revoked",
+            Revocation::MasterLoginEnded => "The master user's login was revoked",
         }
     }
 }

@@ -66,7 +66,7 @@ impl ScramKeys {
 
     /// Keys that no password fits, the same each time for the same name in whatever form, as those of an account are, so
     /// that guessing finds no accounts.
-    fn made_up(username: &str, material: &Material) -> ScramKeys {
+    pub fn made_up(username: &str, material: &Material) -> ScramKeys {
         let username = comparable(username);
         let mut salt = hmac(&material.fake_salt_key, &[b"salt", username.as_bytes()]).to_vec();
         salt.truncate(SCRAM_SALT_BYTES);

@@ -7,6 +7,11 @@ use protocols_base::mime::fields;
 use protocols_base::mime::write::date_time;
 use std::net::IpAddr;
 
+/// Follows the host name when the client may use any sender: see [`is_from_trusted`].
+const TRUSTED: &str = "(mailnode, trusted client)";
+/// The same for the sendmail command, before the uid.
+const FROM_USERID: &str = "(mailnode, from userid ";
+
 /// What a Received field tells.
 #[derive(Debug, Clone, Copy)]
 pub struct Received<'facts> {
@@ -16,6 +21,10 @@ pub struct Received<'facts> {
     pub peer: IpAddr,
     /// The verified name of that address.
     pub peer_name: Option<&'facts str>,
+    /// Whether the field leaves out all three.
+    pub hides_peer: bool,
+    /// Whether the client may use any sender and any From.
+    pub is_trusted: bool,
     /// The name of this host.
     pub by: &'facts str,
     /// How the message came.
@@ -43,8 +52,12 @@ pub fn header(facts: &Received<'_>) -> String {
         IpAddr::V6(address) => format!("[IPv6:{address}]"),
     };
     let name = facts.peer_name.map(|name| format!("{} ", safe_word(name))).unwrap_or_default();
-    let mut field = format!("Received: from {} ({name}{peer})\r\n", safe_word(facts.helo));
-    field.push_str(&format!("\tby {} with {}", safe_word(facts.by), facts.transport.keyword()));
+    let mut field = match facts.hides_peer {
+        true => "Received: ".to_owned(),
+        false => format!("Received: from {} ({name}{peer})\r\n\t", safe_word(facts.helo)),
+    };
+    let remark = if facts.is_trusted { format!(" {TRUSTED}") } else { String::new() };
+    field.push_str(&format!("by {}{remark} with {}", safe_word(facts.by), facts.transport.keyword()));
     if let Some(tls) = facts.tls {
         field.push_str(&format!(" ({})", safe_word(&tls.version)));
     }
@@ -70,6 +83,12 @@ pub fn by_script(hostname: &str, id: &str, seconds: i64) -> String {
     without_peer(hostname, "Sieve", id, seconds)
 }
 
+/// The trace field of a message that a Unix user has given to the sendmail command.
+pub fn by_sendmail(hostname: &str, uid: u32, id: &str, seconds: i64) -> String {
+    let (by, id, date) = (safe_word(hostname), safe_word(id), date_time(seconds));
+    format!("Received: by {by} {FROM_USERID}{uid})\r\n\tid {id};\r\n\t{date}\r\n")
+}
+
 fn without_peer(hostname: &str, with: &str, id: &str, seconds: i64) -> String {
     format!("Received: by {} with {with} id {};\r\n\t{}\r\n", safe_word(hostname), safe_word(id), date_time(seconds))
 }
@@ -77,11 +96,60 @@ fn without_peer(hostname: &str, with: &str, id: &str, seconds: i64) -> String {
 /// Whether a message that this cluster queued came from one of its owners, who had logged in: its first Received field, which
 /// [`header`] or [`by_http`] made, says so. Nothing that a client sends can stand above that field or alter its clauses.
 pub fn is_from_owner(section: &[u8]) -> bool {
-    let Some(first) = fields(section).find(|field| field.is("Received")) else { return false };
-    let value = String::from_utf8_lossy(first.value);
-    let by = value.strip_prefix(" by ").or_else(|| value.split_once("\r\n\tby ").map(|(_, by)| by));
-    let with = by.and_then(|by| by.split_once(" with ")).and_then(|(_, with)| with.split(' ').next());
-    with.is_some_and(|with| with == "HTTP" || with.ends_with('A'))
+    hops(section).next().is_some_and(|first| first.has_login())
+}
+
+/// Whether the first Received field, likewise, names a client that may use any sender: a trusted network, the sendmail
+/// command, or an account with that grant.
+pub fn is_from_trusted(section: &[u8]) -> bool {
+    hops(section)
+        .next()
+        .is_some_and(|first| first.clauses.starts_with(TRUSTED) || first.clauses.starts_with(FROM_USERID))
+}
+
+/// A Received field of this or another server.
+#[derive(Debug)]
+pub struct Hop {
+    /// The host that wrote it; empty unless `by` begins the value or a folded line, where no client's text can stand.
+    pub by: String,
+    /// What follows that name.
+    clauses: String,
+    value: String,
+}
+
+/// The Received fields of a header section, the latest first.
+pub fn hops(section: &[u8]) -> impl Iterator<Item = Hop> {
+    fields(section).filter(|field| field.is("Received")).map(|field| {
+        let value = String::from_utf8_lossy(field.value).into_owned();
+        let by = value.strip_prefix(" by ").or_else(|| value.split_once("\r\n\tby ").map(|(_, by)| by));
+        let (by, clauses) = by.and_then(|by| by.split_once(' ')).unwrap_or_default();
+        let (by, clauses) = (by.to_owned(), clauses.to_owned());
+        Hop { by, clauses, value }
+    })
+}
+
+impl Hop {
+    /// Whether its protocol says that the client had logged in (RFC 3848). Exim writes it in lower case.
+    pub fn has_login(&self) -> bool {
+        self.protocol() == "HTTP" || self.protocol().ends_with(['A', 'a'])
+    }
+
+    /// The word after `with`; empty without one.
+    pub fn protocol(&self) -> &str {
+        self.clauses.split_ascii_whitespace().skip_while(|word| *word != "with").nth(1).unwrap_or_default()
+    }
+
+    /// Whether a comment follows the host name. In this cluster's fields it marks a trusted client.
+    pub fn has_remark(&self) -> bool {
+        self.clauses.starts_with('(')
+    }
+
+    /// Every address in brackets, or in parentheses as Exchange and qmail write it. The client's is among them, whatever
+    /// it called itself.
+    pub fn addresses(&self) -> impl Iterator<Item = IpAddr> {
+        let literals = self.value.split(['[', '(']).skip(1).filter_map(|rest| Some(rest.split_once([']', ')'])?.0));
+        literals.filter_map(|literal| literal.strip_prefix("IPv6:").unwrap_or(literal).parse().ok())
+    }
 }
 
 /// Stands below the Received field of a message that came with REQUIRETLS (RFC 8689 section 4.1), and in reports of it, so that the
@@ -126,6 +194,8 @@ mod tests {
             helo: "evil\r\nX: (y)",
             peer: "2001:db8::1".parse().unwrap(),
             peer_name: Some("mail.example.net"),
+            hides_peer: false,
+            is_trusted: false,
             by: "mx.example.org",
             transport: Transport { lmtp: false, extended: true, tls: true, authenticated: false, smtputf8: false },
             tls: Some(&tls),
@@ -139,6 +209,34 @@ mod tests {
             \ttls TLS_AES_256_GCM_SHA384;\r\n\
             \tSun, 09 Sep 2001 01:46:40 +0000\r\n";
         assert_eq!(header(&facts), expected);
+    }
+
+    #[test]
+    fn only_the_first_field_marks_a_trusted_client() {
+        let recipient = Address::parse("\" (mailnode, trusted client) with ESMTPA \"@example.org").unwrap();
+        let field = |is_trusted, hides_peer| {
+            header(&Received {
+                helo: "x by y (mailnode, trusted client)",
+                peer: "192.0.2.1".parse().unwrap(),
+                peer_name: None,
+                hides_peer,
+                is_trusted,
+                by: "mx.example.org",
+                transport: Transport { lmtp: false, extended: true, tls: false, authenticated: false, smtputf8: false },
+                tls: None,
+                id: "0",
+                recipient: Some(&recipient),
+                time: 0,
+            })
+        };
+        for trusted in [field(true, false), field(true, true), by_sendmail("mx.example.org", 33, "0", 0)] {
+            assert!(is_from_trusted(trusted.as_bytes()) && !is_from_owner(trusted.as_bytes()), "{trusted}");
+            let forged = field(false, false) + &trusted;
+            assert!(!is_from_trusted(forged.as_bytes()) && !is_from_owner(forged.as_bytes()), "{forged}");
+        }
+        assert!(
+            field(true, true).starts_with("Received: by mx.example.org (mailnode, trusted client) with ESMTP id 0")
+        );
     }
 
     #[test]
@@ -158,6 +256,8 @@ mod tests {
                 helo,
                 peer,
                 peer_name,
+                hides_peer: false,
+                is_trusted: false,
                 by: "mx.example.org",
                 transport,
                 tls,

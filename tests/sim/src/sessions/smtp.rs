@@ -3,7 +3,7 @@
 
 use super::line::Line;
 use mail::ids::SessionId;
-use mail::inbound::{ContentFilter, Findings, Inbound, InboundSession};
+use mail::inbound::{Client, ContentFilter, Findings, Inbound, InboundSession};
 use protocols::smtp::Reply;
 use protocols::smtp::server::{Config, Event, NotAwaited, Server, Service, Tls, Verdict};
 use std::net::IpAddr;
@@ -21,11 +21,13 @@ pub async fn serve(line: Line, services: Arc<Inbound>, peer: IpAddr) {
         tls: Tls::Absent,
         peer_is_loopback: false,
         peer_is_private: false,
+        peer_is_trusted: false,
+        mx_offers_auth: false,
         scram: true,
         channel_binding: None,
         auth: None,
     };
-    let inbound = InboundSession::new(services, Service::Mx, SessionId(0), peer, NoFilter);
+    let inbound = InboundSession::new(services, Service::Mx, SessionId(0), (peer, Client::Stranger), NoFilter);
     Driver { line, machine: Server::new(config), inbound }.run().await;
 }
 

@@ -72,6 +72,7 @@ pub fn start(
     let (cluster, clock) = (mailboxes.proposer().cluster.clone(), mailboxes.proposer().clock.clone());
     let directory = Directory::new(LocalDirectory(cluster.clone()));
     let settings = Settings::new(directory.clone(), Overrides::default());
+    let directory = directory.routed_by(settings.live(|values| Arc::clone(&values.routing)));
     let delivery = Delivery::new(cluster.clone(), clock, RETRY, Arc::default());
     // Which key signs depends on the time, so nodes whose clocks differ may disagree about it.
     let dkim_keys = KeyManager::new(cluster.clone(), directory.clone(), true_clock(), Arc::new(SeededKeys));

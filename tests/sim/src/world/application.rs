@@ -15,6 +15,7 @@ use mail::mailbox::Mailboxes;
 use mail::mailbox::write_queue::Unsupervised;
 use mail::scripts::Filters;
 use mail::sending_rate::SendingRate;
+use model::directory::recovery::FORMAT_COUNTER;
 use model::directory::row::{AccountRow, Credentials, DomainRow, key};
 use model::memory::MemoryTxn;
 use model::{AccountId, ReadError, Txn, codec};
@@ -82,6 +83,7 @@ impl DirectorySource for Owners {
     fn rows(&self) -> Result<Box<dyn model::Read + '_>, ReadError> {
         let mut rows = MemoryTxn::new();
         rows.put(&key::domain("example.org"), &codec::encode(&DomainRow { created_at: 0, catch_all: None }));
+        rows.put(&key::counter(FORMAT_COUNTER), &u64::from(model::FORMAT).to_be_bytes());
         for account in accounts().into_iter().chain(SHARING).map(owner) {
             let row = AccountRow {
                 address: account.address.clone(),

@@ -68,6 +68,7 @@ pub fn start(proposer: &Proposer, backup: Backup, tallies: Tallies) -> Arc<Inbou
             greeting_delay: Duration::ZERO,
         },
         counts: None,
+        callout: None,
         reports: Arc::new(NoReports),
         sending: SendingRate::new(0),
         is_full: Arc::new(move || space.status().full),

@@ -10,13 +10,14 @@ use cluster::{Clock, Cluster};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::delivery::Delivery;
+use mail::directory::routing::Routing;
 use mail::directory::{Directory, DirectorySource};
 use mail::dkim::SigningKeys;
 use mail::queue::destinations::Destinations;
 use mail::queue::parcel::Parcel;
 use mail::queue::result::{RecipientResult, Verdict};
 use mail::queue::shard::{Event, ShardQueue, ShardStart};
-use mail::queue::{ClaimTerms, Outside, Worker};
+use mail::queue::{ClaimTerms, NextHop, Outside, Probed, Worker};
 use mail::retry::Retry;
 use mail::runner::{Runner, Scope};
 use mail::spam::SpamFilter;
@@ -25,6 +26,7 @@ use model::queue::row::{Lease, QueueRow};
 use model::queue::view;
 use model::{GroupId, MessageId, NodeId, ReadError};
 use parking_lot::Mutex;
+use protocols::address::Address;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
@@ -38,6 +40,9 @@ pub const RETRY: Retry =
     Retry { first_ms: 700, soon_ms: 700, longest_ms: 700, lifetime_ms: u64::MAX, delay_told_after_ms: u64::MAX };
 /// Where a Sieve script redirects mail to.
 pub const REDIRECT_DOMAIN: &str = "redirected.test";
+/// An address of the local domain without an account: a rule sends its mail to [`ROUTED_TO`].
+pub const ROUTED: &str = "another@example.org";
+const ROUTED_TO: &str = "example.com:25";
 /// Destinations of each message.
 pub const DESTINATIONS: u32 = 2;
 
@@ -72,8 +77,8 @@ pub fn run(
         let worker = Worker {
             readers: Default::default(),
             cluster: cluster.clone(),
-            // Knows the accounts that send scheduled messages; all recipients are in other domains.
-            directory: Directory::new(Owners),
+            // Knows the accounts that send scheduled messages; all recipients are elsewhere.
+            directory: Directory::new(Owners).routed_by(routing()),
             delivery: delivery.clone(),
             outside: (Arc::new(way) as Arc<dyn Outside>).into(),
             hostname: "node.example.org".into(),
@@ -99,6 +104,11 @@ pub fn run(
     runner.serve("queue-wake-up", Scope::Shards, posts, |posts, job| async move {
         posts.get(&job.group()).map(|post| post.send(Event::Led))
     });
+}
+
+fn routing() -> Arc<Routing> {
+    let rule = format!("{ROUTED}={ROUTED_TO}").parse().expect("the rule is valid");
+    Arc::new(Routing::new(vec![rule], None, None))
 }
 
 async fn tend(
@@ -133,14 +143,10 @@ struct Way {
 }
 
 impl Outside for Way {
-    fn destination(&self, domain: &str) -> String {
-        domain.to_owned()
-    }
-
     /// The other side takes it, sooner or later, or says that it does not now.
     fn send<'a>(
         &'a self,
-        destination: &'a str,
+        hop: &'a NextHop,
         parcel: &'a Parcel,
         places: &'a [u32],
     ) -> BoxFuture<'a, Vec<RecipientResult>> {
@@ -154,13 +160,18 @@ impl Outside for Way {
             let takes = takes && !self.world.elsewhere.lock().is_down;
             if takes {
                 self.check(parcel.message, places, "sends");
-                self.arrive(destination, parcel, places);
+                self.check_hop(hop, parcel);
+                self.arrive(&hop.domain, parcel, places);
                 // Its answer is still on the way.
                 sleep(length / 8).await;
             }
             places.iter().map(|place| result(*place, takes)).collect()
         }
         .boxed()
+    }
+
+    fn probe<'a>(&'a self, _: &'a NextHop, _: &'a Address) -> BoxFuture<'a, Probed> {
+        std::future::ready(Probed::Unreachable).boxed()
     }
 
     fn close(&self) -> BoxFuture<'_, ()> {
@@ -189,6 +200,16 @@ impl Way {
         }
         for place in places {
             *self.world.elsewhere.lock().arrived.entry((message, *place)).or_default() += 1;
+        }
+    }
+
+    /// Only mail for [`ROUTED`] goes to the host of its rule.
+    fn check_hop(&self, hop: &NextHop, parcel: &Parcel) {
+        let destination = hop.destination();
+        for to in parcel.recipients.iter().map(|to| to.address.to_string()) {
+            if (to == ROUTED) != (destination == ROUTED_TO) {
+                self.world.violation(format!("routing: {} for {to} was sent to {destination}", parcel.message));
+            }
         }
     }
 

@@ -55,10 +55,10 @@ fn mail_programs_may_omit_the_domain_of_the_only_source() {
     deliver(&node, ANN);
     assert_eq!(messages(&node, "Ann"), 1);
     assert_eq!(by_password(&node, Protocol::Imap, "ann", "wrong"), Outcome::Wrong);
-    assert_eq!(by_password(&node, Protocol::Imap, "bob", PASSWORD), Outcome::Wrong, "a local account");
+    assert_eq!(by_password(&node, Protocol::Imap, "bob", PASSWORD), Outcome::Accepted, "a local account");
     run(&node, "domain add example.com");
     run(&node, "auth add pam --name second --domain example.com --sync-interval 0");
-    assert_eq!(by_password(&node, Protocol::Imap, "ann", PASSWORD), Outcome::Wrong, "ambiguous");
+    assert_eq!(by_password(&node, Protocol::Imap, "ann", PASSWORD), Outcome::Accepted, "the default domain");
 }
 
 #[test]

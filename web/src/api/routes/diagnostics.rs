@@ -21,6 +21,9 @@ pub fn routes() -> Vec<Route> {
         get("/status", "showStatus", "Show the state of this node and the cluster", async |call, _: Nothing| {
             call.run(command::Status).await
         }),
+        get("/summary", "showSummary", "Count the mail of the last 24 hours", async |call, _: Nothing| {
+            call.run(command::Summary { day: None }).await
+        }),
         get("/trace", "trace", "Follow messages through all nodes", async |call, TraceQuery { about }| {
             call.run(command::Trace { about }).await
         }),

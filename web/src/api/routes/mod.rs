@@ -13,6 +13,7 @@ mod domains;
 mod migration;
 mod queue;
 mod quotas;
+mod routing;
 mod session;
 mod settings;
 mod setup;
@@ -38,6 +39,7 @@ pub fn all() -> Vec<Route> {
         migration::routes(),
         queue::routes(),
         quotas::routes(),
+        routing::routes(),
         session::routes(),
         settings::routes(),
         setup::routes(),

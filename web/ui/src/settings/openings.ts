@@ -7,6 +7,7 @@ import { showToast } from "../ui/toasts.svelte";
 
 const KINDS = [
   ["account access ", "opened"],
+  ["master login ", "opened"],
   ["import or export", "copied"],
   ["account password ", "password"],
   ["account password-link ", "link"],

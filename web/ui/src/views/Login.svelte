@@ -38,7 +38,9 @@
   <TextField
     label={t("login.name")}
     bind:value={name}
-    type="email"
+    inputmode="email"
+    autocapitalize="none"
+    spellcheck={false}
     autocomplete="username"
     required
     autofocus

@@ -53,7 +53,7 @@ commands! { Accounts:
     /// Changes the addresses and domains that an account may send as besides its own: all or nothing.
     "account-send-as" AccountSendAs { address: String, senders: Vec<String>, add: bool } -> "done" () {
         text: format!("account send-as {} {address}{}", add_or_remove(*add), words(senders)),
-        rights: on_users(&[DomainAdmin], senders.iter().chain([address])),
+        rights: on_users(if grants_any(senders) { &[] } else { &[DomainAdmin] }, senders.iter().chain([address])),
         effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
     }
 
@@ -134,10 +134,16 @@ fn has_admin(accounts: &[ImportItem]) -> bool {
     accounts.iter().any(|item| item.admin)
 }
 
+/// Whether a grant reaches beyond every domain, and so beyond a domain's administrator.
+fn grants_any(senders: &[String]) -> bool {
+    senders.iter().any(|sender| sender == "*")
+}
+
 fn to_import(accounts: &[ImportItem]) -> Rights<'_> {
     let names = accounts.iter().flat_map(|item| item.aliases.iter().chain(&item.send_as).chain([&item.address]));
+    let needs_admin = has_admin(accounts) || accounts.iter().any(|item| grants_any(&item.send_as));
     // What is no address is reported with its line.
-    allow(if has_admin(accounts) { &[] } else { &[DomainAdmin] }, names.filter(|name| name.contains('@')))
+    allow(if needs_admin { &[] } else { &[DomainAdmin] }, names.filter(|name| name.contains('@')))
 }
 
 fn to_quota([of]: [&String; 1]) -> Rights<'_> {

@@ -15,6 +15,12 @@ commands! { Diagnostics:
         effect: Reads, risk: Harmless, redact: nothing,
     }
 
+    /// The mail of all nodes in the last 24 hours, or on a `day` in UTC, counted from 1970. Works without a quorum.
+    "summary" Summary { day: Option<u32> } -> "summary" MailSummary {
+        text: "summary",
+        rights: readers(), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
     /// The alerts that have begun and not ended.
     "alert/list" AlertList -> "alert/list" admin::AlertList {
         text: "alert list",

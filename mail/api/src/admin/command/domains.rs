@@ -44,6 +44,14 @@ commands! { Domains:
         rights: allow(ALL, [domain]), effect: Reads, risk: Harmless, redact: nothing,
     }
 
+    /// Adds the key of another server, whose record is published already, so it signs at once. `kind` is `rsa` or
+    /// `ed25519`, and `secret` is in base64: an `RSAPrivateKey` in DER, or the seed.
+    "dkim/{domain}/import" DkimImport { domain: String, selector: String, kind: String, secret: String }
+    -> "dkim-keys" Vec<DkimKeyItem> {
+        text: format!("import postfix (DKIM key {selector} of {domain})"),
+        rights: admins(), effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
+    }
+
     /// Creates keys that sign after `overlap_seconds`. Until then their records are published.
     "dkim/{domain}/rotate" DkimRotate { domain: String, overlap_seconds: u64 } -> "dkim-keys" Vec<DkimKeyItem> {
         text: format!("domain dkim rotate {domain} --after {}m", overlap_seconds / 60),

@@ -14,6 +14,7 @@ mod declare;
 mod diagnostics;
 mod domains;
 mod queue;
+mod routing;
 mod settings;
 mod setup;
 mod spam;
@@ -41,6 +42,7 @@ declare::areas! {
     Diagnostics: diagnostics,
     Domains: domains,
     Queue: queue,
+    Routing: routing,
     Settings: settings,
     Setup: setup,
     Spam: spam,

@@ -48,11 +48,12 @@ pub async fn accounts(admin: &Admin, caller: &Caller, search: AccountSearch) -> 
 pub async fn aliases(admin: &Admin, caller: &Caller, search: AliasSearch) -> Result<AliasPage, AdminError> {
     let pattern = Pattern::new(page::text(search.q.as_deref())?, &[]);
     let (limit, scope) = (page::limit(search.limit)?, scope(admin, caller, search.domain.as_deref())?);
+    let directory = admin.services.directory.clone();
     read_current(admin, move |index, rows| {
         let found = index.aliases.search(scope.as_deref(), &search.cursor.unwrap_or_default(), &pattern, limit + 1);
         let (items, next) = page::fill(&found, limit, |address| {
             let row = view::alias(rows, address)?.filter(|row| pattern.matches(&alias_text(address, row), 0));
-            row.map(|row| admin::aliases::item(rows, address.clone(), row.targets)).transpose()
+            row.map(|row| admin::aliases::item(&directory, rows, address.clone(), row.targets)).transpose()
         })?;
         Ok(AliasPage { items, next, total: index.aliases.count(scope.as_deref()) })
     })

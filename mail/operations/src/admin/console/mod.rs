@@ -8,6 +8,7 @@ mod page;
 pub(super) mod peers;
 mod queue_search;
 mod queued;
+mod summary;
 mod table;
 
 pub(super) use overview::indexed_queue;
@@ -27,6 +28,7 @@ execute! { admin: Admin, caller: Caller;
     ConsoleOverview => overview::overview(admin).await,
     ConsoleCluster => overview::cluster_map(admin).await,
     ConsoleHistory(span) => history::of_cluster(admin, span).await,
+    Summary { day } => summary::of_cluster(admin, day).await,
     ConsoleDomains(search) => directory_search::domains(admin, caller, search).await,
     ConsoleAccounts(search) => directory_search::accounts(admin, caller, search).await,
     ConsoleAliases(search) => directory_search::aliases(admin, caller, search).await,

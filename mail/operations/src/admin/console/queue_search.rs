@@ -28,7 +28,7 @@ use storage::ReadView;
 /// The result for some shards.
 #[derive(Default, Serialize, Deserialize)]
 pub struct Part {
-    shards: BTreeSet<GroupId>,
+    pub shards: BTreeSet<GroupId>,
     items: Vec<QueueEntry>,
     /// There may be further matches after this id.
     next: Option<String>,

@@ -1,8 +1,10 @@
 //! Lists and changes the cluster's settings. A change is planned from one view of the rows, and stored only if they are
 //! still the same, so two changes that are valid alone cannot add up to a wrong combination.
 
+mod formats;
 mod nodes;
 mod plan;
+pub(super) mod route_notes;
 
 use super::Admin;
 use super::errors::{explained, refusal_words, unavailable};
@@ -11,14 +13,15 @@ use mail::limits::settings::CHANGE_ATTEMPTS_MAX;
 use mail::replication::audit::AuditScope;
 use mail::replication::format::supports;
 use mail::settings::TABLE;
-use mail::settings::route_warnings;
 use mail::settings::stored::{self, Stored};
 use mail::time::rfc3339;
-use mail_api::admin::{AdminError, SettingItem, SettingSource, SettingsEdit, SettingsOutcome, SettingsRevision};
+use mail_api::admin::{
+    AdminError, SettingItem, SettingSource, SettingTexts, SettingsEdit, SettingsOutcome, SettingsRevision,
+};
 use mail_api::execute;
+use model::directory::DirectoryCommand;
 use model::directory::registry::SettingKey;
 use model::directory::settings::Swap;
-use model::directory::{DirectoryCommand, view};
 use model::{Feature, Refusal, Reply};
 use nodes::Nodes;
 
@@ -81,8 +84,27 @@ pub(super) async fn change(admin: &Admin, edit: SettingsEdit) -> Result<Settings
     if edit.values.get("from-check").is_some_and(|value| *value == ["sender"]) {
         admin.needs_format(Feature::OnBehalf, "setting from-check to sender").await?;
     }
+    store(admin, move |_| Ok(edit.clone())).await
+}
+
+/// As [`change`], for an edit that depends on the stored values. It is made anew for each attempt.
+pub(super) async fn change_by(
+    admin: &Admin,
+    edit: impl Fn(&SettingTexts) -> Result<SettingsEdit, AdminError> + Clone + Send + 'static,
+) -> Result<SettingsOutcome, AdminError> {
+    admin.needs_format(Feature::SettingSwaps, "changing settings").await?;
+    store(admin, edit).await
+}
+
+async fn store(
+    admin: &Admin,
+    edit: impl Fn(&SettingTexts) -> Result<SettingsEdit, AdminError> + Clone + Send + 'static,
+) -> Result<SettingsOutcome, AdminError> {
     for _ in 0..CHANGE_ATTEMPTS_MAX {
         let (outcome, swaps) = prepare(admin, edit.clone()).await?;
+        if let Some(change) = formats::needing_format_19(&outcome.changes) {
+            admin.needs_format(Feature::SickNodes, &change).await?;
+        }
         if swaps.is_empty() {
             return Ok(outcome);
         }
@@ -99,21 +121,23 @@ pub(super) async fn change(admin: &Admin, edit: SettingsEdit) -> Result<Settings
 }
 
 /// The outcome of an edit if its swaps succeed. There are none when nothing is to be written.
-async fn prepare(admin: &Admin, edit: SettingsEdit) -> Result<(SettingsOutcome, Vec<Swap>), AdminError> {
+async fn prepare(
+    admin: &Admin,
+    edit: impl Fn(&SettingTexts) -> Result<SettingsEdit, AdminError> + Send + 'static,
+) -> Result<(SettingsOutcome, Vec<Swap>), AdminError> {
     let nodes = Nodes::read(admin).await?;
     let (time, node) = (rfc3339(admin.services.clock.now()), admin.services.cluster.status().node_name);
     let actor = AuditScope::current().map(|scope| scope.row.record.actor.clone());
     let prepared = admin.read_directory(move |rows| {
         let old = Stored::read_all(rows)?;
-        let values = match plan::edited(&old, &edit) {
-            Ok(values) => values,
+        let (values, edit) = match edit(&old.values).and_then(|edit| Ok((plan::edited(&old, &edit)?, edit))) {
+            Ok(planned) => planned,
             Err(error) => return Ok(Err(error)),
         };
         let changes = plan::changes(&old.values, &values);
         let overrides =
             nodes.overrides(|name| edit.values.contains_key(name) || changes.iter().any(|change| change.name == name));
-        let is_local = |domain: &str| matches!(view::domain(rows, domain), Ok(Some(_)));
-        let warnings = fitting(route_warnings(plan::items(&edit.values, "route"), is_local));
+        let warnings = fitting(route_notes::of_changes(rows, plan::items(&values, "route"), &changes)?);
         let (mut revision, mut swaps) = (old.revision, Vec::new());
         if !edit.dry_run && !changes.is_empty() {
             revision += 1;

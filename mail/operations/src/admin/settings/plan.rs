@@ -1,7 +1,7 @@
 //! From the stored values and an edit to checked new values, and the difference between the two. Pure.
 
 use mail::settings::stored::{Stored, normalised};
-use mail::settings::{Definition, TABLE, Values, find, parse, relay};
+use mail::settings::{Definition, TABLE, Values, find, parse, relay_in};
 use mail_api::admin::{AdminError, ErrorCode, SECRET_MASK, SettingChange, SettingTexts, SettingsEdit};
 use model::directory::registry::UNDELETE_RETENTION;
 use std::collections::BTreeSet;
@@ -49,8 +49,8 @@ pub(super) fn edited(stored: &Stored, edit: &SettingsEdit) -> Result<SettingText
 /// The new relay, if it would get the password that was given for another host.
 fn heir_of_login(old: &SettingTexts, new: &SettingTexts, edit: &SettingsEdit) -> Option<String> {
     let is_kept = new.get("relay-login")? != items(&edit.values, "relay-login");
-    let host = relay::named_in(new)?.host;
-    (is_kept && host != relay::named_in(old)?.host).then_some(host)
+    let host = relay_in(new)?.host;
+    (is_kept && host != relay_in(old)?.host).then_some(host)
 }
 
 /// In the order of the table, without secrets.

@@ -1,4 +1,4 @@
-//! A connection to another mail host: TCP, and TLS on top. [`Demand`] says what certificate the host must show. It knows no SMTP.
+//! A connection to another mail host: TCP and TLS on top, or a Unix socket. [`Demand`] says what certificate the host must show. It knows no SMTP.
 
 use super::route::loops;
 use super::tls_fault::TlsFault;
@@ -6,6 +6,7 @@ use super::tls_policy::Demand;
 use super::verifier::client_config;
 use crate::http_client::tls_trusting;
 use crate::limits::{CONNECT_TIMEOUT, TLS_HANDSHAKE_TIMEOUT};
+use mail::hold_reason::RelayFault;
 use mail::queue::result::Obstacle;
 use rustls::RootCertStore;
 use rustls::client::WebPkiServerVerifier;
@@ -14,9 +15,10 @@ use rustls::crypto::ring::default_provider;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
+use std::path::Path;
 use std::sync::Arc;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::net::{TcpSocket, TcpStream};
+use tokio::net::{TcpSocket, TcpStream, UnixStream};
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
@@ -24,6 +26,46 @@ use tokio_rustls::TlsConnector;
 pub trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + Send + Unpin> Stream for T {}
+
+/// Where a host is reached.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Peer {
+    /// One of its addresses.
+    Tcp(SocketAddr),
+    /// A socket of this machine.
+    Unix(Arc<Path>),
+}
+
+impl Peer {
+    /// `None` for a Unix socket.
+    pub fn ip(&self) -> Option<IpAddr> {
+        match self {
+            Peer::Tcp(address) => Some(address.ip()),
+            Peer::Unix(_) => None,
+        }
+    }
+
+    /// Whether what is sent there stays on this machine.
+    pub fn is_local(&self) -> bool {
+        self.ip().is_none_or(|address| address.is_loopback())
+    }
+}
+
+/// Connects to a Unix socket.
+///
+/// # Errors
+/// Never for good. A socket that is missing, dead or forbidden is a fault of the relay, which `status` shows.
+pub async fn connect_unix(path: &Path) -> Result<UnixStream, Obstacle> {
+    let connected = timeout(CONNECT_TIMEOUT, UnixStream::connect(path)).await;
+    connected.unwrap_or_else(|_| Err(io::ErrorKind::TimedOut.into())).map_err(|error| {
+        let text = format!("relay unix:{}: {error}", path.display());
+        match error.kind() {
+            // Its backlog is full.
+            io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut => Obstacle::later(4, 1, text),
+            _ => Obstacle::deferred(RelayFault::Address.reply(text)),
+        }
+    })
+}
 
 /// Makes connections. Clones share the TLS configuration.
 #[derive(Clone)]

@@ -8,6 +8,7 @@ mod backlog;
 pub mod connection;
 pub mod hosts;
 pub mod idle;
+mod probe;
 pub mod route;
 pub mod sender;
 mod sessions;

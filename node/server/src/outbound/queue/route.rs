@@ -1,13 +1,16 @@
-//! Where mail for a domain goes next: its relay when one is configured, else its MX hosts.
+//! The hosts of a next hop: its relay, else the MX hosts of its domain.
 //! Answers hosts in the order to try them, and addresses of a host; connects to nothing.
 
+use super::connection::Peer;
 use super::sources::Families;
 use super::tls_policy::{Demand, Records};
-use crate::config::relay::{self, Relay, Route};
 use crate::dns::{Dns, DnsError, Exchange};
 use crate::limits::HOST_ADDRESSES_MAX;
+use mail::directory::routing::Endpoint;
 use mail::hold_reason::RelayFault;
 use mail::ids;
+use mail::live::Live;
+use mail::queue::NextHop;
 use mail::queue::result::Obstacle;
 use protocols::authentication::{Answer, Question};
 use protocols::tlsa::TlsaRecords;
@@ -17,9 +20,9 @@ use std::sync::Arc;
 /// A host to hand mail to.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NextHost {
-    /// Name, or an address in text form.
+    /// Name, an address in text form, or `unix:` and a path.
     pub name: String,
-    /// TCP port.
+    /// TCP port; 0 for a Unix socket.
     pub port: u16,
     /// Whether the domain itself, by DNSSEC, says that this is its host: then the host's TLSA records count.
     pub is_signed: bool,
@@ -29,16 +32,24 @@ pub struct NextHost {
 #[derive(Clone)]
 pub struct Router {
     dns: Dns,
-    routes: Arc<[Route]>,
     hostname: String,
+    /// The other names under which the cluster may be an MX host.
+    cluster_names: Live<Vec<String>>,
     port: u16,
     families: Families,
 }
 
 impl Router {
     /// `hostname` is this node's own, so that it is never its own next host; `port` is where MX hosts listen: 25.
-    pub fn new(dns: Dns, routes: Vec<Route>, hostname: &str, port: u16) -> Self {
-        Router { dns, routes: routes.into(), hostname: hostname.to_ascii_lowercase(), port, families: Families::Both }
+    pub fn new(dns: Dns, hostname: &str, port: u16) -> Self {
+        let hostname = hostname.to_ascii_lowercase();
+        Router { dns, hostname, cluster_names: Live::default(), port, families: Families::Both }
+    }
+
+    /// The same, in a cluster with these host names: as a backup MX it sends only to hosts better than all of them.
+    #[must_use]
+    pub fn among(self, cluster_names: Live<Vec<String>>) -> Router {
+        Router { cluster_names, ..self }
     }
 
     /// The same, for connections from these addresses: only their families are used.
@@ -52,29 +63,26 @@ impl Router {
         self.families
     }
 
-    /// What deliveries to a domain compete for: the domain, or the relay that its mail goes through.
-    pub fn destination(&self, domain: &str) -> String {
-        self.relay(domain).map_or_else(|| domain.to_owned(), ToString::to_string)
-    }
-
-    /// The relay of a domain, if one is configured.
-    pub fn relay(&self, domain: &str) -> Option<&Relay> {
-        relay::find(&self.routes, domain)
-    }
-
     /// The hosts to try for a domain, best first, at least one; those of equal preference in random order.
     ///
     /// # Errors
     /// The obstacle for every recipient in that domain.
-    pub async fn hosts(&self, domain: &str) -> Result<Vec<NextHost>, Obstacle> {
-        if let Some(Relay { address, .. }) = self.relay(domain) {
-            return Ok(vec![NextHost { name: address.host.clone(), port: address.port, is_signed: false }]);
+    pub async fn hosts(&self, hop: &NextHop) -> Result<Vec<NextHost>, Obstacle> {
+        if let Some(relay) = &hop.relay {
+            let (name, port) = match &relay.address {
+                Endpoint::Tcp(address) => (address.host.clone(), address.port),
+                Endpoint::Unix(_) => (relay.address.to_string(), 0),
+            };
+            return Ok(vec![NextHost { name, port, is_signed: false }]);
         }
+        let domain = hop.domain.as_str();
         if let Some(address) = literal(domain) {
             return Ok(vec![NextHost { name: address.to_string(), port: self.port, is_signed: false }]);
         }
         let exchanges = self.dns.exchanges(domain).await.map_err(|error| no_exchange(domain, &error))?;
-        let hosts = spread(before_ourselves(exchanges, &self.hostname), draw);
+        let mut own = if hop.is_downstream { self.cluster_names.get() } else { Vec::new() };
+        own.push(self.hostname.clone());
+        let hosts = spread(before_ourselves(exchanges, &own), draw);
         if hosts.is_empty() {
             // RFC 5321 section 5.1: the best host is this one, yet the domain is not local.
             return Err(loops(domain));
@@ -103,13 +111,11 @@ impl Router {
     ///
     /// # Errors
     /// The obstacle in the way to this host; another host of the domain may still do.
-    pub async fn addresses(
-        &self,
-        domain: &str,
-        host: &NextHost,
-        families: Families,
-    ) -> Result<Vec<SocketAddr>, Obstacle> {
-        let is_relay = self.relay(domain).is_some();
+    pub async fn addresses(&self, hop: &NextHop, host: &NextHost, families: Families) -> Result<Vec<Peer>, Obstacle> {
+        if let Some(Endpoint::Unix(path)) = hop.relay.as_ref().map(|relay| &relay.address) {
+            return Ok(vec![Peer::Unix(path.as_path().into())]);
+        }
+        let is_relay = hop.relay.is_some();
         let all = match host.name.parse::<IpAddr>() {
             Ok(address) => vec![address],
             Err(_) => self.dns.addresses(&host.name).await.map_err(|error| no_address(&host.name, &error, is_relay))?,
@@ -125,7 +131,7 @@ impl Router {
             found = all;
         }
         shuffle(&mut found, draw);
-        Ok(take_turns(found).into_iter().map(|address| SocketAddr::new(address, host.port)).collect())
+        Ok(take_turns(found).into_iter().map(|address| Peer::Tcp(SocketAddr::new(address, host.port))).collect())
     }
 
     /// What stands in the way to a host that has no address in `families`.
@@ -144,8 +150,9 @@ impl Router {
 }
 
 /// RFC 5321 section 5.1: a host that is itself an MX of the domain hands mail only to better ones.
-fn before_ourselves(mut exchanges: Vec<Exchange>, hostname: &str) -> Vec<Exchange> {
-    if let Some(own) = exchanges.iter().find(|exchange| exchange.host == hostname).map(|own| own.preference) {
+fn before_ourselves(mut exchanges: Vec<Exchange>, names: &[String]) -> Vec<Exchange> {
+    let is_own = |exchange: &&Exchange| names.iter().any(|name| name.eq_ignore_ascii_case(&exchange.host));
+    if let Some(own) = exchanges.iter().filter(is_own).map(|own| own.preference).min() {
         exchanges.retain(|exchange| exchange.preference < own);
     }
     exchanges
@@ -232,9 +239,10 @@ mod tests {
     #[test]
     fn only_better_hosts_than_ourselves_are_tried() {
         let all = vec![exchange("a.example", 5), exchange("us.example", 10), exchange("b.example", 10)];
-        assert_eq!(before_ourselves(all.clone(), "us.example"), [exchange("a.example", 5)]);
-        assert_eq!(before_ourselves(all.clone(), "other.example"), all);
-        assert_eq!(before_ourselves(vec![exchange("us.example", 0)], "us.example"), []);
+        assert_eq!(before_ourselves(all.clone(), &["us.example".into()]), [exchange("a.example", 5)]);
+        assert_eq!(before_ourselves(all.clone(), &["other.example".into()]), all);
+        assert_eq!(before_ourselves(all, &["us.example".into(), "A.example".into()]), []);
+        assert_eq!(before_ourselves(vec![exchange("us.example", 0)], &["us.example".into()]), []);
     }
 
     #[test]

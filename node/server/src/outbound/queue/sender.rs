@@ -1,35 +1,36 @@
-//! Sending to one domain: its hosts in order, their addresses in order, until one takes the message or none is left.
+//! Sending to one next hop: its hosts in order, their addresses in order, until one takes the message or none is left.
 //! In: an envelope and a body; out: one result per recipient. It knows no queue.
 //!
 //! Each step is boxed, so that a delivery that waits for a silent host holds the memory of that step alone.
 
-use super::connection::{Connector, Stream};
+use super::connection::{Connector, Peer, Stream, connect_unix};
 use super::hosts::{Hosts, Place};
 use super::idle::IdleSessions;
 use super::route::{NextHost, Router, no_records};
 use super::sessions::Sessions;
-use super::smtp_client::{Conversation, Introduction, OpenSession, converse};
+use super::smtp_client::{Conversation, Introduction, OpenSession, Purpose, converse};
 use super::sources::Families;
 use super::sts::Policies;
 use super::tally::{Session, Tally, milder};
 use super::tls_policy::Demand;
-use crate::config::relay::Relay;
 use crate::dns::DnsError;
 use crate::limits::{CONTENT_RATE_MIN, DESTINATION_TIMEOUT, MX_HOSTS_MAX, SESSIONS_PER_ATTEMPT};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::delivery::bounded;
+use mail::directory::routing::Endpoint;
 use mail::hold_reason::RelayFault;
 use mail::limits::queue::SLOW_AFTER;
-use mail::queue::Outside;
 use mail::queue::parcel::Parcel;
 use mail::queue::result::{Obstacle, RecipientResult, Verdict};
 use mail::queue::shares::Shares;
+use mail::queue::{NextHop, Outside, Probed};
 use mail::reports::Counts;
+use protocols::address::Address;
 use protocols::mta_sts::{Mode, Policy};
 use protocols::smtp::EnhancedCode;
 use protocols::smtp::client::{Outcome, Report, Stage, TlsPolicy};
-use std::net::{IpAddr, SocketAddr};
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -58,69 +59,78 @@ pub struct Sender {
 /// A relay at this port speaks TLS from the first byte (RFC 8314 section 3.3).
 const SUBMISSIONS_PORT: u16 = 465;
 
-/// Where a parcel goes and until when.
+/// Where a parcel or a probe goes and until when.
 #[derive(Clone, Copy)]
-struct Errand<'a> {
-    domain: &'a str,
-    /// The relay that mail for the domain goes through.
-    relay: Option<&'a Relay>,
-    parcel: &'a Parcel,
+pub(super) struct Errand<'a> {
+    pub hop: &'a NextHop,
+    pub purpose: Purpose<'a>,
     /// The domain's MTA-STS policy, enforced or tested.
-    policy: Option<&'a Policy>,
+    pub policy: Option<&'a Policy>,
     /// Counts sessions for reports.
-    sessions: Option<&'a Sessions<'a>>,
+    pub sessions: Option<&'a Sessions<'a>>,
     /// The addresses of a host that are tried.
-    families: Families,
-    /// When it must be over: [`DESTINATION_TIMEOUT`].
-    deadline: Instant,
+    pub families: Families,
+    /// When it must be over: for a parcel, [`DESTINATION_TIMEOUT`].
+    pub deadline: Instant,
 }
 
 impl Errand<'_> {
     /// The demand of a message that requires TLS, for a host without TLSA records and policy. RFC 8689 section 4.2.1: that it is a host
     /// of the domain must be known from more than an MX record that anybody may have forged.
     fn verified(&self, host: &NextHost) -> Result<Demand, Obstacle> {
-        if host.is_signed || self.relay.is_some() || host.name.eq_ignore_ascii_case(self.domain) {
+        let domain = &self.hop.domain;
+        if host.is_signed || self.hop.relay.is_some() || host.name.eq_ignore_ascii_case(domain) {
             return Ok(Demand::Message);
         }
-        let text =
-            format!("neither DNSSEC nor an MTA-STS policy confirms {} as an MX host of {}", host.name, self.domain);
+        let text = format!("neither DNSSEC nor an MTA-STS policy confirms {} as an MX host of {domain}", host.name);
         let obstacle = if self.has_trusted_clock() { Obstacle::refused } else { Obstacle::later };
         Err(obstacle(7, 30, format!("REQUIRETLS: {text}")))
     }
 
     /// Under a wrong clock no certificate is valid, which must not bounce mail (I19).
     fn has_trusted_clock(&self) -> bool {
-        self.parcel.clock.trusted_now().is_some()
+        self.purpose.parcel().is_some_and(|parcel| parcel.clock.trusted_now().is_some())
+    }
+
+    fn requires_tls(&self) -> bool {
+        self.purpose.parcel().is_some_and(|parcel| parcel.mail.requires_tls)
+    }
+
+    async fn waives_tls(&self) -> bool {
+        match self.purpose {
+            Purpose::Send(parcel) => waives_tls(parcel).await,
+            Purpose::Probe(_) => false,
+        }
     }
 
     /// RFC 8689 section 4.2.1: a message that requires TLS does not wait until a host has it.
     fn unprotected(&self, obstacle: Obstacle) -> Obstacle {
         let is_of_tls = matches!(obstacle.reply.enhanced(), Some(EnhancedCode { class: 4, subject: 7, detail: 4 | 5 }));
-        if self.parcel.mail.requires_tls && obstacle.host.is_none() && is_of_tls && self.has_trusted_clock() {
+        if self.requires_tls() && obstacle.host.is_none() && is_of_tls && self.has_trusted_clock() {
             return Obstacle::refused(7, 10, obstacle.reply.text());
         }
         obstacle
     }
 
     /// What the way to an address must be: a password goes to this machine or under TLS.
-    fn demand_at<'a>(&self, address: SocketAddr, demand: &'a Demand) -> &'a Demand {
-        let has_login = self.relay.is_some_and(|relay| relay.login.is_some());
-        if has_login && !address.ip().is_loopback() { &Demand::Relay } else { demand }
+    fn demand_at<'a>(&self, address: &Peer, demand: &'a Demand) -> &'a Demand {
+        let has_login = self.hop.relay.as_ref().is_some_and(|relay| relay.login.is_some());
+        if has_login && !address.is_local() { &Demand::Relay } else { demand }
     }
 }
 
 impl Outside for Sender {
-    fn destination(&self, domain: &str) -> String {
-        self.router.destination(domain)
-    }
-
     fn send<'a>(
         &'a self,
-        domain: &'a str,
+        hop: &'a NextHop,
         parcel: &'a Parcel,
         places: &'a [u32],
     ) -> BoxFuture<'a, Vec<RecipientResult>> {
-        Sender::send(self, domain, parcel, places).boxed()
+        Sender::send(self, hop, parcel, places).boxed()
+    }
+
+    fn probe<'a>(&'a self, hop: &'a NextHop, recipient: &'a Address) -> BoxFuture<'a, Probed> {
+        super::probe::probe(self, hop, recipient).boxed()
     }
 
     fn close(&self) -> BoxFuture<'_, ()> {
@@ -129,18 +139,17 @@ impl Outside for Sender {
 }
 
 impl Sender {
-    /// Sends a parcel towards a domain. `places` are those of its recipients in the queue row, pairwise.
-    pub async fn send(&self, domain: &str, parcel: &Parcel, places: &[u32]) -> Vec<RecipientResult> {
-        let (hosts, policy) = futures::join!(self.router.hosts(domain).boxed(), self.policy(domain).boxed());
-        let hosts = match hosts {
+    /// Sends a parcel to a next hop. `places` are those of its recipients in the queue row, pairwise.
+    pub async fn send(&self, hop: &NextHop, parcel: &Parcel, places: &[u32]) -> Vec<RecipientResult> {
+        let (hosts, policy) = futures::join!(self.router.hosts(hop).boxed(), self.policy(hop).boxed());
+        let hosts = match hosts.map_err(|obstacle| defer_for_backup(hop, obstacle)) {
             Ok(hosts) => hosts,
             Err(obstacle) => return places.iter().map(|place| obstacle.result(*place)).collect(),
         };
-        let policy = policy.as_deref();
-        let counted = self.counted(domain, parcel, policy).await;
+        let (domain, policy) = (hop.domain.as_str(), policy.as_deref());
+        let counted = self.counted(hop, parcel, policy).await;
         let content = Duration::from_secs(parcel.body.len() / CONTENT_RATE_MIN);
         let deadline = Instant::now() + DESTINATION_TIMEOUT + content;
-        let relay = self.router.relay(domain);
         let mut tally = Tally::new(places);
         let (mut sessions, mut families) = (0, self.router.families());
         let mut untried = hosts.iter().take(MX_HOSTS_MAX);
@@ -151,9 +160,9 @@ impl Sender {
             }
             let open = tally.open();
             let parcel = parcel.to_some(&open);
-            let errand =
-                Errand { domain, relay, parcel: &parcel, policy, sessions: counted.as_ref(), families, deadline };
-            match self.try_host(host, errand).await {
+            let purpose = Purpose::Send(&parcel);
+            let errand = Errand { hop, purpose, policy, sessions: counted.as_ref(), families, deadline };
+            match self.try_host(host, &parcel, errand).await {
                 Ok(session) => {
                     if tally.take(host, &open, session, families == Families::Both) {
                         tracing::info!(id = %parcel.message, host = host.name, "IPv6 address refused, retrying over IPv4");
@@ -162,7 +171,7 @@ impl Sender {
                         sessions += 1;
                     }
                 }
-                Err(obstacle) => tally.obstruct(errand.unprotected(obstacle)),
+                Err(obstacle) => tally.obstruct(errand.unprotected(defer_for_backup(hop, obstacle))),
             }
             if tally.open().is_empty() {
                 break;
@@ -174,17 +183,17 @@ impl Sender {
         tally.results(domain)
     }
 
-    async fn policy(&self, domain: &str) -> Option<Arc<Policy>> {
-        if self.router.relay(domain).is_some() {
+    pub(super) async fn policy(&self, hop: &NextHop) -> Option<Arc<Policy>> {
+        if hop.relay.is_some() {
             return None;
         }
-        self.policies.as_ref()?.of(domain).await.filter(|policy| policy.mode != Mode::None)
+        self.policies.as_ref()?.of(&hop.domain).await.filter(|policy| policy.mode != Mode::None)
     }
 
     /// Counts the sessions that are opened for a parcel. Those with a relay are not subject to policies, and those that carry reports are not
     /// reported (RFC 8460 section 3).
-    async fn counted<'a>(&'a self, domain: &str, parcel: &Parcel, policy: Option<&'a Policy>) -> Option<Sessions<'a>> {
-        let counts = self.counts.as_ref().filter(|_| self.router.relay(domain).is_none())?;
+    async fn counted<'a>(&'a self, hop: &NextHop, parcel: &Parcel, policy: Option<&'a Policy>) -> Option<Sessions<'a>> {
+        let (counts, domain) = (self.counts.as_ref().filter(|_| hop.relay.is_none())?, hop.domain.as_str());
         if parcel.mail.sender.is_none() && waives_tls(parcel).await {
             return None;
         }
@@ -193,9 +202,13 @@ impl Sender {
     }
 
     /// What the way to a host must be. TLSA records win over a policy (RFC 8461 section 2).
-    async fn demand(&self, host: &NextHost, errand: Errand<'_>) -> Result<Demand, Obstacle> {
-        let requires_tls = errand.parcel.mail.requires_tls;
-        let by_records = self.router.tlsa(errand.domain, host).boxed().await.map_err(|error| {
+    pub(super) async fn demand(&self, host: &NextHost, errand: Errand<'_>) -> Result<Demand, Obstacle> {
+        if errand.hop.relay.as_ref().is_some_and(|relay| matches!(relay.address, Endpoint::Unix(_))) {
+            // Nobody can listen in.
+            return Ok(Demand::Opportunistic);
+        }
+        let requires_tls = errand.requires_tls();
+        let by_records = self.router.tlsa(&errand.hop.domain, host).boxed().await.map_err(|error| {
             if let (DnsError::Bogus, Some(sessions)) = (&error, errand.sessions) {
                 sessions.records_failed(&host.name);
             }
@@ -213,7 +226,7 @@ impl Sender {
                 (false, false) => Ok(Demand::Opportunistic),
             };
         };
-        let demand = Demand::Policy(errand.domain.to_owned());
+        let demand = Demand::Policy(errand.hop.domain.clone());
         if policy.allows(&host.name) {
             return Ok(demand);
         }
@@ -222,34 +235,35 @@ impl Sender {
     }
 
     /// Sends in an open session with a host, or tries its addresses. `Err` when no session came as far as deciding about a recipient.
-    async fn try_host(&self, host: &NextHost, errand: Errand<'_>) -> Result<Session, Obstacle> {
+    async fn try_host(&self, host: &NextHost, parcel: &Parcel, errand: Errand<'_>) -> Result<Session, Obstacle> {
         let demand = match self.demand(host, errand).await {
-            Err(_) if waives_tls(errand.parcel).await => Demand::Opportunistic,
+            Err(_) if errand.waives_tls().await => Demand::Opportunistic,
             demand => demand?,
         };
-        let addresses = self.router.addresses(errand.domain, host, errand.families).boxed().await?;
+        let addresses = self.router.addresses(errand.hop, host, errand.families).boxed().await?;
         // What was verified for one domain says nothing about another one that has the same host: the demand names its domain.
         let fits = |open: &OpenSession| {
-            let demand = errand.demand_at(open.address, &demand);
+            let demand = errand.demand_at(&open.address, &demand);
             open.host == host.name
                 && addresses.contains(&open.address)
                 && open.demand == *demand
-                && open.relay.as_ref() == errand.relay
+                // With its login: a session never serves another one.
+                && open.relay == errand.hop.relay
         };
-        let share = self.shares.of(&self.router.destination(errand.domain));
+        let share = self.shares.of(&errand.hop.destination());
         let (place, open) = self.idle.enter(&self.hosts.allowing(share.deliveries), host, fits).boxed().await?;
         let began = Instant::now();
         if let Some(open) = open {
-            let (demand, address) = (open.demand.clone(), open.address);
-            let conversation = open.send(errand.parcel, errand.deadline).boxed().await;
+            let (demand, address) = (open.demand.clone(), open.address.clone());
+            let conversation = open.send(parcel, errand.deadline).boxed().await;
             if !conversation.needs_new_session() {
-                return Ok(self.leave(host, place, began, judge((host, address), errand, &demand, conversation)?));
+                return Ok(self.leave(host, place, began, judge((host, &address), errand, &demand, conversation)?));
             }
             tracing::debug!(host = host.name, "an open session was of no use, a new one is opened");
         }
         let mut worst = None;
         for address in addresses {
-            match self.try_address(host, address, errand, &demand).await {
+            match self.try_address(host, &address, errand, &demand).await {
                 Ok(session) => return Ok(self.leave(host, place, began, session)),
                 Err(obstacle) => worst = Some(milder(worst, obstacle)),
             }
@@ -282,19 +296,19 @@ impl Sender {
         session
     }
 
-    async fn try_address(
+    pub(super) async fn try_address(
         &self,
         host: &NextHost,
-        address: SocketAddr,
+        address: &Peer,
         errand: Errand<'_>,
         demand: &Demand,
     ) -> Result<Session, Obstacle> {
         let mut demand = errand.demand_at(address, demand);
         let (mut first, own_address) = self.talk(host, address, errand, (demand, demand.tls_policy())).await?;
-        let addresses = own_address.map(|own| (own, address.ip()));
+        let addresses = own_address.zip(address.ip());
         errand.sessions.iter().for_each(|all| all.ended(&host.name, demand, addresses, &first));
         let may_be_waived = !demand.is_opportunistic() && *demand != Demand::Relay;
-        if tls_failed(&first) && may_be_waived && waives_tls(errand.parcel).await {
+        if tls_failed(&first) && may_be_waived && errand.waives_tls().await {
             demand = &Demand::Opportunistic;
             (first, _) = self.talk(host, address, errand, (demand, demand.tls_policy())).await?;
         }
@@ -312,30 +326,49 @@ impl Sender {
     async fn talk(
         &self,
         host: &NextHost,
-        address: SocketAddr,
+        address: &Peer,
         errand: Errand<'_>,
-        (demand, mut tls): (&Demand, TlsPolicy),
+        (demand, tls): (&Demand, TlsPolicy),
     ) -> Result<(Conversation, Option<IpAddr>), Obstacle> {
-        let stream = self.connector.connect(address, &host.name, errand.domain).await?;
-        let own_address = stream.local_addr().ok().map(|address| address.ip());
-        let mut stream: Box<dyn Stream> = Box::new(stream);
-        if address.port() == SUBMISSIONS_PORT {
-            let secured = self.connector.start_tls(&host.name, address, stream, demand).boxed().await;
-            let secured = secured.map_err(|fault| Obstacle::later(4, 1, format!("TLS with {}: {fault}", host.name)));
-            stream = secured?.stream;
-            tls = TlsPolicy::Active;
-        }
+        let (stream, own_address, tls) = match address {
+            Peer::Unix(path) => {
+                let stream: Box<dyn Stream> = Box::new(connect_unix(path).await?);
+                (stream, None, TlsPolicy::Never)
+            }
+            Peer::Tcp(address) => {
+                let stream = self.connector.connect(*address, &host.name, &errand.hop.domain).await?;
+                let own_address = stream.local_addr().ok().map(|address| address.ip());
+                let stream: Box<dyn Stream> = Box::new(stream);
+                if address.port() == SUBMISSIONS_PORT {
+                    let secured = self.connector.start_tls(&host.name, *address, stream, demand).boxed().await;
+                    let failed = |fault| Obstacle::later(4, 1, format!("TLS with {}: {fault}", host.name));
+                    (secured.map_err(failed)?.stream, own_address, TlsPolicy::Active)
+                } else {
+                    (stream, own_address, tls)
+                }
+            }
+        };
         let introduction = Introduction {
             hostname: &self.hostname,
             host: &host.name,
-            address,
+            address: address.clone(),
             tls,
             demand,
-            relay: errand.relay,
+            relay: errand.hop.relay.as_ref(),
             deadline: errand.deadline,
         };
-        Ok((converse(&self.connector, stream, introduction, errand.parcel).boxed().await, own_address))
+        Ok((converse(&self.connector, stream, introduction, errand.purpose).boxed().await, own_address))
     }
+}
+
+/// A backup MX keeps mail while DNS names no better host: it has accepted that mail in the domain's name.
+fn defer_for_backup(hop: &NextHop, obstacle: Obstacle) -> Obstacle {
+    let status = obstacle.reply.enhanced().map(|status| (status.class, status.subject, status.detail));
+    let lacks_host = obstacle.host.is_none() && matches!(status, Some((5, 1, 2 | 10) | (5, 4, 4 | 6)));
+    if hop.is_downstream && hop.relay.is_none() && lacks_host {
+        return Obstacle::later(4, 4, format!("no better MX host than this one: {}", obstacle.reply.text()));
+    }
+    obstacle
 }
 
 /// Defers a recipient when the relay refused the login or demands one (RFC 4954 section 6).
@@ -349,15 +382,18 @@ fn defer_failed_login(relay: &str, outcome: &mut Outcome) {
 
 /// `Err` when the conversation did not come as far as deciding about a recipient.
 fn judge(
-    (host, address): (&NextHost, SocketAddr),
+    (host, address): (&NextHost, &Peer),
     errand: Errand<'_>,
     demand: &Demand,
     mut conversation: Conversation,
 ) -> Result<Session, Obstacle> {
-    if errand.relay.is_some() {
+    if errand.hop.relay.is_some() {
         conversation.outcomes.iter_mut().for_each(|outcome| defer_failed_login(&host.name, outcome));
     }
-    match conversation.outcomes.first().filter(|_| conversation.broke_early).and_then(report) {
+    // A probe that broke off at RCPT has reached the host. Else one odd address would make a hop look dead for all.
+    let is_probed = |report: &Report| errand.purpose.parcel().is_none() && report.stage == Stage::Recipient;
+    let early = conversation.outcomes.first().filter(|_| conversation.broke_early).and_then(report);
+    match early.filter(|(_, report)| !is_probed(report)) {
         Some((_, report)) if report.stage == Stage::StartTls && !demand.is_opportunistic() => {
             Err(demand.obstacle(&host.name, &conversation, report))
         }

@@ -2,20 +2,39 @@
 //! results, and the session where it can take another message. It bounds the host in time: each command until its whole reply
 //! (RFC 5321 section 4.5.3.2), and all of it by a deadline. Tries nothing again and knows no other host.
 
-use super::connection::{Connector, Secured, Stream};
+use super::connection::{Connector, Peer, Secured, Stream};
 use super::tls_fault::TlsFault;
 use super::tls_policy::Demand;
-use crate::config::relay::Relay;
 use crate::limits::{SESSION_AGE_MAX, TRANSACTIONS_PER_SESSION_MAX};
 use futures::FutureExt as _;
+use mail::directory::routing::Relay;
 use mail::queue::parcel::{Content, Parcel};
+use protocols::address::Address;
 use protocols::limits::smtp::CLIENT_QUIT_TIMEOUT;
 use protocols::smtp::client::{Client, CloseReason, Config, Event, Message, Outcome, Report, Stage, TlsPolicy};
 use protocols::smtp::{EnhancedCode, Reply};
 use std::io;
-use std::net::SocketAddr;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::time::{Instant, timeout, timeout_at};
+
+/// What a conversation is for.
+#[derive(Clone, Copy)]
+pub enum Purpose<'a> {
+    /// To send a message.
+    Send(&'a Parcel),
+    /// To ask whether the host accepts a recipient: see [`Client::probe`].
+    Probe(&'a Address),
+}
+
+impl<'a> Purpose<'a> {
+    /// `None` for a probe.
+    pub fn parcel(self) -> Option<&'a Parcel> {
+        match self {
+            Purpose::Send(parcel) => Some(parcel),
+            Purpose::Probe(_) => None,
+        }
+    }
+}
 
 /// How a conversation went.
 pub struct Conversation {
@@ -38,7 +57,7 @@ pub struct OpenSession {
     /// The host's name.
     pub host: String,
     /// Its address.
-    pub address: SocketAddr,
+    pub address: Peer,
     /// What certificate it had to show.
     pub demand: Demand,
     /// The relay that it is, with the login that was used.
@@ -63,7 +82,7 @@ pub struct Introduction<'a> {
     /// The host's name, for TLS.
     pub host: &'a str,
     /// Its address.
-    pub address: SocketAddr,
+    pub address: Peer,
     /// What to do about TLS.
     pub tls: TlsPolicy,
     /// What certificate the host must show.
@@ -79,19 +98,19 @@ pub async fn converse(
     connector: &Connector,
     stream: Box<dyn Stream>,
     introduction: Introduction<'_>,
-    parcel: &Parcel,
+    purpose: Purpose<'_>,
 ) -> Conversation {
     let client = Client::new(Config {
         hostname: introduction.hostname.to_owned(),
         lmtp: introduction.relay.is_some_and(|relay| relay.lmtp),
         tls: introduction.tls,
-        peer_is_loopback: introduction.address.ip().is_loopback(),
+        peer_is_loopback: introduction.address.is_local(),
         credentials: introduction.relay.and_then(|relay| relay.login.clone()),
     });
     let Introduction { host, address, demand, relay, deadline, .. } = introduction;
     let link = Link { connector: Some(connector), stream: Some(stream), host, address, demand, relay, fault: None };
     let history = History { began: Instant::now(), transactions: 0 };
-    Talk::new((client, link, history), parcel, deadline).run().await
+    Talk::new((client, link, history), purpose, deadline).run().await
 }
 
 impl OpenSession {
@@ -107,7 +126,7 @@ impl OpenSession {
             relay: relay.as_ref(),
             fault: None,
         };
-        Talk::new((client, link, history), parcel, deadline).run().await
+        Talk::new((client, link, history), Purpose::Send(parcel), deadline).run().await
     }
 
     /// Whether the host has closed the connection, or said something unasked, since the last message.
@@ -153,7 +172,7 @@ struct Link<'a> {
     connector: Option<&'a Connector>,
     stream: Option<Box<dyn Stream>>,
     host: &'a str,
-    address: SocketAddr,
+    address: Peer,
     demand: &'a Demand,
     relay: Option<&'a Relay>,
     /// See [`Conversation::tls_fault`].
@@ -169,7 +188,7 @@ impl Link<'_> {
 struct Talk<'a> {
     client: Client,
     link: Link<'a>,
-    parcel: &'a Parcel,
+    purpose: Purpose<'a>,
     outcomes: Vec<Option<Outcome>>,
     /// Places of recipients to send to in the next transaction.
     waiting: Vec<usize>,
@@ -204,14 +223,15 @@ impl Pace {
 }
 
 impl<'a> Talk<'a> {
-    fn new((client, link, history): (Client, Link<'a>, History), parcel: &'a Parcel, deadline: Instant) -> Self {
+    fn new((client, link, history): (Client, Link<'a>, History), purpose: Purpose<'a>, deadline: Instant) -> Self {
+        let recipients = purpose.parcel().map_or(1, |parcel| parcel.recipients.len());
         let pace = Pace { deadline, since: Instant::now(), replies: client.replies() };
         Talk {
             client,
             link,
-            parcel,
-            outcomes: vec![None; parcel.recipients.len()],
-            waiting: (0..parcel.recipients.len()).collect(),
+            purpose,
+            outcomes: vec![None; recipients],
+            waiting: (0..recipients).collect(),
             asked: Vec::new(),
             content: None,
             offers_dsn: false,
@@ -291,7 +311,7 @@ impl<'a> Talk<'a> {
 
     async fn start_tls(&mut self) -> io::Result<()> {
         let stream = self.link.stream.take().ok_or(io::ErrorKind::NotConnected)?;
-        let Link { connector: Some(connector), host, address, demand, .. } = self.link else {
+        let Link { connector: Some(connector), host, address: Peer::Tcp(address), demand, .. } = self.link else {
             return Err(io::ErrorKind::NotConnected.into());
         };
         match connector.start_tls(host, address, stream, demand).await {
@@ -310,13 +330,18 @@ impl<'a> Talk<'a> {
 
     async fn next_transaction(&mut self) -> io::Result<()> {
         // RFC 2852 section 4.1.4.2: a host that does not know the time of a message leaves the report to us.
-        let knows_time = self.parcel.mail.deliver_by.is_none() || self.client.offers_deliver_by();
+        let has_time = self.purpose.parcel().is_some_and(|parcel| parcel.mail.deliver_by.is_some());
+        let knows_time = !has_time || self.client.offers_deliver_by();
         self.offers_dsn = self.client.offers_dsn() && knows_time;
         if self.waiting.is_empty() {
             return self.client.quit().map_err(io::Error::other);
         }
         self.asked = std::mem::take(&mut self.waiting);
-        let mut prepared = match self.parcel.prepare(self.client.offers_eight_bit()).await {
+        let parcel = match self.purpose {
+            Purpose::Send(parcel) => parcel,
+            Purpose::Probe(recipient) => return self.client.probe(recipient.clone()).map_err(io::Error::other),
+        };
+        let mut prepared = match parcel.prepare(self.client.offers_eight_bit()).await {
             Ok(Some(prepared)) => prepared,
             Ok(None) => return self.refuse_conversion(),
             Err(error) => {
@@ -327,8 +352,8 @@ impl<'a> Talk<'a> {
         // RFC 8689 section 2: the parameter is for hosts whose certificate was verified.
         prepared.mail.requires_tls &= !self.link.demand.takes_any_certificate();
         self.content = Some(prepared.content);
-        let recipients = self.asked.iter().filter_map(|place| self.parcel.recipients.get(*place).cloned()).collect();
-        let message = Message { mail: prepared.mail, recipients, bytes: prepared.bytes, now: self.parcel.clock.now() };
+        let recipients = self.asked.iter().filter_map(|place| parcel.recipients.get(*place).cloned()).collect();
+        let message = Message { mail: prepared.mail, recipients, bytes: prepared.bytes, now: parcel.clock.now() };
         self.history.transactions += 1;
         self.client.send(message).map_err(io::Error::other)
     }
@@ -345,8 +370,10 @@ impl<'a> Talk<'a> {
     }
 
     async fn give_data(&mut self) -> io::Result<()> {
-        let Some(content) = self.content.take() else { return Err(io::ErrorKind::NotConnected.into()) };
-        let given = match content.next(self.parcel.body.clone()).await {
+        let (Some(content), Some(parcel)) = (self.content.take(), self.purpose.parcel()) else {
+            return Err(io::ErrorKind::NotConnected.into());
+        };
+        let given = match content.next(parcel.body.clone()).await {
             Ok((piece, None)) => self.client.data_end(&piece),
             Ok((piece, Some(rest))) => {
                 self.content = Some(rest);
@@ -380,7 +407,8 @@ impl<'a> Talk<'a> {
         self.waiting.is_empty()
             && transactions < TRANSACTIONS_PER_SESSION_MAX
             && began.elapsed() < SESSION_AGE_MAX
-            && self.outcomes.iter().any(has_taken)
+            // The answer of a probe must not wait for the reply to QUIT.
+            && (self.purpose.parcel().is_none() || self.outcomes.iter().any(has_taken))
     }
 
     /// The results. Without a reason to close it the session stays open.

@@ -12,8 +12,8 @@ use std::net::IpAddr;
 pub(super) struct Session {
     pub conversation: Conversation,
     pub protection: Protection,
-    /// The host's address.
-    pub address: IpAddr,
+    /// The host's address; `None` for a Unix socket.
+    pub address: Option<IpAddr>,
 }
 
 /// What hosts said of each recipient so far.
@@ -58,10 +58,13 @@ impl Tally {
             let (Some(place), Some((kept, is_last))) = (self.places.get(*index), self.results.get_mut(*index)) else {
                 continue;
             };
-            let is_of_address = has_ipv4 && address.is_ipv6() && concerns_ipv6_address(&outcome);
+            let is_of_address =
+                has_ipv4 && address.is_some_and(|address| address.is_ipv6()) && concerns_ipv6_address(&outcome);
             needs_ipv4 |= is_of_address;
             *is_last = !is_of_address && !matches!(outcome, Outcome::TryLater(_));
-            let result = result(host, *place, outcome, reports);
+            // A bounce names the host as a domain (RFC 3464 section 2.3.5).
+            let name = if address.is_some() { host.name.as_str() } else { "localhost" };
+            let result = result(name, *place, outcome, reports);
             *kept = Some(RecipientResult { protection: Some(protection), ..result });
         }
         needs_ipv4
@@ -84,13 +87,13 @@ pub(super) fn milder(before: Option<Obstacle>, now: Obstacle) -> Obstacle {
     }
 }
 
-fn result(host: &NextHost, recipient: u32, outcome: Outcome, reports: bool) -> RecipientResult {
+fn result(host: &str, recipient: u32, outcome: Outcome, reports: bool) -> RecipientResult {
     let (verdict, reply, from_remote) = match outcome {
         Outcome::Delivered(reply) => (Verdict::Relayed { reports }, reply, true),
         Outcome::Refused(report) => (Verdict::Refused, report.reply, report.from_remote),
         Outcome::TryLater(report) | Outcome::Unknown(report) => (Verdict::Later, report.reply, report.from_remote),
     };
-    let host = from_remote.then(|| host.name.clone());
+    let host = from_remote.then(|| host.to_owned());
     RecipientResult { recipient, verdict, reply: bounded(reply), host, protection: None, expired: false }
 }
 
@@ -119,7 +122,7 @@ mod tests {
 
     fn verdicts(conversations: &[&[u16]], obstacle: Option<Obstacle>) -> Vec<(u32, Verdict)> {
         let host = NextHost { name: "mx.example".into(), port: 25, is_signed: false };
-        let (mut tally, address) = (Tally::new(&[7, 8]), IpAddr::from([192, 0, 2, 1]));
+        let (mut tally, address) = (Tally::new(&[7, 8]), Some(IpAddr::from([192, 0, 2, 1])));
         obstacle.into_iter().for_each(|obstacle| tally.obstruct(obstacle));
         for codes in conversations {
             let outcomes = codes.iter().map(|code| said(*code)).collect();

@@ -9,6 +9,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::auth::logins::{Attempt, Client};
 use mail::auth::passwords::{AuthError, Grant, Passwords, ScramStart};
+use mail::directory::login_name;
 use mail::imap::{MailboxSession, News, Piece};
 use protocols::imap::fetch::FetchPlan;
 use protocols::imap::store::{Reply, Request, StoreError};
@@ -228,8 +229,8 @@ impl Driver {
             Output::AppendEnd => self.store.append_end().await,
             Output::AppendAbort => self.store.append_abort(),
             Output::NeedSaslMaterial => self.machine.sasl_material(self.passwords.material()),
-            Output::CheckPassword { mechanism, username, password, .. } => {
-                self.check_password(mechanism, &username, &password).await?;
+            Output::CheckPassword { mechanism, authzid, username, password } => {
+                self.check_password(mechanism, authzid.as_deref(), &username, &password).await?;
             }
             Output::NeedScram { mechanism, username } => self.scram_keys(mechanism, &username).await?,
             Output::LoginFailed { mechanism, username, failure } => {
@@ -260,7 +261,7 @@ impl Driver {
         Ok(Pause::Quiet)
     }
 
-    async fn call(&mut self, request: Request) -> io::Result<()> {
+    async fn call(&mut self, mut request: Request) -> io::Result<()> {
         if matches!(request, Request::CloseAccount) {
             self.context.login_by = self.context.login_by.map(|_| Instant::now() + LOGIN_TIME_MAX);
         }
@@ -271,14 +272,15 @@ impl Driver {
         if is_slow(&request) {
             self.transport.flush().await?;
         }
-        let Driver { store, transport, needs_app_password, .. } = &mut *self;
-        let mut answer = match username {
-            Some(_) if *needs_app_password => Err(StoreError::AppPassword),
-            _ => with_notices(store.answer(request), transport).await?,
+        let opened = self.name_account(&mut request);
+        let Driver { store, transport, .. } = &mut *self;
+        let mut answer = match &opened {
+            Ok(_) => with_notices(store.answer(request), transport).await?,
+            Err(error) => Err(refusal(*error)),
         };
         self.tell_staleness(if username.is_some() { ALONE } else { STALE }).await?;
-        if let (Some(username), Ok(_)) = (&username, &answer)
-            && let Err(error) = self.logged_in(username)
+        if let (Some(username), Ok(Some(account)), Ok(_)) = (&username, &opened, &answer)
+            && let Err(error) = self.logged_in(username, account)
         {
             answer = Err(error);
         }
@@ -346,15 +348,29 @@ impl Driver {
         Client { protocol: "imap", mechanism, session: self.context.id, peer: self.context.peer.ip() }
     }
 
+    /// Makes a request to open an account name the one that the latest login has granted, and returns that address.
+    fn name_account(&self, request: &mut Request) -> Result<Option<String>, AuthError> {
+        let Request::OpenAccount { username, authzid } = request else { return Ok(None) };
+        if self.needs_app_password {
+            return Err(AuthError::AppPassword);
+        }
+        let address = self.passwords.opened_by(self.grant.as_deref().ok_or(AuthError::BadCredentials)?)?.address;
+        if authzid.take().is_some_and(|other| self.passwords.login_name(&other) != login_name(&address)) {
+            return Err(AuthError::BadCredentials);
+        }
+        username.clone_from(&address);
+        Ok(Some(address))
+    }
+
     /// The account is open: an exchange under way was right, and the session takes one of the account's places.
-    fn logged_in(&mut self, username: &str) -> Result<(), StoreError> {
+    fn logged_in(&mut self, username: &str, address: &str) -> Result<(), StoreError> {
         if let Some(attempt) = self.attempt.take() {
             attempt.succeeded(username);
         }
         if let Some(grant) = self.grant.take() {
             self.context.permit.end_with(self.passwords.watch(&grant));
         }
-        let account = self.passwords.login_name(username);
+        let account = login_name(address);
         if let Some(client) = self.machine.client_id() {
             tracing::info!(session = %self.context.id, address = %self.context.peer.ip(), account, client, "login with CLIENTID");
         }
@@ -390,21 +406,35 @@ impl Driver {
         Ok(())
     }
 
-    async fn check_password(&mut self, mechanism: Mechanism, username: &str, password: &Password) -> io::Result<()> {
+    async fn check_password(
+        &mut self,
+        mechanism: Mechanism,
+        authzid: Option<&str>,
+        username: &str,
+        password: &Password,
+    ) -> io::Result<()> {
         self.transport.flush().await?;
         // One that was begun and not finished is given up.
         self.attempt = None;
         self.needs_app_password = false;
-        let verified = self.passwords.identify(&self.client(mechanism), username, password).await;
-        self.grant = verified.as_ref().ok().map(|(_, grant)| Box::new(grant.clone()));
+        let verified = self.passwords.authorize(&self.client(mechanism), authzid, username, password).await;
+        self.grant = verified.clone().ok().flatten().map(Box::new);
         self.machine.password_result(match verified {
+            // Without a grant, opening the account is refused (RFC 5530 section 3, AUTHORIZATIONFAILED).
             Ok(_) => Ok(true),
             Err(AuthError::BadCredentials) => Ok(false),
-            Err(AuthError::Disabled) => Err(StoreError::Disabled),
-            Err(AuthError::AppPassword) => Err(StoreError::AppPassword),
-            Err(AuthError::Unavailable) => Err(StoreError::Unavailable),
+            Err(error) => Err(refusal(error)),
         });
         Ok(())
+    }
+}
+
+fn refusal(error: AuthError) -> StoreError {
+    match error {
+        AuthError::BadCredentials => StoreError::NotPermitted,
+        AuthError::Disabled => StoreError::Disabled,
+        AuthError::AppPassword => StoreError::AppPassword,
+        AuthError::Unavailable => StoreError::Unavailable,
     }
 }
 

@@ -5,7 +5,8 @@ use crate::net::{Connection, SessionContext, SessionEnd, SessionSummary, Transpo
 use crate::servers::sasl::Login;
 use crate::tls::Tls;
 use bytes::BytesMut;
-use mail::auth::passwords::{AuthError, Passwords};
+use mail::auth::passwords::AuthError;
+use mail::directory::login_name;
 use mail::mailbox::Mailboxes;
 use mail::scripts::AccountScripts;
 use protocols::limits::managesieve::IDLE_TIMEOUT;
@@ -22,7 +23,6 @@ pub struct Driver {
     input: BytesMut,
     machine: Session,
     login: Login,
-    passwords: Passwords,
     mailboxes: Mailboxes,
     /// Those of the account that has logged in.
     scripts: Option<AccountScripts>,
@@ -54,7 +54,6 @@ impl Driver {
             input: BytesMut::new(),
             machine,
             login: Login::new(service.passwords.clone(), "managesieve", context.clone()),
-            passwords: service.passwords.clone(),
             mailboxes: service.mailboxes.clone(),
             scripts: None,
             account: None,
@@ -162,14 +161,13 @@ impl Driver {
     }
 
     fn open(&mut self, username: &str) -> Result<(), Refusal> {
-        self.login.succeeded(username);
-        let owner = self.passwords.proven(username).map_err(|error| match error {
+        let owner = self.login.succeeded(username).map_err(|error| match error {
             AuthError::Disabled => Refusal::Denied(Denial::Disabled),
             AuthError::AppPassword => Refusal::Denied(Denial::AppPassword),
             AuthError::BadCredentials => Refusal::Credentials,
             AuthError::Unavailable => Refusal::Unavailable,
         })?;
-        let account = self.passwords.login_name(username);
+        let account = login_name(&owner.address);
         if self.account.as_ref().is_some_and(|first| *first != account) {
             return Err(Refusal::AnotherAccount);
         }

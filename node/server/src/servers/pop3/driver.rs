@@ -6,7 +6,8 @@ use crate::net::{Connection, SessionContext, SessionEnd, SessionSummary, Transpo
 use crate::servers::sasl::Login;
 use crate::tls::Tls;
 use bytes::{Buf, BytesMut};
-use mail::auth::passwords::{AuthError, Passwords};
+use mail::auth::passwords::AuthError;
+use mail::directory::login_name;
 use mail::mailbox::Mailboxes;
 use mail::pop3::{Inbox, Octets};
 use model::UidSet;
@@ -26,7 +27,6 @@ pub struct Driver {
     input: BytesMut,
     machine: Box<Session>,
     login: Login,
-    passwords: Passwords,
     mailboxes: Mailboxes,
     inbox: Option<Box<Inbox>>,
     context: SessionContext,
@@ -55,7 +55,6 @@ impl Driver {
             input: BytesMut::new(),
             machine,
             login: Login::new(service.passwords.clone(), "pop3", context.clone()),
-            passwords: service.passwords.clone(),
             mailboxes: service.mailboxes.clone(),
             inbox: None,
             stop: context.stop.clone(),
@@ -194,15 +193,14 @@ impl Driver {
     }
 
     async fn open(&mut self, username: &str) -> Result<Maildrop, Refusal> {
-        self.login.succeeded(username);
-        let owner = self.passwords.proven(username).map_err(|error| match error {
+        let owner = self.login.succeeded(username).map_err(|error| match error {
             AuthError::Disabled => Refusal::Denied(Denial::Disabled),
             AuthError::AppPassword => Refusal::Denied(Denial::AppPassword),
             AuthError::BadCredentials => Refusal::NoAccount,
             AuthError::Unavailable => Refusal::Unavailable,
         })?;
+        let account = login_name(&owner.address);
         let inbox = self.mailboxes.open_inbox(owner).await.map_err(refusal)?;
-        let account = self.passwords.login_name(username);
         self.context.permit.logged_in(&account).map_err(|reason| {
             tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
             Refusal::TooManySessions(self.context.permit.limit(reason))

@@ -30,6 +30,10 @@ pub struct SmtpServices {
     pub filters: Vec<Arc<FilterAddress>>,
     /// Announced by SIZE (RFC 1870).
     pub message_bytes_max: u64,
+    /// Whether port 25 offers AUTH to other machines, under TLS.
+    pub mx_offers_auth: bool,
+    /// Whether an address is in a trusted network now.
+    pub trusts: Arc<dyn Fn(IpAddr) -> bool + Send + Sync>,
 }
 
 /// One of the three services on its listeners.

@@ -13,7 +13,7 @@ use mail::accounts::Account;
 use mail::auth::logins::Attempt;
 use mail::auth::passwords::Grant;
 use mail::ids;
-use mail::inbound::{ContentFilter as _, InboundSession};
+use mail::inbound::{Client, ContentFilter as _, InboundSession};
 use mail::ip::is_public;
 use mail::metrics::Refusal;
 use protocols::limits::smtp::SERVER_TIMEOUT;
@@ -21,7 +21,7 @@ use protocols::sasl::Mechanism;
 use protocols::smtp::server::{
     AuthMaterial, CloseReason, Config, Event, Fact, NotAwaited, Server, Service, Tls, Verdict,
 };
-use protocols::smtp::{Envelope, Mail, Reply, TlsInfo};
+use protocols::smtp::{EnhancedCode, Envelope, Mail, Reply, TlsInfo};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -36,6 +36,8 @@ pub(super) struct Session {
     connection: Connection,
     machine: Server,
     inbound: InboundSession<Filters>,
+    /// Whether the session began as that of a trusted network.
+    is_trusted: bool,
     /// Who logged in, and who is about to.
     user: Option<Account>,
     candidate: Option<Grant>,
@@ -58,29 +60,51 @@ impl Session {
         service: Service,
         shared: Arc<SmtpServices>,
         connection: Connection,
-        context: SessionContext,
+        mut context: SessionContext,
     ) -> Session {
+        let origin = match service {
+            Service::Lmtp => Client::Agent,
+            _ if connection.client_address().is_some_and(|address| (shared.trusts)(address)) => Client::Trusted,
+            _ if connection.is_from_here() => Client::Loopback,
+            _ => Client::Stranger,
+        };
+        let is_trusted = origin == Client::Trusted;
+        // Where a login is due, a trusted address counts as one.
+        if is_trusted
+            && context.login_by.is_some()
+            && context.permit.logged_in(&format!("[{}]", context.peer.ip())).is_ok()
+        {
+            context.login_by = None;
+        }
+        let has_auth = match service {
+            Service::Mx => shared.mx_offers_auth || connection.is_from_here(),
+            Service::Submission => true,
+            Service::Lmtp => false,
+        };
         let config = Config {
             hostname: shared.inbound.hostname.clone(),
             service,
             message_bytes_max: shared.message_bytes_max,
             tls: connection.tls().map_or(Tls::Offered, |info| Tls::Active(told(info))),
-            scram: service == Service::Submission && shared.passwords.offers_scram(),
+            scram: has_auth && shared.passwords.offers_scram(),
             channel_binding: connection.channel_binding(),
             peer_is_loopback: connection.is_from_here(),
             peer_is_private: !is_public(context.peer.ip().to_canonical()),
-            auth: (service == Service::Submission)
-                .then(|| AuthMaterial::new(ids::random(), shared.passwords.fake_salt_key())),
+            peer_is_trusted: is_trusted,
+            mx_offers_auth: shared.mx_offers_auth,
+            auth: has_auth.then(|| AuthMaterial::new(ids::random(), shared.passwords.fake_salt_key())),
         };
         // What a local agent brings was filtered before.
         let filters = Filters::new(if service == Service::Lmtp { &[] } else { &shared.filters });
-        let inbound = InboundSession::new(Arc::clone(&shared.inbound), service, context.id, context.peer.ip(), filters);
+        let inbound =
+            InboundSession::new(Arc::clone(&shared.inbound), service, context.id, (context.peer.ip(), origin), filters);
         Session {
             inbound,
             shared,
             context,
             connection,
             machine: Server::new(config),
+            is_trusted,
             user: None,
             candidate: None,
             attempt: None,
@@ -262,6 +286,9 @@ impl Session {
 
     async fn check_mail(&mut self, mail: &Mail) -> Result<(), NotAwaited> {
         self.commands += 1;
+        if let Some(reason) = self.lost_right() {
+            return self.machine.answer_mail(Verdict::Refuse(Reply::new(421, EnhancedCode::new(4, 7, 0), reason)));
+        }
         let helo = self.machine.helo().unwrap_or_default();
         let mut checked = self.inbound.check_mail(helo, self.user.as_ref(), mail).await;
         if checked.is_ok() && !self.inbound.filter.is_empty() {
@@ -271,6 +298,17 @@ impl Session {
                 self.shared.inbound.metrics.count(Refusal::Filter, self.inbound.filter.mail(&client, &sender).await);
         }
         self.machine.answer_mail(verdict(checked))
+    }
+
+    /// Why the session no longer is what the machine takes it for.
+    fn lost_right(&self) -> Option<&'static str> {
+        match (self.machine.authenticated(), &self.user) {
+            (Some(_), None) => Some("The account is unavailable, log in again"),
+            (None, _) if self.is_trusted && !(self.shared.trusts)(self.context.peer.ip()) => {
+                Some("This address is no longer in a trusted network, please reconnect")
+            }
+            _ => None,
+        }
     }
 
     /// Who sends, as content filters hear it.

@@ -5,9 +5,10 @@ use super::super::reply::{EnhancedCode, Reply};
 use super::super::xtext;
 use super::extensions::Extensions;
 use super::stuffing::DotEncoder;
-use super::{Client, Event, Message, Mode, NotAwaited, Outcome, Report, Stage};
+use super::{Client, CloseReason, Event, Message, Mode, NotAwaited, Outcome, Report, Stage};
 use crate::limits::smtp::{BY_SECONDS_MAX, CLIENT_PIPELINED_RECIPIENTS};
 use model::queue::deliver_by::ByMode;
+use protocols_base::address::Address;
 use std::collections::VecDeque;
 
 /// A message under way.
@@ -23,6 +24,12 @@ pub(super) struct Sending {
     /// `None` when the content goes by BDAT.
     encoder: Option<DotEncoder>,
     data_requested: bool,
+    /// The transaction ends after RCPT.
+    is_probe: bool,
+    /// QUIT was sent behind this reply to the end of the data: see [`quirk_lmtp_single_reply`].
+    single_reply: Option<Reply>,
+    /// Replies to the end of the data so far.
+    end_replies: usize,
     pub(super) phase: Phase,
 }
 
@@ -90,6 +97,20 @@ impl Client {
     /// # Errors
     /// [`NotAwaited`] when the client is not ready for one.
     pub fn send(&mut self, message: Message) -> Result<(), NotAwaited> {
+        self.begin(message, false)
+    }
+
+    /// Answers [`Event::Ready`] with a probe: MAIL with the null sender, RCPT, and no data. [`Outcome::Delivered`] then
+    /// means that the host accepted the recipient.
+    ///
+    /// # Errors
+    /// [`NotAwaited`] when the client is not ready for one.
+    pub fn probe(&mut self, recipient: Address) -> Result<(), NotAwaited> {
+        let recipients = vec![Recipient::new(recipient)];
+        self.begin(Message { mail: Mail::default(), recipients, bytes: 0, now: 0 }, true)
+    }
+
+    fn begin(&mut self, message: Message, is_probe: bool) -> Result<(), NotAwaited> {
         if !matches!(self.mode, Mode::Idle) {
             return Err(NotAwaited);
         }
@@ -103,6 +124,9 @@ impl Client {
             accepted: VecDeque::new(),
             encoder: (!by_chunks).then(DotEncoder::new),
             data_requested: false,
+            is_probe,
+            single_reply: None,
+            end_replies: 0,
             phase: Phase::Envelope,
         });
         if sending.outcomes.iter().all(Option::is_some) {
@@ -116,7 +140,8 @@ impl Client {
         let line = mail_line(&sending.message, &self.extensions);
         self.command(&line);
         sending.expected.push_back(Expected::Mail);
-        if self.extensions.pipelining {
+        // Hosts hold back pipelined replies, and a probe must tell a slow RCPT from a slow MAIL.
+        if self.extensions.pipelining && !is_probe {
             self.name_recipients(&mut sending);
         }
         self.mode = Mode::Sending(sending);
@@ -221,6 +246,7 @@ impl Client {
                 }
                 sending.decide(index, outcome);
             }
+            Some(Expected::Recipient(index)) if sending.is_probe => sending.decide(index, Outcome::Delivered(reply)),
             // A host that refused MAIL and took RCPT is confused; the recipient has its result already.
             Some(Expected::Recipient(index)) if sending.outcomes.get(index) == Some(&None) => {
                 sending.accepted.push_back(index);
@@ -269,6 +295,23 @@ impl Client {
     }
 
     fn data_end_reply(&mut self, mut sending: Box<Sending>, reply: Reply, good: bool) {
+        if let Some(single) = sending.single_reply.clone().filter(|_| reply.code() == 221) {
+            // The host has answered QUIT, so no further result comes.
+            let outcome = match sending.end_replies {
+                1 => Outcome::from_reply(Stage::DataEnd, single),
+                _ => {
+                    Outcome::broken(Stage::DataEnd, EnhancedCode::new(4, 5, 0), "The remote server returned no result")
+                }
+            };
+            self.events.push_back(Event::Done(sending.into_outcomes(&outcome)));
+            return self.events.push_back(Event::Close(CloseReason::Quit));
+        }
+        sending.end_replies += 1;
+        if self.config.lmtp && sending.end_replies == 1 && sending.accepted.len() > 1 && quirk_lmtp_single_reply(&reply)
+        {
+            self.command("QUIT");
+            sending.single_reply = Some(reply.clone());
+        }
         let outcome = if good { Outcome::Delivered(reply) } else { Outcome::from_reply(Stage::DataEnd, reply) };
         if self.config.lmtp {
             // RFC 2033 section 4.2: one reply per accepted recipient, in the order of RCPT.
@@ -291,9 +334,21 @@ impl Client {
             reply: Reply::try_later("The remote server returned no result"),
             from_remote: false,
         };
+        let has_quit = sending.single_reply.is_some();
         self.events.push_back(Event::Done(sending.into_outcomes(&Outcome::TryLater(report))));
-        self.become_ready();
+        if has_quit {
+            self.mode = Mode::Quit;
+        } else {
+            self.become_ready();
+        }
     }
+}
+
+/// Whether this first reply to the end of the data may be the only one for all recipients. Mailman 3 refuses a message
+/// with defects that way (501), and its aiosmtpd one with a long line (500) or of too many bytes (552). The reply to QUIT
+/// then shows that no other follows, which waiting would show only after ten minutes.
+fn quirk_lmtp_single_reply(reply: &Reply) -> bool {
+    reply.enhanced().is_none() && matches!(reply.code(), 500 | 501 | 552)
 }
 
 /// The message whose content is awaited.
@@ -430,4 +485,52 @@ fn recipient_line(recipient: &Recipient, notify: Option<Notify>, extensions: &Ex
         }
     }
     line
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{Config, TlsPolicy};
+    use super::*;
+
+    /// Everything that the client does after these bytes.
+    fn hear(client: &mut Client, bytes: &str) -> Vec<Event> {
+        client.handle_input(bytes.as_bytes());
+        std::iter::from_fn(|| client.poll()).collect()
+    }
+
+    fn ready() -> Client {
+        let (hostname, tls) = ("node.example".to_owned(), TlsPolicy::Never);
+        let mut client = Client::new(Config { hostname, lmtp: true, tls, peer_is_loopback: true, credentials: None });
+        hear(&mut client, "220 x\r\n250-x\r\n250 PIPELINING\r\n");
+        client
+    }
+
+    fn address() -> Address {
+        Address::parse("list@example.org").unwrap()
+    }
+
+    #[test]
+    fn a_probe_ends_after_rcpt() {
+        let mut client = ready();
+        client.probe(address()).unwrap();
+        let [mail, rcpt] = ["MAIL FROM:<>\r\n", "RCPT TO:<list@example.org>\r\n"].map(|line| Event::Write(line.into()));
+        let accepted = Event::Done(vec![Outcome::Delivered(Reply::plain(250, "Ok"))]);
+        assert_eq!(hear(&mut client, "250 x\r\n250 Ok\r\n"), [mail, rcpt, accepted, Event::Ready]);
+    }
+
+    #[test]
+    fn a_single_lmtp_refusal_counts_for_all_only_if_no_other_reply_follows() {
+        let refused = Outcome::from_reply(Stage::DataEnd, Reply::plain(501, "Message has defects"));
+        let delivered = Outcome::Delivered(Reply::plain(250, "Ok"));
+        for (rest, second) in [("221 Bye\r\n", refused.clone()), ("250 Ok\r\n221 Bye\r\n", delivered)] {
+            let (mut client, recipients) = (ready(), vec![Recipient::new(address()); 2]);
+            client.send(Message { mail: Mail::default(), recipients, bytes: 3, now: 0 }).unwrap();
+            hear(&mut client, "250 x\r\n250 x\r\n250 x\r\n354 x\r\n");
+            client.data_end(b"x\r\n").unwrap();
+            let written = hear(&mut client, "501 Message has defects\r\n");
+            assert_eq!(written.last(), Some(&Event::Write(b"QUIT\r\n".to_vec())));
+            let done = Event::Done(vec![refused.clone(), second]);
+            assert_eq!(hear(&mut client, rest), [done, Event::Close(CloseReason::Quit)]);
+        }
+    }
 }

@@ -2,7 +2,7 @@
 
 use super::super::command::without_line_end;
 use super::super::reply::{EnhancedCode, Reply};
-use super::{Denial, Event, Fact, Mode, NotAwaited, PasswordVerdict, ScramVerdict, Server, Service, Step, Waiting};
+use super::{Denial, Event, Fact, Mode, NotAwaited, PasswordVerdict, ScramVerdict, Server, Step, Waiting};
 use crate::limits::smtp::AUTH_LINE_BYTES_MAX;
 use protocols_base::input::Line;
 use protocols_base::sasl::{self, Mechanism, wire};
@@ -89,14 +89,16 @@ impl Server {
         self.sasl_step(Box::new(exchange), step);
     }
 
-    /// RFC 4954 section 4: once per session; so it cannot come within a transaction, which needs it. Devices send it
-    /// without EHLO.
+    /// RFC 4954 section 4: once per session, and not within a transaction. Devices send it without EHLO.
     fn auth_refusal(&self) -> Option<Reply> {
-        if self.config.service != Service::Submission || self.config.auth.is_none() {
+        if !self.config.has_auth() {
             return Some(Reply::new(502, EnhancedCode::new(5, 5, 1), "AUTH not available"));
         }
         if self.session.authenticated.is_some() {
             return Some(Reply::new(503, EnhancedCode::new(5, 5, 1), "Already authenticated"));
+        }
+        if self.in_transaction() {
+            return Some(Reply::new(503, EnhancedCode::new(5, 5, 1), "AUTH is not allowed in a mail transaction"));
         }
         None
     }

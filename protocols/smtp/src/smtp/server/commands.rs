@@ -59,7 +59,7 @@ impl Server {
         let domain = self.session.domain.take();
         let line = command::without_line_end(self.input.pending().get(..length).unwrap_or_default());
         let parsed = command::parse(line, domain.as_deref());
-        if matches!(parsed, Err(CommandError::NoDomain(_))) && domain.is_none() && self.config.is_own_client() {
+        if matches!(parsed, Err(CommandError::NoDomain(_))) && domain.is_none() && self.is_own_client() {
             self.events.push_back(Event::NeedDomain);
             self.mode = Mode::Waiting(Waiting::Domain);
             return;
@@ -159,7 +159,7 @@ impl Server {
             let text = if lmtp { "This is LMTP, use LHLO" } else { "This is SMTP, use EHLO" };
             return self.fault(&Reply::new(500, EnhancedCode::new(5, 5, 1), text));
         }
-        if name.contains(char::is_whitespace) && !self.config.is_own_client() {
+        if name.contains(char::is_whitespace) && !self.is_own_client() {
             return self.fault(&Reply::new(501, EnhancedCode::new(5, 5, 4), "The host name must not contain spaces"));
         }
         self.reset_transaction();
@@ -198,14 +198,14 @@ impl Server {
 
     fn mail(&mut self, mail: Mail) {
         // quirk_no_helo: devices and scripts begin with AUTH or MAIL.
-        let needs_helo = self.config.service == Service::Lmtp || !self.config.is_own_client();
+        let needs_helo = self.config.service == Service::Lmtp || !self.is_own_client();
         if needs_helo && self.session.helo.is_none() {
             return self.out_of_sequence("Send HELO, EHLO or LHLO first");
         }
         if self.in_transaction() {
             return self.out_of_sequence("A mail transaction is already in progress");
         }
-        if self.config.service == Service::Submission && self.session.authenticated.is_none() {
+        if self.config.service == Service::Submission && !self.is_submitting() {
             // RFC 4954 section 6, RFC 6409 section 4.3.
             let text = "Authentication required";
             return self.fault(&Reply::new(530, EnhancedCode::new(5, 7, 0), text));
@@ -246,7 +246,7 @@ impl Server {
         let Transaction::Envelope(envelope) = &self.transaction else {
             return self.out_of_sequence("Send MAIL first");
         };
-        let most = if envelope.authenticated.is_some() { SUBMITTED_RECIPIENTS_MAX } else { RECIPIENTS_MAX };
+        let most = if self.is_submitting() { SUBMITTED_RECIPIENTS_MAX } else { RECIPIENTS_MAX };
         // RFC 5321 section 4.5.3.1.10: the client sends the rest in another transaction.
         if envelope.recipients.len() >= most {
             let text = format!("Too many recipients (limit: {most} per message)");
@@ -274,9 +274,9 @@ impl Server {
     }
 
     /// Anybody can write any sender's name: reports of success, which the client can provoke at will, go only to a sender that
-    /// has logged in. RFC 3461 section 4.1 makes no host send reports; those of failure and delay are kept.
+    /// has logged in or is trusted. RFC 3461 section 4.1 makes no host send reports; those of failure and delay are kept.
     fn with_allowed_reports(&self, mut recipient: Recipient) -> Recipient {
-        let is_unknown = self.config.service == Service::Mx && self.session.authenticated.is_none();
+        let is_unknown = self.config.service == Service::Mx && !self.is_submitting();
         if let Some(notify) = recipient.notify.as_mut().filter(|_| is_unknown) {
             notify.success = false;
         }
@@ -344,7 +344,7 @@ impl Server {
     fn start_message(&mut self, envelope: Box<Envelope>, chunk: Option<ChunkSize>) {
         let is_text = envelope.mail.body != Body::Binary;
         let content = Content::new(envelope.recipients.len(), self.config.message_bytes_max, is_text);
-        let content = if self.config.service == Service::Submission { content.submitted() } else { content };
+        let content = if self.is_submitting() { content.submitted() } else { content };
         self.events.push_back(Event::DataStart(envelope));
         self.mode = Mode::Waiting(Waiting::DataStart(Box::new(content), chunk));
     }

@@ -9,9 +9,9 @@ use sha2::Sha256;
 /// Which service the port offers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Service {
-    /// Mail from other hosts, port 25: no AUTH.
+    /// Mail from other hosts, port 25. After AUTH the session is one of submission.
     Mx,
-    /// Mail from users, ports 587 and 465 (RFC 6409): AUTH needed before MAIL.
+    /// Mail from users, ports 587 and 465 (RFC 6409): AUTH needed before MAIL, unless the peer is trusted.
     Submission,
     /// Mail from a local agent (RFC 2033): LHLO, one reply per recipient.
     Lmtp,
@@ -84,7 +84,11 @@ pub struct Config {
     pub peer_is_loopback: bool,
     /// Whether the peer is not a host on the Internet, but perhaps a printer or a script.
     pub peer_is_private: bool,
-    /// Needed for AUTH on `Submission`; without it AUTH is not offered there and nobody can send.
+    /// Whether the peer submits mail without a login.
+    pub peer_is_trusted: bool,
+    /// Whether `Mx` offers AUTH to other machines, under TLS. This machine always gets it.
+    pub mx_offers_auth: bool,
+    /// Needed for AUTH; without it AUTH is not offered.
     pub auth: Option<AuthMaterial>,
 }
 
@@ -94,10 +98,20 @@ impl Config {
         self.service != Service::Mx || self.peer_is_private
     }
 
+    /// Whether this client can log in, if only after STARTTLS.
+    pub(super) fn has_auth(&self) -> bool {
+        let is_offered = match self.service {
+            Service::Mx => self.peer_is_loopback || self.mx_offers_auth,
+            Service::Submission => true,
+            Service::Lmtp => false,
+        };
+        is_offered && self.auth.is_some()
+    }
+
     /// The mechanisms to offer under the given TLS state: readable passwords only under TLS or on loopback.
     pub(super) fn mechanisms(&self, tls_active: bool) -> impl Iterator<Item = Mechanism> {
-        let offered = self.service == Service::Submission && self.auth.is_some();
         let safe = tls_active || self.peer_is_loopback;
+        let offered = self.has_auth() && (safe || self.service == Service::Submission);
         Mechanism::supported(self.channel_binding, self.scram)
             .filter(move |mechanism| offered && (safe || !mechanism.reveals_password()))
     }

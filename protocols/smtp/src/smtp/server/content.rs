@@ -97,7 +97,7 @@ impl Content {
     }
 
     /// Takes bytes without dot-stuffing.
-    fn take(&mut self, mut bytes: Vec<u8>, events: &mut VecDeque<Event>) {
+    pub(super) fn take(&mut self, mut bytes: Vec<u8>, events: &mut VecDeque<Event>) {
         self.received_bytes += bytes.len() as u64;
         if let Some((line_ends, body_start)) = &mut self.text {
             let mut lines = Vec::with_capacity(bytes.len());
@@ -165,7 +165,7 @@ impl Content {
     }
 
     /// The last byte is here.
-    fn finish(&mut self, events: &mut VecDeque<Event>) {
+    pub(super) fn finish(&mut self, events: &mut VecDeque<Event>) {
         if let Some((mut line_ends, mut body_start)) = self.text.take() {
             let (mut lines, mut rest) = (Vec::new(), Vec::new());
             line_ends.finish(&mut lines);

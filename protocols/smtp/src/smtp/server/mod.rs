@@ -10,10 +10,12 @@ mod commands;
 mod config;
 mod content;
 mod event;
+mod intake;
 mod refusal;
 
 pub use config::{AuthMaterial, Config, Service, Tls};
 pub use event::{Abort, CloseReason, Event, Fact, NotAwaited, Verdict};
+pub use intake::Intake;
 pub use protocols_base::sasl::{Denial, PasswordVerdict, ScramVerdict};
 pub use refusal::{Refusal, Stage};
 
@@ -363,6 +365,16 @@ impl Server {
         if let Some(refusal) = self.refusals.reply(reply, self.in_transaction()) {
             self.fact(Fact::Refused(Box::new(refusal)));
         }
+    }
+
+    /// Whether the client's mail is a submission (RFC 6409), whatever the port.
+    fn is_submitting(&self) -> bool {
+        self.session.authenticated.is_some() || self.config.peer_is_trusted
+    }
+
+    /// As [`Config::is_own_client`]; a login makes any client one.
+    fn is_own_client(&self) -> bool {
+        self.config.is_own_client() || self.is_submitting()
     }
 
     fn in_transaction(&self) -> bool {

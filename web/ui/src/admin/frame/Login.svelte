@@ -41,7 +41,9 @@
   <TextField
     label={webmail("login.name")}
     bind:value={name}
-    type="email"
+    inputmode="email"
+    autocapitalize="none"
+    spellcheck={false}
     autocomplete="username"
     required
     autofocus

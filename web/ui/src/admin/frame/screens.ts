@@ -12,12 +12,13 @@ import Route from "@lucide/svelte/icons/route";
 import ScrollText from "@lucide/svelte/icons/scroll-text";
 import ShieldBan from "@lucide/svelte/icons/shield-ban";
 import ShieldCheck from "@lucide/svelte/icons/shield-check";
+import Signpost from "@lucide/svelte/icons/signpost";
 import SlidersHorizontal from "@lucide/svelte/icons/sliders-horizontal";
 import Users from "@lucide/svelte/icons/users";
 import type { Component } from "svelte";
 import { hasRole } from "../kit/session.svelte";
 
-/** `admin` and `read-only` see every screen; `also` names further roles. */
+/** `admin` sees every screen, and `read-only` all but routing; `also` names further roles. */
 const SECTIONS = [
   [
     { name: "overview", icon: Gauge, also: [] },
@@ -31,6 +32,7 @@ const SECTIONS = [
   [
     { name: "trace", icon: Route, also: ["domain-admin", "help-desk"] },
     { name: "queue", icon: Hourglass, also: ["help-desk"] },
+    { name: "routing", icon: Signpost, also: [] },
     { name: "spam", icon: ShieldBan, also: ["domain-admin", "help-desk"] },
     { name: "reports", icon: ChartColumn, also: ["domain-admin"] },
   ],
@@ -47,7 +49,9 @@ const modules = import.meta.glob<Component>("../*/Screen.svelte", { import: "def
 
 export function offeredSections() {
   const sections = SECTIONS.map((screens) =>
-    screens.filter(({ also }) => hasRole("admin", "read-only", ...also)),
+    screens.filter(
+      ({ name, also }) => hasRole("admin", ...also) || (name !== "routing" && hasRole("read-only")),
+    ),
   );
   return sections.filter((screens) => screens.length > 0);
 }

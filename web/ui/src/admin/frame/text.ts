@@ -9,6 +9,7 @@ export const t = texts({
   domains: ["Domains", "Domains"],
   trace: ["Trace", "Nachverfolgung"],
   queue: ["Queue", "Warteschlange"],
+  routing: ["Routing", "Routing"],
   spam: ["Spam", "Spam"],
   reports: ["Reports", "Berichte"],
   settings: ["Settings", "Einstellungen"],

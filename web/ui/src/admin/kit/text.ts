@@ -94,5 +94,6 @@ export const checks = texts<string>({
   ports: ["Ports", "Ports"],
   records: ["DNS records", "DNS-Einträge"],
   resolver: ["Resolver", "Resolver"],
+  "trusted-network": ["Trusted networks", "Vertrauenswürdige Netze"],
   "reverse-dns": ["Reverse DNS", "Reverse-DNS"],
 });

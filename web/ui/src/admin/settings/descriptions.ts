@@ -146,8 +146,41 @@ const DESCRIPTIONS: Record<string, [english: Description, german: Description]> 
     ["Anmeldung am Relay", "Verlangt TLS mit gültigem Zertifikat, außer auf Loopback."],
   ],
   route: [
-    ["Routes", "DOMAIN=HOST:PORT. *.DOMAIN covers subdomains, and lmtp:HOST:PORT uses LMTP."],
-    ["Routen", "DOMAIN=HOST:PORT. *.DOMAIN gilt für Subdomains, lmtp:HOST:PORT verwendet LMTP."],
+    ["Routes", "The routing table, one MATCH=ACTION in each line. The Routing screen explains and edits it."],
+    [
+      "Routen",
+      "Die Routing-Tabelle, je Zeile ein MUSTER=AKTION. Die Seite „Routing“ erklärt und bearbeitet sie.",
+    ],
+  ],
+  "trusted-network": [
+    ["Trusted networks", "Their hosts may send to any address without a login. Never list a proxy."],
+    [
+      "Vertrauenswürdige Netze",
+      "Ihre Rechner dürfen ohne Anmeldung überallhin senden. Nie einen Proxy eintragen.",
+    ],
+  ],
+  "smtp-auth": [
+    ["Logins on port 25", "Offers them to other hosts, under TLS. This machine can always log in there."],
+    [
+      "Anmeldung auf Port 25",
+      "Für andere Rechner, nur mit TLS. Dieser Rechner kann sich dort immer anmelden.",
+    ],
+  ],
+  "sendmail-user": [
+    ["Users of sendmail", "Unix users, uids, %groups, or “none”. By default, everybody."],
+    ["Benutzer von sendmail", "Unix-Benutzer, UIDs, %Gruppen oder „none“. Sonst alle."],
+  ],
+  "default-domain": [
+    ["Default domain", "Completes addresses and logins without a domain. By default, the oldest domain."],
+    ["Standarddomain", "Ergänzt Adressen und Anmeldenamen ohne Domain. Sonst die älteste Domain."],
+  ],
+  "master-user": [
+    ["Master users", "Administrators who may log in as other users."],
+    ["Master-Benutzer", "Administratoren, die sich als andere Benutzer anmelden dürfen."],
+  ],
+  "daily-summary": [
+    ["Daily summary", "Mails the day's figures to the recipients of alerts."],
+    ["Tägliche Zusammenfassung", "Sendet die Zahlen des Tages an die Empfänger von Alarmen."],
   ],
   "route-login": [
     ["Route logins", "User names and passwords for the hosts of routes."],

@@ -67,10 +67,11 @@ impl Session {
             let _ = self.write(line.as_bytes()).await;
             return Err(SessionEnd::Refused("too many sessions for this account"));
         }
-        if let Some(grant) = self.candidate.take() {
-            self.context.permit.end_with(self.shared.passwords.watch(&grant));
+        let grant = self.candidate.take();
+        if let Some(grant) = &grant {
+            self.context.permit.end_with(self.shared.passwords.watch(grant));
         }
-        self.user = self.shared.passwords.proven(username).ok();
+        self.user = grant.and_then(|grant| self.shared.passwords.opened_by(&grant).ok());
         Ok(())
     }
 

@@ -1,0 +1,141 @@
+//! Explains where mail to an address would go. The verdicts and targets are those of [`Policy`], as at RCPT.
+
+use super::steps::Steps;
+use super::{expansion, targets};
+use crate::admin::Admin;
+use crate::admin::errors::{blocking, unreadable};
+use mail::directory::routing::{Downstream, Hop};
+use mail::directory::{Directory, normalise_address};
+use mail::recipients::{Policy, Resolved, Sender, machine};
+use mail_api::admin::{AdminError, RouteExplanation, RouteStepKind as Kind};
+use model::ReadError;
+use model::directory::view::Target;
+use protocols::address::Address;
+use protocols::smtp::{Recipient, Reply};
+
+const STRANGER: &str = "A client that is neither logged in nor trusted";
+
+pub(super) async fn explain(admin: &Admin, to: &str, from: Option<&str>) -> Result<RouteExplanation, AdminError> {
+    let (directory, hostname, now) = (&admin.services.directory, &admin.services.hostname, admin.services.clock.now());
+    let (policy, mut steps) = (Policy { directory, hostname, now }, Steps::default());
+    let from = match from.map(str::trim) {
+        None | Some("" | "<>") => None,
+        Some(from) => Some(parse(policy, from)?),
+    };
+    let typed = parse(policy, to.trim())?;
+    let meant = machine::meant(policy, &typed).map_err(|reply| AdminError::unavailable(reply.to_string()))?;
+    if meant != typed || !to.contains('@') {
+        let text = format!("For this machine's programs and own clients, {} means {meant}.", to.trim());
+        steps.add(Kind::MachineName, &meant.to_string(), text);
+    }
+    let of_stranger = as_stranger(policy, from.as_ref(), typed, &mut steps).await;
+    let (meant, of_own_client) = as_own_client(policy, from.as_ref(), meant, &mut steps).await?;
+
+    let (directory, hostname) = (directory.clone(), hostname.clone());
+    let way = blocking(move || {
+        let policy = Policy { directory: &directory, hostname: &hostname, now };
+        way(policy, from.as_ref(), &meant, of_own_client.or(of_stranger))
+    });
+    for part in way.await? {
+        steps.0.extend(part.0);
+    }
+    Ok(RouteExplanation { steps: steps.0 })
+}
+
+/// A name without a domain gets the default one.
+fn parse(policy: Policy<'_>, text: &str) -> Result<Address, AdminError> {
+    let whole = if text.contains('@') { text.to_owned() } else { format!("{text}@{}", machine::domain(policy)) };
+    Address::parse(&whole).map_err(|error| AdminError::refused(format!("{text:?}: {error}")))
+}
+
+async fn as_stranger(policy: Policy<'_>, from: Option<&Address>, to: Address, steps: &mut Steps) -> Option<Resolved> {
+    let sender = from.map(ToString::to_string).unwrap_or_default();
+    if let Some(rule) = policy.directory.routing().rejecting_rule(&sender) {
+        let text = format!("The sender {sender} is rejected, unless its client is logged in or trusted.");
+        steps.add_by(Some(rule), Kind::SenderRejected, &sender, text);
+    }
+    let (stranger, recipient) = (Sender { account: None, address: from, is_trusted: false }, Recipient::new(to));
+    let checked = machine::check_recipient(policy, stranger, &recipient, false).await;
+    verdict(steps, [Kind::StrangerAccepted, Kind::StrangerRefused], STRANGER, &recipient.address, &checked);
+    checked.ok()
+}
+
+/// Also returns the address that leads to the targets, which is the postmaster's for `root`.
+async fn as_own_client(
+    policy: Policy<'_>,
+    from: Option<&Address>,
+    to: Address,
+    steps: &mut Steps,
+) -> Result<(Address, Option<Resolved>), AdminError> {
+    let sender = from.map(ToString::to_string).unwrap_or_default();
+    // A restricted list may admit the sender's account, but not a trusted network.
+    let (account, who) = match policy.directory.account(&sender).map_err(unreadable)? {
+        Some((account, row)) => (Some(account), format!("A client that is logged in as {}", row.address)),
+        None => (None, "A client in a trusted network".to_owned()),
+    };
+    let (client, recipient) = (Sender { account, address: from, is_trusted: account.is_none() }, Recipient::new(to));
+    let checked = machine::check_recipient(policy, client, &recipient, true).await;
+    verdict(steps, [Kind::OwnClientAccepted, Kind::OwnClientRefused], &who, &recipient.address, &checked);
+    let Ok(resolved) = checked else { return Ok((recipient.address, None)) };
+    if policy.directory.routing().hides_client(&sender) {
+        let text = "The Received header of its mail names neither its address nor its HELO.".to_owned();
+        steps.add(Kind::HiddenClient, &sender, text);
+    }
+    let is_plain =
+        policy.check_recipient(client, &recipient).await.is_ok_and(|plain| plain.targets == resolved.targets);
+    let to = recipient.address;
+    let Some(postmaster) = Address::from_parts("postmaster", to.domain()).ok().filter(|_| !is_plain) else {
+        return Ok((to, Some(resolved)));
+    };
+    let text = format!("{to} is no account or alias, so for such a client it means {postmaster}.");
+    steps.add(Kind::MachineName, &to.to_string(), text);
+    Ok((postmaster, Some(resolved)))
+}
+
+fn verdict(steps: &mut Steps, [accepted, refused]: [Kind; 2], who: &str, to: &Address, of: &Result<Resolved, Reply>) {
+    let (kind, text) = match of {
+        Ok(_) => (accepted, format!("{who} may send to {to}.")),
+        Err(reply) => (refused, format!("{who} gets: {reply}")),
+    };
+    steps.add(kind, &to.to_string(), text);
+}
+
+/// What follows the verdicts. Blocks.
+fn way(
+    policy: Policy<'_>,
+    from: Option<&Address>,
+    to: &Address,
+    resolved: Option<Resolved>,
+) -> Result<Vec<Steps>, ReadError> {
+    let (directory, routing) = (policy.directory, policy.directory.routing());
+    let mut passed = Steps::default();
+    if let Ok(address) = normalise_address(&format!("{}@{}", to.local_part(), to.domain())) {
+        directory.with_rows(|rows| expansion::describe(rows, &routing, &address, &mut passed))?;
+    }
+    let Some(resolved) = resolved else { return Ok(vec![passed]) };
+    callout(directory, &resolved, &mut passed)?;
+    let sender = from.map(ToString::to_string).unwrap_or_default();
+    let copies = policy.archive_copies(from, std::slice::from_ref(&resolved));
+    let copies = copies.map_err(|reply| ReadError(reply.to_string()))?;
+    let archives = targets::archives(&routing, &sender, &resolved, &copies);
+    Ok(vec![passed, targets::describe(&routing, &sender, &resolved), archives])
+}
+
+fn callout(directory: &Directory, resolved: &Resolved, steps: &mut Steps) -> Result<(), ReadError> {
+    // Members of aliases are not verified.
+    let is_member = steps.0.iter().any(|step| matches!(step.kind, Kind::Alias | Kind::Forwarding | Kind::CatchAll));
+    let ([Target::Outside(address)], false) = (resolved.targets.as_slice(), is_member) else { return Ok(()) };
+    let routing = directory.routing();
+    let meanwhile = match directory.downstream(address)? {
+        _ if routing.next_hop("", address) == Hop::Discard => return Ok(()),
+        Some(Downstream::SplitDomain) => "strangers are told to try again later",
+        Some(Downstream::RelayDomain) => "mail is accepted",
+        Some(Downstream::Listed) | None => return Ok(()),
+    };
+    let text = format!(
+        "At RCPT the next hop would be asked whether it has {address}; that was not done now. While it does not \
+         answer, {meanwhile}."
+    );
+    steps.add_by(routing.deciding_rule("", address), Kind::Callout, address, text);
+    Ok(())
+}

@@ -1,0 +1,18 @@
+//! The commands of the routing table. It is the list setting `route`, so changes go through [`super::settings`].
+
+mod edit;
+mod expansion;
+mod explain;
+mod list;
+mod steps;
+mod targets;
+
+use super::{Admin, settings};
+use mail_api::execute;
+
+execute! { admin: Admin;
+    RouteList => list::table(admin).await,
+    RouteAdd { rules, replace } => settings::change_by(admin, move |old| edit::add(old, &rules, replace)).await,
+    RouteRemove { rules } => settings::change_by(admin, move |old| edit::remove(old, &rules)).await,
+    RouteExplain { address, from } => explain::explain(admin.refreshed().await, &address, from.as_deref()).await,
+}

@@ -1,0 +1,59 @@
+//! Says what a rule does to local mail, where that may not be meant. Pure.
+
+use mail::directory::routing::{Action, Hop, Pattern, ROLES, Routing, Rule};
+use mail_api::admin::SettingChange;
+use model::directory::view::{self, NoTarget};
+use model::{Feature, Read, ReadError};
+
+/// The notes on the rules that `changes` add. `table` is the new value of `route`.
+pub(super) fn of_changes(
+    rows: &dyn Read,
+    table: &[String],
+    changes: &[SettingChange],
+) -> Result<Vec<String>, ReadError> {
+    let Some(change) = changes.iter().find(|change| change.name == "route") else { return Ok(Vec::new()) };
+    let rules = |items: &[String]| Vec::from_iter(items.iter().filter_map(|item| item.parse::<Rule>().ok()));
+    let routing = Routing::new(rules(table), None, None);
+    rules(&change.added).iter().filter_map(|rule| note(rows, &routing, rule).transpose()).collect()
+}
+
+/// `rule` is one of `routing`.
+pub(in crate::admin) fn note(rows: &dyn Read, routing: &Routing, rule: &Rule) -> Result<Option<String>, ReadError> {
+    let hop = match &rule.action {
+        Action::To(hop) | Action::Relay(hop) => hop,
+        Action::Archive(address) => return unknown_archive(rows, routing, address),
+        Action::From(_) | Action::Reject | Action::Accept | Action::HideClient => return Ok(None),
+    };
+    let fate = match hop {
+        Hop::Host(relay) => format!("goes to {relay}"),
+        Hop::Mx => "goes to the domain's MX hosts".to_owned(),
+        Hop::Discard => "is discarded, and its sender is not told".to_owned(),
+    };
+    if let Pattern::Domain(domain) = &rule.pattern
+        && let Some(row) = view::domain(rows, domain)?
+    {
+        let mut text =
+            format!("split delivery is in force for {domain}: mail to addresses without an account or alias {fate}");
+        if row.catch_all.is_some() {
+            text += "; its catch-all no longer applies to them";
+        }
+        if !view::supports(rows, Feature::SickNodes)? {
+            text += "; this begins when all nodes are upgraded";
+        }
+        return Ok(Some(text));
+    }
+    if let Pattern::Address(address) = &rule.pattern
+        && let Some((name, _)) = view::named_by(rows, address)?
+    {
+        let owner = if view::account_id(rows, &name)?.is_some() { "account" } else { "alias" };
+        return Ok(Some(format!("mail to {address} no longer reaches the {owner} {name}: it {fate}")));
+    }
+    Ok((*hop == Hop::Discard).then(|| format!("mail to {} {fate}", rule.pattern)))
+}
+
+fn unknown_archive(rows: &dyn Read, routing: &Routing, address: &str) -> Result<Option<String>, ReadError> {
+    let is_role = address.rsplit_once('@').is_some_and(|(local, _)| ROLES.contains(&local));
+    let is_unknown = matches!(view::expand_routed(rows, address, routing)?, Err(NoTarget::Unknown | NoTarget::Loop));
+    let text = || format!("the archive address {address} is unknown, so copies are lost until it exists");
+    Ok((is_unknown && !is_role).then(text))
+}

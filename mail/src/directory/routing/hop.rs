@@ -1,0 +1,132 @@
+//! Where a route sends mail.
+
+use crate::host_port::{HostPort, relay_host};
+use crate::limits::settings::SOCKET_PATH_BYTES_MAX;
+use protocols::sasl::Password;
+use std::fmt;
+use std::path::PathBuf;
+use std::str::FromStr;
+
+/// The next hop of a recipient.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Hop {
+    /// A server that the operator has named.
+    Host(Relay),
+    /// The MX hosts of the recipient's domain.
+    Mx,
+    /// Nowhere, and nobody is told.
+    Discard,
+}
+
+/// A server that takes mail instead of the MX hosts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Relay {
+    /// Where it listens.
+    pub address: Endpoint,
+    /// Whether it speaks LMTP (RFC 2033) rather than SMTP.
+    pub lmtp: bool,
+    /// User name and password, when it wants them.
+    pub login: Option<(String, Password)>,
+}
+
+/// Where a relay listens.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Endpoint {
+    /// Name or address, and port.
+    Tcp(HostPort),
+    /// A socket on the node that delivers.
+    Unix(PathBuf),
+}
+
+impl Relay {
+    /// One without a password that speaks SMTP.
+    pub fn new(address: HostPort) -> Relay {
+        Relay { address: Endpoint::Tcp(address), lmtp: false, login: None }
+    }
+
+    /// Whether it listens at this host and port.
+    pub fn is_at(&self, host: &HostPort) -> bool {
+        matches!(&self.address, Endpoint::Tcp(own) if own == host)
+    }
+}
+
+/// Normalises a relay in the form of a route's hop to its name in the queue.
+///
+/// # Errors
+/// What is expected.
+pub fn relay_name(text: &str) -> Result<String, String> {
+    text.parse::<Relay>().map(|relay| relay.to_string())
+}
+
+impl FromStr for Hop {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Hop, String> {
+        match text {
+            "mx" => Ok(Hop::Mx),
+            "discard" => Ok(Hop::Discard),
+            _ => text.parse().map(Hop::Host),
+        }
+    }
+}
+
+impl FromStr for Relay {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Relay, String> {
+        // A host may be called lmtp, or unix.
+        let bare = text.strip_prefix("lmtp:").filter(|rest| rest.contains(':'));
+        let address = match bare.and_then(|rest| rest.strip_prefix("unix:")).filter(|path| path.starts_with('/')) {
+            Some(path) if path.len() > SOCKET_PATH_BYTES_MAX || path.contains(char::is_control) => {
+                return Err(format!("expected the path of a socket, of at most {SOCKET_PATH_BYTES_MAX} bytes"));
+            }
+            Some(path) => Endpoint::Unix(path.into()),
+            None => Endpoint::Tcp(
+                relay_host(bare.unwrap_or(text))
+                    .map_err(|_| "expected HOST:PORT, lmtp:HOST:PORT or lmtp:unix:/PATH".to_owned())?,
+            ),
+        };
+        Ok(Relay { address, lmtp: bare.is_some(), login: None })
+    }
+}
+
+impl fmt::Display for Hop {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Hop::Host(relay) => relay.fmt(out),
+            Hop::Mx => out.write_str("mx"),
+            Hop::Discard => out.write_str("discard"),
+        }
+    }
+}
+
+impl fmt::Display for Relay {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "{}{}", if self.lmtp { "lmtp:" } else { "" }, self.address)
+    }
+}
+
+impl fmt::Display for Endpoint {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Endpoint::Tcp(host) => host.fmt(out),
+            Endpoint::Unix(path) => write!(out, "unix:{}", path.display()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn relays_are_named_as_the_queue_names_them() {
+        assert_eq!(relay_name("[mx.example.net]:25").unwrap(), "mx.example.net:25");
+        for name in ["lmtp:127.0.0.1:24", "lmtp:24", "lmtp:unix:24", "lmtp:unix:/run/lmtp", "[2001:db8::1]:25"] {
+            assert_eq!(relay_name(name).unwrap(), name);
+        }
+        for text in ["mx:smtp", "mx", "unix:/run/lmtp", "lmtp:unix:lmtp", &format!("lmtp:unix:/{}", "x".repeat(107))] {
+            assert!(relay_name(text).is_err(), "{text}");
+        }
+    }
+}

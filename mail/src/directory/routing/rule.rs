@@ -1,0 +1,171 @@
+//! One item of the setting `route`. Its syntax is stored, so the parser must keep accepting what it has accepted.
+
+use super::pattern::single_address;
+use super::{Endpoint, Hop, Pattern, Relay};
+use std::fmt;
+use std::str::FromStr;
+
+/// What happens to mail for, or from, some addresses.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Rule {
+    /// The addresses.
+    pub pattern: Pattern,
+    /// What happens, and whether they are senders or recipients.
+    pub action: Action,
+}
+
+/// What a rule does.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// `PATTERN=HOP`: mail for these recipients goes there.
+    To(Hop),
+    /// `relay:PATTERN=HOP`: the same, and it is accepted from anybody.
+    Relay(Hop),
+    /// `from:PATTERN=HOP`: mail from these senders goes there, unless its recipient has a rule.
+    From(Hop),
+    /// `from:PATTERN=reject`: strangers may not use these senders.
+    Reject,
+    /// `from:PATTERN=accept`: an exception to a wider [`Action::Reject`].
+    Accept,
+    /// `from:PATTERN=hide-client`: Received does not name the client that has submitted the message.
+    HideClient,
+    /// `archive:PATTERN=ADDRESS`: this address gets a copy of mail from and to them.
+    Archive(String),
+}
+
+/// What a rule decides. Of the rules on one question, the most specific counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Question {
+    HopOfRecipient,
+    HopOfSender,
+    Access,
+    Hiding,
+    /// All that match count.
+    Archive,
+}
+
+impl Rule {
+    /// The next hop that it names.
+    pub fn hop(&self) -> Option<&Hop> {
+        match &self.action {
+            Action::To(hop) | Action::Relay(hop) | Action::From(hop) => Some(hop),
+            Action::Reject | Action::Accept | Action::HideClient | Action::Archive(_) => None,
+        }
+    }
+
+    /// The server that it names.
+    pub fn relay_mut(&mut self) -> Option<&mut Relay> {
+        match &mut self.action {
+            Action::To(Hop::Host(relay)) | Action::Relay(Hop::Host(relay)) | Action::From(Hop::Host(relay)) => {
+                Some(relay)
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether a table can have only one of the two.
+    pub fn conflicts_with(&self, other: &Rule) -> bool {
+        let question = self.question();
+        (question, &self.pattern) == (other.question(), &other.pattern)
+            && (question != Question::Archive || self.action == other.action)
+    }
+
+    /// Whether nodes understand it before format 19.
+    pub fn is_released_form(&self) -> bool {
+        matches!(self.pattern, Pattern::Domain(_) | Pattern::Subdomains(_))
+            && matches!(self.action, Action::To(Hop::Host(Relay { address: Endpoint::Tcp(_), .. })))
+    }
+
+    pub(super) fn question(&self) -> Question {
+        match self.action {
+            Action::To(_) | Action::Relay(_) => Question::HopOfRecipient,
+            Action::From(_) => Question::HopOfSender,
+            Action::Reject | Action::Accept => Question::Access,
+            Action::HideClient => Question::Hiding,
+            Action::Archive(_) => Question::Archive,
+        }
+    }
+
+    fn checked(self) -> Result<Rule, String> {
+        match (&self.action, &self.pattern) {
+            (Action::To(_), Pattern::Any) => Err("for all recipients use the setting relay".to_owned()),
+            (Action::Relay(_), Pattern::Any) => Err("this would make an open relay".to_owned()),
+            (Action::Relay(_), Pattern::Subdomains(name)) if !name.contains('.') => {
+                Err("this would relay for a whole top-level domain".to_owned())
+            }
+            (Action::From(Hop::Discard), _) => Err("only recipients can be discarded; use reject".to_owned()),
+            _ => Ok(self),
+        }
+    }
+}
+
+impl FromStr for Rule {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Rule, String> {
+        let expected = "expected MATCH=ACTION, such as example.net=mx.example.net:25";
+        let (matched, action) = text.split_once('=').ok_or(expected)?;
+        let (prefix, pattern) = matched.split_once(':').map_or((None, matched), |(prefix, rest)| (Some(prefix), rest));
+        let hop = |others: &str| action.parse().map_err(|expected| format!("{expected}, or {others}"));
+        let action = match (prefix, action) {
+            (None, _) => Action::To(hop("mx or discard")?),
+            (Some("relay"), _) => Action::Relay(hop("mx or discard")?),
+            (Some("from"), "reject") => Action::Reject,
+            (Some("from"), "accept") => Action::Accept,
+            (Some("from"), "hide-client") => Action::HideClient,
+            (Some("from"), _) => Action::From(hop("mx, reject, accept or hide-client")?),
+            (Some("archive"), _) => Action::Archive(single_address(action)?),
+            (Some(_), _) => return Err("expected relay:, from:, archive: or no prefix".to_owned()),
+        };
+        Rule { pattern: pattern.parse()?, action }.checked()
+    }
+}
+
+impl fmt::Display for Rule {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let pattern = &self.pattern;
+        match &self.action {
+            Action::To(hop) => write!(out, "{pattern}={hop}"),
+            Action::Relay(hop) => write!(out, "relay:{pattern}={hop}"),
+            Action::From(hop) => write!(out, "from:{pattern}={hop}"),
+            Action::Reject => write!(out, "from:{pattern}=reject"),
+            Action::Accept => write!(out, "from:{pattern}=accept"),
+            Action::HideClient => write!(out, "from:{pattern}=hide-client"),
+            Action::Archive(address) => write!(out, "archive:{pattern}={address}"),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rules_are_written_as_they_are_read() {
+        for text in [
+            "example.net=a:25",
+            "*.example.net=mx",
+            "rt@example.org=lmtp:unix:/run/rt=1",
+            "noreply@example.org=discard",
+            "relay:bücher.example=mx",
+            "from:*=a:587",
+            "from:*.example.net=reject",
+            "from:ann@example.net=accept",
+            "from:example.org=hide-client",
+            "archive:*=archive@example.org",
+        ] {
+            let rule: Rule = text.parse().unwrap();
+            assert_eq!((rule.to_string().as_str(), rule.is_released_form()), (text, text == "example.net=a:25"));
+        }
+    }
+
+    #[test]
+    fn what_names_nothing_or_opens_the_relay_is_refused() {
+        let texts = "example.net =a:25 *.=a:25 *=a:25 example.net=a example.net=[a] a.test=lmtp: a.test=reject \
+            relay:*=mx relay:*.com=mx from:a.test=discard to:a@a.test=mx *@a.test=mx @a.test=mx archive:*=a.test \
+            archive:*=a@a.test,b@a.test [192.0.2.1]=mx";
+        for text in texts.split(' ').chain(["", "a b=c:25"]) {
+            assert!(text.parse::<Rule>().is_err(), "{text}");
+        }
+    }
+}

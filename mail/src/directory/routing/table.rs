@@ -1,0 +1,152 @@
+//! Finds the rules for an address. Pure.
+
+use super::pattern::normalised;
+use super::rule::Question;
+use super::{Action, Hop, Pattern, Relay, Rule};
+use std::collections::BTreeMap;
+
+/// The routing table. Addresses may be given in any spelling; the null sender is empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Routing {
+    rules: Vec<Rule>,
+    /// Places in `rules`.
+    index: BTreeMap<Question, BTreeMap<Pattern, Vec<usize>>>,
+    relay: Option<Relay>,
+    pub(super) default_domain: Option<String>,
+}
+
+impl Routing {
+    /// `relay` and `default_domain` are the settings of these names.
+    pub fn new(rules: Vec<Rule>, relay: Option<Relay>, default_domain: Option<String>) -> Routing {
+        let mut index = BTreeMap::<_, BTreeMap<_, Vec<_>>>::new();
+        for (place, rule) in rules.iter().enumerate() {
+            index.entry(rule.question()).or_default().entry(rule.pattern.clone()).or_default().push(place);
+        }
+        Routing { rules, index, relay, default_domain }
+    }
+
+    /// In the order of the setting.
+    pub fn rules(&self) -> &[Rule] {
+        &self.rules
+    }
+
+    /// Takes the mail for which no rule names a hop.
+    pub fn relay(&self) -> Option<&Relay> {
+        self.relay.as_ref()
+    }
+
+    /// A rule that conflicts with a later one.
+    pub fn conflict(&self) -> Option<&Rule> {
+        self.index.values().flat_map(BTreeMap::values).find_map(|places| {
+            let same = Vec::from_iter(places.iter().filter_map(|place| self.rules.get(*place)));
+            let is_repeated = |rule: &&Rule| same.iter().filter(|other| rule.conflicts_with(other)).count() > 1;
+            same.iter().copied().find(is_repeated)
+        })
+    }
+
+    /// The rule that names the next hop: the recipient's, or else the sender's.
+    pub fn deciding_rule(&self, sender: &str, recipient: &str) -> Option<&Rule> {
+        self.recipient_rules(recipient).next().or_else(|| self.matching(Question::HopOfSender, sender).next())
+    }
+
+    /// Where mail goes that is not delivered here.
+    pub fn next_hop(&self, sender: &str, recipient: &str) -> Hop {
+        let by_rule = self.deciding_rule(sender, recipient).and_then(Rule::hop).cloned();
+        by_rule.or_else(|| self.relay.clone().map(Hop::Host)).unwrap_or(Hop::Mx)
+    }
+
+    /// The rule that refuses a stranger's sender. None refuses bounces.
+    pub fn rejecting_rule(&self, sender: &str) -> Option<&Rule> {
+        self.matching(Question::Access, sender)
+            .next()
+            .filter(|rule| rule.action == Action::Reject && !sender.is_empty())
+    }
+
+    /// Whether Received leaves out the client that submits mail from this sender.
+    pub fn hides_client(&self, sender: &str) -> bool {
+        self.matching(Question::Hiding, sender).next().is_some()
+    }
+
+    /// Whether any rule copies mail.
+    pub fn has_archive(&self) -> bool {
+        self.index.contains_key(&Question::Archive)
+    }
+
+    /// Whether a rule sends its copies to this address.
+    pub fn is_archive(&self, address: &str) -> bool {
+        let Some(by_pattern) = self.index.get(&Question::Archive) else { return false };
+        let Some(copy) = normalised(address).map(Action::Archive) else { return false };
+        by_pattern.values().flatten().filter_map(|place| self.rules.get(*place)).any(|rule| rule.action == copy)
+    }
+
+    /// The rules that copy mail from and to an address.
+    pub fn archive_rules(&self, address: &str) -> Vec<&Rule> {
+        self.matching(Question::Archive, address).collect()
+    }
+
+    /// The rules that name a hop for a recipient, the most specific first.
+    pub(super) fn recipient_rules<'a>(&'a self, recipient: &str) -> impl Iterator<Item = &'a Rule> + use<'a> {
+        self.matching(Question::HopOfRecipient, recipient)
+    }
+
+    fn matching<'a>(&'a self, question: Question, address: &str) -> impl Iterator<Item = &'a Rule> + use<'a> {
+        let by_pattern = self.index.get(&question);
+        let patterns = by_pattern.map(|_| Pattern::matching(address)).unwrap_or_default();
+        let places = patterns.into_iter().filter_map(move |pattern| by_pattern?.get(&pattern)).flatten();
+        places.filter_map(|place| self.rules.get(*place))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn table(rules: &str, relay: Option<&str>) -> Routing {
+        let rules = rules.split(' ').map(|rule| rule.parse().unwrap()).collect();
+        Routing::new(rules, relay.map(|relay| relay.parse().unwrap()), None)
+    }
+
+    #[test]
+    fn the_most_specific_rule_of_the_recipient_decides_then_that_of_the_sender() {
+        let rules = "example.net=a:25 *.example.net=[b]:25 *.x.example.net=lmtp:c:24 Bücher.example=mx \
+            rt@example.net=d:25 rt+x@example.net=discard from:example.org=e:587";
+        let routing = table(rules, Some("all:25"));
+        for (sender, recipient, expected) in [
+            ("", "ann@example.net", "a:25"),
+            ("", "ann@Y.Example.Net", "b:25"),
+            ("", "ann@y.x.example.net", "lmtp:c:24"),
+            ("", "ann@x.example.net", "b:25"),
+            ("", "ann@xn--bcher-kva.example", "mx"),
+            ("", "\"RT+y\"@example.net", "d:25"),
+            ("", "rt+X@example.net", "discard"),
+            ("", "ann@anexample.net", "all:25"),
+            ("zoe@example.org", "ann@example.net", "a:25"),
+            ("zoe@example.org", "ann@net", "e:587"),
+        ] {
+            assert_eq!(routing.next_hop(sender, recipient).to_string(), expected, "{recipient}");
+        }
+        assert_eq!(table(rules, None).next_hop("", "ann@net"), Hop::Mx);
+    }
+
+    #[test]
+    fn a_narrower_rule_excepts_a_sender_and_bounces_are_never_rejected() {
+        let routing = table("from:*=reject from:example.net=accept from:spam@example.net=reject", None);
+        let senders = ["a@example.com", "a@example.net", "Spam+1@example.net", ""];
+        assert_eq!(senders.map(|sender| routing.rejecting_rule(sender).is_some()), [true, false, true, false]);
+    }
+
+    #[test]
+    fn an_archive_is_known_in_any_spelling() {
+        let routing = table("archive:ann@a.test=all@b.test", None);
+        let addresses = ["All@B.test", "ann@a.test", ""];
+        assert_eq!(addresses.map(|address| routing.is_archive(address)), [true, false, false]);
+    }
+
+    #[test]
+    fn rules_conflict_if_they_answer_one_question_for_one_pattern() {
+        let conflicts = |rules| table(rules, None).conflict().is_some();
+        assert!(conflicts("a.test=mx relay:A.test=b:25") && conflicts("from:a.test=reject from:a.test=accept"));
+        assert!(conflicts("archive:*=a@a.test archive:*=a@a.test"));
+        assert!(!conflicts("a.test=mx from:a.test=mx from:a.test=reject archive:*=a@a.test archive:*=b@a.test"));
+    }
+}

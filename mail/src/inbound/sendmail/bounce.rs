@@ -1,0 +1,129 @@
+//! The report on mail of the sendmail command that was refused before it reached the queue. It goes to the sender, or
+//! to the postmaster if there is none or its address leads nowhere.
+
+use super::HELO;
+use crate::delivery::Message;
+use crate::ids;
+use crate::inbound::session::not_stored;
+use crate::inbound::spool::is_local;
+use crate::inbound::{ContentFilter, InboundSession};
+use crate::recipients::{Resolved, machine};
+use crate::trace::{REFUSED, TraceEvent};
+use cluster::runtime::blocking;
+use model::MessageId;
+use model::mailbox::row::seconds;
+use protocols::address::Address;
+use protocols::smtp::bounce::{self, Action, Bounce, Original, RecipientStatus, Report};
+use protocols::smtp::received::return_path;
+use protocols::smtp::{Body, EnhancedCode, Mail, Notify, Recipient, Reply};
+use std::io;
+
+/// Of a recipient that is no address: what a local part may have (RFC 5321 section 4.5.3.1.1).
+pub(super) const SHOWN_NAME_BYTES_MAX: usize = 64;
+
+/// A recipient that does not get the message.
+pub struct Failed {
+    /// As the program named it.
+    pub recipient: Recipient,
+    /// Why.
+    pub reply: Reply,
+}
+
+/// What a report brings back, with CRLF line ends.
+pub enum Returned {
+    /// The header section.
+    Header(Vec<u8>),
+    /// The message.
+    Whole(Vec<u8>),
+}
+
+impl<F: ContentFilter> InboundSession<F> {
+    /// Logs the failures of the message `id`, and queues one report to `mail`'s sender.
+    ///
+    /// # Errors
+    /// The reply when the report is not durable; the same failures are reported once, however often this is called.
+    pub async fn bounce(&self, id: MessageId, mail: &Mail, failed: &[Failed], returned: Returned) -> Result<(), Reply> {
+        let wanted = failed.iter().filter(|one| bounce::is_wanted(one.recipient.notify, Action::Failed));
+        let statuses: Vec<RecipientStatus<'_>> = wanted.map(status).collect();
+        if !statuses.is_empty() {
+            let (report_id, now) = (id_of_report(id, failed), self.services.clock.now());
+            let to = machine::report_recipient(self.services.policy(), mail.sender.as_ref())?;
+            let (original, whole) = match &returned {
+                Returned::Header(header) => (Original::Headers(header), Vec::new()),
+                Returned::Whole(bytes) if bytes.is_ascii() => (Original::Full { body: Body::SevenBit }, bytes.clone()),
+                Returned::Whole(bytes) => (Original::Full { body: Body::EightBit }, bytes.clone()),
+            };
+            let report = bounce::compose(&Report {
+                hostname: &self.services.hostname,
+                domain: &self.default_domain(None),
+                to: &to.recipient.address,
+                envelope_id: mail.envelope_id.as_deref(),
+                arrival: Some(seconds(id.millis())),
+                deliver_by: None,
+                recipients: &statuses,
+                original,
+                smtputf8: mail.smtputf8,
+                requires_tls: false,
+                time: seconds(now),
+                unique: &report_id.to_hex(),
+                boundary: &model::hex::encode(&ids::random::<12>()),
+            });
+            self.queue_report(report_id, to, report, whole).await?;
+            self.services.metrics.bounces.add(statuses.len() as u64);
+        }
+        let from = mail.sender.as_ref().map(Address::to_string).unwrap_or_default();
+        for Failed { recipient, reply } in failed {
+            let (peer, uid, to) = (self.peer, self.client.uid(), &recipient.address);
+            tracing::info!(
+                target: REFUSED, %id, %peer, helo = HELO, uid, from, %to, %reply, "{}", TraceEvent::RecipientRefused
+            );
+        }
+        Ok(())
+    }
+
+    async fn queue_report(&self, id: MessageId, mut to: Resolved, report: Bounce, whole: Vec<u8>) -> Result<(), Reply> {
+        to.recipient.notify = Some(Notify::NEVER);
+        let mail = Mail { body: report.body, smtputf8: report.smtputf8, ..Mail::default() };
+        let (any_local, any_outside) = (to.targets.iter().any(is_local), !to.targets.iter().all(is_local));
+        let bodies = self.services.bodies.clone();
+        let staged = blocking(move || {
+            let stage = |top: &str| {
+                let mut staged = bodies.stage();
+                for part in [top.as_bytes(), report.before.as_slice(), whole.as_slice(), report.after.as_slice()] {
+                    staged.write(part)?;
+                }
+                staged.finish()
+            };
+            let local = any_local.then(|| stage(&return_path(None))).transpose()?;
+            Ok::<_, io::Error>((local, any_outside.then(|| stage("")).transpose()?))
+        });
+        let staged = staged.await.unwrap_or_else(|error| Err(error.into()));
+        let (local_body, outside_body) = staged.map_err(|error| not_stored(&error))?;
+        let (accepted_at, recipients) = (self.services.clock.now(), vec![to]);
+        let message = Message { id, accepted_at, mail, recipients, local_body, outside_body, quarantine: None };
+        self.services.delivery.queue_once(&message).await
+    }
+}
+
+fn status(failed: &Failed) -> RecipientStatus<'_> {
+    let Failed { recipient, reply } = failed;
+    let status = reply.enhanced().map_or(EnhancedCode::new(5, 0, 0), |code| EnhancedCode { class: 5, ..code });
+    let (remote_host, last_attempt, retry_until) = (None, None, None);
+    RecipientStatus {
+        recipient,
+        action: Action::Failed,
+        status,
+        remote_host,
+        reply: Some(reply),
+        last_attempt,
+        retry_until,
+    }
+}
+
+/// Other failures in a later attempt get another report.
+fn id_of_report(message: MessageId, failed: &[Failed]) -> MessageId {
+    let recipients: Vec<String> = failed.iter().map(|one| one.recipient.address.to_string()).collect();
+    let mut random = [0; 10];
+    blake3::Hasher::new().update(&model::codec::encode(&(message, recipients))).finalize_xof().fill(&mut random);
+    MessageId::new(message.millis(), random)
+}

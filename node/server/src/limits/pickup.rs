@@ -1,0 +1,16 @@
+//! Bounds of the job that takes mail from the sendmail spool.
+
+use std::time::Duration;
+
+/// How often the spool is listed: a delay that nobody notices, for the cost of reading an empty directory.
+pub const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// The wait after a message was deferred. It doubles, so that a filter that is down is not flooded.
+pub const RETRY_FIRST: Duration = Duration::from_secs(1);
+/// The longest such wait: mail leaves soon after a quorum is back.
+pub const RETRY_LONGEST: Duration = Duration::from_secs(16);
+/// How long a deferred recipient holds up a message before it is bounced; Postfix's `maximal_queue_lifetime`.
+pub const DEFERRED_MS_MAX: u64 = 5 * 24 * 3_600_000;
+/// Bytes that are read from a file at a time.
+pub const PIECE_BYTES: u64 = 64 * 1024;
+/// How long getent may take: it may ask a directory server.
+pub const LOOKUP_TIMEOUT: Duration = Duration::from_secs(10);

@@ -1,0 +1,53 @@
+//! Asks a next hop whether it accepts a recipient, over the connection that a delivery would make. It bypasses the
+//! sessions and places of deliveries; `mail::queue::Callout` bounds how many run.
+
+use super::sender::{Errand, Sender};
+use super::smtp_client::{Conversation, Purpose};
+use crate::limits::MX_HOSTS_MAX;
+use futures::FutureExt as _;
+use mail::delivery::bounded;
+use mail::limits::callout::{CALLOUT_ADDRESS_TIMEOUT, CALLOUT_QUIT_TIMEOUT};
+use mail::queue::{NextHop, Probed};
+use protocols::address::Address;
+use protocols::smtp::client::{Outcome, Stage};
+use tokio::time::{Instant, timeout, timeout_at};
+
+/// The first host that gets as far as RCPT decides. A worse MX host may be a backup that accepts everybody.
+pub(super) async fn probe(sender: &Sender, hop: &NextHop, recipient: &Address) -> Probed {
+    let (hosts, policy) = futures::join!(sender.router.hosts(hop).boxed(), sender.policy(hop).boxed());
+    let (purpose, policy, families) = (Purpose::Probe(recipient), policy.as_deref(), sender.router.families());
+    let errand = Errand { hop, purpose, policy, sessions: None, families, deadline: Instant::now() };
+    let hosts = hosts.unwrap_or_default();
+    for host in hosts.iter().take(MX_HOSTS_MAX) {
+        let Ok(demand) = sender.demand(host, errand).boxed().await else { continue };
+        let addresses = sender.router.addresses(hop, host, families).boxed().await;
+        for address in addresses.unwrap_or_default() {
+            let deadline = Instant::now() + CALLOUT_ADDRESS_TIMEOUT;
+            let attempt = sender.try_address(host, &address, Errand { deadline, ..errand }, &demand).boxed();
+            // The conversation ends itself at the deadline. This bounds connecting and handshakes.
+            match timeout_at(deadline + CALLOUT_QUIT_TIMEOUT, attempt).await {
+                Ok(Ok(session)) => match finish(session.conversation).await {
+                    Probed::Unreachable => {}
+                    probed => return probed,
+                },
+                Ok(Err(obstacle)) => tracing::debug!(host = %host.name, reply = %obstacle.reply, "probe failed"),
+                Err(_) => tracing::debug!(host = %host.name, "probe timed out"),
+            }
+        }
+    }
+    Probed::Unreachable
+}
+
+async fn finish(conversation: Conversation) -> Probed {
+    let Conversation { outcomes, session, .. } = conversation;
+    if let Some(session) = session {
+        // Nothing depends on it.
+        let _ = timeout(CALLOUT_QUIT_TIMEOUT, session.quit()).await;
+    }
+    match outcomes.into_iter().next() {
+        Some(Outcome::Delivered(_)) => Probed::Accepted,
+        Some(Outcome::Refused(report)) if report.stage == Stage::Recipient => Probed::Refused(bounded(report.reply)),
+        Some(Outcome::TryLater(report)) if report.stage == Stage::Recipient => Probed::Undecided,
+        _ => Probed::Unreachable,
+    }
+}

@@ -1,0 +1,121 @@
+//! Takes the mail of the sendmail command from the spool into the cluster. Each node does so for its own machine.
+//!
+//! A file is removed only after its message, or the bounce of it, is durable. Until then every attempt has the same
+//! message id, so a crash in between adds no copy.
+
+mod content;
+mod submission;
+mod users;
+
+pub use submission::submit;
+
+use crate::context::Services;
+use crate::limits::pickup::{POLL_INTERVAL, RETRY_FIRST, RETRY_LONGEST};
+use crate::servers::smtp::SmtpServices;
+use crate::spool::{Spool, Spooled};
+use cluster::runtime::blocking;
+use futures::FutureExt as _;
+use mail::live::Live;
+use mail::runner::{Outcome, Schedule, Scope};
+use std::collections::{HashMap, HashSet};
+use std::io;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::Instant;
+
+#[derive(Clone)]
+struct Pickup {
+    data: PathBuf,
+    smtp: Live<Arc<SmtpServices>>,
+    /// The setting `sendmail-user`.
+    allowed: Live<Vec<String>>,
+    spool: Option<Spool>,
+    /// The files that an attempt has left in the spool, by name.
+    waiting: HashMap<String, Waiting>,
+}
+
+#[derive(Clone)]
+struct Waiting {
+    /// Known once the file was read.
+    uid: Option<u32>,
+    /// Whether its recipients have been counted against the limit.
+    is_counted: bool,
+    is_logged: bool,
+    due: Instant,
+    pause: Duration,
+}
+
+/// Starts the job.
+pub fn start(services: &Services, smtp: Live<Arc<SmtpServices>>) {
+    let allowed = services.settings.live(|values| values.sendmail_users.clone());
+    let pickup = Pickup { data: services.config.data.clone(), smtp, allowed, spool: None, waiting: HashMap::new() };
+    let schedule = Schedule::every(POLL_INTERVAL).promptly().backing_off(RETRY_LONGEST);
+    services.runner.repeat("sendmail-pickup", Scope::Node, schedule, pickup, |pickup, _| pickup.round().boxed());
+}
+
+impl Pickup {
+    async fn round(&mut self) -> Outcome {
+        let (known, data) = (self.spool.clone(), self.data.clone());
+        let list = move || {
+            let spool = known.map_or_else(|| Spool::open_for_node(&data), Ok)?;
+            Ok::<_, io::Error>((spool.pending()?, spool))
+        };
+        let (names, spool) = blocking(list).await.map_err(io::Error::from)??;
+        self.spool = Some(spool.clone());
+        let mut before = std::mem::take(&mut self.waiting);
+        // Once a message of a user is over the limit, the later ones wait too, or they would starve it.
+        let mut limited = HashSet::new();
+        for name in names {
+            let now = Instant::now();
+            let new = Waiting { uid: None, is_counted: false, is_logged: false, due: now, pause: RETRY_FIRST };
+            let mut file = before.remove(&name).unwrap_or(new);
+            let is_behind = !file.is_counted && file.uid.is_some_and(|uid| limited.contains(&uid));
+            if file.due <= now && !is_behind {
+                let Err(reason) = self.attempt(&spool, &name, &mut file, &limited).await else { continue };
+                if !std::mem::replace(&mut file.is_logged, true) {
+                    tracing::warn!(file = name, uid = file.uid, reason, "mail of sendmail waits in the spool");
+                }
+                (file.due, file.pause) = (Instant::now() + file.pause, (file.pause * 2).min(RETRY_LONGEST));
+            }
+            limited.extend(file.uid.filter(|_| !file.is_counted));
+            self.waiting.insert(name, file);
+        }
+        Ok(())
+    }
+
+    /// The error says why the file stays.
+    async fn attempt(
+        &self,
+        spool: &Spool,
+        name: &str,
+        file: &mut Waiting,
+        limited: &HashSet<u32>,
+    ) -> Result<(), String> {
+        let Some(spooled) = on_file(spool, name, Spool::read).await? else { return Ok(()) };
+        let smtp = self.smtp.get();
+        file.uid = Some(spooled.uid);
+        file.is_counted = file.is_counted || (!limited.contains(&spooled.uid) && count(&smtp, &spooled));
+        if !file.is_counted {
+            let limit = smtp.inbound.sending.limit();
+            return Err(format!("too many recipients within an hour (recipients-per-hour: {limit})"));
+        }
+        submit(&smtp, &self.allowed.get(), spooled).boxed().await.map_err(|reply| reply.to_string())?;
+        on_file(spool, name, Spool::remove).await
+    }
+}
+
+fn count(smtp: &SmtpServices, spooled: &Spooled) -> bool {
+    let recipients = u32::try_from(spooled.recipients.len()).unwrap_or(u32::MAX);
+    smtp.inbound.sending.take_for_uid(spooled.uid, recipients, smtp.inbound.clock.now())
+}
+
+async fn on_file<T: Send + 'static>(
+    spool: &Spool,
+    name: &str,
+    work: fn(&Spool, &str) -> io::Result<T>,
+) -> Result<T, String> {
+    let (spool, name) = (spool.clone(), name.to_owned());
+    let done = blocking(move || work(&spool, &name)).await.unwrap_or_else(|error| Err(error.into()));
+    done.map_err(|error| error.to_string())
+}

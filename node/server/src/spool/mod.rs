@@ -1,0 +1,168 @@
+//! The drop directory between `sendmail`, which any Unix user runs, and the node, which picks the mail up.
+//! Users can put anything there, so nothing but a file's owner is believed. Everything here blocks.
+//!
+//! | Name | State | After a crash |
+//! |---|---|---|
+//! | `new-ID` | being written, and locked by its writer | deleted after an hour; `sendmail` has not reported success |
+//! | `ID` | complete and synced | picked up |
+//! | `refused-ID` | not what `sendmail` writes | deleted after two weeks |
+
+mod draft;
+mod entry;
+mod envelope;
+mod place;
+mod scan;
+#[cfg(test)]
+mod tests;
+
+pub use draft::Draft;
+pub use envelope::Envelope;
+
+use entry::{Entry, Unusable};
+use model::UnixMillis;
+use place::{Directory, Places};
+use std::fs::{self, File};
+use std::io;
+use std::path::Path;
+
+/// The spool of one data directory.
+#[derive(Clone, Debug)]
+pub struct Spool {
+    places: Places,
+}
+
+/// A message that waits for the node.
+#[derive(Debug)]
+pub struct Spooled {
+    /// Random, but chosen by the user: hash it with `uid` before trusting it.
+    pub id: [u8; 16],
+    /// The file's owner.
+    pub uid: u32,
+    /// The file's ctime.
+    pub spooled_at: UnixMillis,
+    /// `None` is the null sender. May lack a domain.
+    pub sender: Option<String>,
+    /// At least one, without control characters. They may lack a domain, or be no valid addresses.
+    pub recipients: Vec<String>,
+    /// For a missing From field.
+    pub full_name: Option<String>,
+    /// The value of NOTIFY (RFC 3461).
+    pub notify: Option<String>,
+    /// The value of RET.
+    pub ret: Option<String>,
+    /// The value of ENVID, as xtext.
+    pub envelope_id: Option<String>,
+    /// Bytes of `content`.
+    pub size: u64,
+    /// A copy of the message that the user cannot change, positioned at its start. Every line ends in CRLF.
+    pub content: File,
+}
+
+/// What `mailq` shows of a message in the spool.
+#[derive(Clone, Debug)]
+pub struct Waiting {
+    /// The file's name.
+    pub name: String,
+    /// The file's ctime.
+    pub spooled_at: UnixMillis,
+    /// Bytes of the message.
+    pub size: u64,
+    /// Sender and recipients.
+    pub envelope: Envelope,
+}
+
+impl Spool {
+    /// Creates the directory with its modes. Where that cannot be done outside `data`, only root and the node's user
+    /// can send, which is logged.
+    ///
+    /// # Errors
+    /// When there is no place for it at all.
+    pub fn open_for_node(data: &Path) -> io::Result<Spool> {
+        let places = Places::of_node(data);
+        places.create()?;
+        Ok(Spool { places })
+    }
+
+    /// For root before it becomes the node's user, who may be unable to create a directory beside `data`.
+    pub fn reserve(data: &Path) {
+        // `open_for_node` tries again, and reports a failure.
+        let _ = Places::of(data).reserve();
+    }
+
+    /// The spool that the node of `data` has created, for commands. Touches nothing.
+    pub fn of(data: &Path) -> Spool {
+        Spool { places: Places::of(data) }
+    }
+
+    /// Begins a message.
+    ///
+    /// # Errors
+    /// `InvalidInput` for an envelope that the node would refuse, `NotFound` without a spool, or as the system says.
+    pub fn draft(&self, envelope: &Envelope) -> io::Result<Draft> {
+        envelope.check().map_err(|reason| io::Error::new(io::ErrorKind::InvalidInput, reason))?;
+        Draft::create(&self.places.for_sender()?, envelope)
+    }
+
+    /// The names of complete files: each user's oldest, then each user's second, and so on, up to a bound.
+    /// Deletes what is stale.
+    ///
+    /// # Errors
+    /// When a directory cannot be listed.
+    pub fn pending(&self) -> io::Result<Vec<String>> {
+        scan::pending(&self.places.existing(), std::time::SystemTime::now())
+    }
+
+    /// `None` when the file is gone or is no genuine spool file; that is logged, and the file is set aside.
+    ///
+    /// # Errors
+    /// Only for faults of this machine, such as a full disk. The file stays.
+    pub fn read(&self, name: &str) -> io::Result<Option<Spooled>> {
+        let Some(directory) = self.holding(name) else { return Ok(None) };
+        match Entry::open(&directory, name).and_then(|entry| entry.copy_into(self.places.data())) {
+            Ok(spooled) => Ok(Some(spooled)),
+            Err(Unusable::Gone) => Ok(None),
+            Err(Unusable::Refused(reason)) => {
+                scan::set_aside(&directory.path.join(name), &reason);
+                Ok(None)
+            }
+            Err(Unusable::System(error)) => Err(error),
+        }
+    }
+
+    /// Deletes a file durably. One that is gone is no error.
+    ///
+    /// # Errors
+    /// As the system says.
+    pub fn remove(&self, name: &str) -> io::Result<()> {
+        let Some(directory) = self.holding(name) else { return Ok(()) };
+        match fs::remove_file(directory.path.join(name)) {
+            // Its owner has removed or replaced it meanwhile.
+            Err(error) if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::IsADirectory) => Ok(()),
+            removed => removed.and_then(|()| File::open(&directory.path)?.sync_all()),
+        }
+    }
+
+    /// All genuine messages, oldest first. Changes nothing.
+    ///
+    /// # Errors
+    /// `PermissionDenied` for others than root and the node's user.
+    pub fn waiting(&self) -> io::Result<Vec<Waiting>> {
+        let mut all = Vec::new();
+        for directory in self.places.existing() {
+            for found in fs::read_dir(&directory.path)? {
+                match Entry::open(&directory, &found?.file_name().to_string_lossy()) {
+                    Ok(entry) => all.push(entry.into_waiting()),
+                    Err(Unusable::Gone | Unusable::Refused(_)) => {}
+                    Err(Unusable::System(error)) => return Err(error),
+                }
+            }
+        }
+        all.sort_by_key(|waiting| waiting.spooled_at);
+        Ok(all)
+    }
+
+    fn holding(&self, name: &str) -> Option<Directory> {
+        envelope::id_of(name)?;
+        self.places.existing().into_iter().find(|directory| directory.path.join(name).symlink_metadata().is_ok())
+    }
+}

@@ -1,0 +1,159 @@
+//! The spool on a real file system.
+
+use super::*;
+use crate::limits::spool::{PENDING_PER_USER_MAX, RECIPIENTS_MAX, REFUSED_AGE_MAX, UNFINISHED_AGE_MAX};
+use std::fs::Permissions;
+use std::io::{Read, Write};
+use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
+use std::path::PathBuf;
+use std::time::SystemTime;
+use tempfile::TempDir;
+
+const MESSAGE: &str = "Subject: s\r\n\r\ntext\r\n";
+
+fn data_in(parent_mode: u32) -> (TempDir, PathBuf) {
+    let parent = tempfile::tempdir().unwrap();
+    fs::set_permissions(parent.path(), Permissions::from_mode(parent_mode)).unwrap();
+    let data = parent.path().join("data");
+    fs::create_dir(&data).unwrap();
+    (parent, data)
+}
+
+fn shared() -> (TempDir, Spool, PathBuf) {
+    let (parent, data) = data_in(0o755);
+    (parent, Spool::open_for_node(&data).unwrap(), data.with_extension("spool"))
+}
+
+fn to_root() -> Envelope {
+    Envelope { sender: Some("ann".into()), recipients: vec!["root".into()], ..Envelope::default() }
+}
+
+fn send(spool: &Spool, message: &str) -> String {
+    let mut draft = spool.draft(&to_root()).unwrap();
+    draft.write(message.as_bytes()).unwrap();
+    draft.commit().unwrap()
+}
+
+fn count(directory: &Path) -> usize {
+    fs::read_dir(directory).unwrap().count()
+}
+
+#[test]
+fn a_message_is_read_as_a_copy_that_its_owner_cannot_change() {
+    let (parent, spool, directory) = shared();
+    let name = send(&Spool::of(&parent.path().join("./data/")), MESSAGE);
+    assert_eq!(fs::metadata(&directory).unwrap().mode() & 0o7777, 0o3733);
+    assert_eq!(fs::metadata(directory.join(&name)).unwrap().mode() & 0o7777, 0o640);
+    assert_eq!(spool.pending().unwrap(), [name.as_str()]);
+    assert_eq!(spool.waiting().unwrap()[0].envelope, to_root());
+    let mut spooled = spool.read(&name).unwrap().unwrap();
+    fs::write(directory.join(&name), "changed").unwrap();
+    let mut text = String::new();
+    spooled.content.read_to_string(&mut text).unwrap();
+    assert_eq!((text.as_str(), spooled.size), (MESSAGE, MESSAGE.len() as u64));
+    assert_eq!(spooled.uid, rustix::process::geteuid().as_raw());
+    spool.remove(&name).unwrap();
+    spool.remove(&name).unwrap();
+    assert_eq!(count(&directory), 0);
+}
+
+#[test]
+fn files_that_sendmail_did_not_leave_so_are_set_aside() {
+    let changes: [fn(&Path); 7] = [
+        |file| fs::hard_link(file, file.parent().unwrap().with_file_name("link")).unwrap(),
+        |file| fs::set_permissions(file, Permissions::from_mode(0o666)).unwrap(),
+        |file| fs::write(file, "root:secret:1\n").unwrap(),
+        |file| fs::write(file, fs::read_to_string(file).unwrap().replacen('\n', "1\n", 1)).unwrap(),
+        |file| File::options().append(true).open(file).unwrap().write_all(b"bare\n").unwrap(),
+        |file| File::options().append(true).open(file).unwrap().set_len(1 << 30).unwrap(),
+        |file| {
+            let elsewhere = file.parent().unwrap().with_file_name("elsewhere");
+            fs::rename(file, &elsewhere).unwrap();
+            symlink(elsewhere, file).unwrap();
+        },
+    ];
+    for (number, change) in changes.into_iter().enumerate() {
+        let (_parent, spool, directory) = shared();
+        let name = send(&spool, MESSAGE);
+        change(&directory.join(&name));
+        assert!(spool.read(&name).unwrap().is_none(), "change {number}");
+        assert_eq!(count(&directory), 1, "change {number}");
+        assert!(spool.pending().unwrap().is_empty(), "change {number}");
+    }
+}
+
+#[test]
+fn a_fifo_a_directory_and_a_renamed_file_hold_up_no_mail() {
+    let (_parent, spool, directory) = shared();
+    let [fifo, folder, renamed] = ["a", "b", "c"].map(|digit| digit.repeat(32));
+    let (kind, mode) = (rustix::fs::FileType::Fifo, rustix::fs::Mode::from_raw_mode(0o640));
+    rustix::fs::mknodat(rustix::fs::CWD, directory.join(&fifo), kind, mode, 0).unwrap();
+    fs::create_dir_all(directory.join(&folder).join("content")).unwrap();
+    fs::rename(directory.join(send(&spool, MESSAGE)), directory.join(&renamed)).unwrap();
+    let good = send(&spool, MESSAGE);
+    assert_eq!(spool.waiting().unwrap().len(), 1);
+    for name in [fifo.as_str(), folder.as_str(), renamed.as_str(), "../data"] {
+        assert!(spool.read(name).unwrap().is_none(), "{name}");
+    }
+    assert_eq!(spool.pending().unwrap(), [good]);
+}
+
+#[test]
+fn stale_files_are_deleted_unless_their_writer_lives() {
+    let (_parent, spool, directory) = shared();
+    let (draft, complete) = (spool.draft(&to_root()).unwrap(), send(&spool, MESSAGE));
+    for name in ["new-abandoned", "refused-1"] {
+        fs::write(directory.join(name), "").unwrap();
+    }
+    for (later, left) in [(UNFINISHED_AGE_MAX / 2, 4), (UNFINISHED_AGE_MAX * 2, 3), (REFUSED_AGE_MAX * 2, 2)] {
+        assert_eq!(scan::pending(&spool.places.existing(), SystemTime::now() + later).unwrap(), [complete.as_str()]);
+        assert_eq!(count(&directory), left);
+    }
+    drop(draft);
+    assert_eq!(count(&directory), 1);
+}
+
+#[test]
+fn one_users_backlog_does_not_starve_another() {
+    let mut oldest = scan::Oldest::default();
+    (0..5_000).rev().for_each(|second| oldest.add(1_000, (second, 0, format!("flood {second}"))));
+    oldest.add(0, (9_000, 0, "alarm".into()));
+    let names = oldest.round_robin();
+    assert_eq!(names[..3], ["flood 0", "alarm", "flood 1"]);
+    assert_eq!(names.len(), PENDING_PER_USER_MAX + 1);
+}
+
+#[test]
+fn without_a_safe_place_outside_the_spool_is_inside_and_is_still_read_later() {
+    let (parent, data) = data_in(0o1777);
+    assert_eq!(Spool::of(&data).draft(&to_root()).unwrap_err().kind(), io::ErrorKind::NotFound);
+    let (outside, trap) = (data.with_extension("spool"), parent.path().join("trap"));
+    fs::create_dir(&trap).unwrap();
+    fs::set_permissions(&trap, Permissions::from_mode(0o3733)).unwrap();
+    symlink(&trap, &outside).unwrap();
+    let spool = Spool::open_for_node(&data).unwrap();
+    let first = send(&spool, MESSAGE);
+    assert!(data.join("spool").join(&first).exists());
+    fs::remove_file(&outside).unwrap();
+    fs::rename(&trap, &outside).unwrap();
+    assert!(outside.join(send(&spool, MESSAGE)).exists());
+    assert_eq!(spool.pending().unwrap().len(), 2);
+    assert!(spool.read(&first).unwrap().is_some());
+}
+
+#[test]
+fn envelopes_and_sizes_beyond_the_limits_are_refused() {
+    let (_parent, spool, directory) = shared();
+    for envelope in [
+        Envelope::default(),
+        Envelope { recipients: vec!["a".into(); RECIPIENTS_MAX + 1], ..to_root() },
+        Envelope { sender: Some("a\r\nRCPT TO:<b>".into()), ..to_root() },
+        Envelope { full_name: Some("a\nBcc: b".into()), ..to_root() },
+        Envelope { notify: Some("often".into()), ..to_root() },
+    ] {
+        assert_eq!(spool.draft(&envelope).unwrap_err().kind(), io::ErrorKind::InvalidInput);
+    }
+    let huge = vec![0; mail::limits::MESSAGE_BYTES_MAX as usize + 1];
+    assert_eq!(spool.draft(&to_root()).unwrap().write(&huge).unwrap_err().kind(), io::ErrorKind::InvalidInput);
+    assert_eq!(count(&directory), 0);
+}

@@ -1,0 +1,128 @@
+//! What the routing table does within a session: archive copies, callouts, and spam for a server behind the cluster.
+
+use crate::sessions::{Client, Node};
+use crate::sink::{Script, Sink};
+use crate::world::{ANN, BEN, Plan, World, add};
+use crate::{filters, sieve};
+use cluster::SystemClock;
+use mail::settings::{Overrides, Settings};
+use mail::spam::SpamFilter;
+use mail_api::admin::SettingSource;
+use model::directory::DirectoryCommand;
+use std::sync::Arc;
+
+const MAIL: &str = "MAIL FROM:<bob@sender.example>";
+
+fn plan(sink: &Sink, route: &str) -> Plan {
+    Plan { routes: vec![route.to_owned()], ..Plan::relay(sink.address) }
+}
+
+/// The first reply to the end of the message.
+async fn send(client: &mut Client, recipients: &[&str], subject: &str) -> String {
+    client.expect(MAIL, "250 2.1.0").await;
+    for recipient in recipients {
+        client.expect(&format!("RCPT TO:<{recipient}>"), "250 2.1.5").await;
+    }
+    client.expect("DATA", "354").await;
+    client.say(&format!("Subject: {subject}\r\n\r\ntext\r\n.")).await
+}
+
+/// Of all transactions, sorted.
+fn recipients(sink: &Sink) -> Vec<String> {
+    let lines: Vec<String> = sink.taken.lock().iter().flat_map(|taken| taken.recipients.clone()).collect();
+    let mut all = Vec::from_iter(lines.iter().map(|line| line.split(['<', '>']).nth(1).unwrap().to_owned()));
+    all.sort();
+    all
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn neither_sender_nor_recipient_learns_of_an_archive_copy() {
+    let sink = Sink::start(Script { recipient: ["250 ok", "550 5.1.1 gone"].into(), ..Script::default() }).await;
+    let node = Node::start(plan(&sink, "archive:ben@example.org=vault@archive.example")).await;
+    let mut client = node.connect("smtp").await;
+    for (recipient, subject) in [(BEN.0, "archived"), (BEN.0, "refused by the archive"), (ANN.0, "not archived")] {
+        let reply = send(&mut client, &[recipient], subject).await;
+        assert!(reply.starts_with("250 2.0.0") && !reply.contains("vault"), "{reply}");
+        node.world.drained().await;
+    }
+    assert_eq!(recipients(&sink), ["vault@archive.example"], "no bounce has left");
+    assert!(sink.taken.lock()[0].data.contains("Subject: archived\r\n"));
+    let inbox = node.world.inbox(1);
+    assert_eq!((inbox.len(), node.world.inbox(0).len()), (2, 1));
+    assert!(inbox.iter().all(|message| !message.contains("vault")), "{inbox:?}");
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn lmtp_answers_only_for_the_recipients_that_the_client_gave() {
+    let sink = Sink::start(Script::default()).await;
+    let mut node = Node::start(plan(&sink, "archive:*=vault@example.org")).await;
+    // In ann's shard, so that each has a result of its own.
+    let vault = add(&node.world.cluster, ("vault@example.org", ANN.1)).await;
+    node.world.accounts.push(vault);
+    let mut client = node.connect("lmtp").await;
+    client.expect("LHLO agent", "250-").await;
+    let reply = send(&mut client, &[ANN.0], "taken").await;
+    assert!(reply.starts_with("250 2.0.0"), "{reply}");
+    node.world.drained().await;
+    let (of_ann, of_vault) = (node.world.inbox(0), node.world.inbox(2));
+    assert_eq!((of_ann.len(), of_vault.len()), (1, 1));
+    assert!(!of_ann[0].contains("vault"), "{}", of_ann[0]);
+
+    // A reply for the archive would be read as that to the next command.
+    sieve::filter(&node, r#"require "reject"; reject "No.";"#).await;
+    let reply = send(&mut client, &[ANN.0], "refused").await;
+    assert!(reply.starts_with("550 5.7.1"), "{reply}");
+    client.expect(MAIL, "250 2.1.0").await;
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_session_refuses_the_recipient_that_the_old_server_does_not_know() {
+    let old = Sink::start(Script { recipient: ["550 5.1.1 User unknown"].into(), ..Script::default() }).await;
+    let node = Node::start(plan(&old, &format!("example.org={}", old.address))).await;
+    let mut client = node.connect("smtp").await;
+    client.expect(MAIL, "250").await;
+    client.expect("RCPT TO:<ben@example.org>", "250").await;
+    assert_eq!(*old.connections.lock(), 0, "an account here needs no callout");
+    client.expect("RCPT TO:<dan@example.org>", "550 5.1.1").await;
+    client.expect("RCPT TO:<cay@example.org>", "250").await;
+    client.expect("DATA", "354").await;
+    client.expect("Subject: s\r\n\r\ntext\r\n.", "250").await;
+    node.world.drained().await;
+    assert_eq!(recipients(&old), ["cay@example.org"]);
+    assert_eq!(node.world.inbox(1).len(), 1);
+    node.stop().await;
+}
+
+fn switch_on_spam_filter(world: &mut World) {
+    let on = Overrides([("spam-filter", (SettingSource::Flag, vec!["true".to_owned()]))].into());
+    let (directory, settings) = (world.directory.clone(), Settings::new(world.directory.clone(), on));
+    let filter = SpamFilter::new(world.cluster.clone(), directory, settings, Arc::new(SystemClock), Arc::default());
+    world.delivery = world.delivery.clone().judged_by(filter);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn spam_is_handed_to_the_old_server_and_not_forwarded_elsewhere() {
+    let preparations: [fn(&mut World); 2] = [|_| {}, switch_on_spam_filter];
+    for prepare in preparations {
+        let (milter, _) = filters::filter(|letter, _| match letter {
+            b'E' => Some(vec![b"i\0\0\0\0X-Spam\0Yes\0".to_vec(), b"c".to_vec()]),
+            _ => Some(vec![b"c".to_vec()]),
+        })
+        .await;
+        // The old server is also the relay.
+        let old = Sink::start(Script::default()).await;
+        let split = plan(&old, &format!("example.org={}", old.address));
+        let node = Node::start_with(Plan { filters: vec![milter.to_string()], ..split }, prepare).await;
+        let targets = [ANN.0, "cay@example.org", "far@elsewhere.example"].map(str::to_owned).to_vec();
+        node.world.change_directory(DirectoryCommand::SetAlias { address: "team@example.org".into(), targets }).await;
+        let mut client = node.connect("smtp").await;
+        client.expect("EHLO mx.sender.example", "250-").await;
+        let reply = send(&mut client, &["team@example.org", "dan@example.org"], "pills").await;
+        assert!(reply.starts_with("250"), "{reply}");
+        node.world.drained().await;
+        assert_eq!(recipients(&old), ["cay@example.org", "dan@example.org"]);
+        node.stop().await;
+    }
+}

@@ -1,0 +1,138 @@
+//! `import postfix`: asks Postfix and Dovecot for their configuration, has it imported, and shows the report.
+
+use super::arguments::Listing;
+use super::exit::{Exit, Failure};
+use super::import::about;
+use super::listing::{json, print};
+use super::mail::failure;
+use crate::migration::postfix::{Block, Files, Findings, Host, Node, Postconf, Status, plan};
+use crate::migration::{Report, Stop};
+use clap::Args;
+use node_server::admin::{Client, ClientError, TransferClient};
+use node_server::text_file;
+use std::collections::BTreeSet;
+use std::io;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+pub const HELP: &str = "\
+Run it as root on the old host. It reports what carries over and, line by line, what does not.
+Run it again to add new entries and new mail; nothing that exists here is changed.
+
+Examples:
+  mailnode import postfix --dry-run
+  mailnode import postfix";
+
+/// `import postfix …`
+#[derive(Debug, Args)]
+pub struct PostfixArguments {
+    /// Only report; works without a running node
+    #[arg(long)]
+    pub dry_run: bool,
+    /// Leave out mail and Sieve scripts
+    #[arg(long)]
+    pub no_mail: bool,
+    /// Postfix's configuration directory [default: that of postconf]
+    #[arg(long, value_name = "DIRECTORY", conflicts_with = "postconf")]
+    pub postfix_config: Option<PathBuf>,
+    /// Saved output of `postconf -n`
+    #[arg(long, value_name = "FILE")]
+    pub postconf: Option<PathBuf>,
+    /// Saved output of `postconf -x`, for the values that main.cf does not set
+    #[arg(long, value_name = "FILE", requires = "postconf")]
+    pub postconf_x: Option<PathBuf>,
+    /// Dovecot's configuration file [default: that of doveconf]
+    #[arg(long, value_name = "FILE", conflicts_with = "doveconf")]
+    pub dovecot_config: Option<PathBuf>,
+    /// Saved output of `doveconf -n`
+    #[arg(long, value_name = "FILE")]
+    pub doveconf: Option<PathBuf>,
+    /// The host has no Dovecot
+    #[arg(long, conflicts_with_all = ["doveconf", "dovecot_config"])]
+    pub no_dovecot: bool,
+    /// Read tables, users, keys and mail from a copy of the host in this directory
+    #[arg(long, value_name = "DIRECTORY", default_value = "/")]
+    pub root: PathBuf,
+    /// How the report is shown
+    #[command(flatten)]
+    pub listing: Listing,
+}
+
+/// Imports into the node of `data`.
+pub fn run(data: &Path, arguments: &PostfixArguments) -> Result<Exit, Failure> {
+    let host = host(arguments)?;
+    let node = match if arguments.dry_run { Client::connect_now(data) } else { Client::connect(data) } {
+        Ok(client) => Some(Node::read(data, client).map_err(failure)?),
+        Err(ClientError::NotRunning(_)) if arguments.dry_run => None,
+        Err(error) => return Err(error.into()),
+    };
+    let none = BTreeSet::new();
+    let planned = plan(&host, node.as_ref().map_or(&none, Node::accounts));
+    let planned = if arguments.no_mail { planned.without_mail() } else { planned };
+    let (findings, done) = match node {
+        Some(node) => node.apply(planned, arguments.dry_run, scripts),
+        None => (planned.preview(), Ok(())),
+    };
+    show(&findings, arguments)?;
+    if let Err(stop) = done {
+        eprintln!("mailnode: incomplete; run the command again to resume");
+        return Err(failure(stop));
+    }
+    let aliases = arguments.root.join("etc/aliases");
+    if !arguments.dry_run && aliases.is_file() {
+        crate::migration::aliases::adopt(data, &aliases)?;
+    }
+    Ok(if findings.count(Status::Error) == 0 { Exit::Done } else { Exit::Refused })
+}
+
+fn show(findings: &Findings, arguments: &PostfixArguments) -> Result<Exit, Failure> {
+    if arguments.listing.json { json(findings) } else { print(&findings.text(arguments.dry_run)) }
+}
+
+fn scripts(node: &mut TransferClient, path: &Path, report: &mut Report) -> Result<(), Stop> {
+    super::personal::scripts::import(node, path, report).map_err(|error| match error {
+        Failure::Client(error) => Stop::Node(error),
+        other => Stop::Source(other.to_string()),
+    })
+}
+
+fn host(arguments: &PostfixArguments) -> io::Result<Host> {
+    let postconf = |flag: &str| output("postconf", arguments.postfix_config.as_deref(), flag, "--postconf FILE");
+    let (explicit, effective) = match &arguments.postconf {
+        Some(file) => (saved(file)?, arguments.postconf_x.as_deref().map(saved).transpose()?.unwrap_or_default()),
+        None => (postconf("-n")?, postconf("-x")?),
+    };
+    let dovecot = match &arguments.doveconf {
+        Some(file) => saved(file)?,
+        None if arguments.no_dovecot => String::new(),
+        None => output("doveconf", arguments.dovecot_config.as_deref(), "-n", "--doveconf FILE or --no-dovecot")?,
+    };
+    Ok(Host {
+        postconf: Postconf::parse(&explicit, &effective).map_err(io::Error::other)?,
+        dovecot: Block::parse(&dovecot).map_err(io::Error::other)?,
+        files: Files::below(&arguments.root),
+        today: chrono::Utc::now().timestamp() / 86_400,
+    })
+}
+
+fn saved(file: &Path) -> io::Result<String> {
+    text_file::read(file).map(|text| text.as_str().to_owned()).map_err(|error| about(file, &error))
+}
+
+fn output(program: &str, configuration: Option<&Path>, flag: &str, instead: &str) -> io::Result<String> {
+    let run = |program: &str| {
+        let mut command = Command::new(program);
+        if let Some(path) = configuration {
+            command.arg("-c").arg(path);
+        }
+        command.arg(flag).output()
+    };
+    // After `su` without a dash, the path lacks this directory.
+    let output = run(program).or_else(|_| run(&format!("/usr/sbin/{program}")));
+    let output = output.map_err(|error| io::Error::other(format!("cannot run {program}: {error}; use {instead}")))?;
+    if !output.status.success() {
+        let said = String::from_utf8_lossy(&output.stderr);
+        return Err(io::Error::other(format!("`{program} {flag}` failed: {}", said.trim())));
+    }
+    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+}

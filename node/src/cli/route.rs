@@ -1,0 +1,131 @@
+//! `route …`
+
+use super::address::warn;
+use super::arguments::Listing;
+use super::exit::{Exit, Failure};
+use super::listing::{json, print};
+use super::settings::{override_note, show_outcome};
+use clap::Subcommand;
+use mail_api::admin::{RouteItem, RouteKind, RouteStep, RouteTable, command};
+use node_server::admin::Client;
+use node_server::terminal::table;
+
+const ADD_HELP: &str = "\
+Rules:
+  PATTERN=HOP               next hop of recipients; for a local domain, of its unknown addresses
+  relay:PATTERN=HOP         accept these recipients from anybody: a relay domain or backup MX
+  from:PATTERN=HOP          next hop of mail from these senders
+  from:PATTERN=reject       refuse these senders, unless they are logged in or trusted
+  from:PATTERN=accept       an exception to a wider reject
+  from:PATTERN=hide-client  leave the submitting client out of the Received header
+  archive:PATTERN=ADDRESS   copy mail from or to PATTERN
+
+PATTERN is an address, a domain or *.DOMAIN; after from: and archive: also *.
+HOP is HOST:PORT, lmtp:HOST:PORT, lmtp:unix:/PATH, mx, or for recipients discard.
+
+Examples:
+  mailnode route add example.org=old.example.org:25
+  mailnode route add relay:lists.example.org=lmtp:127.0.0.1:8024
+  mailnode route add 'archive:*=archive@example.org'";
+
+/// `route …`
+#[derive(Debug, Subcommand)]
+pub enum RouteCommand {
+    /// List the rules, the relay, and the overrides of nodes
+    List(Listing),
+    /// Add rules on all nodes, without a restart
+    #[command(after_help = ADD_HELP)]
+    Add {
+        /// Rules, each as MATCH=ACTION
+        #[arg(required = true, value_name = "RULE")]
+        rules: Vec<String>,
+        /// Replace the rules that conflict with these
+        #[arg(long)]
+        replace: bool,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Remove rules, and the logins that only they used
+    #[command(after_help = "Example:\n  mailnode route remove relay:lists.example.org")]
+    Remove {
+        /// A rule, or the part before its "=" for all rules that have it
+        #[arg(required = true, value_name = "RULE")]
+        rules: Vec<String>,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Explain where mail to an address would go, and why
+    #[command(after_help = "Nothing is sent. Sieve scripts, quotas and spam checks are not considered.\n\
+        Example:\n  mailnode route explain sales@example.org --from ann@example.org")]
+    Explain {
+        /// The recipient
+        address: String,
+        /// The envelope sender [default: the null sender]
+        #[arg(long, value_name = "SENDER")]
+        from: Option<String>,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
+}
+
+pub fn run(client: &mut Client, command: RouteCommand) -> Result<Exit, Failure> {
+    match command {
+        RouteCommand::List(how) => {
+            let routes = client.call(command::RouteList)?;
+            if how.json { json(&routes) } else { list(&routes) }
+        }
+        RouteCommand::Add { rules, replace, listing } => {
+            show_outcome(&client.call(command::RouteAdd { rules, replace })?, listing)
+        }
+        RouteCommand::Remove { rules, listing } => show_outcome(&client.call(command::RouteRemove { rules })?, listing),
+        RouteCommand::Explain { address, from, listing } => {
+            let explanation = client.call(command::RouteExplain { address, from })?;
+            if listing.json {
+                json(&explanation)
+            } else {
+                print(&explanation.steps.iter().map(line).collect::<String>())
+            }
+        }
+    }
+}
+
+fn list(routes: &RouteTable) -> Result<Exit, Failure> {
+    let mut rows = vec![["RULE", "KIND", "SOURCE"].map(str::to_owned).to_vec()];
+    rows.extend(routes.rules.iter().map(row));
+    let mut text = table(&rows);
+    text += &match &routes.relay {
+        Some(relay) => format!("Other remote mail goes to the relay {relay}.\n"),
+        None => "Other remote mail goes to the MX hosts of its domain.\n".to_owned(),
+    };
+    text.extend(routes.overrides.iter().map(override_note));
+    let exit = print(&text);
+    if routes.omitted > 0 {
+        warn(&format!("{} more rules are not shown; see: mailnode settings export", routes.omitted));
+    }
+    exit
+}
+
+fn row(item: &RouteItem) -> Vec<String> {
+    let kind = match item.kind {
+        RouteKind::Recipient => "next hop",
+        RouteKind::SplitDomain => "split delivery",
+        RouteKind::Relay => "relayed for anybody",
+        RouteKind::Sender => "next hop by sender",
+        RouteKind::Reject => "rejected sender",
+        RouteKind::Accept => "accepted sender",
+        RouteKind::HideClient => "hidden client",
+        RouteKind::Archive => "archive copy",
+    };
+    let overridden = if item.in_force { "" } else { " (overridden on this node)" };
+    vec![item.rule.clone(), kind.to_owned(), format!("{}{overridden}", item.source)]
+}
+
+fn line(step: &RouteStep) -> String {
+    match &step.rule {
+        Some(rule) => format!("{}\n  rule: {rule}\n", step.text),
+        None => format!("{}\n", step.text),
+    }
+}

@@ -1,0 +1,98 @@
+//! Addresses of arguments and header fields, as texts for the envelope. One that is not valid is passed on, so that
+//! the node bounces it and the other recipients get the message.
+
+use super::status::{Fault, Status};
+use node_server::limits::spool::RECIPIENTS_MAX;
+use protocols::address::Address;
+use protocols::limits::mime::ADDRESSES_MAX;
+use protocols::mime;
+use std::collections::BTreeSet;
+
+/// The addresses of a list in the syntax of RFC 5322 section 3.4. Those without a domain stay so.
+pub fn of_list(value: &[u8]) -> Result<Vec<String>, Fault> {
+    let entries = mime::addresses(&with_commas(value));
+    // The parser stops there.
+    if entries.len() >= ADDRESSES_MAX {
+        return Err(Fault::new(
+            Status::DataError,
+            format!("too many recipients (limit: {RECIPIENTS_MAX} per message)"),
+        ));
+    }
+    Ok(entries.iter().filter_map(text).collect())
+}
+
+/// Those of To, Cc and Bcc; in a message that is resent, those of the Resent- fields instead.
+pub fn of_header(header: &[u8]) -> Result<Vec<String>, Fault> {
+    let is_resent = mime::fields(header)
+        .any(|field| field.name.get(..7).is_some_and(|start| start.eq_ignore_ascii_case(b"Resent-")));
+    let names = if is_resent { ["Resent-To", "Resent-Cc", "Resent-Bcc"] } else { ["To", "Cc", "Bcc"] };
+    let mut found = Vec::new();
+    for field in mime::fields(header).filter(|field| names.iter().any(|name| field.is(name))) {
+        found.extend(of_list(field.value)?);
+    }
+    Ok(found)
+}
+
+pub fn without_repeats(mut addresses: Vec<String>) -> Vec<String> {
+    let mut seen = BTreeSet::new();
+    addresses.retain(|address| seen.insert(address.clone()));
+    addresses
+}
+
+/// quirk_missing_comma: to Postfix `ann bob` and `ann@a.test bob@b.test` are two addresses.
+fn with_commas(value: &[u8]) -> Vec<u8> {
+    if value.iter().any(|byte| b"<\"(:[".contains(byte)) {
+        return value.to_vec();
+    }
+    let split = |item: &[u8]| {
+        let words: Vec<&[u8]> = item.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty()).collect();
+        let with_domain = words.iter().filter(|word| word.contains(&b'@')).count();
+        if with_domain == 0 || with_domain == words.len() { words.join(&b',') } else { item.to_vec() }
+    };
+    value.split(|byte| *byte == b',').map(split).collect::<Vec<_>>().join(&b',')
+}
+
+/// `None` for a group's markers and for `<>`.
+fn text(entry: &mime::Address) -> Option<String> {
+    let (local, host) = (entry.mailbox.as_ref()?.as_bytes(), entry.host.as_ref()?.as_bytes());
+    let (Ok(local), Ok(host)) = (std::str::from_utf8(local), std::str::from_utf8(host)) else {
+        // A guessed encoding could name another mailbox. Two @ make sure that it bounces.
+        return Some(format!("{}@@{}", local.escape_ascii(), host.escape_ascii()));
+    };
+    let host = host.strip_suffix('.').unwrap_or(host);
+    match Address::from_parts(local, host) {
+        Ok(address) => Some(address.to_string()),
+        Err(_) if host.is_empty() && local.is_empty() => None,
+        Err(_) if host.is_empty() && !local.contains('@') => Some(local.to_owned()),
+        Err(_) => Some(format!("{local}@{host}")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lists_give_their_addresses() {
+        let cases: [(&[u8], &[&str]); 7] = [
+            (b"root,ann@A.test.", &["root", "ann@a.test"]),
+            (b"ann bob, c@a.test d@a.test", &["ann", "bob", "c@a.test", "d@a.test"]),
+            (b"Team: J\xfcrgen <j@a.test>,\r\n =?utf-8?q?Lee,_Ann?= <ann@a.test>;", &["j@a.test", "ann@a.test"]),
+            (b"\"a b\"@a.test, root (Cron Daemon)", &["\"a b\"@a.test", "root"]),
+            (b"undisclosed-recipients:;", &[]),
+            (b"<>", &[]),
+            (b"j\xfc@a.test", &["j\\xfc@@a.test"]),
+        ];
+        for (list, expected) in cases {
+            assert_eq!(of_list(list).unwrap(), expected);
+        }
+        assert_eq!(of_list("a,".repeat(ADDRESSES_MAX + 1).as_bytes()).unwrap_err().status, Status::DataError);
+    }
+
+    #[test]
+    fn resent_fields_replace_the_others() {
+        let header = "To: a\r\ncc: b\r\nBCC: c\r\nReply-To: d\r\n";
+        assert_eq!(of_header(header.as_bytes()).unwrap(), ["a", "b", "c"]);
+        assert_eq!(of_header(format!("Resent-To: e\r\nResent-Bcc: f\r\n{header}").as_bytes()).unwrap(), ["e", "f"]);
+    }
+}

@@ -1,0 +1,45 @@
+//! `newaliases`. Debian's maintainer scripts run it, so neither a line nor a node that is unavailable makes it fail.
+
+use super::status::{Fault, Status};
+use crate::migration::aliases::{self, Record, Skipped};
+use node_server::admin::{Client, ClientError};
+use std::io;
+use std::path::Path;
+
+const DEFAULT_FILE: &str = "/etc/aliases";
+
+pub fn run(data: &Path, given: Option<&Path>) -> Result<(), Fault> {
+    let path = given.unwrap_or(Path::new(DEFAULT_FILE));
+    let warn = |text: String| super::warn("newaliases", &text);
+    let file = match aliases::read(path) {
+        Ok(file) => file,
+        Err(error) if given.is_none() && error.kind() == io::ErrorKind::NotFound => {
+            warn(format!("{DEFAULT_FILE} does not exist; nothing was changed"));
+            return Ok(());
+        }
+        Err(error) => {
+            let status = if error.kind() == io::ErrorKind::InvalidInput { Status::DataError } else { Status::NoInput };
+            return Err(Fault::new(status, format!("{}: {error}", path.display())));
+        }
+    };
+    let report = |Skipped { line, text, reason }: &Skipped| match line {
+        0 => warn(format!("{text} was not removed: {reason}")),
+        _ => warn(format!("{}, line {line}: {text}: {reason}", path.display())),
+    };
+    file.skipped.iter().for_each(report);
+    let synced = match Client::connect(data) {
+        Ok(mut client) => {
+            let mut record = Record::load(data, path)?;
+            let synced = aliases::sync(&mut client, &mut record, &file);
+            record.save()?;
+            synced
+        }
+        Err(error) => Err(error),
+    };
+    match synced {
+        Ok(problems) => problems.iter().for_each(report),
+        Err(error @ ClientError::Forbidden(_)) => return Err(error.into()),
+        Err(error) => warn(format!("{} was not applied; run newaliases again later: {error}", path.display())),
+    }
+    Ok(())
+}

@@ -1,0 +1,68 @@
+//! What each aliases file of this machine has made, kept in the data directory. Without the record nothing is lost:
+//! existing addresses then count as made by other means.
+
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::io::{self, Write};
+use std::os::unix::fs::{MetadataExt, fchown};
+use std::path::{Path, PathBuf};
+
+const FILE_NAME: &str = "newaliases.json";
+
+/// What an address does. Targets are normalised.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum State {
+    Alias(Vec<String>),
+    Forward {
+        targets: Vec<String>,
+        keeps_copy: bool,
+    },
+    Discard,
+    /// A route leads elsewhere. No aliases file makes that.
+    Routed,
+}
+
+/// The addresses that one file has made.
+#[derive(Debug)]
+pub struct Record {
+    data: PathBuf,
+    source: String,
+    others: BTreeMap<String, BTreeMap<String, State>>,
+    pub(super) made: BTreeMap<String, State>,
+}
+
+impl Record {
+    /// The record of the file `source`.
+    ///
+    /// # Errors
+    /// When it exists and cannot be read.
+    pub fn load(data: &Path, source: &Path) -> io::Result<Record> {
+        let path = data.join(FILE_NAME);
+        let about = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", path.display()));
+        let mut others: BTreeMap<String, BTreeMap<String, State>> = match std::fs::read(&path) {
+            Ok(bytes) => serde_json::from_slice(&bytes).map_err(|error| about(error.into()))?,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => BTreeMap::new(),
+            Err(error) => return Err(about(error)),
+        };
+        let source = source.canonicalize()?.to_string_lossy().into_owned();
+        let made = others.remove(&source).unwrap_or_default();
+        Ok(Record { data: data.to_owned(), source, others, made })
+    }
+
+    /// Replaces the stored record. It belongs to the node's user, also when root writes it.
+    ///
+    /// # Errors
+    /// As the system says.
+    pub fn save(mut self) -> io::Result<()> {
+        self.others.insert(self.source, self.made);
+        let (mut file, owner) = (tempfile::NamedTempFile::new_in(&self.data)?, self.data.metadata()?);
+        file.write_all(&serde_json::to_vec(&self.others)?)?;
+        if rustix::process::geteuid().is_root() {
+            fchown(file.as_file(), Some(owner.uid()), Some(owner.gid()))?;
+        }
+        file.as_file().sync_all()?;
+        file.persist(self.data.join(FILE_NAME))?;
+        Ok(())
+    }
+}

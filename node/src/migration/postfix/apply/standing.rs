@@ -1,0 +1,124 @@
+//! Compares a change with what the cluster has.
+
+use super::super::change::{Change, masked};
+use super::Node;
+use mail::directory::routing::Rule;
+use mail_api::admin::{AccountDetails, SettingSource, command};
+use node_server::admin::ClientError;
+use std::collections::BTreeSet;
+
+pub(super) enum Standing {
+    New,
+    Present,
+    /// Why it is not made.
+    Kept(&'static str),
+}
+
+impl Standing {
+    /// `is_same` is `None` if the cluster has nothing of this name.
+    fn of(is_same: Option<bool>) -> Standing {
+        match is_same {
+            None => Standing::New,
+            Some(true) => Standing::Present,
+            Some(false) => Standing::Kept("it is different here"),
+        }
+    }
+}
+
+impl Node {
+    pub(super) fn standing(&mut self, change: &Change) -> Result<Standing, ClientError> {
+        Ok(match self.compare(change)? {
+            Standing::New if self.ledger.has(change) => {
+                Standing::Kept("it was imported before, and removed here since")
+            }
+            standing => standing,
+        })
+    }
+
+    fn compare(&mut self, change: &Change) -> Result<Standing, ClientError> {
+        let owner = match change {
+            Change::Forward { address, .. } | Change::SendAs { address, .. } | Change::Mail { address, .. } => {
+                Some(address)
+            }
+            Change::Quota { of, .. } if of.contains('@') => Some(of),
+            _ => None,
+        };
+        if owner.is_some_and(|owner| !self.accounts.contains(owner) && !self.new_accounts.contains(owner)) {
+            return Ok(Standing::Kept("there is no such account here"));
+        }
+        let is_same = match change {
+            Change::Domain(name) => self.domains.iter().any(|known| known.name == *name).then_some(true),
+            Change::DomainAlias { domain, target } => {
+                let known = self.domains.iter().find(|known| known.name == *domain);
+                known.and_then(|known| known.alias_of.as_ref()).map(|known| known == target)
+            }
+            Change::CatchAll { domain, target } => {
+                let known = self.domains.iter().find(|known| known.name == *domain);
+                known.and_then(|known| known.catch_all.as_ref()).map(|known| known.eq_ignore_ascii_case(target))
+            }
+            Change::DkimKey { domain, selector, .. } if self.domains.iter().any(|known| known.name == *domain) => {
+                let keys = self.client.call(command::DkimList { domain: domain.clone() })?;
+                keys.iter().any(|key| key.selector == *selector).then_some(true)
+            }
+            Change::DkimKey { .. } | Change::Mail { .. } => None,
+            Change::Account(item) if self.aliases.contains_key(&item.address) => Some(false),
+            Change::Account(item) => self.accounts.contains(&item.address).then_some(true),
+            Change::Alias { address, .. } if self.accounts.contains(address) => Some(false),
+            Change::Alias { address, targets } => self.aliases.get(address).map(|known| same(&known.targets, targets)),
+            Change::Forward { address, forward } => {
+                let known = self.details(address)?.and_then(|details| details.forward);
+                known.map(|known| known.keeps_copy == forward.keeps_copy && same(&known.targets, &forward.targets))
+            }
+            Change::SendAs { address, sender } => {
+                self.details(address)?.is_some_and(|details| details.send_as.contains(sender)).then_some(true)
+            }
+            Change::Quota { of, quota } => {
+                // The default without limits appears with the first quota of any account.
+                let is_set =
+                    |bytes: Option<u64>, messages: Option<u64>| of != "default" || bytes.or(messages).is_some();
+                let known = self.quotas.iter().find(|known| known.of == *of && is_set(known.bytes, known.messages));
+                known.map(|known| known.bytes == quota.bytes && known.messages == quota.messages)
+            }
+            Change::Setting { name, item } => return Ok(self.setting(name, item)),
+            Change::RelayLogin { relay, login } => {
+                if !self.settings.iter().any(|known| known.name == "relay" && known.value.contains(relay)) {
+                    return Ok(Standing::Kept("the relay is another one here"));
+                }
+                return Ok(self.setting("relay-login", login));
+            }
+        };
+        Ok(Standing::of(is_same))
+    }
+
+    fn details(&mut self, address: &str) -> Result<Option<AccountDetails>, ClientError> {
+        let is_old = self.accounts.contains(address);
+        is_old.then(|| self.client.call(command::AccountShow { address: address.to_owned() })).transpose()
+    }
+
+    fn setting(&self, name: &str, item: &str) -> Standing {
+        let Some(known) = self.settings.iter().find(|known| known.name == name) else { return Standing::New };
+        let is_overridden = !matches!(known.source, SettingSource::Default | SettingSource::Cluster);
+        let stored = if is_overridden { &known.value } else { &known.cluster };
+        let (shown, rule) = (masked(name, item), item.parse::<Rule>().ok().filter(|_| name == "route"));
+        let rules = || stored.iter().filter_map(|item| item.parse::<Rule>().ok());
+        if stored.contains(&shown) || rule.as_ref().is_some_and(|rule| rules().any(|known| known == *rule)) {
+            return Standing::Present;
+        }
+        if is_overridden {
+            return Standing::Kept("this node's flags or file set it");
+        }
+        if let Some((host, _)) = item.split_once('=').filter(|_| name == "route-login") {
+            let mut routes = self.settings.iter().filter(|known| known.name == "route").flat_map(|known| &known.value);
+            if !routes.any(|route| route.ends_with(&format!("={host}"))) {
+                return Standing::Kept("no route here uses this host");
+            }
+        }
+        let is_taken = rule.is_some_and(|rule| rules().any(|known| known.conflicts_with(&rule)));
+        Standing::of((is_taken || !known.is_list && !stored.is_empty()).then_some(false))
+    }
+}
+
+fn same(left: &[String], right: &[String]) -> bool {
+    let set = |targets: &[String]| targets.iter().map(|target| target.to_lowercase()).collect::<BTreeSet<_>>();
+    set(left) == set(right)
+}

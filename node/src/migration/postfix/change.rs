@@ -1,0 +1,140 @@
+//! One thing that an import adds to the cluster.
+
+use mail::settings::find;
+use mail_api::admin::{Forwarding, ImportItem};
+use node_server::accounts_file::passwd::Quota;
+use std::fmt;
+use std::path::PathBuf;
+
+/// Holds secrets, so it has no `Debug`; `Display` leaves them out.
+pub enum Change {
+    Domain(String),
+    DomainAlias {
+        domain: String,
+        target: String,
+    },
+    DkimKey {
+        domain: String,
+        selector: String,
+        kind: &'static str,
+        secret: String,
+    },
+    Account(ImportItem),
+    /// The value of a setting, or one item of a list.
+    Setting {
+        name: &'static str,
+        item: String,
+    },
+    /// Only for this relay: another one must not get the password.
+    RelayLogin {
+        relay: String,
+        login: String,
+    },
+    Alias {
+        address: String,
+        targets: Vec<String>,
+    },
+    Forward {
+        address: String,
+        forward: Forwarding,
+    },
+    CatchAll {
+        domain: String,
+        target: String,
+    },
+    SendAs {
+        address: String,
+        sender: String,
+    },
+    Mail {
+        address: String,
+        store: Store,
+        path: PathBuf,
+    },
+    /// `of` is an account, or `default`.
+    Quota {
+        of: String,
+        quota: Quota,
+    },
+}
+
+/// What an account has in files.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Store {
+    Maildir,
+    Mbox,
+    Sieve,
+}
+
+impl Change {
+    /// Changes are made in this order, and the items of one setting together. A login follows its route, and quotas
+    /// follow the mail, which may exceed them.
+    pub fn rank(&self) -> (u8, &'static str) {
+        match self {
+            Change::Domain(_) => (0, ""),
+            Change::DomainAlias { .. } => (1, ""),
+            Change::DkimKey { .. } => (2, ""),
+            Change::Account(_) => (3, ""),
+            Change::Setting { name, .. } => (4, *name),
+            Change::RelayLogin { .. } => (5, ""),
+            Change::Alias { .. } | Change::Forward { .. } | Change::CatchAll { .. } | Change::SendAs { .. } => (6, ""),
+            Change::Mail { .. } => (7, ""),
+            Change::Quota { .. } => (8, ""),
+        }
+    }
+
+    /// Names what it creates, without a secret. Stored between runs, so the spelling must stay.
+    pub fn key(&self) -> String {
+        match self {
+            Change::Domain(domain) => format!("domain {domain}"),
+            Change::DomainAlias { domain, .. } => format!("domain-alias {domain}"),
+            Change::DkimKey { domain, selector, .. } => format!("dkim {domain} {selector}"),
+            Change::Account(item) => format!("account {}", item.address),
+            Change::Setting { name, item } if is_list(name) => format!("setting {name} {}", masked(name, item)),
+            Change::Setting { name, .. } => format!("setting {name}"),
+            Change::RelayLogin { .. } => "setting relay-login".to_owned(),
+            Change::Alias { address, .. } => format!("alias {address}"),
+            Change::Forward { address, .. } => format!("forward {address}"),
+            Change::CatchAll { domain, .. } => format!("catch-all {domain}"),
+            Change::SendAs { address, sender } => format!("send-as {address} {sender}"),
+            Change::Mail { address, store, path } => format!("{store:?} {address} {}", path.display()),
+            Change::Quota { of, .. } => format!("quota {of}"),
+        }
+    }
+}
+
+impl fmt::Display for Change {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Change::Domain(domain) => write!(out, "domain {domain}"),
+            Change::DomainAlias { domain, target } => write!(out, "domain {domain} as an alias of {target}"),
+            Change::DkimKey { domain, selector, .. } => write!(out, "DKIM key {selector} of {domain}"),
+            Change::Account(item) if item.disabled => write!(out, "account {}, disabled", item.address),
+            Change::Account(item) => write!(out, "account {}", item.address),
+            Change::Setting { name, item } => write!(out, "{name} {}", masked(name, item)),
+            Change::RelayLogin { relay, .. } => write!(out, "relay-login for {relay}"),
+            Change::Alias { address, targets } => write!(out, "alias {address} to {}", targets.join(" ")),
+            Change::Forward { address, forward } => {
+                let copy = if forward.keeps_copy { "with" } else { "without" };
+                write!(out, "forwarding of {address} to {}, {copy} a copy", forward.targets.join(" "))
+            }
+            Change::CatchAll { domain, target } => write!(out, "catch-all of {domain} to {target}"),
+            Change::SendAs { address, sender } => write!(out, "{address} may send as {sender}"),
+            Change::Mail { address, store: Store::Sieve, .. } => write!(out, "Sieve scripts of {address}"),
+            Change::Mail { address, .. } => write!(out, "mail of {address}"),
+            Change::Quota { of, quota } => {
+                let limit = |limit: Option<u64>| limit.map_or_else(|| "unlimited".to_owned(), |it| it.to_string());
+                write!(out, "quota of {of}: {} bytes, {} messages", limit(quota.bytes), limit(quota.messages))
+            }
+        }
+    }
+}
+
+pub fn is_list(setting: &str) -> bool {
+    find(setting).is_some_and(|setting| setting.is_list())
+}
+
+/// An item as the node shows it.
+pub fn masked(setting: &str, item: &str) -> String {
+    find(setting).map(|setting| setting.masked(item)).unwrap_or_default()
+}

@@ -1,0 +1,163 @@
+//! From the old host's configuration to changes, and to a line for everything that yields none.
+
+mod accounts;
+mod dkim;
+mod domains;
+mod dovecot;
+mod mailboxes;
+mod networks;
+mod parameters;
+mod redirects;
+mod relays;
+mod restrictions;
+mod senders;
+mod settings;
+mod tables;
+mod transports;
+
+use super::change::{Change, masked};
+use super::files::Files;
+use super::parse::doveconf::Block;
+use super::parse::master::{self, Service};
+use super::parse::postconf::Postconf;
+use super::report::{Findings, Status};
+use domains::Domains;
+use mail::settings::find;
+use std::collections::{BTreeSet, HashSet};
+
+/// The old host.
+pub struct Host {
+    /// Postfix's parameters.
+    pub postconf: Postconf,
+    /// Dovecot's configuration; empty without Dovecot.
+    pub dovecot: Block,
+    /// Its files.
+    pub files: Files,
+    /// Days since 1970, for the expiry of users.
+    pub today: i64,
+}
+
+/// What an import would do to an empty cluster.
+#[derive(Default)]
+pub struct Plan {
+    /// In the order in which they are made.
+    pub(super) steps: Vec<Step>,
+    pub(super) findings: Findings,
+}
+
+/// A change with its origin.
+pub struct Step {
+    pub place: String,
+    pub change: Change,
+    /// How it differs from the old host; may be empty.
+    pub remark: String,
+}
+
+impl Step {
+    pub fn text(&self) -> String {
+        if self.remark.is_empty() { self.change.to_string() } else { format!("{} ({})", self.change, self.remark) }
+    }
+}
+
+impl Plan {
+    /// Leaves mail and Sieve scripts out.
+    pub fn without_mail(mut self) -> Plan {
+        for step in self.steps.iter().filter(|step| matches!(step.change, Change::Mail { .. })) {
+            self.findings.add(Status::NotCarried, &step.place, format!("{}: left out by --no-mail", step.change));
+        }
+        self.steps.retain(|step| !matches!(step.change, Change::Mail { .. }));
+        self
+    }
+
+    /// The report of a dry run without a node.
+    pub fn preview(mut self) -> Findings {
+        for step in &self.steps {
+            self.findings.add(Status::Carried, &step.place, step.text());
+        }
+        self.findings
+    }
+}
+
+/// `existing` are the cluster's accounts. They stand in for those in SQL or LDAP, which cannot be read.
+pub fn plan(host: &Host, existing: &BTreeSet<String>) -> Plan {
+    let mut planner = Planner {
+        host,
+        services: Vec::new(),
+        domains: Domains::default(),
+        accounts: BTreeSet::new(),
+        keys: HashSet::new(),
+        plan: Plan::default(),
+    };
+    let path = format!("{}/master.cf", host.postconf.get("config_directory"));
+    planner.services = master::services(&path, &planner.read(&path).unwrap_or_default());
+    domains::plan(&mut planner);
+    let users = accounts::plan(&mut planner, existing);
+    mailboxes::plan(&mut planner, &users);
+    let mut logins = relays::Logins::read(&mut planner);
+    let relay = relays::plan(&mut planner, &mut logins);
+    transports::plan(&mut planner, &mut logins, relay.as_deref());
+    logins.report_unused(&mut planner);
+    redirects::plan(&mut planner, &users);
+    senders::plan(&mut planner);
+    restrictions::plan(&mut planner);
+    networks::plan(&mut planner);
+    settings::plan(&mut planner);
+    dkim::plan(&mut planner);
+    parameters::account_for_the_rest(&mut planner);
+    dovecot::plan(&mut planner);
+    planner.plan.steps.sort_by_key(|step| step.change.rank());
+    planner.plan
+}
+
+/// A plan in the making.
+struct Planner<'a> {
+    host: &'a Host,
+    services: Vec<Service>,
+    domains: Domains,
+    accounts: BTreeSet<String>,
+    /// [`Change::key`] of each step.
+    keys: HashSet<String>,
+    plan: Plan,
+}
+
+impl Planner<'_> {
+    fn carry(&mut self, place: &str, change: Change) {
+        self.carry_noting(place, change, "");
+    }
+
+    /// The first entry for a key counts, as in Postfix.
+    fn carry_noting(&mut self, place: &str, change: Change, remark: &str) {
+        if self.keys.insert(change.key()) {
+            self.plan.steps.push(Step { place: place.to_owned(), change, remark: remark.to_owned() });
+        } else {
+            self.not_needed(place, format!("{change}: an earlier entry decides"));
+        }
+    }
+
+    /// Carries a setting or an item of one, if it is valid.
+    fn set(&mut self, place: &str, name: &'static str, item: impl Into<String>, remark: &str) {
+        let item = item.into();
+        match find(name).map(|setting| setting.check_item(&item)) {
+            Some(Err(reason)) => self.not_carried(place, format!("{name} {}: {reason}", masked(name, &item))),
+            _ => self.carry_noting(place, Change::Setting { name, item }, remark),
+        }
+    }
+
+    fn not_needed(&mut self, place: &str, reason: impl Into<String>) {
+        self.plan.findings.add(Status::NotNeeded, place, reason);
+    }
+
+    fn not_carried(&mut self, place: &str, reason: impl Into<String>) {
+        self.plan.findings.add(Status::NotCarried, place, reason);
+    }
+
+    fn error(&mut self, place: &str, reason: impl Into<String>) {
+        self.plan.findings.add(Status::Error, place, reason);
+    }
+
+    /// `None` after reporting why the file cannot be read.
+    fn read(&mut self, path: &str) -> Option<String> {
+        let text = self.host.files.text(path);
+        text.map_err(|error| self.error(path, format!("cannot be read: {error}"))).ok()
+    }
+}

@@ -1,0 +1,77 @@
+//! Archive copies, the addresses that accounts may send as, and header checks.
+
+use super::super::change::Change;
+use super::super::parse::table::{Entry, Table, logical_lines, words};
+use super::Planner;
+
+const USE_SIEVE: &str = "header and body checks have no equivalent; use a global Sieve script or a milter";
+
+pub(super) fn plan(planner: &mut Planner<'_>) {
+    archive(planner);
+    for list in lists(planner, &["smtpd_sender_login_maps"]) {
+        for entry in planner.entries("smtpd_sender_login_maps", &list) {
+            send_as(planner, &entry);
+        }
+    }
+    for list in lists(planner, &["header_checks", "smtp_header_checks"]) {
+        for word in words(&list) {
+            match Table::of(word) {
+                Table::Patterns(path) if !path.starts_with('{') => header_checks(planner, path),
+                _ => planner.not_carried("header_checks", USE_SIEVE),
+            }
+        }
+    }
+}
+
+/// The different values of these parameters in main.cf and master.cf.
+fn lists(planner: &Planner<'_>, names: &[&str]) -> Vec<String> {
+    let postconf = &planner.host.postconf;
+    let overrides = planner.services.iter().flat_map(|service| service.overrides());
+    let overrides = overrides.filter(|(name, _)| names.contains(name)).map(|(_, value)| postconf.expand(value));
+    let mut lists: Vec<String> = names.iter().map(|name| postconf.get(name)).chain(overrides).collect();
+    lists.sort();
+    lists.dedup();
+    lists
+}
+
+fn archive(planner: &mut Planner<'_>) {
+    let always = planner.host.postconf.get("always_bcc");
+    if !always.is_empty() {
+        let item = format!("archive:*={}", planner.domains.target(&always));
+        planner.set("always_bcc", "route", item, "");
+    }
+    for name in ["sender_bcc_maps", "recipient_bcc_maps"] {
+        for Entry { place, key, value } in planner.table(name) {
+            let matching = if key == "*" { key } else { planner.domains.address(&key) };
+            let item = format!("archive:{}={}", matching.trim_start_matches('@'), planner.domains.target(&value));
+            planner.set(&place, "route", item, "copies mail in both directions");
+        }
+    }
+}
+
+fn send_as(planner: &mut Planner<'_>, entry: &Entry) {
+    let sender = if entry.key == "*" { entry.key.clone() } else { planner.domains.address(&entry.key) };
+    for login in words(&entry.value) {
+        let address = planner.domains.address(login);
+        if address == sender {
+            planner.not_needed(&entry.place, format!("{address} may send as itself"));
+        } else if planner.accounts.contains(&address) {
+            planner.carry(&entry.place, Change::SendAs { address, sender: sender.clone() });
+        } else {
+            planner.not_carried(&entry.place, format!("{address} is no account, so it cannot send as {sender}"));
+        }
+    }
+}
+
+fn header_checks(planner: &mut Planner<'_>, path: &str) {
+    for (number, line) in logical_lines(&planner.read(path).unwrap_or_default()) {
+        let (place, lower) = (format!("{path}:{number}"), line.to_lowercase());
+        let start = lower.trim_start_matches(['/', '^', '(']).trim_start_matches("\\s*");
+        let is_removed = lower.split_whitespace().any(|word| matches!(word, "ignore" | "strip" | "replace"));
+        if start.starts_with("received") && !start.starts_with("received-") && is_removed {
+            planner.set(&place, "route", "from:*=hide-client", "");
+        } else {
+            planner.not_carried(&place, USE_SIEVE);
+        }
+    }
+}

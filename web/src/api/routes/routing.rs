@@ -1,0 +1,47 @@
+//! The routing table.
+
+use super::shared::not_empty;
+use crate::api::prelude::*;
+
+inputs! {
+    struct NewRules {
+        /// Each as `MATCH=ACTION`.
+        rules: Vec<String>,
+        /// Removes the rules that conflict with these.
+        #[serde(default)]
+        replace: bool,
+    }
+    struct RuleToRemove {
+        /// `MATCH=ACTION`, or `MATCH` for all its rules.
+        rule: String,
+    }
+    struct RouteQuestion {
+        /// The recipient.
+        address: String,
+        /// The envelope sender; by default the null sender.
+        from: Option<String>,
+    }
+}
+
+pub fn routes() -> Vec<Route> {
+    vec![
+        get("/routes", "listRoutes", "Show the routing table", async |call, _: Nothing| {
+            call.run(command::RouteList).await
+        }),
+        post("/routes", "addRoutes", "Add rules", async |call, NewRules { rules, replace }| {
+            let rules = not_empty("rules", rules)?;
+            call.run(command::RouteAdd { rules, replace }).await
+        }),
+        delete("/routes", "removeRoute", "Remove a rule", async |call, RuleToRemove { rule }| {
+            call.run(command::RouteRemove { rules: vec![rule] }).await
+        }),
+        get(
+            "/routes/explanation",
+            "explainRoute",
+            "Explain where mail would go",
+            async |call, asked: RouteQuestion| {
+                call.run(command::RouteExplain { address: asked.address, from: asked.from }).await
+            },
+        ),
+    ]
+}
