@@ -29,7 +29,7 @@ pub struct PostfixArguments {
     /// Only report; works without a running node
     #[arg(long)]
     pub dry_run: bool,
-    /// Leave out mail and Sieve scripts
+    /// Leave out mail, Sieve scripts and quotas
     #[arg(long)]
     pub no_mail: bool,
     /// Postfix's configuration directory [default: that of postconf]

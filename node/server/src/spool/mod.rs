@@ -118,6 +118,9 @@ impl Spool {
     /// Only for faults of this machine, such as a full disk. The file stays.
     pub fn read(&self, name: &str) -> io::Result<Option<Spooled>> {
         let Some(directory) = self.holding(name) else { return Ok(None) };
+        // A file that cannot be removed, as in systemd's sandbox, would be sent again and again.
+        rustix::fs::access(directory.path.as_path(), rustix::fs::Access::WRITE_OK)
+            .map_err(|error| io::Error::other(format!("cannot write to {}: {error}", directory.path.display())))?;
         match Entry::open(&directory, name).and_then(|entry| entry.copy_into(self.places.data())) {
             Ok(spooled) => Ok(Some(spooled)),
             Err(Unusable::Gone) => Ok(None),

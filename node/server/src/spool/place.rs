@@ -85,11 +85,16 @@ impl Places {
     pub fn create(&self) -> io::Result<()> {
         let Some(path) = self.shared.first() else { return Ok(()) };
         let Err(error) = self.create_shared(path) else { return Ok(()) };
-        if !self.existing().iter().any(|directory| directory.is_shared) {
+        let is_taken = path.symlink_metadata().is_ok();
+        if is_taken || !self.existing().iter().any(|directory| directory.is_shared) {
             let (uid, gid) = (rustix::process::geteuid().as_raw(), rustix::process::getegid().as_raw());
             let path = path.display();
             let remedy = format!("install -d -o {uid} -g {gid} -m {SHARED_MODE:o} {path}");
-            tracing::warn!("only root and the node's user can use sendmail: {path}: {error}; for all, run: {remedy}");
+            if is_taken {
+                tracing::warn!("the sendmail spool {path} is unusable and may hold mail: {error}; run: {remedy}");
+            } else {
+                tracing::info!("only root and the node's user can use sendmail: {path}: {error}; for all: {remedy}");
+            }
         }
         DirBuilder::new().recursive(true).mode(0o700).create(self.private())?;
         File::open(&self.data)?.sync_all()

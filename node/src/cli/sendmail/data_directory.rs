@@ -6,8 +6,8 @@ use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-/// `given` has the flags.
-pub fn find(given: Settings) -> Result<PathBuf, Fault> {
+/// `given` has the flags. `is_link`: the program runs under the command's name, as the machine's own sendmail.
+pub fn find(given: Settings, is_link: bool) -> Result<PathBuf, Fault> {
     let variable = |name: &str| std::env::var_os(name).filter(|value| !value.is_empty()).map(PathBuf::from);
     if let Some(data) = given.data.or_else(|| variable("MAILNODE_DATA")) {
         return Ok(data);
@@ -23,5 +23,7 @@ pub fn find(given: Settings) -> Result<PathBuf, Fault> {
     let (usual, service) = (Config::data_directory(Settings::default()).map_err(wrong)?, Path::new(SERVICE_DATA));
     // A job that runs in /tmp must not hand its mail to whoever has made a data directory there.
     let is_own = usual.symlink_metadata().is_ok_and(|found| found.uid() == rustix::process::geteuid().as_raw());
-    Ok(if is_own || !service.exists() { usual } else { service.to_owned() })
+    // Cron runs in the home directory, where a trial may have left a data directory that no node reads.
+    let is_for_service = is_link && service.exists();
+    Ok(if is_own && !is_for_service { usual } else { service.to_owned() })
 }

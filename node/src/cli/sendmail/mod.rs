@@ -61,7 +61,8 @@ pub enum SendmailCommand {
 /// Runs the command if the program's name or its command is one of the three.
 pub fn run_if_called(arguments: &[OsString]) -> Option<ExitCode> {
     let (name, mode, settings, words) = recognise(arguments)?;
-    let status = match run(mode, settings, &words) {
+    let is_link = linked_command(Path::new(arguments.first()?)).is_some();
+    let status = match run(mode, settings, is_link, &words) {
         Ok(()) => 0,
         Err(Fault { status, text }) => {
             say(name, &text);
@@ -85,11 +86,14 @@ fn command(word: &str) -> Option<(&'static str, Mode)> {
     }
 }
 
+/// bsd-mailx runs the program as send-mail, and alternatives have names such as sendmail.mailnode.
+fn linked_command(program: &Path) -> Option<(&'static str, Mode)> {
+    command(&program.file_stem()?.to_string_lossy().replace("send-mail", "sendmail"))
+}
+
 fn recognise(arguments: &[OsString]) -> Option<(&'static str, Mode, Settings, Vec<OsString>)> {
     let (program, rest) = arguments.split_first()?;
-    // bsd-mailx runs the program as send-mail, and alternatives have names such as sendmail.mailnode.
-    let stem = Path::new(program).file_stem().unwrap_or_default().to_string_lossy().replace("send-mail", "sendmail");
-    if let Some((name, mode)) = command(&stem) {
+    if let Some((name, mode)) = linked_command(Path::new(program)) {
         // No --data here: web applications pass on what their visitors typed.
         return Some((name, mode, Settings::default(), rest.to_vec()));
     }
@@ -111,10 +115,10 @@ fn recognise(arguments: &[OsString]) -> Option<(&'static str, Mode, Settings, Ve
     (!matches!(words, [only] if only == "-h")).then(|| (name, mode, settings, words.to_vec()))
 }
 
-fn run(mode: Mode, settings: Settings, words: &[OsString]) -> Result<(), Fault> {
+fn run(mode: Mode, settings: Settings, is_link: bool, words: &[OsString]) -> Result<(), Fault> {
     let flags = Flags::parse(mode, words).map_err(|text| Fault::new(Status::Usage, text))?;
     flags.ignored.iter().for_each(|text| warn("sendmail", text));
-    let data = data_directory::find(settings)?;
+    let data = data_directory::find(settings, is_link)?;
     match &flags.mode {
         Mode::Submit => submit::run(&Spool::of(&data), &flags, io::stdin().lock()),
         Mode::Smtp => smtp::run(&Spool::of(&data), &flags, io::stdin().lock(), io::stdout().lock()),

@@ -44,12 +44,33 @@ impl Files {
         Ok(if metadata.is_dir() { path.read_dir()?.next().is_some() } else { metadata.len() > 0 })
     }
 
-    /// Whether a path in a home directory is a link to somebody else's files.
-    pub fn leaves_home(&self, home: &str, path: &str) -> bool {
-        let (home, path) = (self.locate(home), self.locate(path));
-        let (Ok(real_home), Ok(real)) = (home.canonicalize(), path.canonicalize()) else { return false };
-        let owner = |path: &Path| path.metadata().ok().map(|metadata| metadata.uid());
-        path.starts_with(&home) && !real.starts_with(&real_home) && owner(&real) != owner(&real_home)
+    /// Where the path is on this machine, without links. `None` if a user's link leads to somebody else's files.
+    ///
+    /// # Errors
+    /// When it leads nowhere.
+    pub fn own_path(&self, home: Option<&str>, path: &str) -> io::Result<Option<PathBuf>> {
+        let path = self.locate(path);
+        let (real, entry) = (path.canonicalize()?, path.symlink_metadata()?);
+        let owner = real.symlink_metadata()?.uid();
+        let is_own = match home.map(|home| self.locate(home)).filter(|home| path.starts_with(home)) {
+            Some(home) => real.starts_with(home.canonicalize()?) || owner == home.metadata()?.uid(),
+            // Everybody may write to some spool directories.
+            None => [0, owner].contains(&entry.uid()),
+        };
+        Ok(is_own.then_some(real))
+    }
+
+    /// The text of a file directly in a home directory. `None` if everybody may write to it, or if it is a link to
+    /// somebody else's file. The opened file is judged, since its name may change.
+    ///
+    /// # Errors
+    /// As [`Self::text`].
+    pub fn own_text(&self, home: &str, path: &str) -> io::Result<Option<String>> {
+        let file = self.open(path)?;
+        let (opened, entry) = (file.metadata()?, self.locate(path).symlink_metadata()?);
+        let is_plain = (entry.dev(), entry.ino()) == (opened.dev(), opened.ino()) && opened.nlink() == 1;
+        let is_own = is_plain || opened.uid() == self.locate(home).metadata()?.uid();
+        (is_own && opened.mode() & 0o002 == 0).then(|| content(file)).transpose()
     }
 
     /// The text of a regular file.
@@ -57,12 +78,19 @@ impl Files {
     /// # Errors
     /// When it is unreadable, too large or not text.
     pub fn text(&self, path: &str) -> io::Result<String> {
+        content(self.open(path)?)
+    }
+
+    fn open(&self, path: &str) -> io::Result<File> {
         // Opening a FIFO would block.
         let flags = OFlags::RDONLY | OFlags::NONBLOCK | OFlags::CLOEXEC;
-        let file = File::from(rustix::fs::open(self.locate(path), flags, Mode::empty())?);
-        if !file.metadata()?.is_file() {
-            return Err(io::Error::other("not a regular file"));
-        }
-        Ok(Text::decode(&text_file::bytes(file, IMPORT_FILE_BYTES_MAX)?)?.as_str().to_owned())
+        Ok(File::from(rustix::fs::open(self.locate(path), flags, Mode::empty())?))
     }
+}
+
+fn content(file: File) -> io::Result<String> {
+    if !file.metadata()?.is_file() {
+        return Err(io::Error::other("not a regular file"));
+    }
+    Ok(Text::decode(&text_file::bytes(file, IMPORT_FILE_BYTES_MAX)?)?.as_str().to_owned())
 }

@@ -21,6 +21,10 @@ pub(super) fn copy(
     let mut report = Report::default();
     let mut run = || -> Result<(), Stop> {
         let mut node = TransferClient::open(data, address)?;
+        // The plan resolved all links, perhaps hours ago.
+        if !path.canonicalize().is_ok_and(|real| real == path) {
+            return Err(Stop::Source("it was removed, or replaced by a link, during the import".to_owned()));
+        }
         let mut source: Box<dyn Source> = match store {
             Store::Sieve => return scripts(&mut node, path, &mut report),
             Store::Maildir => Box::new(MaildirSource::open(path)?),

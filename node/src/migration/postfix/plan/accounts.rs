@@ -33,7 +33,8 @@ pub(super) fn plan(planner: &mut Planner<'_>, existing: &BTreeSet<String>) -> Ve
     }
     let denied: BTreeSet<String> = denied.iter().map(|login| planner.domains.address(login)).collect();
     let mut details: HashMap<String, passwd::User> = HashMap::new();
-    for userdb in dovecot.all("userdb") {
+    // Backwards, so that the first one decides.
+    for userdb in dovecot.all("userdb").into_iter().rev() {
         details.extend(file_users(planner, userdb).into_iter().map(|(_, user)| (user.item.address.clone(), user)));
     }
     for passdb in &passdbs {
@@ -54,10 +55,16 @@ pub(super) fn plan(planner: &mut Planner<'_>, existing: &BTreeSet<String>) -> Ve
         }
     }
     let uses = |drivers: &[&str]| passdbs.iter().any(|passdb| drivers.contains(&passdb.driver()));
-    found.extend(system_users(planner, uses(&["pam", "shadow", "passwd"]), &denied));
-    if uses(&["sql", "ldap"]) {
+    let has_database = uses(&["sql", "ldap"]);
+    let may_clash = has_database && !planner.domains.has_system_users;
+    found.extend(system_users(planner, uses(&["pam", "shadow", "passwd"]), may_clash, &denied));
+    if has_database {
         for address in existing {
-            if planner.domains.is_local(address) && planner.accounts.insert(address.clone()) {
+            if !planner.domains.is_local(address) {
+                let how = "if that is in a database, export it as that parameter's line says";
+                let reason = format!("its mail is not read, since virtual_mailbox_domains lacks its domain; {how}");
+                planner.not_carried(address, reason);
+            } else if planner.accounts.insert(address.clone()) {
                 found.push(User { address: address.clone(), login: address.clone(), ..User::default() });
             }
         }
@@ -119,7 +126,8 @@ fn file_users(planner: &mut Planner<'_>, database: &Block) -> Vec<(String, passw
     all
 }
 
-fn system_users(planner: &mut Planner<'_>, can_log_in: bool, denied: &BTreeSet<String>) -> Vec<User> {
+/// `may_clash` if their addresses may be those of other people in SQL or LDAP.
+fn system_users(planner: &mut Planner<'_>, can_log_in: bool, may_clash: bool, denied: &BTreeSet<String>) -> Vec<User> {
     let host = planner.host;
     let definitions = if host.files.may_exist("/etc/login.defs") { planner.read("/etc/login.defs") } else { None };
     let uids = users::uids(&definitions.unwrap_or_default());
@@ -130,10 +138,15 @@ fn system_users(planner: &mut Planner<'_>, can_log_in: bool, denied: &BTreeSet<S
     for system in users::passwd(&planner.read("/etc/passwd").unwrap_or_default()) {
         let (place, address) = (format!("/etc/passwd:{}", system.line), planner.domains.address(&system.name));
         let Shadow { hash, is_locked } = shadow.get(&system.name).cloned().unwrap_or_default();
+        let forwards = host.files.may_exist(&format!("{}/.forward", system.home));
         let (login, home) = (system.name, Some(system.home));
         let user = User { address: address.clone(), login, home, location: None, is_system: true };
         let (has_mail, is_person) = (mailboxes::has_mail(host, &user), uids.contains(&system.uid));
-        if is_person && (hash.is_some() || has_mail) {
+        let is_used = is_person && (hash.is_some() || has_mail || forwards);
+        if is_used && may_clash {
+            let how = "use `mailnode account add` and `mailnode import maildir` or `mailnode import mbox`";
+            planner.not_carried(&place, format!("{address} may be somebody else in the database; {how}"));
+        } else if is_used {
             let disabled = is_locked || denied.contains(&address);
             let item = ImportItem { address, name: system.full_name, hash, disabled, ..ImportItem::default() };
             if add(planner, &place, item) {

@@ -44,6 +44,11 @@ impl Domains {
         if self.collapsed.contains(&name) { self.default.clone() } else { name }
     }
 
+    /// Whether it is a name of the machine that means the default domain.
+    pub fn is_collapsed(&self, domain: &str) -> bool {
+        self.collapsed.contains(domain)
+    }
+
     /// Of an address or a domain.
     pub fn is_local(&self, text: &str) -> bool {
         self.local.contains(&self.domain(text.rsplit('@').next().unwrap_or_default()))
@@ -77,7 +82,7 @@ pub(super) fn plan(planner: &mut Planner<'_>) {
             planner.not_needed(place, format!("{name} is this machine, and means {default}"));
         } else if *name == hostname {
             let others = format!("if other hosts write to it, run: mailnode domain alias {name} {default}");
-            planner.not_needed(place, format!("{name} is this machine, and means {default}; {others}"));
+            planner.not_carried(place, format!("{name} means {default} only for own clients; {others}"));
         } else {
             planner.carry(place, Change::DomainAlias { domain: name.clone(), target: default.clone() });
             // It may have addresses of its own, which lead elsewhere.

@@ -32,7 +32,7 @@ pub(super) fn plan(planner: &mut Planner<'_>, users: &[User]) {
         stores.extend(scripts(host, user).into_iter().map(|path| (Store::Sieve, path)));
         if !carry(planner, user, stores) {
             let how = "if it has some, use `mailnode import maildir`";
-            planner.not_needed(&user.address, format!("no mail was found; {how}"));
+            planner.not_carried(&user.address, format!("no mail was found; {how}"));
         }
     }
 }
@@ -55,17 +55,15 @@ fn carry(planner: &mut Planner<'_>, user: &User, stores: Vec<(Store, String)>) -
         if store != Store::Sieve && taken.iter().any(is_within) {
             continue;
         }
-        match host.files.has_content(&place) {
-            Ok(false) => {}
+        let own_path = || host.files.own_path(home.as_deref(), &place);
+        match host.files.has_content(&place).and_then(|has_content| has_content.then(own_path).transpose()) {
+            Ok(None) => {}
             Err(error) => planner.error(&place, format!("cannot be read: {error}")),
-            Ok(true) if home.as_ref().is_some_and(|home| host.files.leaves_home(home, &place)) => {
-                planner.error(&place, "links to the files of another user, and is not followed");
-            }
-            Ok(true) => {
+            Ok(Some(None)) => planner.error(&place, "links to the files of another user, and is not followed"),
+            Ok(Some(Some(real))) => {
                 has_mail |= store != Store::Sieve;
                 let remark = if store == Store::Mbox { "mbox files get new UIDs" } else { "" };
-                let change = Change::Mail { address: user.address.clone(), store, path: path.clone() };
-                planner.carry_noting(&place, change, remark);
+                planner.carry_noting(&place, Change::Mail { address: user.address.clone(), store, path: real }, remark);
             }
         }
         taken.push((store, path));

@@ -60,12 +60,13 @@ impl Step {
 }
 
 impl Plan {
-    /// Leaves mail and Sieve scripts out.
+    /// Leaves mail and Sieve scripts out, and the quotas, which would refuse some of that mail in a later run.
     pub fn without_mail(mut self) -> Plan {
-        for step in self.steps.iter().filter(|step| matches!(step.change, Change::Mail { .. })) {
+        let is_left_out = |step: &Step| matches!(step.change, Change::Mail { .. } | Change::Quota { .. });
+        for step in self.steps.iter().filter(|step| is_left_out(step)) {
             self.findings.add(Status::NotCarried, &step.place, format!("{}: left out by --no-mail", step.change));
         }
-        self.steps.retain(|step| !matches!(step.change, Change::Mail { .. }));
+        self.steps.retain(|step| !is_left_out(step));
         self
     }
 

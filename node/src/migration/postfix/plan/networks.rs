@@ -1,5 +1,6 @@
 //! `mynetworks` as trusted networks. Only the operator makes a public one trusted.
 
+use super::super::parse::table::words;
 use super::Planner;
 use std::net::IpAddr;
 
@@ -8,8 +9,13 @@ const NAME: &str = "mynetworks";
 pub(super) fn plan(planner: &mut Planner<'_>) {
     let postconf = &planner.host.postconf;
     let lists = ["smtpd_relay_restrictions", "smtpd_recipient_restrictions"].map(|name| postconf.get(name));
-    if lists.iter().find(|list| !list.is_empty()).is_some_and(|list| !list.contains("permit_mynetworks")) {
-        return planner.not_needed(NAME, "without permit_mynetworks, these networks did not relay");
+    // Each list can refuse on its own.
+    let refuses = |list: &str| {
+        let mut earlier = words(list).into_iter().take_while(|word| !matches!(*word, "permit_mynetworks" | "permit"));
+        earlier.any(|word| matches!(word, "reject" | "defer") || word.ends_with("_unauth_destination"))
+    };
+    if lists.iter().any(|list| refuses(list.as_str())) {
+        return planner.not_needed(NAME, "the restrictions did not let these networks relay");
     }
     let (is_set, items) = (postconf.is_set(NAME), planner.items(NAME));
     if !is_set {

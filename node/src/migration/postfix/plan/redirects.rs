@@ -6,6 +6,7 @@ use super::super::change::Change;
 use super::super::parse::table::{Entry, Table, words};
 use super::Planner;
 use super::accounts::User;
+use super::domains::Domains;
 use mail_api::admin::Forwarding;
 use std::collections::BTreeMap;
 
@@ -17,9 +18,7 @@ type Redirects = BTreeMap<String, (String, Vec<String>)>;
 
 pub(super) fn plan(planner: &mut Planner<'_>, users: &[User]) {
     let mut all = Redirects::new();
-    for entry in planner.table("virtual_alias_maps") {
-        virtual_entry(planner, &mut all, &entry);
-    }
+    virtual_table(planner, &mut all);
     for word in words(&planner.host.postconf.get("alias_maps")) {
         match Table::of(word) {
             Table::Text(path) => aliases_file(planner, &mut all, path, users),
@@ -40,6 +39,34 @@ pub(super) fn plan(planner: &mut Planner<'_>, users: &[User]) {
     replace_root(planner, &mut all, &root);
     for (address, (place, targets)) in all {
         carry(planner, &place, address, targets);
+    }
+}
+
+fn virtual_table(planner: &mut Planner<'_>, all: &mut Redirects) {
+    let mut entries = planner.table("virtual_alias_maps");
+    // virtual(5) asks for the whole address, then for the user. The machine's names did not mean the default domain.
+    let is_machines = |domains: &Domains, key: &str| key.rsplit_once('@').is_some_and(|it| domains.is_collapsed(it.1));
+    entries.sort_by_key(|entry| (is_machines(&planner.domains, &entry.key), !entry.key.contains('@')));
+    for entry in entries {
+        let (Entry { place, key, .. }, address) = (&entry, planner.domains.address(&entry.key));
+        let is_taken = all.contains_key(&address) || planner.accounts.contains(&address) || key.starts_with('@');
+        if is_taken && is_machines(&planner.domains, key) {
+            planner.not_carried(place, format!("{key} means {address} here, whose mail this entry did not get"));
+        } else if let Some((earlier, _)) = all.get(&address) {
+            planner.not_needed(place, format!("{address}: {earlier} decides"));
+        } else {
+            virtual_entry(planner, all, &entry);
+        }
+    }
+    // Postfix chose the transport after this table. Here the route of an address would come first.
+    let is_replaced = |address: &str| all.get(address).is_some_and(|(_, to)| to.iter().all(|it| it != address));
+    for step in std::mem::take(&mut planner.plan.steps) {
+        match &step.change {
+            Change::Setting { name: "route", item } if item.split_once('=').is_some_and(|it| is_replaced(it.0)) => {
+                planner.not_needed(&step.place, format!("{}: virtual_alias_maps decides", step.change));
+            }
+            _ => planner.plan.steps.push(step),
+        }
     }
 }
 
@@ -99,6 +126,10 @@ fn aliases_file(planner: &mut Planner<'_>, all: &mut Redirects, path: &str, user
         Ok(file) => file,
         Err(error) => return planner.error(path, format!("cannot be read: {error}")),
     };
+    if !planner.domains.has_system_users && !file.entries.is_empty() {
+        let domain = planner.domains.default.clone();
+        planner.not_carried(path, format!("its names now also get mail at {domain}, and come before a catch-all"));
+    }
     for skipped in &file.skipped {
         planner.not_carried(&format!("{path}:{}", skipped.line), format!("{}: {}", skipped.text, skipped.reason));
     }
@@ -120,10 +151,12 @@ fn forward_file(planner: &mut Planner<'_>, all: &mut Redirects, address: &str, h
     if !files.may_exist(&path) {
         return;
     }
-    if files.leaves_home(home, &path) {
-        return planner.error(&path, "links to the files of another user, and is not followed");
-    }
-    let (text, mut targets, mut discards) = (planner.read(&path).unwrap_or_default(), Vec::new(), false);
+    let text = match files.own_text(home, &path) {
+        Ok(Some(text)) => text,
+        Ok(None) => return planner.not_carried(&path, "everybody may write to it, or it links to another user's file"),
+        Err(error) => return planner.error(&path, format!("cannot be read: {error}")),
+    };
+    let (mut targets, mut discards) = (Vec::new(), false);
     for (number, line) in (1_usize..).zip(text.lines()).filter(|(_, line)| !line.trim_start().starts_with('#')) {
         let is_command = line.trim_start().starts_with('|');
         let mut typed = if is_command { vec![line.trim()] } else { words(line) };
@@ -159,7 +192,12 @@ fn replace_root(planner: &mut Planner<'_>, all: &mut Redirects, root: &str) {
         return;
     }
     let postmaster = planner.domains.address("postmaster");
-    for target in all.values_mut().flat_map(|(_, targets)| targets).filter(|target| target.as_str() == root) {
+    let catch_alls = planner.plan.steps.iter_mut().filter_map(|step| match &mut step.change {
+        Change::CatchAll { target, .. } => Some(target),
+        _ => None,
+    });
+    let targets = all.values_mut().flat_map(|(_, targets)| targets).chain(catch_alls);
+    for target in targets.filter(|target| target.as_str() == root) {
         target.clone_from(&postmaster);
     }
 }

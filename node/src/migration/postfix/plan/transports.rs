@@ -44,7 +44,12 @@ pub(super) fn plan(planner: &mut Planner<'_>, logins: &mut Logins, relayhost: Op
             route(planner, logins, place, &format!("relay:{key}"), way);
         } else if *way == Way::Mx && planner.domains.is_local(key) {
             planner.not_carried(place, format!("{key} is local, so its route needs a host"));
+        } else if *way == Way::Usual && entries.iter().any(|(way, wider)| leaves(way) && covers(&wider.key, key)) {
+            planner.not_carried(place, format!("{key} follows a wider route; give it one with `mailnode route add`"));
         } else if !is_relayed || *way == Way::Usual {
+            if leaves(way) && !key.contains('@') && planner.domains.is_local(key) {
+                planner.not_carried(place, format!("the accounts and aliases of {key} come before its route"));
+            }
             let matching = if key.contains('@') { planner.domains.address(key) } else { pattern(key) };
             route(planner, logins, place, &matching, way);
         }
@@ -93,6 +98,16 @@ fn relay_domains(
             }
         }
     }
+}
+
+/// Whether it becomes a route.
+fn leaves(way: &Way) -> bool {
+    matches!(way, Way::Smtp(_) | Way::Mx | Way::Lmtp(_) | Way::Discard)
+}
+
+/// Whether the key `wider` also matches what `key` does.
+fn covers(wider: &str, key: &str) -> bool {
+    key.strip_suffix(wider).is_some_and(|rest| rest.ends_with('@') || wider.starts_with('.'))
 }
 
 fn pattern(domain: &str) -> String {

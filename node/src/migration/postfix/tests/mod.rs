@@ -85,6 +85,42 @@ fn system_users_at_localhost_localdomain() {
 }
 
 #[test]
+fn what_postfix_did_not_do_is_not_begun() {
+    let postconf = "myhostname = mx.example.org\nmyorigin = example.org\nmydestination = example.org, localhost\n\
+                    mynetworks = 10.0.0.0/8\n\
+                    smtpd_recipient_restrictions = permit_sasl_authenticated, reject_unauth_destination\n\
+                    virtual_alias_maps = inline:{ bob@localhost=a@example.net, info=bob, info@example.org=ann, \
+                    @example.org=root }\n\
+                    transport_maps = inline:{ info@example.org=discard:, .example.net=discard:, a.example.net=: }\n";
+    let root = system_users();
+    let open_to_all = std::os::unix::fs::PermissionsExt::from_mode(0o666);
+    fs::set_permissions(root.path().join("home/ann/.forward"), open_to_all).unwrap();
+    let expected = [
+        "Carried virtual_alias_maps: alias info@example.org to ann@example.org",
+        "Carried virtual_alias_maps: catch-all of example.org to postmaster@example.org",
+        "NotCarried virtual_alias_maps: bob@localhost means",
+        "NotNeeded transport_maps: route info@example.org=discard",
+        "NotCarried transport_maps: a.example.net follows a wider route",
+        "NotCarried /home/ann/.forward: everybody",
+    ];
+    expect(&report((postconf, SYSTEM.1), &root), &expected, &["trusted-network", "forwarding of"]);
+}
+
+#[test]
+fn users_in_sql_keep_their_addresses_and_none_is_skipped_silently() {
+    let postconf = "myhostname = mx.example.org\nmyorigin = example.org\nvirtual_mailbox_domains = example.org\n";
+    let dovecot = Block::parse("mail_location = maildir:/v/%d/%n\npassdb {\ndriver = sql\n}\n").unwrap();
+    let passwd = "ann:x:1000:1000::/home/ann:/bin/sh\n";
+    let root = root(&[("etc/passwd", passwd), ("var/mail/ann", "From a\n"), ("v/example.org/ann/cur/1.h", "\n")]);
+    let postconf = Postconf::parse(postconf, "").unwrap();
+    let host = Host { postconf, dovecot, files: Files::below(root.path()), today: 20_000 };
+    let lines = plan(&host, &BTreeSet::from(["ann@example.org", "cy@example.net"].map(str::to_owned))).preview().lines;
+    let places = ["/v/example.org/ann", "/var/mail/ann", "/etc/passwd:1", "cy@example.net"];
+    let statuses = places.map(|place| lines.iter().find(|line| line.place == place).map(|line| line.status));
+    assert_eq!(statuses, [Some(Status::Carried), None, Some(Status::NotCarried), Some(Status::NotCarried)]);
+}
+
+#[test]
 fn dovecot_2_4_gives_the_same_mail() {
     let doveconf = "dovecot_config_version = 2.4.1\nmail_driver = maildir\nmail_path = %{home}/Maildir\n\
                     protocols {\n  imap = yes\n}\npassdb pam {\n}\nuserdb passwd {\n}\n\
