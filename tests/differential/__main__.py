@@ -17,7 +17,7 @@ import generate
 import generate_relaying
 import generate_routing
 from against_postfix import AgainstPostfix
-from nodes import Cluster
+from nodes import STALL_REMEMBERED, Cluster
 from properties import Properties
 from reference import Reference
 from relaying import Relaying
@@ -84,6 +84,18 @@ def was_unavailable(trial):
     return bool(trial.differences) and all("451 4.4.0" in difference.text for difference in trial.differences)
 
 
+def may_have_timed_out(trial, arguments):
+    return bool(trial.differences) and (arguments.routing or trial.case.topic == "control")
+
+
+def repeat(trials, is_affected, cause, run, arguments):
+    """The trials, with a second run in place of each affected one."""
+    if again := [trial_of(trial.seed, arguments) for trial in trials if is_affected(trial)]:
+        print(f"repeated after {cause}:", *(trial.seed for trial in again), flush=True)
+        run(again)
+    return [trial for trial in trials if not is_affected(trial)] + again
+
+
 def start(stack, arguments):
     """The cluster, and the function that runs trials."""
     os.umask(0o022)
@@ -115,10 +127,12 @@ def main():
             trials = [trial_of(seed, arguments) for seed in arguments.seeds[at : at + CASES_PER_BATCH]]
             run(trials)
             # While a new cluster moves its leaders it may defer a recipient. A sender would try again.
-            if again := [trial_of(trial.seed, arguments) for trial in trials if was_unavailable(trial)]:
-                print("repeated after 451 4.4.0:", *(trial.seed for trial in again), flush=True)
-                run(again)
-                trials = [trial for trial in trials if not was_unavailable(trial)] + again
+            trials = repeat(trials, was_unavailable, "451 4.4.0", run, arguments)
+            # On a busy machine a callout or a lookup can time out.
+            if cluster.has_stalled and any(may_have_timed_out(trial, arguments) for trial in trials):
+                time.sleep(STALL_REMEMBERED)
+                trials = repeat(trials, partial(may_have_timed_out, arguments=arguments), "a stall", run, arguments)
+            cluster.has_stalled = False
             for trial in (trial for trial in trials if trial.differences):
                 failed.append(trial)
                 report(trial, arguments, with_site=False)

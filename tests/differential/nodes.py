@@ -4,6 +4,8 @@ import base64
 import hashlib
 import itertools
 import json
+import time
+from contextlib import contextmanager
 from functools import partial
 from urllib.parse import quote
 
@@ -21,13 +23,17 @@ from scenario import ALIAS_DOMAIN, DOMAIN, FOLDERS, PROXY, RELAY, SUBMITTER
 HASH = "{SHA256}" + base64.b64encode(hashlib.sha256(PASSWORD.encode()).digest()).decode()
 # A full mailbox gets one message at the start.
 MESSAGE_LIMITS = {"roomy": 100_000, "full": 1}
+# Seconds. The node's shortest timeouts, for DNS and a PROXY header, and how long it avoids a hop after a callout's.
+STALL, STALL_REMEMBERED = 5, 30
 
 
 def is_deferred(item, has_routes):
     """Mail waits for a full mailbox, or with routes for a hop that is down or has no MX record."""
     pending = [recipient for recipient in item["recipients"] if recipient["state"] == "pending"]
     reasons = [recipient["said"] for recipient in pending]
-    return not item["trying"] and pending and all(said if has_routes else "4.2.2" in said for said in reasons)
+    # 4.3.0 is the node's own trouble, after which it tries again soon.
+    is_lasting = [said and "4.3.0" not in said if has_routes else "4.2.2" in said for said in reasons]
+    return not item["trying"] and pending and all(is_lasting)
 
 
 class Cluster:
@@ -41,12 +47,19 @@ class Cluster:
             invitation = json.loads(first.cli("token", "create", "--json"))
             join = ["--join", invitation["address"], "--token", invitation["token"]]
             self.nodes.append(Node(stack, binary, directory / f"node{number}", options + join))
-        self.turns = itertools.cycle(self.nodes)
+        self.turns, self.has_stalled = itertools.cycle(self.nodes), False
         if size > 1:
             wait_for("three replicas", lambda: self.api("GET", "/status")["health"]["can_lose"] == 1)
 
     def api(self, method, path, body=None):
         return next(self.turns).https(method, f"/api/v1{path}", f"Bearer {self.token}", body)
+
+    @contextmanager
+    def watch_for_stall(self):
+        began = time.monotonic()
+        yield
+        if time.monotonic() - began >= STALL:
+            self.has_stalled = True
 
     def login(self, number, address):
         return real(address, number), self.passwords[number, address]
@@ -103,7 +116,8 @@ class Cluster:
     def send(self, number, tag, case):
         node, translate, login = next(self.turns), partial(real, site=number, tag=tag), self.login(number, SUBMITTER)
         if case.service != "jmap":
-            return dialogue.send(node.ports[case.service], case, translate, login[1])
+            with self.watch_for_stall():
+                return dialogue.send(node.ports[case.service], case, translate, login[1])
         data = translate(message.text_of(case)).encode("latin-1")
         refusal = node.submit_by_jmap(login, map(translate, case.recipients), data)
         return [dialogue.Verdict("the data", f"550 {refusal}" if refusal else "250 Ok")] * len(case.recipients)

@@ -4,6 +4,7 @@ import re
 import socket
 import socketserver
 import threading
+from contextlib import suppress
 
 import copies
 from processes import reserved_port
@@ -22,6 +23,11 @@ class Handler(socketserver.StreamRequestHandler):
         return b"".join(lines)
 
     def handle(self):
+        # A client need not wait for the reply to QUIT.
+        with suppress(ConnectionError):
+            self.converse()
+
+    def converse(self):
         hop, is_lmtp = self.server.hop, self.server.hop in LMTP_HOPS
         self.reply("220 relay.example.net")
         sender, recipients = "", []

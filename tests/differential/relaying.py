@@ -2,6 +2,7 @@
 relay domain and to what a local alias or route names. Control cases must relay, so that silence proves something."""
 
 import re
+from contextlib import nullcontext
 from functools import partial
 
 import names
@@ -84,7 +85,10 @@ class Relaying:
     def send(self, number, site, case):
         tag, password = names.fresh(), self.cluster.login(number, SUBMITTER)[1]
         real = partial(names.real, site=number, tag=tag)
-        verdicts, is_logged_in = stranger.send(next(self.cluster.turns), case, real, password, partial(may_send, site))
+        node = next(self.cluster.turns)
+        # The node delays the other clients on purpose.
+        with self.cluster.watch_for_stall() if case.topic == "control" else nullcontext():
+            verdicts, is_logged_in = stranger.send(node, case, real, password, partial(may_send, site))
         replies = dict(zip(case.recipients, verdicts, strict=True))
 
         def check(actual, _):

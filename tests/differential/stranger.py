@@ -1,6 +1,7 @@
 """The SMTP client of `--relaying`. It goes on after every refusal, as a spammer would."""
 
 import socket
+import ssl
 
 import message
 from dialogue import Verdict
@@ -9,6 +10,7 @@ from processes import PATIENCE
 from scenario import PROXY, SUBMITTER
 
 LOGIN = "logged in"
+CLOSED = (ConnectionError, ssl.SSLEOFError)
 
 
 class Session:
@@ -18,15 +20,18 @@ class Session:
         self.is_logged_in = False
 
     def read(self):
-        while (line := self.lines.readline())[3:4] == b"-":
-            pass
+        try:
+            while (line := self.lines.readline())[3:4] == b"-":
+                pass
+        except CLOSED:
+            line = b""
         return line.decode(errors="replace").strip() or "connection closed"
 
     def ask(self, line):
         try:
             self.connection.sendall(f"{self.real(line)}\r\n".encode())
             return self.read()
-        except (ConnectionError, EOFError):
+        except CLOSED:
             return "connection closed"
 
     def greet(self):

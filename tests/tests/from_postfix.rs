@@ -52,7 +52,7 @@ fn with_status(report: &str, status: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_host_moves_and_a_second_run_adds_only_what_is_new() {
+fn a_host_moves_and_a_second_run_follows_its_changes() {
     let directory = tempfile::tempdir().unwrap();
     let (root, data) = (directory.path().join("old"), directory.path().join("data"));
     old_host(&root);
@@ -98,6 +98,27 @@ fn a_host_moves_and_a_second_run_adds_only_what_is_new() {
     assert_eq!(with_status(&report, "carried"), [format!("alias new@localhost.localdomain to {ANN}"), mail]);
     assert_eq!(with_status(&report, "kept").len(), 4, "{report}");
     assert!(!cli("alias list").contains("old@"));
+
+    write(&root, "home/ann/.forward", "bob\n");
+    said(node.cli(&import));
+    fs::remove_file(root.join("home/ann/.forward")).unwrap();
+    write(&root, "etc/aliases", "root: ann\nsales: root\nold: ann\nnew: bob\n");
+    let other = YESCRYPT.replace("F73Y", "F74Y");
+    write(&root, "etc/shadow", &format!("ann:!{YESCRYPT}:19000::::::\nbob:{other}:19000::::::\n"));
+    let changes = [
+        format!("removal of forward {ANN}, as on the old host"),
+        format!("account {ANN}, disabled (locked on the old host)"),
+        "alias new@localhost.localdomain to bob@localhost.localdomain".to_owned(),
+    ];
+    let dry = said(node.cli(&[&import[..], &["--dry-run", "--no-mail"]].concat()));
+    assert_eq!(with_status(&dry, "carried"), changes);
+    let report = said(node.cli(&[&import[..], &["--no-mail"]].concat()));
+    assert_eq!(with_status(&report, "carried"), changes);
+    assert!(with_status(&report, "not-carried").iter().any(|text| text.contains("password has changed")), "{report}");
+    assert!(with_status(&report, "kept").iter().any(|text| text.contains("unlocked on the old host")), "{report}");
+    assert!(Imap::connect(node.address("imap")).unwrap().login(ANN, PASSWORD).is_err());
+    let shown: Value = serde_json::from_str(&cli(&format!("account show {ANN} --json"))).unwrap();
+    assert!(shown["forward"].is_null(), "{shown}");
 
     write(&root, "users", "cy:{PLAIN}first of all::::::userdb_quota_rule=*:bytes=5M\n");
     said(node.cli(&["account", "import", &format!("{top}/users")]));

@@ -11,7 +11,7 @@ use model::directory::view::{self, NoTarget, Target};
 use model::queue::row::{Progress, QueueRecipient, QueueRow};
 use model::{ReadError, UnixMillis};
 use protocols::address::Address;
-use protocols::smtp::Recipient;
+use protocols::smtp::{Notify, Recipient};
 use std::cell::LazyCell;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, HashSet};
@@ -148,7 +148,7 @@ impl<'a> Ways<'a> {
         let name = format!("{}@{}", address.local_part(), address.domain());
         let is_bound = progress.account().is_some();
         if !is_bound && self.directory.downstream(&name)?.is_some() {
-            return Ok(self.outside(recipient, true));
+            return self.outside(recipient, true);
         }
         let resolution = match holders::of_recipient(address, progress, &self.period, self.directory)? {
             Holder::Same(resolution) => resolution,
@@ -172,7 +172,7 @@ impl<'a> Ways<'a> {
                     _ => Way::Decided(Obstacle::refused(1, 6, "the mailbox has moved, or its forwarding is a loop")),
                 }
             }
-            Resolution::Nowhere(NoTarget::NotLocal) => self.outside(recipient, false),
+            Resolution::Nowhere(NoTarget::NotLocal) => self.outside(recipient, false)?,
             Resolution::Nowhere(NoTarget::Unknown) => Way::Decided(Obstacle::refused(1, 1, "no such user here")),
             Resolution::Nowhere(NoTarget::Loop) => Way::Decided(Obstacle::refused(4, 6, "alias loop detected")),
         })
@@ -194,20 +194,28 @@ impl<'a> Ways<'a> {
         Ok(false)
     }
 
-    fn outside(&self, recipient: Recipient, is_downstream: bool) -> Way {
+    fn outside(&self, recipient: Recipient, is_downstream: bool) -> Result<Way, ReadError> {
         let to = recipient.address.to_string();
         let action = self.routing.deciding_rule(self.sender, &to).map(|rule| &rule.action);
         if is_downstream && !matches!(action, Some(Action::To(_) | Action::Relay(_))) {
             // The rule is newer than `routing`.
-            return Way::Decided(Obstacle::soon(3, 0, "the routing table has just changed"));
+            return Ok(Way::Decided(Obstacle::soon(3, 0, "the routing table has just changed")));
         }
         let is_forwarded = recipient.original.as_ref().is_some_and(|first| !first.address.eq_ignore_ascii_case(&to));
+        // SPF would fail at the archive, and nobody hears of a refusal there.
+        let is_archived = recipient.notify == Some(Notify::NEVER) && self.routing.is_archive(&to);
         // A downstream host trusts this cluster, and a sender's own relay expects that sender.
-        let keeps_sender = is_downstream || (matches!(action, Some(Action::From(_))) && !is_forwarded);
-        match NextHop::new(self.routing.next_hop(self.sender, &to), &recipient.address, is_downstream) {
+        let is_passed_on = is_forwarded || (is_archived && !matches!(action, Some(Action::From(_))));
+        let keeps_sender = is_downstream || !is_passed_on || !self.has_foreign_sender()?;
+        Ok(match NextHop::new(self.routing.next_hop(self.sender, &to), &recipient.address, is_downstream) {
             Some(hop) => Way::Outside { recipient, hop, keeps_sender },
             None => Way::Decided(Obstacle::discarded()),
-        }
+        })
+    }
+
+    fn has_foreign_sender(&self) -> Result<bool, ReadError> {
+        let Some((_, domain)) = self.sender.rsplit_once('@') else { return Ok(false) };
+        Ok(!self.directory.is_local_domain(domain)?)
     }
 }
 

@@ -7,11 +7,10 @@ use model::directory::registry;
 use model::directory::view;
 use model::{ReadError, UnixMillis, hex};
 use protocols::address::Address;
+use protocols::smtp::Recipient;
 use protocols::smtp::srs::{Forged, Rewriter, is_rewritten};
-use protocols::smtp::{Notify, Recipient};
 
-/// The envelope sender for another server: in forwarded mail, a sender that is not of a local domain becomes an address
-/// of the domain whose alias forwards it.
+/// What stands for a foreign sender in forwarded mail: an address of the domain whose alias forwards it.
 ///
 /// # Errors
 /// When the directory cannot be read.
@@ -21,16 +20,6 @@ pub fn outgoing_sender(
     recipients: &[Recipient],
     now: UnixMillis,
 ) -> Result<Address, ReadError> {
-    let is_forwarded = |to: &Recipient| {
-        to.original.as_ref().is_some_and(|original| !original.address.eq_ignore_ascii_case(&to.address.to_string()))
-    };
-    // SPF would fail at the archive, and nobody hears of a refusal there.
-    let routing = directory.routing();
-    let is_archived =
-        recipients.iter().all(|to| to.notify == Some(Notify::NEVER) && routing.is_archive(&to.address.to_string()));
-    if !(is_archived || recipients.iter().any(is_forwarded)) || directory.is_local_domain(sender.domain())? {
-        return Ok(sender.clone());
-    }
     let Some(rewriter) = rewriter(directory, now)? else { return Ok(sender.clone()) };
     let aliases = recipients.iter().filter_map(|to| to.original.as_ref()?.address.rsplit_once('@'));
     let mut domain = None;

@@ -6,7 +6,7 @@ use super::import::about;
 use super::listing::{json, print};
 use super::mail::failure;
 use crate::migration::postfix::{Block, Files, Findings, Host, Node, Postconf, Status, plan};
-use crate::migration::{Report, Stop};
+use crate::migration::{Owner, Report, Stop};
 use clap::Args;
 use node_server::admin::{Client, ClientError, TransferClient};
 use node_server::text_file;
@@ -17,7 +17,7 @@ use std::process::Command;
 
 pub const HELP: &str = "\
 Run it as root on the old host. It reports what carries over and, line by line, what does not.
-Run it again to add new entries and new mail; nothing that exists here is changed.
+Run it again for new mail and the old host's changes; what was changed here stays.
 
 Examples:
   mailnode import postfix --dry-run
@@ -89,8 +89,8 @@ fn show(findings: &Findings, arguments: &PostfixArguments) -> Result<Exit, Failu
     if arguments.listing.json { json(findings) } else { print(&findings.text(arguments.dry_run)) }
 }
 
-fn scripts(node: &mut TransferClient, path: &Path, report: &mut Report) -> Result<(), Stop> {
-    super::personal::scripts::import(node, path, report).map_err(|error| match error {
+fn scripts(node: &mut TransferClient, path: &Path, owner: Owner, report: &mut Report) -> Result<(), Stop> {
+    super::personal::scripts::import_owned(node, path, Some(owner), report).map_err(|error| match error {
         Failure::Client(error) => Stop::Node(error),
         other => Stop::Source(other.to_string()),
     })

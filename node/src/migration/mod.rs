@@ -22,6 +22,7 @@ mod line_ends;
 mod maildir;
 mod mbox;
 mod names;
+mod owner;
 pub mod postfix;
 mod progress;
 mod report;
@@ -32,6 +33,7 @@ pub use imap::{Certificate, Credentials, ImapServer, ImapSource, Tls, Trust, rea
 pub use intake::{Intake, Surveyed, Wishes, survey};
 pub use maildir::MaildirSource;
 pub use mbox::{MboxDialect, MboxSource};
+pub use owner::Owner;
 pub use progress::print_line;
 pub use report::Report;
 pub use source::{Source, Stop};

@@ -46,6 +46,7 @@ step_commands() {
   eventually has_empty_queue mailq
   mail -s deferred busy@remote.test <<<text
   eventually is_queued busy@remote.test
+  eventually is_queued '4.2.1 Busy'
   touch "$state/relayed/idle"
   mailnode queue retry --all
   eventually has_empty_queue mailq
@@ -66,6 +67,8 @@ listens() { ss -Hltn "sport = $1" | grep .; }
 step_mailman() {
   local list=talk@lists.$domain request
   sed -i 's/^incoming: .*/incoming: mailman.mta.null.NullMTA/' /etc/mailman3/mailman.cfg
+  # By default it looks for bounces every two minutes.
+  printf '[runner.bounces]\nsleep_time: 1s\n' >> /etc/mailman3/mailman.cfg
   mailman create "$list"
   printf '%s\n' "bob@$domain" gone@remote.test | mailman addmembers --no-welcome-msg - "$list"
   systemctl restart mailman3

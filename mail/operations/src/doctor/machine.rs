@@ -23,7 +23,11 @@ pub fn clock(now: model::UnixMillis, is_synchronized: Option<bool>) -> Finding {
 /// Whether other servers can deliver to these listeners.
 pub fn smtp_port(listeners: &[ListenerItem]) -> Option<Finding> {
     let is_standard = listeners.iter().any(|listener| listener.name == "smtp" && listener.address.ends_with(":25"));
-    let remedy = "forward ports 25, 80 and 443 to the node's, or start it as root without --port-offset";
+    let remedy = if listeners.iter().any(|listener| listener.name == "smtp") {
+        "forward ports 25, 80 and 443 to the node's, or start it as root without --port-offset"
+    } else {
+        "when the node is to take mail, remove `smtp = []` from [listeners] in its configuration file"
+    };
     (!is_standard)
         .then(|| Warning.finding("ports", "the node is not on port 25, to which other servers deliver", remedy))
 }

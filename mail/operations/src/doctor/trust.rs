@@ -7,7 +7,7 @@ use mail_api::admin::Finding;
 use mail_api::admin::Severity::Warning;
 use std::net::IpAddr;
 
-const CHECK: &str = "trusted-network";
+const CHECK: &str = "relaying";
 const REMEDY: &str = "list only your own hosts with mailnode settings set trusted-network, or let them log in";
 
 /// What may be deliberate, and so is only shown by `doctor`. `gateway` is that of the node's container.

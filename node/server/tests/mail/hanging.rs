@@ -11,11 +11,11 @@ use model::GroupId;
 use model::directory::view::Target;
 use model::queue::row::Progress;
 use node_server::limits::{DESTINATION_TIMEOUT, IDLE_SESSION_LIFETIME, SESSIONS_PER_HOST};
-use node_server::outbound::queue::connection::Connector;
+use node_server::outbound::queue::connection::{Connector, Peer};
 use node_server::outbound::queue::hosts::Hosts;
 use node_server::outbound::queue::idle::IdleSessions;
 use node_server::outbound::queue::route::NextHost;
-use node_server::outbound::queue::smtp_client::{Conversation, Introduction, converse};
+use node_server::outbound::queue::smtp_client::{Conversation, Introduction, Purpose, converse};
 use node_server::outbound::queue::tls_policy::Demand;
 use protocols::address::Address;
 use protocols::smtp::client::{Outcome, TlsPolicy};
@@ -185,13 +185,14 @@ async fn send_to<F: Future<Output = ()> + Send + 'static>(
     let introduction = Introduction {
         hostname: "node.example.org",
         host: "mx.example.net",
-        address: ([127, 0, 0, 1], 25).into(),
+        address: Peer::Tcp(([127, 0, 0, 1], 25).into()),
         tls: TlsPolicy::Never,
         demand: &Demand::Opportunistic,
         relay: None,
         deadline: Instant::now() + DESTINATION_TIMEOUT,
     };
-    converse(&Connector::new(&[], RootCertStore::empty()).unwrap(), Box::new(ours), introduction, parcel).await
+    converse(&Connector::new(&[], RootCertStore::empty()).unwrap(), Box::new(ours), introduction, Purpose::Send(parcel))
+        .await
 }
 
 /// Speaks to a host over a pipe. Gives the outcome and how long it took.

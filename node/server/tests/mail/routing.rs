@@ -241,6 +241,19 @@ async fn discarded_mail_opens_no_connection_and_causes_no_notice() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_named_recipient_keeps_the_sender_beside_an_archive_at_the_same_hop() {
+    let relay = Sink::start(Script::default()).await;
+    let world = World::start(plan(&relay, &["archive:*=vault@far.test".into()])).await;
+    set_secret(&world).await;
+    world.send_with(Some(STRANGER), &["x@far.test", "vault@far.test"], Some(Notify::NEVER)).await;
+    world.drained().await;
+    let sent = envelopes(&relay);
+    assert!(sent[0].starts_with("SRS0=") && sent[0].ends_with("@example.org vault@far.test"), "{sent:?}");
+    assert_eq!(sent[1..], [format!("{STRANGER} x@far.test")]);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn an_archive_elsewhere_gets_a_rewritten_sender() {
     let relay = Sink::start(Script::default()).await;
     let node = Node::start(plan(&relay, &["archive:*=vault@far.test".into()])).await;

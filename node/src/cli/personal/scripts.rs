@@ -1,6 +1,7 @@
 //! Imports Sieve scripts as Pigeonhole stores them: `~/sieve/NAME.sieve`, and `~/.dovecot.sieve` for the active one.
 
 use super::{Failure, Report, TransferClient, decode, invalid};
+use crate::migration::Owner;
 use mail_api::admin::{ErrorKind, TransferReply, TransferRequest};
 use node_server::admin::{AdminError, ClientError};
 use node_server::text_file;
@@ -16,6 +17,16 @@ struct Found {
 }
 
 pub fn import(node: &mut TransferClient, path: &Path, report: &mut Report) -> Result<(), Failure> {
+    import_owned(node, path, None, report)
+}
+
+/// With an `owner`, reads only that user's files.
+pub fn import_owned(
+    node: &mut TransferClient,
+    path: &Path,
+    owner: Option<Owner>,
+    report: &mut Report,
+) -> Result<(), Failure> {
     let Found { files, active } = find(path, report).map_err(|error| invalid(path, error))?;
     if active.is_none() {
         let text = if files.is_empty() { "no scripts found" } else { "no link marks a script as active" };
@@ -24,7 +35,7 @@ pub fn import(node: &mut TransferClient, path: &Path, report: &mut Report) -> Re
     let mut activation = None;
     for file in files {
         let (place, name) = (file.display().to_string(), name_of(&file));
-        let text = match read(&file, report) {
+        let text = match read(&file, owner, report) {
             Ok(text) => text,
             Err(reason) => {
                 report.problem(place, reason.to_string());
@@ -109,6 +120,7 @@ fn list(directory: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(paths)
 }
 
-fn read(file: &Path, report: &mut Report) -> io::Result<String> {
-    decode(file, &text_file::bytes(fs::File::open(file)?, SCRIPT_BYTES_MAX as u64)?, report)
+fn read(file: &Path, owner: Option<Owner>, report: &mut Report) -> io::Result<String> {
+    let opened = owner.map_or_else(|| fs::File::open(file), |owner| owner.open(file))?;
+    decode(file, &text_file::bytes(opened, SCRIPT_BYTES_MAX as u64)?, report)
 }

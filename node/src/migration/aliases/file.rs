@@ -1,10 +1,10 @@
 //! Reads aliases(5), with the files that it includes. Knows nothing of the node.
 
+use super::rights::Authors;
 use super::targets::{self, Target};
 use node_server::limits::spool::{ALIASES_FILE_BYTES_MAX, INCLUDES_MAX};
 use node_server::text_file::{self, Text};
 use std::collections::BTreeMap;
-use std::fs::File;
 use std::io;
 use std::path::Path;
 
@@ -54,16 +54,21 @@ struct LogicalLine {
 /// When the file itself is unreadable, too large or not text.
 pub fn read(path: &Path) -> io::Result<AliasFile> {
     let (mut file, mut first_lines) = (AliasFile::default(), BTreeMap::new());
-    for line in logical_lines(&text(path)?) {
-        if let Err(reason) = add(&mut file, &mut first_lines, &line, path.parent().unwrap_or(path)) {
+    let (content, authors) = text(path, &Authors::default())?;
+    for line in logical_lines(&content) {
+        if let Err(reason) = add(&mut file, &mut first_lines, &line, path.parent().unwrap_or(path), &authors) {
             file.skipped.push(Skipped { line: line.number, text: line.text, reason });
         }
     }
     Ok(file)
 }
 
-fn text(path: &Path) -> io::Result<Text> {
-    Text::decode(&text_file::bytes(File::open(path)?, ALIASES_FILE_BYTES_MAX)?)
+fn text(path: &Path, authors: &Authors) -> io::Result<(Text, Authors)> {
+    if path == Path::new("/dev/null") {
+        return Ok((Text::decode(b"")?, authors.clone()));
+    }
+    let (file, authors) = authors.open(path)?;
+    Ok((Text::decode(&text_file::bytes(file, ALIASES_FILE_BYTES_MAX)?)?, authors))
 }
 
 /// Without comments and empty lines.
@@ -94,6 +99,7 @@ fn add(
     first_lines: &mut BTreeMap<String, usize>,
     line: &LogicalLine,
     folder: &Path,
+    authors: &Authors,
 ) -> Result<(), String> {
     let (name, rest) = targets::split_name(&line.text).ok_or("expected NAME: TARGET, …")?;
     let first = *first_lines.entry(name.trim_matches('"').to_lowercase()).or_insert(line.number);
@@ -101,7 +107,7 @@ fn add(
         return Err(format!("the entry of line {first} has the same name and applies"));
     }
     let mut found = Vec::new();
-    expand(rest, folder, &mut 0, &mut found)?;
+    expand(rest, folder, authors, &mut 0, &mut found)?;
     if found.is_empty() {
         return Err("no targets".to_owned());
     }
@@ -137,7 +143,13 @@ fn check_encoding(line: &LogicalLine, name: &str, found: &[Target]) -> Result<()
     }
 }
 
-fn expand(list: &str, folder: &Path, includes: &mut usize, found: &mut Vec<Target>) -> Result<(), String> {
+fn expand(
+    list: &str,
+    folder: &Path,
+    authors: &Authors,
+    includes: &mut usize,
+    found: &mut Vec<Target>,
+) -> Result<(), String> {
     for target in targets::parse(list)? {
         let Target::Include(path) = target else {
             found.push(target);
@@ -149,14 +161,10 @@ fn expand(list: &str, folder: &Path, includes: &mut usize, found: &mut Vec<Targe
         }
         let path = folder.join(path);
         let about = |reason: String| format!("{}: {reason}", path.display());
-        // A list may belong to a user, and opening a FIFO would never return.
-        if !path.metadata().map_err(|error| about(error.to_string()))?.is_file() {
-            return Err(about("not a regular file".to_owned()));
-        }
-        let included = text(&path).map_err(|error| about(error.to_string()))?;
+        let (included, authors) = text(&path, authors).map_err(|error| about(error.to_string()))?;
         for line in lines(&included) {
             let before = found.len();
-            expand(&line.text, folder, includes, found)?;
+            expand(&line.text, folder, &authors, includes, found)?;
             check_encoding(&line, "", found.split_at(before).1).map_err(about)?;
         }
     }
@@ -164,56 +172,4 @@ fn expand(list: &str, folder: &Path, includes: &mut usize, found: &mut Vec<Targe
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn parsed(content: impl AsRef<[u8]>) -> AliasFile {
-        let folder = tempfile::tempdir().unwrap();
-        std::fs::write(folder.path().join("staff"), "# staff\nann\nbob@example.net, cy\n").unwrap();
-        std::fs::write(folder.path().join("loop"), ":include:loop\n").unwrap();
-        std::fs::write(folder.path().join("aliases"), content).unwrap();
-        read(&folder.path().join("aliases")).unwrap()
-    }
-
-    fn shown(file: &AliasFile) -> Vec<String> {
-        file.entries.iter().map(|entry| format!("{} {}={}", entry.line, entry.name, entry.targets.join(";"))).collect()
-    }
-
-    #[test]
-    fn every_form_of_an_entry_is_read() {
-        let file = parsed(
-            "# comment\npostmaster:    root\nroot: \\root, ann@example.net,\n # between\n\tbob cy # remark\n\n\
-             \"a: b\" : \"Lee, Ann\" <ann@example.net>, bob (Bob, Jr.), \"c d\"@example.net\n\
-             staff: :include:staff, dee\nnobody: /dev/null\nboth: /dev/null, ann",
-        );
-        let expected = [
-            "2 postmaster=root",
-            "3 root=root;ann@example.net;bob;cy",
-            "7 \"a: b\"=ann@example.net;bob;\"c d\"@example.net",
-            "8 staff=ann;bob@example.net;cy;dee",
-            "9 nobody=",
-            "10 both=ann",
-        ];
-        assert_eq!(shown(&file), expected);
-        assert_eq!(Vec::from_iter(file.entries.iter().filter(|entry| entry.discards).map(|entry| entry.line)), [9]);
-        assert!(file.skipped.is_empty(), "{:?}", file.skipped);
-    }
-
-    #[test]
-    fn what_does_not_carry_over_is_named_by_its_line() {
-        let file = parsed(
-            "rt: \"|/usr/bin/rt --queue a,b\", ann\nlog: /var/log/mail, /dev/null\nno colon\nRT: bob\nempty:\n\
-             lost: ann, :include:missing\nloop: :include:loop\nopen: \"ann\n",
-        );
-        assert_eq!(shown(&file), ["1 rt=ann"]);
-        assert_eq!(Vec::from_iter(file.skipped.iter().map(|skipped| skipped.line)), [1, 2, 3, 4, 5, 6, 7, 8]);
-        assert_eq!(file.skipped[0].text, "rt: \"|/usr/bin/rt --queue a,b\"");
-    }
-
-    #[test]
-    fn the_encoding_matters_only_in_addresses() {
-        let file = parsed(b"\xef\xbb\xbfroot: ann,\r\n bob (J\xfcrgen)\r\n# B\xfcro\r\nb\xfcro: ann\r\n");
-        assert_eq!(shown(&file), ["1 root=ann;bob"]);
-        assert_eq!(Vec::from_iter(file.skipped.iter().map(|skipped| skipped.line)), [4]);
-    }
-}
+mod tests;

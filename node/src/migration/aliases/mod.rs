@@ -4,6 +4,7 @@
 mod apply;
 mod file;
 mod record;
+mod rights;
 mod sync;
 mod targets;
 

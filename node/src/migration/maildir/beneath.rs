@@ -1,6 +1,7 @@
 //! Files and directories beneath one directory. No symbolic link on the way is followed, and only regular files are read: the command runs
 //! as root, and the owner of the mail could name the files of others.
 
+use super::super::owner::Owner;
 use super::super::report::Report;
 use rustix::fs::{CWD, Dir, Mode, OFlags, openat};
 use std::ffi::OsString;
@@ -14,6 +15,7 @@ use std::path::{Component, Path, PathBuf};
 pub struct Beneath {
     directory: OwnedFd,
     root: PathBuf,
+    owner: Option<Owner>,
 }
 
 const DIRECTORY: OFlags = OFlags::RDONLY.union(OFlags::DIRECTORY).union(OFlags::CLOEXEC);
@@ -21,7 +23,13 @@ const DIRECTORY: OFlags = OFlags::RDONLY.union(OFlags::DIRECTORY).union(OFlags::
 impl Beneath {
     /// Everything beneath this directory, which may itself be a link.
     pub fn open(root: &Path) -> io::Result<Beneath> {
-        Ok(Beneath { directory: openat(CWD, root, DIRECTORY, Mode::empty())?, root: root.to_owned() })
+        Ok(Beneath { directory: openat(CWD, root, DIRECTORY, Mode::empty())?, root: root.to_owned(), owner: None })
+    }
+
+    /// Only this user's files. That also excludes hard links to those of others.
+    pub fn owned_by(self, owner: Owner) -> io::Result<Beneath> {
+        let directory = OwnedFd::from(owner.admit(File::from(self.directory))?);
+        Ok(Beneath { directory, root: self.root, owner: Some(owner) })
     }
 
     /// A path from there as the report shows it.
@@ -61,6 +69,7 @@ impl Beneath {
         // Without O_NONBLOCK a named pipe would be waited for.
         let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
         let file = File::from(openat(&directory, name, flags, Mode::empty()).map_err(explained)?);
+        let file = if let Some(owner) = self.owner { owner.admit(file)? } else { file };
         if file.metadata()?.is_file() { Ok(file) } else { Err(io::Error::other("not a regular file")) }
     }
 

@@ -13,6 +13,7 @@ mod side_files;
 mod strays;
 
 use super::folder_list::{self, FOLDER_LIST};
+use super::owner::Owner;
 use super::report::Report;
 use super::source::{Item, Offer, Source, SourceFolder, Stop, Take, Taken};
 use beneath::Beneath;
@@ -39,7 +40,19 @@ impl MaildirSource {
     /// # Errors
     /// When it cannot be opened.
     pub fn open(root: &Path) -> Result<MaildirSource, Stop> {
-        let top = Beneath::open(root).map_err(|error| Stop::Source(format!("{}: {error}", root.display())))?;
+        MaildirSource::of(root, Beneath::open(root))
+    }
+
+    /// As [`Self::open`], for a path that a user can change. Reads only that user's files.
+    ///
+    /// # Errors
+    /// Also when the directory is somebody else's.
+    pub fn open_owned(root: &Path, owner: Owner) -> Result<MaildirSource, Stop> {
+        MaildirSource::of(root, Beneath::open(root).and_then(|top| top.owned_by(owner)))
+    }
+
+    fn of(root: &Path, top: std::io::Result<Beneath>) -> Result<MaildirSource, Stop> {
+        let top = top.map_err(|error| Stop::Source(format!("{}: {error}", root.display())))?;
         Ok(MaildirSource {
             top,
             folders: Vec::new(),

@@ -1,6 +1,7 @@
 //! Lists the files at a path, and recognises mail files by name and first bytes.
 
 use super::super::names::decode_level;
+use super::super::owner::Owner;
 use super::super::report::Report;
 use super::archive::{self, Format};
 use node_server::limits::{MBOX_DEPTH_MAX, MBOX_HEAD_BYTES};
@@ -37,7 +38,7 @@ pub enum Kind {
 
 pub enum Content {
     /// The file as it was listed. Mail that is appended later waits for the next run.
-    Disk { path: PathBuf, inode: (u64, u64), size: u64 },
+    Disk { path: PathBuf, inode: (u64, u64), size: u64, owner: Option<Owner> },
     /// A range of the temporary file into which an archive was unpacked.
     Unpacked(Arc<File>, Range<u64>),
     /// Why it is not read.
@@ -52,10 +53,11 @@ impl MailFile {
         match &self.content {
             Content::Unread(reason) => Err(io::Error::other(reason.clone())),
             Content::Unpacked(file, range) => Ok((file.try_clone()?, range.clone())),
-            Content::Disk { path, inode, size } => {
+            Content::Disk { path, inode, size, owner } => {
                 // Its owner may have put a link or a pipe in its place.
                 let flags = OFlags::RDONLY | OFlags::NONBLOCK | OFlags::CLOEXEC;
                 let file = File::from(rustix::fs::open(path, flags, Mode::empty())?);
+                let file = if let Some(owner) = owner { owner.admit(file)? } else { file };
                 let now = file.metadata()?;
                 if (now.dev(), now.ino()) != *inode {
                     return Err(io::Error::other("the file was replaced during the import"));
@@ -103,26 +105,30 @@ pub fn read_head(from: impl Read) -> io::Result<Vec<u8>> {
 }
 
 /// The file itself, or all files of a directory or archive.
-pub fn list(path: &Path, report: &mut Report) -> io::Result<Vec<MailFile>> {
+pub fn list(path: &Path, owner: Option<Owner>, report: &mut Report) -> io::Result<Vec<MailFile>> {
     let (metadata, mut files) = (path.metadata()?, Vec::new());
     if metadata.is_dir() {
         // A folder of Apple Mail has its name only here, and Takeout is known by its name.
         let name = decode_name(path.canonicalize()?.file_name().unwrap_or_default().as_bytes());
         let is_apple = extension(&name) == "mbox" && path.join("mbox").is_file();
-        walk(path, (is_apple || name == TAKEOUT).then_some(name).as_slice(), &mut files)?;
+        walk(path, (is_apple || name == TAKEOUT).then_some(name).as_slice(), owner, &mut files)?;
         return Ok(files);
     }
-    if let Some(format) = Format::of(&read_head(File::open(path)?)?) {
+    let file = owner.map_or_else(|| File::open(path), |owner| owner.open(path))?;
+    if let Some(format) = Format::of(&read_head(file)?) {
+        if owner.is_some() {
+            return Err(io::Error::other("an archive; use `mailnode import mbox`"));
+        }
         return archive::unpack(path, format, report);
     }
     let subfolders = format!("{}.sbd", path.display());
     if Path::new(&subfolders).is_dir() {
         report.leave_out(subfolders, "subfolders; import the directory above to include them");
     }
-    Ok(vec![on_disk(path, Vec::new(), &metadata)])
+    Ok(vec![on_disk(path, Vec::new(), &metadata, owner)])
 }
 
-fn walk(directory: &Path, parents: &[String], files: &mut Vec<MailFile>) -> io::Result<()> {
+fn walk(directory: &Path, parents: &[String], owner: Option<Owner>, files: &mut Vec<MailFile>) -> io::Result<()> {
     if parents.len() > MBOX_DEPTH_MAX {
         return Err(io::Error::other("nested too deeply"));
     }
@@ -131,9 +137,9 @@ fn walk(directory: &Path, parents: &[String], files: &mut Vec<MailFile>) -> io::
         let (path, names) = (entry.path(), [parents, &[decode_name(entry.file_name().as_bytes())]].concat());
         let listed = entry.metadata().and_then(|metadata| {
             if metadata.is_dir() {
-                return walk(&path, &names, files);
+                return walk(&path, &names, owner, files);
             }
-            let file = metadata.is_file().then(|| on_disk(&path, names.clone(), &metadata));
+            let file = metadata.is_file().then(|| on_disk(&path, names.clone(), &metadata, owner));
             file.map(|file| files.push(file)).ok_or_else(|| io::Error::other(NOT_REGULAR))
         });
         if let Err(error) = listed {
@@ -144,9 +150,9 @@ fn walk(directory: &Path, parents: &[String], files: &mut Vec<MailFile>) -> io::
     Ok(())
 }
 
-fn on_disk(path: &Path, names: Vec<String>, metadata: &fs::Metadata) -> MailFile {
+fn on_disk(path: &Path, names: Vec<String>, metadata: &fs::Metadata, owner: Option<Owner>) -> MailFile {
     let content =
-        Content::Disk { path: path.to_owned(), inode: (metadata.dev(), metadata.ino()), size: metadata.len() };
+        Content::Disk { path: path.to_owned(), inode: (metadata.dev(), metadata.ino()), size: metadata.len(), owner };
     let mut file = MailFile { place: path.display().to_string(), names, kind: Kind::Other, content };
     match file.open().and_then(|(opened, _)| read_head(opened)) {
         Ok(head) => file.kind = Kind::of(&path.file_name().unwrap_or_default().to_string_lossy(), &head),

@@ -8,6 +8,7 @@ mod layout;
 mod positions;
 mod reader;
 
+use super::owner::Owner;
 use super::report::Report;
 use super::source::{Item, Offer, Source, SourceFolder, Stop, Take, Taken};
 use chrono::{DateTime, Local};
@@ -42,6 +43,7 @@ pub enum MboxDialect {
 /// See the module.
 pub struct MboxSource {
     path: PathBuf,
+    owner: Option<Owner>,
     destination: Option<String>,
     dialect: Option<Dialect>,
     files: Vec<MailFile>,
@@ -74,7 +76,22 @@ impl MboxSource {
             MboxDialect::Mboxcl2 => Dialect::Mboxcl2,
         });
         let (path, files, folders) = (path.to_owned(), Vec::new(), Vec::new());
-        Ok(MboxSource { path, destination: folder, dialect, files, folders, batch: None, has_folder_list: false })
+        Ok(MboxSource {
+            path,
+            owner: None,
+            destination: folder,
+            dialect,
+            files,
+            folders,
+            batch: None,
+            has_folder_list: false,
+        })
+    }
+
+    /// For a path that a user can change. Reads only that user's files, and no archive.
+    #[must_use]
+    pub fn owned_by(self, owner: Owner) -> MboxSource {
+        MboxSource { owner: Some(owner), ..self }
     }
 
     fn next_batch(&mut self, folder: usize) -> Result<Option<Batch>, Stop> {
@@ -123,7 +140,7 @@ fn item((at, entry): (usize, &Entry)) -> Item {
 impl Source for MboxSource {
     fn folders(&mut self, report: &mut Report) -> Result<Vec<SourceFolder>, Stop> {
         let path = self.path.display();
-        let listed = files::list(&self.path, report).map_err(|error| failed(&path, &error))?;
+        let listed = files::list(&self.path, self.owner, report).map_err(|error| failed(&path, &error))?;
         let exported = layout::exported(&listed).map_err(|error| failed(&path, &error))?;
         self.has_folder_list = !exported.is_empty();
         let mut index = Index::new(self.destination.as_deref(), self.dialect);

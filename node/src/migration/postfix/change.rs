@@ -1,8 +1,10 @@
 //! One thing that an import adds to the cluster.
 
+use crate::migration::Owner;
 use mail::settings::find;
 use mail_api::admin::{Forwarding, ImportItem};
 use node_server::accounts_file::passwd::Quota;
+use std::collections::BTreeSet;
 use std::fmt;
 use std::path::PathBuf;
 
@@ -50,6 +52,7 @@ pub enum Change {
         address: String,
         store: Store,
         path: PathBuf,
+        owner: Owner,
     },
     /// `of` is an account, or `default`.
     Quota {
@@ -97,8 +100,24 @@ impl Change {
             Change::Forward { address, .. } => format!("forward {address}"),
             Change::CatchAll { domain, .. } => format!("catch-all {domain}"),
             Change::SendAs { address, sender } => format!("send-as {address} {sender}"),
-            Change::Mail { address, store, path } => format!("{store:?} {address} {}", path.display()),
+            Change::Mail { address, store, path, .. } => format!("{store:?} {address} {}", path.display()),
             Change::Quota { of, .. } => format!("quota {of}"),
+        }
+    }
+
+    /// What can change under one key. May be a secret. Its digest is stored between runs, so the spelling must stay.
+    pub fn value(&self) -> String {
+        match self {
+            Change::Domain(_) | Change::SendAs { .. } | Change::Mail { .. } => String::new(),
+            Change::DomainAlias { target, .. } => target.clone(),
+            Change::DkimKey { secret, .. } => secret.clone(),
+            Change::Account(item) => item.hash.clone().or_else(|| item.password.clone()).unwrap_or_default(),
+            Change::Setting { item, .. } => item.clone(),
+            Change::RelayLogin { login, .. } => login.clone(),
+            Change::Alias { targets, .. } => targets_value(targets),
+            Change::Forward { forward, .. } => forward_value(forward),
+            Change::CatchAll { target, .. } => target.to_lowercase(),
+            Change::Quota { quota, .. } => quota_value(quota.bytes, quota.messages),
         }
     }
 }
@@ -128,6 +147,18 @@ impl fmt::Display for Change {
             }
         }
     }
+}
+
+pub fn targets_value(targets: &[String]) -> String {
+    Vec::from_iter(targets.iter().map(|target| target.to_lowercase()).collect::<BTreeSet<_>>()).join("\n")
+}
+
+pub fn forward_value(forward: &Forwarding) -> String {
+    format!("{} {}", forward.keeps_copy, targets_value(&forward.targets))
+}
+
+pub fn quota_value(bytes: Option<u64>, messages: Option<u64>) -> String {
+    [bytes, messages].map(|limit| limit.map(|it| it.to_string()).unwrap_or_default()).join(" ")
 }
 
 pub fn is_list(setting: &str) -> bool {

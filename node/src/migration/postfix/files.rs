@@ -1,5 +1,6 @@
 //! Read-only access to the files of the old host. The command runs as root, and users own their home directories.
 
+use crate::migration::Owner;
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
 use node_server::text_file::{self, Text};
 use rustix::fs::{Mode, OFlags};
@@ -44,20 +45,37 @@ impl Files {
         Ok(if metadata.is_dir() { path.read_dir()?.next().is_some() } else { metadata.len() > 0 })
     }
 
-    /// Where the path is on this machine, without links. `None` if a user's link leads to somebody else's files.
+    /// Where a store is on this machine, and whose files may be read there. `None` if it is somebody else's.
+    ///
+    /// What lies behind the first name that the user owns can change at any time, so it must be the user's. A store
+    /// that the user cannot replace is read as its own owner's. `uid` is that of a system user.
     ///
     /// # Errors
     /// When it leads nowhere.
-    pub fn own_path(&self, home: Option<&str>, path: &str) -> io::Result<Option<PathBuf>> {
+    pub fn own_path(&self, home: Option<&str>, uid: Option<u32>, path: &str) -> io::Result<Option<(PathBuf, Owner)>> {
+        let of_home = home.and_then(|home| self.locate(home).metadata().ok()).map(|home| home.uid());
+        let is_user = |owner: &u32| *owner != 0 && [uid, of_home].contains(&Some(*owner));
         let path = self.locate(path);
-        let (real, entry) = (path.canonicalize()?, path.symlink_metadata()?);
-        let owner = real.symlink_metadata()?.uid();
-        let is_own = match home.map(|home| self.locate(home)).filter(|home| path.starts_with(home)) {
-            Some(home) => real.starts_with(home.canonicalize()?) || owner == home.metadata()?.uid(),
-            // Everybody may write to some spool directories.
-            None => [0, owner].contains(&entry.uid()),
-        };
-        Ok(is_own.then_some(real))
+        let mut way = Vec::from_iter(path.ancestors().take_while(|it| *it != self.root && it.file_name().is_some()));
+        let (mut owner, mut link_owners) = (None::<u32>, Vec::<u32>::new());
+        while let Some(name) = way.pop() {
+            let entry = name.symlink_metadata()?;
+            // Everybody may write to some spool directories, and a hard link does not tell who made it.
+            let is_shared = || name.parent().and_then(|it| it.metadata().ok()).is_none_or(|it| it.mode() & 0o002 != 0);
+            if !is_user(&entry.uid()) && entry.is_file() && entry.nlink() > 1 && is_shared() {
+                return Ok(None);
+            }
+            link_owners.extend(Some(entry.uid()).filter(|uid| entry.is_symlink() && *uid != 0));
+            owner =
+                Some(if entry.is_symlink() && !is_user(&entry.uid()) { name.metadata()?.uid() } else { entry.uid() });
+            if owner.as_ref().is_some_and(is_user) {
+                break;
+            }
+        }
+        let real = path.canonicalize()?;
+        let found = real.metadata()?.uid();
+        let is_own = owner.is_none_or(|owner| owner == found) && link_owners.iter().all(|uid| *uid == found);
+        Ok(is_own.then_some((real, Owner(found))))
     }
 
     /// The text of a file directly in a home directory. `None` if everybody may write to it, or if it is a link to

@@ -1,48 +1,105 @@
-//! What earlier runs have imported, so that a rerun does not bring back what the operator has removed since.
+//! What earlier runs have imported, so that a rerun can tell the old host's changes from those made here.
 
 use super::super::change::Change;
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
 use node_server::text_file;
 use rustix::fs::{Mode, OFlags};
-use std::collections::BTreeSet;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, HashSet};
 use std::fs::File;
 use std::io::{self, Write};
 use std::os::unix::fs::{MetadataExt, fchown};
 use std::path::Path;
 
-/// In the data directory: a JSON array of [`Change::key`]s.
-const NAME: &str = "postfix-import.json";
+/// In the data directory: a JSON object of entries by [`Change::key`].
+pub(super) const NAME: &str = "postfix-import.json";
+
+/// The state in which both hosts last agreed.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+struct Entry {
+    /// Digest of [`Change::value`].
+    value: String,
+    /// Digest of the plan's origin.
+    origin: String,
+    /// Of an account.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    disabled: bool,
+}
 
 pub(super) struct Ledger {
-    keys: BTreeSet<String>,
+    entries: BTreeMap<String, Entry>,
+    /// That of this run.
+    pub origin: String,
     is_changed: bool,
+}
+
+/// 64 bits: it only has to notice a change.
+fn digest(key: &str, value: &str) -> String {
+    blake3::hash(format!("{key}\n{value}").as_bytes()).to_hex().chars().take(16).collect()
 }
 
 impl Ledger {
     pub fn read(data: &Path) -> io::Result<Ledger> {
         let path = data.join(NAME);
-        let read = || -> io::Result<BTreeSet<String>> {
+        let read = || -> io::Result<BTreeMap<String, Entry>> {
             // root reads in a directory of the node's user.
             let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
             let file = File::from(rustix::fs::open(&path, flags, Mode::empty())?);
             Ok(serde_json::from_slice(&text_file::bytes(file, IMPORT_FILE_BYTES_MAX)?)?)
         };
         match read() {
-            Ok(keys) => Ok(Ledger { keys, is_changed: false }),
+            Ok(entries) => Ok(Ledger { entries, origin: String::new(), is_changed: false }),
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                Ok(Ledger { keys: BTreeSet::new(), is_changed: false })
+                Ok(Ledger { entries: BTreeMap::new(), origin: String::new(), is_changed: false })
             }
             Err(error) => Err(io::Error::new(error.kind(), format!("{}: {error}", path.display()))),
         }
     }
 
     pub fn has(&self, change: &Change) -> bool {
-        self.keys.contains(&change.key())
+        self.entries.contains_key(&change.key())
+    }
+
+    /// Whether this is the value that was imported.
+    pub fn wrote(&self, key: &str, value: &str) -> bool {
+        self.entries.get(key).is_some_and(|entry| entry.value == digest(key, value))
+    }
+
+    /// Whether it was imported with another value.
+    pub fn differs(&self, change: &Change) -> bool {
+        self.has(change) && !self.wrote(&change.key(), &change.value())
+    }
+
+    pub fn is_of_this_origin(&self, key: &str) -> bool {
+        self.entries.get(key).is_some_and(|entry| entry.origin == digest("", &self.origin))
+    }
+
+    pub fn keys_besides(&self, keys: &HashSet<String>) -> Vec<String> {
+        self.entries.keys().filter(|key| !keys.contains(*key)).cloned().collect()
+    }
+
+    pub fn was_disabled(&self, change: &Change) -> bool {
+        self.entries.get(&change.key()).is_some_and(|entry| entry.disabled)
+    }
+
+    pub fn set_disabled(&mut self, change: &Change, disabled: bool) {
+        if let Some(entry) = self.entries.get_mut(&change.key()) {
+            self.is_changed |= std::mem::replace(&mut entry.disabled, disabled) != disabled;
+        }
     }
 
     /// Mail is not listed: each run copies what is new.
     pub fn add(&mut self, change: &Change) {
-        self.is_changed |= !matches!(change, Change::Mail { .. }) && self.keys.insert(change.key());
+        if matches!(change, Change::Mail { .. }) {
+            return;
+        }
+        let (key, disabled) = (change.key(), matches!(change, Change::Account(item) if item.disabled));
+        let entry = Entry { value: digest(&key, &change.value()), origin: digest("", &self.origin), disabled };
+        self.is_changed |= self.entries.insert(key, entry.clone()) != Some(entry);
+    }
+
+    pub fn remove(&mut self, key: &str) {
+        self.is_changed |= self.entries.remove(key).is_some();
     }
 
     pub fn save(&mut self, data: &Path) -> io::Result<()> {
@@ -50,7 +107,7 @@ impl Ledger {
             return Ok(());
         }
         let (mut file, owner) = (tempfile::NamedTempFile::new_in(data)?, data.metadata()?);
-        file.write_all(&serde_json::to_vec_pretty(&self.keys)?)?;
+        file.write_all(&serde_json::to_vec_pretty(&self.entries)?)?;
         if rustix::process::geteuid().is_root() {
             fchown(file.as_file(), Some(owner.uid()), Some(owner.gid()))?;
         }

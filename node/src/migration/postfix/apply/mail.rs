@@ -3,32 +3,30 @@
 use super::super::change::Store;
 use super::super::plan::Step;
 use super::super::report::{Findings, Status};
-use crate::migration::{Intake, MaildirSource, MboxSource, Report, Source, Stop, Wishes};
+use crate::migration::{Intake, MaildirSource, MboxSource, Owner, Report, Source, Stop, Wishes};
 use node_server::admin::{ClientError, TransferClient};
 use std::path::Path;
 
-/// Imports the Sieve scripts at a path.
-pub type ScriptImporter = fn(&mut TransferClient, &Path, &mut Report) -> Result<(), Stop>;
+/// Imports the Sieve scripts at a path, as far as they are the owner's.
+pub type ScriptImporter = fn(&mut TransferClient, &Path, Owner, &mut Report) -> Result<(), Stop>;
 
 /// Fails only if the node is gone.
 pub(super) fn copy(
     data: &Path,
     step: &Step,
-    (address, store, path): (&str, Store, &Path),
+    (address, store, path, owner): (&str, Store, &Path, Owner),
     scripts: ScriptImporter,
     findings: &mut Findings,
 ) -> Result<(), ClientError> {
     let mut report = Report::default();
     let mut run = || -> Result<(), Stop> {
         let mut node = TransferClient::open(data, address)?;
-        // The plan resolved all links, perhaps hours ago.
-        if !path.canonicalize().is_ok_and(|real| real == path) {
-            return Err(Stop::Source("it was removed, or replaced by a link, during the import".to_owned()));
-        }
         let mut source: Box<dyn Source> = match store {
-            Store::Sieve => return scripts(&mut node, path, &mut report),
-            Store::Maildir => Box::new(MaildirSource::open(path)?),
-            Store::Mbox => Box::new(MboxSource::open(path, path.is_file().then(|| "INBOX".to_owned()), None)?),
+            Store::Sieve => return scripts(&mut node, path, owner, &mut report),
+            Store::Maildir => Box::new(MaildirSource::open_owned(path, owner)?),
+            Store::Mbox => {
+                Box::new(MboxSource::open(path, path.is_file().then(|| "INBOX".to_owned()), None)?.owned_by(owner))
+            }
         };
         let wishes = Wishes { keep_uids: store == Store::Maildir, below: None };
         let (copied, done) = Intake::new(node, wishes).named(address).run(source.as_mut());

@@ -1,7 +1,9 @@
-//! Makes the changes of a plan that the cluster lacks. It never replaces anything.
+//! Makes the changes of a plan that the cluster lacks. It replaces only what an earlier run has written.
 
 mod ledger;
 mod mail;
+mod make;
+mod rerun;
 mod standing;
 
 pub use self::mail::ScriptImporter;
@@ -11,13 +13,10 @@ use super::plan::{Plan, Step};
 use super::report::{Findings, Status};
 use crate::migration::Stop;
 use ledger::Ledger;
-use mail_api::admin::{
-    AdminError, AliasItem, DomainItem, ImportOutcome, QuotaItem, SettingItem, SettingsEdit, command,
-};
+use mail_api::admin::{AliasItem, DomainItem, QuotaItem, SettingItem, command};
 use node_server::admin::{Client, ClientError};
 use standing::Standing;
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
 use std::path::{Path, PathBuf};
 
 /// A running node, and what its cluster has.
@@ -28,6 +27,8 @@ pub struct Node {
     domains: Vec<DomainItem>,
     /// Those from before this run.
     accounts: BTreeSet<String>,
+    /// Those of them that may not log in.
+    disabled: BTreeSet<String>,
     /// Those of this run, even of a dry one.
     new_accounts: BTreeSet<String>,
     aliases: BTreeMap<String, AliasItem>,
@@ -47,6 +48,7 @@ impl Node {
             data: data.to_owned(),
             ledger: Ledger::read(data).map_err(|error| Stop::Source(error.to_string()))?,
             domains: client.list(command::DomainList, |item| item.name.clone())?,
+            disabled: accounts.iter().filter(|item| !item.enabled).map(|item| item.address.clone()).collect(),
             accounts: accounts.into_iter().map(|item| item.address).collect(),
             new_accounts: BTreeSet::new(),
             aliases: aliases.into_iter().map(|item| (item.address.clone(), item)).collect(),
@@ -62,18 +64,31 @@ impl Node {
     }
 
     /// Carries out the plan, or with `is_dry_run` only compares. The report is also valid when the node went away.
-    pub fn apply(mut self, plan: Plan, is_dry_run: bool, scripts: ScriptImporter) -> (Findings, Result<(), Stop>) {
-        let Plan { steps, mut findings } = plan;
+    pub fn apply(mut self, mut plan: Plan, is_dry_run: bool, scripts: ScriptImporter) -> (Findings, Result<(), Stop>) {
+        self.ledger.origin.clone_from(&plan.origin);
+        let withdrawn = self.recorded(is_dry_run, |node| node.withdraw(&mut plan, is_dry_run));
+        let Plan { steps, mut findings, .. } = plan;
         let mut stages = steps.chunk_by(|left, right| left.change.rank() == right.change.rank());
-        let done = stages.try_for_each(|stage| -> Result<(), Stop> {
-            // The node closes a connection that is idle while files are read or mail is copied.
-            self.client = Client::connect(&self.data)?;
-            let done = self.stage(stage, is_dry_run, scripts, &mut findings);
-            let saved = if is_dry_run { Ok(()) } else { self.ledger.save(&self.data) };
-            done?;
-            saved.map_err(|error| Stop::Source(format!("cannot write to {}: {error}", self.data.display())))
+        let done = withdrawn.and_then(|()| {
+            stages.try_for_each(|stage| {
+                self.recorded(is_dry_run, |node| node.stage(stage, is_dry_run, scripts, &mut findings))
+            })
         });
         (findings, done)
+    }
+
+    /// Saves the ledger, also after work that has failed.
+    fn recorded(
+        &mut self,
+        is_dry_run: bool,
+        work: impl FnOnce(&mut Node) -> Result<(), ClientError>,
+    ) -> Result<(), Stop> {
+        // The node closes a connection that is idle while files are read or mail is copied.
+        self.client = Client::connect(&self.data)?;
+        let done = work(self);
+        let saved = if is_dry_run { Ok(()) } else { self.ledger.save(&self.data) };
+        done?;
+        saved.map_err(|error| Stop::Source(format!("cannot write to {}: {error}", self.data.display())))
     }
 
     /// Steps of one rank.
@@ -86,8 +101,17 @@ impl Node {
     ) -> Result<(), ClientError> {
         let mut new = Vec::new();
         for step in steps {
+            if let Change::Account(item) = &step.change
+                && self.accounts.contains(&item.address)
+            {
+                self.revisit(step, item, is_dry_run, findings)?;
+                continue;
+            }
             match self.standing(&step.change)? {
-                Standing::New => new.push(step),
+                Standing::New | Standing::Outdated => new.push(step),
+                Standing::NotCarried(reason) => {
+                    findings.add(Status::NotCarried, &step.place, format!("{}: {reason}", step.change))
+                }
                 Standing::Present => {
                     self.ledger.add(&step.change);
                     findings.add(Status::Present, &step.place, step.text());
@@ -100,8 +124,9 @@ impl Node {
         for step in new {
             let made = match &step.change {
                 _ if is_made => Ok(()),
-                Change::Mail { address, store, path } => {
-                    mail::copy(&self.data, step, (address.as_str(), *store, path.as_path()), scripts, findings)?;
+                Change::Mail { address, store, path, owner } => {
+                    let source = (address.as_str(), *store, path.as_path(), *owner);
+                    mail::copy(&self.data, step, source, scripts, findings)?;
                     continue;
                 }
                 _ => self.make(step),
@@ -133,68 +158,6 @@ impl Node {
                 }
             }
             _ => {}
-        }
-    }
-
-    /// Whether the steps, which have one rank, are of a setting.
-    fn add_to_setting(&mut self, steps: &[&Step]) -> Result<bool, ClientError> {
-        let mut edit = SettingsEdit::default();
-        self.settings = self.client.call(command::SettingsList)?;
-        for step in steps {
-            let (name, item) = match &step.change {
-                Change::Setting { name, item } => (*name, item),
-                Change::RelayLogin { login, .. } => ("relay-login", login),
-                _ => return Ok(false),
-            };
-            let stored = self.settings.iter().find(|known| known.name == name && known.is_list);
-            let stored = || stored.map(|known| known.cluster.clone()).unwrap_or_default();
-            edit.values.entry(name.to_owned()).or_insert_with(stored).push(item.clone());
-        }
-        if !edit.values.is_empty() {
-            self.client.call(command::SettingsChange(edit))?;
-            self.settings = self.client.call(command::SettingsList)?;
-        }
-        Ok(true)
-    }
-
-    fn make(&mut self, step: &Step) -> Result<(), ClientError> {
-        let client = &mut self.client;
-        match &step.change {
-            Change::Domain(name) => client.call(command::DomainAdd { name: name.clone() }),
-            Change::DomainAlias { domain, target } => {
-                client.call(command::DomainAlias { domain: domain.clone(), target: Some(target.clone()) }).map(drop)
-            }
-            Change::DkimKey { domain, selector, kind, secret } => {
-                let (domain, selector, kind) = (domain.clone(), selector.clone(), (*kind).to_owned());
-                client.call(command::DkimImport { domain, selector, kind, secret: secret.clone() }).map(drop)
-            }
-            Change::Account(item) => {
-                match client.call(command::AccountImport { accounts: vec![item.clone()] })?.pop() {
-                    Some(ImportOutcome::Made | ImportOutcome::AlreadyThere) => Ok(()),
-                    Some(ImportOutcome::Wrong(reason)) => Err(AdminError::refused(reason).into()),
-                    None => Err(io::Error::other("unexpected reply from the node").into()),
-                }
-            }
-            Change::Setting { .. } | Change::RelayLogin { .. } => self.add_to_setting(&[step]).map(drop),
-            Change::Alias { address, targets } => {
-                client.call(command::AliasAdd { address: address.clone(), targets: targets.clone() }).map(drop)
-            }
-            Change::Forward { address, forward } => client
-                .call(command::AccountForward { address: address.clone(), forward: Some(forward.clone()) })
-                .map(drop),
-            Change::CatchAll { domain, target } => {
-                client.call(command::CatchAll { domain: domain.clone(), target: Some(target.clone()) }).map(drop)
-            }
-            Change::SendAs { address, sender } => client.call(command::AccountSendAs {
-                address: address.clone(),
-                senders: vec![sender.clone()],
-                add: true,
-            }),
-            Change::Quota { of, quota } => {
-                client.call(command::QuotaSet { of: of.clone(), bytes: quota.bytes, messages: quota.messages })
-            }
-            // It has a report of its own.
-            Change::Mail { .. } => Ok(()),
         }
     }
 }

@@ -1,17 +1,25 @@
 //! Compares a change with what the cluster has.
 
-use super::super::change::{Change, masked};
+use super::super::change::{Change, forward_value, masked, quota_value, targets_value};
 use super::Node;
 use mail::directory::routing::Rule;
 use mail_api::admin::{AccountDetails, SettingSource, command};
 use node_server::admin::ClientError;
-use std::collections::BTreeSet;
+
+const DIFFERS: &str = "the old host and this one differ";
+const OTHER_SECRET: &str = "the secret has changed on the old host, and the import does not replace it here";
+const NO_ACCOUNT: &str = "not copied, since the account was removed here or could not be created (see its line); \
+                          create it with `mailnode account add`, and run the import again";
 
 pub(super) enum Standing {
     New,
+    /// It is as the import left it, and the old host has changed it.
+    Outdated,
     Present,
     /// Why it is not made.
     Kept(&'static str),
+    /// Why it cannot be made.
+    NotCarried(&'static str),
 }
 
 impl Standing {
@@ -20,14 +28,20 @@ impl Standing {
         match is_same {
             None => Standing::New,
             Some(true) => Standing::Present,
-            Some(false) => Standing::Kept("it is different here"),
+            Some(false) => Standing::Kept(DIFFERS),
         }
     }
 }
 
 impl Node {
     pub(super) fn standing(&mut self, change: &Change) -> Result<Standing, ClientError> {
+        // The node does not show these.
+        let is_secret = matches!(
+            change,
+            Change::DkimKey { .. } | Change::RelayLogin { .. } | Change::Setting { name: "route-login", .. }
+        );
         Ok(match self.compare(change)? {
+            Standing::Present if is_secret && self.ledger.differs(change) => Standing::NotCarried(OTHER_SECRET),
             Standing::New if self.ledger.has(change) => {
                 Standing::Kept("it was imported before, and removed here since")
             }
@@ -44,17 +58,23 @@ impl Node {
             _ => None,
         };
         if owner.is_some_and(|owner| !self.accounts.contains(owner) && !self.new_accounts.contains(owner)) {
-            return Ok(Standing::Kept("there is no such account here"));
+            let is_mail = matches!(change, Change::Mail { .. });
+            return Ok(if is_mail {
+                Standing::NotCarried(NO_ACCOUNT)
+            } else {
+                Standing::Kept("there is no such account here")
+            });
         }
         let is_same = match change {
             Change::Domain(name) => self.domains.iter().any(|known| known.name == *name).then_some(true),
-            Change::DomainAlias { domain, target } => {
+            Change::DomainAlias { domain, .. } => {
                 let known = self.domains.iter().find(|known| known.name == *domain);
-                known.and_then(|known| known.alias_of.as_ref()).map(|known| known == target)
+                return Ok(self.by_value(change, known.and_then(|known| known.alias_of.clone())));
             }
-            Change::CatchAll { domain, target } => {
+            Change::CatchAll { domain, .. } => {
                 let known = self.domains.iter().find(|known| known.name == *domain);
-                known.and_then(|known| known.catch_all.as_ref()).map(|known| known.eq_ignore_ascii_case(target))
+                let target = known.and_then(|known| known.catch_all.as_ref());
+                return Ok(self.by_value(change, target.map(|target| target.to_lowercase())));
             }
             Change::DkimKey { domain, selector, .. } if self.domains.iter().any(|known| known.name == *domain) => {
                 let keys = self.client.call(command::DkimList { domain: domain.clone() })?;
@@ -62,22 +82,25 @@ impl Node {
             }
             Change::DkimKey { .. } | Change::Mail { .. } => None,
             Change::Account(item) if self.aliases.contains_key(&item.address) => Some(false),
-            Change::Account(item) => self.accounts.contains(&item.address).then_some(true),
+            // One that exists is revisited instead.
+            Change::Account(_) => None,
             Change::Alias { address, .. } if self.accounts.contains(address) => Some(false),
-            Change::Alias { address, targets } => self.aliases.get(address).map(|known| same(&known.targets, targets)),
-            Change::Forward { address, forward } => {
+            Change::Alias { address, .. } => {
+                return Ok(self.by_value(change, self.aliases.get(address).map(|known| targets_value(&known.targets))));
+            }
+            Change::Forward { address, .. } => {
                 let known = self.details(address)?.and_then(|details| details.forward);
-                known.map(|known| known.keeps_copy == forward.keeps_copy && same(&known.targets, &forward.targets))
+                return Ok(self.by_value(change, known.as_ref().map(forward_value)));
             }
             Change::SendAs { address, sender } => {
                 self.details(address)?.is_some_and(|details| details.send_as.contains(sender)).then_some(true)
             }
-            Change::Quota { of, quota } => {
+            Change::Quota { of, .. } => {
                 // The default without limits appears with the first quota of any account.
                 let is_set =
                     |bytes: Option<u64>, messages: Option<u64>| of != "default" || bytes.or(messages).is_some();
                 let known = self.quotas.iter().find(|known| known.of == *of && is_set(known.bytes, known.messages));
-                known.map(|known| known.bytes == quota.bytes && known.messages == quota.messages)
+                return Ok(self.by_value(change, known.map(|known| quota_value(known.bytes, known.messages))));
             }
             Change::Setting { name, item } => return Ok(self.setting(name, item)),
             Change::RelayLogin { relay, login } => {
@@ -90,7 +113,15 @@ impl Node {
         Ok(Standing::of(is_same))
     }
 
-    fn details(&mut self, address: &str) -> Result<Option<AccountDetails>, ClientError> {
+    /// `here` is spelled as [`Change::value`] is.
+    fn by_value(&self, change: &Change, here: Option<String>) -> Standing {
+        match here {
+            Some(here) if here != change.value() && self.ledger.wrote(&change.key(), &here) => Standing::Outdated,
+            here => Standing::of(here.map(|here| here == change.value())),
+        }
+    }
+
+    pub(super) fn details(&mut self, address: &str) -> Result<Option<AccountDetails>, ClientError> {
         let is_old = self.accounts.contains(address);
         is_old.then(|| self.client.call(command::AccountShow { address: address.to_owned() })).transpose()
     }
@@ -113,12 +144,10 @@ impl Node {
                 return Standing::Kept("no route here uses this host");
             }
         }
+        if !known.is_list && stored.iter().any(|here| self.ledger.wrote(&format!("setting {name}"), here)) {
+            return Standing::Outdated;
+        }
         let is_taken = rule.is_some_and(|rule| rules().any(|known| known.conflicts_with(&rule)));
         Standing::of((is_taken || !known.is_list && !stored.is_empty()).then_some(false))
     }
-}
-
-fn same(left: &[String], right: &[String]) -> bool {
-    let set = |targets: &[String]| targets.iter().map(|target| target.to_lowercase()).collect::<BTreeSet<_>>();
-    set(left) == set(right)
 }

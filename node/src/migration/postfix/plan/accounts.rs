@@ -19,6 +19,8 @@ pub(super) struct User {
     /// In place of `mail_location`.
     pub location: Option<String>,
     pub is_system: bool,
+    /// Of a system user.
+    pub uid: Option<u32>,
 }
 
 pub(super) fn plan(planner: &mut Planner<'_>, existing: &BTreeSet<String>) -> Vec<User> {
@@ -50,7 +52,7 @@ pub(super) fn plan(planner: &mut Planner<'_>, existing: &BTreeSet<String>) -> Ve
                     planner.not_carried(&place, format!("the extra field {name} has no equivalent"));
                 }
                 let (home, location) = (detail.home.clone(), detail.mail.clone());
-                found.push(User { address, login, home, location, is_system: false });
+                found.push(User { address, login, home, location, is_system: false, uid: None });
             }
         }
     }
@@ -140,7 +142,8 @@ fn system_users(planner: &mut Planner<'_>, can_log_in: bool, may_clash: bool, de
         let Shadow { hash, is_locked } = shadow.get(&system.name).cloned().unwrap_or_default();
         let forwards = host.files.may_exist(&format!("{}/.forward", system.home));
         let (login, home) = (system.name, Some(system.home));
-        let user = User { address: address.clone(), login, home, location: None, is_system: true };
+        let user =
+            User { address: address.clone(), login, home, location: None, is_system: true, uid: Some(system.uid) };
         let (has_mail, is_person) = (mailboxes::has_mail(host, &user), uids.contains(&system.uid));
         let is_used = is_person && (hash.is_some() || has_mail || forwards);
         if is_used && may_clash {

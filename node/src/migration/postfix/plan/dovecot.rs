@@ -17,7 +17,7 @@ const VERDICTS: Verdicts = &[
     (
         "ssl_cert ssl_key ssl_server* local_name",
         NotCarried,
-        "use `mailnode certificate on`, or give the node these files",
+        "use `mailnode certificate on`, or give the node readable copies with --certificate and --private-key",
     ),
     ("disable_plaintext_auth auth_allow_cleartext", NotCarried, "passwords need TLS, except from loopback"),
     ("auth_master_user_separator", NotCarried, "use the setting `master-user`"),

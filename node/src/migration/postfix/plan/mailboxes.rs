@@ -55,15 +55,16 @@ fn carry(planner: &mut Planner<'_>, user: &User, stores: Vec<(Store, String)>) -
         if store != Store::Sieve && taken.iter().any(is_within) {
             continue;
         }
-        let own_path = || host.files.own_path(home.as_deref(), &place);
+        let own_path = || host.files.own_path(home.as_deref(), user.uid, &place);
         match host.files.has_content(&place).and_then(|has_content| has_content.then(own_path).transpose()) {
             Ok(None) => {}
             Err(error) => planner.error(&place, format!("cannot be read: {error}")),
-            Ok(Some(None)) => planner.error(&place, "links to the files of another user, and is not followed"),
-            Ok(Some(Some(real))) => {
+            Ok(Some(None)) => planner.error(&place, "belongs or links to another user, and is not read"),
+            Ok(Some(Some((real, owner)))) => {
                 has_mail |= store != Store::Sieve;
                 let remark = if store == Store::Mbox { "mbox files get new UIDs" } else { "" };
-                planner.carry_noting(&place, Change::Mail { address: user.address.clone(), store, path: real }, remark);
+                let change = Change::Mail { address: user.address.clone(), store, path: real, owner };
+                planner.carry_noting(&place, change, remark);
             }
         }
         taken.push((store, path));

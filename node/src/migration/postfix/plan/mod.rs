@@ -43,6 +43,12 @@ pub struct Plan {
     /// In the order in which they are made.
     pub(super) steps: Vec<Step>,
     pub(super) findings: Findings,
+    /// [`Change::key`] of all that the host has, also of what [`Self::without_mail`] leaves out.
+    pub(super) keys: HashSet<String>,
+    /// Addresses whose entry exists, but could not be used in full.
+    pub(super) skipped: BTreeSet<String>,
+    /// Names the host and its tables. What another origin has brought is not missing from this one.
+    pub(super) origin: String,
 }
 
 /// A change with its origin.
@@ -107,6 +113,10 @@ pub fn plan(host: &Host, existing: &BTreeSet<String>) -> Plan {
     parameters::account_for_the_rest(&mut planner);
     dovecot::plan(&mut planner);
     planner.plan.steps.sort_by_key(|step| step.change.rank());
+    planner.plan.keys = planner.plan.steps.iter().map(|step| step.change.key()).collect();
+    let tables = ["myhostname", "alias_maps", "virtual_alias_maps", "transport_maps"].map(|it| host.postconf.get(it));
+    let (root, passdbs) = (host.files.locate("/"), host.dovecot.all("passdb").len());
+    planner.plan.origin = format!("{}\n{passdbs}\n{}", root.display(), tables.join("\n"));
     planner.plan
 }
 

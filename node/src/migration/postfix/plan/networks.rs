@@ -5,6 +5,8 @@ use super::Planner;
 use std::net::IpAddr;
 
 const NAME: &str = "mynetworks";
+const DOCKER: &str = "it may contain the gateway of a Docker bridge, which Docker's proxy gives as the address of \
+                      outside clients; they could then relay, so trust single containers instead";
 
 pub(super) fn plan(planner: &mut Planner<'_>) {
     let postconf = &planner.host.postconf;
@@ -40,13 +42,20 @@ pub(super) fn plan(planner: &mut Planner<'_>) {
             true if !is_set => "was only Postfix's guess",
             true if has_exclusions && !is_loopback => "may have exceptions",
             true => {
-                planner.set(&place, "trusted-network", network.as_str(), "");
+                let remark = if may_hold_docker_gateway(address, length) { DOCKER } else { "relays without a login" };
+                planner.set(&place, "trusted-network", network.as_str(), remark);
                 continue;
             }
         };
         let how = "if all of it may relay without a login, add it to the setting `trusted-network`";
         planner.not_carried(&place, format!("{network} {doubt}; {how}"));
     }
+}
+
+/// Docker takes its bridges from 172.16.0.0/12, and gives the gateway the first address.
+fn may_hold_docker_gateway(address: IpAddr, length: u8) -> bool {
+    let IpAddr::V4(address) = address else { return false };
+    matches!(address.octets(), [172, 16..=31, _, last] if length < 32 || last == 1)
 }
 
 /// Whether the whole network is loopback, private (RFC 1918, RFC 4193) or link-local.

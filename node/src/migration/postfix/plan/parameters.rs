@@ -26,7 +26,7 @@ const VERDICTS: Verdicts = &[
     (
         "*_cert_file *_key_file *_chain_files tls_server_sni_maps",
         NotCarried,
-        "use `mailnode certificate on`, or give the node these files",
+        "use `mailnode certificate on`, or give the node readable copies with --certificate and --private-key",
     ),
     (
         "smtp_tls_policy_maps smtp_tls_security_level smtp_dns_support_level",
@@ -78,6 +78,10 @@ pub(super) fn account_for_the_rest(planner: &mut Planner<'_>) {
             ("recipient_delimiter", "+") | ("inet_interfaces", "all") => (NotNeeded, "the same here"),
             ("smtp_tls_security_level", "encrypt" | "verify" | "secure" | "dane" | "dane-only") => {
                 (NotCarried, "TLS is required for a relay with a login, by MTA-STS, and with the setting `dane`")
+            }
+            ("smtpd_tls_security_level", "encrypt") => (NotCarried, "port 25 also takes mail without TLS"),
+            ("inet_protocols", "ipv4" | "ipv6") => {
+                (NotCarried, "a node uses both IPv4 and IPv6; limit it with --bind and --source-address")
             }
             ("mailbox_command", command) if command.contains("dovecot") => (NotNeeded, "mailnode delivers itself"),
             ("non_smtpd_milters", list) if list == postconf.get("smtpd_milters") => (NotNeeded, "see smtpd_milters"),

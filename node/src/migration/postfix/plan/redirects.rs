@@ -131,6 +131,8 @@ fn aliases_file(planner: &mut Planner<'_>, all: &mut Redirects, path: &str, user
         planner.not_carried(path, format!("its names now also get mail at {domain}, and come before a catch-all"));
     }
     for skipped in &file.skipped {
+        let name = skipped.text.split(':').next().unwrap_or_default().trim();
+        planner.plan.skipped.insert(planner.domains.address(name));
         planner.not_carried(&format!("{path}:{}", skipped.line), format!("{}: {}", skipped.text, skipped.reason));
     }
     for entry in &file.entries {

@@ -1,5 +1,7 @@
 //! Plans for whole hosts. The files beside this one are output of Postfix 3.7 and Dovecot 2.3.
 
+mod trust;
+
 use super::*;
 use std::collections::BTreeSet;
 use std::fs;
@@ -80,6 +82,7 @@ fn system_users_at_localhost_localdomain() {
          bob@localhost.localdomain",
         "Carried mynetworks: trusted-network 127.0.0.0/8",
         "Carried smtpd_sasl_auth_enable: smtp-auth true",
+        "NotCarried inet_protocols: a node uses both",
     ];
     expect(&report(SYSTEM, &system_users()), &expected, &["Error", "account root", "$6$", "Maildir/: mail"]);
 }

@@ -1,0 +1,128 @@
+//! What the old host has locked, unlocked or removed since an earlier run.
+
+use super::super::change::{forward_value, targets_value};
+use super::super::plan::{Plan, Step};
+use super::super::report::{Findings, Status};
+use super::Node;
+use super::ledger::NAME;
+use mail_api::admin::{ImportItem, command};
+use node_server::admin::ClientError;
+
+impl Node {
+    /// For an account that exists here. The node has no command that replaces a hash.
+    pub(super) fn revisit(
+        &mut self,
+        step: &Step,
+        item: &ImportItem,
+        is_dry_run: bool,
+        findings: &mut Findings,
+    ) -> Result<(), ClientError> {
+        let (Step { place, change, .. }, address) = (step, &item.address);
+        let (is_disabled, has_other_password) = (self.disabled.contains(address), self.ledger.differs(change));
+        if !self.ledger.has(change) {
+            self.ledger.add(change);
+        }
+        if has_other_password {
+            let how = format!("set it with `mailnode account password {address}`");
+            let text = format!("{change}: its password has changed on the old host, and not here; {how}");
+            findings.add(Status::NotCarried, place, text);
+        }
+        let (there, here) = if item.disabled { ("locked", "enabled") } else { ("unlocked", "disabled") };
+        if is_disabled == item.disabled {
+            self.ledger.set_disabled(change, is_disabled);
+            if !has_other_password {
+                findings.add(Status::Present, place, step.text());
+            }
+        // Enabling it would let the replaced password in.
+        } else if self.ledger.was_disabled(change) != is_disabled || is_disabled && has_other_password {
+            findings.add(Status::Kept, place, format!("{change}: it is {there} on the old host, but {here} here"));
+        } else {
+            let enable = command::AccountEnable { address: address.clone(), enabled: !item.disabled };
+            match if is_dry_run { Ok(()) } else { self.client.call(enable).map(drop) } {
+                Ok(()) => {
+                    self.ledger.set_disabled(change, item.disabled);
+                    findings.add(Status::Carried, place, format!("{change} ({there} on the old host)"));
+                }
+                Err(error) if error.is_refusal() => findings.add(Status::Error, place, format!("{change}: {error}")),
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes the redirections that only an earlier run has found, and names everything else of that kind.
+    pub(super) fn withdraw(&mut self, plan: &mut Plan, is_dry_run: bool) -> Result<(), ClientError> {
+        let has_errors = plan.findings.count(Status::Error) > 0;
+        for key in self.ledger.keys_besides(&plan.keys) {
+            let words = key.strip_prefix("setting ").unwrap_or(key.as_str());
+            let (kind, name) = words.split_once(' ').unwrap_or((words, ""));
+            let Some(here) = self.value_here(kind, name)? else {
+                self.ledger.remove(&key);
+                continue;
+            };
+            let discarded = name.strip_suffix("=discard").filter(|_| kind == "route");
+            let obstacle = if discarded.is_none() && !matches!(kind, "alias" | "forward" | "catch-all") {
+                Some("the import does not remove such things")
+            } else if !self.ledger.wrote(&key, &here) {
+                Some("it was changed here")
+            } else if !self.ledger.is_of_this_origin(&key) {
+                Some("it came from another configuration")
+            } else if has_errors || plan.skipped.contains(discarded.unwrap_or(name)) {
+                Some("not everything could be read")
+            } else {
+                None
+            };
+            if let Some(obstacle) = obstacle {
+                let text = format!("{key}: no longer found on the old host, but not removed here, since {obstacle}");
+                plan.findings.add(Status::NotCarried, NAME, text);
+                continue;
+            }
+            match if is_dry_run { Ok(()) } else { self.remove(kind, name.to_owned()) } {
+                Ok(()) => {
+                    self.forget(kind, name);
+                    self.ledger.remove(&key);
+                    plan.findings.add(Status::Carried, NAME, format!("removal of {key}, as on the old host"));
+                }
+                Err(error) if error.is_refusal() => plan.findings.add(Status::Error, NAME, format!("{key}: {error}")),
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(())
+    }
+
+    /// `None` if it is known to be gone here too. Empty for what is never removed.
+    fn value_here(&mut self, kind: &str, name: &str) -> Result<Option<String>, ClientError> {
+        let domain = self.domains.iter().find(|known| known.name == name);
+        Ok(match kind {
+            "alias" => self.aliases.get(name).map(|known| targets_value(&known.targets)),
+            "catch-all" => domain.and_then(|known| known.catch_all.as_ref()).map(|target| target.to_lowercase()),
+            "domain" => domain.map(|_| String::new()),
+            "domain-alias" => domain.and_then(|known| known.alias_of.clone()),
+            "account" => self.accounts.contains(name).then(String::new),
+            "forward" => self.details(name)?.and_then(|details| details.forward).as_ref().map(forward_value),
+            _ => match self.settings.iter().find(|known| known.name == kind) {
+                Some(known) => known.cluster.iter().find(|item| !known.is_list || item.as_str() == name).cloned(),
+                None => Some(String::new()),
+            },
+        })
+    }
+
+    fn remove(&mut self, kind: &str, name: String) -> Result<(), ClientError> {
+        match kind {
+            "alias" => self.client.call(command::AliasRemove { address: name }).map(drop),
+            "forward" => self.client.call(command::AccountForward { address: name, forward: None }).map(drop),
+            "catch-all" => self.client.call(command::CatchAll { domain: name, target: None }).map(drop),
+            _ => self.client.call(command::RouteRemove { rules: vec![name] }).map(drop),
+        }
+    }
+
+    /// Frees the address for what takes its place in this run.
+    fn forget(&mut self, kind: &str, name: &str) {
+        if kind == "alias" {
+            self.aliases.remove(name);
+        }
+        if let Some(known) = self.settings.iter_mut().find(|known| known.name == kind) {
+            known.cluster.retain(|item| item != name);
+        }
+    }
+}
