@@ -39,6 +39,7 @@ class AgainstPostfix:
                     text = f"{', '.join(part.recipients)}: {names.abstract(verdict.reply)}, instead of {instead}"
                     differences.append(Difference("refused", text))
             wanted = [rules.with_mended_text(case, rules.without_outside_detail(case, copy)) for copy in expected[tag]]
+            wanted = [rules.without_senders_hop(site, case, copy) for copy in wanted]
             return differences or compare(site, case, wanted, actual[tag])
 
         return check

@@ -4,12 +4,13 @@
 import re
 from collections import defaultdict
 from dataclasses import replace
+from ipaddress import ip_address, ip_network
 from itertools import islice
 
 import message
 from copies import OUTSIDE, QUEUE, name_of
 from names import HOST_DOMAIN
-from scenario import ALIAS_DOMAIN, DOMAIN, DOWN, FOLDERS, REJECTION, SPECIAL_FOLDERS
+from scenario import ALIAS_DOMAIN, DOMAIN, DOWN, FOLDERS, REJECTION, SPECIAL_FOLDERS, TRUSTED_NETWORK
 
 # [plus folders] Postfix translates a sub-address for Dovecot: to the folder of that name in any case, unless it is a
 # special one, and else to none. Scripts still see the original. Unknown users are left alone, because Postfix accepts
@@ -122,6 +123,18 @@ def without_outside_detail(case, copy):
     """[sub-address outside] Postfix passes the sub-address of a list on to its outside members."""
     is_member = (copy.folder, copy.kind) == (OUTSIDE, "message") and copy.owner not in case.recipients
     return replace(copy, owner=re.sub(r"\+.*@", "@", copy.owner)) if is_member else copy
+
+
+def without_senders_hop(site, case, copy):
+    """[hop of a stranger] Postfix relays by sender whoever the client is. mailnode gives a stranger's mail to the
+    relay, unless the recipient has a route."""
+    if case.service == "submission" or ip_address(case.client) in ip_network(TRUSTED_NETWORK):
+        return copy
+    owner = site.plain(copy.owner)
+    domain = owner.partition("@")[2]
+    patterns = [route.pattern for route in site.routes if route.kind in ("", "relay")]
+    is_routed = any(one in (owner, domain) or (one[0] == "*" and domain.endswith(one[1:])) for one in patterns)
+    return copy if is_routed else replace(copy, hop="")
 
 
 def without_srs(site, case, copy):

@@ -125,3 +125,45 @@ fn a_host_moves_and_a_second_run_follows_its_changes() {
     assert!(cli("quota show cy@localhost.localdomain").contains("5242880"));
     assert!(said(node.cli(&["import", "maildir", "cy", &format!("{top}/home/ann/Maildir")])).contains("2 copied"));
 }
+
+#[test]
+fn mail_reaches_only_its_owner_after_a_clash_a_rename_and_the_loss_of_the_record() {
+    let directory = tempfile::tempdir().unwrap();
+    let (root, data) = (directory.path().join("old"), directory.path().join("data"));
+    old_host(&root);
+    let node = Node::start_with(&data, &["--dns", "127.0.0.1:9", "--relay", "127.0.0.1:9"]).unwrap();
+    let run = |words: &str| node.cli(&Vec::from_iter(words.split(' ')));
+    let cli = |words: &str| said(run(words));
+    let top = root.to_str().unwrap();
+    let import = format!("import postfix --json --root {top} --postconf {top}/postconf --doveconf {top}/doveconf");
+    let failing = || {
+        let output = run(&import);
+        assert_eq!(output.status.code(), Some(1), "{output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    };
+    let copied = |report: &str| with_status(report, "carried").iter().filter(|it| it.contains(": 1 copied")).count();
+
+    let accounts: Value = serde_json::from_str(&cli("account list --json")).unwrap();
+    cli("domain add localhost.localdomain");
+    cli(&format!("account rename {} {ANN}", accounts[0]["address"].as_str().unwrap()));
+    write(&root, "etc/aliases", "sales: ann, bob\nold: ann\n");
+    let report = failing();
+    assert!(copied(&report) == 0 && with_status(&report, "error")[0].contains("--merge"), "{report}");
+    assert_eq!(copied(&cli(&format!("{import} --merge {ANN}"))), 1);
+
+    cli(&format!("account rename {ANN} anna@localhost.localdomain"));
+    write(&root, "home/ann/Maildir/new/2.h", "Subject: new\n\nnew\n");
+    write(&root, "etc/aliases", "sales: ann\nold: ann\n");
+    let report = cli(&import);
+    assert!(copied(&report) == 1 && with_status(&report, "kept").iter().all(|it| !it.contains("alias")), "{report}");
+    assert!(!cli("alias list").contains("bob@"));
+
+    cli("alias remove old@localhost.localdomain");
+    fs::remove_file(data.join("postfix-import.json")).unwrap();
+    write(&root, "home/bob/Maildir/cur/3.h:2,S", "Subject: bob\n\nnew\n");
+    assert_eq!(copied(&failing()), 1);
+    assert!(with_status(&failing(), "error").iter().any(|it| it.starts_with(&format!("mail of {ANN}: not copied"))));
+    assert!(!cli("alias list").contains("old@"));
+    run(&format!("{import} --add-missing"));
+    assert!(cli("alias list").contains("old@"));
+}

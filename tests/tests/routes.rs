@@ -74,4 +74,20 @@ fn rules_are_added_explained_and_removed() {
     assert_eq!(column(&node, "route list", "rules", "rule"), "noreply@example.org=discard");
     assert!(run("settings history").contains("- route from:spam.example=reject"));
     assert!(column(&node, "route explain bob@example.org", "steps", "kind").ends_with("catch-all mailbox"));
+
+    let lost = "leads to no account";
+    assert!(run("route add archive:ann@example.org=vault@example.org").contains(lost));
+    assert!(run("route explain ann@example.org").contains(lost));
+    assert!(String::from_utf8(node.cli(&["status"]).stdout).unwrap().contains(lost));
+    for command in ["alias add vault@example.org ann@example.org", "alias remove vault@example.org"] {
+        assert!(run(command).contains("the route archive:ann@example.org=vault@example.org"), "{command}");
+    }
+    let said = run("account add noreply@example.org");
+    assert!(said.contains("does not arrive") && said.contains("noreply@example.org=discard"), "{said}");
+    assert!(run("account rename noreply@example.org lee@example.org").contains("noreply@example.org=discard"));
+
+    run("route add from:ann@example.org=127.0.0.1:19");
+    run("alias add away@example.org far@example.net");
+    let explained = column(&node, "route explain away@example.org --from ann@example.org", "steps", "kind");
+    assert!(explained.ends_with("alias next-hop relay archive"), "{explained}");
 }

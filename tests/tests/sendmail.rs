@@ -171,9 +171,9 @@ fn newaliases_follows_the_file_and_leaves_other_aliases_alone() {
     assert!(node.cli(&["alias", "add", "sales@example.org", ANN]).status.success());
 
     let file = "sales: bob@example.net\nrt: |/bin/rt\nwww: ann\nftp: ann\nvoid: /dev/null\nann: \\ann, a@example.net\n";
+    assert!(host.newaliases(file).contains("no record"));
     let warnings = host.newaliases(file);
     assert!(warnings.lines().count() == 2 && warnings.contains("line 1") && warnings.contains("line 2"), "{warnings}");
-    assert_eq!(host.newaliases(file), warnings);
     assert!(targets("www").as_deref() == Some(ANN) && discards());
     assert_eq!(forward()["keeps_copy"], true);
 
@@ -183,4 +183,15 @@ fn newaliases_follows_the_file_and_leaves_other_aliases_alone() {
     assert_eq!(["sales", "www", "ftp", "void"].map(targets), expected);
     assert!(!discards() && forward().is_null());
     assert_eq!(host.run("newaliases -oA missing", "").status.code(), Some(66));
+
+    assert_eq!(host.newaliases("www: ann, b@example.net\nann: ann, a@example.net\n"), "");
+    assert!(node.cli(&["account", "rename", ANN, "anna@example.org"]).status.success());
+    assert_eq!(host.newaliases("www: ann\n"), "");
+    assert!(!printed(&node.cli(&["alias", "list"])).contains("b@example.net"));
+    assert!(json(&["account", "show", "anna@example.org"])["forward"].is_null());
+
+    fs::remove_file(host.path("data/newaliases.json")).unwrap();
+    assert!(host.newaliases("www: ann\n").contains("no record"));
+    assert!(host.newaliases("root: gone\n").contains("gone@example.org leads to no account"));
+    assert_eq!(targets("www"), None);
 }

@@ -31,7 +31,7 @@ use model::directory::{domain_aliases, domain_of, forward};
 use model::{AccountId, GroupId, ReadError};
 use names::older_form;
 use parking_lot::Mutex;
-use routing::Routing;
+use routing::{Renamed, Routing};
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -69,6 +69,8 @@ struct Shared {
     settings: Known<DirectoryState, Option<String>>,
     hostnames: Known<DirectoryState, Arc<[String]>>,
     oldest_domain: Known<DirectoryState, Option<String>>,
+    main_domains: Known<DirectoryState, Option<String>>,
+    renamed: Known<(DirectoryState, Arc<Routing>), Renamed>,
 }
 
 #[derive(Default)]
@@ -106,6 +108,8 @@ impl Directory {
             settings: Known::default(),
             hostnames: Known::default(),
             oldest_domain: Known::default(),
+            main_domains: Known::default(),
+            renamed: Known::default(),
         };
         Directory { shared: Arc::new(shared), routing: Arc::new(Routing::default()).into() }
     }

@@ -18,4 +18,5 @@ pub use keys::{DomainKey, KeyState, UNPUBLISHED, corrected, kept, read, states, 
 pub use own_domain::{fallback_domain, local_domain_above};
 pub use record::{Record, public_key};
 pub use signatures::Signatures;
+pub(crate) use signatures::is_sent_here;
 pub use signing::SigningKeys;

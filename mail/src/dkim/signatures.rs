@@ -49,11 +49,7 @@ impl Signatures {
     pub(crate) async fn of(&self, body: &Arc<BodyReader>, form: &Form) -> io::Result<String> {
         let Some(by) = &self.by else { return Ok(String::new()) };
         // Forwarded mail gets nothing, and needs no thread to find that out.
-        if !by.keys.seals.get()
-            && body
-                .in_memory()
-                .is_some_and(|bytes| !is_written_here(bytes) && !is_from_owner(bytes) && !is_from_trusted(bytes))
-        {
+        if !by.keys.seals.get() && body.in_memory().is_some_and(|bytes| !is_sent_here(bytes)) {
             return Ok(String::new());
         }
         let cell = match form {
@@ -131,6 +127,11 @@ impl By {
             None
         })
     }
+}
+
+/// Whether the site itself has sent the queued message that begins so, and not a stranger.
+pub(crate) fn is_sent_here(header: &[u8]) -> bool {
+    is_written_here(header) || is_from_owner(header) || is_from_trusted(header)
 }
 
 /// Whether it is a report, a vacation response or a notification: whatever came in has a Received field of ours.

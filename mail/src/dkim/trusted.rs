@@ -31,7 +31,7 @@ fn is_by_list(directory: &Directory, header: &[u8]) -> bool {
     // The route of a split domain also matches the accounts here.
     let is_list = |author: &String| {
         directory.downstream(author).is_ok_and(|downstream| downstream.is_some())
-            && matches!(routing.next_hop("", author), Hop::Host(relay) if relay.lmtp)
+            && matches!(routing.next_hop(None, author), Hop::Host(relay) if relay.lmtp)
     };
     !authors.is_empty() && authors.iter().all(is_list)
 }

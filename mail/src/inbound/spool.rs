@@ -11,7 +11,7 @@ use crate::body::{BodyWriter, Pieces};
 use crate::delivery::{Delivery, Message};
 use crate::directory::Directory;
 use crate::optional::Step;
-use crate::recipients::{JUNK, Resolved, forwarding_marks};
+use crate::recipients::{JUNK, Resolved, Sender, forwarding_marks};
 use crate::spam::SpamFilter;
 use crate::spam::judge::Parsed;
 use crate::trace::TraceEvent;
@@ -74,7 +74,7 @@ impl Spool {
         let received = received_field(services, id, &envelope, (peer, client), now)
             + &forwarding_marks(&services.directory, id, &recipients);
         let given = recipients.len();
-        let copies = archive_copies(services, id, &envelope, &recipients);
+        let copies = archive_copies(services, id, (&envelope, client), &recipients);
         recipients.extend(copies);
         let mut targets = recipients.iter().flat_map(|to| &to.targets);
         let (any_local, any_outside) = (targets.clone().any(is_local), targets.any(|target| !is_local(target)));
@@ -336,11 +336,18 @@ fn delivery_fields(envelope: &Envelope, recipients: &[Resolved]) -> String {
 }
 
 /// Trouble with the archive must not refuse the message. One that only spam traps get is not archived.
-fn archive_copies(services: &Inbound, id: MessageId, envelope: &Envelope, recipients: &[Resolved]) -> Vec<Resolved> {
+fn archive_copies(
+    services: &Inbound,
+    id: MessageId,
+    (envelope, client): (&Envelope, Client),
+    recipients: &[Resolved],
+) -> Vec<Resolved> {
     if recipients.is_empty() {
         return Vec::new();
     }
-    services.policy().archive_copies(envelope.mail.sender.as_ref(), recipients).unwrap_or_else(|reply| {
+    let sender =
+        Sender { account: client.account(), address: envelope.mail.sender.as_ref(), is_trusted: client.is_trusted() };
+    services.policy().archive_copies(sender, recipients).unwrap_or_else(|reply| {
         tracing::warn!(%id, %reply, "no archive copy of the message");
         Vec::new()
     })

@@ -81,7 +81,7 @@ impl Outbox {
         let is_local = |target: &Target| matches!(target, Target::Account { .. });
         let received =
             by_http(&self.hostname, &id.to_hex(), seconds(now)) + &forwarding_marks(&self.directory, id, &resolved);
-        let copies = policy.archive_copies(mail.sender.as_ref(), &resolved).map_err(|_| Refused::Unavailable)?;
+        let copies = policy.archive_copies(sender, &resolved).map_err(|_| Refused::Unavailable)?;
         let overlaps = overlaps(&resolved).take(SUBMISSION_OVERLAPS_MAX).collect();
         resolved.extend(copies);
         let mut body = async |wanted: bool, top: String| {

@@ -29,6 +29,7 @@ use futures::future::{BoxFuture, FutureExt as _, join};
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use model::queue::QueueCommand;
 use model::{Command, Feature, GroupId, OperationId, Refusal, Reply as Applied};
+use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Semaphore;
@@ -137,6 +138,13 @@ async fn outcome(noting: &mut Option<Noting<'_>>) -> bool {
         Some(noting) => noting.await,
         None => std::future::pending().await,
     }
+}
+
+/// Defers these recipients.
+fn unreadable(job: &Job, error: &io::Error, places: impl Iterator<Item = u32>) -> Vec<RecipientResult> {
+    tracing::error!(id = %job.message, %error, "failed to read the body of a queued message");
+    let obstacle = Obstacle::later(3, 0, "the message is temporarily unreadable on this node");
+    places.map(|place| obstacle.result(place)).collect()
 }
 
 impl Worker {
@@ -256,15 +264,25 @@ impl Worker {
     ) -> FuturesUnordered<BoxFuture<'a, Vec<RecipientResult>>> {
         let sender = self.outside.get();
         let now = self.clock.now();
+        let is_local = turn.as_ref().is_some_and(|turn| turn.destination() == LOCAL);
+        let of_sender = if is_local { Ok(None) } else { self.sender_rule(job).await };
+        let of_sender = match of_sender {
+            Ok(rule) => rule,
+            Err(error) => {
+                let pending = (0_u32..).zip(&job.row.recipients).filter(|(_, to)| to.progress.is_pending());
+                self.learn(job, known, unreadable(job, &error, pending.map(|(place, _)| place)));
+                return FuturesUnordered::new();
+            }
+        };
         let Sorted { results, local, mut outside } = if job.row.recipients.len() > SORTED_INLINE_MAX {
             let (row, directory) = (job.row.clone(), self.directory.clone());
             // Recipients without a result stay pending.
-            blocking(move || sort(&row, now, &directory)).await.unwrap_or_default()
+            blocking(move || sort(&row, of_sender, now, &directory)).await.unwrap_or_default()
         } else {
-            sort(&job.row, now, &self.directory)
+            sort(&job.row, of_sender, now, &self.directory)
         };
         self.learn(job, known, results);
-        if turn.as_ref().is_some_and(|turn| turn.destination() == LOCAL) {
+        if is_local {
             // These led to mailboxes here when the message was claimed, and the claim is too short for another server (I7).
             let moved = Obstacle::soon(3, 0, "the address now resolves to a different destination");
             let places = outside.drain(..).flat_map(|group| group.places);
@@ -274,11 +292,9 @@ impl Worker {
         let body = match self.open(job).await {
             Ok(body) => body,
             Err(error) => {
-                tracing::error!(id = %job.message, %error, "failed to read the body of a queued message");
-                let obstacle = Obstacle::later(3, 0, "the message is temporarily unreadable on this node");
                 let places = local.iter().map(|(place, _)| *place);
                 let places = places.chain(outside.iter().flat_map(|group| group.places.iter().copied()));
-                self.learn(job, known, places.map(|place| obstacle.result(place)).collect());
+                self.learn(job, known, unreadable(job, &error, places));
                 return sending;
             }
         };

@@ -4,8 +4,8 @@ use super::holders::{self, Holder, since_acceptance};
 use super::notice::envelope_recipient;
 use super::outside::NextHop;
 use super::result::{Obstacle, RecipientResult};
-use crate::directory::routing::{Action, Pattern, Routing};
-use crate::directory::{Directory, Resolution};
+use crate::directory::routing::{Action, Pattern, Routing, Rule};
+use crate::directory::{Directory, Resolution, normalise_address};
 use crate::recipients::{LocalTarget, as_written, local_targets};
 use model::directory::view::{self, NoTarget, Target};
 use model::queue::row::{Progress, QueueRecipient, QueueRow};
@@ -55,13 +55,14 @@ struct Ways<'a> {
     directory: &'a Directory,
     routing: Arc<Routing>,
     sender: &'a str,
+    of_sender: Option<Rule>,
     /// See [`since_acceptance`].
     period: Range<UnixMillis>,
 }
 
-/// Sorts.
-pub fn sort(row: &QueueRow, now: UnixMillis, directory: &Directory) -> Sorted {
-    let (mut sorted, ways) = (Sorted::default(), Ways::new(row, now, directory));
+/// Sorts. `of_sender` is the [`Directory::sender_rule`], if that holds for this message.
+pub fn sort(row: &QueueRow, of_sender: Option<Rule>, now: UnixMillis, directory: &Directory) -> Sorted {
+    let (mut sorted, ways) = (Sorted::default(), Ways::new(row, of_sender, now, directory));
     for (place, kept) in (0_u32..).zip(&row.recipients).filter(|(_, kept)| kept.progress.is_pending()) {
         match ways.of(kept) {
             Way::Decided(obstacle) => sorted.results.push(obstacle.result(place)),
@@ -93,7 +94,8 @@ pub fn first_destination(
     has_turn: impl Fn(&str) -> bool,
 ) -> Option<String> {
     let (mut first, mut busy) = (None, HashSet::new());
-    let ways = Ways::new(row, now, directory);
+    // Only the body shows that a stranger has forged the sender. The attempt then takes another turn.
+    let ways = Ways::new(row, directory.sender_rule(&row.sender).ok().flatten(), now, directory);
     // Only a rule for an address sends two recipients of one domain to different destinations.
     let goes_by_domain =
         LazyCell::new(|| !ways.routing.rules().iter().any(|rule| matches!(rule.pattern, Pattern::Address(_))));
@@ -130,8 +132,14 @@ impl Sorted {
 }
 
 impl<'a> Ways<'a> {
-    fn new(row: &'a QueueRow, now: UnixMillis, directory: &'a Directory) -> Self {
-        Ways { directory, routing: directory.routing(), sender: &row.sender, period: since_acceptance(row, now) }
+    fn new(row: &'a QueueRow, of_sender: Option<Rule>, now: UnixMillis, directory: &'a Directory) -> Self {
+        Ways {
+            directory,
+            routing: directory.routing(),
+            sender: &row.sender,
+            of_sender,
+            period: since_acceptance(row, now),
+        }
     }
 
     fn of(&self, kept: &QueueRecipient) -> Way {
@@ -151,6 +159,13 @@ impl<'a> Ways<'a> {
             return self.outside(recipient, true);
         }
         let resolution = match holders::of_recipient(address, progress, &self.period, self.directory)? {
+            Holder::Same(Resolution::Targets(_))
+                if !is_bound && self.is_archive_copy(&recipient) && self.directory.account(&name)?.is_none() =>
+            {
+                let plain = normalise_address(&name).unwrap_or_default();
+                let found = self.directory.with_rows(|rows| self.routing.archive_targets(rows, &plain))?;
+                found.map_or_else(Resolution::Nowhere, |targets| Resolution::Targets(targets.into()))
+            }
             Holder::Same(resolution) => resolution,
             Holder::Moved(account, moved) => {
                 let folder = view::split_subaddress(&name).1.map(str::to_owned);
@@ -178,6 +193,13 @@ impl<'a> Ways<'a> {
         })
     }
 
+    /// Also for a member of an archive that is an alias.
+    fn is_archive_copy(&self, to: &Recipient) -> bool {
+        to.notify == Some(Notify::NEVER)
+            && (self.routing.is_archive(&to.address.to_string())
+                || to.original.as_ref().is_some_and(|first| self.routing.is_archive(&first.address)))
+    }
+
     /// [`Directory::resolve`] leaves out such members of an alias, which would lose their copies without a bounce.
     fn has_downstream_member(&self, name: &str) -> Result<bool, ReadError> {
         if self.routing.rules().is_empty() || self.directory.account(&view::split_subaddress(name).0)?.is_some() {
@@ -196,7 +218,7 @@ impl<'a> Ways<'a> {
 
     fn outside(&self, recipient: Recipient, is_downstream: bool) -> Result<Way, ReadError> {
         let to = recipient.address.to_string();
-        let action = self.routing.deciding_rule(self.sender, &to).map(|rule| &rule.action);
+        let action = self.routing.deciding_rule(self.of_sender.as_ref(), &to).map(|rule| &rule.action);
         if is_downstream && !matches!(action, Some(Action::To(_) | Action::Relay(_))) {
             // The rule is newer than `routing`.
             return Ok(Way::Decided(Obstacle::soon(3, 0, "the routing table has just changed")));
@@ -207,7 +229,7 @@ impl<'a> Ways<'a> {
         // A downstream host trusts this cluster, and a sender's own relay expects that sender.
         let is_passed_on = is_forwarded || (is_archived && !matches!(action, Some(Action::From(_))));
         let keeps_sender = is_downstream || !is_passed_on || !self.has_foreign_sender()?;
-        Ok(match NextHop::new(self.routing.next_hop(self.sender, &to), &recipient.address, is_downstream) {
+        Ok(match NextHop::new(self.routing.next_hop(self.of_sender.as_ref(), &to), &recipient.address, is_downstream) {
             Some(hop) => Way::Outside { recipient, hop, keeps_sender },
             None => Way::Decided(Obstacle::discarded()),
         })

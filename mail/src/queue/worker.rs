@@ -14,7 +14,8 @@ use super::{ClaimTerms, Outside};
 use crate::body::beginning;
 use crate::delivery::Delivery;
 use crate::directory::Directory;
-use crate::dkim::{Signatures, SigningKeys};
+use crate::directory::routing::Rule;
+use crate::dkim::{Signatures, SigningKeys, is_sent_here};
 use crate::ids;
 use crate::limits::queue::{QUEUE_TROUBLE_WAIT, SLOW_AFTER, TURN_PATIENCE};
 use crate::live::Live;
@@ -32,6 +33,7 @@ use model::queue::deliver_by::DeliverBy;
 use model::queue::row::{Lease, QueueRow};
 use model::{AccountId, BodyRef, Command, Feature, GroupId, MessageId, ReadError, Reply as Applied};
 use protocols::address::Address;
+use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols::smtp::{EnhancedCode, Mail, Reply, Return};
 use std::future::Future;
 use std::io;
@@ -108,6 +110,16 @@ impl Worker {
         }
         let (bodies, hash) = (self.cluster.bodies(), job.row.hash);
         blocking(move || bodies.open_body(&hash).map(Arc::new)).await?
+    }
+
+    /// The rule that names a hop for the sender, unless a stranger has sent the message.
+    pub(super) async fn sender_rule(&self, job: &Job) -> io::Result<Option<Rule>> {
+        let Some(rule) = self.directory.sender_rule(&job.row.sender).map_err(io::Error::other)? else {
+            return Ok(None);
+        };
+        let body = self.open(job).await?;
+        let header = blocking(move || beginning(&body, HEADER_SECTION_BYTES_MAX)).await??;
+        Ok(is_sent_here(&header).then_some(rule))
     }
 
     pub(super) async fn deliver_locally(

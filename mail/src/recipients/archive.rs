@@ -1,40 +1,72 @@
 //! The copies that `archive:` rules add to a message.
 
-use super::{Policy, Resolved};
-use crate::directory::routing::Action;
-use model::directory::view::Target;
+use super::policy::unreadable;
+use super::{Policy, Resolved, Sender};
+use crate::directory::Resolution;
+use crate::directory::routing::{Action, Rule};
+use model::ReadError;
+use model::directory::view::{NoTarget, Target};
 use protocols::address::Address;
 use protocols::smtp::{Notify, Recipient, Reply};
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 impl Policy<'_> {
-    /// The further recipients of a message. Rules match its sender, its recipients and the mailboxes that they lead
-    /// to. The sender gets no report about these.
+    /// The further recipients of a message. The sender gets no report about these.
     ///
     /// # Errors
     /// As [`Self::owns`].
-    pub fn archive_copies(&self, sender: Option<&Address>, recipients: &[Resolved]) -> Result<Vec<Resolved>, Reply> {
-        let routing = self.directory.routing();
-        if !routing.has_archive() {
-            return Ok(Vec::new());
+    pub fn archive_copies(&self, sender: Sender<'_>, recipients: &[Resolved]) -> Result<Vec<Resolved>, Reply> {
+        let (routing, mut copies) = (self.directory.routing(), Vec::new());
+        for archive in self.archives(sender, recipients)?.into_keys() {
+            let Ok(address) = Address::parse(&archive) else { continue };
+            let found = self.directory.with_rows(|rows| routing.archive_targets(rows, &archive));
+            let targets = match found.map_err(|error| unreadable(&error))? {
+                Ok(targets) => targets,
+                Err(NoTarget::NotLocal) => self.targets_of_own_mail(&address)?,
+                Err(NoTarget::Unknown | NoTarget::Loop) => Vec::new(),
+            };
+            if targets.is_empty() {
+                tracing::warn!(%archive, "no archive copy of a message: the archive address leads nowhere");
+                continue;
+            }
+            let recipient = Recipient { notify: Some(Notify::NEVER), ..Recipient::new(address) };
+            copies.push(Resolved { recipient, targets });
         }
-        let named = sender.into_iter().chain(recipients.iter().map(|to| &to.recipient.address));
+        Ok(copies)
+    }
+
+    /// The archives of a message, each with one of its rules. These match the sender, its account, the recipients and
+    /// the mailboxes that they lead to.
+    ///
+    /// # Errors
+    /// As [`Self::owns`].
+    pub fn archives(&self, sender: Sender<'_>, recipients: &[Resolved]) -> Result<BTreeMap<String, Rule>, Reply> {
+        let mut archives = BTreeMap::new();
+        if !self.directory.routing().has_archive() {
+            return Ok(archives);
+        }
+        let named = sender.address.into_iter().chain(recipients.iter().map(|to| &to.recipient.address));
         let reached = recipients.iter().flat_map(|to| &to.targets).map(|target| match target {
             Target::Account { address, .. } | Target::Outside(address) => address.clone(),
         });
-        let rules = named.map(ToString::to_string).chain(reached).flat_map(|address| routing.archive_rules(&address));
-        let archives = BTreeSet::from_iter(rules.filter_map(|rule| match &rule.action {
-            Action::Archive(address) => Some(address),
-            _ => None,
-        }));
-        let copy = |address: Address| {
-            let mut targets = self.targets_of_own_mail(&address)?;
-            if targets.is_empty() {
-                // The queue logs that it leads nowhere.
-                targets.push(Target::Outside(address.to_string()));
+        let submitter = sender.account.map(|account| self.directory.account_by_id(account)).transpose();
+        let submitter = submitter.map_err(|error: ReadError| unreadable(&error))?.flatten().map(|row| row.address);
+        let owner = self.owner_of(sender)?;
+        for address in named.map(ToString::to_string).chain(submitter).chain(owner).chain(reached) {
+            for rule in self.directory.archive_rules(&address).map_err(|error| unreadable(&error))? {
+                if let Action::Archive(archive) = &rule.action {
+                    archives.entry(archive.clone()).or_insert_with(|| rule.clone());
+                }
             }
-            Ok(Resolved { recipient: Recipient { notify: Some(Notify::NEVER), ..Recipient::new(address) }, targets })
-        };
-        archives.into_iter().filter_map(|address| Address::parse(address).ok()).map(copy).collect()
+        }
+        Ok(archives)
+    }
+
+    /// The one account that the sender of an own client names, also as an alias.
+    fn owner_of(&self, sender: Sender<'_>) -> Result<Option<String>, Reply> {
+        let Some(address) = sender.address.filter(|_| sender.may_relay()) else { return Ok(None) };
+        let Resolution::Targets(targets) = self.resolve(address)? else { return Ok(None) };
+        let [Target::Account { address: owner, .. }] = &*targets else { return Ok(None) };
+        Ok(self.caught(address)?.is_none().then(|| owner.clone()))
     }
 }

@@ -40,7 +40,7 @@ fn in_default_domain(policy: Policy<'_>, address: &Address) -> Result<Option<Add
         return Ok(None);
     }
     let routing = directory.routing();
-    let rule = routing.deciding_rule("", &address.to_string());
+    let rule = routing.deciding_rule(None, &address.to_string());
     if rule.is_some_and(|rule| matches!(rule.action, Action::To(_) | Action::Relay(_))) {
         return Ok(None);
     }

@@ -234,7 +234,7 @@ impl Policy<'_> {
         }
     }
 
-    fn resolve(&self, address: &Address) -> Result<Resolution, Reply> {
+    pub(super) fn resolve(&self, address: &Address) -> Result<Resolution, Reply> {
         // The directory keeps local parts without quotes.
         let plain = format!("{}@{}", address.local_part(), address.domain());
         self.directory.resolve(&plain).map_err(|error| unreadable(&error))
@@ -308,7 +308,7 @@ fn relaying_denied() -> Reply {
     Reply::new(550, EnhancedCode::new(5, 7, 1), "Relaying denied")
 }
 
-fn unreadable(error: &model::ReadError) -> Reply {
+pub(super) fn unreadable(error: &model::ReadError) -> Reply {
     tracing::error!(%error, "the directory cannot be read");
     Reply::try_later("Temporary directory failure, try again later")
 }

@@ -4,7 +4,6 @@
 use crate::auth::passwords::keyed;
 use crate::directory::Directory;
 use model::directory::registry;
-use model::directory::view;
 use model::{ReadError, UnixMillis, hex};
 use protocols::address::Address;
 use protocols::smtp::Recipient;
@@ -28,9 +27,8 @@ pub fn outgoing_sender(
             domain = Some(of_alias.to_owned());
         }
     }
-    // The client may have named another address as the original one (RFC 3461 section 4.2).
-    let first = || directory.with_rows(|rows| Ok(view::domains(rows)?.into_iter().next().map(|(name, _)| name)));
-    let domain = domain.map_or_else(first, |domain| Ok(Some(domain)))?;
+    // An archive copy has no alias, and a client may name any address as the original one (RFC 3461 section 4.2).
+    let domain = domain.map_or_else(|| directory.default_domain(), |domain| Ok(Some(domain)))?;
     Ok(domain.and_then(|domain| rewriter.forward(sender, &domain)).unwrap_or_else(|| sender.clone()))
 }
 

@@ -167,7 +167,13 @@ pub fn run(client: &mut Client, command: AccountCommand) -> Result<Exit, Failure
         AccountCommand::Add { address, password, admin } => {
             let password = given(&address, &password)?;
             let weakness = weakness(&address, password.as_deref());
-            with_password(client, command::AccountAdd { address, password, admin }, weakness)
+            let show = command::AccountShow { address: address.clone() };
+            let exit = with_password(client, command::AccountAdd { address, password, admin }, weakness)?;
+            // The account exists, whether or not this can be read.
+            for note in client.call(show).map(|account| account.warnings).unwrap_or_default() {
+                address::warn(&note.text);
+            }
+            Ok(exit)
         }
         AccountCommand::Password { address, password } => {
             let password = given(&address, &password)?;

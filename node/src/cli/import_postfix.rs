@@ -1,6 +1,7 @@
 //! `import postfix`: asks Postfix and Dovecot for their configuration, has it imported, and shows the report.
 
 use super::arguments::Listing;
+use super::consent::is_confirmed;
 use super::exit::{Exit, Failure};
 use super::import::about;
 use super::listing::{json, print};
@@ -11,7 +12,7 @@ use clap::Args;
 use node_server::admin::{Client, ClientError, TransferClient};
 use node_server::text_file;
 use std::collections::BTreeSet;
-use std::io;
+use std::io::{self, IsTerminal};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -23,6 +24,10 @@ Examples:
   mailnode import postfix --dry-run
   mailnode import postfix";
 
+const NO_RECORD: &str = "\
+The old host's accounts exist here, but this node has no record of an import. If there was one, before a restore or on \
+another node, adding what is missing brings back what was removed here since";
+
 /// `import postfix …`
 #[derive(Debug, Args)]
 pub struct PostfixArguments {
@@ -32,6 +37,12 @@ pub struct PostfixArguments {
     /// Leave out mail, Sieve scripts and quotas
     #[arg(long)]
     pub no_mail: bool,
+    /// This administrator's account is the old host's user of that address, and gets their mail
+    #[arg(long, value_name = "ADDRESS")]
+    pub merge: Vec<String>,
+    /// Add more than mail, even if the accounts exist and this node has no record of an import
+    #[arg(long)]
+    pub add_missing: bool,
     /// Postfix's configuration directory [default: that of postconf]
     #[arg(long, value_name = "DIRECTORY", conflicts_with = "postconf")]
     pub postfix_config: Option<PathBuf>,
@@ -68,9 +79,15 @@ pub fn run(data: &Path, arguments: &PostfixArguments) -> Result<Exit, Failure> {
     };
     let none = BTreeSet::new();
     let planned = plan(&host, node.as_ref().map_or(&none, Node::accounts));
-    let planned = if arguments.no_mail { planned.without_mail() } else { planned };
+    let mut planned = if arguments.no_mail { planned.without_mail() } else { planned };
     let (findings, done) = match node {
-        Some(node) => node.apply(planned, arguments.dry_run, scripts),
+        Some(mut node) => {
+            node.recognise(&mut planned, &arguments.merge);
+            if node.lacks_record(&planned, &arguments.merge) && !may_add_missing(arguments)? {
+                node.add_only_mail();
+            }
+            node.apply(planned, arguments.dry_run, scripts)
+        }
         None => (planned.preview(), Ok(())),
     };
     show(&findings, arguments)?;
@@ -83,6 +100,17 @@ pub fn run(data: &Path, arguments: &PostfixArguments) -> Result<Exit, Failure> {
         crate::migration::aliases::adopt(data, &aliases)?;
     }
     Ok(if findings.count(Status::Error) == 0 { Exit::Done } else { Exit::Refused })
+}
+
+fn may_add_missing(arguments: &PostfixArguments) -> io::Result<bool> {
+    if arguments.add_missing {
+        return Ok(true);
+    }
+    if !arguments.dry_run && io::stdin().is_terminal() {
+        return is_confirmed(&format!("{NO_RECORD}. Any other answer copies only mail."));
+    }
+    eprintln!("mailnode: warning: {NO_RECORD}. Without --add-missing, only mail is copied.");
+    Ok(false)
 }
 
 fn show(findings: &Findings, arguments: &PostfixArguments) -> Result<Exit, Failure> {

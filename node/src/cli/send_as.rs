@@ -86,7 +86,10 @@ pub fn show_account(client: &mut Client, address: String, how: Listing) -> Resul
     if how.json {
         return listing::json(&account);
     }
-    let AccountDetails { item, send_as, forward, .. } = account;
+    let AccountDetails { item, send_as, forward, warnings, .. } = account;
+    for note in warnings {
+        super::address::warn(&note.text);
+    }
     let forward = forward.map(|to| to.targets.join(" ") + if to.keeps_copy { " (keeps a copy)" } else { " (no copy)" });
     let yes_no = |is_so| if is_so { "yes" } else { "no" }.to_owned();
     let rows = [

@@ -1,6 +1,7 @@
 //! What is said of domains, accounts and aliases. Plain data; a field is only ever added with a
 //! default.
 
+use super::Note;
 use super::address::Forwarding;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -65,6 +66,10 @@ pub struct AccountDetails {
     /// The PAM or LDAP source that has its password, address and name.
     #[serde(default)]
     pub password_source: Option<String>,
+    /// Sentences about the routes that concern its address.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(value_type = Vec<String>)]
+    pub warnings: Vec<Note>,
 }
 
 /// An account that comes from another server, as a line of a file gives it.

@@ -161,6 +161,8 @@ pub enum AttentionKind {
     Listener,
     /// A background job keeps failing or panicking on the node `subject`.
     Job,
+    /// The archive address `subject` leads to no account.
+    Archive,
     /// Only the detail says what it is.
     #[serde(other)]
     Other,

@@ -23,11 +23,20 @@ pub struct Note {
     /// The names in the text. They are not sent.
     #[serde(skip)]
     pub subjects: Vec<String>,
+    /// Whether it is hidden from all roles but `admin`.
+    #[serde(skip)]
+    pub is_for_admins: bool,
 }
 
 impl Note {
     pub fn new(text: impl Into<String>, subjects: &[&str]) -> Note {
-        Note { text: text.into(), subjects: subjects.iter().map(|name| (*name).to_owned()).collect() }
+        let subjects = subjects.iter().map(|name| (*name).to_owned()).collect();
+        Note { text: text.into(), subjects, is_for_admins: false }
+    }
+
+    /// One about something that only administrators may read, such as the routing table.
+    pub fn for_admins(text: impl Into<String>) -> Note {
+        Note { is_for_admins: true, ..Note::new(text, &[]) }
     }
 }
 
@@ -38,7 +47,7 @@ pub(super) fn is_hidden(name: &str, viewer: &dyn Viewer) -> bool {
 }
 
 pub(super) fn notes(notes: &mut Vec<Note>, viewer: &dyn Viewer) {
-    notes.retain(|note| !note.subjects.iter().any(|name| is_hidden(name, viewer)));
+    notes.retain(|note| !note.is_for_admins && !note.subjects.iter().any(|name| is_hidden(name, viewer)));
 }
 
 pub(super) fn foreign_notes(change: &mut AddressChange, viewer: &dyn Viewer) {

@@ -4,6 +4,7 @@ use super::aliases::removed_with_account;
 use super::arguments::address;
 use super::errors::{about, blocking, unreadable};
 use super::paging::fitting;
+use super::routing::mentions;
 use super::{Admin, references};
 use mail::jobs::remove_mailboxes;
 use mail::limits::admin::LEFT_COUNTED_MAX;
@@ -37,6 +38,8 @@ async fn remove(admin: &Admin, name: &str) -> Result<RemovedAccount, AdminError>
     let (address, shard) = (found.address, found.shard);
     let account_address = address.clone();
     let (aliases, mut still_there) = admin.read_directory(move |rows| leading_to(rows, &account_address)).await?;
+    let rules = mentions::references(admin, &[std::slice::from_ref(&address), aliases.as_slice()].concat())?;
+    still_there = fitting(rules.into_iter().chain(still_there));
     if let Some(link) =
         super::auth::links::to_passwords(admin, account)?.filter(|link| link.standing != Standing::Vanished)
     {

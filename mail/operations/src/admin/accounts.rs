@@ -5,6 +5,7 @@ use super::Admin;
 use super::arguments::{address, new_address};
 use super::auth::links;
 use super::errors::{explained, no_account, not_local, unreadable};
+use super::routing::mentions;
 use mail::accounts::Account;
 use mail::auth::passwords::{Passwords, TooMany, generated};
 use mail::limits::TEMPORARY_PASSWORDS_MAX;
@@ -134,7 +135,8 @@ fn show(admin: &Admin, name: &str) -> Result<AccountDetails, AdminError> {
     let factor = admin.services.directory.with_rows(|rows| access::second_factor(rows, id)).map_err(unreadable)?;
     let (send_as, second_factor) = (Vec::from_iter(grants), factor.is_some());
     let password_source = links::to_passwords(admin, id)?.map(|link| link.source);
-    Ok(AccountDetails { item, send_as, forward, second_factor, password_source })
+    let warnings = mentions::warnings(admin, &item.address)?;
+    Ok(AccountDetails { item, send_as, forward, second_factor, password_source, warnings })
 }
 
 pub(super) fn item(rows: &dyn Read, id: AccountId, row: AccountRow) -> Result<AccountItem, ReadError> {

@@ -3,6 +3,7 @@
 use super::arguments::{address, member, new_address};
 use super::errors::{explained, not_local, too_many_targets, unreadable};
 use super::paging::fitting;
+use super::routing::mentions;
 use super::send_as::parse_grant;
 use super::{Admin, references};
 use mail::directory::{Directory, login_name};
@@ -43,10 +44,11 @@ async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AddressCh
         (Refusal::Limit, limits()),
     ];
     let wildcard = wildcard_warning(&address);
-    let command = DirectoryCommand::SetAlias { address, targets: targets.clone() };
+    let command = DirectoryCommand::SetAlias { address: address.clone(), targets: targets.clone() };
     explained(admin.try_to_change_directory(command).await?, alias, &wording)?;
     let mut change = redirected(admin, replaced, targets).await?;
     change.warnings.extend(wildcard);
+    change.warnings.extend(mentions::warnings(admin, &address)?);
     Ok(change)
 }
 
@@ -107,6 +109,7 @@ pub(super) async fn redirected(
 pub(super) async fn remove(admin: &Admin, alias: &str) -> Result<AddressChange, AdminError> {
     let address = address(admin, alias)?;
     let command = DirectoryCommand::RemoveAlias { address: address.clone() };
+    let rules = mentions::references(admin, std::slice::from_ref(&address))?;
     let left = admin.read_directory(move |rows| references::to(rows, &address)).await?;
     let reply = admin.try_to_change_directory(command).await?;
     let name = removed_with_account(alias);
@@ -115,10 +118,8 @@ pub(super) async fn remove(admin: &Admin, alias: &str) -> Result<AddressChange, 
     } else {
         explained(reply, alias, &[(Refusal::NotFound, no_alias())])?;
     }
-    let warnings = fitting(left.into_iter().map(|by| Note {
-        text: format!("{alias} is still referenced by {}", by.name.text),
-        subjects: by.name.subjects,
-    }));
+    let left = left.into_iter().map(|by| by.name).chain(rules);
+    let warnings = fitting(left.map(|by| Note { text: format!("{alias} is still referenced by {}", by.text), ..by }));
     Ok(AddressChange { warnings, ..AddressChange::default() })
 }
 

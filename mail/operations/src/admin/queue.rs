@@ -124,7 +124,8 @@ pub(super) fn add_relays(admin: &Admin, item: &mut QueueItem) {
 /// Where this node's configuration sends mail for an address elsewhere, if it names a host.
 fn relay_of(admin: &Admin, sender: &str, address: &str) -> Option<String> {
     let directory = &admin.services.directory;
-    let Hop::Host(relay) = directory.routing().next_hop(sender, address) else { return None };
+    let of_sender = directory.sender_rule(sender).ok()?;
+    let Hop::Host(relay) = directory.routing().next_hop(of_sender.as_ref(), address) else { return None };
     let is_remote = matches!(directory.resolve(address), Ok(Resolution::Nowhere(NoTarget::NotLocal)));
     (is_remote || matches!(directory.downstream(address), Ok(Some(_)))).then(|| relay.to_string())
 }

@@ -7,6 +7,7 @@ use super::auth::links;
 use super::errors::{explained, interrupted, no_account, not_local, unreadable};
 use super::jmap_objects::Object;
 use super::paging::fitting;
+use super::routing::mentions;
 use super::{Admin, references};
 use mail::accounts::{Account, renamed};
 use mail_api::admin::{AddressChange, AdminError, Note};
@@ -50,6 +51,7 @@ pub(super) async fn set_address(admin: &Admin, typed_old: &str, typed_new: &str)
     let quota = |address| directory.with_rows(|rows| Quota::of(rows, account.id, address)).map_err(unreadable);
     let warning = format!("the quota of the new domain applies from now on; see: mailnode quota show {new}");
     warnings.extend((quota(&old)? != quota(&new)?).then(|| Note::new(warning, &[&new])));
+    warnings.extend([mentions::warnings(admin, &old)?, mentions::warnings(admin, &new)?].concat());
     renamed::move_subscriptions(admin.services.mailboxes.proposer(), &account, &old).await.map_err(interrupted)?;
     // An address that the owner has chosen stays.
     own_identity(admin, account)

@@ -37,6 +37,7 @@ impl Sensor for HealthSensor {
             Kind::SetAside,
             Kind::Milter,
             Kind::Job,
+            Kind::Archive,
         ]
     }
 
@@ -68,6 +69,7 @@ fn alert_kind(found: Found) -> Option<Kind> {
         Found::SetAside => Kind::SetAside,
         Found::Milter => Kind::Milter,
         Found::Job => Kind::Job,
+        Found::Archive => Kind::Archive,
         // These come from the alerts of other sensors.
         Found::Dns | Found::BlockList => return None,
         Found::Draining

@@ -38,6 +38,7 @@ pub enum Kind {
     Milter,
     Relay,
     Job,
+    Archive,
     WritesBlocked,
     Test,
 }
@@ -107,6 +108,7 @@ impl Kind {
             Kind::Milter => "milter",
             Kind::Relay => "relay",
             Kind::Job => "job",
+            Kind::Archive => "archive",
             Kind::WritesBlocked => "writes-blocked",
             Kind::Test => "test",
         }

@@ -47,6 +47,7 @@ pub fn of_survey(finding: &health::Finding, here: &str) -> Option<Finding> {
         Kind::AccountHeld => "spam",
         Kind::Milter => "milter",
         Kind::Backup => "backup",
+        Kind::Archive => "archive",
         Kind::Queue | Kind::Relay | Kind::RelayDown => "outgoing",
         _ => "node",
     };

@@ -1,11 +1,14 @@
 //! The routing table, and what it makes of the addresses of local domains and relay domains.
 
+mod archive;
 mod hop;
+mod names;
 mod pattern;
 mod rule;
 mod table;
 
 pub use hop::{Endpoint, Hop, Relay, relay_name};
+pub(super) use names::Renamed;
 pub use pattern::Pattern;
 pub use rule::{Action, Rule};
 pub use table::Routing;

@@ -38,6 +38,16 @@ impl Pattern {
         patterns.push(Pattern::Any);
         patterns
     }
+
+    /// Less for a more specific kind.
+    pub(super) fn breadth(&self) -> u8 {
+        match self {
+            Pattern::Address(_) => 0,
+            Pattern::Domain(_) => 1,
+            Pattern::Subdomains(_) => 2,
+            Pattern::Any => 3,
+        }
+    }
 }
 
 /// An address as the directory keeps it, whether or not its local part comes in quotes.

@@ -3,7 +3,7 @@
 use super::pattern::normalised;
 use super::rule::Question;
 use super::{Action, Hop, Pattern, Relay, Rule};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The routing table. Addresses may be given in any spelling; the null sender is empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -44,14 +44,16 @@ impl Routing {
         })
     }
 
-    /// The rule that names the next hop: the recipient's, or else the sender's.
-    pub fn deciding_rule(&self, sender: &str, recipient: &str) -> Option<&Rule> {
-        self.recipient_rules(recipient).next().or_else(|| self.matching(Question::HopOfSender, sender).next())
+    /// The rule that names the next hop: the recipient's, the sender's ([`crate::directory::Directory::sender_rule`]),
+    /// or else `from:*`.
+    pub fn deciding_rule<'a>(&'a self, of_sender: Option<&'a Rule>, recipient: &str) -> Option<&'a Rule> {
+        let for_all = || self.rules_of(Question::HopOfSender, vec![Pattern::Any]).next();
+        self.recipient_rules(recipient).next().or(of_sender).or_else(for_all)
     }
 
     /// Where mail goes that is not delivered here.
-    pub fn next_hop(&self, sender: &str, recipient: &str) -> Hop {
-        let by_rule = self.deciding_rule(sender, recipient).and_then(Rule::hop).cloned();
+    pub fn next_hop(&self, of_sender: Option<&Rule>, recipient: &str) -> Hop {
+        let by_rule = self.deciding_rule(of_sender, recipient).and_then(Rule::hop).cloned();
         by_rule.or_else(|| self.relay.clone().map(Hop::Host)).unwrap_or(Hop::Mx)
     }
 
@@ -69,7 +71,7 @@ impl Routing {
 
     /// Whether any rule copies mail.
     pub fn has_archive(&self) -> bool {
-        self.index.contains_key(&Question::Archive)
+        self.answers(Question::Archive)
     }
 
     /// Whether a rule sends its copies to this address.
@@ -79,9 +81,13 @@ impl Routing {
         by_pattern.values().flatten().filter_map(|place| self.rules.get(*place)).any(|rule| rule.action == copy)
     }
 
-    /// The rules that copy mail from and to an address.
-    pub fn archive_rules(&self, address: &str) -> Vec<&Rule> {
-        self.matching(Question::Archive, address).collect()
+    /// The addresses that get copies.
+    pub fn archives(&self) -> BTreeSet<&str> {
+        let archives = self.rules.iter().filter_map(|rule| match &rule.action {
+            Action::Archive(address) => Some(address.as_str()),
+            _ => None,
+        });
+        archives.collect()
     }
 
     /// The rules that name a hop for a recipient, the most specific first.
@@ -90,8 +96,16 @@ impl Routing {
     }
 
     fn matching<'a>(&'a self, question: Question, address: &str) -> impl Iterator<Item = &'a Rule> + use<'a> {
+        self.rules_of(question, if self.answers(question) { Pattern::matching(address) } else { Vec::new() })
+    }
+
+    pub(super) fn answers(&self, question: Question) -> bool {
+        self.index.contains_key(&question)
+    }
+
+    /// In the order of the patterns.
+    pub(super) fn rules_of(&self, question: Question, patterns: Vec<Pattern>) -> impl Iterator<Item = &Rule> {
         let by_pattern = self.index.get(&question);
-        let patterns = by_pattern.map(|_| Pattern::matching(address)).unwrap_or_default();
         let places = patterns.into_iter().filter_map(move |pattern| by_pattern?.get(&pattern)).flatten();
         places.filter_map(|place| self.rules.get(*place))
     }
@@ -123,9 +137,11 @@ mod tests {
             ("zoe@example.org", "ann@example.net", "a:25"),
             ("zoe@example.org", "ann@net", "e:587"),
         ] {
-            assert_eq!(routing.next_hop(sender, recipient).to_string(), expected, "{recipient}");
+            let of_sender = routing.matching(Question::HopOfSender, sender).next();
+            assert_eq!(routing.next_hop(of_sender, recipient).to_string(), expected, "{recipient}");
         }
-        assert_eq!(table(rules, None).next_hop("", "ann@net"), Hop::Mx);
+        assert_eq!(table(rules, None).next_hop(None, "ann@net"), Hop::Mx);
+        assert_eq!(table("from:*=f:25", Some("all:25")).next_hop(None, "ann@net").to_string(), "f:25");
     }
 
     #[test]

@@ -45,7 +45,9 @@ impl Callout {
             Ok(None) | Err(_) => return Ok(()),
         };
         // The recipient has a rule of its own, so the sender does not matter.
-        let Some(hop) = NextHop::new(routing.next_hop("", &address.to_string()), &address, true) else { return Ok(()) };
+        let Some(hop) = NextHop::new(routing.next_hop(None, &address.to_string()), &address, true) else {
+            return Ok(());
+        };
         match self.prober.ask(routing, hop, address).await {
             Some(Probed::Accepted) => Ok(()),
             Some(Probed::Refused(reply)) => Err(refusal(&reply)),

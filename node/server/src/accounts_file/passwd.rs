@@ -73,7 +73,20 @@ pub(super) fn parse(text: &str, quotas: &mut Quotas) -> Accounts {
         quotas.extend(user.quota.map(|quota| (user.line, quota)));
         lines.push(Line { number: user.line, item: Ok(user.item) });
     }
-    Accounts { lines, notes: skipped.iter().map(|name| format!("extra field {name:?} was skipped")).collect() }
+    let note = |name: &String| format!("extra field {name:?} was skipped{}", effect_of_skipping(name));
+    Accounts { lines, notes: skipped.iter().map(note).collect() }
+}
+
+/// What changes without this extra field, as the end of a sentence. Empty for most.
+pub fn effect_of_skipping(name: &str) -> &'static str {
+    match name.trim_start_matches("userdb_") {
+        "allow_nets" | "allow_real_nets" => "; access gets wider: the password now works from every network",
+        "user" | "username" | "domain" => {
+            "; the login opened the mailbox of another name, and now opens its own, which may be empty: \
+             log in with that name, or copy the mail with `mailnode import maildir`"
+        }
+        _ => "",
+    }
 }
 
 /// The entries in their order. `scheme` is that of passwords that name none.

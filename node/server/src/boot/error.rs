@@ -58,16 +58,20 @@ pub enum BootError {
          If that node was recovered by mistake, stop it and start this one again.\n\
          To reuse this machine, move that directory aside and join with a new token; on another node: mailnode token \
          create\n\
-         Then take over its mail: mailnode cluster salvage DIRECTORY",
-        data = .0.display()
+         Then take over its mail: mailnode cluster salvage DIRECTORY\n\
+         {spool}",
+        data = .0.display(),
+        spool = about_spool(.0)
     )]
     Removed(PathBuf),
     /// The node was removed after it had handed over every replica.
     #[error(
         "this node was removed from the cluster; it has handed over its replicas and erased the private keys in \
          {data}. To reuse this machine, move that directory aside and join with a new token; on another node: \
-         mailnode token create",
-        data = .0.display()
+         mailnode token create\n\
+         {spool}",
+        data = .0.display(),
+        spool = about_spool(.0)
     )]
     Retired(PathBuf),
     /// An empty data directory where there was a node.
@@ -91,4 +95,12 @@ pub enum BootError {
     /// Anything else that should not happen.
     #[error("{0}")]
     Other(String),
+}
+
+fn about_spool(data: &std::path::Path) -> String {
+    format!(
+        "sendmail no longer works on this machine: join again, or install another mail server. Mail that waits in {} \
+         is sent only by a node that runs here; to list it: mailnode mailq",
+        crate::spool::Spool::of(data).directory().display()
+    )
 }

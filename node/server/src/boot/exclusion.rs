@@ -2,6 +2,7 @@
 //! blocks.
 
 use super::{BootError, PASSWORD_FILE};
+use crate::spool::Spool;
 use cluster::exclusion::{erase_secrets, is_removed, mark_rejected, rejection_marker, salvage_marker};
 use std::path::Path;
 
@@ -25,6 +26,11 @@ pub fn check(data: &Path) -> Result<(), BootError> {
 
 /// Acts on the error that ended the node, and returns the one to show.
 pub fn record(error: BootError, data: &Path) -> BootError {
+    if matches!(error, BootError::Removed(_))
+        && let Err(error) = Spool::close(data)
+    {
+        tracing::warn!(%error, "the spool was not closed, so sendmail still takes mail that nothing sends");
+    }
     match &error {
         BootError::Displaced(reason) => {
             if let Err(error) = mark_rejected(data, reason) {

@@ -134,6 +134,11 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Re
     let socket = admin::bind(&config.data)
         .map_err(|error| BootError::File { path: config.data.join(admin::SOCKET_NAME), error })?;
     let was_member = config.data.join(storage::IDENTITY_FILE).exists();
+    if !was_member && config.join.is_some() {
+        // Joining may take long. The pickup tries again, and reports a failure.
+        let data = config.data.clone();
+        let _ = tokio::task::spawn_blocking(move || crate::spool::Spool::open_for_node(&data)).await;
+    }
     let cluster = start_cluster(config, &store, &mut sockets).await.map_err(with_remedy)?;
     founding::note(config, &cluster).await;
     let serving = async {

@@ -317,6 +317,12 @@ mod tests {
             scram-sha1 = true
             recipients-per-hour = 500
             sieve-redirects = 30
+            default-domain = "example.org"
+            trusted-network = "10.0.0.0/8"
+            smtp-auth = true
+            sendmail-user = ["root", "%staff"]
+            master-user = "admin@example.org"
+            daily-summary = true
             dns = "127.0.0.1:53"
             milter = ["127.0.0.1:11332", "optional:unix:/run/clamav/clamav-milter.ctl"]
             dnsbl = ["zen.spamhaus.org", "bl.spamcop.net=3"]

@@ -285,7 +285,7 @@ mod tests {
     }
 
     fn login_for(config: &Config, recipient: &str) -> Option<(String, Password)> {
-        let Hop::Host(relay) = routing_of(config).next_hop("", recipient) else { panic!("{recipient} has no relay") };
+        let Hop::Host(relay) = routing_of(config).next_hop(None, recipient) else { panic!("{recipient} has no relay") };
         relay.login
     }
 

@@ -6,6 +6,7 @@
 //! | `new-ID` | being written, and locked by its writer | deleted after an hour; `sendmail` has not reported success |
 //! | `ID` | complete and synced | picked up |
 //! | `refused-ID` | not what `sendmail` writes | deleted after two weeks |
+//! | `closed` | the node was removed, and `sendmail` fails | deleted when a node starts |
 
 mod draft;
 mod entry;
@@ -23,7 +24,7 @@ use model::UnixMillis;
 use place::{Directory, Places};
 use std::fs::{self, File};
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The spool of one data directory.
 #[derive(Clone, Debug)]
@@ -80,7 +81,21 @@ impl Spool {
     pub fn open_for_node(data: &Path) -> io::Result<Spool> {
         let places = Places::of_node(data);
         places.create()?;
+        places.reopen();
         Ok(Spool { places })
+    }
+
+    /// Makes `sendmail` fail until a node opens the spool again. What waits there stays.
+    ///
+    /// # Errors
+    /// As the system says.
+    pub fn close(data: &Path) -> io::Result<()> {
+        Places::of_node(data).close()
+    }
+
+    /// The directory into which `sendmail` writes.
+    pub fn directory(&self) -> PathBuf {
+        self.places.main()
     }
 
     /// For root before it becomes the node's user, who may be unable to create a directory beside `data`.
@@ -97,7 +112,8 @@ impl Spool {
     /// Begins a message.
     ///
     /// # Errors
-    /// `InvalidInput` for an envelope that the node would refuse, `NotFound` without a spool, or as the system says.
+    /// `InvalidInput` for an envelope that the node would refuse, `NotFound` without an open spool, or as the system
+    /// says.
     pub fn draft(&self, envelope: &Envelope) -> io::Result<Draft> {
         envelope.check().map_err(|reason| io::Error::new(io::ErrorKind::InvalidInput, reason))?;
         Draft::create(&self.places.for_sender()?, envelope)

@@ -11,6 +11,8 @@ use std::path::{Path, PathBuf};
 const SERVICE_SPOOL: &str = "/var/spool/mailnode";
 /// Files get the node's group, only their owner and the node remove them, and only the node lists them.
 const SHARED_MODE: u32 = 0o3733;
+/// A directory in the spool, since a user could make a hard link to a file of the node.
+const CLOSED: &str = "closed";
 const WRITABLE_BY_ALL: u32 = 0o002;
 
 /// The candidates for one data directory.
@@ -71,7 +73,36 @@ impl Places {
             .collect()
     }
 
+    /// Where senders write, or would.
+    pub fn main(&self) -> PathBuf {
+        let existing = self.existing().into_iter().next().map(|directory| directory.path);
+        existing.or_else(|| self.shared.first().cloned()).unwrap_or_else(|| self.private())
+    }
+
+    pub fn close(&self) -> io::Result<()> {
+        self.reopen();
+        self.existing().iter().try_for_each(|directory| fs::create_dir(directory.path.join(CLOSED)))
+    }
+
+    pub fn reopen(&self) {
+        for directory in self.existing() {
+            // Usually there is none.
+            let _ = fs::remove_dir(directory.path.join(CLOSED));
+        }
+    }
+
     pub fn for_sender(&self) -> io::Result<Directory> {
+        let directory = self.first()?;
+        let owners = [0, fs::metadata(&directory.path)?.uid()];
+        if directory.path.join(CLOSED).symlink_metadata().is_ok_and(|it| it.is_dir() && owners.contains(&it.uid())) {
+            let path = directory.path.display();
+            let text = format!("{path} is closed, because this machine's node was removed from its cluster");
+            return Err(io::Error::new(io::ErrorKind::NotFound, text));
+        }
+        Ok(directory)
+    }
+
+    fn first(&self) -> io::Result<Directory> {
         self.existing().into_iter().next().ok_or_else(|| {
             let wanted = self.shared.first().unwrap_or(&self.data).display();
             let text = format!(

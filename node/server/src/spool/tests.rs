@@ -157,3 +157,14 @@ fn envelopes_and_sizes_beyond_the_limits_are_refused() {
     assert_eq!(spool.draft(&to_root()).unwrap().write(&huge).unwrap_err().kind(), io::ErrorKind::InvalidInput);
     assert_eq!(count(&directory), 0);
 }
+
+#[test]
+fn a_closed_spool_takes_nothing_and_keeps_its_mail_for_the_next_node() {
+    let (parent, spool, _) = shared();
+    let (data, name) = (parent.path().join("data"), send(&spool, MESSAGE));
+    Spool::close(&data).unwrap();
+    assert!(spool.draft(&to_root()).unwrap_err().to_string().contains("removed from its cluster"));
+    assert_eq!(spool.waiting().unwrap().len(), 1);
+    assert_eq!(Spool::open_for_node(&data).unwrap().pending().unwrap(), [name]);
+    assert!(spool.draft(&to_root()).is_ok());
+}

@@ -2,8 +2,10 @@
 
 use crate::sessions::{Client, Node};
 use crate::sink::{Script, Sink};
-use crate::world::{ANN, BEN, Plan, World, add};
+use crate::world::{ANN, BEN, PASSWORD, Plan, World, add};
 use crate::{filters, sieve};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use cluster::SystemClock;
 use mail::settings::{Overrides, Settings};
 use mail::spam::SpamFilter;
@@ -19,7 +21,11 @@ fn plan(sink: &Sink, route: &str) -> Plan {
 
 /// The first reply to the end of the message.
 async fn send(client: &mut Client, recipients: &[&str], subject: &str) -> String {
-    client.expect(MAIL, "250 2.1.0").await;
+    send_from(client, MAIL, recipients, subject).await
+}
+
+async fn send_from(client: &mut Client, mail: &str, recipients: &[&str], subject: &str) -> String {
+    client.expect(mail, "250 2.1.0").await;
     for recipient in recipients {
         client.expect(&format!("RCPT TO:<{recipient}>"), "250 2.1.5").await;
     }
@@ -125,4 +131,80 @@ async fn spam_is_handed_to_the_old_server_and_not_forwarded_elsewhere() {
         assert_eq!(recipients(&old), ["cay@example.org", "dan@example.org"]);
         node.stop().await;
     }
+}
+
+async fn logged_in(node: &Node, user: &str) -> Client {
+    let mut client = node.connect("smtp").await;
+    client.expect("EHLO webmail", "250-").await;
+    client.expect(&format!("AUTH PLAIN {}", STANDARD.encode(format!("\0{user}\0{PASSWORD}"))), "235").await;
+    client
+}
+
+async fn submit(node: &Node, user: &str, sender: &str, recipient: &str) {
+    let mut client = logged_in(node, user).await;
+    let reply = send_from(&mut client, &format!("MAIL FROM:<{sender}>"), &[recipient], "s").await;
+    assert!(reply.starts_with("250"), "{reply}");
+    node.world.drained().await;
+}
+
+fn alias(address: &str, target: &str) -> DirectoryCommand {
+    DirectoryCommand::SetAlias { address: address.into(), targets: vec![target.into()] }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn no_catch_all_gets_an_archive_copy() {
+    let sink = Sink::start(Script::default()).await;
+    let routes = ["archive:*=typo@example.org", "archive:*=vault@example.org"].map(str::to_owned).to_vec();
+    let node = Node::start(Plan { routes, ..Plan::relay(sink.address) }).await;
+    let catch_all = DirectoryCommand::SetCatchAll { domain: "example.org".into(), target: Some(ANN.0.into()) };
+    for command in [catch_all, alias("vault@example.org", "nobody@example.org")] {
+        node.world.change_directory(command).await;
+    }
+    let mut client = node.connect("smtp").await;
+    assert!(send(&mut client, &[BEN.0], "private").await.starts_with("250"));
+    // As if it had been queued while the address had a route.
+    node.world.send_with(Some(BEN.0), &["typo@example.org"], Some(protocols::smtp::Notify::NEVER)).await;
+    node.world.drained().await;
+    assert_eq!((node.world.inbox(0).len(), node.world.inbox(1).len(), recipients(&sink).len()), (0, 1, 0));
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_account_is_archived_under_any_sender_and_after_a_rename() {
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(plan(&sink, "archive:ben@example.org=vault@archive.example")).await;
+    node.world.change_directory(alias("sales@example.org", BEN.0)).await;
+    for sender in ["sales@example.org", ""] {
+        submit(&node, BEN.0, sender, ANN.0).await;
+    }
+    let new = "lee@example.org";
+    node.world.change_directory(DirectoryCommand::RenameAccount { old: BEN.0.into(), new: new.into() }).await;
+    submit(&node, new, new, ANN.0).await;
+    submit(&node, ANN.0, ANN.0, new).await;
+    submit(&node, ANN.0, ANN.0, ANN.0).await;
+    assert_eq!(recipients(&sink), ["vault@archive.example"; 4]);
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_senders_hop_takes_its_domain_alias_and_no_forged_mail() {
+    let (relay, hop) = (Sink::start(Script::default()).await, Sink::start(Script::default()).await);
+    let node = Node::start(plan(&relay, &format!("from:ben@example.org={}", hop.address))).await;
+    for command in [
+        alias("away@example.org", "far@elsewhere.example"),
+        DirectoryCommand::AddDomain { name: "example.com".into() },
+        DirectoryCommand::SetDomainAlias { domain: "example.com".into(), target: Some("example.org".into()) },
+    ] {
+        node.world.change_directory(command).await;
+    }
+    let mut stranger = node.connect("smtp").await;
+    let reply = send_from(&mut stranger, "MAIL FROM:<ben@example.org>", &["away@example.org"], "forged").await;
+    assert!(reply.starts_with("250"), "{reply}");
+    node.world.drained().await;
+    assert_eq!((recipients(&relay).len(), recipients(&hop).len()), (1, 0));
+    for sender in [BEN.0, "ben@example.com"] {
+        submit(&node, BEN.0, sender, "away@example.org").await;
+    }
+    assert_eq!((recipients(&relay).len(), recipients(&hop).len()), (1, 2));
+    node.stop().await;
 }

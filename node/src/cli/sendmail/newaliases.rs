@@ -23,7 +23,7 @@ pub fn run(data: &Path, given: Option<&Path>) -> Result<(), Fault> {
         }
     };
     let report = |Skipped { line, text, reason }: &Skipped| match line {
-        0 => warn(format!("{text} was not removed: {reason}")),
+        0 => warn(format!("{text}: {reason}")),
         _ => warn(format!("{}, line {line}: {text}: {reason}", path.display())),
     };
     file.skipped.iter().for_each(report);

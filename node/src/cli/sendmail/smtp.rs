@@ -24,15 +24,35 @@ struct Session<'a> {
     recipients: usize,
     /// After a fault the rest of the message is read and dropped.
     message: Option<Result<Message<'a>, Fault>>,
+    /// The server has given the message up, and has not said so yet.
+    is_refusing: bool,
+    follows_cr: bool,
+    /// A command has ended in LF alone.
+    uses_lf: bool,
+    /// BDAT counts bytes, so from then on none are added.
+    is_chunked: bool,
 }
 
 pub fn run(spool: &Spool, flags: &Flags, mut input: impl BufRead, mut output: impl Write) -> Result<(), Fault> {
     let full_name = User::calling(flags.full_name.as_deref()).full_name;
-    let mut session = Session { spool, full_name, server: Server::new(config()), recipients: 0, message: None };
+    let mut session = Session {
+        spool,
+        full_name,
+        server: Server::new(config()),
+        recipients: 0,
+        message: None,
+        is_refusing: false,
+        follows_cr: false,
+        uses_lf: false,
+        is_chunked: false,
+    };
     loop {
         while let Some(event) = session.server.poll() {
             match event {
-                Event::Write(bytes) => output.write_all(&bytes).and_then(|()| output.flush())?,
+                Event::Write(bytes) => {
+                    session.is_refusing = false;
+                    output.write_all(&bytes).and_then(|()| output.flush())?;
+                }
                 Event::Close(_) => return Ok(()),
                 other => session.handle(other).map_err(io::Error::other)?,
             }
@@ -41,11 +61,14 @@ pub fn run(spool: &Spool, flags: &Flags, mut input: impl BufRead, mut output: im
             return Err(Fault::new(Status::IoError, "the SMTP session cannot continue"));
         }
         let taken = match input.fill_buf()? {
+            [] if session.message.is_some() || session.is_refusing => {
+                return Err(Fault::new(Status::DataError, "the input ended inside a message, which was not sent"));
+            }
             [] => {
                 session.server.handle_end_of_input();
                 0
             }
-            bytes => session.server.handle_input(bytes),
+            bytes => session.feed(bytes),
         };
         input.consume(taken);
     }
@@ -68,6 +91,25 @@ fn config() -> Config {
 }
 
 impl Session<'_> {
+    /// Passes on a line or its end, and returns how many bytes were taken. LF becomes CRLF, but not in a message whose
+    /// commands end in CRLF: its sender has not stuffed a dot after LF, which must not end the message.
+    fn feed(&mut self, bytes: &[u8]) -> usize {
+        let is_content = self.message.is_some() || self.is_refusing;
+        let piece: &[u8] = match bytes.split(|byte| *byte == b'\n').next() {
+            Some(line) if !line.is_empty() => line,
+            _ if self.follows_cr || self.is_chunked || is_content && !self.uses_lf => b"\n",
+            _ => {
+                self.uses_lf = true;
+                self.follows_cr = self.server.handle_input(b"\r") > 0;
+                return 0;
+            }
+        };
+        self.is_chunked |= !is_content && piece.get(..5).is_some_and(|it| it.eq_ignore_ascii_case(b"BDAT "));
+        let taken = self.server.handle_input(piece);
+        self.follows_cr = piece.get(..taken).is_some_and(|it| it.ends_with(b"\r"));
+        taken
+    }
+
     fn handle(&mut self, event: Event) -> Result<(), NotAwaited> {
         match event {
             Event::NeedDomain => self.server.answer_domain(NO_DOMAIN.to_owned())?,
@@ -103,7 +145,7 @@ impl Session<'_> {
                 let verdict = self.message.take().map(|message| verdict(message.and_then(Message::finish)));
                 self.server.answer_data_end(Vec::from_iter(verdict))?;
             }
-            Event::DataAbort(_) => self.message = None,
+            Event::DataAbort(_) => (self.message, self.is_refusing) = (None, true),
             _ => {}
         }
         Ok(())
@@ -149,7 +191,8 @@ mod tests {
 
     fn replies(spool: &Spool) -> String {
         let mut output = Vec::new();
-        run(spool, &Flags::default(), SESSION.as_bytes(), &mut output).unwrap();
+        let fault = run(spool, &Flags::default(), SESSION.as_bytes(), &mut output).unwrap_err();
+        assert_eq!(fault.status, Status::DataError);
         String::from_utf8(output).unwrap()
     }
 
@@ -161,6 +204,25 @@ mod tests {
         assert_eq!(spooled.recipients, ["root", "ann@a.test"]);
         assert_eq!([spooled.sender, spooled.notify, spooled.ret].map(Option::unwrap), ["app", "NEVER", "HDRS"]);
         assert_eq!(content, r"Subject: s\r\n\r\n.\r\n");
+    }
+
+    #[test]
+    fn lines_may_end_in_lf_and_chunks_keep_their_length() {
+        for data in ["DATA\nX: y\r\n\n..\n.\n", "BDAT 8 LAST\r\nX: y\n\n.\n"] {
+            let (_parent, spool) = spool();
+            let session = format!("EHLO a.test\nMAIL FROM:<>\nRCPT TO:<root>\n{data}QUIT\r\n");
+            run(&spool, &Flags::default(), session.as_bytes(), io::sink()).unwrap();
+            assert_eq!(only(&spool).1, r"X: y\r\n\r\n.\r\n");
+        }
+    }
+
+    #[test]
+    fn among_crlf_commands_a_dot_between_lfs_does_not_end_the_message() {
+        let (_parent, spool) = spool();
+        let session =
+            "EHLO a.test\r\nMAIL FROM:<>\r\nRCPT TO:<root>\r\nDATA\r\nX: y\r\n\r\na\n.\nrest\r\n.\r\nQUIT\r\n";
+        run(&spool, &Flags::default(), session.as_bytes(), io::sink()).unwrap();
+        assert!(only(&spool).1.ends_with(r"rest\r\n"));
     }
 
     #[test]

@@ -2,6 +2,7 @@
 //! name, or by a route that discards. Repeating it changes nothing.
 
 use super::record::{Record, State};
+use super::renames::Renames;
 use mail::directory::login_name;
 use mail_api::admin::{Forwarding, RouteKind, command};
 use node_server::admin::{Client, ClientError};
@@ -37,6 +38,7 @@ pub struct Addresses {
     accounts: BTreeSet<String>,
     aliases: BTreeMap<String, State>,
     routes: BTreeMap<String, State>,
+    renames: Renames,
 }
 
 impl Addresses {
@@ -52,14 +54,19 @@ impl Addresses {
             let state = if rule.target.as_deref() == Some("discard") { State::Discard } else { State::Routed };
             (login_name(&rule.pattern), state)
         });
-        Ok(Addresses {
-            accounts: accounts.iter().map(|item| login_name(&item.address)).collect(),
-            aliases: aliases
-                .iter()
-                .map(|item| (login_name(&item.address), State::Alias(folded(&item.targets))))
-                .collect(),
-            routes: routes.collect(),
-        })
+        let accounts: BTreeSet<String> = accounts.iter().map(|item| login_name(&item.address)).collect();
+        let aliases: BTreeMap<String, State> =
+            aliases.iter().map(|item| (login_name(&item.address), State::Alias(folded(&item.targets)))).collect();
+        Ok(Addresses { renames: Renames::among(&aliases, &accounts), accounts, aliases, routes: routes.collect() })
+    }
+
+    pub(super) fn has_aliases(&self) -> bool {
+        !self.aliases.is_empty()
+    }
+
+    /// Whether a route names this address.
+    pub(super) fn is_routed(&self, address: &str) -> bool {
+        self.routes.contains_key(&login_name(address))
     }
 
     /// Whether an account has this address.
@@ -78,13 +85,25 @@ impl Addresses {
     /// # Errors
     /// When the node does not answer or has no quorum.
     pub fn apply(&mut self, client: &mut Client, record: &mut Record, wanted: &Wanted) -> Result<Outcome, ClientError> {
-        let address = login_name(&wanted.address);
+        let name = login_name(&wanted.address);
+        let made = record.made.get(&name).cloned();
+        let is_made = |here: &State| made.as_ref().is_some_and(|made| self.renames.explain(here, made));
+        // A forwarding moves with its account.
+        let current = self.renames.current(&name);
+        let may_have_moved = matches!(made, Some(State::Forward { .. })) && current != name && !wanted.discards;
+        let has_moved = may_have_moved && self.state(client, &current)?.as_ref().is_some_and(is_made);
+        let address = if has_moved { current } else { name.clone() };
         let (old, (new, targets)) = (self.state(client, &address)?, self.wanted_state(&address, wanted));
-        let is_own = old.is_none() || old.as_ref() == record.made.get(&address);
+        let is_own = old.as_ref().is_none_or(is_made);
         if old.is_none() || !is_own {
-            record.made.remove(&address);
+            record.made.remove(&name);
         }
         match &old {
+            Some(_) if is_own && made == new => return Ok(Outcome::Unchanged),
+            Some(old) if is_own && Some(old) == new.as_ref() => {
+                record.made.insert(name, old.clone());
+                return Ok(Outcome::Unchanged);
+            }
             _ if old == new => return Ok(Outcome::Unchanged),
             Some(_) if !is_own && new.is_none() => return Ok(Outcome::Unchanged),
             Some(old) if !is_own => return Ok(Outcome::Foreign(removal(&address, old))),
@@ -104,8 +123,8 @@ impl Addresses {
         };
         match change() {
             Ok(()) => {
-                record.made.remove(&address);
-                record.made.extend(new.map(|new| (address, new)));
+                record.made.remove(&name);
+                record.made.extend(new.map(|new| (name, new)));
                 Ok(Outcome::Changed)
             }
             Err(error) if error.is_refusal() => Ok(Outcome::Refused(error.to_string())),
@@ -117,7 +136,8 @@ impl Addresses {
     pub(super) fn adopt(&self, client: &mut Client, record: &mut Record, wanted: &Wanted) -> Result<(), ClientError> {
         let address = login_name(&wanted.address);
         let (state, new) = (self.state(client, &address)?, self.wanted_state(&address, wanted).0);
-        record.made.extend(state.filter(|state| Some(state) == new.as_ref()).map(|state| (address, state)));
+        let agreed = new.filter(|new| state.as_ref().is_some_and(|here| self.renames.explain(here, new)));
+        record.made.extend(agreed.map(|new| (address, new)));
         Ok(())
     }
 
@@ -132,14 +152,15 @@ impl Addresses {
 
     /// Also gives the other targets as they were written: the case of a remote local part may matter.
     fn wanted_state(&self, address: &str, wanted: &Wanted) -> (Option<State>, Vec<String>) {
-        let mut seen = BTreeSet::from([address.to_owned()]);
+        let own = [address.to_owned(), login_name(&wanted.address)];
+        let mut seen = BTreeSet::from(own.clone());
         let others: Vec<String> = wanted.targets.iter().filter(|to| seen.insert(login_name(to))).cloned().collect();
         let state = if wanted.discards {
             Some(State::Discard)
         } else if others.is_empty() {
             None
         } else if self.accounts.contains(address) {
-            let keeps_copy = wanted.targets.iter().any(|to| login_name(to) == address);
+            let keeps_copy = wanted.targets.iter().any(|to| own.contains(&login_name(to)));
             Some(State::Forward { targets: folded(&others), keeps_copy })
         } else {
             Some(State::Alias(folded(&others)))

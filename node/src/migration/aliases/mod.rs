@@ -4,6 +4,7 @@
 mod apply;
 mod file;
 mod record;
+mod renames;
 mod rights;
 mod sync;
 mod targets;
@@ -11,4 +12,5 @@ mod targets;
 pub use apply::{Addresses, Outcome, Wanted};
 pub use file::{AliasEntry, AliasFile, Skipped, read};
 pub use record::Record;
+pub use renames::renamed;
 pub use sync::{adopt, default_domain, sync};

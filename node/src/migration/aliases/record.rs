@@ -1,5 +1,5 @@
-//! What each aliases file of this machine has made, kept in the data directory. Without the record nothing is lost:
-//! existing addresses then count as made by other means.
+//! What each aliases file of this machine has made, kept in the data directory. Without the record, the addresses
+//! that agree with the file count as its own.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 const FILE_NAME: &str = "newaliases.json";
 
-/// What an address does. Targets are normalised.
+/// What an address does. Targets are normalised and sorted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum State {
@@ -23,11 +23,22 @@ pub(super) enum State {
     Routed,
 }
 
+impl State {
+    pub fn targets(&self) -> &[String] {
+        match self {
+            State::Alias(targets) | State::Forward { targets, .. } => targets,
+            State::Discard | State::Routed => &[],
+        }
+    }
+}
+
 /// The addresses that one file has made.
 #[derive(Debug)]
 pub struct Record {
     data: PathBuf,
-    source: String,
+    pub(super) source: String,
+    /// Nothing was stored, and nothing has been adopted yet.
+    pub(super) is_missing: bool,
     others: BTreeMap<String, BTreeMap<String, State>>,
     pub(super) made: BTreeMap<String, State>,
 }
@@ -46,8 +57,8 @@ impl Record {
             Err(error) => return Err(about(error)),
         };
         let source = source.canonicalize()?.to_string_lossy().into_owned();
-        let made = others.remove(&source).unwrap_or_default();
-        Ok(Record { data: data.to_owned(), source, others, made })
+        let made = others.remove(&source);
+        Ok(Record { data: data.to_owned(), source, is_missing: made.is_none(), others, made: made.unwrap_or_default() })
     }
 
     /// Replaces the stored record. It belongs to the node's user, also when root writes it.
@@ -55,6 +66,9 @@ impl Record {
     /// # Errors
     /// As the system says.
     pub fn save(mut self) -> io::Result<()> {
+        if self.is_missing {
+            return Ok(());
+        }
         self.others.insert(self.source, self.made);
         let (mut file, owner) = (tempfile::NamedTempFile::new_in(&self.data)?, self.data.metadata()?);
         file.write_all(&serde_json::to_vec(&self.others)?)?;

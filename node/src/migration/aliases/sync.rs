@@ -2,12 +2,12 @@
 
 use super::apply::{Addresses, Outcome, Wanted};
 use super::file::{AliasEntry, AliasFile, Skipped};
-use super::record::Record;
+use super::record::{Record, State};
 use super::targets::split_name;
 use mail::directory::login_name;
 use mail_api::admin::{RouteStepKind, command};
 use node_server::admin::{Client, ClientError};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 
@@ -23,13 +23,21 @@ pub fn default_domain(client: &mut Client) -> Result<String, ClientError> {
 }
 
 /// Applies every entry, and removes what `record` has and the file no longer names. Returns what was not applied,
-/// with line 0 for a removal.
+/// with line 0 for what no line stands for.
 ///
 /// # Errors
 /// When the node does not answer or has no quorum. `record` has the changes up to then.
 pub fn sync(client: &mut Client, record: &mut Record, file: &AliasFile) -> Result<Vec<Skipped>, ClientError> {
     let (domain, mut addresses) = (default_domain(client)?, Addresses::read(client)?);
     let mut problems = Vec::new();
+    if record.is_missing {
+        take_charge(client, record, file, &addresses, &domain)?;
+        if addresses.has_aliases() || !record.made.is_empty() {
+            let reason = "this node has no record of an earlier run. It takes charge of what agrees with the file; \
+                          entries that were deleted from the file before stay, see: mailnode alias list";
+            problems.push(Skipped { line: 0, text: record.source.clone(), reason: reason.to_owned() });
+        }
+    }
     // An entry that is skipped was not deleted: its address keeps what it has.
     let skipped = file.skipped.iter().filter_map(|skipped| split_name(&skipped.text)).map(|(name, _)| name);
     let names = file.entries.iter().map(|entry| entry.name.as_str()).chain(skipped);
@@ -37,17 +45,41 @@ pub fn sync(client: &mut Client, record: &mut Record, file: &AliasFile) -> Resul
     let deleted: Vec<String> = record.made.keys().filter(|address| !named.contains(*address)).cloned().collect();
     for address in deleted {
         let outcome = addresses.apply(client, record, &Wanted { address: address.clone(), ..Wanted::default() })?;
-        problems.extend(reason(outcome).map(|reason| Skipped { line: 0, text: address, reason }));
+        let text = format!("{address} was not removed");
+        problems.extend(reason(outcome).map(|reason| Skipped { line: 0, text, reason }));
     }
     let has_root = has_root(file, &addresses, &domain);
     for entry in &file.entries {
         let wanted = wanted(entry, &domain, has_root);
         let mut found = Vec::from_iter(reason(addresses.apply(client, record, &wanted)?));
-        if entry.targets.iter().any(|to| to.eq_ignore_ascii_case(&entry.name)) && !addresses.is_account(&wanted.address)
-        {
+        let forwards = matches!(record.made.get(&login_name(&wanted.address)), Some(State::Forward { .. }));
+        let names_itself = entry.targets.iter().any(|to| to.eq_ignore_ascii_case(&entry.name));
+        if names_itself && !forwards && !addresses.is_account(&wanted.address) {
             found.push(format!("no copy is kept, because {} is not an account", wanted.address));
         }
         problems.extend(found.into_iter().map(|reason| Skipped { line: entry.line, text: entry.name.clone(), reason }));
+    }
+    problems.extend(dead_ends(client, file, &addresses, &domain)?);
+    Ok(problems)
+}
+
+/// Asked for at the end, since an entry may name a later one.
+fn dead_ends(
+    client: &mut Client,
+    file: &AliasFile,
+    addresses: &Addresses,
+    domain: &str,
+) -> Result<Vec<Skipped>, ClientError> {
+    let aliases = client.list(command::AliasList, |item| item.address.clone())?;
+    let dead: BTreeMap<String, Vec<String>> =
+        aliases.into_iter().map(|it| (login_name(&it.address), it.dead_ends)).collect();
+    let mut problems = Vec::new();
+    for entry in &file.entries {
+        let targets = dead.get(&login_name(&completed(&entry.name, domain))).into_iter().flatten();
+        for target in targets.filter(|to| !to.starts_with("postmaster@") && !addresses.is_routed(to)) {
+            let reason = format!("{target} leads to no account or alias");
+            problems.push(Skipped { line: entry.line, text: entry.name.clone(), reason });
+        }
     }
     Ok(problems)
 }
@@ -59,11 +91,23 @@ pub fn sync(client: &mut Client, record: &mut Record, file: &AliasFile) -> Resul
 pub fn adopt(data: &Path, path: &Path) -> Result<(), ClientError> {
     let (file, mut record, mut client) = (super::read(path)?, Record::load(data, path)?, Client::connect(data)?);
     let (domain, addresses) = (default_domain(&mut client)?, Addresses::read(&mut client)?);
-    let has_root = has_root(&file, &addresses, &domain);
-    for entry in &file.entries {
-        addresses.adopt(&mut client, &mut record, &wanted(entry, &domain, has_root))?;
-    }
+    take_charge(&mut client, &mut record, &file, &addresses, &domain)?;
     Ok(record.save()?)
+}
+
+fn take_charge(
+    client: &mut Client,
+    record: &mut Record,
+    file: &AliasFile,
+    addresses: &Addresses,
+    domain: &str,
+) -> Result<(), ClientError> {
+    let has_root = has_root(file, addresses, domain);
+    for entry in &file.entries {
+        addresses.adopt(client, record, &wanted(entry, domain, has_root))?;
+    }
+    record.is_missing = false;
+    Ok(())
 }
 
 fn has_root(file: &AliasFile, addresses: &Addresses, domain: &str) -> bool {

@@ -86,13 +86,25 @@ impl Change {
         }
     }
 
+    /// The account that it creates or belongs to.
+    pub fn account(&self) -> Option<&String> {
+        match self {
+            Change::Account(item) => Some(&item.address),
+            Change::Forward { address, .. } | Change::SendAs { address, .. } | Change::Mail { address, .. } => {
+                Some(address)
+            }
+            Change::Quota { of, .. } if of.contains('@') => Some(of),
+            _ => None,
+        }
+    }
+
     /// Names what it creates, without a secret. Stored between runs, so the spelling must stay.
     pub fn key(&self) -> String {
         match self {
             Change::Domain(domain) => format!("domain {domain}"),
             Change::DomainAlias { domain, .. } => format!("domain-alias {domain}"),
             Change::DkimKey { domain, selector, .. } => format!("dkim {domain} {selector}"),
-            Change::Account(item) => format!("account {}", item.address),
+            Change::Account(item) => account_key(&item.address),
             Change::Setting { name, item } if is_list(name) => format!("setting {name} {}", masked(name, item)),
             Change::Setting { name, .. } => format!("setting {name}"),
             Change::RelayLogin { .. } => "setting relay-login".to_owned(),
@@ -147,6 +159,10 @@ impl fmt::Display for Change {
             }
         }
     }
+}
+
+pub fn account_key(address: &str) -> String {
+    format!("account {address}")
 }
 
 pub fn targets_value(targets: &[String]) -> String {

@@ -4,6 +4,7 @@ use crate::migration::Owner;
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
 use node_server::text_file::{self, Text};
 use rustix::fs::{Mode, OFlags};
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::MetadataExt;
@@ -30,6 +31,12 @@ impl Files {
     pub fn may_exist(&self, path: &str) -> bool {
         let absent = [io::ErrorKind::NotFound, io::ErrorKind::NotADirectory];
         !self.locate(path).symlink_metadata().is_err_and(|error| absent.contains(&error.kind()))
+    }
+
+    /// What a directory holds; nothing if it cannot be listed.
+    pub fn names(&self, path: &str) -> BTreeSet<String> {
+        let entries = self.locate(path).read_dir().into_iter().flatten().flatten();
+        entries.map(|entry| entry.file_name().to_string_lossy().into_owned()).collect()
     }
 
     /// Whether it is a file with content, or a directory with entries.

@@ -42,7 +42,8 @@ commands! { Accounts:
 
     "account-show" AccountShow { address: String } -> "account" AccountDetails {
         text: format!("account show {address}"),
-        rights: allow(ALL, [address]), effect: Reads, risk: Harmless, redact: nothing,
+        rights: allow(ALL, [address]), effect: Reads, risk: Harmless,
+        redact: |account, viewer| notes(&mut account.warnings, viewer),
     }
 
     "account-list" AccountList(page: Page) -> "accounts" Vec<AccountItem> {

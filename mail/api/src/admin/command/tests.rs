@@ -75,7 +75,8 @@ fn a_note_is_hidden_by_its_subjects_and_not_by_its_words() {
         fn confine_trace(&self, _: &str, _: &mut Vec<TraceItem>) {}
     }
     let own = Note::new("reworded", &["a@own.example"]);
-    let notes = vec![own.clone(), Note::new("reworded", &["a@own.example", "b@other.example"])];
+    let foreign = Note::new("reworded", &["a@own.example", "b@other.example"]);
+    let notes = vec![own.clone(), foreign, Note::for_admins("reworded")];
     let mut change = AddressChange { replaced: Vec::new(), updated: notes.clone(), warnings: notes };
     AliasRemove { address: "a@own.example".into() }.redact(&mut change, &Tenant);
     assert_eq!([change.updated, change.warnings], [[own.clone()], [own]]);

@@ -6,8 +6,10 @@ mod trace;
 pub(super) use redaction::viewer;
 
 use super::errors::unreadable;
+use super::routing::mentions;
 use super::{Admin, arguments};
 use mail_api::admin::{AdminError, Caller, Descriptor, Effect, ErrorCode, Reach, RoleName};
+use model::Read;
 use model::directory::{roles, view};
 use std::collections::BTreeSet;
 
@@ -33,6 +35,9 @@ pub(super) fn check(admin: &Admin, caller: &Caller, descriptor: &Descriptor) -> 
         if !is_admin && is_change && stands_for_role(admin, subject)? {
             return forbidden("this address belongs to an account with a role, so only an administrator can do that");
         }
+        if !is_admin && is_change && is_reserved(admin, subject)? {
+            return forbidden("only an administrator can use this address");
+        }
         if rights.reach == Reach::Others
             && arguments::account(admin, subject)?.is_some_and(|(_, row)| row.address == caller.name)
         {
@@ -53,6 +58,19 @@ fn stands_for_role(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
     let directory = &admin.services.directory;
     let named = directory.with_rows(|rows| view::named_by(rows, &address)).map_err(unreadable)?;
     named.filter(|(owner, _)| *owner != address).map_or(Ok(false), |(owner, _)| has_role(admin, &owner))
+}
+
+/// Whether a new account or alias there, or a change of the alias, would take an archive's copies.
+fn is_reserved(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
+    let address = match arguments::address(admin, typed) {
+        Err(error) if error.is_refusal() => return Ok(false),
+        address => address?,
+    };
+    let routing = admin.services.directory.routing();
+    let read = |rows: &dyn Read| {
+        Ok(mentions::is_archive(rows, &routing, &address)? && view::account_id(rows, &address)?.is_none())
+    };
+    admin.services.directory.with_rows(read).map_err(unreadable)
 }
 
 fn has_role(admin: &Admin, typed: &str) -> Result<bool, AdminError> {

@@ -34,7 +34,9 @@ pub(super) async fn explain(admin: &Admin, to: &str, from: Option<&str>) -> Resu
     let (directory, hostname) = (directory.clone(), hostname.clone());
     let way = blocking(move || {
         let policy = Policy { directory: &directory, hostname: &hostname, now };
-        way(policy, from.as_ref(), &meant, of_own_client.or(of_stranger))
+        let sender = Sender { account: None, address: from.as_ref(), is_trusted: of_own_client.is_some() };
+        let has_strangers = of_stranger.is_some();
+        way(policy, (sender, has_strangers), &meant, of_own_client.or(of_stranger))
     });
     for part in way.await? {
         steps.0.extend(part.0);
@@ -103,7 +105,7 @@ fn verdict(steps: &mut Steps, [accepted, refused]: [Kind; 2], who: &str, to: &Ad
 /// What follows the verdicts. Blocks.
 fn way(
     policy: Policy<'_>,
-    from: Option<&Address>,
+    (sender, has_strangers): (Sender<'_>, bool),
     to: &Address,
     resolved: Option<Resolved>,
 ) -> Result<Vec<Steps>, ReadError> {
@@ -114,11 +116,12 @@ fn way(
     }
     let Some(resolved) = resolved else { return Ok(vec![passed]) };
     callout(directory, &resolved, &mut passed)?;
-    let sender = from.map(ToString::to_string).unwrap_or_default();
-    let copies = policy.archive_copies(from, std::slice::from_ref(&resolved));
-    let copies = copies.map_err(|reply| ReadError(reply.to_string()))?;
-    let archives = targets::archives(&routing, &sender, &resolved, &copies);
-    Ok(vec![passed, targets::describe(&routing, &sender, &resolved), archives])
+    let own = sender.address.filter(|_| sender.may_relay());
+    let of_sender = own.map(|from| directory.sender_rule(&from.to_string())).transpose()?.flatten();
+    let (recipients, unread) = (std::slice::from_ref(&resolved), |reply: Reply| ReadError(reply.to_string()));
+    let archives = policy.archives(sender, recipients).map_err(unread)?;
+    let archives = targets::archives(&archives, &policy.archive_copies(sender, recipients).map_err(unread)?);
+    Ok(vec![passed, targets::describe(&routing, of_sender.as_ref(), has_strangers, &resolved), archives])
 }
 
 fn callout(directory: &Directory, resolved: &Resolved, steps: &mut Steps) -> Result<(), ReadError> {
@@ -127,7 +130,7 @@ fn callout(directory: &Directory, resolved: &Resolved, steps: &mut Steps) -> Res
     let ([Target::Outside(address)], false) = (resolved.targets.as_slice(), is_member) else { return Ok(()) };
     let routing = directory.routing();
     let meanwhile = match directory.downstream(address)? {
-        _ if routing.next_hop("", address) == Hop::Discard => return Ok(()),
+        _ if routing.next_hop(None, address) == Hop::Discard => return Ok(()),
         Some(Downstream::SplitDomain) => "strangers are told to try again later",
         Some(Downstream::RelayDomain) => "mail is accepted",
         Some(Downstream::Listed) | None => return Ok(()),
@@ -136,6 +139,6 @@ fn callout(directory: &Directory, resolved: &Resolved, steps: &mut Steps) -> Res
         "At RCPT the next hop would be asked whether it has {address}; that was not done now. While it does not \
          answer, {meanwhile}."
     );
-    steps.add_by(routing.deciding_rule("", address), Kind::Callout, address, text);
+    steps.add_by(routing.deciding_rule(None, address), Kind::Callout, address, text);
     Ok(())
 }

@@ -4,6 +4,7 @@ mod edit;
 mod expansion;
 mod explain;
 mod list;
+pub(super) mod mentions;
 mod steps;
 mod targets;
 

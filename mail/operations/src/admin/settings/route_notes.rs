@@ -1,8 +1,8 @@
 //! Says what a rule does to local mail, where that may not be meant. Pure.
 
-use mail::directory::routing::{Action, Hop, Pattern, ROLES, Routing, Rule};
+use mail::directory::routing::{Action, Hop, Pattern, Routing, Rule};
 use mail_api::admin::SettingChange;
-use model::directory::view::{self, NoTarget};
+use model::directory::view;
 use model::{Feature, Read, ReadError};
 
 /// The notes on the rules that `changes` add. `table` is the new value of `route`.
@@ -52,8 +52,6 @@ pub(in crate::admin) fn note(rows: &dyn Read, routing: &Routing, rule: &Rule) ->
 }
 
 fn unknown_archive(rows: &dyn Read, routing: &Routing, address: &str) -> Result<Option<String>, ReadError> {
-    let is_role = address.rsplit_once('@').is_some_and(|(local, _)| ROLES.contains(&local));
-    let is_unknown = matches!(view::expand_routed(rows, address, routing)?, Err(NoTarget::Unknown | NoTarget::Loop));
-    let text = || format!("the archive address {address} is unknown, so copies are lost until it exists");
-    Ok((is_unknown && !is_role).then(text))
+    let text = || format!("the archive address {address} leads to no account, so copies are lost until it does");
+    Ok(routing.is_dead_archive(rows, address)?.then(text))
 }

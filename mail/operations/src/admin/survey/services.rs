@@ -31,7 +31,7 @@ pub(super) async fn check(admin: &Admin, depth: Depth) -> (Findings, Figures) {
     let sources = services.sources.clone();
     let spam = services.spam.clone();
     let local_node = services.local_node.clone();
-    let (certificates, backup, queue, damage, sources, held, alerts, notices) = futures::join!(
+    let (certificates, backup, queue, damage, sources, held, alerts, archives, notices) = futures::join!(
         bounded(cluster, services.acme.warnings()),
         bounded(cluster, async { Ok(blocking_with(&services.backup, Backup::status).await?) }),
         bounded(cluster, read_queue(admin, depth)),
@@ -39,6 +39,7 @@ pub(super) async fn check(admin: &Admin, depth: Depth) -> (Findings, Figures) {
         bounded(cluster, blocking(move || sync_problems(&sources))),
         bounded(cluster, blocking(move || spam.held_accounts())),
         bounded(cluster, blocking(move || Ok(local_node.open_alerts()))),
+        bounded(cluster, dead_archives(admin)),
         bounded(cluster, notices(admin, depth)),
     );
     let mut all = Findings::default();
@@ -68,6 +69,8 @@ pub(super) async fn check(admin: &Admin, depth: Depth) -> (Findings, Figures) {
     all.found.extend(held.iter().map(held_account));
     let alerts = all.checked(&[Kind::Dns, Kind::BlockList], alerts).unwrap_or_default();
     all.found.extend(alerts.into_iter().filter(|alert| alert.kind != Kind::Queue || depth == Depth::Indexed));
+    let archives = all.checked(&[Kind::Archive], archives).unwrap_or_default();
+    all.found.extend(archives);
     let notices = all.checked(&[Kind::Other], notices).unwrap_or_default();
     all.found.extend(notices.into_iter().map(|text| Finding::new(Kind::Other, Notice, "", text)));
     (all, figures)
@@ -142,6 +145,22 @@ fn held_account(account: &HeldAccount) -> Finding {
     let text = format!("the outgoing mail of {address} is held: {}", account.detail());
     let remedy = format!("if its password was stolen, change it; then: mailnode spam release {address} [--discard]");
     Finding::new(Kind::AccountHeld, Warning, address, text).remedy(remedy)
+}
+
+async fn dead_archives(admin: &Admin) -> Result<Vec<Finding>, AdminError> {
+    let routing = admin.services.directory.routing();
+    let found = admin.read_directory(move |rows| {
+        let mut found = Vec::new();
+        for address in routing.archives() {
+            if routing.is_dead_archive(rows, address)? {
+                let text = format!("the archive address {address} leads to no account, so its copies are lost");
+                let remedy = "create the account, or remove the rule; see: mailnode route list";
+                found.push(Finding::new(Kind::Archive, Warning, address, text).remedy(remedy));
+            }
+        }
+        Ok(found)
+    });
+    found.await
 }
 
 async fn notices(admin: &Admin, depth: Depth) -> Result<Vec<String>, AdminError> {

@@ -1,6 +1,6 @@
 //! What earlier runs have imported, so that a rerun can tell the old host's changes from those made here.
 
-use super::super::change::Change;
+use super::super::change::{Change, account_key};
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
 use node_server::text_file;
 use rustix::fs::{Mode, OFlags};
@@ -24,6 +24,9 @@ struct Entry {
     /// Of an account.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     disabled: bool,
+    /// Of an account: it outlasts a rename.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    id: Option<u64>,
 }
 
 pub(super) struct Ledger {
@@ -53,6 +56,25 @@ impl Ledger {
                 Ok(Ledger { entries: BTreeMap::new(), origin: String::new(), is_changed: false })
             }
             Err(error) => Err(io::Error::new(error.kind(), format!("{}: {error}", path.display()))),
+        }
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.entries.is_empty()
+    }
+
+    /// The ids of the imported accounts, by their addresses on the old host.
+    pub fn ids(&self) -> BTreeMap<String, u64> {
+        let prefix = account_key("");
+        self.entries
+            .iter()
+            .filter_map(|(key, entry)| Some((key.strip_prefix(prefix.as_str())?.to_owned(), entry.id?)))
+            .collect()
+    }
+
+    pub fn set_id(&mut self, address: &str, id: u64) {
+        if let Some(entry) = self.entries.get_mut(&account_key(address)) {
+            self.is_changed |= entry.id.replace(id) != Some(id);
         }
     }
 
@@ -94,7 +116,8 @@ impl Ledger {
             return;
         }
         let (key, disabled) = (change.key(), matches!(change, Change::Account(item) if item.disabled));
-        let entry = Entry { value: digest(&key, &change.value()), origin: digest("", &self.origin), disabled };
+        let entry =
+            Entry { value: digest(&key, &change.value()), origin: digest("", &self.origin), disabled, id: None };
         self.is_changed |= self.entries.insert(key, entry.clone()) != Some(entry);
     }
 

@@ -3,7 +3,7 @@
 use super::super::change::Change;
 use super::super::plan::Step;
 use super::Node;
-use mail_api::admin::{AdminError, ImportOutcome, SettingsEdit, command};
+use mail_api::admin::{AdminError, Forwarding, ImportOutcome, SettingsEdit, command};
 use node_server::admin::ClientError;
 use std::io;
 
@@ -30,7 +30,7 @@ impl Node {
     }
 
     pub(super) fn make(&mut self, step: &Step) -> Result<(), ClientError> {
-        let client = &mut self.client;
+        let (client, renames) = (&mut self.client, &self.renames);
         match &step.change {
             Change::Domain(name) => client.call(command::DomainAdd { name: name.clone() }),
             Change::DomainAlias { domain, target } => {
@@ -48,22 +48,24 @@ impl Node {
                 }
             }
             Change::Setting { .. } | Change::RelayLogin { .. } => self.add_to_setting(&[step]).map(drop),
-            Change::Alias { address, targets } => {
-                client.call(command::AliasAdd { address: address.clone(), targets: targets.clone() }).map(drop)
-            }
-            Change::Forward { address, forward } => client
-                .call(command::AccountForward { address: address.clone(), forward: Some(forward.clone()) })
+            Change::Alias { address, targets } => client
+                .call(command::AliasAdd { address: address.clone(), targets: renames.all_current(targets) })
                 .map(drop),
-            Change::CatchAll { domain, target } => {
-                client.call(command::CatchAll { domain: domain.clone(), target: Some(target.clone()) }).map(drop)
+            Change::Forward { address, forward } => {
+                let forward =
+                    Some(Forwarding { targets: renames.all_current(&forward.targets), keeps_copy: forward.keeps_copy });
+                client.call(command::AccountForward { address: renames.current(address), forward }).map(drop)
             }
+            Change::CatchAll { domain, target } => client
+                .call(command::CatchAll { domain: domain.clone(), target: Some(renames.current(target)) })
+                .map(drop),
             Change::SendAs { address, sender } => client.call(command::AccountSendAs {
-                address: address.clone(),
+                address: renames.current(address),
                 senders: vec![sender.clone()],
                 add: true,
             }),
             Change::Quota { of, quota } => {
-                client.call(command::QuotaSet { of: of.clone(), bytes: quota.bytes, messages: quota.messages })
+                client.call(command::QuotaSet { of: renames.current(of), bytes: quota.bytes, messages: quota.messages })
             }
             // It has a report of its own.
             Change::Mail { .. } => Ok(()),

@@ -1,5 +1,6 @@
 //! Makes the changes of a plan that the cluster lacks. It replaces only what an earlier run has written.
 
+mod identity;
 mod ledger;
 mod mail;
 mod make;
@@ -12,8 +13,9 @@ use super::change::Change;
 use super::plan::{Plan, Step};
 use super::report::{Findings, Status};
 use crate::migration::Stop;
+use identity::Renames;
 use ledger::Ledger;
-use mail_api::admin::{AliasItem, DomainItem, QuotaItem, SettingItem, command};
+use mail_api::admin::{AccountItem, AliasItem, DomainItem, QuotaItem, SettingItem, command};
 use node_server::admin::{Client, ClientError};
 use standing::Standing;
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,15 +27,23 @@ pub struct Node {
     client: Client,
     ledger: Ledger,
     domains: Vec<DomainItem>,
+    /// Until [`Self::recognise`] has sorted them.
+    listed: Vec<AccountItem>,
     /// Those from before this run.
     accounts: BTreeSet<String>,
     /// Those of them that may not log in.
     disabled: BTreeSet<String>,
+    /// Those of them that administer, and that the import did not make.
+    foreign_admins: BTreeSet<String>,
+    /// Imported, and removed here since.
+    removed: BTreeSet<String>,
+    renames: Renames,
     /// Those of this run, even of a dry one.
     new_accounts: BTreeSet<String>,
     aliases: BTreeMap<String, AliasItem>,
     quotas: Vec<QuotaItem>,
     settings: Vec<SettingItem>,
+    adds_only_mail: bool,
 }
 
 impl Node {
@@ -48,12 +58,17 @@ impl Node {
             data: data.to_owned(),
             ledger: Ledger::read(data).map_err(|error| Stop::Source(error.to_string()))?,
             domains: client.list(command::DomainList, |item| item.name.clone())?,
-            disabled: accounts.iter().filter(|item| !item.enabled).map(|item| item.address.clone()).collect(),
-            accounts: accounts.into_iter().map(|item| item.address).collect(),
+            accounts: accounts.iter().map(|item| item.address.clone()).collect(),
+            listed: accounts,
+            disabled: BTreeSet::new(),
+            foreign_admins: BTreeSet::new(),
+            removed: BTreeSet::new(),
+            renames: Renames::default(),
             new_accounts: BTreeSet::new(),
             aliases: aliases.into_iter().map(|item| (item.address.clone(), item)).collect(),
             quotas: client.call(command::QuotaList)?,
             settings: client.call(command::SettingsList)?,
+            adds_only_mail: false,
             client,
         })
     }
@@ -63,7 +78,8 @@ impl Node {
         &self.accounts
     }
 
-    /// Carries out the plan, or with `is_dry_run` only compares. The report is also valid when the node went away.
+    /// After [`Self::recognise`], carries out the plan, or with `is_dry_run` only compares. The report is also valid
+    /// when the node went away.
     pub fn apply(mut self, mut plan: Plan, is_dry_run: bool, scripts: ScriptImporter) -> (Findings, Result<(), Stop>) {
         self.ledger.origin.clone_from(&plan.origin);
         let withdrawn = self.recorded(is_dry_run, |node| node.withdraw(&mut plan, is_dry_run));
@@ -86,7 +102,7 @@ impl Node {
         // The node closes a connection that is idle while files are read or mail is copied.
         self.client = Client::connect(&self.data)?;
         let done = work(self);
-        let saved = if is_dry_run { Ok(()) } else { self.ledger.save(&self.data) };
+        let saved = if is_dry_run || self.adds_only_mail { Ok(()) } else { self.ledger.save(&self.data) };
         done?;
         saved.map_err(|error| Stop::Source(format!("cannot write to {}: {error}", self.data.display())))
     }
@@ -103,6 +119,7 @@ impl Node {
         for step in steps {
             if let Change::Account(item) = &step.change
                 && self.accounts.contains(&item.address)
+                && !self.foreign_admins.contains(&item.address)
             {
                 self.revisit(step, item, is_dry_run, findings)?;
                 continue;
@@ -111,6 +128,9 @@ impl Node {
                 Standing::New | Standing::Outdated => new.push(step),
                 Standing::NotCarried(reason) => {
                     findings.add(Status::NotCarried, &step.place, format!("{}: {reason}", step.change))
+                }
+                Standing::Failed(reason) => {
+                    findings.add(Status::Error, &step.place, format!("{}: {reason}", step.change))
                 }
                 Standing::Present => {
                     self.ledger.add(&step.change);
@@ -125,6 +145,7 @@ impl Node {
             let made = match &step.change {
                 _ if is_made => Ok(()),
                 Change::Mail { address, store, path, owner } => {
+                    let address = self.renames.current(address);
                     let source = (address.as_str(), *store, path.as_path(), *owner);
                     mail::copy(&self.data, step, source, scripts, findings)?;
                     continue;
@@ -142,7 +163,7 @@ impl Node {
                 Err(error) => return Err(error),
             }
         }
-        Ok(())
+        if steps.iter().any(|step| matches!(step.change, Change::Account(_))) { self.note_ids() } else { Ok(()) }
     }
 
     fn remember(&mut self, change: &Change, is_dry_run: bool) {

@@ -23,7 +23,7 @@ impl Node {
             self.ledger.add(change);
         }
         if has_other_password {
-            let how = format!("set it with `mailnode account password {address}`");
+            let how = format!("set it with `mailnode account password {}`", self.renames.current(address));
             let text = format!("{change}: its password has changed on the old host, and not here; {how}");
             findings.add(Status::NotCarried, place, text);
         }
@@ -37,7 +37,7 @@ impl Node {
         } else if self.ledger.was_disabled(change) != is_disabled || is_disabled && has_other_password {
             findings.add(Status::Kept, place, format!("{change}: it is {there} on the old host, but {here} here"));
         } else {
-            let enable = command::AccountEnable { address: address.clone(), enabled: !item.disabled };
+            let enable = command::AccountEnable { address: self.renames.current(address), enabled: !item.disabled };
             match if is_dry_run { Ok(()) } else { self.client.call(enable).map(drop) } {
                 Ok(()) => {
                     self.ledger.set_disabled(change, item.disabled);
@@ -110,7 +110,10 @@ impl Node {
     fn remove(&mut self, kind: &str, name: String) -> Result<(), ClientError> {
         match kind {
             "alias" => self.client.call(command::AliasRemove { address: name }).map(drop),
-            "forward" => self.client.call(command::AccountForward { address: name, forward: None }).map(drop),
+            "forward" => {
+                let address = self.renames.current(&name);
+                self.client.call(command::AccountForward { address, forward: None }).map(drop)
+            }
             "catch-all" => self.client.call(command::CatchAll { domain: name, target: None }).map(drop),
             _ => self.client.call(command::RouteRemove { rules: vec![name] }).map(drop),
         }

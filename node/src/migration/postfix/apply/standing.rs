@@ -1,6 +1,6 @@
 //! Compares a change with what the cluster has.
 
-use super::super::change::{Change, forward_value, masked, quota_value, targets_value};
+use super::super::change::{Change, Store, forward_value, masked, quota_value, targets_value};
 use super::Node;
 use mail::directory::routing::Rule;
 use mail_api::admin::{AccountDetails, SettingSource, command};
@@ -8,8 +8,14 @@ use node_server::admin::ClientError;
 
 const DIFFERS: &str = "the old host and this one differ";
 const OTHER_SECRET: &str = "the secret has changed on the old host, and the import does not replace it here";
-const NO_ACCOUNT: &str = "not copied, since the account was removed here or could not be created (see its line); \
-                          create it with `mailnode account add`, and run the import again";
+const REMOVED: &str = "not copied, since the account was removed here; for this mail, create it with \
+                       `mailnode account add`, and run the import again";
+const NO_ACCOUNT: &str = "not copied, since no account has this address here (see the account's line); free the \
+                          address or create the account, and run the import again";
+const FOREIGN_ADMIN: &str = "this is an administrator's account that the import did not make. If it is the same \
+                             person, add --merge ADDRESS. If not, free the address with `mailnode account rename` \
+                             and `mailnode alias remove`, and run the import again";
+const NO_RECORD: &str = "not added, since it may have been removed here; --add-missing adds it";
 
 pub(super) enum Standing {
     New,
@@ -20,6 +26,8 @@ pub(super) enum Standing {
     Kept(&'static str),
     /// Why it cannot be made.
     NotCarried(&'static str),
+    /// Why it cannot be made until the operator acts.
+    Failed(&'static str),
 }
 
 impl Standing {
@@ -40,7 +48,9 @@ impl Node {
             change,
             Change::DkimKey { .. } | Change::RelayLogin { .. } | Change::Setting { name: "route-login", .. }
         );
+        let is_mail = matches!(change, Change::Mail { store: Store::Maildir | Store::Mbox, .. });
         Ok(match self.compare(change)? {
+            Standing::New if self.adds_only_mail && !is_mail => Standing::Failed(NO_RECORD),
             Standing::Present if is_secret && self.ledger.differs(change) => Standing::NotCarried(OTHER_SECRET),
             Standing::New if self.ledger.has(change) => {
                 Standing::Kept("it was imported before, and removed here since")
@@ -50,20 +60,15 @@ impl Node {
     }
 
     fn compare(&mut self, change: &Change) -> Result<Standing, ClientError> {
-        let owner = match change {
-            Change::Forward { address, .. } | Change::SendAs { address, .. } | Change::Mail { address, .. } => {
-                Some(address)
+        match (change.account(), change) {
+            (Some(owner), _) if self.foreign_admins.contains(owner) => return Ok(Standing::Failed(FOREIGN_ADMIN)),
+            (None, _) | (_, Change::Account(_)) => {}
+            (Some(owner), _) if self.accounts.contains(owner) || self.new_accounts.contains(owner) => {}
+            (Some(owner), Change::Mail { .. }) if self.removed.contains(owner) => {
+                return Ok(Standing::NotCarried(REMOVED));
             }
-            Change::Quota { of, .. } if of.contains('@') => Some(of),
-            _ => None,
-        };
-        if owner.is_some_and(|owner| !self.accounts.contains(owner) && !self.new_accounts.contains(owner)) {
-            let is_mail = matches!(change, Change::Mail { .. });
-            return Ok(if is_mail {
-                Standing::NotCarried(NO_ACCOUNT)
-            } else {
-                Standing::Kept("there is no such account here")
-            });
+            (_, Change::Mail { .. }) => return Ok(Standing::Failed(NO_ACCOUNT)),
+            _ => return Ok(Standing::Kept("there is no such account here")),
         }
         let is_same = match change {
             Change::Domain(name) => self.domains.iter().any(|known| known.name == *name).then_some(true),
@@ -82,6 +87,7 @@ impl Node {
             }
             Change::DkimKey { .. } | Change::Mail { .. } => None,
             Change::Account(item) if self.aliases.contains_key(&item.address) => Some(false),
+            Change::Account(item) if self.renames.is_taken(&item.address) => Some(false),
             // One that exists is revisited instead.
             Change::Account(_) => None,
             Change::Alias { address, .. } if self.accounts.contains(address) => Some(false),
@@ -122,8 +128,13 @@ impl Node {
     }
 
     pub(super) fn details(&mut self, address: &str) -> Result<Option<AccountDetails>, ClientError> {
-        let is_old = self.accounts.contains(address);
-        is_old.then(|| self.client.call(command::AccountShow { address: address.to_owned() })).transpose()
+        if !self.accounts.contains(address) {
+            return Ok(None);
+        }
+        let show = command::AccountShow { address: self.renames.current(address) };
+        let mut details = self.client.call(show)?;
+        self.renames.undo(details.forward.iter_mut().flat_map(|forward| forward.targets.iter_mut()));
+        Ok(Some(details))
     }
 
     fn setting(&self, name: &str, item: &str) -> Standing {

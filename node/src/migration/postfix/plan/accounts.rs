@@ -48,8 +48,9 @@ pub(super) fn plan(planner: &mut Planner<'_>, existing: &BTreeSet<String>) -> Ve
                 if let Some(quota) = detail.quota.or(entry.quota) {
                     planner.carry(&place, Change::Quota { of: address.clone(), quota });
                 }
-                for name in &entry.skipped {
-                    planner.not_carried(&place, format!("the extra field {name} has no equivalent"));
+                for name in entry.skipped.iter().chain(&detail.skipped).collect::<BTreeSet<_>>() {
+                    let effect = passwd::effect_of_skipping(name);
+                    planner.not_carried(&place, format!("{address}: the extra field {name} has no equivalent{effect}"));
                 }
                 let (home, location) = (detail.home.clone(), detail.mail.clone());
                 found.push(User { address, login, home, location, is_system: false, uid: None });

@@ -18,7 +18,7 @@ pub(super) struct Domains {
     /// Whether system users had their addresses in the default domain. If not, it is a virtual one.
     pub has_system_users: bool,
     pub local: BTreeSet<String>,
-    /// Names that mean the default domain.
+    /// Other names that mean the default domain.
     collapsed: BTreeSet<String>,
 }
 
@@ -78,6 +78,7 @@ pub(super) fn plan(planner: &mut Planner<'_>) {
     for (place, name) in &destinations {
         if *name == default {
             planner.not_needed(place, format!("{name} is the default domain"));
+            continue;
         } else if is_localhost(name) {
             planner.not_needed(place, format!("{name} is this machine, and means {default}"));
         } else if *name == hostname {

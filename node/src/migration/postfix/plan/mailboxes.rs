@@ -6,6 +6,9 @@ use super::accounts::User;
 use super::{Host, Planner};
 use std::collections::BTreeMap;
 
+/// Accounts without mail that the report names: enough to notice a wrong path.
+const EMPTY_NAMED_MAX: usize = 20;
+
 pub(super) fn plan(planner: &mut Planner<'_>, users: &[User]) {
     let host = planner.host;
     let mut listed = BTreeMap::new();
@@ -21,6 +24,7 @@ pub(super) fn plan(planner: &mut Planner<'_>, users: &[User]) {
             );
         }
     }
+    let mut empty = Vec::new();
     for user in users {
         let mut stores: Vec<(Store, String)> = Vec::new();
         match of_dovecot(host, user) {
@@ -31,9 +35,15 @@ pub(super) fn plan(planner: &mut Planner<'_>, users: &[User]) {
         stores.extend(listed.get(&user.address).map(|path| by_last_slash(path)));
         stores.extend(scripts(host, user).into_iter().map(|path| (Store::Sieve, path)));
         if !carry(planner, user, stores) {
-            let how = "if it has some, use `mailnode import maildir`";
-            planner.not_carried(&user.address, format!("no mail was found; {how}"));
+            empty.push(user.address.as_str());
         }
+    }
+    if !empty.is_empty() {
+        let more = empty.len().saturating_sub(EMPTY_NAMED_MAX);
+        empty.truncate(EMPTY_NAMED_MAX);
+        let more = if more == 0 { String::new() } else { format!(" and {more} more") };
+        let how = "if there is some, use `mailnode import maildir`";
+        planner.not_carried("accounts", format!("no mail was found for {}{more}; {how}", empty.join(", ")));
     }
 }
 

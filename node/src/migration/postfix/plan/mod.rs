@@ -4,6 +4,7 @@ mod accounts;
 mod dkim;
 mod domains;
 mod dovecot;
+mod leftovers;
 mod mailboxes;
 mod networks;
 mod parameters;
@@ -100,6 +101,7 @@ pub fn plan(host: &Host, existing: &BTreeSet<String>) -> Plan {
     domains::plan(&mut planner);
     let users = accounts::plan(&mut planner, existing);
     mailboxes::plan(&mut planner, &users);
+    leftovers::plan(&mut planner);
     let mut logins = relays::Logins::read(&mut planner);
     let relay = relays::plan(&mut planner, &mut logins);
     transports::plan(&mut planner, &mut logins, relay.as_deref());

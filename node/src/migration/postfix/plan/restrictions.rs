@@ -54,6 +54,12 @@ fn restriction(planner: &mut Planner<'_>, place: &str, name: &str, argument: &st
                 sender_access(planner, &entry);
             }
         }
+        "check_recipient_access" => {
+            planner.not_carried(place, format!("{name} {argument}: only unknown recipients are refused"));
+            for entry in planner.entries(place, argument) {
+                recipient_access(planner, &entry);
+            }
+        }
         "reject_rbl_client" if is_whole_list => planner.set(place, "dnsbl", zone, ""),
         "reject_rbl_client" => planner.not_carried(place, format!("{name} with a filter: `dnsbl` takes a whole list")),
         "permit_dnswl_client" => planner.set(place, "dnswl", zone, ""),
@@ -65,7 +71,6 @@ fn restriction(planner: &mut Planner<'_>, place: &str, name: &str, argument: &st
                 }
                 "reject_unknown_reverse_client_hostname" => "the setting `require-reverse-dns` is stricter",
                 "check_client_access" => "use `trusted-network` to allow hosts, and a firewall to block them",
-                "check_recipient_access" => "unknown recipients are refused; see `mailnode alias senders`",
                 "reject" | "defer" => "mailnode takes mail for its domains from every host",
                 _ if name.contains("_rhsbl") => "the setting `uribl` scores the domains of links",
                 _ => "no equivalent; the spam filter or a milter can judge such mail",
@@ -75,6 +80,16 @@ fn restriction(planner: &mut Planner<'_>, place: &str, name: &str, argument: &st
             planner.not_carried(place, format!("{named}: {instead}"));
         }
     }
+}
+
+fn recipient_access(planner: &mut Planner<'_>, entry: &Entry) {
+    let Entry { place, key, value } = entry;
+    let action = value.split_whitespace().next().unwrap_or_default();
+    if ["ok", "permit", "dunno"].contains(&action.to_lowercase().as_str()) {
+        return planner.not_carried(place, format!("{key} is now checked as every other recipient is"));
+    }
+    let how = "remove the account, alias or catch-all that takes it, or use `mailnode alias senders`";
+    planner.not_carried(place, format!("{key} now accepts mail, without {action}; to refuse it, {how}"));
 }
 
 fn sender_access(planner: &mut Planner<'_>, entry: &Entry) {

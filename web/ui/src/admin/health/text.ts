@@ -90,6 +90,7 @@ export const problem = texts({
     "The outgoing mail of {subject} is held",
     "Ausgehende E-Mails von {subject} sind angehalten",
   ],
+  archive: ["Copies for the archive {subject} are lost", "Kopien für das Archiv {subject} gehen verloren"],
   "login-source": [
     "The login source {subject} is not synchronised",
     "Die Anmeldequelle {subject} ist nicht synchronisiert",

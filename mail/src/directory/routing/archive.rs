@@ -1,0 +1,55 @@
+//! Where the copies for an archive go. No catch-all gets them: its owner was not meant to read others' mail.
+
+use super::Routing;
+use model::directory::view::{self, NoTarget, Routes, Target};
+use model::directory::{domain_aliases, domain_of};
+use model::{Read, ReadError};
+
+/// Ends the expansion at every unknown address, as if it had a route.
+struct Uncaught<'a>(&'a Routing);
+
+impl Routes for Uncaught<'_> {
+    fn diverts(&self, address: &str, is_named: bool) -> bool {
+        !is_named || self.0.diverts(address, is_named)
+    }
+}
+
+impl Routing {
+    /// As [`view::expand_routed`] for a normalised address, but without catch-alls.
+    ///
+    /// # Errors
+    /// When the rows cannot be read.
+    pub fn archive_targets(&self, rows: &dyn Read, address: &str) -> Result<Result<Vec<Target>, NoTarget>, ReadError> {
+        let reached = match view::expand_routed(rows, address, &Uncaught(self))? {
+            Ok(expansion) => expansion.targets,
+            Err(reason) => return Ok(Err(reason)),
+        };
+        let mut targets = Vec::new();
+        for target in reached {
+            match target {
+                Target::Outside(address) => targets.extend(self.leaving_as(rows, address)?.map(Target::Outside)),
+                account @ Target::Account { .. } => targets.push(account),
+            }
+        }
+        Ok(if targets.is_empty() { Err(NoTarget::Unknown) } else { Ok(targets) })
+    }
+
+    /// Whether the copies for this archive reach nobody.
+    ///
+    /// # Errors
+    /// When the rows cannot be read.
+    pub fn is_dead_archive(&self, rows: &dyn Read, address: &str) -> Result<bool, ReadError> {
+        Ok(matches!(self.archive_targets(rows, address)?, Err(NoTarget::Unknown | NoTarget::Loop)))
+    }
+
+    /// `None` for an unknown local address without a route.
+    fn leaving_as(&self, rows: &dyn Read, address: String) -> Result<Option<String>, ReadError> {
+        let own = domain_of(&address);
+        if view::domain(rows, own)?.is_none() || view::named_by(rows, &address)?.is_some() {
+            return Ok(Some(address));
+        }
+        let local = address.rsplit_once('@').map_or("", |(local, _)| local);
+        let in_main = domain_aliases::target(rows, own)?.map(|main| format!("{local}@{main}"));
+        Ok([address].into_iter().chain(in_main).find(|form| self.diverts(form, false)))
+    }
+}

@@ -1,0 +1,121 @@
+//! Which account here is which user of the old host. A renamed account goes by its former address in all comparisons
+//! and in the ledger, and by its current one in commands.
+
+use super::super::change::{Change, account_key};
+use super::super::plan::Plan;
+use super::Node;
+use crate::migration::aliases::renamed;
+use mail::directory::login_name;
+use mail_api::admin::{AccountItem, command};
+use node_server::admin::ClientError;
+use std::collections::{BTreeMap, HashMap};
+
+/// The imported accounts that were renamed here.
+#[derive(Default)]
+pub(super) struct Renames {
+    by_former: BTreeMap<String, String>,
+    by_current: BTreeMap<String, String>,
+}
+
+impl Renames {
+    pub fn current(&self, address: &str) -> String {
+        renamed(address, |name| self.by_former.get(name))
+    }
+
+    pub fn all_current(&self, addresses: &[String]) -> Vec<String> {
+        addresses.iter().map(|address| self.current(address)).collect()
+    }
+
+    pub fn undo<'a>(&self, addresses: impl IntoIterator<Item = &'a mut String>) {
+        for address in addresses {
+            *address = renamed(address.as_str(), |name| self.by_current.get(name));
+        }
+    }
+
+    /// Whether another imported account was renamed to this address.
+    pub fn is_taken(&self, address: &str) -> bool {
+        self.by_current.contains_key(address)
+    }
+
+    /// `None` for an account that has taken the former address of another.
+    fn former(&self, item: &AccountItem) -> Option<String> {
+        let unchanged = Some(&item.address).filter(|address| !self.by_former.contains_key(*address));
+        self.by_current.get(&item.address).or(unchanged).cloned()
+    }
+}
+
+impl Node {
+    /// Matches the cluster's accounts with the plan's. `merged` are administrators who are users of the old host.
+    pub fn recognise(&mut self, plan: &mut Plan, merged: &[String]) {
+        let (ids, listed) = (self.ledger.ids(), std::mem::take(&mut self.listed));
+        let addresses: HashMap<u64, &String> = listed.iter().map(|item| (item.id, &item.address)).collect();
+        let is_there = |address: &str| plan.keys.contains(&account_key(address));
+        for (former, id) in &ids {
+            match addresses.get(id).copied() {
+                None => {
+                    self.removed.insert(former.clone());
+                }
+                // Unless the old host has had the same rename.
+                Some(current) if current != former && (is_there(former) || !is_there(current)) => {
+                    self.renames.by_former.insert(former.clone(), current.clone());
+                    self.renames.by_current.insert(current.clone(), former.clone());
+                }
+                Some(_) => {}
+            }
+        }
+        self.accounts.clear();
+        for item in &listed {
+            let Some(address) = self.renames.former(item) else { continue };
+            let is_known =
+                ids.get(&address) == Some(&item.id) || merged.iter().any(|it| login_name(it) == item.address);
+            if (item.admin || item.role.is_some()) && !is_known {
+                self.foreign_admins.insert(address.clone());
+            }
+            if !item.enabled {
+                self.disabled.insert(address.clone());
+            }
+            self.accounts.insert(address);
+        }
+        self.renames.undo(self.aliases.values_mut().flat_map(|alias| alias.targets.iter_mut()));
+        self.renames.undo(self.domains.iter_mut().filter_map(|domain| domain.catch_all.as_mut()));
+        self.renames.undo(self.quotas.iter_mut().map(|quota| &mut quota.of));
+        for step in &mut plan.steps {
+            match &mut step.change {
+                Change::Alias { targets, .. } => self.renames.undo(targets.iter_mut()),
+                Change::Forward { forward, .. } => self.renames.undo(forward.targets.iter_mut()),
+                Change::CatchAll { target, .. } => self.renames.undo([target]),
+                Change::Account(item) => {
+                    if let Some(current) = self.renames.by_former.get(&item.address) {
+                        step.remark = format!("renamed to {current} here");
+                    } else if self.accounts.contains(&item.address) && !ids.contains_key(&item.address) {
+                        step.remark = "it was here before; it keeps its password, and gets this user's mail".to_owned();
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Whether the plan's accounts are here although nothing is recorded: after a restore, or on another node.
+    /// The `merged` are here before the first run too.
+    pub fn lacks_record(&self, plan: &Plan, merged: &[String]) -> bool {
+        let owners = plan.steps.iter().filter_map(|step| step.change.account());
+        let mut owners = owners.filter(|owner| merged.iter().all(|it| login_name(it) != **owner));
+        self.ledger.is_empty() && owners.any(|it| self.accounts.contains(it) && !self.foreign_admins.contains(it))
+    }
+
+    /// Makes this run add nothing but mail, and record nothing.
+    pub fn add_only_mail(&mut self) {
+        self.adds_only_mail = true;
+    }
+
+    pub(super) fn note_ids(&mut self) -> Result<(), ClientError> {
+        let listed = self.client.list(command::AccountList, |item| item.address.clone())?;
+        for item in &listed {
+            if let Some(address) = self.renames.former(item).filter(|it| !self.foreign_admins.contains(it)) {
+                self.ledger.set_id(&address, item.id);
+            }
+        }
+        Ok(())
+    }
+}
