@@ -149,6 +149,7 @@ fn mail_reaches_only_its_owner_after_a_clash_a_rename_and_the_loss_of_the_record
     write(&root, "etc/aliases", "sales: ann, bob\nold: ann\n");
     let report = failing();
     assert!(copied(&report) == 0 && with_status(&report, "error")[0].contains("--merge"), "{report}");
+    assert!(!cli("alias list").contains("sales@"));
     assert_eq!(copied(&cli(&format!("{import} --merge {ANN}"))), 1);
 
     cli(&format!("account rename {ANN} anna@localhost.localdomain"));
@@ -161,9 +162,13 @@ fn mail_reaches_only_its_owner_after_a_clash_a_rename_and_the_loss_of_the_record
     cli("alias remove old@localhost.localdomain");
     fs::remove_file(data.join("postfix-import.json")).unwrap();
     write(&root, "home/bob/Maildir/cur/3.h:2,S", "Subject: bob\n\nnew\n");
-    assert_eq!(copied(&failing()), 1);
+    write(&root, "etc/aliases", "sales: ann\nold: bob\n");
+    assert_eq!(copied(&failing()), 0);
     assert!(with_status(&failing(), "error").iter().any(|it| it.starts_with(&format!("mail of {ANN}: not copied"))));
     assert!(!cli("alias list").contains("old@"));
-    run(&format!("{import} --add-missing"));
+    assert_eq!(copied(&String::from_utf8(run(&format!("{import} --add-missing")).stdout).unwrap()), 1);
     assert!(cli("alias list").contains("old@"));
+
+    write(&root, "etc/passwd", "bob:x:1002:1002::/home/bob:/bin/sh\n");
+    assert!(with_status(&failing(), "error").iter().any(|it| it.contains("another uid")));
 }

@@ -90,4 +90,13 @@ fn rules_are_added_explained_and_removed() {
     run("alias add away@example.org far@example.net");
     let explained = column(&node, "route explain away@example.org --from ann@example.org", "steps", "kind");
     assert!(explained.ends_with("alias next-hop relay archive"), "{explained}");
+
+    run("domain add vault.example");
+    run("alias add vault@example.org v@vault.example");
+    assert!(exits(&node, 1, "domain remove vault.example").contains("archive copies go to v@vault.example"));
+    run("alias remove vault@example.org");
+    run("domain remove vault.example");
+    assert!(run("route add archive:*=noreply@example.org").contains(lost), "it is discarded");
+    assert!(run("settings set default-domain vault.example").contains("no effect"));
+    assert!(run("settings set master-user lee@example.org").contains("role admin"));
 }

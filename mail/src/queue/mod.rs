@@ -6,6 +6,7 @@
 //! The replicated rules keep the state (`model::queue`); this folder acts, and forgets everything when it stops. Who owns it
 //! brings it events and the way to other servers: actors and SMTP in `node/server/src/outbound/queue`, tasks and a counter in the simulation.
 
+mod archive;
 pub mod attempt;
 mod callout;
 pub mod claims;

@@ -48,14 +48,26 @@ pub struct Occasion<'a> {
 /// When the original cannot be read or the report cannot be staged. `Ok(None)` when there is nobody to tell.
 pub fn compose(bodies: &Arc<Bodies>, occasion: &Occasion<'_>, notice: &Notice) -> io::Result<Option<NewQueued>> {
     let row = occasion.row;
-    let Ok(to) = Address::parse(&row.sender) else { return Ok(None) };
-    let message = ids::operation(occasion.now);
     // RFC 3461 section 4.3: the whole message only for failures, and only when it was asked for.
     let whole = notice.kind == NoticeKind::Failed
         && row.dsn.return_full == Some(true)
         && row.size <= RETURNED_BYTES_MAX as u64
         && !row.content.binary;
     let original = if whole { beginning(occasion.body, RETURNED_BYTES_MAX)? } else { header(occasion.body)? };
+    compose_quoting(bodies, occasion, notice, original, whole)
+}
+
+/// As [`compose`]. The report returns `original`: the `whole` message, or else a header section.
+pub(super) fn compose_quoting(
+    bodies: &Arc<Bodies>,
+    occasion: &Occasion<'_>,
+    notice: &Notice,
+    original: Vec<u8>,
+    whole: bool,
+) -> io::Result<Option<NewQueued>> {
+    let row = occasion.row;
+    let Ok(to) = Address::parse(&row.sender) else { return Ok(None) };
+    let message = ids::operation(occasion.now);
     let requires_tls = row.dsn.return_full == Some(false) && requires_tls(&original);
     let unique = message.to_hex();
     let bounce = report(occasion, notice, (&to, &unique, requires_tls), (!whole).then_some(&original));

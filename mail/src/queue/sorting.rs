@@ -1,5 +1,6 @@
 //! Sorts the pending recipients of a queue message by where they lead now: mailboxes here, destinations outside, nowhere.
 
+use super::archive::is_archive_copy;
 use super::holders::{self, Holder, since_acceptance};
 use super::notice::envelope_recipient;
 use super::outside::NextHop;
@@ -160,7 +161,9 @@ impl<'a> Ways<'a> {
         }
         let resolution = match holders::of_recipient(address, progress, &self.period, self.directory)? {
             Holder::Same(Resolution::Targets(_))
-                if !is_bound && self.is_archive_copy(&recipient) && self.directory.account(&name)?.is_none() =>
+                if !is_bound
+                    && is_archive_copy(&self.routing, &recipient)
+                    && self.directory.account(&name)?.is_none() =>
             {
                 let plain = normalise_address(&name).unwrap_or_default();
                 let found = self.directory.with_rows(|rows| self.routing.archive_targets(rows, &plain))?;
@@ -191,13 +194,6 @@ impl<'a> Ways<'a> {
             Resolution::Nowhere(NoTarget::Unknown) => Way::Decided(Obstacle::refused(1, 1, "no such user here")),
             Resolution::Nowhere(NoTarget::Loop) => Way::Decided(Obstacle::refused(4, 6, "alias loop detected")),
         })
-    }
-
-    /// Also for a member of an archive that is an alias.
-    fn is_archive_copy(&self, to: &Recipient) -> bool {
-        to.notify == Some(Notify::NEVER)
-            && (self.routing.is_archive(&to.address.to_string())
-                || to.original.as_ref().is_some_and(|first| self.routing.is_archive(&first.address)))
     }
 
     /// [`Directory::resolve`] leaves out such members of an alias, which would lose their copies without a bounce.

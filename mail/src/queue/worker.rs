@@ -256,6 +256,10 @@ impl Worker {
                 }
             }
         }
+        match self.report_lost_copies(job, &plan.attempts, now).boxed().await {
+            Ok(new) => queued.extend(new),
+            Err(error) => tracing::error!(id = %job.message, %error, "failed to report a lost archive copy"),
+        }
         queued
     }
 

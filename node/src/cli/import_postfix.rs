@@ -25,8 +25,9 @@ Examples:
   mailnode import postfix";
 
 const NO_RECORD: &str = "\
-The old host's accounts exist here, but this node has no record of an import. If there was one, before a restore or on \
-another node, adding what is missing brings back what was removed here since";
+The old host's accounts exist here, but this node has no record of an import. Accounts are matched by address: \
+whoever has an address here now gets the old user's mail. If there was an import, before a restore or on another node, \
+what was removed here since comes back";
 
 /// `import postfix …`
 #[derive(Debug, Args)]
@@ -37,10 +38,10 @@ pub struct PostfixArguments {
     /// Leave out mail, Sieve scripts and quotas
     #[arg(long)]
     pub no_mail: bool,
-    /// This administrator's account is the old host's user of that address, and gets their mail
+    /// This account is the old host's user of that address, and gets their mail
     #[arg(long, value_name = "ADDRESS")]
     pub merge: Vec<String>,
-    /// Add more than mail, even if the accounts exist and this node has no record of an import
+    /// Import even if the accounts exist and this node has no record of an import; they are matched by address
     #[arg(long)]
     pub add_missing: bool,
     /// Postfix's configuration directory [default: that of postconf]
@@ -84,7 +85,7 @@ pub fn run(data: &Path, arguments: &PostfixArguments) -> Result<Exit, Failure> {
         Some(mut node) => {
             node.recognise(&mut planned, &arguments.merge);
             if node.lacks_record(&planned, &arguments.merge) && !may_add_missing(arguments)? {
-                node.add_only_mail();
+                node.add_nothing();
             }
             node.apply(planned, arguments.dry_run, scripts)
         }
@@ -107,9 +108,9 @@ fn may_add_missing(arguments: &PostfixArguments) -> io::Result<bool> {
         return Ok(true);
     }
     if !arguments.dry_run && io::stdin().is_terminal() {
-        return is_confirmed(&format!("{NO_RECORD}. Any other answer copies only mail."));
+        return is_confirmed(&format!("{NO_RECORD}. Any other answer imports nothing."));
     }
-    eprintln!("mailnode: warning: {NO_RECORD}. Without --add-missing, only mail is copied.");
+    eprintln!("mailnode: warning: {NO_RECORD}. Without --add-missing, nothing is imported.");
     Ok(false)
 }
 

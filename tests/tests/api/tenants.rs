@@ -76,6 +76,36 @@ fn the_implied_addresses_of_an_account_with_a_role_cannot_be_taken() {
 }
 
 #[test]
+fn lesser_roles_change_neither_an_archive_nor_an_account_that_sends_as_anybody() {
+    let (Server { node, .. }, tenant) = &two_tenants();
+    let desk = Client::token(node, "desk --role help-desk");
+    for name in ["vault", "member", "behind", "robot"] {
+        node.add_account(&format!("{name}@example.org"), PASSWORD);
+    }
+    for command in [
+        "group add auditors member@example.org",
+        "alias add inner@example.org vault@example.org typo+x@example.org group:auditors",
+        "alias add outer@other.example inner@example.org",
+        "account forward vault@example.org behind@example.org",
+        "account send-as add robot@example.org *",
+        "route add archive:ann@example.org=outer@other.example",
+    ] {
+        run(node, command);
+    }
+    tenant.call("POST /accounts/ann@example.org/rename", json!({ "address": "lee@example.org" })).ok();
+    let targets = json!({ "targets": ["eve@far.example"] });
+    for name in ["inner", "typo", "ann"] {
+        assert_eq!(tenant.call(&format!("PUT /aliases/{name}@example.org"), &targets).outcome(), "forbidden", "{name}");
+    }
+    assert_eq!(tenant.call("DELETE /aliases/ann@example.org", "").outcome(), "forbidden");
+    for client in [tenant, &desk] {
+        let link = |name: &str| client.call(&format!("POST /accounts/{name}@example.org/password-link"), "").outcome();
+        assert_eq!(["vault", "member", "behind", "robot"].map(link), ["forbidden"; 4]);
+        assert_eq!(link("lee"), "ok");
+    }
+}
+
+#[test]
 fn granting_a_role_revokes_a_password_link_that_someone_else_made() {
     let (Server { node, admin, .. }, tenant) = &two_tenants();
     for (maker, stays) in [(admin, true), (tenant, false)] {

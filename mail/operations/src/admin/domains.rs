@@ -8,7 +8,7 @@ use super::paging::page_of;
 use mail_api::admin::{AddressChange, AdminError, DomainItem, Note, Page};
 use mail_api::execute;
 use model::directory::row::DomainRow;
-use model::directory::{DirectoryCommand, domain_aliases, view};
+use model::directory::{DirectoryCommand, domain_aliases, domain_of, view};
 use model::{Feature, Read, ReadError, Refusal};
 
 execute! { admin: Admin;
@@ -37,6 +37,15 @@ pub(super) async fn remove(admin: &Admin, name: &str) -> Result<(), AdminError> 
     if let Some(source) = sources.iter().find(|source| source.domains.contains(&removed)) {
         let remedy = "remove that source, or change its domains";
         return Err(AdminError::refused(format!("{name}: still has the login source {}", source.name)).remedy(remedy));
+    }
+    let routing = admin.services.directory.routing();
+    let archives = admin.read_directory(move |rows| routing.archive_names(rows)).await?;
+    if let Some(address) = archives.iter().find(|address| domain_of(address) == removed)
+        && admin.services.directory.is_local_domain(&removed).map_err(unreadable)?
+    {
+        let text = format!("{name}: archive copies go to {address}, and would leave for another server");
+        let remedy = "change the archive rule, or the alias or forwarding that leads there; see: mailnode route list";
+        return Err(AdminError::refused(text).remedy(remedy));
     }
     let reply = admin.try_to_change_directory(DirectoryCommand::RemoveDomain { name: removed.clone() }).await?;
     let in_use = AdminError::refused("still has accounts or aliases, or another domain is an alias of it");

@@ -1,9 +1,10 @@
 //! Where the copies for an archive go. No catch-all gets them: its owner was not meant to read others' mail.
 
-use super::Routing;
+use super::{Hop, Routing};
 use model::directory::view::{self, NoTarget, Routes, Target};
-use model::directory::{domain_aliases, domain_of};
+use model::directory::{domain_aliases, domain_of, forward, groups};
 use model::{Read, ReadError};
+use std::collections::BTreeSet;
 
 /// Ends the expansion at every unknown address, as if it had a route.
 struct Uncaught<'a>(&'a Routing);
@@ -39,7 +40,38 @@ impl Routing {
     /// # Errors
     /// When the rows cannot be read.
     pub fn is_dead_archive(&self, rows: &dyn Read, address: &str) -> Result<bool, ReadError> {
-        Ok(matches!(self.archive_targets(rows, address)?, Err(NoTarget::Unknown | NoTarget::Loop)))
+        let is_discarded = |address: &str| self.next_hop(None, address) == Hop::Discard;
+        Ok(match self.archive_targets(rows, address)? {
+            Ok(targets) => targets.iter().all(|target| matches!(target, Target::Outside(to) if is_discarded(to))),
+            Err(NoTarget::NotLocal) => is_discarded(address),
+            Err(NoTarget::Unknown | NoTarget::Loop) => true,
+        })
+    }
+
+    /// The archive addresses and all that they lead to, as written, whether or not these exist. Routes are ignored,
+    /// since the names behind one count again when it is removed.
+    ///
+    /// # Errors
+    /// When the rows cannot be read.
+    pub fn archive_names(&self, rows: &dyn Read) -> Result<BTreeSet<String>, ReadError> {
+        let mut next = Vec::from_iter(self.archives().into_iter().map(str::to_owned));
+        let (mut names, mut memberships) = (BTreeSet::new(), groups::Memberships::default());
+        while let Some(written) = next.pop() {
+            if !names.insert(written.clone()) {
+                continue;
+            }
+            if let Some(group) = groups::of_target(&written) {
+                next.extend(memberships.addresses(rows, &group)?);
+            } else if let Some((name, _)) = view::named_by(rows, &written)? {
+                let targets = match view::account_id(rows, &name)? {
+                    Some(account) => forward::of(rows, account)?.map(|forward| forward.targets),
+                    None => view::alias(rows, &name)?.map(|alias| alias.targets),
+                };
+                next.extend(targets.unwrap_or_default());
+            }
+        }
+        names.retain(|name| name.contains('@'));
+        Ok(names)
     }
 
     /// `None` for an unknown local address without a route.

@@ -98,9 +98,17 @@ pub enum BootError {
 }
 
 fn about_spool(data: &std::path::Path) -> String {
+    let (spool, count) = (crate::spool::Spool::of(data).directory(), crate::spool::Spool::count_for_node(data));
+    let how = ". To list them: mailnode mailq. To hand them on, join again with the same path as data directory, and \
+               keep the spool's files at their path; the new node sends them";
+    let left = match count {
+        Ok(0) => "0".to_owned(),
+        Ok(count) => format!("{count}{how}"),
+        Err(error) => format!("unknown ({error}){how}"),
+    };
     format!(
-        "sendmail no longer works on this machine: join again, or install another mail server. Mail that waits in {} \
-         is sent only by a node that runs here; to list it: mailnode mailq",
-        crate::spool::Spool::of(data).directory().display()
+        "sendmail no longer works on this machine: join again, or install another mail server. Messages left in {}: \
+         {left}",
+        spool.display()
     )
 }

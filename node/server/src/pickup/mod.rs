@@ -13,10 +13,13 @@ use crate::context::Services;
 use crate::limits::pickup::{POLL_INTERVAL, RETRY_FIRST, RETRY_LONGEST};
 use crate::servers::smtp::SmtpServices;
 use crate::spool::{Spool, Spooled};
+use crate::watchers::node_state::is_leaving;
 use cluster::runtime::blocking;
 use futures::FutureExt as _;
+use mail::directory::Directory;
 use mail::live::Live;
 use mail::runner::{Outcome, Schedule, Scope};
+use model::NodeId;
 use std::collections::{HashMap, HashSet};
 use std::io;
 use std::path::PathBuf;
@@ -27,6 +30,8 @@ use tokio::time::Instant;
 #[derive(Clone)]
 struct Pickup {
     data: PathBuf,
+    directory: Directory,
+    node: NodeId,
     smtp: Live<Arc<SmtpServices>>,
     /// The setting `sendmail-user`.
     allowed: Live<Vec<String>>,
@@ -49,7 +54,8 @@ struct Waiting {
 /// Starts the job.
 pub fn start(services: &Services, smtp: Live<Arc<SmtpServices>>) {
     let allowed = services.settings.live(|values| values.sendmail_users.clone());
-    let pickup = Pickup { data: services.config.data.clone(), smtp, allowed, spool: None, waiting: HashMap::new() };
+    let (data, directory, node) = (services.config.data.clone(), services.directory.clone(), services.cluster.node());
+    let pickup = Pickup { data, directory, node, smtp, allowed, spool: None, waiting: HashMap::new() };
     let schedule = Schedule::every(POLL_INTERVAL).promptly().backing_off(RETRY_LONGEST);
     services.runner.repeat("sendmail-pickup", Scope::Node, schedule, pickup, |pickup, _| pickup.round().boxed());
 }
@@ -57,8 +63,19 @@ pub fn start(services: &Services, smtp: Live<Arc<SmtpServices>>) {
 impl Pickup {
     async fn round(&mut self) -> Outcome {
         let (known, data) = (self.spool.clone(), self.data.clone());
+        let (directory, node) = (self.directory.clone(), self.node);
         let list = move || {
             let spool = known.map_or_else(|| Spool::open_for_node(&data), Ok)?;
+            // The node may have started while it leaves, or its removal may have been called off.
+            match is_leaving(&directory, node) {
+                Some(true) => {
+                    if let Err(error) = Spool::close(&data) {
+                        tracing::debug!(%error, "the spool was not closed");
+                    }
+                }
+                Some(false) => spool.reopen(),
+                None => {}
+            }
             Ok::<_, io::Error>((spool.pending()?, spool))
         };
         let (names, spool) = blocking(list).await.map_err(io::Error::from)??;

@@ -6,7 +6,7 @@
 //! | `new-ID` | being written, and locked by its writer | deleted after an hour; `sendmail` has not reported success |
 //! | `ID` | complete and synced | picked up |
 //! | `refused-ID` | not what `sendmail` writes | deleted after two weeks |
-//! | `closed` | the node was removed, and `sendmail` fails | deleted when a node starts |
+//! | `closed` | the node leaves or was removed, and `sendmail` fails | deleted by a node that stays |
 
 mod draft;
 mod entry;
@@ -91,6 +91,19 @@ impl Spool {
     /// As the system says.
     pub fn close(data: &Path) -> io::Result<()> {
         Places::of_node(data).close()
+    }
+
+    /// Undoes [`Self::close`].
+    pub fn reopen(&self) {
+        self.places.reopen();
+    }
+
+    /// How many messages wait for the node of `data`.
+    ///
+    /// # Errors
+    /// As [`Self::waiting`].
+    pub fn count_for_node(data: &Path) -> io::Result<usize> {
+        Ok(Spool { places: Places::of_node(data) }.waiting()?.len())
     }
 
     /// The directory into which `sendmail` writes.

@@ -32,6 +32,13 @@ pub(super) struct Directory {
     pub is_shared: bool,
 }
 
+impl Directory {
+    fn is_closed(&self) -> io::Result<bool> {
+        let owners = [0, fs::metadata(&self.path)?.uid()];
+        Ok(self.path.join(CLOSED).symlink_metadata().is_ok_and(|it| it.is_dir() && owners.contains(&it.uid())))
+    }
+}
+
 impl Places {
     pub fn of(data: &Path) -> Places {
         let data = resolved(data);
@@ -80,8 +87,18 @@ impl Places {
     }
 
     pub fn close(&self) -> io::Result<()> {
-        self.reopen();
-        self.existing().iter().try_for_each(|directory| fs::create_dir(directory.path.join(CLOSED)))
+        for directory in self.existing() {
+            if !directory.is_closed()? {
+                // A user may have taken the name.
+                let _ = fs::remove_dir(directory.path.join(CLOSED));
+                if let Err(error) = fs::create_dir(directory.path.join(CLOSED))
+                    && !directory.is_closed()?
+                {
+                    return Err(error);
+                }
+            }
+        }
+        Ok(())
     }
 
     pub fn reopen(&self) {
@@ -93,10 +110,10 @@ impl Places {
 
     pub fn for_sender(&self) -> io::Result<Directory> {
         let directory = self.first()?;
-        let owners = [0, fs::metadata(&directory.path)?.uid()];
-        if directory.path.join(CLOSED).symlink_metadata().is_ok_and(|it| it.is_dir() && owners.contains(&it.uid())) {
+        if directory.is_closed()? {
             let path = directory.path.display();
-            let text = format!("{path} is closed, because this machine's node was removed from its cluster");
+            let text =
+                format!("{path} is closed, because this machine's node is leaving or was removed from its cluster");
             return Err(io::Error::new(io::ErrorKind::NotFound, text));
         }
         Ok(directory)

@@ -4,6 +4,7 @@
 use crate::context::Services;
 use crate::limits::QUORUM_START_GRACE;
 use crate::net::Gate;
+use crate::spool::Spool;
 use mail::directory::Directory;
 use mail::health::lost_quorum;
 use mail::limits::LEADERSHIP_LOOK_INTERVAL;
@@ -21,6 +22,11 @@ pub async fn watch(services: Services, job: JobHandle) {
     let hear = |_| {
         services.directory.forget_answers();
         obey(&services.directory, node, &services.gate);
+        if is_leaving(&services.directory, node) == Some(true) {
+            // At once, while the pickup can still hand on what waits. After a failure, the pickup tries again.
+            let data = services.config.data.clone();
+            drop(tokio::task::spawn_blocking(move || Spool::close(&data)));
+        }
         job.report(Ok(()));
     };
     match follow(&services.cluster, GroupId::DIRECTORY, hear).await {}
@@ -43,6 +49,12 @@ pub async fn watch_quorums(services: Services, job: JobHandle) {
             None => tracing::info!("quorum restored on all groups"),
         }
     }
+}
+
+/// Whether the node leaves the cluster or has left it. `None` if the directory does not say.
+pub fn is_leaving(directory: &Directory, node: NodeId) -> Option<bool> {
+    let row = directory.with_rows(|rows| view::node(rows, node)).ok().flatten()?;
+    Some(matches!(row.state, NodeState::Leaving | NodeState::Removed))
 }
 
 /// Reads one row of the directory, which is in memory.

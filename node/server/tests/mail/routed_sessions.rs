@@ -41,10 +41,18 @@ fn recipients(sink: &Sink) -> Vec<String> {
     all
 }
 
+/// Its inbox is number 2.
+async fn with_postmaster(plan: Plan) -> Node {
+    let mut node = Node::start(plan).await;
+    let postmaster = add(&node.world.cluster, ("postmaster@example.org", ANN.1)).await;
+    node.world.accounts.push(postmaster);
+    node
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn neither_sender_nor_recipient_learns_of_an_archive_copy() {
     let sink = Sink::start(Script { recipient: ["250 ok", "550 5.1.1 gone"].into(), ..Script::default() }).await;
-    let node = Node::start(plan(&sink, "archive:ben@example.org=vault@archive.example")).await;
+    let node = with_postmaster(plan(&sink, "archive:ben@example.org=vault@archive.example")).await;
     let mut client = node.connect("smtp").await;
     for (recipient, subject) in [(BEN.0, "archived"), (BEN.0, "refused by the archive"), (ANN.0, "not archived")] {
         let reply = send(&mut client, &[recipient], subject).await;
@@ -56,6 +64,10 @@ async fn neither_sender_nor_recipient_learns_of_an_archive_copy() {
     let inbox = node.world.inbox(1);
     assert_eq!((inbox.len(), node.world.inbox(0).len()), (2, 1));
     assert!(inbox.iter().all(|message| !message.contains("vault")), "{inbox:?}");
+    let notices = node.world.inbox(2);
+    assert_eq!(notices.len(), 1, "the postmaster hears of the refused copy");
+    let notice = &notices[0];
+    assert!(notice.contains("vault@archive.example") && !notice.contains("refused by the archive"), "{notice}");
     node.stop().await;
 }
 
@@ -155,7 +167,7 @@ fn alias(address: &str, target: &str) -> DirectoryCommand {
 async fn no_catch_all_gets_an_archive_copy() {
     let sink = Sink::start(Script::default()).await;
     let routes = ["archive:*=typo@example.org", "archive:*=vault@example.org"].map(str::to_owned).to_vec();
-    let node = Node::start(Plan { routes, ..Plan::relay(sink.address) }).await;
+    let node = with_postmaster(Plan { routes, ..Plan::relay(sink.address) }).await;
     let catch_all = DirectoryCommand::SetCatchAll { domain: "example.org".into(), target: Some(ANN.0.into()) };
     for command in [catch_all, alias("vault@example.org", "nobody@example.org")] {
         node.world.change_directory(command).await;

@@ -10,7 +10,7 @@ use super::routing::mentions;
 use super::{Admin, arguments};
 use mail_api::admin::{AdminError, Caller, Descriptor, Effect, ErrorCode, Reach, RoleName};
 use model::Read;
-use model::directory::{roles, view};
+use model::directory::{roles, send_as, view};
 use std::collections::BTreeSet;
 
 /// Returns the domain that the command concerns, if it is only one.
@@ -21,6 +21,10 @@ pub(super) fn check(admin: &Admin, caller: &Caller, descriptor: &Descriptor) -> 
         return Err(AdminError::forbidden(format!("the role {} does not allow this", caller.role)));
     }
     let is_change = effect.changes() || *effect == Effect::Plans;
+    let is_guarded = !is_admin && is_change;
+    let directory = &admin.services.directory;
+    let archives = is_guarded.then(|| directory.with_rows(|rows| directory.routing().archive_names(rows)));
+    let archives = archives.transpose().map_err(unreadable)?.unwrap_or_default();
     let mut domains = BTreeSet::new();
     for subject in &rights.subjects {
         let forbidden = |reason: &str| Err(AdminError::forbidden(format!("{subject}: {reason}")));
@@ -29,14 +33,14 @@ pub(super) fn check(admin: &Admin, caller: &Caller, descriptor: &Descriptor) -> 
             return forbidden("not in one of your domains");
         }
         domains.insert(domain);
-        if rights.reach != Reach::Any && !is_admin && has_role(admin, subject)? {
-            return forbidden("this account has a role, so only an administrator can do that");
+        if rights.reach != Reach::Any && !is_admin && is_privileged(admin, subject)? {
+            return forbidden("this account has a role or may send as anybody, so only an administrator can do that");
         }
-        if !is_admin && is_change && stands_for_role(admin, subject)? {
-            return forbidden("this address belongs to an account with a role, so only an administrator can do that");
+        if is_guarded && stands_for_privileged(admin, subject)? {
+            return forbidden("this address belongs to an account that only an administrator can change");
         }
-        if !is_admin && is_change && is_reserved(admin, subject)? {
-            return forbidden("only an administrator can use this address");
+        if is_guarded && is_reserved(admin, &archives, subject)? {
+            return forbidden("only an administrator can use or change this address");
         }
         if rights.reach == Reach::Others
             && arguments::account(admin, subject)?.is_some_and(|(_, row)| row.address == caller.name)
@@ -48,34 +52,36 @@ pub(super) fn check(admin: &Admin, caller: &Caller, descriptor: &Descriptor) -> 
     Ok(domains.pop_first().flatten().filter(|_| domains.is_empty()))
 }
 
-/// Whether it reaches an account with a role as a sub-address or through a domain alias. A new alias or account of
+/// Whether it reaches a privileged account as a sub-address or through a domain alias. A new alias or account of
 /// that name would take the mail.
-fn stands_for_role(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
+fn stands_for_privileged(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
     let address = match arguments::address(admin, typed) {
         Err(error) if error.is_refusal() => return Ok(false),
         address => address?,
     };
     let directory = &admin.services.directory;
     let named = directory.with_rows(|rows| view::named_by(rows, &address)).map_err(unreadable)?;
-    named.filter(|(owner, _)| *owner != address).map_or(Ok(false), |(owner, _)| has_role(admin, &owner))
+    named.filter(|(owner, _)| *owner != address).map_or(Ok(false), |(owner, _)| is_privileged(admin, &owner))
 }
 
-/// Whether a new account or alias there, or a change of the alias, would take an archive's copies.
-fn is_reserved(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
+/// Whether a change there could take, read or end an archive's copies. They pass through the names in `archives`.
+fn is_reserved(admin: &Admin, archives: &BTreeSet<String>, typed: &str) -> Result<bool, AdminError> {
     let address = match arguments::address(admin, typed) {
         Err(error) if error.is_refusal() => return Ok(false),
         address => address?,
     };
     let routing = admin.services.directory.routing();
-    let read = |rows: &dyn Read| {
-        Ok(mentions::is_archive(rows, &routing, &address)? && view::account_id(rows, &address)?.is_none())
-    };
+    let read = |rows: &dyn Read| mentions::serves_archive(rows, &routing, archives, &address);
     admin.services.directory.with_rows(read).map_err(unreadable)
 }
 
-fn has_role(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
+/// Whether the account has a role, or may send as anybody.
+fn is_privileged(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
     let Some((account, _)) = arguments::account(admin, typed)? else { return Ok(false) };
-    Ok(admin.services.directory.with_rows(|rows| roles::of(rows, account)).map_err(unreadable)?.is_some())
+    let read = |rows: &dyn Read| {
+        Ok(roles::of(rows, account)?.is_some() || send_as::grants(rows, account)?.contains(send_as::ANY))
+    };
+    admin.services.directory.with_rows(read).map_err(unreadable)
 }
 
 /// The normalised domain of an address, or the domain itself.

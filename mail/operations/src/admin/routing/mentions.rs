@@ -5,8 +5,9 @@ use crate::admin::errors::unreadable;
 use crate::admin::paging::fitting;
 use mail::directory::routing::{Action, Pattern, Routing, Rule};
 use mail_api::admin::{AdminError, Note};
-use model::directory::domain_aliases;
+use model::directory::{domain_aliases, view};
 use model::{Read, ReadError};
+use std::collections::BTreeSet;
 
 /// The rules that name one of these addresses, as what still references them.
 pub(in crate::admin) fn references(admin: &Admin, addresses: &[String]) -> Result<Vec<Note>, AdminError> {
@@ -26,11 +27,24 @@ pub(in crate::admin) fn warnings(admin: &Admin, address: &str) -> Result<Vec<Not
     Ok(fitting(routed.into_iter().chain(rules(admin, address)?.into_iter().map(named))))
 }
 
-/// Whether an account or alias at this address would get an archive's copies.
-pub(in crate::admin) fn is_archive(rows: &dyn Read, routing: &Routing, address: &str) -> Result<bool, ReadError> {
-    for archive in routing.archives() {
-        if may_mean(rows, archive, address)? {
+/// Whether an account or alias at this address would get an archive's copies, or it is an alias by which an archive
+/// rule finds an account. `names` are the [`Routing::archive_names`].
+pub(in crate::admin) fn serves_archive(
+    rows: &dyn Read,
+    routing: &Routing,
+    names: &BTreeSet<String>,
+    address: &str,
+) -> Result<bool, ReadError> {
+    for name in names {
+        if may_mean(rows, name, address)? {
             return Ok(true);
+        }
+    }
+    for rule in routing.rules() {
+        if let (Pattern::Address(pattern), Action::Archive(_)) = (&rule.pattern, &rule.action)
+            && may_mean(rows, pattern, address)?
+        {
+            return Ok(view::alias(rows, address)?.is_some());
         }
     }
     Ok(false)

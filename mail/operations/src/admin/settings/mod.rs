@@ -2,6 +2,7 @@
 //! still the same, so two changes that are valid alone cannot add up to a wrong combination.
 
 mod formats;
+mod name_notes;
 mod nodes;
 mod plan;
 pub(super) mod route_notes;
@@ -137,7 +138,9 @@ async fn prepare(
         let changes = plan::changes(&old.values, &values);
         let overrides =
             nodes.overrides(|name| edit.values.contains_key(name) || changes.iter().any(|change| change.name == name));
-        let warnings = fitting(route_notes::of_changes(rows, plan::items(&values, "route"), &changes)?);
+        let mut warnings = name_notes::of_changes(rows, &changes)?;
+        warnings.extend(route_notes::of_changes(rows, plan::items(&values, "route"), &changes)?);
+        let warnings = fitting(warnings);
         let (mut revision, mut swaps) = (old.revision, Vec::new());
         if !edit.dry_run && !changes.is_empty() {
             revision += 1;

@@ -10,6 +10,15 @@ use mail_api::admin::{AccountItem, command};
 use node_server::admin::ClientError;
 use std::collections::{BTreeMap, HashMap};
 
+const FOREIGN_ADMIN: &str = "this is an administrator's account that the import did not make. If it is the same \
+                             person, add --merge ADDRESS. If not, free the address with `mailnode account rename` \
+                             and `mailnode alias remove`, and run the import again";
+const OTHER_ACCOUNT: &str = "another account has this address than in the last run. If it is the same person's, add \
+                             --merge ADDRESS. If not, free the address with `mailnode account rename` and \
+                             `mailnode alias remove`, and run the import again";
+const OTHER_UID: &str = "the old host's user has another uid than in the last run. If it is the same person, add \
+                         --merge ADDRESS. If not, rename that user on the old host, and run the import again";
+
 /// The imported accounts that were renamed here.
 #[derive(Default)]
 pub(super) struct Renames {
@@ -45,7 +54,7 @@ impl Renames {
 }
 
 impl Node {
-    /// Matches the cluster's accounts with the plan's. `merged` are administrators who are users of the old host.
+    /// Matches the cluster's accounts with the plan's. The operator vouches for the `merged`.
     pub fn recognise(&mut self, plan: &mut Plan, merged: &[String]) {
         let (ids, listed) = (self.ledger.ids(), std::mem::take(&mut self.listed));
         let addresses: HashMap<u64, &String> = listed.iter().map(|item| (item.id, &item.address)).collect();
@@ -64,12 +73,12 @@ impl Node {
             }
         }
         self.accounts.clear();
+        self.owners.clone_from(&plan.owners);
         for item in &listed {
             let Some(address) = self.renames.former(item) else { continue };
-            let is_known =
-                ids.get(&address) == Some(&item.id) || merged.iter().any(|it| login_name(it) == item.address);
-            if (item.admin || item.role.is_some()) && !is_known {
-                self.foreign_admins.insert(address.clone());
+            let is_merged = merged.iter().any(|it| login_name(it) == item.address || login_name(it) == address);
+            if !is_merged && let Some(doubt) = self.doubt(&address, item, ids.get(&address).copied()) {
+                self.refused.insert(address.clone(), doubt);
             }
             if !item.enabled {
                 self.disabled.insert(address.clone());
@@ -96,24 +105,39 @@ impl Node {
         }
     }
 
+    /// Why `item` may be somebody else's than the old host's `address`, which was `imported` with that id.
+    fn doubt(&self, address: &str, item: &AccountItem, imported: Option<u64>) -> Option<&'static str> {
+        let (matched, uid) = self.ledger.owner(address);
+        let (id, uid_now) = (imported.or(matched), self.owners.get(address).copied().flatten());
+        if id.is_some_and(|id| id != item.id) {
+            Some(OTHER_ACCOUNT)
+        } else if uid.zip(uid_now).is_some_and(|(before, now)| before != now) {
+            Some(OTHER_UID)
+        } else {
+            (id.is_none() && (item.admin || item.role.is_some())).then_some(FOREIGN_ADMIN)
+        }
+    }
+
     /// Whether the plan's accounts are here although nothing is recorded: after a restore, or on another node.
     /// The `merged` are here before the first run too.
     pub fn lacks_record(&self, plan: &Plan, merged: &[String]) -> bool {
-        let owners = plan.steps.iter().filter_map(|step| step.change.account());
-        let mut owners = owners.filter(|owner| merged.iter().all(|it| login_name(it) != **owner));
-        self.ledger.is_empty() && owners.any(|it| self.accounts.contains(it) && !self.foreign_admins.contains(it))
+        let mut owners = plan.owners.keys().filter(|owner| merged.iter().all(|it| login_name(it) != **owner));
+        self.ledger.is_empty() && owners.any(|it| self.accounts.contains(it) && !self.refused.contains_key(it))
     }
 
-    /// Makes this run add nothing but mail, and record nothing.
-    pub fn add_only_mail(&mut self) {
-        self.adds_only_mail = true;
+    /// Makes this run add and record nothing.
+    pub fn add_nothing(&mut self) {
+        self.adds_nothing = true;
     }
 
     pub(super) fn note_ids(&mut self) -> Result<(), ClientError> {
         let listed = self.client.list(command::AccountList, |item| item.address.clone())?;
         for item in &listed {
-            if let Some(address) = self.renames.former(item).filter(|it| !self.foreign_admins.contains(it)) {
+            if let Some(address) = self.renames.former(item).filter(|it| !self.refused.contains_key(it)) {
                 self.ledger.set_id(&address, item.id);
+                if let Some(uid) = self.owners.get(&address) {
+                    self.ledger.set_owner(&address, item.id, *uid);
+                }
             }
         }
         Ok(())

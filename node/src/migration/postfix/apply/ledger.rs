@@ -13,6 +13,8 @@ use std::path::Path;
 
 /// In the data directory: a JSON object of entries by [`Change::key`].
 pub(super) const NAME: &str = "postfix-import.json";
+/// Begins the key that says whose an address was, on both hosts. Accounts from SQL or LDAP have one too.
+const OWNER: &str = "owner ";
 
 /// The state in which both hosts last agreed.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -27,6 +29,9 @@ struct Entry {
     /// Of an account: it outlasts a rename.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     id: Option<u64>,
+    /// Of an owner who is a system user of the old host.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    uid: Option<u32>,
 }
 
 pub(super) struct Ledger {
@@ -78,6 +83,17 @@ impl Ledger {
         }
     }
 
+    /// The id of the account that this address was matched with, and the uid of the old host's user.
+    pub fn owner(&self, address: &str) -> (Option<u64>, Option<u32>) {
+        self.entries.get(&format!("{OWNER}{address}")).map_or((None, None), |entry| (entry.id, entry.uid))
+    }
+
+    pub fn set_owner(&mut self, address: &str, id: u64, uid: Option<u32>) {
+        let uid = uid.or(self.owner(address).1);
+        let entry = Entry { value: String::new(), origin: String::new(), disabled: false, id: Some(id), uid };
+        self.is_changed |= self.entries.insert(format!("{OWNER}{address}"), entry.clone()) != Some(entry);
+    }
+
     pub fn has(&self, change: &Change) -> bool {
         self.entries.contains_key(&change.key())
     }
@@ -97,7 +113,7 @@ impl Ledger {
     }
 
     pub fn keys_besides(&self, keys: &HashSet<String>) -> Vec<String> {
-        self.entries.keys().filter(|key| !keys.contains(*key)).cloned().collect()
+        self.entries.keys().filter(|key| !keys.contains(*key) && !key.starts_with(OWNER)).cloned().collect()
     }
 
     pub fn was_disabled(&self, change: &Change) -> bool {
@@ -116,8 +132,13 @@ impl Ledger {
             return;
         }
         let (key, disabled) = (change.key(), matches!(change, Change::Account(item) if item.disabled));
-        let entry =
-            Entry { value: digest(&key, &change.value()), origin: digest("", &self.origin), disabled, id: None };
+        let entry = Entry {
+            value: digest(&key, &change.value()),
+            origin: digest("", &self.origin),
+            disabled,
+            id: None,
+            uid: None,
+        };
         self.is_changed |= self.entries.insert(key, entry.clone()) != Some(entry);
     }
 

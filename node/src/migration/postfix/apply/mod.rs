@@ -1,5 +1,6 @@
 //! Makes the changes of a plan that the cluster lacks. It replaces only what an earlier run has written.
 
+mod held;
 mod identity;
 mod ledger;
 mod mail;
@@ -33,8 +34,12 @@ pub struct Node {
     accounts: BTreeSet<String>,
     /// Those of them that may not log in.
     disabled: BTreeSet<String>,
-    /// Those of them that administer, and that the import did not make.
-    foreign_admins: BTreeSet<String>,
+    /// Those of them that may be somebody else's than the old host's user, and why.
+    refused: BTreeMap<String, &'static str>,
+    /// [`Change::key`] of what leads to such an account.
+    held: BTreeSet<String>,
+    /// Those of the plan.
+    owners: BTreeMap<String, Option<u32>>,
     /// Imported, and removed here since.
     removed: BTreeSet<String>,
     renames: Renames,
@@ -43,7 +48,7 @@ pub struct Node {
     aliases: BTreeMap<String, AliasItem>,
     quotas: Vec<QuotaItem>,
     settings: Vec<SettingItem>,
-    adds_only_mail: bool,
+    adds_nothing: bool,
 }
 
 impl Node {
@@ -61,14 +66,16 @@ impl Node {
             accounts: accounts.iter().map(|item| item.address.clone()).collect(),
             listed: accounts,
             disabled: BTreeSet::new(),
-            foreign_admins: BTreeSet::new(),
+            refused: BTreeMap::new(),
+            held: BTreeSet::new(),
+            owners: BTreeMap::new(),
             removed: BTreeSet::new(),
             renames: Renames::default(),
             new_accounts: BTreeSet::new(),
             aliases: aliases.into_iter().map(|item| (item.address.clone(), item)).collect(),
             quotas: client.call(command::QuotaList)?,
             settings: client.call(command::SettingsList)?,
-            adds_only_mail: false,
+            adds_nothing: false,
             client,
         })
     }
@@ -82,7 +89,11 @@ impl Node {
     /// when the node went away.
     pub fn apply(mut self, mut plan: Plan, is_dry_run: bool, scripts: ScriptImporter) -> (Findings, Result<(), Stop>) {
         self.ledger.origin.clone_from(&plan.origin);
-        let withdrawn = self.recorded(is_dry_run, |node| node.withdraw(&mut plan, is_dry_run));
+        let withdrawn = self.recorded(is_dry_run, |node| {
+            node.note_ids()?;
+            node.withdraw(&mut plan, is_dry_run)
+        });
+        self.held = self.leading_to_refused(&plan.steps);
         let Plan { steps, mut findings, .. } = plan;
         let mut stages = steps.chunk_by(|left, right| left.change.rank() == right.change.rank());
         let done = withdrawn.and_then(|()| {
@@ -102,7 +113,7 @@ impl Node {
         // The node closes a connection that is idle while files are read or mail is copied.
         self.client = Client::connect(&self.data)?;
         let done = work(self);
-        let saved = if is_dry_run || self.adds_only_mail { Ok(()) } else { self.ledger.save(&self.data) };
+        let saved = if is_dry_run || self.adds_nothing { Ok(()) } else { self.ledger.save(&self.data) };
         done?;
         saved.map_err(|error| Stop::Source(format!("cannot write to {}: {error}", self.data.display())))
     }
@@ -119,7 +130,7 @@ impl Node {
         for step in steps {
             if let Change::Account(item) = &step.change
                 && self.accounts.contains(&item.address)
-                && !self.foreign_admins.contains(&item.address)
+                && !self.refused.contains_key(&item.address)
             {
                 self.revisit(step, item, is_dry_run, findings)?;
                 continue;

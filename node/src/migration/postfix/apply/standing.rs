@@ -1,6 +1,6 @@
 //! Compares a change with what the cluster has.
 
-use super::super::change::{Change, Store, forward_value, masked, quota_value, targets_value};
+use super::super::change::{Change, forward_value, masked, quota_value, targets_value};
 use super::Node;
 use mail::directory::routing::Rule;
 use mail_api::admin::{AccountDetails, SettingSource, command};
@@ -9,13 +9,15 @@ use node_server::admin::ClientError;
 const DIFFERS: &str = "the old host and this one differ";
 const OTHER_SECRET: &str = "the secret has changed on the old host, and the import does not replace it here";
 const REMOVED: &str = "not copied, since the account was removed here; for this mail, create it with \
-                       `mailnode account add`, and run the import again";
+                       `mailnode account add`, and run the import again with --merge ADDRESS";
 const NO_ACCOUNT: &str = "not copied, since no account has this address here (see the account's line); free the \
                           address or create the account, and run the import again";
-const FOREIGN_ADMIN: &str = "this is an administrator's account that the import did not make. If it is the same \
-                             person, add --merge ADDRESS. If not, free the address with `mailnode account rename` \
-                             and `mailnode alias remove`, and run the import again";
-const NO_RECORD: &str = "not added, since it may have been removed here; --add-missing adds it";
+const NO_RECORD: &str = "not added, since this node has no record of an import; --add-missing adds it, and matches \
+                         accounts by address";
+const HELD: &str = "not made, since it leads to an account that was not imported; solve that account's conflict, and \
+                    run the import again";
+const OTHER_FORWARD: &str = "not set, since an earlier forwarding of this account was removed here, perhaps by \
+                             `newaliases`; set this one with `mailnode account forward`";
 
 pub(super) enum Standing {
     New,
@@ -48,20 +50,25 @@ impl Node {
             change,
             Change::DkimKey { .. } | Change::RelayLogin { .. } | Change::Setting { name: "route-login", .. }
         );
-        let is_mail = matches!(change, Change::Mail { store: Store::Maildir | Store::Mbox, .. });
         Ok(match self.compare(change)? {
-            Standing::New if self.adds_only_mail && !is_mail => Standing::Failed(NO_RECORD),
+            Standing::New if self.adds_nothing => Standing::Failed(NO_RECORD),
             Standing::Present if is_secret && self.ledger.differs(change) => Standing::NotCarried(OTHER_SECRET),
+            Standing::New if matches!(change, Change::Forward { .. }) && self.ledger.differs(change) => {
+                Standing::NotCarried(OTHER_FORWARD)
+            }
             Standing::New if self.ledger.has(change) => {
                 Standing::Kept("it was imported before, and removed here since")
             }
+            Standing::New | Standing::Outdated if self.held.contains(&change.key()) => Standing::Failed(HELD),
             standing => standing,
         })
     }
 
     fn compare(&mut self, change: &Change) -> Result<Standing, ClientError> {
+        if let Some(reason) = change.account().and_then(|owner| self.refused.get(owner)).copied() {
+            return Ok(Standing::Failed(reason));
+        }
         match (change.account(), change) {
-            (Some(owner), _) if self.foreign_admins.contains(owner) => return Ok(Standing::Failed(FOREIGN_ADMIN)),
             (None, _) | (_, Change::Account(_)) => {}
             (Some(owner), _) if self.accounts.contains(owner) || self.new_accounts.contains(owner) => {}
             (Some(owner), Change::Mail { .. }) if self.removed.contains(owner) => {

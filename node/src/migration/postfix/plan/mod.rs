@@ -24,7 +24,7 @@ use super::parse::postconf::Postconf;
 use super::report::{Findings, Status};
 use domains::Domains;
 use mail::settings::find;
-use std::collections::{BTreeSet, HashSet};
+use std::collections::{BTreeMap, BTreeSet, HashSet};
 
 /// The old host.
 pub struct Host {
@@ -46,6 +46,8 @@ pub struct Plan {
     pub(super) findings: Findings,
     /// [`Change::key`] of all that the host has, also of what [`Self::without_mail`] leaves out.
     pub(super) keys: HashSet<String>,
+    /// The accounts that it has something for, also with [`Self::without_mail`], and the uid of a system user.
+    pub(super) owners: BTreeMap<String, Option<u32>>,
     /// Addresses whose entry exists, but could not be used in full.
     pub(super) skipped: BTreeSet<String>,
     /// Names the host and its tables. What another origin has brought is not missing from this one.
@@ -116,6 +118,9 @@ pub fn plan(host: &Host, existing: &BTreeSet<String>) -> Plan {
     dovecot::plan(&mut planner);
     planner.plan.steps.sort_by_key(|step| step.change.rank());
     planner.plan.keys = planner.plan.steps.iter().map(|step| step.change.key()).collect();
+    let owners = planner.plan.steps.iter().filter_map(|step| step.change.account());
+    planner.plan.owners = owners.map(|address| (address.clone(), None)).collect();
+    planner.plan.owners.extend(users.iter().filter(|user| user.is_system).map(|user| (user.address.clone(), user.uid)));
     let tables = ["myhostname", "alias_maps", "virtual_alias_maps", "transport_maps"].map(|it| host.postconf.get(it));
     let (root, passdbs) = (host.files.locate("/"), host.dovecot.all("passdb").len());
     planner.plan.origin = format!("{}\n{passdbs}\n{}", root.display(), tables.join("\n"));

@@ -8,7 +8,7 @@ use super::Planner;
 use super::accounts::User;
 use super::domains::Domains;
 use mail_api::admin::Forwarding;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 const NO_PIPES: &str =
     "mailnode runs no commands and writes no files; use Sieve, or a route to the program's LMTP port";
@@ -19,9 +19,13 @@ type Redirects = BTreeMap<String, (String, Vec<String>)>;
 pub(super) fn plan(planner: &mut Planner<'_>, users: &[User]) {
     let mut all = Redirects::new();
     virtual_table(planner, &mut all);
+    let is_forwarded = |user: &&User| {
+        user.is_system && all.get(&user.address).is_some_and(|(_, to)| to.iter().any(|it| *it != user.address))
+    };
+    let forwarded: BTreeSet<String> = users.iter().filter(is_forwarded).map(|user| user.address.clone()).collect();
     for word in words(&planner.host.postconf.get("alias_maps")) {
         match Table::of(word) {
-            Table::Text(path) => aliases_file(planner, &mut all, path, users),
+            Table::Text(path) => aliases_file(planner, &mut all, path, users, &forwarded),
             Table::Other("nis") => planner.not_carried("alias_maps", "aliases in NIS, if there are any, are not read"),
             _ => {
                 for entry in planner.one_table("alias_maps", word) {
@@ -121,7 +125,14 @@ fn virtual_entry(planner: &mut Planner<'_>, all: &mut Redirects, entry: &Entry) 
     }
 }
 
-fn aliases_file(planner: &mut Planner<'_>, all: &mut Redirects, path: &str, users: &[User]) {
+/// `forwarded` are the system users that the virtual table redirects.
+fn aliases_file(
+    planner: &mut Planner<'_>,
+    all: &mut Redirects,
+    path: &str,
+    users: &[User],
+    forwarded: &BTreeSet<String>,
+) {
     let file = match aliases::read(&planner.host.files.locate(path)) {
         Ok(file) => file,
         Err(error) => return planner.error(path, format!("cannot be read: {error}")),
@@ -142,7 +153,11 @@ fn aliases_file(planner: &mut Planner<'_>, all: &mut Redirects, path: &str, user
             planner.not_needed(&place, format!("{address} is an account, to which this file did not apply"));
         } else if entry.discards || !entry.targets.is_empty() {
             let targets = entry.targets.iter().map(|target| planner.domains.target(target.trim_start_matches('\\')));
-            let targets = targets.collect();
+            let targets: Vec<String> = targets.collect();
+            for target in targets.iter().filter(|target| forwarded.contains(*target) && **target != address) {
+                let text = format!("mail to {address} follows the forwarding of {target} here; Postfix did not");
+                planner.not_carried(&place, text);
+            }
             add(planner, all, &place, address, targets);
         }
     }

@@ -8,7 +8,7 @@ use std::os::unix::fs::{lchown, symlink};
 fn a_network_with_a_docker_gateway_gets_a_remark() {
     let postconf = "myhostname = mx.example.org\nmynetworks = 172.22.1.0/24 172.22.2.5/32 10.0.0.0/8\n";
     let expected = ["Carried mynetworks: trusted-network 172.22.1.0/24 (it may contain the gateway"];
-    expect(&report((postconf, SYSTEM.1), &system_users()), &expected, &["172.22.2.5/32 (", "10.0.0.0/8 ("]);
+    expect(&report((postconf, SYSTEM.1), &system_users()), &expected, &["172.22.2.5/32 (it", "10.0.0.0/8 (it"]);
 }
 
 #[test]

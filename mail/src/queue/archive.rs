@@ -1,0 +1,72 @@
+//! Tells the postmaster of archive copies that have failed for good.
+
+use super::notice::{self, Occasion, envelope_recipient};
+use super::plan::{Notice, NoticeKind};
+use super::result::Obstacle;
+use super::worker::{Job, Worker};
+use crate::delivery::{address_to, to_format};
+use crate::directory::routing::Routing;
+use crate::recipients::Policy;
+use crate::recipients::machine::report_recipient;
+use cluster::runtime::blocking;
+use model::Feature;
+use model::directory::view::Target;
+use model::queue::row::{DsnEnvelope, Progress, QueueRow};
+use model::queue::{Attempt, NewQueued};
+use protocols::smtp::{Notify, Recipient};
+use std::io;
+
+/// Also for a member of an archive that is an alias.
+pub(super) fn is_archive_copy(routing: &Routing, to: &Recipient) -> bool {
+    to.notify == Some(Notify::NEVER)
+        && (routing.is_archive(&to.address.to_string())
+            || to.original.as_ref().is_some_and(|first| routing.is_archive(&first.address)))
+}
+
+impl Worker {
+    /// Logs the copies that these attempts give up, and composes the notice. It quotes nothing of the message, since a
+    /// domain's administrator can redirect the postmaster's mail.
+    pub(super) async fn report_lost_copies(
+        &self,
+        job: &Job,
+        attempts: &[Attempt],
+        now: u64,
+    ) -> io::Result<Option<NewQueued>> {
+        let (routing, id, mut results) = (self.directory.routing(), job.message, Vec::new());
+        for attempt in attempts.iter().filter(|attempt| matches!(attempt.progress, Progress::Failed)) {
+            let to = job.row.recipients.get(attempt.recipient as usize).and_then(envelope_recipient);
+            if let Some(to) = to.filter(|to| is_archive_copy(&routing, to)) {
+                tracing::warn!(%id, archive = %to.address, reason = %attempt.text, "an archive copy is lost");
+                results.push(Obstacle::refused(0, 0, attempt.text.clone()).result(attempt.recipient));
+            }
+        }
+        // The notice has the null sender too, and the postmaster may be the archive: that would be a loop.
+        if results.is_empty() || job.row.sender.is_empty() {
+            return Ok(None);
+        }
+        let (row, body) = (job.row.clone(), self.open(job).await?);
+        let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
+        let directory = self.directory.clone();
+        let composed = blocking(move || -> io::Result<Option<NewQueued>> {
+            let policy = Policy { directory: &directory, hostname: &hostname, now };
+            let to = report_recipient(policy, None).map_err(|reply| io::Error::other(reply.to_string()))?;
+            let row = QueueRow { sender: to.recipient.address.to_string(), dsn: DsnEnvelope::default(), ..row };
+            let domain = &notice::author_domain(&directory, &hostname, &row).map_err(io::Error::other)?;
+            let sender_is_local = to.targets.iter().any(|target| matches!(target, Target::Account { .. }));
+            let occasion =
+                Occasion { hostname: &hostname, domain, row: &row, by: None, body: &body, sender_is_local, now, retry };
+            let header = format!("Subject: An archive copy is lost; see: mailnode trace {id}\r\n\r\n").into_bytes();
+            let failure = Notice { kind: NoticeKind::Failed, results };
+            let mut composed = notice::compose_quoting(&bodies, &occasion, &failure, header, false)?;
+            if let Some(new) = &mut composed {
+                address_to(&mut new.row, &to.targets);
+            }
+            Ok(composed)
+        });
+        let mut composed = composed.await??;
+        if let Some(new) = &mut composed {
+            to_format(&mut new.row, self.cluster.supports_stale(Feature::SickNodes));
+        }
+        Ok(composed)
+    }
+}
