@@ -31,6 +31,16 @@ impl Node {
                 }
             }
         }
+        // A catch-all would take the mail of an alias that waits.
+        let waiting = steps.iter().filter_map(|step| match &step.change {
+            Change::Alias { address, .. } if keys.contains(&step.change.key()) => Some(address.rsplit_once('@')?.1),
+            _ => None,
+        });
+        let waiting = BTreeSet::from_iter(waiting.flat_map(|own| [own, domains.get(own).copied().unwrap_or(own)]));
+        keys.extend(steps.iter().filter_map(|step| match &step.change {
+            Change::CatchAll { domain, .. } if waiting.contains(domain.as_str()) => Some(step.change.key()),
+            _ => None,
+        }));
         keys
     }
 }
