@@ -71,29 +71,6 @@ test("accounts are created in a new domain, removed and restored", async (t) => 
   assert.ok(await logsIn("old@shop.example", await secret()));
 });
 
-test("a route is added, explained and removed", async (t) => {
-  const { page, field, visit, press, sees, submit, save, refusal } = await operator(t, world, BOB);
-  const rule = "relay:lists.example.org=lmtp:127.0.0.1:9";
-  await visit("routing");
-  await press("Add rule");
-  await field("Kind").selectOption("relay");
-  await submit({ "Applies to": "lists.example.org", "Next hop": "nowhere" });
-  assert.match(await refusal(), /HOST:PORT/);
-  await save({ "Next hop": "lmtp:127.0.0.1:9" });
-  await sees("Send to lmtp:127.0.0.1:9");
-  assert.deepEqual(setting("route"), [rule]);
-
-  await page.getByLabel("Recipient", { exact: true }).fill("dev@lists.example.org");
-  await press("Explain");
-  await sees("is sent to lmtp:127.0.0.1:9");
-  await inspect(page, "routing");
-
-  await press(`Remove: ${rule}`);
-  await save();
-  await sees("Relaying denied");
-  assert.deepEqual(setting("route"), []);
-});
-
 test("help desk restores mail without seeing its subject", async (t) => {
   await deliver("Salary");
   await world.clear("Email");
@@ -149,6 +126,29 @@ test("settings are checked, reverted, and confirmed where they erase mail", asyn
   await look("settings-confirm");
   await save();
   assert.deepEqual(setting("undelete-retention"), ["7d"]);
+});
+
+test("a route is added, explained and removed", async (t) => {
+  const { page, field, visit, press, sees, submit, save, refusal } = await operator(t, world, BOB);
+  const rule = "relay:lists.example.org=lmtp:127.0.0.1:9";
+  await visit("routing");
+  await press("Add rule");
+  await field("Kind").selectOption("relay");
+  await submit({ "Applies to": "lists.example.org", "Next hop": "nowhere" });
+  assert.match(await refusal(), /HOST:PORT/);
+  await save({ "Next hop": "lmtp:127.0.0.1:9" });
+  await sees("Send to lmtp:127.0.0.1:9");
+  assert.deepEqual(setting("route"), [rule]);
+
+  await page.getByLabel("Recipient", { exact: true }).fill("dev@lists.example.org");
+  await press("Explain");
+  await sees("is sent to lmtp:127.0.0.1:9");
+  await inspect(page, "routing");
+
+  await press(`Remove: ${rule}`);
+  await save();
+  await sees("Relaying denied");
+  assert.deepEqual(setting("route"), []);
 });
 
 test("a German staff list without passwords is imported on request, and yields links", async (t) => {
