@@ -68,7 +68,7 @@ pub struct AccountDetails {
     pub password_source: Option<String>,
     /// Sentences about the routes that concern its address.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schema(value_type = Vec<String>)]
+    #[schema(value_type = Option<Vec<String>>)]
     pub warnings: Vec<Note>,
 }
 
