@@ -35,7 +35,7 @@ class Handler(socketserver.StreamRequestHandler):
             verb, path = line[:4].upper(), re.search("<(.*?)>", line.decode(errors="replace"))
             answer = "250 2.0.0 Ok"
             if verb == (b"LHLO" if is_lmtp else b"EHLO"):
-                answer = "250-relay.example.net\r\n250-SMTPUTF8\r\n250 8BITMIME"
+                answer = "250-relay.example.net\r\n250-DSN\r\n250-SMTPUTF8\r\n250 8BITMIME"
             elif verb in (b"LHLO", b"EHLO", b"HELO"):
                 return self.reply("554 5.5.1 Wrong protocol")
             elif verb == b"MAIL":

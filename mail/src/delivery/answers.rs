@@ -20,11 +20,10 @@ impl Answers {
     ///
     /// A reply refuses only if that holds for all that it covers: a client that tried again would deliver twice, and
     /// one that gave up would lose the rest. The queue tries the failed targets, and reports to the sender. A user's
-    /// mail program does not retry, so the queue also takes what `is_submitted` and deferred. The last `copies`
-    /// recipients are archives: no client hears of them, so the queue takes them if any other gets the message.
+    /// mail program does not retry, so the queue also takes what `is_submitted` and deferred.
     pub(super) fn settle(
         self,
-        (recipients, copies): (&[Resolved], usize),
+        recipients: &[Resolved],
         outcomes: &[Outcome],
         is_submitted: bool,
     ) -> (Vec<Outcome>, Vec<Resolved>) {
@@ -33,12 +32,11 @@ impl Answers {
             let are_all = |is_permanent| covered.iter().all(|outcome| class(outcome) == Some(is_permanent));
             are_all(true) || (are_all(false) && !is_submitted)
         };
-        let (mut results, mut rest, mut later) = (Vec::<Outcome>::new(), Vec::new(), outcomes);
+        let (mut results, mut rest, mut later) = (Vec::new(), Vec::new(), outcomes);
         for to in recipients {
             let (own, others) = later.split_at_checked(to.targets.len()).unwrap_or_default();
             later = others;
-            let is_owed = results.len() + copies >= recipients.len() && results.iter().any(Outcome::is_ok);
-            if own.is_empty() || (!is_owed && is_refused(if self == Answers::One { outcomes } else { own })) {
+            if own.is_empty() || is_refused(if self == Answers::One { outcomes } else { own }) {
                 results.push(own.first().cloned().unwrap_or_else(|| Err(unavailable())));
                 continue;
             }
@@ -62,16 +60,11 @@ mod tests {
 
     /// The codes of the results, and the number of queued targets, for a single address and a list of two.
     fn settled(answers: Answers, codes: &[u16], is_submitted: bool) -> (Vec<u16>, usize) {
-        settled_with(0, answers, codes, is_submitted)
-    }
-
-    fn settled_with(copies: usize, answers: Answers, codes: &[u16], is_submitted: bool) -> (Vec<u16>, usize) {
         let recipient = Recipient::new(Address::parse("a@example.org").unwrap());
         let recipients = [1, 2]
             .map(|count| Resolved { recipient: recipient.clone(), targets: vec![Target::Outside("".into()); count] });
         let outcome = |code: &u16| if *code == 250 { Ok(()) } else { Err(Reply::plain(*code, "no")) };
-        let (results, rest) =
-            answers.settle((&recipients[..], copies), &Vec::from_iter(codes.iter().map(outcome)), is_submitted);
+        let (results, rest) = answers.settle(&recipients, &Vec::from_iter(codes.iter().map(outcome)), is_submitted);
         let codes = results.iter().map(|result| result.as_ref().map_or_else(Reply::code, |()| 250));
         (codes.collect(), rest.iter().map(|to| to.targets.len()).sum())
     }
@@ -83,13 +76,6 @@ mod tests {
         assert_eq!(settled(Answers::One, &[452, 452, 452], true), (vec![250, 250], 3));
         assert_eq!(settled(Answers::One, &[550, 452, 452], false), (vec![250, 250], 3));
         assert_eq!(settled(Answers::Each, &[550, 250, 452], false), (vec![550, 250], 1));
-    }
-
-    #[test]
-    fn a_failed_archive_copy_is_queued_if_the_message_is_taken() {
-        assert_eq!(settled_with(1, Answers::Each, &[250, 452, 452], false), (vec![250, 250], 2));
-        assert_eq!(settled_with(1, Answers::Each, &[452, 452, 452], false), (vec![452, 452], 0));
-        assert_eq!(settled(Answers::Each, &[250, 452, 452], false), (vec![250, 452], 0));
     }
 
     #[test]

@@ -115,6 +115,10 @@ fn outside_recipients(recipients: &[Resolved], is_wanted: impl Fn(&Target) -> bo
             let place = *places.entry(address.clone()).or_insert(all.len());
             let new = queue_recipient(&to.recipient, address, Progress::Pending);
             match all.get_mut(place) {
+                // If the sender wants no report, the postmaster must still hear that the copy is lost.
+                Some(kept) if to.is_archive_copy() && kept.notify == new.notify && kept.original.is_none() => {
+                    *kept = new
+                }
                 Some(QueueRecipient { notify, .. }) => {
                     notify.success |= new.notify.success;
                     notify.failure |= new.notify.failure;
@@ -321,6 +325,20 @@ mod tests {
         let via = Progress::PendingVia(AccountId(1), "list@example.org".into());
         assert_eq!(progress, [Progress::PendingFor(AccountId(1)), via]);
         assert_eq!(rows[0].row.recipients[1].original.as_deref(), Some("rfc822;old@example.net"));
+    }
+
+    #[test]
+    fn only_a_rule_makes_an_archive_copy() {
+        let vault = || vec![Target::Outside("vault@example.net".into())];
+        let copy = Resolved::archive_copy(Address::parse("vault@example.net").unwrap(), vault());
+        let (named, mut silent) = (resolved("vault@example.net", vault()), resolved("vault@example.net", vault()));
+        silent.recipient.notify = copy.recipient.notify;
+        let marks = |recipients: &[Resolved]| {
+            Vec::from_iter(outside_recipients(recipients, |_| true).iter().map(crate::recipients::is_archive_copy))
+        };
+        assert_eq!(marks(std::slice::from_ref(&silent)), [false]);
+        assert_eq!(marks(&[silent, copy.clone()]), [true]);
+        assert_eq!(marks(&[named, copy]), [false]);
     }
 
     #[test]

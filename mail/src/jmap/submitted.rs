@@ -48,9 +48,7 @@ impl Submitted {
                 continue;
             }
             if let Some(spam) = spam {
-                let routing = spam.directory.routing();
-                let named =
-                    row.recipients.iter().filter(|to| to.original.is_none() && !routing.is_archive(&to.address));
+                let named = row.recipients.iter().filter(|to| to.original.is_none());
                 spam.record_correspondents(owner.id, named.map(|to| to.address.clone()));
             }
             let (account, from, recipients) = (&owner.address, &row.sender, row.recipients.len());

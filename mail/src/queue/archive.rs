@@ -1,27 +1,18 @@
 //! Tells the postmaster of archive copies that have failed for good.
 
-use super::notice::{self, Occasion, envelope_recipient};
+use super::notice::{self, Occasion};
 use super::plan::{Notice, NoticeKind};
 use super::result::Obstacle;
 use super::worker::{Job, Worker};
 use crate::delivery::{address_to, to_format};
-use crate::directory::routing::Routing;
-use crate::recipients::Policy;
 use crate::recipients::machine::report_recipient;
+use crate::recipients::{Policy, is_archive_copy};
 use cluster::runtime::blocking;
 use model::Feature;
 use model::directory::view::Target;
 use model::queue::row::{DsnEnvelope, Progress, QueueRow};
 use model::queue::{Attempt, NewQueued};
-use protocols::smtp::{Notify, Recipient};
 use std::io;
-
-/// Also for a member of an archive that is an alias.
-pub(super) fn is_archive_copy(routing: &Routing, to: &Recipient) -> bool {
-    to.notify == Some(Notify::NEVER)
-        && (routing.is_archive(&to.address.to_string())
-            || to.original.as_ref().is_some_and(|first| routing.is_archive(&first.address)))
-}
 
 impl Worker {
     /// Logs the copies that these attempts give up, and composes the notice. It quotes nothing of the message, since a
@@ -32,10 +23,10 @@ impl Worker {
         attempts: &[Attempt],
         now: u64,
     ) -> io::Result<Option<NewQueued>> {
-        let (routing, id, mut results) = (self.directory.routing(), job.message, Vec::new());
+        let (id, mut results) = (job.message, Vec::new());
         for attempt in attempts.iter().filter(|attempt| matches!(attempt.progress, Progress::Failed)) {
-            let to = job.row.recipients.get(attempt.recipient as usize).and_then(envelope_recipient);
-            if let Some(to) = to.filter(|to| is_archive_copy(&routing, to)) {
+            let to = job.row.recipients.get(attempt.recipient as usize);
+            if let Some(to) = to.filter(|to| is_archive_copy(to)) {
                 tracing::warn!(%id, archive = %to.address, reason = %attempt.text, "an archive copy is lost");
                 results.push(Obstacle::refused(0, 0, attempt.text.clone()).result(attempt.recipient));
             }

@@ -3,6 +3,7 @@
 use super::worker::{Job, Worker};
 use crate::hold_reason::HoldReason;
 use crate::ids;
+use crate::recipients::is_archive_copy;
 use crate::spam::SpamFilter;
 use model::queue::row::Progress;
 use model::queue::{Attempt, HELD, QueueCommand};
@@ -12,8 +13,7 @@ impl Worker {
     fn screened(&self, job: &Job) -> Option<(&SpamFilter, AccountId)> {
         let screened = self.delivery.spam().zip(job.submitter).filter(|_| job.is_outgoing)?;
         // An archive copy alone does not make mail outgoing.
-        let routing = self.directory.routing();
-        job.row.recipients.iter().any(|to| !routing.is_archive(&to.address)).then_some(screened)
+        job.row.recipients.iter().any(|to| !is_archive_copy(to)).then_some(screened)
     }
 
     /// When a message is given up. Its lifetime starts again when its account is released.
@@ -34,8 +34,7 @@ impl Worker {
     /// Counts the recipients that other servers have accepted and rejected in one attempt.
     pub(super) async fn count_for_submitter(&self, job: &Job, relayed: u32, mut bounced: Vec<usize>) {
         if let Some((spam, account)) = self.screened(job) {
-            let routing = self.directory.routing();
-            bounced.retain(|at| job.row.recipients.get(*at).is_some_and(|to| !routing.is_archive(&to.address)));
+            bounced.retain(|at| job.row.recipients.get(*at).is_some_and(|to| !is_archive_copy(to)));
             spam.count_results(account, job.message, &job.row, (relayed, &bounced)).await;
         }
     }

@@ -9,6 +9,7 @@ use crate::directory::Directory;
 use crate::dkim::{fallback_domain, local_domain_above};
 use crate::ids;
 use crate::limits::queue::{RETURNED_BYTES_MAX, RETURNED_HEADER_BYTES_MAX};
+use crate::recipients::ARCHIVE_COPY;
 use crate::retry::Retry;
 use cluster::{Bodies, BodyReader};
 use model::queue::NewQueued;
@@ -167,6 +168,12 @@ fn status<'a>(
 /// A recipient of a row as the SMTP types have it; `None` for an address that cannot be one.
 pub fn envelope_recipient(kept: &QueueRecipient) -> Option<Recipient> {
     let original = kept.original.as_ref().and_then(|original| original.split_once(';'));
+    // The mark of an archive copy stays in the row. An archive that is an alias is reported like any other.
+    let original = match original {
+        Some((ARCHIVE_COPY, archive)) if archive == kept.address => None,
+        Some((ARCHIVE_COPY, archive)) => Some((if archive.is_ascii() { "rfc822" } else { "utf-8" }, archive)),
+        original => original,
+    };
     let original = original.map(|(address_type, address)| OriginalRecipient {
         address_type: address_type.to_owned(),
         address: address.to_owned(),

@@ -21,6 +21,8 @@ pub struct Parcel {
     pub mail: Mail,
     /// For whom; results come in this order.
     pub recipients: Vec<Recipient>,
+    /// Whether they are archives, which must not report to the sender.
+    pub is_archive_copy: bool,
     /// Its bytes.
     pub body: Arc<BodyReader>,
     /// What they hold, when it has been asked for.
@@ -64,6 +66,7 @@ impl Parcel {
             message: self.message,
             mail: self.mail.clone(),
             recipients,
+            is_archive_copy: self.is_archive_copy,
             body: self.body.clone(),
             survey: self.survey.clone(),
             signatures: self.signatures.clone(),

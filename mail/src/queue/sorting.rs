@@ -1,18 +1,17 @@
 //! Sorts the pending recipients of a queue message by where they lead now: mailboxes here, destinations outside, nowhere.
 
-use super::archive::is_archive_copy;
 use super::holders::{self, Holder, since_acceptance};
 use super::notice::envelope_recipient;
 use super::outside::NextHop;
 use super::result::{Obstacle, RecipientResult};
 use crate::directory::routing::{Action, Pattern, Routing, Rule};
 use crate::directory::{Directory, Resolution, normalise_address};
-use crate::recipients::{LocalTarget, as_written, local_targets};
+use crate::recipients::{LocalTarget, as_written, is_archive_copy, local_targets};
 use model::directory::view::{self, NoTarget, Target};
 use model::queue::row::{Progress, QueueRecipient, QueueRow};
 use model::{ReadError, UnixMillis};
 use protocols::address::Address;
-use protocols::smtp::{Notify, Recipient};
+use protocols::smtp::Recipient;
 use std::cell::LazyCell;
 use std::cmp::Ordering;
 use std::collections::{BTreeMap, HashSet};
@@ -39,6 +38,8 @@ pub struct Group {
     pub hop: NextHop,
     /// Whether the envelope sender must not be rewritten (SRS).
     pub keeps_sender: bool,
+    /// Archive copies go in a transaction of their own, since a host without DSN gets them with the null sender.
+    pub is_archive_copy: bool,
     /// Places in the row.
     pub places: Vec<u32>,
     /// Pairwise with `places`.
@@ -70,7 +71,9 @@ pub fn sort(row: &QueueRow, of_sender: Option<Rule>, now: UnixMillis, directory:
             Way::Local(targets, to) => {
                 sorted.local.push((place, with_envelope_recipient(targets, &kept.progress, &to, directory)))
             }
-            Way::Outside { recipient, hop, keeps_sender } => sorted.add(place, recipient, hop, keeps_sender),
+            Way::Outside { recipient, hop, keeps_sender } => {
+                sorted.add(place, recipient, hop, keeps_sender, is_archive_copy(kept))
+            }
         }
     }
     // An account takes a message once, so its recipients are delivered together.
@@ -117,8 +120,12 @@ pub fn first_destination(
 }
 
 impl Sorted {
-    fn add(&mut self, place: u32, recipient: Recipient, hop: NextHop, keeps_sender: bool) {
-        let fits = |group: &&mut Group| group.keeps_sender == keeps_sender && group.hop.is_shared_with(&hop);
+    fn add(&mut self, place: u32, recipient: Recipient, hop: NextHop, keeps_sender: bool, is_archive_copy: bool) {
+        let fits = |group: &&mut Group| {
+            group.keeps_sender == keeps_sender
+                && group.is_archive_copy == is_archive_copy
+                && group.hop.is_shared_with(&hop)
+        };
         match self.outside.iter_mut().find(fits) {
             Some(group) => {
                 group.places.push(place);
@@ -126,7 +133,7 @@ impl Sorted {
             }
             None => {
                 let (destination, places, recipients) = (hop.destination(), vec![place], vec![recipient]);
-                self.outside.push(Group { destination, hop, keeps_sender, places, recipients });
+                self.outside.push(Group { destination, hop, keeps_sender, is_archive_copy, places, recipients });
             }
         }
     }
@@ -147,23 +154,21 @@ impl<'a> Ways<'a> {
         let Some(recipient) = envelope_recipient(kept) else {
             return Way::Decided(Obstacle::refused(1, 3, "invalid address"));
         };
-        self.resolve(recipient, &kept.progress)
+        self.resolve(recipient, &kept.progress, is_archive_copy(kept))
             .unwrap_or_else(|_| Way::Decided(Obstacle::later(3, 0, "the directory is temporarily unavailable")))
     }
 
-    fn resolve(&self, recipient: Recipient, progress: &Progress) -> Result<Way, ReadError> {
+    fn resolve(&self, recipient: Recipient, progress: &Progress, is_copy: bool) -> Result<Way, ReadError> {
         let address = &recipient.address;
         // The directory keeps local parts without quotes.
         let name = format!("{}@{}", address.local_part(), address.domain());
         let is_bound = progress.account().is_some();
         if !is_bound && self.directory.downstream(&name)?.is_some() {
-            return self.outside(recipient, true);
+            return self.outside(recipient, true, is_copy);
         }
         let resolution = match holders::of_recipient(address, progress, &self.period, self.directory)? {
             Holder::Same(Resolution::Targets(_))
-                if !is_bound
-                    && is_archive_copy(&self.routing, &recipient)
-                    && self.directory.account(&name)?.is_none() =>
+                if !is_bound && is_copy && self.directory.account(&name)?.is_none() =>
             {
                 let plain = normalise_address(&name).unwrap_or_default();
                 let found = self.directory.with_rows(|rows| self.routing.archive_targets(rows, &plain))?;
@@ -190,7 +195,7 @@ impl<'a> Ways<'a> {
                     _ => Way::Decided(Obstacle::refused(1, 6, "the mailbox has moved, or its forwarding is a loop")),
                 }
             }
-            Resolution::Nowhere(NoTarget::NotLocal) => self.outside(recipient, false)?,
+            Resolution::Nowhere(NoTarget::NotLocal) => self.outside(recipient, false, is_copy)?,
             Resolution::Nowhere(NoTarget::Unknown) => Way::Decided(Obstacle::refused(1, 1, "no such user here")),
             Resolution::Nowhere(NoTarget::Loop) => Way::Decided(Obstacle::refused(4, 6, "alias loop detected")),
         })
@@ -212,7 +217,7 @@ impl<'a> Ways<'a> {
         Ok(false)
     }
 
-    fn outside(&self, recipient: Recipient, is_downstream: bool) -> Result<Way, ReadError> {
+    fn outside(&self, recipient: Recipient, is_downstream: bool, is_copy: bool) -> Result<Way, ReadError> {
         let to = recipient.address.to_string();
         let action = self.routing.deciding_rule(self.of_sender.as_ref(), &to).map(|rule| &rule.action);
         if is_downstream && !matches!(action, Some(Action::To(_) | Action::Relay(_))) {
@@ -220,10 +225,9 @@ impl<'a> Ways<'a> {
             return Ok(Way::Decided(Obstacle::soon(3, 0, "the routing table has just changed")));
         }
         let is_forwarded = recipient.original.as_ref().is_some_and(|first| !first.address.eq_ignore_ascii_case(&to));
-        // SPF would fail at the archive, and nobody hears of a refusal there.
-        let is_archived = recipient.notify == Some(Notify::NEVER) && self.routing.is_archive(&to);
-        // A downstream host trusts this cluster, and a sender's own relay expects that sender.
-        let is_passed_on = is_forwarded || (is_archived && !matches!(action, Some(Action::From(_))));
+        // SPF would fail at an archive too. A downstream host trusts this cluster, and a sender's own relay expects
+        // that sender.
+        let is_passed_on = is_forwarded || (is_copy && !matches!(action, Some(Action::From(_))));
         let keeps_sender = is_downstream || !is_passed_on || !self.has_foreign_sender()?;
         Ok(match NextHop::new(self.routing.next_hop(self.of_sender.as_ref(), &to), &recipient.address, is_downstream) {
             Some(hop) => Way::Outside { recipient, hop, keeps_sender },

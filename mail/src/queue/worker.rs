@@ -176,6 +176,7 @@ impl Worker {
             message: errand.message,
             mail,
             recipients: group.recipients,
+            is_archive_copy: group.is_archive_copy,
             body: errand.body,
             survey: errand.survey,
             signatures: errand.signatures,

@@ -6,9 +6,33 @@ use crate::directory::Resolution;
 use crate::directory::routing::{Action, Rule};
 use model::ReadError;
 use model::directory::view::{NoTarget, Target};
+use model::queue::row::QueueRecipient;
 use protocols::address::Address;
-use protocols::smtp::{Notify, Recipient, Reply};
+use protocols::smtp::{Notify, OriginalRecipient, Recipient, Reply};
 use std::collections::BTreeMap;
+
+/// The address type of a copy's original recipient, which is the archive. No client can give it, since the types in
+/// ORCPT are parsed to lower case. A queue row keeps it, also when the rule is removed.
+pub const ARCHIVE_COPY: &str = "Archive";
+
+/// Whether a rule has added this recipient of a queue row.
+pub fn is_archive_copy(kept: &QueueRecipient) -> bool {
+    let original = kept.original.as_ref().and_then(|original| original.split_once(';'));
+    original.is_some_and(|(address_type, _)| address_type == ARCHIVE_COPY)
+}
+
+impl Resolved {
+    /// The recipient that a rule adds.
+    pub fn archive_copy(address: Address, targets: Vec<Target>) -> Resolved {
+        let original = OriginalRecipient { address_type: ARCHIVE_COPY.to_owned(), address: address.to_string() };
+        Resolved { recipient: Recipient { address, notify: Some(Notify::NEVER), original: Some(original) }, targets }
+    }
+
+    /// Whether a rule has added it.
+    pub fn is_archive_copy(&self) -> bool {
+        self.recipient.original.as_ref().is_some_and(|original| original.address_type == ARCHIVE_COPY)
+    }
+}
 
 impl Policy<'_> {
     /// The further recipients of a message. The sender gets no report about these.
@@ -29,8 +53,7 @@ impl Policy<'_> {
                 tracing::warn!(%archive, "no archive copy of a message: the archive address leads nowhere");
                 continue;
             }
-            let recipient = Recipient { notify: Some(Notify::NEVER), ..Recipient::new(address) };
-            copies.push(Resolved { recipient, targets });
+            copies.push(Resolved::archive_copy(address, targets));
         }
         Ok(copies)
     }

@@ -11,6 +11,7 @@ mod routed;
 mod srs;
 mod targets;
 
+pub use archive::{ARCHIVE_COPY, is_archive_copy};
 pub use fanout::{Fanout, FanoutLimit, LIST_TOO_LARGE};
 pub use lists::Sender;
 pub use loops::{end_loops, forwarding_marks};

@@ -1,6 +1,5 @@
 //! Finds the rules for an address. Pure.
 
-use super::pattern::normalised;
 use super::rule::Question;
 use super::{Action, Hop, Pattern, Relay, Rule};
 use std::collections::{BTreeMap, BTreeSet};
@@ -74,13 +73,6 @@ impl Routing {
         self.answers(Question::Archive)
     }
 
-    /// Whether a rule sends its copies to this address.
-    pub fn is_archive(&self, address: &str) -> bool {
-        let Some(by_pattern) = self.index.get(&Question::Archive) else { return false };
-        let Some(copy) = normalised(address).map(Action::Archive) else { return false };
-        by_pattern.values().flatten().filter_map(|place| self.rules.get(*place)).any(|rule| rule.action == copy)
-    }
-
     /// The addresses that get copies.
     pub fn archives(&self) -> BTreeSet<&str> {
         let archives = self.rules.iter().filter_map(|rule| match &rule.action {
@@ -149,13 +141,6 @@ mod tests {
         let routing = table("from:*=reject from:example.net=accept from:spam@example.net=reject", None);
         let senders = ["a@example.com", "a@example.net", "Spam+1@example.net", ""];
         assert_eq!(senders.map(|sender| routing.rejecting_rule(sender).is_some()), [true, false, true, false]);
-    }
-
-    #[test]
-    fn an_archive_is_known_in_any_spelling() {
-        let routing = table("archive:ann@a.test=all@b.test", None);
-        let addresses = ["All@B.test", "ann@a.test", ""];
-        assert_eq!(addresses.map(|address| routing.is_archive(address)), [true, false, false]);
     }
 
     #[test]

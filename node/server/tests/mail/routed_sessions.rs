@@ -2,15 +2,18 @@
 
 use crate::sessions::{Client, Node};
 use crate::sink::{Script, Sink};
-use crate::world::{ANN, BEN, PASSWORD, Plan, World, add};
+use crate::world::{ANN, BEN, PASSWORD, Plan, World, add, until};
 use crate::{filters, sieve};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use cluster::SystemClock;
+use mail::recipients::Resolved;
 use mail::settings::{Overrides, Settings};
 use mail::spam::SpamFilter;
 use mail_api::admin::SettingSource;
 use model::directory::DirectoryCommand;
+use model::directory::view::Target;
+use protocols::address::Address;
 use std::sync::Arc;
 
 const MAIL: &str = "MAIL FROM:<bob@sender.example>";
@@ -72,10 +75,10 @@ async fn neither_sender_nor_recipient_learns_of_an_archive_copy() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn lmtp_answers_only_for_the_recipients_that_the_client_gave() {
+async fn an_lmtp_message_is_accepted_together_with_its_one_archive_copy() {
     let sink = Sink::start(Script::default()).await;
     let mut node = Node::start(plan(&sink, "archive:*=vault@example.org")).await;
-    // In ann's shard, so that each has a result of its own.
+    // In ann's shard, where a direct delivery could refuse one and store for the other.
     let vault = add(&node.world.cluster, ("vault@example.org", ANN.1)).await;
     node.world.accounts.push(vault);
     let mut client = node.connect("lmtp").await;
@@ -88,10 +91,35 @@ async fn lmtp_answers_only_for_the_recipients_that_the_client_gave() {
     assert!(!of_ann[0].contains("vault"), "{}", of_ann[0]);
 
     // A reply for the archive would be read as that to the next command.
+    assert!(send(&mut client, &["vault@example.org"], "named").await.starts_with("250 2.0.0"));
+    node.world.drained().await;
+    assert_eq!(node.world.inbox(2).len(), 2);
+
     sieve::filter(&node, r#"require "reject"; reject "No.";"#).await;
     let reply = send(&mut client, &[ANN.0], "refused").await;
-    assert!(reply.starts_with("550 5.7.1"), "{reply}");
+    assert!(reply.starts_with("250 2.0.0"), "the copy of a refused message would be repeated in a retry: {reply}");
+    until("the sender has the bounce", || recipients(&sink) == ["bob@sender.example"]).await;
+    node.world.drained().await;
+    assert_eq!((node.world.inbox(0).len(), node.world.inbox(2).len()), (1, 3));
+    assert!(!sink.taken.lock()[0].data.contains("vault"));
     client.expect(MAIL, "250 2.1.0").await;
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_client_cannot_pass_its_recipient_off_as_an_archive_copy() {
+    let sink = Sink::start(Script { recipient: ["550 5.1.1 gone"; 3].into(), ..Script::default() }).await;
+    let node = with_postmaster(plan(&sink, "archive:ben@example.org=vault@archive.example")).await;
+    let mut client = logged_in(&node, ANN.0).await;
+    for original in ["", " ORCPT=rfc822;vault@archive.example", " ORCPT=Archive;vault@archive.example"] {
+        client.expect("MAIL FROM:<ann@example.org>", "250").await;
+        client.expect(&format!("RCPT TO:<vault@archive.example> NOTIFY=NEVER{original}"), "250").await;
+        client.expect("DATA", "354").await;
+        client.expect("Subject: s\r\n\r\ntext\r\n.", "250").await;
+        node.world.drained().await;
+    }
+    assert!(*sink.connections.lock() > 0 && recipients(&sink).is_empty());
+    assert_eq!(node.world.inbox(2).len(), 0, "no copy is lost");
     node.stop().await;
 }
 
@@ -175,7 +203,9 @@ async fn no_catch_all_gets_an_archive_copy() {
     let mut client = node.connect("smtp").await;
     assert!(send(&mut client, &[BEN.0], "private").await.starts_with("250"));
     // As if it had been queued while the address had a route.
-    node.world.send_with(Some(BEN.0), &["typo@example.org"], Some(protocols::smtp::Notify::NEVER)).await;
+    let typo = "typo@example.org";
+    let copy = Resolved::archive_copy(Address::parse(typo).unwrap(), vec![Target::Outside(typo.into())]);
+    node.world.accept(Some(BEN.0), vec![copy], b"Subject: s\r\n\r\n").await.unwrap();
     node.world.drained().await;
     assert_eq!((node.world.inbox(0).len(), node.world.inbox(1).len(), recipients(&sink).len()), (0, 1, 0));
     node.stop().await;

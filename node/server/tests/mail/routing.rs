@@ -240,13 +240,39 @@ async fn discarded_mail_opens_no_connection_and_causes_no_notice() {
     world.stop().await;
 }
 
+async fn sink_with_dsn() -> Sink {
+    Sink::start(Script { offers: vec!["DSN"], ..Script::default() }).await
+}
+
+/// To x@far.test, who is to get no report either, with a copy for vault@far.test.
+async fn send_archived(world: &World, sender: &str) {
+    let [named, vault] =
+        ["x@far.test", "vault@far.test"].map(|to| (Address::parse(to).unwrap(), vec![Target::Outside(to.to_owned())]));
+    let recipient = Recipient { notify: Some(Notify::NEVER), ..Recipient::new(named.0) };
+    let recipients = vec![Resolved { recipient, targets: named.1 }, Resolved::archive_copy(vault.0, vault.1)];
+    world.accept(Some(sender), recipients, TEXT.as_bytes()).await.unwrap();
+    world.drained().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_the_archive_copy_has_the_null_sender_at_a_host_without_dsn() {
+    let (relay, hop) = sinks().await;
+    let world = World::start(plan(&relay, &[format!("from:*={}", hop.address)])).await;
+    set_secret(&world).await;
+    for sender in [ANN.0, STRANGER] {
+        send_archived(&world, sender).await;
+    }
+    let copy = " vault@far.test";
+    assert_eq!(envelopes(&hop), [copy, copy, "ann@example.org x@far.test", "bob@sender.example x@far.test"]);
+    world.stop().await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_named_recipient_keeps_the_sender_beside_an_archive_at_the_same_hop() {
-    let relay = Sink::start(Script::default()).await;
+    let relay = sink_with_dsn().await;
     let world = World::start(plan(&relay, &["archive:*=vault@far.test".into()])).await;
     set_secret(&world).await;
-    world.send_with(Some(STRANGER), &["x@far.test", "vault@far.test"], Some(Notify::NEVER)).await;
-    world.drained().await;
+    send_archived(&world, STRANGER).await;
     let sent = envelopes(&relay);
     assert!(sent[0].starts_with("SRS0=") && sent[0].ends_with("@example.org vault@far.test"), "{sent:?}");
     assert_eq!(sent[1..], [format!("{STRANGER} x@far.test")]);
@@ -255,13 +281,14 @@ async fn a_named_recipient_keeps_the_sender_beside_an_archive_at_the_same_hop() 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_archive_elsewhere_gets_a_rewritten_sender() {
-    let relay = Sink::start(Script::default()).await;
+    let relay = sink_with_dsn().await;
     let node = Node::start(plan(&relay, &["archive:*=vault@far.test".into()])).await;
     set_secret(&node.world).await;
     receive(&node, ANN.0, TEXT, "250").await;
     let sent = envelopes(&relay);
     assert!(sent[0].starts_with("SRS0=") && sent[0].ends_with("@example.org vault@far.test"), "{sent:?}");
     assert_eq!((sent.len(), node.world.inbox(0).len()), (1, 1));
+    assert!(relay.taken.lock()[0].recipients[0].trim_end().ends_with("<vault@far.test> NOTIFY=NEVER"));
     node.stop().await;
 }
 

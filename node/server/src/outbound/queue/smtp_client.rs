@@ -355,7 +355,8 @@ impl<'a> Talk<'a> {
         let recipients = self.asked.iter().filter_map(|place| parcel.recipients.get(*place).cloned()).collect();
         let message = Message { mail: prepared.mail, recipients, bytes: prepared.bytes, now: parcel.clock.now() };
         self.history.transactions += 1;
-        self.client.send(message).map_err(io::Error::other)
+        let send = if parcel.is_archive_copy { Client::send_without_reports } else { Client::send };
+        send(&mut self.client, message).map_err(io::Error::other)
     }
 
     /// RFC 6152 section 3: what a host cannot take and what cannot be converted is returned.

@@ -5,12 +5,14 @@
 //! for at most [`Client::timeout_after`], and hand the bytes to [`Client::handle_input`].
 //! [`Outcome`] says what each result means.
 
+mod commands;
 mod extensions;
 mod handshake;
 mod outcome;
 mod replies;
 mod stuffing;
 mod transaction;
+mod unfit;
 
 pub use outcome::{Outcome, Report, Stage};
 

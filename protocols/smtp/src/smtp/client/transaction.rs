@@ -1,13 +1,12 @@
 //! One message in the client machine: MAIL, RCPT, DATA or BDAT, and the results.
 
-use super::super::envelope::{Body, Mail, Notify, Recipient};
+use super::super::envelope::{Body, Mail, Recipient};
 use super::super::reply::{EnhancedCode, Reply};
-use super::super::xtext;
-use super::extensions::Extensions;
+use super::commands::{mail_line, notify_of, recipient_line};
 use super::stuffing::DotEncoder;
+use super::unfit::unfit_recipients;
 use super::{Client, CloseReason, Event, Message, Mode, NotAwaited, Outcome, Report, Stage};
-use crate::limits::smtp::{BY_SECONDS_MAX, CLIENT_PIPELINED_RECIPIENTS};
-use model::queue::deliver_by::ByMode;
+use crate::limits::smtp::CLIENT_PIPELINED_RECIPIENTS;
 use protocols_base::address::Address;
 use std::collections::VecDeque;
 
@@ -55,6 +54,14 @@ enum Expected {
     Recipient(usize),
 }
 
+/// What a transaction is for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    Send,
+    SendWithoutReports,
+    Probe,
+}
+
 impl Sending {
     pub(super) fn stage(&self) -> Stage {
         match (self.phase, self.expected.front()) {
@@ -97,7 +104,16 @@ impl Client {
     /// # Errors
     /// [`NotAwaited`] when the client is not ready for one.
     pub fn send(&mut self, message: Message) -> Result<(), NotAwaited> {
-        self.begin(message, false)
+        self.begin(message, Purpose::Send)
+    }
+
+    /// As [`Self::send`], for recipients that all have NOTIFY=NEVER. A host without DSN cannot be told that, so it gets
+    /// the null sender (RFC 3461 section 5.2.2 (d)).
+    ///
+    /// # Errors
+    /// [`NotAwaited`] when the client is not ready for one.
+    pub fn send_without_reports(&mut self, message: Message) -> Result<(), NotAwaited> {
+        self.begin(message, Purpose::SendWithoutReports)
     }
 
     /// Answers [`Event::Ready`] with a probe: MAIL with the null sender, RCPT, and no data. [`Outcome::Delivered`] then
@@ -107,17 +123,22 @@ impl Client {
     /// [`NotAwaited`] when the client is not ready for one.
     pub fn probe(&mut self, recipient: Address) -> Result<(), NotAwaited> {
         let recipients = vec![Recipient::new(recipient)];
-        self.begin(Message { mail: Mail::default(), recipients, bytes: 0, now: 0 }, true)
+        self.begin(Message { mail: Mail::default(), recipients, bytes: 0, now: 0 }, Purpose::Probe)
     }
 
-    fn begin(&mut self, message: Message, is_probe: bool) -> Result<(), NotAwaited> {
+    fn begin(&mut self, mut message: Message, purpose: Purpose) -> Result<(), NotAwaited> {
         if !matches!(self.mode, Mode::Idle) {
             return Err(NotAwaited);
         }
         self.events.retain(|event| *event != Event::Ready);
-        let by_chunks = message.mail.body == Body::Binary;
+        let (by_chunks, is_probe) = (message.mail.body == Body::Binary, purpose == Purpose::Probe);
+        // Checked with the real sender, since the null sender waives REQUIRETLS.
+        let outcomes = unfit_recipients(&message, &self.extensions);
+        if purpose == Purpose::SendWithoutReports && !self.extensions.dsn {
+            message.mail.sender = None;
+        }
         let mut sending = Box::new(Sending {
-            outcomes: unfit_recipients(&message, &self.extensions),
+            outcomes,
             message,
             expected: VecDeque::new(),
             next_recipient: 0,
@@ -359,134 +380,6 @@ fn content(mode: &mut Mode) -> Result<&mut Sending, NotAwaited> {
     }
 }
 
-/// What can be refused without asking the host, by recipient.
-fn unfit_recipients(message: &Message, extensions: &Extensions) -> Vec<Option<Outcome>> {
-    let mail = &message.mail;
-    let all = if let Some(size_max) = extensions.size_max.filter(|size_max| message.bytes > *size_max) {
-        // RFC 1870 section 6.2.
-        let enhanced = EnhancedCode::new(5, 3, 4);
-        let text = format!("The message is too big for the remote server (limit: {size_max} bytes)");
-        Some(Outcome::unfit(Stage::Mail, 552, enhanced, text))
-    } else if mail.body == Body::Binary && !(extensions.chunking && extensions.binary) {
-        // RFC 3030 section 3: without conversion binary content cannot go to such a host.
-        let enhanced = EnhancedCode::new(5, 6, 3);
-        Some(Outcome::unfit(Stage::Mail, 554, enhanced, "The remote server does not accept binary content"))
-    } else if mail.requires_tls && mail.sender.is_some() && !extensions.require_tls {
-        // RFC 8689 section 4.2.1. Section 5: a report goes on without it.
-        let enhanced = EnhancedCode::new(5, 7, 30);
-        Some(Outcome::unfit(Stage::Mail, 550, enhanced, "REQUIRETLS support required"))
-    } else if let Some((enhanced, text)) = comes_late(message, extensions) {
-        Some(Outcome::unfit(Stage::Mail, 550, enhanced, text))
-    } else if !extensions.smtputf8 && needs_smtputf8(mail) {
-        // RFC 6531 section 3.1.
-        let enhanced = EnhancedCode::new(5, 6, 7);
-        Some(Outcome::unfit(Stage::Mail, 550, enhanced, "The remote server does not support SMTPUTF8"))
-    } else {
-        None
-    };
-    let of_one = |recipient: &Recipient| {
-        let unfit = !extensions.smtputf8 && !recipient.address.is_ascii();
-        let enhanced = EnhancedCode::new(5, 6, 7);
-        let text = "The remote server does not support SMTPUTF8";
-        unfit.then(|| Outcome::unfit(Stage::Recipient, 553, enhanced, text))
-    };
-    message.recipients.iter().map(|recipient| all.clone().or_else(|| of_one(recipient))).collect()
-}
-
-/// RFC 2852 section 4.1.4.1: a message that is to be returned when it is late goes only to hosts that do so.
-fn comes_late(message: &Message, extensions: &Extensions) -> Option<(EnhancedCode, &'static str)> {
-    message.mail.deliver_by.filter(|by| by.mode == ByMode::Return)?;
-    let left = seconds_left(message);
-    match extensions.deliver_by {
-        _ if left <= 0 => Some((EnhancedCode::new(5, 4, 7), "Delivery time expired")),
-        Some(least) if left >= i64::from(least) => None,
-        Some(_) => {
-            Some((EnhancedCode::new(5, 4, 7), "The remote server's minimum delivery time exceeds the time remaining"))
-        }
-        // RFC 3463 X.3.3: the system is not capable of the selected features.
-        None => Some((EnhancedCode::new(5, 3, 3), "The remote server does not support DELIVERBY")),
-    }
-}
-
-/// Until the message is to be delivered; negative when that time is over.
-fn seconds_left(message: &Message) -> i64 {
-    let at = message.mail.deliver_by.map_or(message.now, |by| by.at);
-    let seconds = |milliseconds: u64| i64::try_from(milliseconds / 1000).unwrap_or(i64::MAX);
-    (seconds(at) - seconds(message.now)).clamp(-BY_SECONDS_MAX, BY_SECONDS_MAX)
-}
-
-fn needs_smtputf8(mail: &Mail) -> bool {
-    mail.smtputf8 || mail.sender.as_ref().is_some_and(|sender| !sender.is_ascii())
-}
-
-fn mail_line(message: &Message, extensions: &Extensions) -> String {
-    let mail = &message.mail;
-    let sender = mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
-    let mut line = format!("MAIL FROM:<{sender}>");
-    if extensions.size {
-        line.push_str(&format!(" SIZE={}", message.bytes));
-    }
-    // RFC 6152 section 3: the driver converts 8-bit content for a host without 8BITMIME and then names it 7-bit.
-    let named = match mail.body {
-        Body::SevenBit => false,
-        Body::EightBit => extensions.eight_bit,
-        Body::Binary => true,
-    };
-    if named {
-        line.push_str(&format!(" BODY={}", mail.body.keyword()));
-    }
-    let utf8_recipient = message.recipients.iter().any(|recipient| !recipient.address.is_ascii());
-    if extensions.smtputf8 && (needs_smtputf8(mail) || utf8_recipient) {
-        line.push_str(" SMTPUTF8");
-    }
-    if mail.requires_tls && extensions.require_tls {
-        line.push_str(" REQUIRETLS");
-    }
-    if let (Some(by), Some(_)) = (mail.deliver_by, extensions.deliver_by) {
-        let mode = if by.mode == ByMode::Return { "R" } else { "N" };
-        line.push_str(&format!(" BY={};{mode}{}", seconds_left(message), if by.trace { "T" } else { "" }));
-    }
-    if extensions.dsn {
-        if let Some(ret) = mail.ret {
-            line.push_str(&format!(" RET={}", ret.keyword()));
-        }
-        if let Some(id) = &mail.envelope_id {
-            line.push_str(&format!(" ENVID={}", xtext::encode(id)));
-        }
-    }
-    line
-}
-
-/// RFC 2852 section 4.1.4.2: a host that does not know the time of a message is asked to report delays.
-fn notify_of(recipient: &Recipient, mail: &Mail, extensions: &Extensions) -> Option<Notify> {
-    if mail.deliver_by.is_none() || extensions.deliver_by.is_some() {
-        return recipient.notify;
-    }
-    match recipient.notify {
-        Some(Notify::NEVER) => Some(Notify::NEVER),
-        Some(notify) => Some(Notify { delay: true, ..notify }),
-        None => Some(Notify { success: false, failure: true, delay: true }),
-    }
-}
-
-fn recipient_line(recipient: &Recipient, notify: Option<Notify>, extensions: &Extensions) -> String {
-    let mut line = format!("RCPT TO:<{}>", recipient.address);
-    if extensions.dsn {
-        if let Some(notify) = notify {
-            line.push_str(&format!(" NOTIFY={notify}"));
-        }
-        if let Some(original) = &recipient.original {
-            let encoded = if original.address_type == "utf-8" {
-                xtext::encode_unicode(&original.address)
-            } else {
-                xtext::encode(&original.address)
-            };
-            line.push_str(&format!(" ORCPT={};{encoded}", original.address_type));
-        }
-    }
-    line
-}
-
 #[cfg(test)]
 mod tests {
     use super::super::{Config, TlsPolicy};
@@ -516,6 +409,20 @@ mod tests {
         let [mail, rcpt] = ["MAIL FROM:<>\r\n", "RCPT TO:<list@example.org>\r\n"].map(|line| Event::Write(line.into()));
         let accepted = Event::Done(vec![Outcome::Delivered(Reply::plain(250, "Ok"))]);
         assert_eq!(hear(&mut client, "250 x\r\n250 Ok\r\n"), [mail, rcpt, accepted, Event::Ready]);
+    }
+
+    #[test]
+    fn the_null_sender_of_a_message_without_reports_does_not_waive_requiretls() {
+        let sent = |requires_tls| {
+            let (mut client, recipients) = (ready(), vec![Recipient::new(address())]);
+            let mail = Mail { sender: Some(address()), requires_tls, ..Mail::default() };
+            client.send_without_reports(Message { mail, recipients, bytes: 3, now: 0 }).unwrap();
+            client.poll().unwrap()
+        };
+        assert_eq!(sent(false), Event::Write(b"MAIL FROM:<>\r\nRCPT TO:<list@example.org>\r\n".to_vec()));
+        let enhanced = EnhancedCode::new(5, 7, 30);
+        let refused = Outcome::unfit(Stage::Mail, 550, enhanced, "REQUIRETLS support required");
+        assert_eq!(sent(true), Event::Done(vec![refused]));
     }
 
     #[test]

@@ -1,0 +1,87 @@
+//! The MAIL and RCPT commands, with the parameters that the host's extensions allow. Pure.
+
+use super::super::envelope::{Body, Mail, Notify, Recipient};
+use super::super::xtext;
+use super::Message;
+use super::extensions::Extensions;
+use crate::limits::smtp::BY_SECONDS_MAX;
+use model::queue::deliver_by::ByMode;
+
+/// Until the message is to be delivered; negative when that time is over.
+pub(super) fn seconds_left(message: &Message) -> i64 {
+    let at = message.mail.deliver_by.map_or(message.now, |by| by.at);
+    let seconds = |milliseconds: u64| i64::try_from(milliseconds / 1000).unwrap_or(i64::MAX);
+    (seconds(at) - seconds(message.now)).clamp(-BY_SECONDS_MAX, BY_SECONDS_MAX)
+}
+
+pub(super) fn needs_smtputf8(mail: &Mail) -> bool {
+    mail.smtputf8 || mail.sender.as_ref().is_some_and(|sender| !sender.is_ascii())
+}
+
+pub(super) fn mail_line(message: &Message, extensions: &Extensions) -> String {
+    let mail = &message.mail;
+    let sender = mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
+    let mut line = format!("MAIL FROM:<{sender}>");
+    if extensions.size {
+        line.push_str(&format!(" SIZE={}", message.bytes));
+    }
+    // RFC 6152 section 3: the driver converts 8-bit content for a host without 8BITMIME and then names it 7-bit.
+    let named = match mail.body {
+        Body::SevenBit => false,
+        Body::EightBit => extensions.eight_bit,
+        Body::Binary => true,
+    };
+    if named {
+        line.push_str(&format!(" BODY={}", mail.body.keyword()));
+    }
+    let utf8_recipient = message.recipients.iter().any(|recipient| !recipient.address.is_ascii());
+    if extensions.smtputf8 && (needs_smtputf8(mail) || utf8_recipient) {
+        line.push_str(" SMTPUTF8");
+    }
+    if mail.requires_tls && extensions.require_tls {
+        line.push_str(" REQUIRETLS");
+    }
+    if let (Some(by), Some(_)) = (mail.deliver_by, extensions.deliver_by) {
+        let mode = if by.mode == ByMode::Return { "R" } else { "N" };
+        line.push_str(&format!(" BY={};{mode}{}", seconds_left(message), if by.trace { "T" } else { "" }));
+    }
+    if extensions.dsn {
+        if let Some(ret) = mail.ret {
+            line.push_str(&format!(" RET={}", ret.keyword()));
+        }
+        if let Some(id) = &mail.envelope_id {
+            line.push_str(&format!(" ENVID={}", xtext::encode(id)));
+        }
+    }
+    line
+}
+
+/// RFC 2852 section 4.1.4.2: a host that does not know the time of a message is asked to report delays.
+pub(super) fn notify_of(recipient: &Recipient, mail: &Mail, extensions: &Extensions) -> Option<Notify> {
+    if mail.deliver_by.is_none() || extensions.deliver_by.is_some() {
+        return recipient.notify;
+    }
+    match recipient.notify {
+        Some(Notify::NEVER) => Some(Notify::NEVER),
+        Some(notify) => Some(Notify { delay: true, ..notify }),
+        None => Some(Notify { success: false, failure: true, delay: true }),
+    }
+}
+
+pub(super) fn recipient_line(recipient: &Recipient, notify: Option<Notify>, extensions: &Extensions) -> String {
+    let mut line = format!("RCPT TO:<{}>", recipient.address);
+    if extensions.dsn {
+        if let Some(notify) = notify {
+            line.push_str(&format!(" NOTIFY={notify}"));
+        }
+        if let Some(original) = &recipient.original {
+            let encoded = if original.address_type == "utf-8" {
+                xtext::encode_unicode(&original.address)
+            } else {
+                xtext::encode(&original.address)
+            };
+            line.push_str(&format!(" ORCPT={};{encoded}", original.address_type));
+        }
+    }
+    line
+}
