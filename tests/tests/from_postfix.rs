@@ -1,5 +1,7 @@
 //! `import postfix` on a copy of a host with system users: passwords, mail, UIDs, routes and keys, and a second run.
 
+mod reruns;
+
 use clients::imap::Imap;
 use serde_json::Value;
 use std::fs;
@@ -166,7 +168,7 @@ fn mail_reaches_only_its_owner_after_a_clash_a_rename_and_the_loss_of_the_record
     assert_eq!(copied(&failing()), 0);
     assert!(with_status(&failing(), "error").iter().any(|it| it.starts_with(&format!("mail of {ANN}: not copied"))));
     assert!(!cli("alias list").contains("old@"));
-    assert_eq!(copied(&String::from_utf8(run(&format!("{import} --add-missing")).stdout).unwrap()), 1);
+    assert_eq!(copied(&String::from_utf8(run(&format!("{import} --merge-all")).stdout).unwrap()), 1);
     assert!(cli("alias list").contains("old@"));
 
     write(&root, "etc/passwd", "bob:x:1002:1002::/home/bob:/bin/sh\n");

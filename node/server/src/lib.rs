@@ -32,7 +32,7 @@ pub mod search;
 pub mod servers;
 pub mod sources;
 pub mod spool;
-mod state_file;
+pub mod state_file;
 pub mod table_file;
 pub mod terminal;
 pub mod text_file;

@@ -25,9 +25,9 @@ Examples:
   mailnode import postfix";
 
 const NO_RECORD: &str = "\
-The old host's accounts exist here, but this node has no record of an import. Accounts are matched by address: \
-whoever has an address here now gets the old user's mail. If there was an import, before a restore or on another node, \
-what was removed here since comes back";
+Most of the old host's accounts exist here, but this node has no record of an import. Accounts are matched by \
+address: whoever has an address here now gets the old user's mail. If there was an import, before a restore or on \
+another node, what was removed here since comes back";
 
 /// `import postfix …`
 #[derive(Debug, Args)]
@@ -41,9 +41,9 @@ pub struct PostfixArguments {
     /// This account is the old host's user of that address, and gets their mail
     #[arg(long, value_name = "ADDRESS")]
     pub merge: Vec<String>,
-    /// Import even if the accounts exist and this node has no record of an import; they are matched by address
+    /// The same for all accounts that were here before, except those with an administrative role
     #[arg(long)]
-    pub add_missing: bool,
+    pub merge_all: bool,
     /// Postfix's configuration directory [default: that of postconf]
     #[arg(long, value_name = "DIRECTORY", conflicts_with = "postconf")]
     pub postfix_config: Option<PathBuf>,
@@ -84,7 +84,9 @@ pub fn run(data: &Path, arguments: &PostfixArguments) -> Result<Exit, Failure> {
     let (findings, done) = match node {
         Some(mut node) => {
             node.recognise(&mut planned, &arguments.merge);
-            if node.lacks_record(&planned, &arguments.merge) && !may_add_missing(arguments)? {
+            if arguments.merge_all || node.lacks_record() && may_merge_all(arguments)? {
+                node.merge_all();
+            } else if node.lacks_record() {
                 node.add_nothing();
             }
             node.apply(planned, arguments.dry_run, scripts)
@@ -103,14 +105,11 @@ pub fn run(data: &Path, arguments: &PostfixArguments) -> Result<Exit, Failure> {
     Ok(if findings.count(Status::Error) == 0 { Exit::Done } else { Exit::Refused })
 }
 
-fn may_add_missing(arguments: &PostfixArguments) -> io::Result<bool> {
-    if arguments.add_missing {
-        return Ok(true);
-    }
+fn may_merge_all(arguments: &PostfixArguments) -> io::Result<bool> {
     if !arguments.dry_run && io::stdin().is_terminal() {
         return is_confirmed(&format!("{NO_RECORD}. Any other answer imports nothing."));
     }
-    eprintln!("mailnode: warning: {NO_RECORD}. Without --add-missing, nothing is imported.");
+    eprintln!("mailnode: warning: {NO_RECORD}. Without --merge or --merge-all, nothing is imported.");
     Ok(false)
 }
 
@@ -118,8 +117,14 @@ fn show(findings: &Findings, arguments: &PostfixArguments) -> Result<Exit, Failu
     if arguments.listing.json { json(findings) } else { print(&findings.text(arguments.dry_run)) }
 }
 
-fn scripts(node: &mut TransferClient, path: &Path, owner: Owner, report: &mut Report) -> Result<(), Stop> {
-    super::personal::scripts::import_owned(node, path, Some(owner), report).map_err(|error| match error {
+fn scripts(
+    node: &mut TransferClient,
+    path: &Path,
+    owner: Owner,
+    done: &mut BTreeSet<String>,
+    report: &mut Report,
+) -> Result<(), Stop> {
+    super::personal::scripts::import_owned(node, path, Some(owner), done, report).map_err(|error| match error {
         Failure::Client(error) => Stop::Node(error),
         other => Stop::Source(other.to_string()),
     })

@@ -1,8 +1,10 @@
 //! Copies what a source has and the mailbox lacks, folder by folder. Nothing that happens to one message ends it.
 
+use super::brought::short;
 use super::known::Known;
 use super::line_ends::LineEnds;
 use super::names::{Target, exact_targets, targets};
+use super::only_new::Recording;
 use super::progress::Progress;
 use super::report::Report;
 use super::source::{Item, Offer, Role, Source, SourceFolder, Stop, Taken};
@@ -93,6 +95,7 @@ pub struct Intake {
     pub(super) report: Report,
     /// Messages and bytes sent since the node last said that all are stored.
     pub(super) unsettled: (u64, u64),
+    pub(super) recording: Option<Recording>,
     buffer: Vec<u8>,
     /// The last bytes of the current message. A small one that is present already never goes to the node.
     unsent: Vec<u8>,
@@ -117,6 +120,7 @@ impl Intake {
             progress: Progress::new(0),
             report: Report::default(),
             unsettled: (0, 0),
+            recording: None,
             buffer,
             unsent: Vec::new(),
             kept_alive: Instant::now(),
@@ -137,7 +141,7 @@ impl Intake {
         (self.report, done)
     }
 
-    fn copy_folders(&mut self, source: &mut dyn Source) -> Result<(), Stop> {
+    pub(super) fn copy_folders(&mut self, source: &mut dyn Source) -> Result<(), Stop> {
         let folders = source.folders(&mut self.report)?;
         self.progress.set_total(folders.iter().map(|folder| folder.messages).sum());
         let targets = plan(source, &folders, &self.node.folders()?, &self.wishes, &mut self.report);
@@ -158,15 +162,30 @@ impl Intake {
         at: usize,
         (folder, target): (&SourceFolder, &Target),
     ) -> Result<(), Stop> {
-        let here = self.prepare(folder, target)?;
-        let mut items = source.items(at, &mut self.report)?;
+        let Some(here) = self.destination(folder, target)? else {
+            let (messages, _) = source.totals(at, &mut self.report)?;
+            self.report.already_there += messages;
+            self.progress.advance(messages, 0);
+            return Ok(());
+        };
+        let items = source.items(at, &mut self.report)?;
         let (mut count, before) = (items.len(), self.report.copied);
+        let (mut items, old) = self.split(items);
+        let recorded = self.recording.as_ref().map_or(0, |it| it.brought.count());
         if self.wishes.keep_uids && folder.role != Some(Role::All) {
-            items = self.copy_with_uids(source, at, &here, items)?;
+            items = self.copy_with_uids(source, at, &here, items, &old)?;
         }
-        let known = self.known(folder, &here, items.iter().any(|item| item.size.is_some()))?;
-        let mut pass = Pass { folder: here.id, known, keeps_uids: false };
-        let left = items.len();
+        // The record needs the hash of each message.
+        let has_sizes = self.recording.is_none() && items.iter().any(|item| item.size.is_some());
+        let mut pass = Pass { folder: here.id, known: self.known(folder, &here, has_sizes)?, keeps_uids: false };
+        let left = items.len() + old.len();
+        // These come first, so that a new copy of one of them is not taken for it.
+        for (_, (hash, gained)) in old {
+            pass.known.claim(&hash, &gained);
+        }
+        for hash in self.recording.iter().flat_map(|it| it.brought.hashes_after(recorded)) {
+            pass.known.claim(hash, &Labels::default());
+        }
         let mut unread = pass.known.select(items);
         let skipped = (left - unread.len()) as u64;
         self.report.already_there += skipped;
@@ -183,7 +202,10 @@ impl Intake {
         if folder.role != Some(Role::All) {
             self.add_flags(here.id, pass.known)?;
         }
-        self.progress.line(&format!("{}: {} of {count} messages copied", target.name, self.report.copied - before));
+        if let Some(recording) = &mut self.recording {
+            recording.brought.confirm_flags()?;
+        }
+        self.progress.line(&format!("{}: {} of {count} messages copied", here.name, self.report.copied - before));
         Ok(())
     }
 
@@ -199,7 +221,7 @@ impl Intake {
     }
 
     /// The folder here, created when it is missing.
-    fn prepare(&mut self, folder: &SourceFolder, target: &Target) -> Result<FolderItem, Stop> {
+    pub(super) fn prepare(&mut self, folder: &SourceFolder, target: &Target) -> Result<FolderItem, Stop> {
         let find = |node: &mut TransferClient| -> Result<Option<FolderItem>, Stop> {
             Ok(node.folders()?.into_iter().find(|here| here.name == target.name))
         };
@@ -259,7 +281,16 @@ impl Intake {
         };
         self.progress.advance(1, size);
         let is_fit = (1..=MESSAGE_BYTES_MAX).contains(&size);
+        let id = item.id.unwrap_or(short(&hash));
+        if is_fit && let Some((_, gained)) = self.earlier(id, item) {
+            pass.known.claim(&hash, &gained);
+            self.report.already_there += 1;
+            return self.end(append, false).map(|()| Taken::Done);
+        }
         let is_there = is_fit && pass.known.claim(&hash, &item.labels);
+        if is_fit && let Some(recording) = &mut self.recording {
+            recording.brought.add(recording.folder, (id, short(&hash)), &item.labels, is_there);
+        }
         self.end(append, is_fit && !is_there)?;
         if is_fit && !dropped.is_empty() {
             let reason = format!("a folder holds {KEYWORDS_PER_FOLDER_MAX} keywords; dropped: {}", dropped.join(" "));
@@ -284,6 +315,9 @@ impl Intake {
         if messages > 0 {
             self.report.copied += self.node.settle()?;
             self.report.bytes += bytes;
+            if let Some(recording) = &mut self.recording {
+                recording.brought.confirm_sent()?;
+            }
         }
         Ok(())
     }

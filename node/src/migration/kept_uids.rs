@@ -3,6 +3,7 @@
 
 use super::intake::{Intake, Pass};
 use super::known::Known;
+use super::only_new::Earlier;
 use super::source::{Item, Source, Stop};
 use model::mailbox::name::INBOX;
 use node_server::admin::{Adopt, FolderItem, MessageItem, TransferRequest};
@@ -12,12 +13,14 @@ use std::collections::{HashMap, HashSet};
 
 impl Intake {
     /// Copies messages under their UIDs and takes over the UIDVALIDITY. Returns the messages that are left.
+    /// The `old` ones are not copied.
     pub(super) fn copy_with_uids(
         &mut self,
         source: &mut dyn Source,
         at: usize,
         here: &FolderItem,
         items: Vec<Item>,
+        old: &[(Item, Earlier)],
     ) -> Result<Vec<Item>, Stop> {
         let Some((uidvalidity, uidnext_there)) = source.uids() else {
             self.say(here, "the source has no UIDs");
@@ -26,7 +29,7 @@ impl Intake {
         if here.uidvalidity == uidvalidity {
             return Ok(items);
         }
-        let Some(earlier) = self.count_earlier(here, &items)? else {
+        let Some(earlier) = self.count_earlier(here, items.iter().chain(old.iter().map(|(item, _)| item)))? else {
             self.say(here, "the folder already contains other mail");
             return Ok(items);
         };
@@ -59,8 +62,12 @@ impl Intake {
     }
 
     /// Messages that an earlier run has copied under their UIDs; `None` when the folder has any other.
-    fn count_earlier(&mut self, here: &FolderItem, items: &[Item]) -> Result<Option<u64>, Stop> {
-        let there: HashMap<u32, &Item> = items.iter().filter_map(|item| Some((item.uid?, item))).collect();
+    fn count_earlier<'a>(
+        &mut self,
+        here: &FolderItem,
+        items: impl Iterator<Item = &'a Item>,
+    ) -> Result<Option<u64>, Stop> {
+        let there: HashMap<u32, &Item> = items.filter_map(|item| Some((item.uid?, item))).collect();
         let is_same = |here: &MessageItem| {
             there.get(&here.uid).is_some_and(|there| {
                 there.date == Some(here.internal_date) && there.size.is_none_or(|size| size == here.size)
@@ -89,6 +96,9 @@ impl Intake {
             Err(Stop::Node(error)) if error.is_refusal() => {
                 // All of them are tried again.
                 self.unsettled = (0, 0);
+                if let Some(recording) = &mut self.recording {
+                    recording.brought.forget_sent();
+                }
                 self.report.forget_problems_after(problems);
                 Ok(None)
             }

@@ -2,7 +2,7 @@
 //! its size and date on both sides is not even read again.
 
 use super::labels;
-use super::source::Item;
+use super::source::{Digest, Item};
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use node_server::admin::{Labels, MessageItem};
 use std::collections::{HashMap, HashSet};
@@ -26,8 +26,7 @@ pub struct Known {
 
 /// Takes 20 bytes, since a folder may have millions.
 struct Entry {
-    /// With ten million messages, a false match of 96 bits has a chance of 1 in 10^15.
-    hash: [u8; 12],
+    hash: Digest,
     /// [`CLAIMED`] once a message of the source has matched it.
     uid: u32,
     labels: u32,
@@ -92,7 +91,7 @@ impl Known {
     }
 
     /// Whether a message with these bytes is there. Each is found once: a folder may have several copies.
-    pub fn claim(&mut self, hash: &[u8; 32], labels: &Labels) -> bool {
+    pub fn claim(&mut self, hash: &[u8], labels: &Labels) -> bool {
         if !std::mem::replace(&mut self.is_sorted, true) {
             self.entries.sort_unstable_by_key(|entry| (entry.hash, entry.uid));
         }
@@ -142,6 +141,7 @@ mod tests {
             labels: Labels { flags: 1, ..Labels::default() },
             bytes: size,
             uid: None,
+            id: None,
         }
     }
 

@@ -4,12 +4,14 @@
 //! ```text
 //! Maildir ─┐                          ┌─ names: where folders go
 //! mbox ────┼─ source ─► intake ───────┼─ known: what is there already
-//! IMAP ────┘              │           └─ report: what could not be copied
+//! IMAP ────┘              │           ├─ brought: what earlier runs of `import postfix` have copied
+//!                         │           └─ report: what could not be copied
 //!                         ▼
 //!                   admin socket ─► export: Maildir, mbox
 //! ```
 
 pub mod aliases;
+mod brought;
 mod export;
 mod folder_labels;
 mod folder_list;
@@ -22,6 +24,7 @@ mod line_ends;
 mod maildir;
 mod mbox;
 mod names;
+mod only_new;
 mod owner;
 pub mod postfix;
 mod progress;

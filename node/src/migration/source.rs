@@ -26,6 +26,9 @@ pub enum Role {
     All,
 }
 
+/// The beginning of a BLAKE3 hash. With ten million messages, a false match of 96 bits has a chance of 1 in 10^15.
+pub type Digest = [u8; 12];
+
 /// A message elsewhere, before it is read.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Item {
@@ -41,6 +44,8 @@ pub struct Item {
     pub labels: Labels,
     /// Its UID there, if it has one.
     pub uid: Option<u32>,
+    /// Stays the same while it is in this folder, whatever its flags are.
+    pub id: Option<Digest>,
 }
 
 /// A message that is offered to an import.

@@ -62,6 +62,9 @@ def has(user, subject, *patterns):
 def list_all(user):
     """Leaves out empty folders: each server creates its own Drafts, Junk and Trash."""
     client = log_in(user)
+    subscribed = (line.decode().split(" ")[-1].strip('"').replace("/", ".") for line in ok(client.lsub()) if line)
+    for folder in sorted(name for name in subscribed if name.startswith("Work")):
+        print(user, "subscribes to", folder)
     lines = [line.decode() for line in ok(client.list()) if b"Noselect" not in line]
     for folder in sorted(line.split(" ")[-1].strip('"') for line in lines):
         if ok(client.select(folder, readonly=True)) == [b"0"]:

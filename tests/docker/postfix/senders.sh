@@ -15,11 +15,12 @@ send_with_programs() {
 }
 
 expect_mail_of_programs() {
-  eventually client has ann "mailx $1" "from userid $(id -u bob)" "From:.*bob@$domain" 'Message-I[Dd]:'
+  eventually client has ann "mailx $1" "from userid $(id -u bob)" "From:.*bob@$domain" 'Message-I[Dd]:' \
+    $'\n\\.\r\nbelow a dot'
   eventually relayed friend@remote.test "^Subject: mailx $1"
   eventually client has ann "php $1" "Return-Path: <shop@$domain>" $'one\r\ntwo\r\n'
   eventually client has ann "git $1" '\+text'
-  eventually client has ann "echo cron $1" "From:.*root@$domain" 'Date:'
+  eventually client has ann "echo cron $1" "From:.*root@$domain" 'Date:' $'\ncron '"$1"
 }
 
 step_programs() {
@@ -32,10 +33,10 @@ step_stopped() {
   send_with_programs stopped
   eventually has_spooled 'echo cron stopped'
   local file
-  for file in /var/spool/mailnode/*; do
-    as ann cat "$file" && fail "a user reads another's spooled mail"
-    as ann rm -f "$file" && fail "a user removes another's spooled mail"
-  done
+  file=$(grep -rlF 'mailx stopped' /var/spool/mailnode)
+  as ann test -f "$file"
+  if as ann cat "$file"; then fail "a user reads another's spooled mail"; fi
+  if as ann rm -f "$file"; then fail "a user removes another's spooled mail"; fi
   systemctl start mailnode
   expect_mail_of_programs stopped
 }
@@ -49,6 +50,7 @@ step_commands() {
   eventually is_queued '4.2.1 Busy'
   touch "$state/relayed/idle"
   mailnode queue retry --all
+  eventually relayed busy@remote.test '^Subject: deferred'
   eventually has_empty_queue mailq
   rm "$state/relayed/idle"
   echo 'helpdesk: bob' >> /etc/aliases

@@ -49,15 +49,19 @@ use_roundcube() {
 
 step_beside() {
   guide '1. Install beside Postfix'
-  systemctl is-active postfix@- dovecot apache2 mailnode
+  # With several units, is-active succeeds if one of them runs.
+  local unit
+  for unit in postfix@- dovecot apache2 mailnode; do systemctl is-active "$unit"; done
   [[ $(dpkg --search /usr/sbin/sendmail) = postfix:* ]] || fail "Postfix has lost its sendmail"
   client send "$outside" stranger@remote.test "ann@$domain" beside
   eventually client has ann beside
+  grep -rq '^Subject: beside' /home/ann/Maildir || fail "Postfix no longer delivers the mail"
 }
 
 step_switch() {
   mailboxes > "$state/before"
   grep -q 'Flagged' "$state/before" || fail "the old server's flags were not read"
+  grep -q 'subscribes to Work.Projects' "$state/before" || fail "the old server's subscriptions were not read"
   guide '2. Switch'
   eventually takes_mail
   mailboxes | diff "$state/before" - || fail "other folders, mail, flags or UIDs than with Dovecot"
@@ -70,7 +74,11 @@ step_switch() {
   eventually relayed friend@remote.test '^Subject: with Postfix'
   eventually client has bob 'in between'
   client send "$outside" stranger@remote.test "sales@$domain" 'to an alias'
+  eventually client has ann 'to an alias'
   eventually client has bob 'to an alias'
+  # Postfix had delivered this copy of the queued message.
+  eventually has_empty_queue mailnode mailq
+  client has bob 'with Postfix'
   guide '4. Keep using system passwords'
   echo 'bob:changed by passwd' | chpasswd
   mailnode auth test "bob@$domain" --password-stdin <<<'changed by passwd'
@@ -106,7 +114,7 @@ step_back() {
   eventually client list ann
   mailboxes | diff "$state/before" - || fail "other folders, mail, flags or UIDs than with mailnode"
   use_roundcube 'with Postfix again'
-  mailq | grep later@remote.test || fail "Postfix has not taken the mail from between"
+  postqueue -p | grep later@remote.test || fail "Postfix has not taken the mail from between"
 }
 
 # For debugging: installs the packages that were copied last.

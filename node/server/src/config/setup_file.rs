@@ -4,10 +4,8 @@
 use super::{ConfigError, Settings, defaults, parse, secrets};
 use mail_operations::admin::setup::full_hostname;
 use serde::{Deserialize, Serialize};
-use std::fs::File;
-use std::io::{self, Write};
+use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::os::unix::fs::{MetadataExt, fchown};
 use std::path::{Path, PathBuf};
 
 const FILE: &str = "setup.toml";
@@ -86,14 +84,8 @@ impl SetupFile {
     pub fn write(&self, data: &Path) -> io::Result<()> {
         let write = || {
             std::fs::create_dir_all(data)?;
-            let (mut file, owner) = (tempfile::NamedTempFile::new_in(data)?, data.metadata()?);
-            write!(file, "{HEADER}{}", toml::to_string(self).map_err(io::Error::other)?)?;
-            if rustix::process::geteuid().is_root() {
-                fchown(&file, Some(owner.uid()), Some(owner.gid()))?;
-            }
-            file.as_file().sync_all()?;
-            file.persist(data.join(FILE))?;
-            File::open(data)?.sync_all()
+            let text = format!("{HEADER}{}", toml::to_string(self).map_err(io::Error::other)?);
+            crate::state_file::replace_durably(data, FILE, text.as_bytes())
         };
         write().map_err(|error| io::Error::other(wrong(data, error.to_string())))
     }

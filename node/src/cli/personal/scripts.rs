@@ -6,6 +6,7 @@ use mail_api::admin::{ErrorKind, TransferReply, TransferRequest};
 use node_server::admin::{AdminError, ClientError};
 use node_server::text_file;
 use protocols::limits::sieve::SCRIPT_BYTES_MAX;
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
@@ -17,14 +18,15 @@ struct Found {
 }
 
 pub fn import(node: &mut TransferClient, path: &Path, report: &mut Report) -> Result<(), Failure> {
-    import_owned(node, path, None, report)
+    import_owned(node, path, None, &mut BTreeSet::new(), report)
 }
 
-/// With an `owner`, reads only that user's files.
+/// With an `owner`, reads only that user's files. What is in `done` is not repeated: the user may have undone it.
 pub fn import_owned(
     node: &mut TransferClient,
     path: &Path,
     owner: Option<Owner>,
+    done: &mut BTreeSet<String>,
     report: &mut Report,
 ) -> Result<(), Failure> {
     let Found { files, active } = find(path, report).map_err(|error| invalid(path, error))?;
@@ -42,7 +44,11 @@ pub fn import_owned(
                 continue;
             }
         };
-        match ask(node, &TransferRequest::AddScript { name: name.clone(), text }, &place, report)? {
+        let stored = format!("stored {} {name}", blake3::hash(text.as_bytes()));
+        let add = TransferRequest::AddScript { name: name.clone(), text };
+        let is_done = done.contains(&stored);
+        let reply = if is_done { Some(TransferReply::Unchanged) } else { ask(node, &add, &place, report)? };
+        match reply {
             Some(TransferReply::Unchanged) => report.already_there += 1,
             Some(reply) => {
                 report.copied += 1;
@@ -54,13 +60,17 @@ pub fn import_owned(
             }
             None => continue,
         }
-        if active.as_ref() == Some(&name) {
-            activation = Some((TransferRequest::ActivateScript { name }, place));
+        done.insert(stored);
+        let activated = format!("activated {name}");
+        if active.as_ref() == Some(&name) && !done.contains(&activated) {
+            activation = Some((TransferRequest::ActivateScript { name }, place, activated));
         }
     }
     // Last, because it may include the others.
-    if let Some((request, place)) = activation {
-        ask(node, &request, &place, report)?;
+    if let Some((request, place, activated)) = activation
+        && ask(node, &request, &place, report)?.is_some()
+    {
+        done.insert(activated);
     }
     Ok(())
 }

@@ -1,10 +1,10 @@
 //! What each aliases file of this machine has made, kept in the data directory. Without the record, the addresses
 //! that agree with the file count as its own.
 
+use node_server::state_file;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::io::{self, Write};
-use std::os::unix::fs::{MetadataExt, fchown};
+use std::io;
 use std::path::{Path, PathBuf};
 
 const FILE_NAME: &str = "newaliases.json";
@@ -70,13 +70,6 @@ impl Record {
             return Ok(());
         }
         self.others.insert(self.source, self.made);
-        let (mut file, owner) = (tempfile::NamedTempFile::new_in(&self.data)?, self.data.metadata()?);
-        file.write_all(&serde_json::to_vec(&self.others)?)?;
-        if rustix::process::geteuid().is_root() {
-            fchown(file.as_file(), Some(owner.uid()), Some(owner.gid()))?;
-        }
-        file.as_file().sync_all()?;
-        file.persist(self.data.join(FILE_NAME))?;
-        Ok(())
+        state_file::replace_durably(&self.data, FILE_NAME, &serde_json::to_vec(&self.others)?)
     }
 }

@@ -1,5 +1,6 @@
 //! The messages of one folder, in order and without their bytes. All else in `cur`, `new` and `tmp` is reported.
 
+use super::super::brought::short;
 use super::super::folder_labels::FolderLabels;
 use super::super::report::Report;
 use super::super::source::Item;
@@ -53,6 +54,8 @@ pub fn list(top: &Beneath, folder: &Path, uids: &UidList, report: &mut Report) -
         let known = uids.get(name.unique).filter(|_| previous.replace(name.unique) != Some(name.unique));
         let date = name.received(file.modified.unwrap_or_else(|| chrono::Utc::now().timestamp()));
         redated += u64::from(Some(date) != file.modified);
+        let id =
+            blake3::hash(&[name.unique, file.bytes.to_le_bytes().as_slice(), date.to_le_bytes().as_slice()].concat());
         items.push(Item {
             at,
             bytes: file.bytes,
@@ -60,6 +63,7 @@ pub fn list(top: &Beneath, folder: &Path, uids: &UidList, report: &mut Report) -
             date: Some(date),
             labels: name.labels(&keywords, &mut labels),
             uid: known.map(|known| known.uid),
+            id: Some(short(id.as_bytes())),
         });
     }
     labels.report(&top.place(folder), report);

@@ -70,8 +70,8 @@ pub enum Store {
 }
 
 impl Change {
-    /// Changes are made in this order, and the items of one setting together. A login follows its route, and quotas
-    /// follow the mail, which may exceed them.
+    /// Changes are made in this order, and the items of one setting together. A login follows its route, a
+    /// catch-all the aliases, whose mail it would take, and quotas the mail, which may exceed them.
     pub fn rank(&self) -> (u8, &'static str) {
         match self {
             Change::Domain(_) => (0, ""),
@@ -80,7 +80,8 @@ impl Change {
             Change::Account(_) => (3, ""),
             Change::Setting { name, .. } => (4, *name),
             Change::RelayLogin { .. } => (5, ""),
-            Change::Alias { .. } | Change::Forward { .. } | Change::CatchAll { .. } | Change::SendAs { .. } => (6, ""),
+            Change::Alias { .. } | Change::Forward { .. } | Change::SendAs { .. } => (6, ""),
+            Change::CatchAll { .. } => (6, "catch-all"),
             Change::Mail { .. } => (7, ""),
             Change::Quota { .. } => (8, ""),
         }

@@ -10,6 +10,9 @@ use mail_api::admin::{AccountItem, command};
 use node_server::admin::ClientError;
 use std::collections::{BTreeMap, HashMap};
 
+const FOREIGN: &str = "this account was here before, and may be another person's. If it is the same person, add \
+                       --merge ADDRESS, or --merge-all for all such accounts. If not, free the address with \
+                       `mailnode account rename` and `mailnode alias remove`, and run the import again";
 const FOREIGN_ADMIN: &str = "this is an administrator's account that the import did not make. If it is the same \
                              person, add --merge ADDRESS. If not, free the address with `mailnode account rename` \
                              and `mailnode alias remove`, and run the import again";
@@ -18,6 +21,27 @@ const OTHER_ACCOUNT: &str = "another account has this address than in the last r
                              `mailnode alias remove`, and run the import again";
 const OTHER_UID: &str = "the old host's user has another uid than in the last run. If it is the same person, add \
                          --merge ADDRESS. If not, rename that user on the old host, and run the import again";
+
+/// Why an account here may be somebody else's than the old host's user of its address.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Doubt {
+    Foreign,
+    ForeignAdmin,
+    OtherAccount,
+    OtherUid,
+}
+
+impl Doubt {
+    /// With the way out.
+    pub fn text(self) -> &'static str {
+        match self {
+            Doubt::Foreign => FOREIGN,
+            Doubt::ForeignAdmin => FOREIGN_ADMIN,
+            Doubt::OtherAccount => OTHER_ACCOUNT,
+            Doubt::OtherUid => OTHER_UID,
+        }
+    }
+}
 
 /// The imported accounts that were renamed here.
 #[derive(Default)]
@@ -88,11 +112,13 @@ impl Node {
         self.renames.undo(self.aliases.values_mut().flat_map(|alias| alias.targets.iter_mut()));
         self.renames.undo(self.domains.iter_mut().filter_map(|domain| domain.catch_all.as_mut()));
         self.renames.undo(self.quotas.iter_mut().map(|quota| &mut quota.of));
+        // The new address of a renamed account may be that of another user there.
+        let is_no_user = |target: &&mut String| !self.owners.contains_key(target.as_str());
         for step in &mut plan.steps {
             match &mut step.change {
-                Change::Alias { targets, .. } => self.renames.undo(targets.iter_mut()),
-                Change::Forward { forward, .. } => self.renames.undo(forward.targets.iter_mut()),
-                Change::CatchAll { target, .. } => self.renames.undo([target]),
+                Change::Alias { targets, .. } => self.renames.undo(targets.iter_mut().filter(is_no_user)),
+                Change::Forward { forward, .. } => self.renames.undo(forward.targets.iter_mut().filter(is_no_user)),
+                Change::CatchAll { target, .. } => self.renames.undo(Some(target).filter(is_no_user)),
                 Change::Account(item) => {
                     if let Some(current) = self.renames.by_former.get(&item.address) {
                         step.remark = format!("renamed to {current} here");
@@ -106,23 +132,33 @@ impl Node {
     }
 
     /// Why `item` may be somebody else's than the old host's `address`, which was `imported` with that id.
-    fn doubt(&self, address: &str, item: &AccountItem, imported: Option<u64>) -> Option<&'static str> {
+    fn doubt(&self, address: &str, item: &AccountItem, imported: Option<u64>) -> Option<Doubt> {
         let (matched, uid) = self.ledger.owner(address);
         let (id, uid_now) = (imported.or(matched), self.owners.get(address).copied().flatten());
         if id.is_some_and(|id| id != item.id) {
-            Some(OTHER_ACCOUNT)
+            Some(Doubt::OtherAccount)
         } else if uid.zip(uid_now).is_some_and(|(before, now)| before != now) {
-            Some(OTHER_UID)
+            Some(Doubt::OtherUid)
+        } else if id.is_some() {
+            None
+        } else if item.admin || item.role.is_some() {
+            Some(Doubt::ForeignAdmin)
         } else {
-            (id.is_none() && (item.admin || item.role.is_some())).then_some(FOREIGN_ADMIN)
+            (!self.ledger.has_account(address)).then_some(Doubt::Foreign)
         }
     }
 
-    /// Whether the plan's accounts are here although nothing is recorded: after a restore, or on another node.
-    /// The `merged` are here before the first run too.
-    pub fn lacks_record(&self, plan: &Plan, merged: &[String]) -> bool {
-        let mut owners = plan.owners.keys().filter(|owner| merged.iter().all(|it| login_name(it) != **owner));
-        self.ledger.is_empty() && owners.any(|it| self.accounts.contains(it) && !self.refused.contains_key(it))
+    /// Whether most of the plan's users have their address here although nothing is recorded: as after a restore, or on
+    /// another node.
+    pub fn lacks_record(&self) -> bool {
+        let foreign = self.owners.keys().filter(|it| self.refused.get(*it) == Some(&Doubt::Foreign)).count();
+        let renamed = self.owners.keys().filter(|it| self.aliases.contains_key(*it)).count();
+        self.ledger.is_empty() && foreign > 0 && (foreign + renamed) * 2 > self.owners.len()
+    }
+
+    /// The operator vouches for all accounts that were here before, except those with an administrative role.
+    pub fn merge_all(&mut self) {
+        self.refused.retain(|_, doubt| *doubt != Doubt::Foreign);
     }
 
     /// Makes this run add and record nothing.

@@ -2,13 +2,10 @@
 
 use super::super::change::{Change, account_key};
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
-use node_server::text_file;
-use rustix::fs::{Mode, OFlags};
+use node_server::state_file;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, HashSet};
-use std::fs::File;
-use std::io::{self, Write};
-use std::os::unix::fs::{MetadataExt, fchown};
+use std::io;
 use std::path::Path;
 
 /// In the data directory: a JSON object of entries by [`Change::key`].
@@ -48,20 +45,12 @@ fn digest(key: &str, value: &str) -> String {
 
 impl Ledger {
     pub fn read(data: &Path) -> io::Result<Ledger> {
-        let path = data.join(NAME);
         let read = || -> io::Result<BTreeMap<String, Entry>> {
-            // root reads in a directory of the node's user.
-            let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
-            let file = File::from(rustix::fs::open(&path, flags, Mode::empty())?);
-            Ok(serde_json::from_slice(&text_file::bytes(file, IMPORT_FILE_BYTES_MAX)?)?)
+            let Some(bytes) = state_file::read(data, NAME, IMPORT_FILE_BYTES_MAX)? else { return Ok(BTreeMap::new()) };
+            Ok(serde_json::from_slice(&bytes)?)
         };
-        match read() {
-            Ok(entries) => Ok(Ledger { entries, origin: String::new(), is_changed: false }),
-            Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                Ok(Ledger { entries: BTreeMap::new(), origin: String::new(), is_changed: false })
-            }
-            Err(error) => Err(io::Error::new(error.kind(), format!("{}: {error}", path.display()))),
-        }
+        let about = |error: io::Error| io::Error::new(error.kind(), format!("{}: {error}", data.join(NAME).display()));
+        Ok(Ledger { entries: read().map_err(about)?, origin: String::new(), is_changed: false })
     }
 
     pub fn is_empty(&self) -> bool {
@@ -92,6 +81,11 @@ impl Ledger {
         let uid = uid.or(self.owner(address).1);
         let entry = Entry { value: String::new(), origin: String::new(), disabled: false, id: Some(id), uid };
         self.is_changed |= self.entries.insert(format!("{OWNER}{address}"), entry.clone()) != Some(entry);
+    }
+
+    /// Also if the run that made it ended before it had learnt the id.
+    pub fn has_account(&self, address: &str) -> bool {
+        self.entries.contains_key(&account_key(address))
     }
 
     pub fn has(&self, change: &Change) -> bool {
@@ -126,7 +120,7 @@ impl Ledger {
         }
     }
 
-    /// Mail is not listed: each run copies what is new.
+    /// Mail has a record of its own for each account.
     pub fn add(&mut self, change: &Change) {
         if matches!(change, Change::Mail { .. }) {
             return;
@@ -150,11 +144,6 @@ impl Ledger {
         if !std::mem::take(&mut self.is_changed) {
             return Ok(());
         }
-        let (mut file, owner) = (tempfile::NamedTempFile::new_in(data)?, data.metadata()?);
-        file.write_all(&serde_json::to_vec_pretty(&self.entries)?)?;
-        if rustix::process::geteuid().is_root() {
-            fchown(file.as_file(), Some(owner.uid()), Some(owner.gid()))?;
-        }
-        file.persist(data.join(NAME)).map(drop).map_err(|error| error.error)
+        state_file::replace_durably(data, NAME, &serde_json::to_vec_pretty(&self.entries)?)
     }
 }

@@ -1,46 +1,86 @@
-//! Has the importers of mail and Sieve scripts copy one store, and adds their report to that of the import.
+//! Has the importers of mail and Sieve scripts copy the stores of one account, and adds their reports to that of the
+//! import.
 
-use super::super::change::Store;
+use super::super::change::{Change, Store};
 use super::super::plan::Step;
 use super::super::report::{Findings, Status};
+use super::Node;
+use crate::migration::brought::{Brought, Comparison};
 use crate::migration::{Intake, MaildirSource, MboxSource, Owner, Report, Source, Stop, Wishes};
 use node_server::admin::{ClientError, TransferClient};
+use std::collections::BTreeSet;
 use std::path::Path;
 
-/// Imports the Sieve scripts at a path, as far as they are the owner's.
-pub type ScriptImporter = fn(&mut TransferClient, &Path, Owner, &mut Report) -> Result<(), Stop>;
+/// Imports the Sieve scripts at a path, as far as they are the owner's. The set has what earlier runs have done.
+pub type ScriptImporter = fn(&mut TransferClient, &Path, Owner, &mut BTreeSet<String>, &mut Report) -> Result<(), Stop>;
 
-/// Fails only if the node is gone.
-pub(super) fn copy(
-    data: &Path,
-    step: &Step,
-    (address, store, path, owner): (&str, Store, &Path, Owner),
-    scripts: ScriptImporter,
-    findings: &mut Findings,
-) -> Result<(), ClientError> {
-    let mut report = Report::default();
-    let mut run = || -> Result<(), Stop> {
-        let mut node = TransferClient::open(data, address)?;
-        let mut source: Box<dyn Source> = match store {
-            Store::Sieve => return scripts(&mut node, path, owner, &mut report),
-            Store::Maildir => Box::new(MaildirSource::open_owned(path, owner)?),
-            Store::Mbox => {
-                Box::new(MboxSource::open(path, path.is_file().then(|| "INBOX".to_owned()), None)?.owned_by(owner))
+impl Node {
+    /// For steps of [`Change::Mail`] that have one account. Fails only if the node is gone.
+    pub(super) fn copy_mail(
+        &self,
+        steps: &[&Step],
+        scripts: ScriptImporter,
+        findings: &mut Findings,
+    ) -> Result<(), ClientError> {
+        let Some(former) = steps.first().and_then(|step| step.change.account()) else { return Ok(()) };
+        let address = self.renames.current(former);
+        let id = self.ledger.owner(former).0.ok_or_else(|| Stop::Source("the account was removed".to_owned()));
+        let mut brought = match id.and_then(|id| Brought::read(&self.data, id)) {
+            Ok(brought) => brought,
+            Err(stop) => {
+                for step in steps {
+                    findings.add(Status::Error, &step.place, format!("{}: {stop}", step.change));
+                }
+                return Ok(());
             }
         };
-        let wishes = Wishes { keep_uids: store == Store::Maildir, below: None };
-        let (copied, done) = Intake::new(node, wishes).named(address).run(source.as_mut());
-        report = copied;
-        done
-    };
-    match run() {
-        Err(Stop::Node(error)) if !error.is_refusal() => return Err(error),
-        Err(stop) => findings.add(Status::Error, &step.place, format!("{}: {stop}", step.change)),
-        Ok(()) => {
-            let status = if report.copied == 0 { Status::Present } else { Status::Carried };
-            findings.add(status, &step.place, format!("{}: {}", step.text(), report.summary_without_size()));
+        let mut comparison = Comparison::new(&mut brought);
+        let mut compare = |step: &Step| -> Result<(), Stop> {
+            match &step.change {
+                Change::Mail { store: store @ (Store::Maildir | Store::Mbox), path, owner, .. } => {
+                    comparison.add(open(*store, path, *owner)?.as_mut())
+                }
+                _ => Ok(()),
+            }
+        };
+        let compared: Vec<Result<(), Stop>> = steps.iter().map(|step| compare(step)).collect();
+        comparison.finish();
+        for (step, compared) in steps.iter().zip(compared) {
+            let Change::Mail { store, path, owner, .. } = &step.change else { continue };
+            let mut report = Report::default();
+            let done = compared.and_then(|()| {
+                let mut node = TransferClient::open(&self.data, &address)?;
+                if *store == Store::Sieve {
+                    return brought.with_scripts(|done| scripts(&mut node, path, *owner, done, &mut report));
+                }
+                let mut source = open(*store, path, *owner)?;
+                let intake = Intake::new(node, Wishes { keep_uids: *store == Store::Maildir, below: None });
+                let (copied, done) = intake.named(&address).run_recorded(source.as_mut(), &mut brought);
+                report = copied;
+                done
+            });
+            match done {
+                Err(Stop::Node(error)) if !error.is_refusal() => return Err(error),
+                Err(stop) => findings.add(Status::Error, &step.place, format!("{}: {stop}", step.change)),
+                Ok(()) => {
+                    let status = if report.copied == 0 { Status::Present } else { Status::Carried };
+                    findings.add(status, &step.place, format!("{}: {}", step.text(), report.summary_without_size()));
+                }
+            }
+            add_details(&address, *store, &report, findings);
         }
+        Ok(())
     }
+}
+
+fn open(store: Store, path: &Path, owner: Owner) -> Result<Box<dyn Source>, Stop> {
+    if store == Store::Maildir {
+        return Ok(Box::new(MaildirSource::open_owned(path, owner)?));
+    }
+    Ok(Box::new(MboxSource::open(path, path.is_file().then(|| "INBOX".to_owned()), None)?.owned_by(owner)))
+}
+
+fn add_details(address: &str, store: Store, report: &Report, findings: &mut Findings) {
     // A script that the node refuses needs an extension that it lacks, or was edited here.
     let of_problems = if store == Store::Sieve { Status::NotCarried } else { Status::Error };
     let lists =
@@ -50,5 +90,4 @@ pub(super) fn copy(
             findings.add(status, &problem.place, format!("{address}: {}", problem.reason));
         }
     }
-    Ok(())
 }

@@ -14,7 +14,8 @@ use super::change::Change;
 use super::plan::{Plan, Step};
 use super::report::{Findings, Status};
 use crate::migration::Stop;
-use identity::Renames;
+use held::Held;
+use identity::{Doubt, Renames};
 use ledger::Ledger;
 use mail_api::admin::{AccountItem, AliasItem, DomainItem, QuotaItem, SettingItem, command};
 use node_server::admin::{Client, ClientError};
@@ -35,9 +36,8 @@ pub struct Node {
     /// Those of them that may not log in.
     disabled: BTreeSet<String>,
     /// Those of them that may be somebody else's than the old host's user, and why.
-    refused: BTreeMap<String, &'static str>,
-    /// [`Change::key`] of what leads to such an account.
-    held: BTreeSet<String>,
+    refused: BTreeMap<String, Doubt>,
+    held: Held,
     /// Those of the plan.
     owners: BTreeMap<String, Option<u32>>,
     /// Imported, and removed here since.
@@ -67,7 +67,7 @@ impl Node {
             listed: accounts,
             disabled: BTreeSet::new(),
             refused: BTreeMap::new(),
-            held: BTreeSet::new(),
+            held: Held::default(),
             owners: BTreeMap::new(),
             removed: BTreeSet::new(),
             renames: Renames::default(),
@@ -93,7 +93,7 @@ impl Node {
             node.note_ids()?;
             node.withdraw(&mut plan, is_dry_run)
         });
-        self.held = self.leading_to_refused(&plan.steps);
+        self.held = self.hold(&plan.steps);
         let Plan { steps, mut findings, .. } = plan;
         let mut stages = steps.chunk_by(|left, right| left.change.rank() == right.change.rank());
         let done = withdrawn.and_then(|()| {
@@ -141,6 +141,7 @@ impl Node {
                     findings.add(Status::NotCarried, &step.place, format!("{}: {reason}", step.change))
                 }
                 Standing::Failed(reason) => {
+                    self.note_failed(&step.change);
                     findings.add(Status::Error, &step.place, format!("{}: {reason}", step.change))
                 }
                 Standing::Present => {
@@ -150,25 +151,21 @@ impl Node {
                 Standing::Kept(reason) => findings.add(Status::Kept, &step.place, format!("{}: {reason}", step.change)),
             }
         }
+        if !is_dry_run && new.iter().any(|step| matches!(step.change, Change::Mail { .. })) {
+            let mut accounts = new.chunk_by(|left, right| left.change.account() == right.change.account());
+            return accounts.try_for_each(|stores| self.copy_mail(stores, scripts, findings));
+        }
         // One revision for a whole list. If that is refused, the items are tried singly, to name the wrong one.
         let is_made = is_dry_run || self.add_to_setting(&new).is_ok_and(|is_setting| is_setting);
         for step in new {
-            let made = match &step.change {
-                _ if is_made => Ok(()),
-                Change::Mail { address, store, path, owner } => {
-                    let address = self.renames.current(address);
-                    let source = (address.as_str(), *store, path.as_path(), *owner);
-                    mail::copy(&self.data, step, source, scripts, findings)?;
-                    continue;
-                }
-                _ => self.make(step),
-            };
+            let made = if is_made { Ok(()) } else { self.make(step) };
             match made {
                 Ok(()) => {
                     self.remember(&step.change, is_dry_run);
                     findings.add(Status::Carried, &step.place, step.text());
                 }
                 Err(error) if error.is_refusal() => {
+                    self.note_failed(&step.change);
                     findings.add(Status::Error, &step.place, format!("{}: {error}", step.change));
                 }
                 Err(error) => return Err(error),

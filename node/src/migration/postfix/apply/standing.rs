@@ -12,8 +12,12 @@ const REMOVED: &str = "not copied, since the account was removed here; for this 
                        `mailnode account add`, and run the import again with --merge ADDRESS";
 const NO_ACCOUNT: &str = "not copied, since no account has this address here (see the account's line); free the \
                           address or create the account, and run the import again";
-const NO_RECORD: &str = "not added, since this node has no record of an import; --add-missing adds it, and matches \
+const NO_RECORD: &str = "not added, since this node has no record of an import; --merge-all adds it, and matches \
                          accounts by address";
+const WOULD_TAKE: &str = "not made, since it would take the mail of an account or alias that could not be made; solve \
+                          that error, and run the import again";
+const TAKES: &str = "the catch-all here takes the mail of an account or alias that could not be made; solve that \
+                     error, and run the import again";
 const HELD: &str = "not made, since it leads to an account that was not imported; solve that account's conflict, and \
                     run the import again";
 const OTHER_FORWARD: &str = "not set, since an earlier forwarding of this account was removed here, perhaps by \
@@ -50,6 +54,7 @@ impl Node {
             change,
             Change::DkimKey { .. } | Change::RelayLogin { .. } | Change::Setting { name: "route-login", .. }
         );
+        let takes_mail = matches!(change, Change::CatchAll { domain, .. } if self.held.lacks_address_at(domain));
         Ok(match self.compare(change)? {
             Standing::New if self.adds_nothing => Standing::Failed(NO_RECORD),
             Standing::Present if is_secret && self.ledger.differs(change) => Standing::NotCarried(OTHER_SECRET),
@@ -59,14 +64,16 @@ impl Node {
             Standing::New if self.ledger.has(change) => {
                 Standing::Kept("it was imported before, and removed here since")
             }
-            Standing::New | Standing::Outdated if self.held.contains(&change.key()) => Standing::Failed(HELD),
+            Standing::New | Standing::Outdated if self.held.has(change) => Standing::Failed(HELD),
+            Standing::New if takes_mail => Standing::Failed(WOULD_TAKE),
+            _ if takes_mail => Standing::Failed(TAKES),
             standing => standing,
         })
     }
 
     fn compare(&mut self, change: &Change) -> Result<Standing, ClientError> {
-        if let Some(reason) = change.account().and_then(|owner| self.refused.get(owner)).copied() {
-            return Ok(Standing::Failed(reason));
+        if let Some(doubt) = change.account().and_then(|owner| self.refused.get(owner)) {
+            return Ok(Standing::Failed(doubt.text()));
         }
         match (change.account(), change) {
             (None, _) | (_, Change::Account(_)) => {}
