@@ -140,7 +140,8 @@ fn another_user_sends_under_its_own_uid_and_reaches_nothing_else() {
         host.run_with(command, line, input)
     };
     assert_silent(&as_user(OTHER_UID, &binary, "sendmail -f root ann", "Subject: of a user\n"));
-    let file = fs::read_dir(host.path("data.spool")).unwrap().next().unwrap().unwrap().path();
+    let mut entries = fs::read_dir(host.path("data.spool")).unwrap().map(|entry| entry.unwrap().path());
+    let file = entries.find(|path| path.is_file()).unwrap();
     assert_eq!(fs::metadata(&file).map(|found| (found.uid(), found.mode() & 0o7777)).unwrap(), (OTHER_UID, 0o640));
     for (program, path) in [("ls", host.path("data.spool")), ("cat", file.clone()), ("unlink", file)] {
         let line = format!("{program} {}", path.display());

@@ -28,6 +28,7 @@ mod verdicts;
 
 pub use answers::Answers;
 pub use enqueue::{address_to, bounded, overlaps, to_format};
+pub use once::{Fate, Unconfirmed};
 pub use own::{OwnMail, from_nobody};
 pub use retries::Transmitted;
 
@@ -81,8 +82,6 @@ pub struct Handling {
     pub withheld: Option<Withheld>,
     /// Set when its sender retries after a temporary failure.
     pub transmitted: Option<Transmitted>,
-    /// How many of its recipients, the last ones, are archives.
-    pub copies: usize,
 }
 
 /// Where the entry with a message is proposed.
@@ -198,6 +197,10 @@ impl Delivery {
 
     /// The one shard all recipients live in, and their mailboxes; `None` when the queue is needed.
     async fn direct(&self, mail: &Mail, recipients: &[Resolved]) -> Result<Option<(GroupId, Vec<LocalTarget>)>, Reply> {
+        // The queue takes all recipients or none in one entry, so a message is archived exactly if it is accepted.
+        if recipients.iter().any(Resolved::is_archive_copy) {
+            return Ok(None);
+        }
         let reports_success = mail.sender.is_some()
             && recipients.iter().any(|to| to.recipient.notify.is_some_and(|notify| notify.success));
         let pairs = recipients.iter().flat_map(|to| to.targets.iter().map(|target| (&to.recipient.address, target)));
@@ -248,8 +251,7 @@ impl Delivery {
         self.prepare_copies(&arrival, &mut targets).await;
         let _hold = self.hold_bodies(&arrival, &[]);
         let outcomes = self.deliver_in(shard, message.id, &arrival, &targets).await?;
-        let recipients = (message.recipients.as_slice(), handling.copies);
-        let (results, rest) = answers.settle(recipients, &outcomes, handling.submitter.is_some());
+        let (results, rest) = answers.settle(&message.recipients, &outcomes, handling.submitter.is_some());
         if !rest.is_empty() {
             // The delivery has used the message's id as its operation id. After a sender's retry the rows keep the retry's
             // own id, because the earlier attempt may have queued other recipients under `id`.

@@ -52,8 +52,8 @@ impl<F: ContentFilter> InboundSession<F> {
         };
         // The last field may have been removed or rewritten.
         facts.line_open = header.last().is_some_and(|byte| *byte != b'\n');
-        // Mail of sendmail may have waited; its id tells when it was written.
-        let written_at = if self.client.uid().is_some() { id.millis() } else { self.services.clock.now() };
+        // Mail of sendmail may have waited.
+        let written_at = self.proposal.as_ref().map_or_else(|| self.services.clock.now(), |it| it.written_at);
         let (sender, hostname) = (self.sender.as_ref(), &self.services.hostname);
         let missing = submission::missing_fields(&facts, sender, seconds(written_at), &id.to_hex(), hostname);
         let Some(spool) = &mut self.spool else { return Ok(()) };

@@ -4,6 +4,7 @@
 use super::digest::ContentDigest;
 use super::header_names::HeaderNames;
 use super::screening::Host;
+use super::sendmail::Proposal;
 use super::spool::Spool;
 use super::tarpit::Tarpit;
 use super::{Client, ContentFilter, Inbound};
@@ -37,6 +38,8 @@ pub struct InboundSession<F> {
     pub(super) client: Client,
     /// What the sendmail command was given for a missing From.
     pub(super) full_name: Option<String>,
+    /// Set for mail of the sendmail command.
+    pub(super) proposal: Option<Box<Proposal>>,
     /// Set for a public host that connects to the MX service.
     pub(super) host: Option<Host>,
     /// The accepted recipients of the transaction, and what they expand to.
@@ -81,6 +84,7 @@ impl<F: ContentFilter> InboundSession<F> {
             origin,
             client: origin,
             full_name: None,
+            proposal: None,
             host,
             recipients: Vec::new(),
             fanout: Fanout::default(),
@@ -220,10 +224,9 @@ impl<F: ContentFilter> InboundSession<F> {
         };
         let digest = std::mem::take(&mut self.digest).finish();
         let transmitted = Some(Transmitted { digest, has_message_id: self.names.message_id.is_some() });
-        let copies = message.recipients.len().saturating_sub(given);
-        let handling = Handling { submitter: self.client.account(), withheld: judged.withheld, transmitted, copies };
+        let handling = Handling { submitter: self.client.account(), withheld: judged.withheld, transmitted };
         let mut results = match self.client {
-            Client::Sendmail(_) => vec![self.services.delivery.queue_once(&message).await],
+            Client::Sendmail(_) => vec![Box::pin(self.propose_local(Some(&message))).await],
             _ => self.services.delivery.accept_with(&message, answers, &handling).await,
         };
         // The client must not hear of archive copies, which come last.

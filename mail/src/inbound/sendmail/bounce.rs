@@ -10,8 +10,8 @@ use crate::inbound::{ContentFilter, InboundSession};
 use crate::recipients::{Resolved, machine};
 use crate::trace::{REFUSED, TraceEvent};
 use cluster::runtime::blocking;
-use model::MessageId;
 use model::mailbox::row::seconds;
+use model::{MessageId, UnixMillis};
 use protocols::address::Address;
 use protocols::smtp::bounce::{self, Action, Bounce, Original, RecipientStatus, Report};
 use protocols::smtp::received::return_path;
@@ -37,40 +37,54 @@ pub enum Returned {
     Whole(Vec<u8>),
 }
 
+/// The recipients of one message that have failed.
+pub(super) struct Failures {
+    pub mail: Mail,
+    pub failed: Vec<Failed>,
+    pub returned: Returned,
+}
+
 impl<F: ContentFilter> InboundSession<F> {
-    /// Logs the failures of the message `id`, and queues one report to `mail`'s sender.
-    ///
-    /// # Errors
-    /// The reply when the report is not durable; the same failures are reported once, however often this is called.
-    pub async fn bounce(&self, id: MessageId, mail: &Mail, failed: &[Failed], returned: Returned) -> Result<(), Reply> {
-        let wanted = failed.iter().filter(|one| bounce::is_wanted(one.recipient.notify, Action::Failed));
-        let statuses: Vec<RecipientStatus<'_>> = wanted.map(status).collect();
-        if !statuses.is_empty() {
-            let (report_id, now) = (id_of_report(id, failed), self.services.clock.now());
-            let to = machine::report_recipient(self.services.policy(), mail.sender.as_ref())?;
-            let (original, whole) = match &returned {
-                Returned::Header(header) => (Original::Headers(header), Vec::new()),
-                Returned::Whole(bytes) if bytes.is_ascii() => (Original::Full { body: Body::SevenBit }, bytes.clone()),
-                Returned::Whole(bytes) => (Original::Full { body: Body::EightBit }, bytes.clone()),
-            };
-            let report = bounce::compose(&Report {
-                hostname: &self.services.hostname,
-                domain: &self.default_domain(None),
-                to: &to.recipient.address,
-                envelope_id: mail.envelope_id.as_deref(),
-                arrival: Some(seconds(id.millis())),
-                deliver_by: None,
-                recipients: &statuses,
-                original,
-                smtputf8: mail.smtputf8,
-                requires_tls: false,
-                time: seconds(now),
-                unique: &report_id.to_hex(),
-                boundary: &model::hex::encode(&ids::random::<12>()),
-            });
-            self.queue_report(report_id, to, report, whole).await?;
-            self.services.metrics.bounces.add(statuses.len() as u64);
+    /// The report, ready to be queued; `None` if the sender wants none.
+    pub(super) async fn stage_report(
+        &self,
+        failures: &Failures,
+        arrival: UnixMillis,
+    ) -> Result<Option<Message>, Reply> {
+        let Failures { mail, failed, returned } = failures;
+        let statuses: Vec<RecipientStatus<'_>> = failed.iter().filter(|one| is_reported(one)).map(status).collect();
+        if statuses.is_empty() {
+            return Ok(None);
         }
+        let now = self.services.clock.now();
+        let id = ids::operation(now);
+        let to = machine::report_recipient(self.services.policy(), mail.sender.as_ref())?;
+        let (original, whole) = match returned {
+            Returned::Header(header) => (Original::Headers(header), Vec::new()),
+            Returned::Whole(bytes) if bytes.is_ascii() => (Original::Full { body: Body::SevenBit }, bytes.clone()),
+            Returned::Whole(bytes) => (Original::Full { body: Body::EightBit }, bytes.clone()),
+        };
+        let report = bounce::compose(&Report {
+            hostname: &self.services.hostname,
+            domain: &self.default_domain(None),
+            to: &to.recipient.address,
+            envelope_id: mail.envelope_id.as_deref(),
+            arrival: Some(seconds(arrival)),
+            deliver_by: None,
+            recipients: &statuses,
+            original,
+            smtputf8: mail.smtputf8,
+            requires_tls: false,
+            time: seconds(now),
+            unique: &id.to_hex(),
+            boundary: &model::hex::encode(&ids::random::<12>()),
+        });
+        self.stage(id, to, report, whole).await.map(Some)
+    }
+
+    /// Logs and counts the failures of the message `id`, once they are final.
+    pub(super) fn log_failures(&self, id: MessageId, Failures { mail, failed, .. }: &Failures) {
+        self.services.metrics.bounces.add(failed.iter().filter(|one| is_reported(one)).count() as u64);
         let from = mail.sender.as_ref().map(Address::to_string).unwrap_or_default();
         for Failed { recipient, reply } in failed {
             let (peer, uid, to) = (self.peer, self.client.uid(), &recipient.address);
@@ -78,10 +92,9 @@ impl<F: ContentFilter> InboundSession<F> {
                 target: REFUSED, %id, %peer, helo = HELO, uid, from, %to, %reply, "{}", TraceEvent::RecipientRefused
             );
         }
-        Ok(())
     }
 
-    async fn queue_report(&self, id: MessageId, mut to: Resolved, report: Bounce, whole: Vec<u8>) -> Result<(), Reply> {
+    async fn stage(&self, id: MessageId, mut to: Resolved, report: Bounce, whole: Vec<u8>) -> Result<Message, Reply> {
         to.recipient.notify = Some(Notify::NEVER);
         let mail = Mail { body: report.body, smtputf8: report.smtputf8, ..Mail::default() };
         let (any_local, any_outside) = (to.targets.iter().any(is_local), !to.targets.iter().all(is_local));
@@ -100,9 +113,12 @@ impl<F: ContentFilter> InboundSession<F> {
         let staged = staged.await.unwrap_or_else(|error| Err(error.into()));
         let (local_body, outside_body) = staged.map_err(|error| not_stored(&error))?;
         let (accepted_at, recipients) = (self.services.clock.now(), vec![to]);
-        let message = Message { id, accepted_at, mail, recipients, local_body, outside_body, quarantine: None };
-        self.services.delivery.queue_once(&message).await
+        Ok(Message { id, accepted_at, mail, recipients, local_body, outside_body, quarantine: None })
     }
+}
+
+fn is_reported(failed: &Failed) -> bool {
+    bounce::is_wanted(failed.recipient.notify, Action::Failed)
 }
 
 fn status(failed: &Failed) -> RecipientStatus<'_> {
@@ -118,12 +134,4 @@ fn status(failed: &Failed) -> RecipientStatus<'_> {
         last_attempt,
         retry_until,
     }
-}
-
-/// Other failures in a later attempt get another report.
-fn id_of_report(message: MessageId, failed: &[Failed]) -> MessageId {
-    let recipients: Vec<String> = failed.iter().map(|one| one.recipient.address.to_string()).collect();
-    let mut random = [0; 10];
-    blake3::Hasher::new().update(&model::codec::encode(&(message, recipients))).finalize_xof().fill(&mut random);
-    MessageId::new(message.millis(), random)
 }

@@ -1,16 +1,18 @@
 //! Mail of the sendmail command. It passes the checks of a trusted client, but nobody waits for the replies: what is
-//! refused for good is bounced. Every step can be repeated with the same id and then adds no copy.
+//! refused for good is bounced.
 //!
-//! The driver calls `begin_local`, the content filters, `add_local_recipients`, and then feeds the message as DATA.
+//! The driver calls `begin_local`, the content filters, `add_local_recipients` and `fail_local`, feeds the message as
+//! DATA, and calls `end_local`.
 
 mod bounce;
+mod proposal;
 
 pub use bounce::{Failed, Returned};
+pub use proposal::{Proposal, WriteAhead};
 
 use super::envelope::TOO_MANY_RECIPIENTS;
 use super::{ContentFilter, InboundSession};
 use crate::recipients::machine;
-use model::MessageId;
 use protocols::address::Address;
 use protocols::smtp::{EnhancedCode, Envelope, Mail, Notify, Recipient, Reply, Transport};
 
@@ -30,8 +32,13 @@ impl<F: ContentFilter> InboundSession<F> {
     ///
     /// # Errors
     /// The reply while no mail can be taken.
-    pub async fn begin_local(&mut self, mail: &Mail, full_name: Option<String>) -> Result<Option<Address>, Reply> {
-        self.full_name = full_name;
+    pub async fn begin_local(
+        &mut self,
+        mail: &Mail,
+        full_name: Option<String>,
+        proposal: Proposal,
+    ) -> Result<Option<Address>, Reply> {
+        (self.full_name, self.proposal) = (full_name, Some(Box::new(proposal)));
         self.check_mail(HELO, None, mail).await?;
         Ok(self.sender.clone())
     }
@@ -48,15 +55,13 @@ impl<F: ContentFilter> InboundSession<F> {
         Some(Err(Failed { recipient: recipient(address), reply }))
     }
 
-    /// As RCPT for each. Returns the accepted ones, and adds the others to `failed`. With `is_overdue`, a temporary
-    /// refusal is final.
+    /// As RCPT for each. Returns the accepted ones, and adds the others to `failed`.
     ///
     /// # Errors
     /// The first temporary refusal: the whole message waits.
     pub async fn add_local_recipients(
         &mut self,
         recipients: Vec<Recipient>,
-        is_overdue: bool,
         failed: &mut Vec<Failed>,
     ) -> Result<Vec<Recipient>, Reply> {
         let mut accepted = Vec::new();
@@ -64,7 +69,7 @@ impl<F: ContentFilter> InboundSession<F> {
             match self.check_recipient(None, &recipient).await {
                 Ok(()) => accepted.push(recipient),
                 // There is no second transaction for those that do not fit.
-                Err(reply) if reply.is_permanent() || is_overdue || reply.enhanced() == Some(TOO_MANY_RECIPIENTS) => {
+                Err(reply) if reply.is_permanent() || reply.enhanced() == Some(TOO_MANY_RECIPIENTS) => {
                     failed.push(Failed { recipient, reply });
                 }
                 Err(reply) => return Err(reply),
@@ -73,16 +78,12 @@ impl<F: ContentFilter> InboundSession<F> {
         Ok(accepted)
     }
 
-    /// As DATA, for the message with this id.
+    /// As DATA.
     ///
     /// # Errors
     /// As [`Self::begin_message`].
-    pub async fn begin_local_message(
-        &mut self,
-        id: MessageId,
-        mail: Mail,
-        recipients: Vec<Recipient>,
-    ) -> Result<(), Reply> {
+    pub async fn begin_local_message(&mut self, mail: Mail, recipients: Vec<Recipient>) -> Result<(), Reply> {
+        let id = self.proposal.as_ref().ok_or_else(proposal::not_begun)?.id;
         let transport =
             Transport { lmtp: false, extended: true, tls: false, authenticated: false, smtputf8: mail.smtputf8 };
         let envelope = Envelope { mail, recipients, helo: HELO.to_owned(), transport, authenticated: None, tls: None };

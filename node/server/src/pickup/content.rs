@@ -1,7 +1,7 @@
 //! Reads the message in a spool file. Its owner may have written anything, so it passes the repairs of SMTP's DATA.
 
+use super::deferral::Expiring;
 use crate::limits::pickup::PIECE_BYTES;
-use crate::milter::Filters;
 use cluster::runtime::blocking;
 use mail::inbound::InboundSession;
 use mail::inbound::sendmail::Returned;
@@ -27,7 +27,7 @@ impl Content {
     }
 
     /// Passes the message to a session that has begun it. `Ok` means that it is durable.
-    pub(super) async fn feed(&self, session: &mut InboundSession<Filters>, bytes_max: u64) -> Result<(), Reply> {
+    pub(super) async fn feed(&self, session: &mut InboundSession<Expiring>, bytes_max: u64) -> Result<(), Reply> {
         let (mut intake, mut offset) = (Intake::new(bytes_max), 0);
         loop {
             let piece = self.read(offset, PIECE_BYTES).await?;

@@ -1,20 +1,23 @@
 //! Takes the mail of the sendmail command from the spool into the cluster. Each node does so for its own machine.
 //!
-//! A file is removed only after its message, or the bounce of it, is durable. Until then every attempt has the same
-//! message id, so a crash in between adds no copy.
+//! A file is removed only after its message, or the bounce of it, is durable. A crash in between adds no copy (`fate`).
 
 mod content;
+mod deferral;
+mod fate;
 mod submission;
 mod users;
 
-pub use submission::submit;
+pub use fate::submit;
+pub use submission::Unsent;
 
 use crate::context::Services;
-use crate::limits::pickup::{POLL_INTERVAL, RETRY_FIRST, RETRY_LONGEST};
+use crate::limits::pickup::{DOUBTFUL_LOOK_INTERVAL, POLL_INTERVAL, RETRY_FIRST, RETRY_LONGEST};
 use crate::servers::smtp::SmtpServices;
-use crate::spool::{Spool, Spooled};
+use crate::spool::{Progress, Spool, Spooled};
 use crate::watchers::node_state::is_leaving;
 use cluster::runtime::blocking;
+use deferral::Stopwatch;
 use futures::FutureExt as _;
 use mail::directory::Directory;
 use mail::live::Live;
@@ -42,6 +45,8 @@ struct Pickup {
 
 #[derive(Clone)]
 struct Waiting {
+    /// It changes with the progress.
+    name: String,
     /// Known once the file was read.
     uid: Option<u32>,
     /// Whether its recipients have been counted against the limit.
@@ -49,21 +54,39 @@ struct Waiting {
     is_logged: bool,
     due: Instant,
     pause: Duration,
+    deferred: Stopwatch,
 }
 
-/// Starts the job.
+/// Starts the jobs.
 pub fn start(services: &Services, smtp: Live<Arc<SmtpServices>>) {
     let allowed = services.settings.live(|values| values.sendmail_users.clone());
     let (data, directory, node) = (services.config.data.clone(), services.directory.clone(), services.cluster.node());
     let pickup = Pickup { data, directory, node, smtp, allowed, spool: None, waiting: HashMap::new() };
     let schedule = Schedule::every(POLL_INTERVAL).promptly().backing_off(RETRY_LONGEST);
     services.runner.repeat("sendmail-pickup", Scope::Node, schedule, pickup, |pickup, _| pickup.round().boxed());
+    let (data, schedule) = (services.config.data.clone(), Schedule::every(DOUBTFUL_LOOK_INTERVAL));
+    services
+        .runner
+        .repeat("sendmail-doubtful", Scope::Node, schedule, data, |data, _| report_doubtful(data.clone()).boxed());
+}
+
+/// Fails while a file waits for the administrator, which makes a finding.
+async fn report_doubtful(data: PathBuf) -> Outcome {
+    let held = blocking(move || Spool::doubtful_for_node(&data)).await.map_err(io::Error::from)??;
+    let Some((path, original)) = held.first() else { return Ok(()) };
+    let (count, path, original) = (held.len(), path.display(), original.display());
+    let text = format!(
+        "messages of sendmail that may have been sent already: {count}, see mailnode mailq. To send the first: \
+         mv {path} {original}; to drop it: rm {path}"
+    );
+    Err(text.into())
 }
 
 impl Pickup {
     async fn round(&mut self) -> Outcome {
         let (known, data) = (self.spool.clone(), self.data.clone());
         let (directory, node) = (self.directory.clone(), self.node);
+        let trusted_now = self.smtp.get().inbound.clock.trusted_now();
         let list = move || {
             let spool = known.map_or_else(|| Spool::open_for_node(&data), Ok)?;
             // The node may have started while it leaves, or its removal may have been called off.
@@ -76,7 +99,7 @@ impl Pickup {
                 Some(false) => spool.reopen(),
                 None => {}
             }
-            Ok::<_, io::Error>((spool.pending()?, spool))
+            Ok::<_, io::Error>((spool.pending(trusted_now)?, spool))
         };
         let (names, spool) = blocking(list).await.map_err(io::Error::from)??;
         self.spool = Some(spool.clone());
@@ -85,31 +108,34 @@ impl Pickup {
         let mut limited = HashSet::new();
         for name in names {
             let now = Instant::now();
-            let new = Waiting { uid: None, is_counted: false, is_logged: false, due: now, pause: RETRY_FIRST };
-            let mut file = before.remove(&name).unwrap_or(new);
+            let mut file = before.remove(&name).unwrap_or_else(|| Waiting {
+                name,
+                uid: None,
+                is_counted: false,
+                is_logged: false,
+                due: now,
+                pause: RETRY_FIRST,
+                deferred: Stopwatch::default(),
+            });
             let is_behind = !file.is_counted && file.uid.is_some_and(|uid| limited.contains(&uid));
             if file.due <= now && !is_behind {
-                let Err(reason) = self.attempt(&spool, &name, &mut file, &limited).await else { continue };
+                let Err(reason) = self.attempt(&spool, &mut file, &limited).await else { continue };
                 if !std::mem::replace(&mut file.is_logged, true) {
-                    tracing::warn!(file = name, uid = file.uid, reason, "mail of sendmail waits in the spool");
+                    tracing::warn!(file = file.name, uid = file.uid, reason, "mail of sendmail waits in the spool");
                 }
                 (file.due, file.pause) = (Instant::now() + file.pause, (file.pause * 2).min(RETRY_LONGEST));
             }
             limited.extend(file.uid.filter(|_| !file.is_counted));
-            self.waiting.insert(name, file);
+            self.waiting.insert(file.name.clone(), file);
         }
         Ok(())
     }
 
     /// The error says why the file stays.
-    async fn attempt(
-        &self,
-        spool: &Spool,
-        name: &str,
-        file: &mut Waiting,
-        limited: &HashSet<u32>,
-    ) -> Result<(), String> {
-        let Some(spooled) = on_file(spool, name, Spool::read).await? else { return Ok(()) };
+    async fn attempt(&self, spool: &Spool, file: &mut Waiting, limited: &HashSet<u32>) -> Result<(), String> {
+        let (spool, name) = (spool.clone(), file.name.clone());
+        let read = blocking(move || spool.read(&name)).await.unwrap_or_else(|error| Err(error.into()));
+        let Some(spooled) = read.map_err(|error| error.to_string())? else { return Ok(()) };
         let smtp = self.smtp.get();
         file.uid = Some(spooled.uid);
         file.is_counted = file.is_counted || (!limited.contains(&spooled.uid) && count(&smtp, &spooled));
@@ -117,22 +143,21 @@ impl Pickup {
             let limit = smtp.inbound.sending.limit();
             return Err(format!("too many recipients within an hour (recipients-per-hour: {limit})"));
         }
-        submit(&smtp, &self.allowed.get(), spooled).boxed().await.map_err(|reply| reply.to_string())?;
-        on_file(spool, name, Spool::remove).await
+        let handle = spooled.file.clone();
+        let Err(unsent) = submit(&smtp, &self.allowed.get(), spooled).boxed().await else { return Ok(()) };
+        if let Some(more_ms) = file.deferred.note(unsent.is_deferred, Instant::now()) {
+            let before = handle.progress();
+            let progress = Progress { deferred_ms: before.deferred_ms.saturating_add(more_ms), ..before };
+            if let Err(reply) = fate::change(&handle, move |handle| handle.record(progress)).await {
+                tracing::debug!(%reply, "the time of a deferral was not recorded");
+            }
+        }
+        file.name = handle.name();
+        Err(unsent.reply.to_string())
     }
 }
 
 fn count(smtp: &SmtpServices, spooled: &Spooled) -> bool {
     let recipients = u32::try_from(spooled.recipients.len()).unwrap_or(u32::MAX);
     smtp.inbound.sending.take_for_uid(spooled.uid, recipients, smtp.inbound.clock.now())
-}
-
-async fn on_file<T: Send + 'static>(
-    spool: &Spool,
-    name: &str,
-    work: fn(&Spool, &str) -> io::Result<T>,
-) -> Result<T, String> {
-    let (spool, name) = (spool.clone(), name.to_owned());
-    let done = blocking(move || work(&spool, &name)).await.unwrap_or_else(|error| Err(error.into()));
-    done.map_err(|error| error.to_string())
 }

@@ -1,15 +1,14 @@
 //! One attempt at one spooled message: plays the client of an inbound session, and bounces what that refuses.
 
 use super::content::Content;
+use super::deferral::Expiring;
 use super::users;
-use crate::limits::pickup::DEFERRED_MS_MAX;
 use crate::milter::{self, Filters};
 use crate::servers::smtp::SmtpServices;
 use crate::spool::Spooled;
 use mail::ids::SessionId;
-use mail::inbound::sendmail::{Failed, HELO};
+use mail::inbound::sendmail::{Failed, HELO, Proposal};
 use mail::inbound::{Client, HostName, InboundSession};
-use model::MessageId;
 use protocols::smtp::server::Service;
 use protocols::smtp::{Body, EnhancedCode, Mail, Notify, Recipient, Reply, Return, xtext};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -18,22 +17,39 @@ use std::sync::Arc;
 /// The client's address in logs and for content filters, as with Postfix.
 const HERE: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
 
+/// Why a file stays in the spool.
+#[derive(Debug)]
+pub struct Unsent {
+    /// For the log.
+    pub reply: Reply,
+    /// Whether a content filter has deferred it.
+    pub is_deferred: bool,
+    /// Whether it may have been queued nevertheless.
+    pub(super) is_in_doubt: bool,
+}
+
+impl From<Reply> for Unsent {
+    fn from(reply: Reply) -> Unsent {
+        Unsent { reply, is_deferred: false, is_in_doubt: false }
+    }
+}
+
 struct Attempt<'a> {
     smtp: &'a SmtpServices,
-    session: InboundSession<Filters>,
-    id: MessageId,
+    session: InboundSession<Expiring>,
     mail: Mail,
     content: Content,
 }
 
-/// Queues the message for the recipients that take it, and a bounce for the others. `allowed` is the setting
-/// `sendmail-user`.
-///
-/// # Errors
-/// Why the file must stay in the spool. A later attempt repeats nothing that this one has queued.
-pub async fn submit(smtp: &SmtpServices, allowed: &[String], spooled: Spooled) -> Result<(), Reply> {
-    let (id, uid) = (message_id(&spooled), spooled.uid);
-    let (services, filters) = (Arc::clone(&smtp.inbound), Filters::new(&smtp.filters));
+/// `Ok` means that the message, or its bounce, is durable.
+pub(super) async fn run(
+    smtp: &SmtpServices,
+    allowed: &[String],
+    spooled: Spooled,
+    proposal: Proposal,
+) -> Result<(), Unsent> {
+    let (services, uid) = (Arc::clone(&smtp.inbound), spooled.uid);
+    let filters = Expiring::new(Filters::new(&smtp.filters), spooled.file.progress().deferred_ms);
     let client = (HERE.ip(), Client::Sendmail(uid));
     let mut session = InboundSession::new(services, Service::Submission, SessionId(0), client, filters);
     let may_send = users::may_send(allowed, uid).await.map_err(|error| Reply::try_later(error.to_string()))?;
@@ -59,34 +75,41 @@ pub async fn submit(smtp: &SmtpServices, allowed: &[String], spooled: Spooled) -
         envelope_id: spooled.envelope_id.as_deref().and_then(xtext::decode),
         ..Mail::default()
     };
-    mail.sender = session.begin_local(&mail, spooled.full_name).await?;
-    let mut attempt = Attempt { smtp, session, id, mail, content: Content::new(spooled.content, spooled.size)? };
-    if !may_send {
+    mail.sender = session.begin_local(&mail, spooled.full_name, proposal).await?;
+    let mut attempt = Attempt { smtp, session, mail, content: Content::new(spooled.content, spooled.size)? };
+    let mut result = if may_send {
+        attempt.offer(recipients, failed).await
+    } else {
         let text = format!("The user with uid {uid} may not send mail (setting: sendmail-user)");
-        return attempt.refuse(recipients, failed, &Reply::new(550, EnhancedCode::new(5, 7, 1), text)).await;
+        attempt.refuse(recipients, failed, &Reply::new(550, EnhancedCode::new(5, 7, 1), text)).await
+    };
+    let session = &mut attempt.session;
+    if result.is_ok() {
+        result = session.end_local().await;
     }
-    let result = attempt.run(recipients, failed).await;
-    attempt.session.filter.quit().await;
-    result
+    session.filter.filters.quit().await;
+    result.map_err(|reply| Unsent {
+        reply,
+        is_deferred: session.filter.has_deferred,
+        is_in_doubt: session.is_in_doubt(),
+    })
 }
 
 impl Attempt<'_> {
-    async fn run(&mut self, recipients: Vec<Recipient>, mut failed: Vec<Failed>) -> Result<(), Reply> {
+    async fn offer(&mut self, recipients: Vec<Recipient>, mut failed: Vec<Failed>) -> Result<(), Reply> {
         let sender = self.mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
         if let Err(reply) = self.session.filter.mail(&filters_client(self.smtp), &sender).await {
             return self.refuse(recipients, failed, &reply).await;
         }
-        let is_overdue = self.smtp.inbound.clock.now().saturating_sub(self.id.millis()) > DEFERRED_MS_MAX;
-        let accepted = self.session.add_local_recipients(recipients, is_overdue, &mut failed).await?;
-        // Before the message: after it, a repeated attempt could accept a recipient that the queued one lacks.
+        let accepted = self.session.add_local_recipients(recipients, &mut failed).await?;
         if !failed.is_empty() {
             let returned = self.content.returned(self.mail.ret != Some(Return::Headers)).await?;
-            self.session.bounce(self.id, &self.mail, &failed, returned).await?;
+            self.session.fail_local(&self.mail, failed, returned);
         }
         if accepted.is_empty() {
             return Ok(());
         }
-        let mut sent = self.session.begin_local_message(self.id, self.mail.clone(), accepted.clone()).await;
+        let mut sent = self.session.begin_local_message(self.mail.clone(), accepted.clone()).await;
         if sent.is_ok() {
             sent = self.content.feed(&mut self.session, self.smtp.message_bytes_max).await;
         }
@@ -96,7 +119,7 @@ impl Attempt<'_> {
         }
     }
 
-    /// Bounces the whole message if the reply is permanent. Its body is not returned: it may be too large, or a virus.
+    /// Fails the whole message if the reply is permanent. Its body is not returned: it may be too large, or a virus.
     async fn refuse(
         &mut self,
         recipients: Vec<Recipient>,
@@ -108,7 +131,8 @@ impl Attempt<'_> {
         }
         failed.extend(recipients.into_iter().map(|recipient| Failed { recipient, reply: reply.clone() }));
         let returned = self.content.returned(false).await?;
-        self.session.bounce(self.id, &self.mail, &failed, returned).await
+        self.session.fail_local(&self.mail, failed, returned);
+        Ok(())
     }
 }
 
@@ -122,11 +146,4 @@ fn filters_client(smtp: &SmtpServices) -> milter::Client {
         login: None,
         tls: None,
     }
-}
-
-/// The user chooses the spool id, so the uid keeps it from standing for another user's message.
-fn message_id(spooled: &Spooled) -> MessageId {
-    let mut random = [0; 10];
-    blake3::Hasher::new().update(&spooled.uid.to_be_bytes()).update(&spooled.id).finalize_xof().fill(&mut random);
-    MessageId::new(spooled.spooled_at, random)
 }

@@ -1,7 +1,7 @@
 //! Writes one spool file, with the rights of the user who sends.
 
 use super::envelope::{self, Envelope, FILE_MODE};
-use super::place::Directory;
+use super::place::{Directory, check_open};
 use crate::limits::spool::PIECE_BYTES_MAX;
 use mail::limits::MESSAGE_BYTES_MAX;
 use std::fs::{self, File, OpenOptions, Permissions};
@@ -61,13 +61,14 @@ impl Draft {
     /// Hands the message to the node, durably. Returns the file's name.
     ///
     /// # Errors
-    /// As the system says. The message is then withdrawn, unless the node has taken it already.
+    /// `NotFound` if the spool was closed meanwhile, or as the system says. The message is then withdrawn, unless the
+    /// node has taken it already.
     pub fn commit(mut self) -> io::Result<String> {
         self.file.flush()?;
         self.file.get_ref().sync_all()?;
         let complete = self.directory.join(&self.name);
         fs::rename(&self.unfinished, &complete)?;
-        match sync_rename(&self.directory, self.file.get_ref()) {
+        match sync_rename(&self.directory, self.file.get_ref()).and_then(|()| check_open(&self.directory)) {
             Err(error) if fs::remove_file(&complete).is_ok() => Err(error),
             _ => Ok(self.name.clone()),
         }

@@ -2,8 +2,9 @@
 //! because its owner can still write to it.
 
 use super::envelope::{self, Envelope, FILE_MODE};
+use super::name::{Name, Progress};
 use super::place::Directory;
-use super::{Spooled, Waiting};
+use super::{Handle, Spooled, Waiting};
 use crate::limits::spool::{ENVELOPE_BYTES_MAX, PIECE_BYTES_MAX};
 use mail::limits::MESSAGE_BYTES_MAX;
 use model::UnixMillis;
@@ -31,13 +32,15 @@ pub(super) enum Unusable {
 pub(super) struct Entry {
     id: [u8; 16],
     uid: u32,
+    file: Handle,
     waiting: Waiting,
     message: BufReader<File>,
 }
 
 impl Entry {
     pub fn open(directory: &Directory, name: &str) -> Result<Entry, Unusable> {
-        let id = envelope::id_of(name).ok_or_else(|| refused("not the name of a message"))?;
+        let doubtful = Name::parse_doubtful(name);
+        let parsed = doubtful.or_else(|| Name::parse(name)).ok_or_else(|| refused("not the name of a message"))?;
         let file = open_plain(&directory.path.join(name))?;
         let found = file.metadata()?;
         if found.nlink() == 0 {
@@ -55,7 +58,7 @@ impl Entry {
         head.read_until(b'\n', &mut first)?;
         // Inside the data directory every writer is trusted, and `chown -R` must not cost mail.
         let uid = if directory.is_shared { found.uid() } else { claimed_uid(&first).unwrap_or(found.uid()) };
-        if first != envelope::first_line(name, uid).as_bytes() {
+        if first != envelope::first_line(&parsed.original(), uid).as_bytes() {
             return Err(refused("not written by sendmail with this name and owner"));
         }
         head.read_until(b'\n', &mut second)?;
@@ -65,8 +68,12 @@ impl Entry {
         if size > MESSAGE_BYTES_MAX {
             return Err(Unusable::Refused(format!("the message is too big (limit: {MESSAGE_BYTES_MAX} bytes)")));
         }
-        let waiting = Waiting { name: name.to_owned(), spooled_at: changed_at(&found), size, envelope };
-        Ok(Entry { id, uid, waiting, message })
+        let untouched = Progress { spooled_at: changed_at(&found), deferred_ms: 0, proposed_at: None };
+        let progress = parsed.progress.unwrap_or(untouched);
+        let (spooled_at, is_doubtful) = (progress.spooled_at, doubtful.is_some());
+        let waiting = Waiting { name: parsed.original(), spooled_at, is_doubtful, size, envelope };
+        let file = Handle::new(directory.path.clone(), parsed, name.to_owned(), progress);
+        Ok(Entry { id: parsed.id, uid, file, waiting, message })
     }
 
     pub fn into_waiting(self) -> Waiting {
@@ -75,7 +82,7 @@ impl Entry {
 
     /// Copies the message to a file without a name in `scratch`. What was appended since [`Self::open`] is left out.
     pub fn copy_into(self, scratch: &Path) -> Result<Spooled, Unusable> {
-        let Entry { id, uid, waiting: Waiting { spooled_at, size, envelope, .. }, message } = self;
+        let Entry { id, uid, file, waiting: Waiting { size, envelope, .. }, message } = self;
         let (mut message, mut content) = (message.take(size), tempfile::tempfile_in(scratch)?);
         let mut last = b'\n';
         loop {
@@ -96,7 +103,7 @@ impl Entry {
         }
         content.rewind()?;
         let Envelope { sender, recipients, full_name, notify, ret, envelope_id } = envelope;
-        Ok(Spooled { id, uid, spooled_at, sender, recipients, full_name, notify, ret, envelope_id, size, content })
+        Ok(Spooled { id, uid, file, sender, recipients, full_name, notify, ret, envelope_id, size, content })
     }
 }
 

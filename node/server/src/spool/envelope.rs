@@ -72,8 +72,3 @@ pub(super) fn random_name() -> io::Result<String> {
     SystemRandom::new().fill(&mut id).map_err(|_| io::Error::other("the system gives no random bytes"))?;
     Ok(HEXLOWER.encode(&id))
 }
-
-/// `None` unless it is the name of a complete file.
-pub(super) fn id_of(name: &str) -> Option<[u8; 16]> {
-    HEXLOWER.decode(name.as_bytes()).ok()?.try_into().ok()
-}

@@ -5,22 +5,31 @@
 //! |---|---|---|
 //! | `new-ID` | being written, and locked by its writer | deleted after an hour; `sendmail` has not reported success |
 //! | `ID` | complete and synced | picked up |
-//! | `refused-ID` | not what `sendmail` writes | deleted after two weeks |
-//! | `closed` | the node leaves or was removed, and `sendmail` fails | deleted by a node that stays |
+//! | `ID.SPOOLED.DEFERRED` | tried, and certainly not queued; the numbers are those of [`Progress`] | picked up |
+//! | `ID.SPOOLED.DEFERRED.PROPOSED` | perhaps queued | removed, picked up or held, as the cluster remembers |
+//! | `doubtful-ID` | perhaps queued, too long ago to find out | kept until the administrator renames or deletes it |
+//! | `refused-RANDOM[.SINCE]` | not what `sendmail` writes | deleted after two weeks |
+//! | `state` | with mode 500, the node leaves or was removed, and `sendmail` fails | reset by a node that stays |
 
 mod draft;
 mod entry;
 mod envelope;
+mod handle;
+mod name;
 mod place;
 mod scan;
+mod state;
 #[cfg(test)]
 mod tests;
 
 pub use draft::Draft;
 pub use envelope::Envelope;
+pub use handle::Handle;
+pub use name::Progress;
 
 use entry::{Entry, Unusable};
 use model::UnixMillis;
+use name::Name;
 use place::{Directory, Places};
 use std::fs::{self, File};
 use std::io;
@@ -39,8 +48,8 @@ pub struct Spooled {
     pub id: [u8; 16],
     /// The file's owner.
     pub uid: u32,
-    /// The file's ctime.
-    pub spooled_at: UnixMillis,
+    /// Where it came from.
+    pub file: Handle,
     /// `None` is the null sender. May lack a domain.
     pub sender: Option<String>,
     /// At least one, without control characters. They may lack a domain, or be no valid addresses.
@@ -62,10 +71,12 @@ pub struct Spooled {
 /// What `mailq` shows of a message in the spool.
 #[derive(Clone, Debug)]
 pub struct Waiting {
-    /// The file's name.
+    /// The name that `sendmail` gave the file.
     pub name: String,
-    /// The file's ctime.
+    /// By the system clock.
     pub spooled_at: UnixMillis,
+    /// Whether it may have been sent already, and waits for the administrator.
+    pub is_doubtful: bool,
     /// Bytes of the message.
     pub size: u64,
     /// Sender and recipients.
@@ -106,6 +117,26 @@ impl Spool {
         Ok(Spool { places: Places::of_node(data) }.waiting()?.len())
     }
 
+    /// The files that wait for the administrator, sorted, each with the path under which the node would send it.
+    ///
+    /// # Errors
+    /// When a directory cannot be listed.
+    pub fn doubtful_for_node(data: &Path) -> io::Result<Vec<(PathBuf, PathBuf)>> {
+        let mut all = Vec::new();
+        for directory in Places::of_node(data).existing() {
+            for found in fs::read_dir(&directory.path)? {
+                let name = found?.file_name().to_string_lossy().into_owned();
+                if let Some(parsed) = Name::parse_doubtful(&name)
+                    && Entry::open(&directory, &name).is_ok()
+                {
+                    all.push((directory.path.join(&name), directory.path.join(parsed.original())));
+                }
+            }
+        }
+        all.sort();
+        Ok(all)
+    }
+
     /// The directory into which `sendmail` writes.
     pub fn directory(&self) -> PathBuf {
         self.places.main()
@@ -133,12 +164,12 @@ impl Spool {
     }
 
     /// The names of complete files: each user's oldest, then each user's second, and so on, up to a bound.
-    /// Deletes what is stale.
+    /// Deletes what is stale at `trusted_now`, and nothing without it (I19).
     ///
     /// # Errors
     /// When a directory cannot be listed.
-    pub fn pending(&self) -> io::Result<Vec<String>> {
-        scan::pending(&self.places.existing(), std::time::SystemTime::now())
+    pub fn pending(&self, trusted_now: Option<UnixMillis>) -> io::Result<Vec<String>> {
+        scan::pending(&self.places.existing(), trusted_now)
     }
 
     /// `None` when the file is gone or is no genuine spool file; that is logged, and the file is set aside.
@@ -158,19 +189,6 @@ impl Spool {
                 Ok(None)
             }
             Err(Unusable::System(error)) => Err(error),
-        }
-    }
-
-    /// Deletes a file durably. One that is gone is no error.
-    ///
-    /// # Errors
-    /// As the system says.
-    pub fn remove(&self, name: &str) -> io::Result<()> {
-        let Some(directory) = self.holding(name) else { return Ok(()) };
-        match fs::remove_file(directory.path.join(name)) {
-            // Its owner has removed or replaced it meanwhile.
-            Err(error) if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::IsADirectory) => Ok(()),
-            removed => removed.and_then(|()| File::open(&directory.path)?.sync_all()),
         }
     }
 
@@ -194,7 +212,7 @@ impl Spool {
     }
 
     fn holding(&self, name: &str) -> Option<Directory> {
-        envelope::id_of(name)?;
+        Name::parse(name)?;
         self.places.existing().into_iter().find(|directory| directory.path.join(name).symlink_metadata().is_ok())
     }
 }

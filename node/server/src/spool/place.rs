@@ -1,6 +1,7 @@
 //! Where the spool is. The data directory is closed to other users, so their spool lies outside it. Where that is
 //! impossible or unsafe, a directory inside serves root and the node's user. The node reads all that exist.
 
+use super::state;
 use crate::config::SERVICE_DATA;
 use std::fs::{self, DirBuilder, File, Metadata, Permissions};
 use std::io;
@@ -11,8 +12,6 @@ use std::path::{Path, PathBuf};
 const SERVICE_SPOOL: &str = "/var/spool/mailnode";
 /// Files get the node's group, only their owner and the node remove them, and only the node lists them.
 const SHARED_MODE: u32 = 0o3733;
-/// A directory in the spool, since a user could make a hard link to a file of the node.
-const CLOSED: &str = "closed";
 const WRITABLE_BY_ALL: u32 = 0o002;
 
 /// The candidates for one data directory.
@@ -30,13 +29,6 @@ pub(super) struct Directory {
     pub gid: u32,
     /// Whether it lies outside the data directory.
     pub is_shared: bool,
-}
-
-impl Directory {
-    fn is_closed(&self) -> io::Result<bool> {
-        let owners = [0, fs::metadata(&self.path)?.uid()];
-        Ok(self.path.join(CLOSED).symlink_metadata().is_ok_and(|it| it.is_dir() && owners.contains(&it.uid())))
-    }
 }
 
 impl Places {
@@ -86,36 +78,24 @@ impl Places {
         existing.or_else(|| self.shared.first().cloned()).unwrap_or_else(|| self.private())
     }
 
+    /// A failure in one directory does not keep the others open.
     pub fn close(&self) -> io::Result<()> {
-        for directory in self.existing() {
-            if !directory.is_closed()? {
-                // A user may have taken the name.
-                let _ = fs::remove_dir(directory.path.join(CLOSED));
-                if let Err(error) = fs::create_dir(directory.path.join(CLOSED))
-                    && !directory.is_closed()?
-                {
-                    return Err(error);
-                }
-            }
-        }
-        Ok(())
+        let results =
+            Vec::from_iter(self.existing().iter().map(|directory| state::set(&directory.path, state::CLOSED)));
+        results.into_iter().collect()
     }
 
     pub fn reopen(&self) {
         for directory in self.existing() {
-            // Usually there is none.
-            let _ = fs::remove_dir(directory.path.join(CLOSED));
+            if let Err(error) = state::set(&directory.path, state::OPEN) {
+                tracing::debug!(%error, "the spool was not marked as open");
+            }
         }
     }
 
     pub fn for_sender(&self) -> io::Result<Directory> {
         let directory = self.first()?;
-        if directory.is_closed()? {
-            let path = directory.path.display();
-            let text =
-                format!("{path} is closed, because this machine's node is leaving or was removed from its cluster");
-            return Err(io::Error::new(io::ErrorKind::NotFound, text));
-        }
+        check_open(&directory.path)?;
         Ok(directory)
     }
 
@@ -145,7 +125,7 @@ impl Places {
             }
         }
         DirBuilder::new().recursive(true).mode(0o700).create(self.private())?;
-        File::open(&self.data)?.sync_all()
+        sync_directory(&self.data)
     }
 
     /// Makes the shared directory, still closed, for the owner of the data directory.
@@ -164,7 +144,7 @@ impl Places {
         if rustix::process::geteuid().is_root() {
             lchown(path, Some(data.uid()), Some(data.gid()))?;
         }
-        File::open(parent)?.sync_all()
+        sync_directory(parent)
     }
 
     fn create_shared(&self, path: &Path) -> io::Result<()> {
@@ -190,6 +170,21 @@ impl Places {
             Err(io::Error::other("not a directory of the data directory's owner"))
         }
     }
+}
+
+pub(super) fn check_open(spool: &Path) -> io::Result<()> {
+    if state::get(spool) != Some(state::CLOSED) {
+        return Ok(());
+    }
+    let path = spool.display();
+    let text = format!("{path} is closed, because this machine's node is leaving or was removed from its cluster");
+    Err(io::Error::new(io::ErrorKind::NotFound, text))
+}
+
+/// Not by `storage::disk`, which closes its directory to other users and ends the process when a sync fails. The spool
+/// is shared and often on another file system, and a failure here delays one message.
+pub(super) fn sync_directory(path: &Path) -> io::Result<()> {
+    File::open(path)?.sync_all()
 }
 
 /// The administrator may take the write permission of others away, but nothing else.

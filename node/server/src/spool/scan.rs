@@ -1,19 +1,21 @@
 //! Lists the spool fairly among its users, and clears away what is no mail. No entry can make the listing fail.
 
 use super::entry::{self, changed_at};
-use super::envelope;
+use super::name::Name;
 use super::place::Directory;
+use super::{envelope, state};
 use crate::limits::spool::{PENDING_MAX, PENDING_PER_USER_MAX, REFUSED_AGE_MAX, UNFINISHED_AGE_MAX};
+use model::UnixMillis;
 use std::collections::{BTreeMap, BinaryHeap};
 use std::fs::{self, DirEntry, Metadata};
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
-use std::time::{Duration, SystemTime};
+use std::time::Duration;
 
 const REFUSED_PREFIX: &str = "refused-";
 
-/// A file's ctime in seconds and nanoseconds, and its name.
+/// When a file was spooled, in seconds and nanoseconds, and its name.
 type Arrival = (i64, i64, String);
 
 /// The oldest files of each user.
@@ -37,17 +39,24 @@ impl Oldest {
     }
 }
 
-pub(super) fn pending(directories: &[Directory], now: SystemTime) -> io::Result<Vec<String>> {
+pub(super) fn pending(directories: &[Directory], trusted_now: Option<UnixMillis>) -> io::Result<Vec<String>> {
     let mut oldest = Oldest::default();
     for directory in directories {
         for found in fs::read_dir(&directory.path)? {
             let found = found?;
-            let Some(metadata) = regular(&found) else { continue };
             let name = found.file_name().to_string_lossy().into_owned();
-            if envelope::id_of(&name).is_some() {
-                oldest.add(metadata.uid(), (metadata.ctime(), metadata.ctime_nsec(), name));
-            } else if is_stale(&found.path(), &name, &metadata, now) && fs::remove_file(found.path()).is_ok() {
-                tracing::info!(uid = metadata.uid(), "stale file deleted from the sendmail spool");
+            if name == state::NAME {
+                continue;
+            }
+            let Some(metadata) = regular(&found) else { continue };
+            if let Some(parsed) = Name::parse(&name) {
+                let (seconds, nanoseconds) = match parsed.progress.map(|it| Duration::from_millis(it.spooled_at)) {
+                    Some(at) => (i64::try_from(at.as_secs()).unwrap_or(i64::MAX), i64::from(at.subsec_nanos())),
+                    None => (metadata.ctime(), metadata.ctime_nsec()),
+                };
+                oldest.add(metadata.uid(), (seconds, nanoseconds, name));
+            } else if let (Some(now), None) = (trusted_now, Name::parse_doubtful(&name)) {
+                sweep(&found.path(), &name, &metadata, now);
             }
         }
     }
@@ -67,18 +76,37 @@ fn regular(found: &DirEntry) -> Option<Metadata> {
     None
 }
 
-fn is_stale(path: &Path, name: &str, metadata: &Metadata, now: SystemTime) -> bool {
-    let changed = SystemTime::UNIX_EPOCH + Duration::from_millis(changed_at(metadata));
-    let age_max = if name.starts_with(REFUSED_PREFIX) { REFUSED_AGE_MAX } else { UNFINISHED_AGE_MAX };
-    let is_being_written = || entry::open_plain(path).is_ok_and(|file| file.try_lock_shared().is_err());
-    now.duration_since(changed).is_ok_and(|age| age > age_max) && !is_being_written()
+/// Deletes a file that is no mail once it is stale.
+fn sweep(path: &Path, name: &str, metadata: &Metadata, now: UnixMillis) {
+    let is_beyond = |at: UnixMillis, age_max: Duration| Duration::from_millis(now.abs_diff(at)) > age_max;
+    let is_stale = if name.starts_with(REFUSED_PREFIX) {
+        // It may be mail, so its age counts from a trusted time, which its ctime need not be.
+        let since = name.rsplit_once('.').and_then(|(_, since)| since.parse::<u64>().ok());
+        let Some(since) = since.filter(|since| *since <= now || !is_beyond(*since, REFUSED_AGE_MAX)) else {
+            // After a failure, the next listing tries again.
+            let _ = refused_name(Some(now)).and_then(|dated| fs::rename(path, path.with_file_name(dated)));
+            return;
+        };
+        is_beyond(since, REFUSED_AGE_MAX)
+    } else {
+        let is_being_written = || entry::open_plain(path).is_ok_and(|file| file.try_lock_shared().is_err());
+        is_beyond(changed_at(metadata), UNFINISHED_AGE_MAX) && !is_being_written()
+    };
+    if is_stale && fs::remove_file(path).is_ok() {
+        tracing::info!(uid = metadata.uid(), "stale file deleted from the sendmail spool");
+    }
 }
 
-/// The new name is random, so that the owner cannot block it.
+/// Random, so that the owner cannot block it.
+pub(super) fn refused_name(since: Option<UnixMillis>) -> io::Result<String> {
+    let since = since.map(|since| format!(".{since}")).unwrap_or_default();
+    Ok(format!("{REFUSED_PREFIX}{}{since}", envelope::random_name()?))
+}
+
 pub(super) fn set_aside(path: &Path, reason: &str) {
     let uid = path.symlink_metadata().ok().map(|found| found.uid());
-    let moved = envelope::random_name().and_then(|name| {
-        let aside = path.with_file_name(format!("{REFUSED_PREFIX}{name}"));
+    let moved = refused_name(None).and_then(|name| {
+        let aside = path.with_file_name(name);
         fs::rename(path, &aside).map(|()| aside)
     });
     match moved {

@@ -2,11 +2,11 @@
 
 use super::*;
 use crate::limits::spool::{PENDING_PER_USER_MAX, RECIPIENTS_MAX, REFUSED_AGE_MAX, UNFINISHED_AGE_MAX};
+use cluster::{Clock as _, SystemClock};
 use std::fs::Permissions;
 use std::io::{Read, Write};
 use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 use std::path::PathBuf;
-use std::time::SystemTime;
 use tempfile::TempDir;
 
 const MESSAGE: &str = "Subject: s\r\n\r\ntext\r\n";
@@ -35,7 +35,7 @@ fn send(spool: &Spool, message: &str) -> String {
 }
 
 fn count(directory: &Path) -> usize {
-    fs::read_dir(directory).unwrap().count()
+    fs::read_dir(directory).unwrap().filter(|entry| entry.as_ref().unwrap().file_name() != state::NAME).count()
 }
 
 #[test]
@@ -44,7 +44,7 @@ fn a_message_is_read_as_a_copy_that_its_owner_cannot_change() {
     let name = send(&Spool::of(&parent.path().join("./data/")), MESSAGE);
     assert_eq!(fs::metadata(&directory).unwrap().mode() & 0o7777, 0o3733);
     assert_eq!(fs::metadata(directory.join(&name)).unwrap().mode() & 0o7777, 0o640);
-    assert_eq!(spool.pending().unwrap(), [name.as_str()]);
+    assert_eq!(spool.pending(None).unwrap(), [name.as_str()]);
     assert_eq!(spool.waiting().unwrap()[0].envelope, to_root());
     let mut spooled = spool.read(&name).unwrap().unwrap();
     fs::write(directory.join(&name), "changed").unwrap();
@@ -52,8 +52,8 @@ fn a_message_is_read_as_a_copy_that_its_owner_cannot_change() {
     spooled.content.read_to_string(&mut text).unwrap();
     assert_eq!((text.as_str(), spooled.size), (MESSAGE, MESSAGE.len() as u64));
     assert_eq!(spooled.uid, rustix::process::geteuid().as_raw());
-    spool.remove(&name).unwrap();
-    spool.remove(&name).unwrap();
+    spooled.file.remove().unwrap();
+    spooled.file.remove().unwrap();
     assert_eq!(count(&directory), 0);
 }
 
@@ -78,7 +78,7 @@ fn files_that_sendmail_did_not_leave_so_are_set_aside() {
         change(&directory.join(&name));
         assert!(spool.read(&name).unwrap().is_none(), "change {number}");
         assert_eq!(count(&directory), 1, "change {number}");
-        assert!(spool.pending().unwrap().is_empty(), "change {number}");
+        assert!(spool.pending(None).unwrap().is_empty(), "change {number}");
     }
 }
 
@@ -95,7 +95,7 @@ fn a_fifo_a_directory_and_a_renamed_file_hold_up_no_mail() {
     for name in [fifo.as_str(), folder.as_str(), renamed.as_str(), "../data"] {
         assert!(spool.read(name).unwrap().is_none(), "{name}");
     }
-    assert_eq!(spool.pending().unwrap(), [good]);
+    assert_eq!(spool.pending(None).unwrap(), [good]);
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn stale_files_are_deleted_unless_their_writer_lives() {
         fs::write(directory.join(name), "").unwrap();
     }
     for (later, left) in [(UNFINISHED_AGE_MAX / 2, 4), (UNFINISHED_AGE_MAX * 2, 3), (REFUSED_AGE_MAX * 2, 2)] {
-        assert_eq!(scan::pending(&spool.places.existing(), SystemTime::now() + later).unwrap(), [complete.as_str()]);
+        assert_eq!(spool.pending(Some(SystemClock.now() + later.as_millis() as u64)).unwrap(), [complete.as_str()]);
         assert_eq!(count(&directory), left);
     }
     drop(draft);
@@ -137,7 +137,7 @@ fn without_a_safe_place_outside_the_spool_is_inside_and_is_still_read_later() {
     fs::remove_file(&outside).unwrap();
     fs::rename(&trap, &outside).unwrap();
     assert!(outside.join(send(&spool, MESSAGE)).exists());
-    assert_eq!(spool.pending().unwrap().len(), 2);
+    assert_eq!(spool.pending(None).unwrap().len(), 2);
     assert!(spool.read(&first).unwrap().is_some());
 }
 
@@ -162,9 +162,76 @@ fn envelopes_and_sizes_beyond_the_limits_are_refused() {
 fn a_closed_spool_takes_nothing_and_keeps_its_mail_for_the_next_node() {
     let (parent, spool, _) = shared();
     let (data, name) = (parent.path().join("data"), send(&spool, MESSAGE));
+    let unfinished = spool.draft(&to_root()).unwrap();
     Spool::close(&data).unwrap();
+    assert_eq!(unfinished.commit().unwrap_err().kind(), io::ErrorKind::NotFound);
+    // The pickup goes on listing while the node leaves.
+    spool.pending(Some(SystemClock.now())).unwrap();
     assert!(spool.draft(&to_root()).unwrap_err().to_string().contains("removed from its cluster"));
     assert_eq!(spool.waiting().unwrap().len(), 1);
-    assert_eq!(Spool::open_for_node(&data).unwrap().pending().unwrap(), [name]);
+    assert_eq!(Spool::open_for_node(&data).unwrap().pending(None).unwrap(), [name]);
     assert!(spool.draft(&to_root()).is_ok());
+}
+
+#[test]
+fn nothing_that_a_user_puts_into_the_spool_closes_it_or_keeps_it_open() {
+    let plants: [fn(&Path); 4] = [
+        |path| fs::write(path, "").unwrap(),
+        |path| symlink("nowhere", path).unwrap(),
+        |path| {
+            fs::create_dir_all(path.join("content")).unwrap();
+            fs::set_permissions(path, Permissions::from_mode(0o777)).unwrap();
+        },
+        |path| {
+            fs::create_dir(path).unwrap();
+            // Only root can play another user.
+            let is_foreign = std::os::unix::fs::chown(path, Some(54_321), None).is_ok();
+            fs::set_permissions(path, Permissions::from_mode(if is_foreign { state::CLOSED } else { 0o555 })).unwrap();
+        },
+    ];
+    for (number, plant) in plants.into_iter().enumerate() {
+        let (parent, spool, directory) = shared();
+        // As before the node's first start.
+        fs::remove_dir(directory.join(state::NAME)).unwrap();
+        plant(&directory.join(state::NAME));
+        assert!(spool.draft(&to_root()).is_ok(), "plant {number}");
+        Spool::close(&parent.path().join("data")).unwrap();
+        assert!(spool.draft(&to_root()).is_err(), "plant {number}");
+        spool.reopen();
+        assert!(spool.draft(&to_root()).is_ok(), "plant {number}");
+    }
+}
+
+#[test]
+fn progress_survives_a_change_of_the_ctime_and_keeps_the_order() {
+    let (_parent, spool, directory) = shared();
+    let (other, name) = (send(&spool, MESSAGE), send(&spool, MESSAGE));
+    let file = spool.read(&name).unwrap().unwrap().file;
+    for proposed_at in [Some(9_000), None] {
+        let progress = Progress { spooled_at: 5_000, deferred_ms: 7, proposed_at };
+        file.record(progress).unwrap();
+        fs::set_permissions(directory.join(file.name()), Permissions::from_mode(0o640)).unwrap();
+        assert_eq!(spool.pending(None).unwrap(), [file.name(), other.clone()]);
+        assert_eq!(spool.read(&file.name()).unwrap().unwrap().file.progress(), progress);
+        assert_eq!(spool.waiting().unwrap()[0].name, name);
+    }
+}
+
+#[test]
+fn a_wrong_clock_neither_deletes_a_refused_file_early_nor_keeps_litter() {
+    let (now, age_max) = (SystemClock.now(), REFUSED_AGE_MAX.as_millis() as u64);
+    // The files' ctime is far in the past, or far in the future.
+    for trusted in [now + 20 * age_max, now - 20 * age_max] {
+        let (_parent, spool, directory) = shared();
+        let complete = send(&spool, MESSAGE);
+        for name in ["new-abandoned", "refused-1"] {
+            fs::write(directory.join(name), "").unwrap();
+        }
+        for (at, left) in
+            [(None, 3), (Some(trusted), 2), (Some(trusted + age_max), 2), (Some(trusted + age_max + 1), 1)]
+        {
+            assert_eq!(spool.pending(at).unwrap(), [complete.as_str()]);
+            assert_eq!(count(&directory), left);
+        }
+    }
 }

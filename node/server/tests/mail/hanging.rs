@@ -164,6 +164,7 @@ fn parcel(real: &Runtime, recipients: usize, size: usize) -> (World, Parcel) {
         mail: Mail::default(),
         recipients: vec![Recipient::new(Address::parse("x@example.net").unwrap()); recipients],
         body,
+        is_archive_copy: false,
         survey: Arc::default(),
         signatures: Arc::default(),
         clock: world.cluster.clock(),

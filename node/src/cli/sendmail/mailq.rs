@@ -80,10 +80,11 @@ fn queue(client: &mut Client, filter: &QueueFilter) -> Result<Vec<QueueItem>, Cl
 }
 
 fn spooled(waiting: Waiting) -> Request {
-    let Waiting { name, spooled_at, size, envelope } = waiting;
-    let recipients = envelope.recipients.into_iter().map(|to| (String::new(), to)).collect();
+    let Waiting { name, spooled_at, is_doubtful, size, envelope } = waiting;
+    let (mark, reason) = if is_doubtful { ('!', "may have been sent already; held in the spool") } else { (' ', "") };
+    let recipients = envelope.recipients.into_iter().map(|to| (reason.to_owned(), to)).collect();
     let sender = envelope.sender.unwrap_or_default();
-    Request { id: name, mark: ' ', size, arrival: rfc3339(spooled_at), sender, recipients }
+    Request { id: name, mark, size, arrival: rfc3339(spooled_at), sender, recipients }
 }
 
 fn queued(item: QueueItem) -> Request {

@@ -92,7 +92,7 @@ pub(super) mod tests {
 
     /// The only message in the spool, and its content with escapes.
     pub fn only(spool: &Spool) -> (Spooled, String) {
-        let names = spool.pending().unwrap();
+        let names = spool.pending(None).unwrap();
         assert_eq!(names.len(), 1);
         let (mut spooled, mut content) = (spool.read(&names[0]).unwrap().unwrap(), Vec::new());
         spooled.content.read_to_end(&mut content).unwrap();
@@ -103,7 +103,8 @@ pub(super) mod tests {
         let flags = Flags::parse(Mode::Submit, &Vec::from_iter(line.split(' ').map(OsString::from))).unwrap();
         let (parent, spool) = spool();
         run(&spool, &flags, input).map(|()| only(&spool)).map_err(|fault| {
-            assert_eq!(std::fs::read_dir(parent.path().join("data.spool")).unwrap().count(), 0);
+            let mut left = std::fs::read_dir(parent.path().join("data.spool")).unwrap();
+            assert!(left.all(|entry| entry.unwrap().file_name() == "state"));
             fault.status
         })
     }
