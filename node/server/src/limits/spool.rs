@@ -20,6 +20,8 @@ pub const UNFINISHED_AGE_MAX: Duration = Duration::from_secs(60 * 60);
 pub const REFUSED_AGE_MAX: Duration = Duration::from_secs(14 * 24 * 60 * 60);
 /// How often in a row the node moves a user's entry away from a name that it needs. The user must win each race.
 pub const EVICTIONS_MAX: usize = 100;
+/// How often `mailq` lists a spool whose files are renamed meanwhile; a busy one never stands still.
+pub const LISTINGS_MAX: usize = 3;
 /// What is read or copied at a time; a longer line is taken in pieces.
 pub const PIECE_BYTES_MAX: usize = 64 * 1024;
 /// An aliases file or a file that it includes: some hundred thousand entries, read into memory.

@@ -75,9 +75,10 @@ async fn report_doubtful(data: PathBuf) -> Outcome {
     let held = blocking(move || Spool::doubtful_for_node(&data)).await.map_err(io::Error::from)??;
     let Some((path, original)) = held.first() else { return Ok(()) };
     let (count, path, original) = (held.len(), path.display(), original.display());
+    // Without -T, a link that the file's owner puts under that name would have root move the file anywhere.
     let text = format!(
         "messages of sendmail that may have been sent already: {count}, see mailnode mailq. To send the first: \
-         mv {path} {original}; to drop it: rm {path}"
+         mv -T {path} {original}; to drop it: rm {path}"
     );
     Err(text.into())
 }

@@ -27,6 +27,7 @@ pub use envelope::Envelope;
 pub use handle::Handle;
 pub use name::Progress;
 
+use crate::limits::spool::LISTINGS_MAX;
 use entry::{Entry, Unusable};
 use model::UnixMillis;
 use name::Name;
@@ -198,13 +199,22 @@ impl Spool {
     /// `PermissionDenied` for others than root and the node's user.
     pub fn waiting(&self) -> io::Result<Vec<Waiting>> {
         let mut all = Vec::new();
-        for directory in self.places.existing() {
-            for found in fs::read_dir(&directory.path)? {
-                match Entry::open(&directory, &found?.file_name().to_string_lossy()) {
-                    Ok(entry) => all.push(entry.into_waiting()),
-                    Err(Unusable::Gone | Unusable::Refused(_)) => {}
-                    Err(Unusable::System(error)) => return Err(error),
+        for _ in 0..LISTINGS_MAX {
+            all.clear();
+            let mut is_complete = true;
+            for directory in self.places.existing() {
+                for found in fs::read_dir(&directory.path)? {
+                    match Entry::open(&directory, &found?.file_name().to_string_lossy()) {
+                        Ok(entry) => all.push(entry.into_waiting()),
+                        // The node may have only renamed it.
+                        Err(Unusable::Gone) => is_complete = false,
+                        Err(Unusable::Refused(_)) => {}
+                        Err(Unusable::System(error)) => return Err(error),
+                    }
                 }
+            }
+            if is_complete {
+                break;
             }
         }
         all.sort_by_key(|waiting| waiting.spooled_at);

@@ -1,6 +1,7 @@
 //! Addresses of arguments and header fields, as texts for the envelope. One that is not valid is passed on, so that
 //! the node bounces it and the other recipients get the message.
 
+use super::commas::with_commas;
 use super::status::{Fault, Status};
 use node_server::limits::spool::RECIPIENTS_MAX;
 use protocols::address::Address;
@@ -39,19 +40,6 @@ pub fn without_repeats(mut addresses: Vec<String>) -> Vec<String> {
     addresses
 }
 
-/// quirk_missing_comma: to Postfix `ann bob` and `ann@a.test bob@b.test` are two addresses.
-fn with_commas(value: &[u8]) -> Vec<u8> {
-    if value.iter().any(|byte| b"<\"(:[".contains(byte)) {
-        return value.to_vec();
-    }
-    let split = |item: &[u8]| {
-        let words: Vec<&[u8]> = item.split(u8::is_ascii_whitespace).filter(|word| !word.is_empty()).collect();
-        let with_domain = words.iter().filter(|word| word.contains(&b'@')).count();
-        if with_domain == 0 || with_domain == words.len() { words.join(&b',') } else { item.to_vec() }
-    };
-    value.split(|byte| *byte == b',').map(split).collect::<Vec<_>>().join(&b',')
-}
-
 /// `None` for a group's markers and for `<>`.
 fn text(entry: &mime::Address) -> Option<String> {
     let (local, host) = (entry.mailbox.as_ref()?.as_bytes(), entry.host.as_ref()?.as_bytes());
@@ -87,6 +75,27 @@ mod tests {
             assert_eq!(of_list(list).unwrap(), expected);
         }
         assert_eq!(of_list("a,".repeat(ADDRESSES_MAX + 1).as_bytes()).unwrap_err().status, Status::DataError);
+    }
+
+    #[test]
+    fn a_missing_comma_loses_no_address() {
+        for list in [
+            "<a@x.test> <b@x.test><c@x.test>",
+            "A <a@x.test> (one) B. B <b@x.test>\r\n \"C, <d@x.test>\" <c@x.test>",
+            "a@x.test b@x.test, <c@x.test",
+            "a@x.test b@x.test <c@x.test",
+            "<a@x.test <b@x.test> c@x.test",
+            "<a@x.test b@x.test> c@x.test",
+            "a@x.test (A) b @ x.test (B (d@x.test)) \"c\"@x.test",
+            "The team: a@x.test b@x.test; c@x.test",
+            "a@x.test Team: b@x.test c@x.test;",
+            "<@r.test,@s.test:a@x.test> <<b@x.test>> d@x.test via list <c@x.test>",
+            "Dr Lee =?utf-8?q?Lee,_Ann?= <a@x.test> b@x.test c@x.test",
+        ] {
+            assert_eq!(of_list(list.as_bytes()).unwrap(), ["a@x.test", "b@x.test", "c@x.test"], "{list}");
+        }
+        assert_eq!(of_list(b"root a@x.test <ann> bob").unwrap(), ["ann", "bob"]);
+        assert_eq!(of_list(b"root a@x.test bob").unwrap(), ["root", "a@x.test", "bob"]);
     }
 
     #[test]

@@ -30,9 +30,18 @@ struct Request {
     recipients: Vec<(String, String)>,
 }
 
+/// A node binds its socket at once, but answers only as a member, and joining may take any time.
+pub fn connect(data: &Path) -> Result<Client, Fault> {
+    let client = Client::connect_now(data)?;
+    if data.join(storage::IDENTITY_FILE).try_exists().is_ok_and(|is_member| !is_member) {
+        return Err(Fault::new(Status::Unavailable, "the node has not joined its cluster yet"));
+    }
+    Ok(client)
+}
+
 pub fn list(data: &Path) -> Result<(), Fault> {
-    let client = match Client::connect_now(data) {
-        Err(error @ ClientError::Forbidden(_)) => return Err(error.into()),
+    let client = match connect(data) {
+        Err(fault) if fault.status == Status::NoPermission => return Err(fault),
         other => other,
     };
     // The spool first: a message that moves on meanwhile is then shown twice, not missed.
@@ -42,8 +51,8 @@ pub fn list(data: &Path) -> Result<(), Fault> {
         Fault::new(status, format!("cannot read the spool: {error}"))
     })?;
     let mut requests: Vec<Request> = waiting.into_iter().map(spooled).collect();
-    let queue = client.and_then(|mut client| queue(&mut client, &QueueFilter::default()));
-    let missing = queue.map(|items| requests.extend(items.into_iter().map(queued))).map_err(Fault::from);
+    let queue = client.and_then(|mut client| queue(&mut client, &QueueFilter::default()).map_err(Fault::from));
+    let missing = queue.map(|items| requests.extend(items.into_iter().map(queued)));
     // A queue that cannot be read is not called empty.
     if missing.is_ok() || !requests.is_empty() {
         match io::stdout().write_all(layout(&requests).as_bytes()) {
@@ -55,7 +64,7 @@ pub fn list(data: &Path) -> Result<(), Fault> {
 }
 
 pub fn flush(data: &Path, which: &Flush) -> Result<(), Fault> {
-    let mut client = Client::connect_now(data)?;
+    let mut client = connect(data)?;
     let retry = |id: String| command::QueueChange { id, change: QueueChange::Retry };
     let to = match which {
         Flush::All => None,
@@ -126,6 +135,17 @@ fn layout(requests: &[Request]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_node_that_is_still_joining_is_not_asked() {
+        let data = tempfile::tempdir().unwrap();
+        let path = data.path().join(node_server::admin::SOCKET_NAME);
+        let _unserved = std::os::unix::net::UnixListener::bind(path).unwrap();
+        let fault = list(data.path()).unwrap_err();
+        assert!(fault.status == Status::Unavailable && fault.text.contains("not joined"), "{fault:?}");
+        std::fs::write(data.path().join(storage::IDENTITY_FILE), "x").unwrap();
+        assert!(connect(data.path()).is_ok());
+    }
 
     #[test]
     fn the_layout_is_that_of_postfix() {

@@ -2,6 +2,7 @@
 //! sendmail(1) in flags and exit codes, so they bypass the usual parser. They start no runtime and no log.
 
 mod addresses;
+mod commas;
 mod data_directory;
 mod flags;
 mod mailq;

@@ -2,11 +2,11 @@
 
 use super::addresses;
 use super::flags::Flags;
+use super::mailq;
 use super::message::Message;
 use super::status::{Fault, Status};
 use super::user::User;
 use mail_api::admin::{RouteStepKind, command};
-use node_server::admin::Client;
 use node_server::limits::spool::PIECE_BYTES_MAX;
 use node_server::spool::{Envelope, Spool};
 use node_server::terminal::printable::printable;
@@ -31,7 +31,7 @@ pub fn run(spool: &Spool, flags: &Flags, mut input: impl BufRead) -> Result<(), 
 
 /// Prints what `route explain` says for a program of this machine.
 pub fn verify(data: &Path, flags: &Flags) -> Result<(), Fault> {
-    let (envelope, mut client) = (envelope(flags)?, Client::connect_now(data)?);
+    let (envelope, mut client) = (envelope(flags)?, mailq::connect(data)?);
     let mut refused = Vec::new();
     for address in envelope.recipients {
         let steps =
