@@ -237,6 +237,10 @@ pub const TRANSFER_PIECE_BYTES_MAX: usize = 128 * 1024;
 pub const TRANSFER_PAGE_UIDS: u32 = 10_000;
 /// Messages of an mbox file that are listed at a time; they are still in the page cache when they are read.
 pub const MBOX_BATCH_MESSAGES: usize = 256;
+/// An older `.lock` file beside an mbox is left over from a crash, as by Postfix's `stale_lock_time`.
+pub const MBOX_LOCK_STALE: Duration = Duration::from_secs(500);
+/// An mbox that has not changed for so long is not half written, even as a copy of a live host that will be refreshed.
+pub const MBOX_SETTLED: Duration = Duration::from_secs(24 * 3600);
 /// Bytes that are read after a seek in an mbox file: a small message and the header of the next.
 pub const MBOX_SEEK_READ_BYTES: usize = 16 * 1024;
 /// Bytes that tell the format of a file: a tar header, or some empty lines and a separator.

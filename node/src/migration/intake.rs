@@ -287,6 +287,11 @@ impl Intake {
             self.report.already_there += 1;
             return self.end(append, false).map(|()| Taken::Done);
         }
+        if is_fit && self.recording.as_ref().is_some_and(|it| it.brought.may_have_moved(it.folder, (id, short(&hash))))
+        {
+            self.report.leave_out(offer.place, "moved or copied here during this run; the next run brings a copy");
+            return self.end(append, false).map(|()| Taken::Done);
+        }
         let is_there = is_fit && pass.known.claim(&hash, &item.labels);
         if is_fit && let Some(recording) = &mut self.recording {
             recording.brought.add(recording.folder, (id, short(&hash)), &item.labels, is_there);

@@ -34,10 +34,15 @@ impl Intake {
             return Ok(items);
         };
         // UIDs below were copied by an earlier run, or cannot be given any more.
-        let (wanted, mut left): (Vec<Item>, Vec<Item>) =
+        let (mut wanted, mut left): (Vec<Item>, Vec<Item>) =
             items.into_iter().partition(|item| item.uid.is_some_and(|uid| uid >= here.uidnext));
+        let recorded = self.recording.as_ref().map_or(0, |it| it.brought.count());
         let Some(copied) = self.copy_at(source, at, here, &wanted)? else {
             self.say(here, "new mail arrived during the import");
+            // The next pass does not look for these among the folder's messages, and would copy them again.
+            if let Some(recording) = &self.recording {
+                recording.brought.remove_recorded_after(recorded, recording.folder, &mut wanted);
+            }
             left.extend(wanted);
             return Ok(left);
         };

@@ -28,7 +28,8 @@ impl Intake {
             *brought = recording.brought;
             brought.forget_unconfirmed();
         }
-        (self.report, done)
+        let noted = source.unfinished().map_or(Ok(()), |files| brought.note_unfinished(files));
+        (self.report, done.and(noted))
     }
 
     /// The folder here. `None` if it was deleted, and the source has nothing new for it.

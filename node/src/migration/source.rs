@@ -1,5 +1,6 @@
 //! What an import reads from, whatever it is.
 
+use super::brought::Unfinished;
 use super::report::Report;
 use node_server::admin::{ClientError, FolderUse, Labels};
 use std::io::{self, Read};
@@ -118,6 +119,11 @@ pub trait Source {
     /// UIDs in that folder, ascending, with the unique ids that were saved for POP3.
     fn pop3_ids(&self) -> &[(u32, String)] {
         &[]
+    }
+
+    /// The files whose last message may be half written, if the source looks for such.
+    fn unfinished(&self) -> Option<&Unfinished> {
+        None
     }
 
     /// Offers the named messages of a folder in order.

@@ -187,3 +187,53 @@ fn an_account_that_was_here_gets_nothing_unasked_and_no_catch_all_takes_its_alia
     said(hosts.import("--merge-all"));
     assert_eq!(hosts.subjects(cy, "INBOX"), ["cy"]);
 }
+
+#[test]
+fn rules_follow_a_renamed_account_and_a_merged_one_gets_no_message_twice() {
+    let hosts = Hosts::new();
+    let rob = "rob@localhost.localdomain";
+    let postconf = fs::read_to_string(hosts.root.join("postconf")).unwrap();
+    let maps = "recipient_bcc_maps = hash:/etc/postfix/to\nsender_bcc_maps = hash:/etc/postfix/from\n";
+    write(&hosts.root, "postconf", &format!("{postconf}{maps}"));
+    write(&hosts.root, "etc/postfix/to", &format!("{BOB} early@ext.test\n"));
+    write(&hosts.root, "etc/postfix/from", "");
+
+    // As after a restore: Ann has her mail, in another folder.
+    said(hosts.run("domain add localhost.localdomain"));
+    hosts.node.add_account(ANN, PASSWORD);
+    said(hosts.run(&format!("import maildir {ANN} {}/home/ann/Maildir", hosts.root.display())));
+    let mut imap = hosts.log_in(ANN);
+    for command in ["CREATE Filed", "SELECT INBOX", "MOVE 1 Filed"] {
+        imap.ok(command).unwrap();
+    }
+    let spooled = "From a Thu Jan  1 00:00:00 2026\nSubject: spooled\n\nte";
+    write(&hosts.root, "var/mail/ann", spooled);
+    let report = String::from_utf8(hosts.import(&format!("--merge {ANN}")).stdout).unwrap();
+    assert!(matches!(with_status(&report, "error").as_slice(), [line] if line.contains("half written")), "{report}");
+    write(&hosts.root, "var/mail/ann", &format!("{spooled}xt\n\n"));
+
+    said(hosts.run(&format!("account rename {BOB} {rob}")));
+    said(hosts.run(&format!("alias remove {BOB}")));
+    hosts.node.add_account(BOB, PASSWORD);
+    write(&hosts.root, "etc/postfix/to", &format!("{BOB} early@ext.test\n{ANN} {BOB}\n"));
+    write(&hosts.root, "etc/postfix/from", &format!("{BOB} home@ext.test\n"));
+    write(&hosts.root, "home/bob/.forward", "/dev/null\n");
+    let report = said(hosts.import(""));
+    let (carried, routes) = (with_status(&report, "carried"), said(hosts.run("route list --json")));
+    for rule in
+        [format!("archive-to:{ANN}={rob}"), format!("archive-from:{rob}=home@ext.test"), format!("{rob}=discard")]
+    {
+        assert!(carried.contains(&format!("route {rule}")), "{report}");
+    }
+    assert!(routes.contains(rob) && !carried.join(" ").contains(BOB), "{routes}{report}");
+    assert!(with_status(&report, "not-carried").iter().any(|it| it.contains("early@ext.test: it is here")), "{report}");
+    assert_eq!([hosts.subjects(ANN, "INBOX"), hosts.subjects(ANN, "Filed")], [["spooled"], ["old"]]);
+
+    fs::remove_file(hosts.root.join("home/bob/.forward")).unwrap();
+    let report = said(hosts.import(""));
+    assert_eq!(
+        with_status(&report, "carried"),
+        [format!("removal of setting route {rob}=discard, as on the old host")]
+    );
+    assert_eq!(with_status(&report, "present").iter().filter(|it| it.starts_with("route archive-")).count(), 2);
+}

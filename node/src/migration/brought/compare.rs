@@ -1,16 +1,23 @@
 //! Finds the recorded messages at the source, before anything is copied. Only all of an account's folders together
 //! show whether known bytes in another folder were moved there or are one more copy.
+//!
+//! The source may be in use, and one pass can meet a moving message in two places. So all stores are listed twice, and
+//! only what both passes have met counts: all of that was there at the moment between them.
 
 use super::super::line_ends::LineEnds;
 use super::super::report::Report;
-use super::super::source::{Digest, Item, Source, Stop, Taken};
+use super::super::source::{Digest, Source, Stop, Taken};
+use super::adopt::UNNAMED;
 use super::{Brought, Index, name, short};
 use mail::limits::MESSAGE_BYTES_MAX;
+use std::collections::HashMap;
 use std::io::{self, BufRead, BufReader, Read};
 
 /// See the module.
 pub struct Comparison<'a> {
     brought: &'a mut Brought,
+    /// How often the first pass has met each name, less the second.
+    listed: HashMap<Digest, u32>,
     /// The entries that were not yet found, by name.
     missing: Index<Digest>,
     /// Hash, folder and name of the messages whose name no entry has.
@@ -21,22 +28,40 @@ impl<'a> Comparison<'a> {
     /// Begins with no message found.
     pub fn new(brought: &'a mut Brought) -> Comparison<'a> {
         let missing = Index(brought.entries.iter().enumerate().map(|(at, entry)| (entry.name, at)).collect());
-        Comparison { brought, missing, strays: Vec::new() }
+        Comparison { brought, listed: HashMap::new(), missing, strays: Vec::new() }
     }
 
-    /// Goes through one store of the account. Its problems are left for the copying to report.
+    /// The first pass over one store of the account. Its problems are left for the copying to report.
+    pub fn list(&mut self, source: &mut dyn Source) -> Result<(), Stop> {
+        self.walk(source, |this, folder, id, _| {
+            *this.listed.entry(name(folder, id)).or_default() += 1;
+            true
+        })
+    }
+
+    /// The second pass, after the first over all stores.
     pub fn add(&mut self, source: &mut dyn Source) -> Result<(), Stop> {
-        if self.brought.head.folders.is_empty() {
-            return Ok(());
-        }
+        self.walk(source, Self::meet)
+    }
+
+    /// `visit` gets the folder and id of each message. If it returns `false`, it is called again with the hash.
+    fn walk(
+        &mut self,
+        source: &mut dyn Source,
+        visit: impl Fn(&mut Self, u32, Digest, Option<Digest>) -> bool,
+    ) -> Result<(), Stop> {
         let mut report = Report::default();
         for (at, folder) in source.folders(&mut report)?.iter().enumerate() {
             let number = self.brought.folder(&folder.levels);
             let mut items = source.items(at, &mut report)?;
             while !items.is_empty() {
-                items.retain(|item| !item.id.is_some_and(|id| self.finds(name(number, id))));
+                items.retain(|item| !item.id.is_some_and(|id| visit(self, number, id, None)));
                 source.read(at, &items, &mut |item, offer| {
-                    self.add_read(number, item, offer.body.ok().and_then(|body| hash(body).ok()));
+                    if let Some(hash) = offer.body.ok().and_then(|body| hash(body).ok()) {
+                        visit(self, number, item.id.unwrap_or(hash), Some(hash));
+                    } else {
+                        self.brought.with_news.insert(number);
+                    }
                     Ok(Taken::Done)
                 })?;
                 items = source.more_items(at)?;
@@ -45,27 +70,34 @@ impl<'a> Comparison<'a> {
         Ok(())
     }
 
+    /// `false` if it takes the hash to decide.
+    fn meet(&mut self, folder: u32, id: Digest, hash: Option<Digest>) -> bool {
+        let name = name(folder, id);
+        if self.listed.get(&name).is_none_or(|count| *count == 0) {
+            return true;
+        }
+        if !self.finds(name) {
+            match hash {
+                // With an empty record, nothing needs to be read.
+                _ if self.brought.entries.is_empty() => self.strays.push((Digest::default(), folder, name)),
+                Some(hash) => self.strays.push((hash, folder, name)),
+                None => return false,
+            }
+        }
+        self.listed.entry(name).and_modify(|count| *count -= 1);
+        true
+    }
+
     fn finds(&mut self, name: Digest) -> bool {
         let Some(at) = self.missing.take(name) else { return false };
         self.brought.expected.0.insert((name, at));
         true
     }
 
-    fn add_read(&mut self, folder: u32, item: &Item, hash: Option<Digest>) {
-        let Some(hash) = hash else {
-            self.brought.with_news.insert(folder);
-            return;
-        };
-        let name = name(folder, item.id.unwrap_or(hash));
-        if !self.finds(name) {
-            self.strays.push((hash, folder, name));
-        }
-    }
-
     /// Takes known bytes under a new name for a message that has left its former place: first in the same folder.
     pub fn finish(self) {
-        let Comparison { brought, missing, mut strays } = self;
-        let Brought { entries, expected, with_news, .. } = brought;
+        let Comparison { brought, missing, mut strays, .. } = self;
+        let Brought { entries, expected, news, with_news, is_changed, .. } = brought;
         let place = |(_, at): (Digest, usize)| entries.get(at).map(|entry| ((entry.hash, entry.folder), at));
         let mut by_folder = Index(missing.0.into_iter().filter_map(place).collect());
         let mut is_new = |name: Digest, at: Option<usize>| {
@@ -75,7 +107,14 @@ impl<'a> Comparison<'a> {
         strays.retain(|&(hash, folder, name)| is_new(name, by_folder.take((hash, folder))));
         let mut anywhere = Index(by_folder.0.into_iter().map(|((hash, _), at)| (hash, at)).collect());
         strays.retain(|&(hash, _, name)| is_new(name, anywhere.take(hash)));
+        news.extend(strays.iter().map(|(_, _, name)| *name));
         with_news.extend(strays.iter().map(|(_, folder, _)| *folder));
+        // The next run finds these without reading them.
+        for (name, at) in &expected.0 {
+            if let Some(entry) = entries.get_mut(*at).filter(|entry| entry.name == UNNAMED) {
+                (entry.name, *is_changed) = (*name, true);
+            }
+        }
     }
 }
 

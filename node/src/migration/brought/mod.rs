@@ -2,6 +2,7 @@
 //! and each copy counts. It is recorded only after the node has stored it; what an interrupted run has stored without
 //! recording it is found by [`super::known`].
 
+mod adopt;
 mod compare;
 mod file;
 #[cfg(test)]
@@ -9,11 +10,14 @@ mod tests;
 
 pub use compare::Comparison;
 
-use super::source::{Digest, Stop};
+use super::source::{Digest, Item, Stop};
 use node_server::admin::Labels;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
+
+/// The sizes of mbox files, by path, when a run left their last message out as perhaps half written.
+pub type Unfinished = BTreeMap<String, u64>;
 
 /// See the module. Only one account's is in memory at a time.
 #[derive(Default)]
@@ -25,6 +29,8 @@ pub struct Brought {
     is_changed: bool,
     /// The entries by the names that their messages have at the source now.
     expected: Index<Digest>,
+    /// The names of the other messages that the [`Comparison`] has found.
+    news: BTreeSet<Digest>,
     /// The folders that have other messages too.
     with_news: BTreeSet<u32>,
     /// Sent to the node, and not yet known to be stored.
@@ -41,6 +47,8 @@ struct Head {
     folders: Vec<Folder>,
     /// What the importer of Sieve scripts has done, in its own terms.
     scripts: BTreeSet<String>,
+    #[serde(default)]
+    unfinished: Unfinished,
 }
 
 /// A folder of the source.
@@ -122,6 +130,25 @@ impl Brought {
         self.with_news.contains(&folder)
     }
 
+    /// For a message that was not claimed: whether it has known bytes and came to its place after the [`Comparison`].
+    /// Only the next one can tell whether it was moved or copied there.
+    pub(super) fn may_have_moved(&self, folder: u32, (id, hash): (Digest, Digest)) -> bool {
+        !self.news.contains(&name(folder, id))
+            && self.entries.iter().chain(&self.sent).chain(&self.found).any(|entry| entry.hash == hash)
+    }
+
+    /// What earlier runs have noted.
+    pub(super) fn unfinished(&self) -> &Unfinished {
+        &self.head.unfinished
+    }
+
+    pub(super) fn note_unfinished(&mut self, files: &Unfinished) -> Result<(), Stop> {
+        for (path, size) in files {
+            self.is_changed |= self.head.unfinished.insert(path.clone(), *size) != Some(*size);
+        }
+        self.save()
+    }
+
     /// If this message was brought: its hash, and the labels that it has gained at the source. Each copy is found once.
     pub(super) fn claim(&mut self, folder: u32, id: Digest, labels: &Labels) -> Option<(Digest, Labels)> {
         let at = self.expected.take(name(folder, id))?;
@@ -142,6 +169,13 @@ impl Brought {
     /// Of the messages that were recorded since there were so many.
     pub(super) fn hashes_after(&self, count: usize) -> impl Iterator<Item = &Digest> {
         self.entries.iter().skip(count).map(|entry| &entry.hash)
+    }
+
+    /// Takes the messages that were recorded since there were `count` out of the `items` of a folder.
+    pub(super) fn remove_recorded_after(&self, count: usize, folder: u32, items: &mut Vec<Item>) {
+        let recent = self.entries.iter().enumerate().skip(count);
+        let mut recent = Index(recent.map(|(at, entry)| (entry.name, at)).collect());
+        items.retain(|item| item.id.and_then(|id| recent.take(name(folder, id))).is_none());
     }
 
     /// Notes a message that was sent to the node, or that `is_there` already.

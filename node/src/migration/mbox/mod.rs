@@ -5,9 +5,11 @@ mod archive;
 mod files;
 mod index;
 mod layout;
+mod live;
 mod positions;
 mod reader;
 
+use super::brought::Unfinished;
 use super::owner::Owner;
 use super::report::Report;
 use super::source::{Item, Offer, Source, SourceFolder, Stop, Take, Taken};
@@ -50,6 +52,8 @@ pub struct MboxSource {
     folders: Vec<Folder>,
     batch: Option<Batch>,
     has_folder_list: bool,
+    /// `Some` if other programs may be writing to the files.
+    unfinished: Option<Unfinished>,
 }
 
 /// The messages that were listed last. They are all in one file.
@@ -85,6 +89,7 @@ impl MboxSource {
             folders,
             batch: None,
             has_folder_list: false,
+            unfinished: None,
         })
     }
 
@@ -94,12 +99,21 @@ impl MboxSource {
         MboxSource { owner: Some(owner), ..self }
     }
 
+    /// For files that are in use. A last message that may be half written waits for the next run.
+    #[must_use]
+    pub(super) fn live(self, earlier: Unfinished) -> MboxSource {
+        MboxSource { unfinished: Some(earlier), ..self }
+    }
+
     fn next_batch(&mut self, folder: usize) -> Result<Option<Batch>, Stop> {
         let Some(folder) = self.folders.get_mut(folder) else { return Ok(None) };
         while let Some((file, positions)) = folder.messages.front_mut() {
             let starts: Vec<_> = positions.by_ref().take(MBOX_BATCH_MESSAGES).collect();
             if let Some(file) = self.files.get(*file).filter(|_| !starts.is_empty()) {
                 let batch = Reader::open(file, self.dialect).and_then(|mut reader| {
+                    if self.unfinished.is_some() {
+                        live::check_end(file)?;
+                    }
                     let entries = starts.into_iter().map(|start| reader.entry_at(start)).collect::<io::Result<_>>()?;
                     Ok(Batch { place: file.place.clone(), reader, entries })
                 });
@@ -144,8 +158,10 @@ impl Source for MboxSource {
         let exported = layout::exported(&listed).map_err(|error| failed(&path, &error))?;
         self.has_folder_list = !exported.is_empty();
         let mut index = Index::new(self.destination.as_deref(), self.dialect);
-        for (number, (file, folder)) in layout::arrange(listed, &exported, report).into_iter().enumerate() {
-            match index.add(number, &file, &folder, report) {
+        for (number, (mut file, folder)) in layout::arrange(listed, &exported, report).into_iter().enumerate() {
+            let cut =
+                self.unfinished.as_mut().map_or(Ok(()), |known| live::cut(&mut file, self.dialect, known, report));
+            match cut.and_then(|()| index.add(number, &file, &folder, report)) {
                 Err(error) if file.names.is_empty() => return Err(failed(&path, &error)),
                 Err(error) => report.problem(&file.place, error.to_string()),
                 Ok(()) => {}
@@ -165,6 +181,10 @@ impl Source for MboxSource {
 
     fn has_exact_names(&self) -> bool {
         self.has_folder_list
+    }
+
+    fn unfinished(&self) -> Option<&Unfinished> {
+        self.unfinished.as_ref()
     }
 
     fn may_prefix_inbox(&self) -> bool {

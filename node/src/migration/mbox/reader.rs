@@ -27,7 +27,7 @@ pub struct Body<'a> {
     decoded: io::Cursor<Vec<u8>>,
 }
 
-fn changed() -> io::Error {
+pub fn changed() -> io::Error {
     io::Error::other("the file changed during the import; close the program that uses it")
 }
 

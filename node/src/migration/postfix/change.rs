@@ -9,6 +9,7 @@ use std::fmt;
 use std::path::PathBuf;
 
 /// Holds secrets, so it has no `Debug`; `Display` leaves them out.
+#[derive(Clone)]
 pub enum Change {
     Domain(String),
     DomainAlias {

@@ -7,6 +7,7 @@
 //!
 //! `parse` is pure. `plan` reads the host only through `files`, and never talks to a node.
 
+mod addresses;
 mod apply;
 mod change;
 mod files;

@@ -16,7 +16,7 @@ pub(super) struct Held {
 }
 
 impl Held {
-    /// Holds the steps that lead to one of the `addresses`, also through other aliases.
+    /// Holds the steps that name one of the `addresses`, also through other aliases.
     fn add(&mut self, steps: &[Step], mut addresses: BTreeSet<String>, is_alias_here: impl Fn(&str) -> bool) {
         for step in steps {
             if let Change::DomainAlias { domain, target } = &step.change {
@@ -27,7 +27,7 @@ impl Held {
         while known < addresses.len() {
             known = addresses.len();
             for step in steps {
-                if targets(&step.change).into_iter().any(|target| is_among(target, &addresses, &self.mains)) {
+                if step.change.named().iter().any(|target| is_among(target, &addresses, &self.mains)) {
                     self.keys.insert(step.change.key());
                     if let Change::Alias { address, .. } = &step.change {
                         addresses.insert(address.clone());
@@ -90,18 +90,6 @@ fn domain_of(address: &str) -> Option<&str> {
     address.rsplit_once('@').map(|(_, domain)| domain)
 }
 
-fn targets(change: &Change) -> Vec<&str> {
-    match change {
-        Change::Alias { targets, .. } => targets.iter().map(String::as_str).collect(),
-        Change::Forward { forward, .. } => forward.targets.iter().map(String::as_str).collect(),
-        Change::CatchAll { target, .. } => vec![target.as_str()],
-        Change::Setting { name: "route", item } if item.starts_with("archive:") => {
-            item.split_once('=').map(|(_, target)| target).into_iter().collect()
-        }
-        _ => Vec::new(),
-    }
-}
-
 /// Also with a `+detail`, or at an alias of the domain.
 fn is_among(target: &str, addresses: &BTreeSet<String>, mains: &BTreeMap<String, String>) -> bool {
     let Some((local, domain)) = target.rsplit_once('@') else { return false };
@@ -148,6 +136,14 @@ mod tests {
             ["alias all@b.test", "alias here@c.test", "alias sales@a.test", "catch-all d.test", "domain-alias b.test"];
         assert_eq!(others, expected);
         assert!(last.starts_with("setting route"), "{last}");
+    }
+
+    #[test]
+    fn an_archive_rule_of_one_direction_waits_too() {
+        for item in ["archive-from:*=ann+sent@a.test", "archive-to:*=ann@a.test"] {
+            let rule = || Change::Setting { name: "route", item: item.to_owned() };
+            assert!(held(vec![rule()]).has(&rule()), "{item}");
+        }
     }
 
     #[test]

@@ -1,14 +1,14 @@
 //! Which account here is which user of the old host. A renamed account goes by its former address in all comparisons
-//! and in the ledger, and by its current one in commands.
+//! and in the ledger, and by its current one in commands and in the report.
 
 use super::super::change::{Change, account_key};
-use super::super::plan::Plan;
+use super::super::plan::{Plan, Step};
 use super::Node;
 use crate::migration::aliases::renamed;
 use mail::directory::login_name;
 use mail_api::admin::{AccountItem, command};
 use node_server::admin::ClientError;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, HashMap, HashSet};
 
 const FOREIGN: &str = "this account was here before, and may be another person's. If it is the same person, add \
                        --merge ADDRESS, or --merge-all for all such accounts. If not, free the address with \
@@ -55,8 +55,35 @@ impl Renames {
         renamed(address, |name| self.by_former.get(name))
     }
 
-    pub fn all_current(&self, addresses: &[String]) -> Vec<String> {
-        addresses.iter().map(|address| self.current(address)).collect()
+    /// The change as it is made here.
+    pub fn change(&self, change: &Change) -> Change {
+        change.mapped(|address| self.current(address))
+    }
+
+    /// The same for a whole step.
+    pub fn step(&self, step: &Step) -> Step {
+        Step { place: step.place.clone(), change: self.change(&step.change), remark: step.remark.clone() }
+    }
+
+    /// The same for an item of the setting `route`.
+    pub fn rule(&self, item: &str) -> String {
+        self.change(&Change::Setting { name: "route", item: item.to_owned() }).value()
+    }
+
+    /// An address at a domain alias is that of the main domain, unless it is among the `own` ones.
+    fn add_domain_aliases(&mut self, aliases: &[(&String, &String)], own: &HashSet<&String>) {
+        for (former, current) in self.by_former.clone() {
+            for (alias, main) in aliases {
+                let at_alias = |address: &str| {
+                    let (local, _) = address.rsplit_once('@').filter(|(_, domain)| *domain == main.as_str())?;
+                    Some(format!("{local}@{alias}")).filter(|it| !own.contains(it))
+                };
+                let Some(former) = at_alias(&former) else { continue };
+                let spelled = at_alias(&current);
+                self.by_current.extend(spelled.clone().map(|it| (it, former.clone())));
+                self.by_former.insert(former, spelled.unwrap_or_else(|| current.clone()));
+            }
+        }
     }
 
     pub fn undo<'a>(&self, addresses: impl IntoIterator<Item = &'a mut String>) {
@@ -96,6 +123,7 @@ impl Node {
                 Some(_) => {}
             }
         }
+        self.follow_domain_aliases(plan, &listed);
         self.accounts.clear();
         self.owners.clone_from(&plan.owners);
         for item in &listed {
@@ -120,8 +148,8 @@ impl Node {
                 Change::Forward { forward, .. } => self.renames.undo(forward.targets.iter_mut().filter(is_no_user)),
                 Change::CatchAll { target, .. } => self.renames.undo(Some(target).filter(is_no_user)),
                 Change::Account(item) => {
-                    if let Some(current) = self.renames.by_former.get(&item.address) {
-                        step.remark = format!("renamed to {current} here");
+                    if self.renames.by_former.contains_key(&item.address) {
+                        step.remark = format!("{} on the old host", item.address);
                     } else if self.accounts.contains(&item.address) && !ids.contains_key(&item.address) {
                         step.remark = "it was here before; it keeps its password, and gets this user's mail".to_owned();
                     }
@@ -129,6 +157,20 @@ impl Node {
                 _ => {}
             }
         }
+    }
+
+    fn follow_domain_aliases(&mut self, plan: &Plan, listed: &[AccountItem]) {
+        let mut aliases = Vec::from_iter(self.domains.iter().filter_map(|it| Some((&it.name, it.alias_of.as_ref()?))));
+        let mut own: HashSet<&String> = listed.iter().map(|item| &item.address).collect();
+        own.extend(self.aliases.keys().chain(plan.owners.keys()));
+        for step in &plan.steps {
+            match &step.change {
+                Change::DomainAlias { domain, target } => aliases.push((domain, target)),
+                Change::Alias { address, .. } => own.extend([address]),
+                _ => {}
+            }
+        }
+        self.renames.add_domain_aliases(&aliases, &own);
     }
 
     /// Why `item` may be somebody else's than the old host's `address`, which was `imported` with that id.

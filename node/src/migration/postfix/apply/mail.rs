@@ -5,7 +5,7 @@ use super::super::change::{Change, Store};
 use super::super::plan::Step;
 use super::super::report::{Findings, Status};
 use super::Node;
-use crate::migration::brought::{Brought, Comparison};
+use crate::migration::brought::{Brought, Comparison, Unfinished};
 use crate::migration::{Intake, MaildirSource, MboxSource, Owner, Report, Source, Stop, Wishes};
 use node_server::admin::{ClientError, TransferClient};
 use std::collections::BTreeSet;
@@ -25,41 +25,44 @@ impl Node {
         let Some(former) = steps.first().and_then(|step| step.change.account()) else { return Ok(()) };
         let address = self.renames.current(former);
         let id = self.ledger.owner(former).0.ok_or_else(|| Stop::Source("the account was removed".to_owned()));
-        let mut brought = match id.and_then(|id| Brought::read(&self.data, id)) {
+        let steps = Vec::from_iter(steps.iter().map(|step| self.renames.step(step)));
+        let read = id.and_then(|id| Brought::read(&self.data, id)).and_then(|mut brought| {
+            if brought.is_new() {
+                brought.adopt(&mut TransferClient::open(&self.data, &address)?)?;
+            }
+            Ok(brought)
+        });
+        let mut brought = match read {
             Ok(brought) => brought,
+            Err(Stop::Node(error)) if !error.is_refusal() => return Err(error),
             Err(stop) => {
-                for step in steps {
+                for step in &steps {
                     findings.add(Status::Error, &step.place, format!("{}: {stop}", step.change));
                 }
                 return Ok(());
             }
         };
+        let unfinished = brought.unfinished().clone();
         let mut comparison = Comparison::new(&mut brought);
-        let mut compare = |step: &Step| -> Result<(), Stop> {
-            match &step.change {
-                Change::Mail { store: store @ (Store::Maildir | Store::Mbox), path, owner, .. } => {
-                    comparison.add(open(*store, path, *owner)?.as_mut())
-                }
-                _ => Ok(()),
-            }
-        };
-        let compared: Vec<Result<(), Stop>> = steps.iter().map(|step| compare(step)).collect();
+        let listed = Vec::from_iter(steps.iter().map(|step| visit(step, &unfinished, |it| comparison.list(it))));
+        let compared = Vec::from_iter(steps.iter().map(|step| visit(step, &unfinished, |it| comparison.add(it))));
         comparison.finish();
-        for (step, compared) in steps.iter().zip(compared) {
+        for ((step, listed), compared) in steps.iter().zip(listed).zip(compared) {
             let Change::Mail { store, path, owner, .. } = &step.change else { continue };
             let mut report = Report::default();
-            let done = compared.and_then(|()| {
+            let mut copy = || -> Result<(), Stop> {
                 let mut node = TransferClient::open(&self.data, &address)?;
                 if *store == Store::Sieve {
                     return brought.with_scripts(|done| scripts(&mut node, path, *owner, done, &mut report));
                 }
-                let mut source = open(*store, path, *owner)?;
+                let mut source = open(*store, path, *owner, &unfinished)?;
                 let intake = Intake::new(node, Wishes { keep_uids: *store == Store::Maildir, below: None });
                 let (copied, done) = intake.named(&address).run_recorded(source.as_mut(), &mut brought);
                 report = copied;
                 done
-            });
-            match done {
+            };
+            // Without a comparison, only messages with unknown bytes are copied.
+            match copy().and(listed).and(compared) {
                 Err(Stop::Node(error)) if !error.is_refusal() => return Err(error),
                 Err(stop) => findings.add(Status::Error, &step.place, format!("{}: {stop}", step.change)),
                 Ok(()) => {
@@ -73,11 +76,25 @@ impl Node {
     }
 }
 
-fn open(store: Store, path: &Path, owner: Owner) -> Result<Box<dyn Source>, Stop> {
+/// Does nothing for Sieve scripts.
+fn visit(
+    step: &Step,
+    unfinished: &Unfinished,
+    work: impl FnOnce(&mut dyn Source) -> Result<(), Stop>,
+) -> Result<(), Stop> {
+    let Change::Mail { store: store @ (Store::Maildir | Store::Mbox), path, owner, .. } = &step.change else {
+        return Ok(());
+    };
+    let mut source = open(*store, path, *owner, unfinished)?;
+    work(source.as_mut())
+}
+
+fn open(store: Store, path: &Path, owner: Owner, unfinished: &Unfinished) -> Result<Box<dyn Source>, Stop> {
     if store == Store::Maildir {
         return Ok(Box::new(MaildirSource::open_owned(path, owner)?));
     }
-    Ok(Box::new(MboxSource::open(path, path.is_file().then(|| "INBOX".to_owned()), None)?.owned_by(owner)))
+    let source = MboxSource::open(path, path.is_file().then(|| "INBOX".to_owned()), None)?;
+    Ok(Box::new(source.owned_by(owner).live(unfinished.clone())))
 }
 
 fn add_details(address: &str, store: Store, report: &Report, findings: &mut Findings) {

@@ -1,9 +1,9 @@
-//! The command for each change.
+//! The command for each change. Renamed accounts get their current addresses here.
 
 use super::super::change::Change;
 use super::super::plan::Step;
 use super::Node;
-use mail_api::admin::{AdminError, Forwarding, ImportOutcome, SettingsEdit, command};
+use mail_api::admin::{AdminError, ImportOutcome, SettingsEdit, command};
 use node_server::admin::ClientError;
 use std::io;
 
@@ -13,14 +13,14 @@ impl Node {
         let mut edit = SettingsEdit::default();
         self.settings = self.client.call(command::SettingsList)?;
         for step in steps {
-            let (name, item) = match &step.change {
-                Change::Setting { name, item } => (*name, item),
+            let (name, item) = match self.renames.change(&step.change) {
+                Change::Setting { name, item } => (name, item),
                 Change::RelayLogin { login, .. } => ("relay-login", login),
                 _ => return Ok(false),
             };
             let stored = self.settings.iter().find(|known| known.name == name && known.is_list);
             let stored = || stored.map(|known| known.cluster.clone()).unwrap_or_default();
-            edit.values.entry(name.to_owned()).or_insert_with(stored).push(item.clone());
+            edit.values.entry(name.to_owned()).or_insert_with(stored).push(item);
         }
         if !edit.values.is_empty() {
             self.client.call(command::SettingsChange(edit))?;
@@ -30,8 +30,8 @@ impl Node {
     }
 
     pub(super) fn make(&mut self, step: &Step) -> Result<(), ClientError> {
-        let (client, renames) = (&mut self.client, &self.renames);
-        match &step.change {
+        let client = &mut self.client;
+        match &self.renames.change(&step.change) {
             Change::Domain(name) => client.call(command::DomainAdd { name: name.clone() }),
             Change::DomainAlias { domain, target } => {
                 client.call(command::DomainAlias { domain: domain.clone(), target: Some(target.clone()) }).map(drop)
@@ -48,24 +48,22 @@ impl Node {
                 }
             }
             Change::Setting { .. } | Change::RelayLogin { .. } => self.add_to_setting(&[step]).map(drop),
-            Change::Alias { address, targets } => client
-                .call(command::AliasAdd { address: address.clone(), targets: renames.all_current(targets) })
-                .map(drop),
-            Change::Forward { address, forward } => {
-                let forward =
-                    Some(Forwarding { targets: renames.all_current(&forward.targets), keeps_copy: forward.keeps_copy });
-                client.call(command::AccountForward { address: renames.current(address), forward }).map(drop)
+            Change::Alias { address, targets } => {
+                client.call(command::AliasAdd { address: address.clone(), targets: targets.clone() }).map(drop)
             }
-            Change::CatchAll { domain, target } => client
-                .call(command::CatchAll { domain: domain.clone(), target: Some(renames.current(target)) })
+            Change::Forward { address, forward } => client
+                .call(command::AccountForward { address: address.clone(), forward: Some(forward.clone()) })
                 .map(drop),
+            Change::CatchAll { domain, target } => {
+                client.call(command::CatchAll { domain: domain.clone(), target: Some(target.clone()) }).map(drop)
+            }
             Change::SendAs { address, sender } => client.call(command::AccountSendAs {
-                address: renames.current(address),
+                address: address.clone(),
                 senders: vec![sender.clone()],
                 add: true,
             }),
             Change::Quota { of, quota } => {
-                client.call(command::QuotaSet { of: renames.current(of), bytes: quota.bytes, messages: quota.messages })
+                client.call(command::QuotaSet { of: of.clone(), bytes: quota.bytes, messages: quota.messages })
             }
             // It has a report of its own.
             Change::Mail { .. } => Ok(()),

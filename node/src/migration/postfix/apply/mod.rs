@@ -5,6 +5,7 @@ mod identity;
 mod ledger;
 mod mail;
 mod make;
+mod mentions;
 mod rerun;
 mod standing;
 
@@ -135,20 +136,21 @@ impl Node {
                 self.revisit(step, item, is_dry_run, findings)?;
                 continue;
             }
+            let here = self.renames.step(step);
             match self.standing(&step.change)? {
                 Standing::New | Standing::Outdated => new.push(step),
                 Standing::NotCarried(reason) => {
-                    findings.add(Status::NotCarried, &step.place, format!("{}: {reason}", step.change))
+                    findings.add(Status::NotCarried, &step.place, format!("{}: {reason}", here.change))
                 }
                 Standing::Failed(reason) => {
                     self.note_failed(&step.change);
-                    findings.add(Status::Error, &step.place, format!("{}: {reason}", step.change))
+                    findings.add(Status::Error, &step.place, format!("{}: {reason}", here.change))
                 }
                 Standing::Present => {
                     self.ledger.add(&step.change);
-                    findings.add(Status::Present, &step.place, step.text());
+                    findings.add(Status::Present, &step.place, here.text());
                 }
-                Standing::Kept(reason) => findings.add(Status::Kept, &step.place, format!("{}: {reason}", step.change)),
+                Standing::Kept(reason) => findings.add(Status::Kept, &step.place, format!("{}: {reason}", here.change)),
             }
         }
         if !is_dry_run && new.iter().any(|step| matches!(step.change, Change::Mail { .. })) {
@@ -158,15 +160,16 @@ impl Node {
         // One revision for a whole list. If that is refused, the items are tried singly, to name the wrong one.
         let is_made = is_dry_run || self.add_to_setting(&new).is_ok_and(|is_setting| is_setting);
         for step in new {
+            let here = self.renames.step(step);
             let made = if is_made { Ok(()) } else { self.make(step) };
             match made {
                 Ok(()) => {
                     self.remember(&step.change, is_dry_run);
-                    findings.add(Status::Carried, &step.place, step.text());
+                    findings.add(Status::Carried, &step.place, here.text());
                 }
                 Err(error) if error.is_refusal() => {
                     self.note_failed(&step.change);
-                    findings.add(Status::Error, &step.place, format!("{}: {error}", step.change));
+                    findings.add(Status::Error, &step.place, format!("{}: {error}", here.change));
                 }
                 Err(error) => return Err(error),
             }

@@ -18,32 +18,34 @@ impl Node {
         findings: &mut Findings,
     ) -> Result<(), ClientError> {
         let (Step { place, change, .. }, address) = (step, &item.address);
+        let current = self.renames.step(step);
+        let account = &current.change;
         let (is_disabled, has_other_password) = (self.disabled.contains(address), self.ledger.differs(change));
         if !self.ledger.has(change) {
             self.ledger.add(change);
         }
         if has_other_password {
             let how = format!("set it with `mailnode account password {}`", self.renames.current(address));
-            let text = format!("{change}: its password has changed on the old host, and not here; {how}");
+            let text = format!("{account}: its password has changed on the old host, and not here; {how}");
             findings.add(Status::NotCarried, place, text);
         }
         let (there, here) = if item.disabled { ("locked", "enabled") } else { ("unlocked", "disabled") };
         if is_disabled == item.disabled {
             self.ledger.set_disabled(change, is_disabled);
             if !has_other_password {
-                findings.add(Status::Present, place, step.text());
+                findings.add(Status::Present, place, current.text());
             }
         // Enabling it would let the replaced password in.
         } else if self.ledger.was_disabled(change) != is_disabled || is_disabled && has_other_password {
-            findings.add(Status::Kept, place, format!("{change}: it is {there} on the old host, but {here} here"));
+            findings.add(Status::Kept, place, format!("{account}: it is {there} on the old host, but {here} here"));
         } else {
             let enable = command::AccountEnable { address: self.renames.current(address), enabled: !item.disabled };
             match if is_dry_run { Ok(()) } else { self.client.call(enable).map(drop) } {
                 Ok(()) => {
                     self.ledger.set_disabled(change, item.disabled);
-                    findings.add(Status::Carried, place, format!("{change} ({there} on the old host)"));
+                    findings.add(Status::Carried, place, format!("{account} ({there} on the old host)"));
                 }
-                Err(error) if error.is_refusal() => findings.add(Status::Error, place, format!("{change}: {error}")),
+                Err(error) if error.is_refusal() => findings.add(Status::Error, place, format!("{account}: {error}")),
                 Err(error) => return Err(error),
             }
         }
@@ -60,6 +62,8 @@ impl Node {
                 self.ledger.remove(&key);
                 continue;
             };
+            let name_here = self.name_here(kind, name);
+            let shown = key.strip_suffix(name).map_or_else(|| key.clone(), |start| format!("{start}{name_here}"));
             let discarded = name.strip_suffix("=discard").filter(|_| kind == "route");
             let obstacle = if discarded.is_none() && !matches!(kind, "alias" | "forward" | "catch-all") {
                 Some("the import does not remove such things")
@@ -73,21 +77,38 @@ impl Node {
                 None
             };
             if let Some(obstacle) = obstacle {
-                let text = format!("{key}: no longer found on the old host, but not removed here, since {obstacle}");
+                let text = format!("{shown}: no longer found on the old host, but not removed here, since {obstacle}");
                 plan.findings.add(Status::NotCarried, NAME, text);
                 continue;
             }
-            match if is_dry_run { Ok(()) } else { self.remove(kind, name.to_owned()) } {
+            match if is_dry_run { Ok(()) } else { self.remove(kind, name_here.clone()) } {
                 Ok(()) => {
-                    self.forget(kind, name);
+                    self.forget(kind, &name_here);
                     self.ledger.remove(&key);
-                    plan.findings.add(Status::Carried, NAME, format!("removal of {key}, as on the old host"));
+                    plan.findings.add(Status::Carried, NAME, format!("removal of {shown}, as on the old host"));
                 }
-                Err(error) if error.is_refusal() => plan.findings.add(Status::Error, NAME, format!("{key}: {error}")),
+                Err(error) if error.is_refusal() => plan.findings.add(Status::Error, NAME, format!("{shown}: {error}")),
                 Err(error) => return Err(error),
             }
         }
         Ok(())
+    }
+
+    /// The name in a key of the ledger, after renames. A rule from before a rename has kept the former address.
+    fn name_here(&self, kind: &str, name: &str) -> String {
+        match kind {
+            "route" => {
+                Some(self.renames.rule(name)).filter(|rule| self.has_rule(rule)).unwrap_or_else(|| name.to_owned())
+            }
+            "account" | "forward" | "send-as" | "quota" => {
+                Vec::from_iter(name.split(' ').map(|address| self.renames.current(address))).join(" ")
+            }
+            _ => name.to_owned(),
+        }
+    }
+
+    fn has_rule(&self, rule: &str) -> bool {
+        self.settings.iter().any(|known| known.name == "route" && known.cluster.iter().any(|item| item == rule))
     }
 
     /// `None` if it is known to be gone here too. Empty for what is never removed.
@@ -98,6 +119,7 @@ impl Node {
             "catch-all" => domain.and_then(|known| known.catch_all.as_ref()).map(|target| target.to_lowercase()),
             "domain" => domain.map(|_| String::new()),
             "domain-alias" => domain.and_then(|known| known.alias_of.clone()),
+            "route" => self.has_rule(&self.name_here(kind, name)).then(|| name.to_owned()),
             "account" => self.accounts.contains(name).then(String::new),
             "forward" => self.details(name)?.and_then(|details| details.forward).as_ref().map(forward_value),
             _ => match self.settings.iter().find(|known| known.name == kind) {
@@ -110,10 +132,7 @@ impl Node {
     fn remove(&mut self, kind: &str, name: String) -> Result<(), ClientError> {
         match kind {
             "alias" => self.client.call(command::AliasRemove { address: name }).map(drop),
-            "forward" => {
-                let address = self.renames.current(&name);
-                self.client.call(command::AccountForward { address, forward: None }).map(drop)
-            }
+            "forward" => self.client.call(command::AccountForward { address: name, forward: None }).map(drop),
             "catch-all" => self.client.call(command::CatchAll { domain: name, target: None }).map(drop),
             _ => self.client.call(command::RouteRemove { rules: vec![name] }).map(drop),
         }

@@ -18,7 +18,7 @@ const WOULD_TAKE: &str = "not made, since it would take the mail of an account o
                           that error, and run the import again";
 const TAKES: &str = "the catch-all here takes the mail of an account or alias that could not be made; solve that \
                      error, and run the import again";
-const HELD: &str = "not made, since it leads to an account that was not imported; solve that account's conflict, and \
+const HELD: &str = "not made, since it names an account that was not imported; solve that account's conflict, and \
                     run the import again";
 const OTHER_FORWARD: &str = "not set, since an earlier forwarding of this account was removed here, perhaps by \
                              `newaliases`; set this one with `mailnode account forward`";
@@ -113,7 +113,11 @@ impl Node {
                 return Ok(self.by_value(change, known.as_ref().map(forward_value)));
             }
             Change::SendAs { address, sender } => {
-                self.details(address)?.is_some_and(|details| details.send_as.contains(sender)).then_some(true)
+                let grants = self.details(address)?.map(|details| details.send_as).unwrap_or_default();
+                if !grants.contains(&self.renames.current(sender)) {
+                    return Ok(self.lacking(change, grants.contains(sender)));
+                }
+                Some(true)
             }
             Change::Quota { of, .. } => {
                 // The default without limits appears with the first quota of any account.
@@ -121,6 +125,12 @@ impl Node {
                     |bytes: Option<u64>, messages: Option<u64>| of != "default" || bytes.or(messages).is_some();
                 let known = self.quotas.iter().find(|known| known.of == *of && is_set(known.bytes, known.messages));
                 return Ok(self.by_value(change, known.map(|known| quota_value(known.bytes, known.messages))));
+            }
+            Change::Setting { name: "route", item } => {
+                return Ok(match self.setting("route", &self.renames.rule(item)) {
+                    Standing::New => self.lacking(change, matches!(self.setting("route", item), Standing::Present)),
+                    standing => standing,
+                });
             }
             Change::Setting { name, item } => return Ok(self.setting(name, item)),
             Change::RelayLogin { relay, login } => {

@@ -40,11 +40,24 @@ fn archive(planner: &mut Planner<'_>) {
         let item = format!("archive:*={}", planner.domains.target(&always));
         planner.set("always_bcc", "route", item, "");
     }
-    for name in ["sender_bcc_maps", "recipient_bcc_maps"] {
-        for Entry { place, key, value } in planner.table(name) {
-            let matching = if key == "*" { key } else { planner.domains.address(&key) };
-            let item = format!("archive:{}={}", matching.trim_start_matches('@'), planner.domains.target(&value));
-            planner.set(&place, "route", item, "copies mail in both directions");
+    for (name, prefix) in [("sender_bcc_maps", "archive-from"), ("recipient_bcc_maps", "archive-to")] {
+        let (entries, domains) = (planner.table(name), &planner.domains);
+        let rules = Vec::from_iter(entries.into_iter().map(|Entry { place, key, value }| {
+            let matching = if key == "*" { key } else { domains.address(&key) };
+            (place, matching, domains.target(&value))
+        }));
+        for (place, matching, target) in &rules {
+            // Postfix takes one entry for an address, but archive rules add up.
+            let is_wide = matching == "*" || matching.starts_with('@');
+            let has_exception = is_wide
+                && rules.iter().any(|(_, other, to)| to != target && other.ends_with(matching.trim_start_matches('*')));
+            let item = format!("{prefix}:{}={target}", matching.trim_start_matches('@'));
+            if has_exception {
+                let reason = "it would also copy the addresses that have an entry of their own";
+                planner.not_carried(place, format!("{reason}; if that is right: mailnode route add '{item}'"));
+            } else {
+                planner.set(place, "route", item, "");
+            }
         }
     }
 }

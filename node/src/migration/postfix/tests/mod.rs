@@ -145,6 +145,24 @@ fn no_system_user_is_created_without_the_shadow_file() {
 }
 
 #[test]
+fn bcc_maps_copy_in_their_own_direction() {
+    let postconf = format!(
+        "{}sender_bcc_maps = inline:{{ ann@example.org=ann+sent@example.org, @example.org=out@example.com }}\n\
+         recipient_bcc_maps = inline:{{ @example.org=in@example.com }}\n",
+        VIRTUAL.0
+    );
+    let expected = [
+        "Carried always_bcc: route archive:*=archive@example.com",
+        "Carried sender_bcc_maps: route archive-from:ann@example.org=ann+sent@example.org",
+        "Carried recipient_bcc_maps: route archive-to:example.org=in@example.com",
+    ];
+    let report = report((postconf.as_str(), VIRTUAL.1), &root(&[]));
+    expect(&report, &expected, &["archive:ann", "archive:example.org", "route archive-from:example.org"]);
+    let remarks = Vec::from_iter(report.lines().filter(|line| line.contains("an entry of their own")));
+    assert!(matches!(remarks.as_slice(), [line] if line.contains("out@example.com")), "{report}");
+}
+
+#[test]
 fn virtual_users_with_routes_and_keys() {
     let virtuals = "example.net anything\n@example.net @example.org\n@example.org ann@example.org\n\
                     ann@example.org ann@example.org\nbob@example.org bob@example.org, b@example.com\nann.lee ann\n";

@@ -1,0 +1,166 @@
+//! Files that a delivery agent may be appending to. A message that is read half written would be brought again when it
+//! is whole, so a doubtful last one is left out. That is a problem: a run without problems has brought everything.
+
+use super::super::brought::Unfinished;
+use super::super::report::Report;
+use super::files::{Content, Kind, MailFile};
+use super::reader::{Reader, changed};
+use node_server::limits::{MBOX_LOCK_STALE, MBOX_SETTLED};
+use protocols::mbox::Dialect;
+use rustix::fs::{FlockOperation, fcntl_lock, flock};
+use rustix::io::Errno;
+use std::fs::{File, Metadata};
+use std::io;
+use std::os::unix::fs::FileExt;
+use std::path::Path;
+use std::time::Duration;
+
+const BUSY: &str = "the last message waits, since the file is locked or growing; the next run that finds it free \
+                    brings it";
+const UNCLOSED: &str = "the last message may be half written; the next run brings it, as it is if the file has not \
+                        changed";
+
+/// Ends the file before its last message if that may be incomplete. `unfinished` has what earlier runs have found,
+/// and gets what this one finds.
+pub fn cut(
+    file: &mut MailFile,
+    dialect: Option<Dialect>,
+    unfinished: &mut Unfinished,
+    report: &mut Report,
+) -> io::Result<()> {
+    let Content::Disk { path, size, .. } = &file.content else { return Ok(()) };
+    if file.kind != Kind::Mbox || *size == 0 {
+        return Ok(());
+    }
+    let was_same = unfinished.get(&file.place) == Some(size);
+    let Some(reason) = doubt(&file.open()?.0, path, *size, was_same)? else { return Ok(()) };
+    let (mut reader, mut last) = (Reader::open(file, dialect)?, None);
+    while let Some(entry) = reader.next_entry()? {
+        last = Some(entry.start);
+    }
+    if let (Some(last), Content::Disk { size, .. }) = (last, &mut file.content) {
+        unfinished.insert(file.place.clone(), std::mem::replace(size, last.offset));
+        report.problem(format!("{}, line {}", file.place, last.line), reason);
+    }
+    Ok(())
+}
+
+/// Fails if the file has changed other than by appended messages, as when Dovecot inserts header fields. Its listed
+/// size would then cut a message short.
+pub fn check_end(file: &MailFile) -> io::Result<()> {
+    let (file, range) = file.open()?;
+    if file.metadata()?.len() == range.end || starts_message(&file, range.end) { Ok(()) } else { Err(changed()) }
+}
+
+/// `size` is the listed one, and `was_same` says that an earlier run has found that size too.
+fn doubt(file: &File, path: &Path, size: u64, was_same: bool) -> io::Result<Option<&'static str>> {
+    let mut lock = path.as_os_str().to_owned();
+    lock.push(".lock");
+    // Before the size: a writer that has unlocked since the listing has changed that.
+    let dot_lock = Path::new(&lock).symlink_metadata().ok();
+    let is_locked = is_write_locked(file) || dot_lock.as_ref().is_some_and(|lock| age(lock) < MBOX_LOCK_STALE);
+    let now = file.metadata()?;
+    Ok(if now.len() != size {
+        (!starts_message(file, size)).then_some(BUSY)
+    } else if is_locked {
+        Some(BUSY)
+    } else {
+        let is_closed = dot_lock.is_none() && ends_with_empty_line(file, size)?;
+        (!is_closed && !was_same && age(&now) < MBOX_SETTLED).then_some(UNCLOSED)
+    })
+}
+
+/// The shared locks that this takes end when the file is closed.
+fn is_write_locked(file: &File) -> bool {
+    let shared = FlockOperation::NonBlockingLockShared;
+    [fcntl_lock(file, shared), flock(file, shared)]
+        .iter()
+        .any(|tried| matches!(tried, Err(Errno::AGAIN | Errno::ACCESS)))
+}
+
+fn age(metadata: &Metadata) -> Duration {
+    metadata.modified().ok().and_then(|time| time.elapsed().ok()).unwrap_or_default()
+}
+
+fn starts_message(file: &File, offset: u64) -> bool {
+    let mut start = [0; 5];
+    file.read_exact_at(&mut start, offset).is_ok() && start == *b"From "
+}
+
+fn ends_with_empty_line(file: &File, size: u64) -> io::Result<bool> {
+    let mut end = [0; 3];
+    let Some(offset) = size.checked_sub(3) else { return Ok(false) };
+    file.read_exact_at(&mut end, offset)?;
+    Ok(matches!(end, [_, b'\n', b'\n'] | [b'\n', b'\r', b'\n']))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::super::{MboxSource, Source};
+    use super::*;
+    use std::fs;
+    use std::time::SystemTime;
+
+    const WHOLE: &str = "From a Thu Jan  1 00:00:00 2026\nSubject: a\n\ntext\n\n";
+
+    /// The messages and the problems of a run.
+    fn run(path: &Path, unfinished: &mut Unfinished) -> (usize, u64) {
+        let (mut source, mut report) =
+            (MboxSource::open(path, None, None).unwrap().live(unfinished.clone()), Report::default());
+        source.folders(&mut report).unwrap();
+        unfinished.clone_from(source.unfinished().unwrap());
+        (source.items(0, &mut report).unwrap().len(), report.problem_count)
+    }
+
+    fn make_old(path: &Path) {
+        File::open(path).unwrap().set_modified(SystemTime::now() - 2 * MBOX_SETTLED).unwrap();
+    }
+
+    #[test]
+    fn an_unclosed_message_waits_until_it_is_whole_or_has_stayed_the_same() {
+        let (top, mut known) = (tempfile::tempdir().unwrap(), Unfinished::new());
+        let path = top.path().join("ann");
+        for (text, expected) in [
+            (WHOLE.replace("text\n\n", "te"), (0, 1)),
+            (WHOLE.replace("text\n\n", "text\n"), (0, 1)),
+            (WHOLE.to_owned(), (1, 0)),
+            (WHOLE.to_owned() + &WHOLE.replace("text\n\n", "text\n"), (1, 1)),
+        ] {
+            fs::write(&path, text).unwrap();
+            assert_eq!(run(&path, &mut known), expected);
+        }
+        assert_eq!([run(&path, &mut known), run(&path, &mut known)], [(2, 0); 2]);
+        let mut plain = MboxSource::open(&path, None, None).unwrap();
+        assert_eq!(plain.folders(&mut Report::default()).unwrap()[0].messages, 2);
+        make_old(&path);
+        assert_eq!(run(&path, &mut Unfinished::new()), (2, 0));
+    }
+
+    #[test]
+    fn the_last_message_of_a_locked_file_waits() {
+        let (top, mut known) = (tempfile::tempdir().unwrap(), Unfinished::new());
+        let (path, lock) = (top.path().join("ann"), top.path().join("ann.lock"));
+        fs::write(&path, WHOLE.repeat(2)).unwrap();
+        let writer = File::open(&path).unwrap();
+        flock(&writer, FlockOperation::LockExclusive).unwrap();
+        assert_eq!(run(&path, &mut known), (1, 1));
+        flock(&writer, FlockOperation::Unlock).unwrap();
+        fs::write(&lock, "").unwrap();
+        assert_eq!(run(&path, &mut known), (1, 1));
+        make_old(&lock);
+        assert_eq!(run(&path, &mut known), (2, 0));
+    }
+
+    #[test]
+    fn a_file_may_grow_during_a_run_only_by_messages() {
+        let top = tempfile::tempdir().unwrap();
+        let path = top.path().join("ann");
+        for (later, is_read) in [(WHOLE.repeat(2), true), (WHOLE.replace("\n\ntext", "\nX-UID: 1\n\ntext"), false)] {
+            fs::write(&path, WHOLE).unwrap();
+            let mut source = MboxSource::open(&path, None, None).unwrap().live(Unfinished::new());
+            source.folders(&mut Report::default()).unwrap();
+            fs::write(&path, later).unwrap();
+            assert_eq!(source.items(0, &mut Report::default()).is_ok(), is_read);
+        }
+    }
+}
