@@ -75,6 +75,16 @@ fn rules_are_added_explained_and_removed() {
     assert!(run("settings history").contains("- route from:spam.example=reject"));
     assert!(column(&node, "route explain bob@example.org", "steps", "kind").ends_with("catch-all mailbox"));
 
+    run("route add archive-from:ann@example.org=out@example.net archive-to:ann@example.org=in@example.net");
+    assert_eq!(column(&node, "route list", "rules", "kind"), "recipient archive-from archive-to");
+    for (message, copied, other) in
+        [("far@example.net --from ann@example.org", "out@", "in@"), ("ann@example.org", "in@", "out@")]
+    {
+        let said = run(&format!("route explain {message}"));
+        assert!(said.contains(&format!("archive {copied}")) && !said.contains(&format!("archive {other}")), "{said}");
+    }
+    run("route remove archive-from:ann@example.org archive-to:ann@example.org");
+
     let lost = "leads to no account";
     assert!(run("route add archive:ann@example.org=vault@example.org").contains(lost));
     assert!(run("route explain ann@example.org").contains(lost));

@@ -9,7 +9,7 @@ use crate::TRACE;
 use crate::directory::fold;
 use crate::limits::ACCEPT_PATIENCE;
 use crate::optional::Step;
-use crate::recipients::{Fanout, LocalTarget, Policy, Resolved, Sender};
+use crate::recipients::{ARCHIVE_COPY, Fanout, LocalTarget, Policy, Resolved, Sender};
 use crate::replication::propose::propose_until;
 use crate::scripts::Arrival;
 use crate::trace::TraceEvent;
@@ -23,7 +23,7 @@ use protocols::address::Address;
 use protocols::mime::fields;
 use protocols::sieve::{NewMail, Purpose, Redirect};
 use protocols::smtp::received::{by_script, return_path};
-use protocols::smtp::{Body, EnhancedCode, Mail, OriginalRecipient, Recipient, Reply};
+use protocols::smtp::{Body, EnhancedCode, Mail, Notify, OriginalRecipient, Recipient, Reply};
 use serde::Serialize;
 use spam::Verdict;
 use std::collections::BTreeSet;
@@ -74,9 +74,15 @@ impl Delivery {
         let to = fold(&redirect.address.to_string());
         let id_for =
             |has_left: bool| caused_by(origin, target.account, ("redirect", &to, &lineage.message_id, has_left));
-        let kind = if from.is_ascii() { "rfc822" } else { "utf-8" };
+        // RFC 6009 sections 6.1 and 7.1: who wants reports gets them.
+        let reports = redirect.notify.is_some() || redirect.ret.is_some() || redirect.deliver_by.is_some();
+        let (kind, notify) = match target.is_archive_copy && !reports {
+            // It stays an archive copy, since a bounce would name the archive.
+            true => (ARCHIVE_COPY, Some(Notify::NEVER)),
+            false => (if from.is_ascii() { "rfc822" } else { "utf-8" }, redirect.notify),
+        };
         let original = Some(OriginalRecipient { address_type: kind.to_owned(), address: from.clone() });
-        let recipient = Recipient { original, notify: redirect.notify, ..Recipient::new(redirect.address) };
+        let recipient = Recipient { original, notify, ..Recipient::new(redirect.address) };
         let recipients = self.resolve(target.account, vec![recipient]).await?;
         let id = id_for(lineage.has_left);
         for id in lineage.has_left.then(|| id_for(false)).into_iter().chain([id]) {
@@ -98,8 +104,6 @@ impl Delivery {
             mail.body = Body::EightBit;
         }
         mail.deliver_by = redirect.deliver_by;
-        // RFC 6009 sections 6.1 and 7.1: who wants reports gets them.
-        let reports = redirect.notify.is_some() || redirect.ret.is_some() || redirect.deliver_by.is_some();
         if mail.sender.is_some() && reports {
             mail.sender = Address::parse(from).ok();
             mail.ret = mail.ret.filter(|_| mail.requires_tls).or(redirect.ret);

@@ -68,7 +68,8 @@ pub fn sort(row: &QueueRow, of_sender: Option<Rule>, now: UnixMillis, directory:
     for (place, kept) in (0_u32..).zip(&row.recipients).filter(|(_, kept)| kept.progress.is_pending()) {
         match ways.of(kept) {
             Way::Decided(obstacle) => sorted.results.push(obstacle.result(place)),
-            Way::Local(targets, to) => {
+            Way::Local(mut targets, to) => {
+                targets.iter_mut().for_each(|target| target.is_archive_copy = is_archive_copy(kept));
                 sorted.local.push((place, with_envelope_recipient(targets, &kept.progress, &to, directory)))
             }
             Way::Outside { recipient, hop, keeps_sender } => {

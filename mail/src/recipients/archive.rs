@@ -3,7 +3,7 @@
 use super::policy::unreadable;
 use super::{Policy, Resolved, Sender};
 use crate::directory::Resolution;
-use crate::directory::routing::{Action, Rule};
+use crate::directory::routing::{Action, Direction, Rule};
 use model::ReadError;
 use model::directory::view::{NoTarget, Target};
 use model::queue::row::QueueRecipient;
@@ -58,8 +58,8 @@ impl Policy<'_> {
         Ok(copies)
     }
 
-    /// The archives of a message, each with one of its rules. These match the sender, its account, the recipients and
-    /// the mailboxes that they lead to.
+    /// The archives of a message, each with one of its rules. These match the sender and its account, or the
+    /// recipients and the mailboxes that they lead to, or both.
     ///
     /// # Errors
     /// As [`Self::owns`].
@@ -68,16 +68,20 @@ impl Policy<'_> {
         if !self.directory.routing().has_archive() {
             return Ok(archives);
         }
-        let named = sender.address.into_iter().chain(recipients.iter().map(|to| &to.recipient.address));
+        let named = recipients.iter().map(|to| to.recipient.address.to_string());
         let reached = recipients.iter().flat_map(|to| &to.targets).map(|target| match target {
             Target::Account { address, .. } | Target::Outside(address) => address.clone(),
         });
         let submitter = sender.account.map(|account| self.directory.account_by_id(account)).transpose();
         let submitter = submitter.map_err(|error: ReadError| unreadable(&error))?.flatten().map(|row| row.address);
         let owner = self.owner_of(sender)?;
-        for address in named.map(ToString::to_string).chain(submitter).chain(owner).chain(reached) {
+        let senders = sender.address.map(ToString::to_string).into_iter().chain(submitter).chain(owner);
+        let senders = senders.map(|address| (Direction::From, address));
+        for (side, address) in senders.chain(named.chain(reached).map(|address| (Direction::To, address))) {
             for rule in self.directory.archive_rules(&address).map_err(|error| unreadable(&error))? {
-                if let Action::Archive(archive) = &rule.action {
+                if let Action::Archive(direction, archive) = &rule.action
+                    && direction.covers(side)
+                {
                     archives.entry(archive.clone()).or_insert_with(|| rule.clone());
                 }
             }

@@ -31,6 +31,8 @@ pub struct LocalTarget {
     pub is_folder_missing: bool,
     /// See [`JUNK`]. No script runs for such a message, and it gets no vacation response.
     pub is_junk: bool,
+    /// Whether an `archive:` rule has added it. Its scripts do not answer the sender, who must not learn of it.
+    pub is_archive_copy: bool,
     /// The address by which the message came to it: that of RCPT.
     pub recipient: Address,
     /// Its own copy of the message, when it does not get the shared body.
@@ -43,7 +45,8 @@ impl LocalTarget {
     /// Before delivery has looked at it.
     pub fn new(account: AccountId, address: String, recipient: Address, folder: Option<String>) -> LocalTarget {
         let (is_junk, is_folder_missing) = (folder.as_deref() == Some(JUNK), false);
-        LocalTarget { account, address, folder, is_folder_missing, is_junk, recipient, body: None, verdict: None }
+        let (is_archive_copy, body, verdict) = (false, None, None);
+        LocalTarget { account, address, folder, is_folder_missing, is_junk, is_archive_copy, recipient, body, verdict }
     }
 
     /// The envelope recipient, unless it is the account's own address.

@@ -225,7 +225,9 @@ impl Filters {
         let place = usize::from(before.is_some());
         let compiled = own.as_ref().and_then(|own| own.script.as_ref().ok());
         let scripts: Vec<&Script> = [before, compiled, after].into_iter().flatten().map(|script| &**script).collect();
-        let response = vacation::script(rows, target.account, now).map_err(unread)?.filter(|_| !is_spam);
+        // The sender of spam is probably forged, and that of an archive copy must not learn of the archive.
+        let is_silent = is_spam || target.is_archive_copy;
+        let response = vacation::script(rows, target.account, now).map_err(unread)?.filter(|_| !is_silent);
         if scripts.is_empty() && own.is_none() && response.is_none() || target.is_junk && !is_spam {
             return Ok(Decision::AsAddressed);
         }
@@ -251,7 +253,11 @@ impl Filters {
             id: format!("{}.{:x}", arrival.id, target.account.0),
         };
         let mut outcome = run_for(&scripts, place, &occasion, arrival, bodies, &mut owner)?;
-        outcome.actions.retain(|action| !is_spam || !matches!(action, Action::Send(_)));
+        outcome.actions.retain(|action| match action {
+            Action::Send(mail) if mail.purpose == Purpose::Notification => !is_spam,
+            Action::Send(_) => !is_silent,
+            Action::Store(_) | Action::Redirect(_) | Action::Reject(_) => true,
+        });
         let uncompiled = own.as_ref().and_then(|own| compile_error(own.script.as_ref().err()?, place));
         uncompiled.iter().for_each(|error| failures::report(arrival.id, target.account, error));
         let script = own.as_ref().map(|own| OwnScript::new(own, place));
@@ -274,7 +280,7 @@ impl Filters {
             None => {}
         }
         let begun = Sorted { failure, script, has_vacation_failed, ..Sorted::default() };
-        sorted(&owner, outcome, begun, is_spam).map_err(unread)
+        sorted(&owner, outcome, begun, is_silent).map_err(unread)
     }
 }
 
@@ -347,13 +353,12 @@ fn may_answer(outcome: &Outcome) -> bool {
     !outcome.actions.is_empty() && !outcome.actions.iter().any(is_answered)
 }
 
-fn sorted(owner: &Owner<'_>, outcome: Outcome, mut sorted: Sorted, is_spam: bool) -> Result<Decision, ReadError> {
+fn sorted(owner: &Owner<'_>, outcome: Outcome, mut sorted: Sorted, is_silent: bool) -> Result<Decision, ReadError> {
     for action in outcome.actions {
         match action {
             Action::Store(store) => sorted.copies.push(copy(owner, store)?),
             Action::Redirect(redirect) => sorted.redirects.push(redirect),
-            // The sender of spam is probably forged.
-            Action::Reject(Rejection { notice: Some(notice), .. }) if !is_spam => sorted.mails.push((*notice, None)),
+            Action::Reject(Rejection { notice: Some(notice), .. }) if !is_silent => sorted.mails.push((*notice, None)),
             Action::Reject(rejection) => return Ok(Decision::Refused(refusal(&rejection.reason))),
             Action::Send(mut mail) => {
                 let kept = mail.copy.take().map(|store| copy(owner, store)).transpose()?;

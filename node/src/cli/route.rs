@@ -12,15 +12,17 @@ use node_server::terminal::table;
 
 const ADD_HELP: &str = "\
 Rules:
-  PATTERN=HOP               next hop of recipients; for a local domain, of its unknown addresses
-  relay:PATTERN=HOP         accept these recipients from anybody: a relay domain or backup MX
-  from:PATTERN=HOP          next hop of mail from these senders
-  from:PATTERN=reject       refuse these senders, unless they are logged in or trusted
-  from:PATTERN=accept       an exception to a wider reject
-  from:PATTERN=hide-client  leave the submitting client out of the Received header
-  archive:PATTERN=ADDRESS   copy mail from or to PATTERN
+  PATTERN=HOP                   next hop of recipients; for a local domain, of its unknown addresses
+  relay:PATTERN=HOP             accept these recipients from anybody: a relay domain or backup MX
+  from:PATTERN=HOP              next hop of mail from these senders
+  from:PATTERN=reject           refuse these senders, unless they are logged in or trusted
+  from:PATTERN=accept           an exception to a wider reject
+  from:PATTERN=hide-client      leave the submitting client out of the Received header
+  archive:PATTERN=ADDRESS       copy mail from or to PATTERN
+  archive-from:PATTERN=ADDRESS  copy only mail from PATTERN
+  archive-to:PATTERN=ADDRESS    copy only mail to PATTERN
 
-PATTERN is an address, a domain or *.DOMAIN; after from: and archive: also *.
+PATTERN is an address, a domain or *.DOMAIN; after from: and in archive rules also *.
 HOP is HOST:PORT, lmtp:HOST:PORT, lmtp:unix:/PATH, mx, or for recipients discard.
 
 Examples:
@@ -118,6 +120,8 @@ fn row(item: &RouteItem) -> Vec<String> {
         RouteKind::Accept => "accepted sender",
         RouteKind::HideClient => "hidden client",
         RouteKind::Archive => "archive copy",
+        RouteKind::ArchiveFrom => "archive copy by sender",
+        RouteKind::ArchiveTo => "archive copy by recipient",
     };
     let overridden = if item.in_force { "" } else { " (overridden on this node)" };
     vec![item.rule.clone(), kind.to_owned(), format!("{}{overridden}", item.source)]

@@ -92,7 +92,7 @@ fn lesser_roles_change_neither_an_archive_nor_an_account_that_sends_as_anybody()
     ] {
         run(node, command);
     }
-    tenant.call("POST /accounts/ann@example.org/rename", json!({ "address": "lee@example.org" })).ok();
+    run(node, "account rename ann@example.org lee@example.org");
     let targets = json!({ "targets": ["eve@far.example"] });
     for name in ["inner", "typo", "ann"] {
         assert_eq!(tenant.call(&format!("PUT /aliases/{name}@example.org"), &targets).outcome(), "forbidden", "{name}");
@@ -103,6 +103,52 @@ fn lesser_roles_change_neither_an_archive_nor_an_account_that_sends_as_anybody()
         assert_eq!(["vault", "member", "behind", "robot"].map(link), ["forbidden"; 4]);
         assert_eq!(link("lee"), "ok");
     }
+}
+
+#[test]
+fn lesser_roles_cannot_take_an_account_out_of_its_archive_rule() {
+    let (Server { node, admin, .. }, _) = &two_tenants();
+    let tenant = Client::token(node, "both --role domain-admin --domain example.org --domain other.example");
+    for address in ["zed@example.org", "sam@example.org", "dan@example.org", "kim@other.example"] {
+        node.add_account(address, PASSWORD);
+    }
+    run(node, "alias add sales@example.org sam@example.org");
+    run(node, "route add archive:zed@example.org=v@far.example archive-to:sales@example.org=v@far.example");
+    run(node, "route add archive-from:new@example.org=v@far.example archive:other.example=v@far.example");
+    let refuses = |request: &str, body: serde_json::Value| {
+        assert_eq!(tenant.call(request, &body).outcome(), "forbidden", "{request} {body}");
+    };
+    let stays = |address: &str| {
+        refuses(&format!("POST /accounts/{address}/rename"), json!({ "address": "free@example.org" }));
+        assert_eq!(tenant.call(&format!("DELETE /accounts/{address}"), "").outcome(), "forbidden", "{address}");
+    };
+    stays("zed@example.org");
+    stays("sam@example.org");
+    run(node, "account rename zed@example.org zed2@example.org");
+    stays("zed2@example.org");
+
+    let removed = admin.call("DELETE /accounts/zed2@example.org", "").ok()["id"].clone();
+    refuses("POST /accounts/zed2@example.org/recreate", json!({ "removed": removed }));
+    refuses("POST /accounts/zed2@example.org/recreate", json!({ "removed": removed, "address": "free@example.org" }));
+    for address in ["zed@example.org", "New@example.org", "new+x@example.org"] {
+        let imported = json!({ "address": "eve@example.org", "password": PASSWORD, "aliases": [address] });
+        refuses(&format!("PUT /aliases/{address}"), json!({ "targets": ["ann@example.org"] }));
+        refuses("POST /accounts", json!({ "address": address }));
+        refuses("POST /account-batches", json!({ "accounts": [imported] }));
+        refuses("POST /accounts/ann@example.org/rename", json!({ "address": address }));
+    }
+
+    refuses("POST /accounts/kim@other.example/rename", json!({ "address": "kim@example.org" }));
+    tenant.call("POST /accounts/kim@other.example/rename", json!({ "address": "kim2@other.example" })).ok();
+
+    // A copy to Sent is no archive, but nobody else may get it.
+    run(node, "alias add d@example.org dan@example.org");
+    run(node, "route add archive-from:dan@example.org=dan+sent@example.org");
+    run(node, "route add archive-from:d@example.org=dan+sent@example.org");
+    refuses("PUT /aliases/dan+sent@example.org", json!({ "targets": ["eve@far.example"] }));
+    tenant.call("POST /accounts/dan@example.org/password-link", "").ok();
+    tenant.call("POST /accounts/dan@example.org/rename", json!({ "address": "dan2@example.org" })).ok();
+    tenant.call("POST /accounts/dan2@example.org/password-link", "").ok();
 }
 
 #[test]

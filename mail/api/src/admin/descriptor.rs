@@ -26,6 +26,17 @@ pub struct Rights<'a> {
     /// Addresses and domains, as typed. A domain administrator needs the domain of each.
     pub subjects: Vec<&'a String>,
     pub reach: Reach,
+    pub naming: Naming,
+}
+
+/// Whether it changes who has the addresses among the subjects. Archive rules find accounts by address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Naming {
+    Keeps,
+    /// It creates or removes an account or alias.
+    Assigns,
+    /// As `Assigns`, and the account of the first subject continues as the second.
+    Moves,
 }
 
 /// Which accounts may be subjects.
@@ -128,7 +139,7 @@ impl Effect {
 }
 
 pub(super) fn allow<'a>(roles: &'static [RoleName], subjects: impl IntoIterator<Item = &'a String>) -> Rights<'a> {
-    Rights { roles, subjects: subjects.into_iter().collect(), reach: Reach::Any }
+    Rights { roles, subjects: subjects.into_iter().collect(), reach: Reach::Any, naming: Naming::Keeps }
 }
 
 pub(super) fn on_users<'a>(roles: &'static [RoleName], subjects: impl IntoIterator<Item = &'a String>) -> Rights<'a> {
@@ -137,6 +148,14 @@ pub(super) fn on_users<'a>(roles: &'static [RoleName], subjects: impl IntoIterat
 
 pub(super) fn on_others<'a>(roles: &'static [RoleName], subjects: [&'a String; 1]) -> Rights<'a> {
     Rights { reach: Reach::Others, ..allow(roles, subjects) }
+}
+
+pub(super) fn assigning(rights: Rights<'_>) -> Rights<'_> {
+    Rights { naming: Naming::Assigns, ..rights }
+}
+
+pub(super) fn moving(rights: Rights<'_>) -> Rights<'_> {
+    Rights { naming: Naming::Moves, ..rights }
 }
 
 pub(super) fn admins<'a>() -> Rights<'a> {

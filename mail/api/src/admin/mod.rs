@@ -56,7 +56,7 @@ pub use certificate::{
     LocalCertificate,
 };
 pub use command::{AdminCommand, AdminReply, BackupTask, Command, Execute};
-pub use descriptor::{Descriptor, Effect, GROUP_PREFIX, Place, Reach, Retained, Rights, Risk, Shape};
+pub use descriptor::{Descriptor, Effect, GROUP_PREFIX, Naming, Place, Reach, Retained, Rights, Risk, Shape};
 pub use doctor::{DoctorRequest, Finding, Severity};
 pub use error::{AdminError, ErrorCode, ErrorKind};
 pub use group::GroupItem;

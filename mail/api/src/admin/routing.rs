@@ -56,6 +56,10 @@ pub enum RouteKind {
     HideClient,
     /// Copies mail in both directions.
     Archive,
+    /// Copies mail from senders.
+    ArchiveFrom,
+    /// Copies mail to recipients.
+    ArchiveTo,
 }
 
 /// What would happen to a message.

@@ -1,6 +1,6 @@
 //! Where the copies for an archive go. No catch-all gets them: its owner was not meant to read others' mail.
 
-use super::{Hop, Routing};
+use super::{Action, Hop, Pattern, Routing, Rule};
 use model::directory::view::{self, NoTarget, Routes, Target};
 use model::directory::{domain_aliases, domain_of, forward, groups};
 use model::{Read, ReadError};
@@ -12,6 +12,44 @@ struct Uncaught<'a>(&'a Routing);
 impl Routes for Uncaught<'_> {
     fn diverts(&self, address: &str, is_named: bool) -> bool {
         !is_named || self.0.diverts(address, is_named)
+    }
+}
+
+/// The account that a normalised address names, itself or as an alias of that account alone.
+///
+/// # Errors
+/// When the rows cannot be read.
+pub fn sole_account(rows: &dyn Read, address: &str) -> Result<Option<String>, ReadError> {
+    let Some((name, _)) = view::named_by(rows, address)? else { return Ok(None) };
+    let Some(alias) = view::alias(rows, &name)? else { return Ok(Some(name)) };
+    let mut sole = None;
+    for target in &alias.targets {
+        let Some((member, _)) = view::named_by(rows, target)? else { return Ok(None) };
+        if view::account_id(rows, &member)?.is_none() || sole.as_ref().is_some_and(|first| *first != member) {
+            return Ok(None);
+        }
+        sole = Some(member);
+    }
+    Ok(sole)
+}
+
+impl Rule {
+    /// The account whose mail it copies to that same account, as into Sent. The account need not exist yet.
+    ///
+    /// # Errors
+    /// When the rows cannot be read.
+    pub fn self_copier(&self, rows: &dyn Read) -> Result<Option<String>, ReadError> {
+        let (Pattern::Address(pattern), Action::Archive(_, target)) = (&self.pattern, &self.action) else {
+            return Ok(None);
+        };
+        let owner = |address: &str| -> Result<Option<String>, ReadError> {
+            match view::named_by(rows, address)? {
+                Some(_) => sole_account(rows, address),
+                None => Ok(Some(view::split_subaddress(address).0)),
+            }
+        };
+        let (of_pattern, of_target) = (owner(pattern)?, owner(target)?);
+        Ok(if of_pattern == of_target { of_pattern } else { None })
     }
 }
 
@@ -49,12 +87,19 @@ impl Routing {
     }
 
     /// The archive addresses and all that they lead to, as written, whether or not these exist. Routes are ignored,
-    /// since the names behind one count again when it is removed.
+    /// since the names behind one count again when it is removed. A [`Rule::self_copier`] is no archive.
     ///
     /// # Errors
     /// When the rows cannot be read.
     pub fn archive_names(&self, rows: &dyn Read) -> Result<BTreeSet<String>, ReadError> {
-        let mut next = Vec::from_iter(self.archives().into_iter().map(str::to_owned));
+        let mut next = Vec::new();
+        for rule in self.rules() {
+            if let Action::Archive(_, address) = &rule.action
+                && rule.self_copier(rows)?.is_none()
+            {
+                next.push(address.clone());
+            }
+        }
         let (mut names, mut memberships) = (BTreeSet::new(), groups::Memberships::default());
         while let Some(written) = next.pop() {
             if !names.insert(written.clone()) {

@@ -7,10 +7,11 @@ mod pattern;
 mod rule;
 mod table;
 
+pub use archive::sole_account;
 pub use hop::{Endpoint, Hop, Relay, relay_name};
 pub(super) use names::Renamed;
 pub use pattern::Pattern;
-pub use rule::{Action, Rule};
+pub use rule::{Action, Direction, Rule};
 pub use table::Routing;
 
 use super::{Directory, normalise_domain, stored_names, unquoted};

@@ -22,7 +22,7 @@ impl Directory {
         Ok(rules.into_iter().next().filter(|rule| rule.pattern != Pattern::Any))
     }
 
-    /// The rules that copy mail from and to an address.
+    /// The rules that copy mail of an address, in whichever direction.
     ///
     /// # Errors
     /// When the rows cannot be read.
@@ -63,7 +63,7 @@ impl Directory {
 fn read_renamed(rows: &dyn Read, routing: &Routing) -> Result<Renamed, ReadError> {
     let mut found = Vec::new();
     for rule in routing.rules() {
-        if let (Pattern::Address(former), Action::From(_) | Action::Archive(_)) = (&rule.pattern, &rule.action)
+        if let (Pattern::Address(former), Action::From(_) | Action::Archive(..)) = (&rule.pattern, &rule.action)
             && let Some(account) = rename::former_owner(rows, former)?
             && let Some(row) = view::account(rows, account)?
             && view::alias(rows, former)?.is_some_and(|alias| alias.targets == [row.address.as_str()])

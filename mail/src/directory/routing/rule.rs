@@ -29,8 +29,35 @@ pub enum Action {
     Accept,
     /// `from:PATTERN=hide-client`: Received does not name the client that has submitted the message.
     HideClient,
-    /// `archive:PATTERN=ADDRESS`: this address gets a copy of mail from and to them.
-    Archive(String),
+    /// `archive:PATTERN=ADDRESS`: this address gets a copy of their mail.
+    Archive(Direction, String),
+}
+
+/// Which mail of some addresses is copied.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Direction {
+    /// What they send and what they get.
+    Both,
+    /// What they send.
+    From,
+    /// What they get.
+    To,
+}
+
+impl Direction {
+    /// What its rules have before the colon.
+    pub fn prefix(self) -> &'static str {
+        match self {
+            Direction::Both => "archive",
+            Direction::From => "archive-from",
+            Direction::To => "archive-to",
+        }
+    }
+
+    /// Whether it copies all that `other` does.
+    pub fn covers(self, other: Direction) -> bool {
+        self == Direction::Both || self == other
+    }
 }
 
 /// What a rule decides. Of the rules on one question, the most specific counts.
@@ -49,7 +76,7 @@ impl Rule {
     pub fn hop(&self) -> Option<&Hop> {
         match &self.action {
             Action::To(hop) | Action::Relay(hop) | Action::From(hop) => Some(hop),
-            Action::Reject | Action::Accept | Action::HideClient | Action::Archive(_) => None,
+            Action::Reject | Action::Accept | Action::HideClient | Action::Archive(..) => None,
         }
     }
 
@@ -82,7 +109,7 @@ impl Rule {
             Action::From(_) => Question::HopOfSender,
             Action::Reject | Action::Accept => Question::Access,
             Action::HideClient => Question::Hiding,
-            Action::Archive(_) => Question::Archive,
+            Action::Archive(..) => Question::Archive,
         }
     }
 
@@ -114,8 +141,12 @@ impl FromStr for Rule {
             (Some("from"), "accept") => Action::Accept,
             (Some("from"), "hide-client") => Action::HideClient,
             (Some("from"), _) => Action::From(hop("mx, reject, accept or hide-client")?),
-            (Some("archive"), _) => Action::Archive(single_address(action)?),
-            (Some(_), _) => return Err("expected relay:, from:, archive: or no prefix".to_owned()),
+            (Some("archive"), _) => Action::Archive(Direction::Both, single_address(action)?),
+            (Some("archive-from"), _) => Action::Archive(Direction::From, single_address(action)?),
+            (Some("archive-to"), _) => Action::Archive(Direction::To, single_address(action)?),
+            (Some(_), _) => {
+                return Err("expected relay:, from:, archive:, archive-from:, archive-to: or no prefix".to_owned());
+            }
         };
         Rule { pattern: pattern.parse()?, action }.checked()
     }
@@ -131,7 +162,7 @@ impl fmt::Display for Rule {
             Action::Reject => write!(out, "from:{pattern}=reject"),
             Action::Accept => write!(out, "from:{pattern}=accept"),
             Action::HideClient => write!(out, "from:{pattern}=hide-client"),
-            Action::Archive(address) => write!(out, "archive:{pattern}={address}"),
+            Action::Archive(direction, address) => write!(out, "{}:{pattern}={address}", direction.prefix()),
         }
     }
 }
@@ -153,6 +184,8 @@ mod tests {
             "from:ann@example.net=accept",
             "from:example.org=hide-client",
             "archive:*=archive@example.org",
+            "archive-from:ann@example.org=ann+sent@example.org",
+            "archive-to:*.example.org=archive@example.org",
         ] {
             let rule: Rule = text.parse().unwrap();
             assert_eq!((rule.to_string().as_str(), rule.is_released_form()), (text, text == "example.net=a:25"));

@@ -76,7 +76,7 @@ impl Routing {
     /// The addresses that get copies.
     pub fn archives(&self) -> BTreeSet<&str> {
         let archives = self.rules.iter().filter_map(|rule| match &rule.action {
-            Action::Archive(address) => Some(address.as_str()),
+            Action::Archive(_, address) => Some(address.as_str()),
             _ => None,
         });
         archives.collect()
@@ -148,6 +148,7 @@ mod tests {
         let conflicts = |rules| table(rules, None).conflict().is_some();
         assert!(conflicts("a.test=mx relay:A.test=b:25") && conflicts("from:a.test=reject from:a.test=accept"));
         assert!(conflicts("archive:*=a@a.test archive:*=a@a.test"));
+        assert!(!conflicts("archive:*=a@a.test archive-from:*=a@a.test archive-to:*=a@a.test"));
         assert!(!conflicts("a.test=mx from:a.test=mx from:a.test=reject archive:*=a@a.test archive:*=b@a.test"));
     }
 }

@@ -107,6 +107,26 @@ async fn an_lmtp_message_is_accepted_together_with_its_one_archive_copy() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn the_script_of_an_archive_does_not_answer_the_sender() {
+    let sink = Sink::start(Script { recipient: ["550 5.1.1 gone"].into(), ..Script::default() }).await;
+    let node = with_postmaster(plan(&sink, "archive:ann@example.org=ben@example.org")).await;
+    // A reason that is not ASCII would be sent as a message.
+    let text = r#"require ["reject", "vacation"];
+        if header :is "subject" "reject" { reject "Nö."; }
+        elsif header :is "subject" "redirect" { redirect "vault@archive.example"; }
+        else { vacation :addresses ["ann@example.org"] "Away."; }"#;
+    sieve::filter_for(&node, 1, text).await;
+    for subject in ["vacation", "reject", "redirect"] {
+        sieve::deliver(&node, "bob@sender.example", subject, "250").await;
+        node.world.drained().await;
+    }
+    until("the postmaster has heard of both lost copies", || node.world.inbox(2).len() == 2).await;
+    node.world.drained().await;
+    assert_eq!((node.world.inbox(0).len(), node.world.inbox(1).len(), recipients(&sink).len()), (3, 1, 0));
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_client_cannot_pass_its_recipient_off_as_an_archive_copy() {
     let sink = Sink::start(Script { recipient: ["550 5.1.1 gone"; 3].into(), ..Script::default() }).await;
     let node = with_postmaster(plan(&sink, "archive:ben@example.org=vault@archive.example")).await;
@@ -225,6 +245,24 @@ async fn an_account_is_archived_under_any_sender_and_after_a_rename() {
     submit(&node, ANN.0, ANN.0, new).await;
     submit(&node, ANN.0, ANN.0, ANN.0).await;
     assert_eq!(recipients(&sink), ["vault@archive.example"; 4]);
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rule_of_one_direction_copies_nothing_of_the_other() {
+    let sink = Sink::start(Script::default()).await;
+    let routes = ["archive-from:ben@example.org=out@archive.example", "archive-to:ben@example.org=in@archive.example"];
+    let node = Node::start(Plan { routes: routes.map(str::to_owned).to_vec(), ..Plan::relay(sink.address) }).await;
+    node.world.change_directory(alias("sales@example.org", BEN.0)).await;
+    for sender in [BEN.0, "sales@example.org", ""] {
+        submit(&node, BEN.0, sender, ANN.0).await;
+    }
+    assert_eq!(recipients(&sink), ["out@archive.example"; 3]);
+    sink.taken.lock().clear();
+    for recipient in [BEN.0, "sales@example.org", ANN.0] {
+        submit(&node, ANN.0, ANN.0, recipient).await;
+    }
+    assert_eq!(recipients(&sink), ["in@archive.example"; 2]);
     node.stop().await;
 }
 

@@ -6,14 +6,14 @@ commands! { Accounts:
     /// Without a password, the node generates one and replies it.
     "account-add" AccountAdd { address: String, password: Option<String>, admin: bool } -> "password?" Option<String> {
         text: format!("account add {address}{}", flag("admin", *admin)),
-        rights: allow(if *admin { &[] } else { &[DomainAdmin] }, [address]),
+        rights: assigning(allow(if *admin { &[] } else { &[DomainAdmin] }, [address])),
         effect: Changes(Directory, Atomic), risk: dangerous_if(*admin), redact: nothing,
     }
 
     /// Removes an account with the aliases that lead to it alone, then its mail in the background.
     "account-remove" AccountRemove { address: String } -> "removed" RemovedAccount {
         text: format!("account remove {address}"),
-        rights: on_others(&[DomainAdmin], [address]), effect: Changes(Directory, Steps), risk: Dangerous,
+        rights: assigning(on_others(&[DomainAdmin], [address])), effect: Changes(Directory, Steps), risk: Dangerous,
         redact: |removed, viewer| {
             removed.aliases.retain(|alias| !is_hidden(alias, viewer));
             notes(&mut removed.still_there, viewer);
@@ -144,7 +144,7 @@ fn to_import(accounts: &[ImportItem]) -> Rights<'_> {
     let names = accounts.iter().flat_map(|item| item.aliases.iter().chain(&item.send_as).chain([&item.address]));
     let needs_admin = has_admin(accounts) || accounts.iter().any(|item| grants_any(&item.send_as));
     // What is no address is reported with its line.
-    allow(if needs_admin { &[] } else { &[DomainAdmin] }, names.filter(|name| name.contains('@')))
+    assigning(allow(if needs_admin { &[] } else { &[DomainAdmin] }, names.filter(|name| name.contains('@'))))
 }
 
 fn to_quota([of]: [&String; 1]) -> Rights<'_> {

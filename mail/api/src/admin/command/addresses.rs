@@ -6,7 +6,7 @@ commands! { Addresses:
     /// The old address becomes an alias. Repeating it completes an interrupted rename.
     "address/rename" AccountRename { old: String, new: String } -> "changed" AddressChange {
         text: format!("account rename {old} {new}"),
-        rights: on_users(&[DomainAdmin], [old, new]),
+        rights: moving(on_users(&[DomainAdmin], [old, new])),
         effect: Changes(Directory, Steps), risk: Harmless, redact: foreign_notes,
     }
 
@@ -43,7 +43,7 @@ commands! { Addresses:
     /// Creates or replaces an alias.
     "alias-add" AliasAdd { address: String, targets: Vec<String> } -> "changed" AddressChange {
         text: format!("alias add {address} {}", targets.join(" ")),
-        rights: if has_group(targets) { admins() } else { allow(&[DomainAdmin], [address]) },
+        rights: if has_group(targets) { admins() } else { assigning(allow(&[DomainAdmin], [address])) },
         effect: Changes(Directory, Atomic), risk: Harmless, redact: foreign_notes,
     }
 

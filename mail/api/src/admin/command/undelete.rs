@@ -16,7 +16,7 @@ commands! { Undelete:
         rights: match action {
             List => allow(ALL, [address]),
             Restore(into) if removed.is_none() => on_users(&[DomainAdmin, HelpDesk], [address, into]),
-            Restore(into) => on_users(&[DomainAdmin], [address, into]),
+            Restore(into) => moving(on_users(&[DomainAdmin], [address, into])),
             Purge => on_users(&[DomainAdmin], [address]),
         },
         effect: if *action == List { Reads } else { Changes(DirectoryAndShard, Batch) },
@@ -41,7 +41,7 @@ commands! { Undelete:
     "undelete-account" UndeleteAccount { address: String, removed: u64, new_address: String }
     -> "password?" Option<String> {
         text: format!("undelete {address} --removed {removed} (create {new_address})"),
-        rights: allow(&[DomainAdmin], [address, new_address]),
+        rights: moving(allow(&[DomainAdmin], [address, new_address])),
         effect: Changes(Directory, Atomic), risk: Dangerous, redact: nothing,
     }
 

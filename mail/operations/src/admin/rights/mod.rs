@@ -1,14 +1,14 @@
 //! Checks a command against its caller's role.
 
+mod archive;
 mod redaction;
 mod trace;
 
 pub(super) use redaction::viewer;
 
 use super::errors::unreadable;
-use super::routing::mentions;
 use super::{Admin, arguments};
-use mail_api::admin::{AdminError, Caller, Descriptor, Effect, ErrorCode, Reach, RoleName};
+use mail_api::admin::{AdminError, Caller, Descriptor, Effect, ErrorCode, Naming, Reach, RoleName};
 use model::Read;
 use model::directory::{roles, send_as, view};
 use std::collections::BTreeSet;
@@ -22,9 +22,7 @@ pub(super) fn check(admin: &Admin, caller: &Caller, descriptor: &Descriptor) -> 
     }
     let is_change = effect.changes() || *effect == Effect::Plans;
     let is_guarded = !is_admin && is_change;
-    let directory = &admin.services.directory;
-    let archives = is_guarded.then(|| directory.with_rows(|rows| directory.routing().archive_names(rows)));
-    let archives = archives.transpose().map_err(unreadable)?.unwrap_or_default();
+    let reserved = if is_guarded { archive::Reserved::read(admin)? } else { archive::Reserved::default() };
     let mut domains = BTreeSet::new();
     for subject in &rights.subjects {
         let forbidden = |reason: &str| Err(AdminError::forbidden(format!("{subject}: {reason}")));
@@ -39,7 +37,7 @@ pub(super) fn check(admin: &Admin, caller: &Caller, descriptor: &Descriptor) -> 
         if is_guarded && stands_for_privileged(admin, subject)? {
             return forbidden("this address belongs to an account that only an administrator can change");
         }
-        if is_guarded && is_reserved(admin, &archives, subject)? {
+        if is_guarded && reserved.has(admin, subject, rights.naming)? {
             return forbidden("only an administrator can use or change this address");
         }
         if rights.reach == Reach::Others
@@ -48,6 +46,11 @@ pub(super) fn check(admin: &Admin, caller: &Caller, descriptor: &Descriptor) -> 
             let own = AdminError::refused("this is your own account").code(ErrorCode::OwnAccount);
             return Err(own.about(subject).remedy("ask another administrator, or use the command line"));
         }
+    }
+    if let (true, Naming::Moves, [old, new]) = (is_guarded, rights.naming, rights.subjects.as_slice())
+        && archive::loses_rule(admin, old, new)?
+    {
+        return Err(AdminError::forbidden(format!("{old}: only an administrator can move this account to {new}")));
     }
     Ok(domains.pop_first().flatten().filter(|_| domains.is_empty()))
 }
@@ -62,17 +65,6 @@ fn stands_for_privileged(admin: &Admin, typed: &str) -> Result<bool, AdminError>
     let directory = &admin.services.directory;
     let named = directory.with_rows(|rows| view::named_by(rows, &address)).map_err(unreadable)?;
     named.filter(|(owner, _)| *owner != address).map_or(Ok(false), |(owner, _)| is_privileged(admin, &owner))
-}
-
-/// Whether a change there could take, read or end an archive's copies. They pass through the names in `archives`.
-fn is_reserved(admin: &Admin, archives: &BTreeSet<String>, typed: &str) -> Result<bool, AdminError> {
-    let address = match arguments::address(admin, typed) {
-        Err(error) if error.is_refusal() => return Ok(false),
-        address => address?,
-    };
-    let routing = admin.services.directory.routing();
-    let read = |rows: &dyn Read| mentions::serves_archive(rows, &routing, archives, &address);
-    admin.services.directory.with_rows(read).map_err(unreadable)
 }
 
 /// Whether the account has a role, or may send as anybody.

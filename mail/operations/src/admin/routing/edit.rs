@@ -66,7 +66,7 @@ fn has_same_match(one: &Rule, other: &Rule) -> bool {
         Action::To(_) => "",
         Action::Relay(_) => "relay",
         Action::From(_) | Action::Reject | Action::Accept | Action::HideClient => "from",
-        Action::Archive(_) => "archive",
+        Action::Archive(direction, _) => direction.prefix(),
     };
     one.pattern == other.pattern && prefix(one) == prefix(other)
 }
@@ -123,6 +123,14 @@ mod tests {
         for missing in ["relay:a.test", "a.test=x.test:25", "a.test b.test", "="] {
             assert_eq!(left(missing).unwrap_err().kind, ErrorKind::NotFound, "{missing}");
         }
+    }
+
+    #[test]
+    fn a_match_removes_the_archive_rules_of_its_own_direction() {
+        let old = table("archive:*=a@b.test archive-from:*=a@b.test archive-to:*=a@b.test");
+        let left = |typed| remove(&old, &words(typed)).unwrap().values;
+        assert_eq!(left("archive:* archive-to:*"), table("archive-from:*=a@b.test"));
+        assert_eq!(left("archive-from:*"), table("archive:*=a@b.test archive-to:*=a@b.test"));
     }
 
     #[test]

@@ -3,7 +3,7 @@
 use crate::admin::Admin;
 use crate::admin::paging::fitting;
 use crate::admin::settings::{self, route_notes};
-use mail::directory::routing::{Action, Pattern, Routing, Rule};
+use mail::directory::routing::{Action, Direction, Pattern, Routing, Rule};
 use mail_api::admin::{AdminError, RouteItem, RouteKind, RouteTable, SettingSource};
 use model::directory::view;
 use model::{Read, ReadError};
@@ -52,10 +52,12 @@ fn item(
         (Action::Reject, _) => RouteKind::Reject,
         (Action::Accept, _) => RouteKind::Accept,
         (Action::HideClient, _) => RouteKind::HideClient,
-        (Action::Archive(_), _) => RouteKind::Archive,
+        (Action::Archive(Direction::Both, _), _) => RouteKind::Archive,
+        (Action::Archive(Direction::From, _), _) => RouteKind::ArchiveFrom,
+        (Action::Archive(Direction::To, _), _) => RouteKind::ArchiveTo,
     };
     let target = match &rule.action {
-        Action::Archive(address) => Some(address.clone()),
+        Action::Archive(_, address) => Some(address.clone()),
         _ => rule.hop().map(ToString::to_string),
     };
     let notes = if in_force { Vec::from_iter(route_notes::note(rows, routing, rule)?) } else { Vec::new() };

@@ -3,11 +3,10 @@
 use crate::admin::Admin;
 use crate::admin::errors::unreadable;
 use crate::admin::paging::fitting;
-use mail::directory::routing::{Action, Pattern, Routing, Rule};
+use mail::directory::routing::{Action, Pattern, Rule};
 use mail_api::admin::{AdminError, Note};
-use model::directory::{domain_aliases, view};
+use model::directory::domain_aliases;
 use model::{Read, ReadError};
-use std::collections::BTreeSet;
 
 /// The rules that name one of these addresses, as what still references them.
 pub(in crate::admin) fn references(admin: &Admin, addresses: &[String]) -> Result<Vec<Note>, AdminError> {
@@ -27,29 +26,6 @@ pub(in crate::admin) fn warnings(admin: &Admin, address: &str) -> Result<Vec<Not
     Ok(fitting(routed.into_iter().chain(rules(admin, address)?.into_iter().map(named))))
 }
 
-/// Whether an account or alias at this address would get an archive's copies, or it is an alias by which an archive
-/// rule finds an account. `names` are the [`Routing::archive_names`].
-pub(in crate::admin) fn serves_archive(
-    rows: &dyn Read,
-    routing: &Routing,
-    names: &BTreeSet<String>,
-    address: &str,
-) -> Result<bool, ReadError> {
-    for name in names {
-        if may_mean(rows, name, address)? {
-            return Ok(true);
-        }
-    }
-    for rule in routing.rules() {
-        if let (Pattern::Address(pattern), Action::Archive(_)) = (&rule.pattern, &rule.action)
-            && may_mean(rows, pattern, address)?
-        {
-            return Ok(view::alias(rows, address)?.is_some());
-        }
-    }
-    Ok(false)
-}
-
 fn rules(admin: &Admin, address: &str) -> Result<Vec<Rule>, AdminError> {
     let routing = admin.services.directory.routing();
     let find = |rows: &dyn Read| {
@@ -60,7 +36,7 @@ fn rules(admin: &Admin, address: &str) -> Result<Vec<Rule>, AdminError> {
                 _ => false,
             };
             let is_target = match &rule.action {
-                Action::Archive(archive) => may_mean(rows, archive, address)?,
+                Action::Archive(_, archive) => may_mean(rows, archive, address)?,
                 _ => false,
             };
             found.extend((is_matched || is_target).then(|| rule.clone()));
@@ -71,7 +47,7 @@ fn rules(admin: &Admin, address: &str) -> Result<Vec<Rule>, AdminError> {
 }
 
 /// Whether `address` is among the names that the directory tries for `written`.
-fn may_mean(rows: &dyn Read, written: &str, address: &str) -> Result<bool, ReadError> {
+pub(in crate::admin) fn may_mean(rows: &dyn Read, written: &str, address: &str) -> Result<bool, ReadError> {
     let (Some((local, own)), Some((user, domain))) = (written.rsplit_once('@'), address.rsplit_once('@')) else {
         return Ok(false);
     };

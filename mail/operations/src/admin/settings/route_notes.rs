@@ -21,7 +21,7 @@ pub(super) fn of_changes(
 pub(in crate::admin) fn note(rows: &dyn Read, routing: &Routing, rule: &Rule) -> Result<Option<String>, ReadError> {
     let hop = match &rule.action {
         Action::To(hop) | Action::Relay(hop) => hop,
-        Action::Archive(address) => return unknown_archive(rows, routing, address),
+        Action::Archive(_, address) => return unknown_archive(rows, routing, address),
         Action::From(_) | Action::Reject | Action::Accept | Action::HideClient => return Ok(None),
     };
     let fate = match hop {

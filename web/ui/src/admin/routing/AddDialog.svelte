@@ -24,7 +24,7 @@
   <p class="muted small">{kindHint(kind)}</p>
   <TextField
     label={t("match")}
-    hint={t(prefix === "from:" || prefix === "archive:" ? "matchAnyHint" : "matchHint")}
+    hint={t(prefix === "from:" || field === "archiveAddress" ? "matchAnyHint" : "matchHint")}
     bind:value={pattern}
     required
     {...VERBATIM}

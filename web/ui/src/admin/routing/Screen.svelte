@@ -23,7 +23,7 @@
 
   function action({ kind, target }: Schema["RouteItem"]): string {
     if (kind === "reject" || kind === "accept" || kind === "hide-client") return t(kind);
-    if (kind === "archive") return t("copies", { target: target ?? "" });
+    if (kind.startsWith("archive")) return t("copies", { target: target ?? "" });
     return target === "mx" || target === "discard" ? t(target) : t("sends", { target: target ?? "" });
   }
 

@@ -14,6 +14,8 @@ export const KINDS: Record<Kind, { prefix: string; word?: string; field?: "hop" 
   accept: { prefix: "from:", word: "accept" },
   "hide-client": { prefix: "from:", word: "hide-client" },
   archive: { prefix: "archive:", field: "archiveAddress" },
+  "archive-from": { prefix: "archive-from:", field: "archiveAddress" },
+  "archive-to": { prefix: "archive-to:", field: "archiveAddress" },
 };
 
 export function written(kind: Kind, pattern: string, target: string): string {

@@ -79,6 +79,8 @@ export const kindName = texts({
   accept: ["Accepted sender", "Zugelassener Absender"],
   "hide-client": ["Hidden client", "Verborgener Client"],
   archive: ["Archive copy", "Archivkopie"],
+  "archive-from": ["Archive copy by sender", "Archivkopie nach Absender"],
+  "archive-to": ["Archive copy by recipient", "Archivkopie nach Empfänger"],
 });
 
 export const kindHint = texts({
@@ -108,4 +110,6 @@ export const kindHint = texts({
     "E-Mails dieser Absender verraten weder ihre IP-Adresse noch ihren Rechnernamen.",
   ],
   archive: ["Copies mail from and to these addresses.", "Kopiert E-Mails von diesen und an diese Adressen."],
+  "archive-from": ["Copies only mail from these addresses.", "Kopiert nur E-Mails von diesen Adressen."],
+  "archive-to": ["Copies only mail to these addresses.", "Kopiert nur E-Mails an diese Adressen."],
 });
