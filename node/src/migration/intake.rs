@@ -202,6 +202,7 @@ impl Intake {
         if folder.role != Some(Role::All) {
             self.add_flags(here.id, pass.known)?;
         }
+        self.finish_growth(here.id)?;
         if let Some(recording) = &mut self.recording {
             recording.brought.confirm_flags()?;
         }
@@ -284,6 +285,9 @@ impl Intake {
         let id = item.id.unwrap_or(short(&hash));
         if is_fit && let Some((_, gained)) = self.earlier(id, item) {
             pass.known.claim(&hash, &gained);
+            if let Some(growth) = self.growth() {
+                growth.meet((size, short(&hash)), item, &offer.place, false);
+            }
             self.report.already_there += 1;
             return self.end(append, false).map(|()| Taken::Done);
         }
@@ -295,6 +299,9 @@ impl Intake {
         let is_there = is_fit && pass.known.claim(&hash, &item.labels);
         if is_fit && let Some(recording) = &mut self.recording {
             recording.brought.add(recording.folder, (id, short(&hash)), &item.labels, is_there);
+        }
+        if is_fit && let Some(growth) = self.growth() {
+            growth.meet((size, short(&hash)), item, &offer.place, true);
         }
         self.end(append, is_fit && !is_there)?;
         if is_fit && !dropped.is_empty() {
@@ -346,6 +353,9 @@ impl Intake {
                 self.flush(append.take())?;
             }
             ends.push(self.buffer.get(..length).unwrap_or_default(), &mut self.unsent);
+            if let Some(growth) = self.recording.as_mut().and_then(|it| it.growth.as_mut()) {
+                growth.read(&hasher, size, &self.unsent);
+            }
             size += self.unsent.len() as u64;
             if size > MESSAGE_BYTES_MAX {
                 return Ok(Ok((size, [0; 32])));

@@ -15,6 +15,7 @@ mod brought;
 mod export;
 mod folder_labels;
 mod folder_list;
+mod grown;
 mod imap;
 mod intake;
 mod kept_uids;

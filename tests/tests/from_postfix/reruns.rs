@@ -237,3 +237,48 @@ fn rules_follow_a_renamed_account_and_a_merged_one_gets_no_message_twice() {
     );
     assert_eq!(with_status(&report, "present").iter().filter(|it| it.starts_with("route archive-")).count(), 2);
 }
+
+#[test]
+fn a_rule_is_followed_through_two_renames_and_a_grown_message_replaces_its_beginning() {
+    let hosts = Hosts::new();
+    let [second, third] = ["bob2", "bob3"].map(|name| format!("{name}@localhost.localdomain"));
+    let rule = |user: &str| format!("archive-to:{ANN}={user}+in@localhost.localdomain");
+    let has = |report: &str, status: &str, text: &str| with_status(report, status).iter().any(|it| it.contains(text));
+    let postconf = fs::read_to_string(hosts.root.join("postconf")).unwrap();
+    write(&hosts.root, "postconf", &format!("{postconf}recipient_bcc_maps = hash:/etc/postfix/to\n"));
+    write(&hosts.root, "etc/postfix/to", "");
+    let mut spool = "From a Thu Jan  1 00:00:00 2026\nSubject: grows\n\none\n\n".to_owned();
+    let mut append = |text: &str| {
+        spool.push_str(text);
+        write(&hosts.root, "var/mail/ann", &spool);
+    };
+    append("");
+    said(hosts.import(""));
+
+    said(hosts.run(&format!("account rename {BOB} {second}")));
+    write(&hosts.root, "etc/postfix/to", &format!("{ANN} bob+in@localhost.localdomain\n"));
+    append("two\n\n");
+    let report = said(hosts.import(""));
+    assert!(has(&report, "carried", &rule("bob2")) && has(&report, "not-needed", "has replaced"), "{report}");
+    assert_eq!(hosts.subjects(ANN, "INBOX"), ["grows", "old"]);
+    let mut imap = hosts.log_in(ANN);
+    imap.ok("SELECT INBOX").unwrap();
+    assert!(imap.ok("FETCH 2 BODY.PEEK[TEXT]").unwrap().text().contains("two"));
+    imap.ok("STORE 2 +FLAGS (\\Flagged)").unwrap();
+
+    said(hosts.run(&format!("account rename {second} {third}")));
+    append("three\n\n");
+    let report = said(hosts.import(""));
+    assert!(has(&report, "kept", "still its alias") && has(&report, "not-needed", "left as it is"), "{report}");
+    assert_eq!(hosts.subjects(ANN, "INBOX"), ["grows", "grows", "old"]);
+
+    said(hosts.run(&format!("alias remove {second}")));
+    hosts.node.add_account(&second, PASSWORD);
+    let report = said(hosts.import(""));
+    assert!(has(&report, "not-carried", &format!("as {}", rule("bob2"))), "{report}");
+    assert!(!report.contains("half written"), "{report}");
+
+    write(&hosts.root, "etc/postfix/to", &format!("{ANN} other@ext.test\n"));
+    let report = said(hosts.import(""));
+    assert!(has(&report, "not-carried", &format!("{}: no longer found", rule("bob2"))), "{report}");
+}

@@ -88,6 +88,13 @@ pub enum TransferRequest {
         /// [`MessageItem::size`]; a file of another length is refused.
         size: u64,
     },
+    /// Removes a message if it has `\Deleted`.
+    Expunge {
+        /// The folder's id.
+        folder: u64,
+        /// Its UID.
+        uid: u32,
+    },
 }
 
 /// See [`TransferRequest::Adopt`].

@@ -1,7 +1,7 @@
 //! Addresses of arguments and header fields, as texts for the envelope. One that is not valid is passed on, so that
 //! the node bounces it and the other recipients get the message.
 
-use super::commas::with_commas;
+use super::commas::{names_with_at, with_commas};
 use super::status::{Fault, Status};
 use node_server::limits::spool::RECIPIENTS_MAX;
 use protocols::address::Address;
@@ -19,7 +19,21 @@ pub fn of_list(value: &[u8]) -> Result<Vec<String>, Fault> {
             format!("too many recipients (limit: {RECIPIENTS_MAX} per message)"),
         ));
     }
-    Ok(entries.iter().filter_map(text).collect())
+    let found: Vec<String> = entries.iter().filter_map(text).collect();
+    for address in taken_for_names(value, &found) {
+        let warning = format!("{address} is taken for part of a name; if it is an address, put a comma after it");
+        super::warn("sendmail", &warning);
+    }
+    Ok(found)
+}
+
+/// The addresses in unquoted names, except those that were `found` in the list too.
+fn taken_for_names(value: &[u8], found: &[String]) -> Vec<String> {
+    let mut seen: BTreeSet<String> = found.iter().map(|address| address.to_lowercase()).collect();
+    let entries = names_with_at(value).into_iter().flat_map(|name| mime::addresses(&with_commas(name)));
+    let has_domain = |entry: &mime::Address| entry.host.as_ref().is_some_and(|host| !host.as_bytes().is_empty());
+    let addresses = entries.filter(has_domain).filter_map(|entry| text(&entry));
+    addresses.filter(|address| seen.insert(address.to_lowercase())).collect()
 }
 
 /// Those of To, Cc and Bcc; in a message that is resent, those of the Resent- fields instead.
@@ -96,6 +110,17 @@ mod tests {
         }
         assert_eq!(of_list(b"root a@x.test <ann> bob").unwrap(), ["ann", "bob"]);
         assert_eq!(of_list(b"root a@x.test bob").unwrap(), ["root", "a@x.test", "bob"]);
+    }
+
+    #[test]
+    fn another_address_in_an_unquoted_name_is_noticed() {
+        let noticed = |list: &str| taken_for_names(list.as_bytes(), &of_list(list.as_bytes()).unwrap());
+        assert_eq!(of_list(b"a@x.test B <b@x.test>").unwrap(), ["b@x.test"]);
+        assert_eq!(noticed("a@x.test B <b@x.test>"), ["a@x.test"]);
+        assert_eq!(noticed("C <c@x.test>, a@x.test d@x.test <b@x.test>"), ["a@x.test", "d@x.test"]);
+        for list in ["B@x.test <b@x.test>", "\"a@x.test\" <b@x.test>", "B (a@x.test) <b@x.test>", "a@x.test, B <b>"] {
+            assert!(noticed(list).is_empty(), "{list}");
+        }
     }
 
     #[test]

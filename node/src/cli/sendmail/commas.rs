@@ -45,6 +45,12 @@ pub fn with_commas(value: &[u8]) -> Vec<u8> {
     repaired
 }
 
+/// The names that [`with_commas`] drops, if they have an `@` outside quotes and comments.
+pub fn names_with_at(value: &[u8]) -> Vec<&[u8]> {
+    let names = commas(value).into_iter().filter_map(|range| value.get(range));
+    names.filter(|name| tokens(name).iter().any(|(_, token)| *token == Token::Operator(b'@'))).collect()
+}
+
 /// The ranges that a comma replaces, ascending. Most are empty.
 fn commas(value: &[u8]) -> Vec<Range<usize>> {
     let last_bracket = value.iter().rposition(|byte| *byte == b'>');

@@ -1,5 +1,5 @@
-//! Files that a delivery agent may be appending to. A message that is read half written would be brought again when it
-//! is whole, so a doubtful last one is left out. That is a problem: a run without problems has brought everything.
+//! Files that a delivery agent may be appending to. A message that is read half written has to be replaced when it is
+//! whole, so a doubtful last one is left out. That is a problem: a run without problems has brought everything.
 
 use super::super::brought::Unfinished;
 use super::super::report::Report;

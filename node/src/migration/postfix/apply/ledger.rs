@@ -1,6 +1,7 @@
 //! What earlier runs have imported, so that a rerun can tell the old host's changes from those made here.
 
 use super::super::change::{Change, account_key};
+use super::identity::Renames;
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
 use node_server::state_file;
 use serde::{Deserialize, Serialize};
@@ -14,7 +15,7 @@ pub(super) const NAME: &str = "postfix-import.json";
 const OWNER: &str = "owner ";
 
 /// The state in which both hosts last agreed.
-#[derive(Clone, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 struct Entry {
     /// Digest of [`Change::value`].
     value: String,
@@ -29,6 +30,9 @@ struct Entry {
     /// Of an owner who is a system user of the old host.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     uid: Option<u32>,
+    /// Of a route or grant: the addresses that it has here instead of the old host's. A rename does not change them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    written: BTreeMap<String, String>,
 }
 
 pub(super) struct Ledger {
@@ -79,7 +83,7 @@ impl Ledger {
 
     pub fn set_owner(&mut self, address: &str, id: u64, uid: Option<u32>) {
         let uid = uid.or(self.owner(address).1);
-        let entry = Entry { value: String::new(), origin: String::new(), disabled: false, id: Some(id), uid };
+        let entry = Entry { id: Some(id), uid, ..Entry::default() };
         self.is_changed |= self.entries.insert(format!("{OWNER}{address}"), entry.clone()) != Some(entry);
     }
 
@@ -120,18 +124,33 @@ impl Ledger {
         }
     }
 
-    /// Mail has a record of its own for each account.
-    pub fn add(&mut self, change: &Change) {
+    /// What the route or grant of this key has here for an address of the old host.
+    pub fn written(&self, key: &str, address: &str) -> String {
+        self.entries.get(key).and_then(|entry| entry.written.get(address)).map_or(address, String::as_str).to_owned()
+    }
+
+    /// The same for a whole item of the setting `route`.
+    pub fn written_rule(&self, item: &str) -> String {
+        let change = Change::Setting { name: "route", item: item.to_owned() };
+        change.mapped(|address| self.written(&change.key(), address)).value()
+    }
+
+    /// For a change that is here with the current addresses. Mail has a record of its own for each account.
+    pub fn add(&mut self, change: &Change, renames: &Renames) {
         if matches!(change, Change::Mail { .. }) {
             return;
         }
         let (key, disabled) = (change.key(), matches!(change, Change::Account(item) if item.disabled));
+        let keeps_addresses = matches!(change, Change::Setting { .. } | Change::SendAs { .. });
+        let named = if keeps_addresses { change.named() } else { Vec::new() };
+        let written = named.iter().map(|address| (address.clone(), renames.current(address)));
         let entry = Entry {
             value: digest(&key, &change.value()),
             origin: digest("", &self.origin),
             disabled,
             id: None,
             uid: None,
+            written: written.filter(|(there, here)| there != here).collect(),
         };
         self.is_changed |= self.entries.insert(key, entry.clone()) != Some(entry);
     }

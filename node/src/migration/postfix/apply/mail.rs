@@ -57,7 +57,8 @@ impl Node {
                 }
                 let mut source = open(*store, path, *owner, &unfinished)?;
                 let intake = Intake::new(node, Wishes { keep_uids: *store == Store::Maildir, below: None });
-                let (copied, done) = intake.named(&address).run_recorded(source.as_mut(), &mut brought);
+                let mbox = (*store == Store::Mbox).then(|| path.display().to_string());
+                let (copied, done) = intake.named(&address).run_recorded(source.as_mut(), mbox, &mut brought);
                 report = copied;
                 done
             };

@@ -142,12 +142,15 @@ impl Node {
                 Standing::NotCarried(reason) => {
                     findings.add(Status::NotCarried, &step.place, format!("{}: {reason}", here.change))
                 }
+                Standing::Stale(written) => {
+                    findings.add(Status::NotCarried, &step.place, mentions::stale(&here.change, &written))
+                }
                 Standing::Failed(reason) => {
                     self.note_failed(&step.change);
                     findings.add(Status::Error, &step.place, format!("{}: {reason}", here.change))
                 }
                 Standing::Present => {
-                    self.ledger.add(&step.change);
+                    self.ledger.add(&step.change, &self.renames);
                     findings.add(Status::Present, &step.place, here.text());
                 }
                 Standing::Kept(reason) => findings.add(Status::Kept, &step.place, format!("{}: {reason}", here.change)),
@@ -178,7 +181,7 @@ impl Node {
     }
 
     fn remember(&mut self, change: &Change, is_dry_run: bool) {
-        self.ledger.add(change);
+        self.ledger.add(change, &self.renames);
         match change {
             Change::Account(item) => {
                 self.new_accounts.insert(item.address.clone());

@@ -22,7 +22,7 @@ impl Node {
         let account = &current.change;
         let (is_disabled, has_other_password) = (self.disabled.contains(address), self.ledger.differs(change));
         if !self.ledger.has(change) {
-            self.ledger.add(change);
+            self.ledger.add(change, &self.renames);
         }
         if has_other_password {
             let how = format!("set it with `mailnode account password {}`", self.renames.current(address));
@@ -94,15 +94,18 @@ impl Node {
         Ok(())
     }
 
-    /// The name in a key of the ledger, after renames. A rule from before a rename has kept the former address.
+    /// The name in a key of the ledger, after renames. A rule or grant has kept the addresses it was made with.
     fn name_here(&self, kind: &str, name: &str) -> String {
         match kind {
             "route" => {
-                Some(self.renames.rule(name)).filter(|rule| self.has_rule(rule)).unwrap_or_else(|| name.to_owned())
+                let written = self.ledger.written_rule(name);
+                if self.has_rule(&written) { written } else { self.renames.rule(name) }
             }
-            "account" | "forward" | "send-as" | "quota" => {
-                Vec::from_iter(name.split(' ').map(|address| self.renames.current(address))).join(" ")
+            "send-as" => {
+                let (account, sender) = name.split_once(' ').unwrap_or((name, ""));
+                format!("{} {}", self.renames.current(account), self.ledger.written(&format!("{kind} {name}"), sender))
             }
+            "account" | "forward" | "quota" => self.renames.current(name),
             _ => name.to_owned(),
         }
     }

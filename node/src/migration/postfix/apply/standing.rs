@@ -32,6 +32,8 @@ pub(super) enum Standing {
     Kept(&'static str),
     /// Why it cannot be made.
     NotCarried(&'static str),
+    /// It is here in this form, with an address that its account no longer has.
+    Stale(String),
     /// Why it cannot be made until the operator acts.
     Failed(&'static str),
 }
@@ -115,7 +117,8 @@ impl Node {
             Change::SendAs { address, sender } => {
                 let grants = self.details(address)?.map(|details| details.send_as).unwrap_or_default();
                 if !grants.contains(&self.renames.current(sender)) {
-                    return Ok(self.lacking(change, grants.contains(sender)));
+                    let written = self.ledger.written(&change.key(), sender);
+                    return Ok(self.lacking(change, grants.contains(&written).then_some(written)));
                 }
                 Some(true)
             }
@@ -128,7 +131,11 @@ impl Node {
             }
             Change::Setting { name: "route", item } => {
                 return Ok(match self.setting("route", &self.renames.rule(item)) {
-                    Standing::New => self.lacking(change, matches!(self.setting("route", item), Standing::Present)),
+                    Standing::New => {
+                        let written = self.ledger.written_rule(item);
+                        let is_here = matches!(self.setting("route", &written), Standing::Present);
+                        self.lacking(change, is_here.then_some(written))
+                    }
                     standing => standing,
                 });
             }

@@ -1,0 +1,145 @@
+//! Nothing in an mbox file shows for sure that its last message is complete. So the record keeps that message's size
+//! and hash, and a rerun that finds it longer removes the truncated copy.
+
+use super::brought::short;
+use super::intake::Intake;
+use super::labels;
+use super::source::{Digest, Item, Stop};
+use model::Flags;
+use node_server::admin::{Labels, TransferRequest};
+use serde::{Deserialize, Serialize};
+
+const REPLACED: &str = "an earlier run brought this message half written; the whole one has replaced that copy";
+const BESIDE: &str = "an earlier run brought this message half written, and now it was brought whole; the truncated \
+                      copy was flagged, moved or deleted here, and is left as it is";
+
+/// The last message of an mbox folder, as it was stored.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct Tail {
+    size: u64,
+    hash: Digest,
+    date: Option<i64>,
+}
+
+/// A message that begins with all bytes of the recorded [`Tail`].
+struct Whole {
+    hash: Digest,
+    labels: Labels,
+    place: String,
+}
+
+/// Follows the messages of one folder, in their order.
+#[derive(Default)]
+pub(super) struct Growth {
+    /// Until it is met unchanged.
+    recorded: Option<Tail>,
+    /// Whether the current message continues it.
+    is_continued: bool,
+    whole: Option<Whole>,
+    last: Option<Tail>,
+    has_news: bool,
+}
+
+impl Growth {
+    pub fn after(recorded: Option<Tail>) -> Growth {
+        Growth { recorded, ..Growth::default() }
+    }
+
+    /// The next bytes of a message. `before` has hashed the `offset` earlier ones.
+    pub fn read(&mut self, before: &blake3::Hasher, offset: u64, piece: &[u8]) {
+        self.is_continued &= offset > 0;
+        let Some(tail) = self.recorded else { return };
+        let rest = tail.size.checked_sub(offset).filter(|rest| *rest < piece.len() as u64);
+        if let Some(end) = rest.and_then(|rest| piece.get(..rest as usize)) {
+            self.is_continued = short(before.clone().update(end).finalize().as_bytes()) == tail.hash;
+        }
+    }
+
+    /// That message has ended. It `is_new`, or an earlier run has brought it.
+    pub fn meet(&mut self, (size, hash): (u64, Digest), item: &Item, place: &str, is_new: bool) {
+        self.last = Some(Tail { size, hash, date: item.date });
+        self.has_news |= is_new;
+        let Some(tail) = self.recorded else { return };
+        if tail.hash == hash {
+            (self.recorded, self.whole) = (None, None);
+        } else if self.is_continued && tail.date == item.date {
+            self.whole = Some(Whole { hash, labels: item.labels.clone(), place: place.to_owned() });
+        }
+    }
+
+    /// What to record. A tail that was not met may be waiting for its writer.
+    fn tail(&self) -> Option<Tail> {
+        self.recorded.filter(|_| self.whole.is_none() && !self.has_news).or(self.last)
+    }
+}
+
+impl Intake {
+    pub(super) fn growth(&mut self) -> Option<&mut Growth> {
+        self.recording.as_mut()?.growth.as_mut()
+    }
+
+    /// When the node has stored the messages of the current folder, which has this id here.
+    pub(super) fn finish_growth(&mut self, folder: u64) -> Result<(), Stop> {
+        let Some(growth) = self.recording.as_mut().and_then(|it| it.growth.take()) else { return Ok(()) };
+        if let (Some(tail), Some(whole)) = (growth.recorded, &growth.whole) {
+            let text = if self.remove_truncated(folder, tail.hash, whole)? { REPLACED } else { BESIDE };
+            self.report.note(&whole.place, text);
+        }
+        if let Some(recording) = &mut self.recording
+            && let (Some(path), Some(tail)) = (&recording.mbox, growth.tail())
+        {
+            recording.brought.set_tail(path, recording.folder, tail);
+        }
+        Ok(())
+    }
+
+    /// Only if the whole message is beside it, and has all its flags.
+    fn remove_truncated(&mut self, folder: u64, truncated: Digest, whole: &Whole) -> Result<bool, Stop> {
+        let [short_hash, whole_hash] = [truncated, whole.hash].map(|hash| data_encoding::HEXLOWER.encode(&hash));
+        let (mut untouched, mut has_whole) = (None::<u32>, false);
+        self.node.messages(folder, |item, here| {
+            has_whole |= item.hash.starts_with(&whole_hash);
+            if item.hash.starts_with(&short_hash) && labels::missing(&here, &whole.labels).is_none() {
+                untouched = untouched.or(Some(item.uid));
+            }
+        })?;
+        let Some(uid) = untouched.filter(|_| has_whole) else { return Ok(false) };
+        let mut deleted = Labels::default();
+        labels::set(&mut deleted, Flags::DELETED);
+        self.node.call(&TransferRequest::AddFlags { folder, uids: vec![(uid, uid)], labels: deleted })?;
+        self.node.call(&TransferRequest::Expunge { folder, uid })?;
+        Ok(true)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Reads each message in pieces of three bytes.
+    fn run(recorded: Option<Tail>, messages: &[&str]) -> Growth {
+        let mut growth = Growth::after(recorded);
+        for message in messages {
+            let (mut hasher, mut size) = (blake3::Hasher::new(), 0_u64);
+            for piece in message.as_bytes().chunks(3) {
+                growth.read(&hasher, size, piece);
+                hasher.update(piece);
+                size += piece.len() as u64;
+            }
+            growth.meet((size, short(hasher.finalize().as_bytes())), &Item::default(), message, false);
+        }
+        growth
+    }
+
+    #[test]
+    fn a_message_has_grown_only_if_its_shorter_form_is_gone() {
+        for half in ["who", "whol"] {
+            let tail = run(None, &["first", half]).tail();
+            let found = |messages: &[&str]| run(tail, messages).whole.map(|whole| whole.place);
+            assert_eq!(found(&["first", "whole", "x"]).as_deref(), Some("whole"));
+            assert_eq!([found(&[half, "whole"]), found(&["whole", half]), found(&["other"])], [None, None, None]);
+            assert_eq!(run(tail, &["first"]).tail(), tail);
+            assert_ne!(run(tail, &["first", "whole"]).tail(), tail);
+        }
+    }
+}
