@@ -4,6 +4,8 @@
 use std::io;
 use std::ops::ControlFlow;
 
+use memchr::memchr_iter;
+
 use super::charset::CharsetDecoder;
 use super::read_at::{RangeReader, ReadAt};
 use super::structure::Part;
@@ -27,14 +29,7 @@ pub struct PartText {
 pub fn part_text(part: &Part, source: &mut dyn ReadAt, bytes_max: usize) -> io::Result<PartText> {
     let (mut found, mut is_after_cr) = (PartText::default(), false);
     let is_mislabelled = visit_filtered(part, source, None, |piece, _| {
-        for character in piece.chars() {
-            // A carriage return alone ends a line too, as old Macs write it.
-            if is_after_cr && !matches!(character, '\r' | '\n') {
-                found.text.push('\n');
-            }
-            is_after_cr = character == '\r';
-            found.text.extend((!is_after_cr).then_some(character));
-        }
+        push_lines(piece, &mut is_after_cr, &mut found.text);
         if found.text.len() > bytes_max { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     })?;
     found.is_cut = found.text.len() > bytes_max;
@@ -47,6 +42,22 @@ pub fn part_text(part: &Part, source: &mut dyn ReadAt, bytes_max: usize) -> io::
     found.has_errors =
         is_mislabelled || part.transfer_encoding() == TransferEncoding::Unknown || found.text.contains('\u{fffd}');
     Ok(found)
+}
+
+/// Appends a piece with single line feeds. `is_after_cr` carries a final carriage return over to the next piece.
+fn push_lines(piece: &str, is_after_cr: &mut bool, into: &mut String) {
+    into.reserve(piece.len());
+    let mut start = 0;
+    for end in memchr_iter(b'\r', piece.as_bytes()).chain([piece.len()]) {
+        let line = &piece[start..end];
+        // A carriage return alone ends a line too, as old Macs write it.
+        if !line.is_empty() && std::mem::take(is_after_cr) && !line.starts_with('\n') {
+            into.push('\n');
+        }
+        into.push_str(line);
+        *is_after_cr |= end < piece.len();
+        start = end + 1;
+    }
 }
 
 /// Feeds the decoded text of a part to `visit` until it breaks. A part in an unknown transfer encoding is taken as
@@ -123,6 +134,18 @@ mod tests {
             let message = [format!("Content-Type: text/{kind}\r\n\r\n{meta}").as_bytes(), octets].concat();
             let found = part_text(&structure_of(&message).parts[0], &mut &message[..], 200).unwrap();
             assert_eq!((found.text, found.has_errors), (format!("{meta}{expected}"), has_errors), "{kind}");
+        }
+    }
+
+    #[test]
+    fn a_line_end_may_be_split_between_pieces() {
+        let whole = "\ra\r\nb\r\rc\r\r\n\nd\r";
+        for cut in 0..=whole.len() {
+            let (mut text, mut is_after_cr) = (String::new(), false);
+            for piece in [&whole[..cut], "", &whole[cut..]] {
+                push_lines(piece, &mut is_after_cr, &mut text);
+            }
+            assert_eq!(text, "\na\nb\nc\n\nd", "{cut}");
         }
     }
 

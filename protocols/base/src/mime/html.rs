@@ -166,13 +166,19 @@ fn behind_markup<'a>(markup: &'a str, into: &mut String) -> Result<&'a str, Unfi
         return Ok(inner);
     }
     let name_end = named.find(|character: char| !character.is_ascii_alphanumeric()).unwrap_or(named.len());
-    let is_name = |name: &&&str| name.eq_ignore_ascii_case(&named[..name_end]);
-    if BLOCKS.iter().any(|name| is_name(&name)) {
+    let (name, attributes) = named.split_at(name_end);
+    if find_name(&BLOCKS, name).is_some() {
         into.push(' ');
     }
-    let hidden = HIDDEN.iter().find(is_name).filter(|_| named.len() == inner.len());
-    let rest = behind_tag(hidden.unwrap_or(&"span"), &named[name_end..])?;
+    let hidden = find_name(&HIDDEN, name).filter(|_| named.len() == inner.len());
+    let rest = behind_tag(hidden.unwrap_or("span"), attributes)?;
     hidden.map_or(Ok(rest), |name| behind_element(rest, name))
+}
+
+/// `names` are in lower case. This runs for every tag, and the first letter rules out most of them.
+fn find_name(names: &[&'static str], name: &str) -> Option<&'static str> {
+    let first = name.bytes().next()?.to_ascii_lowercase();
+    names.iter().copied().find(|known| known.as_bytes().first() == Some(&first) && known.eq_ignore_ascii_case(name))
 }
 
 fn tail(text: &str, bytes: usize) -> &str {
@@ -181,24 +187,22 @@ fn tail(text: &str, bytes: usize) -> &str {
 
 /// Behind the `>` that ends a tag; one in a quoted attribute does not. `name` is for the unfinished form.
 fn behind_tag<'a>(name: &str, attributes: &'a str) -> Result<&'a str, Unfinished> {
-    let mut quote = None;
-    let mut before = b' ';
-    for (position, octet) in attributes.bytes().enumerate() {
-        match (quote, octet) {
-            (None, b'>') => return Ok(&attributes[position + 1..]),
-            (None, b'"' | b'\'') if before == b'=' => quote = Some(octet),
-            (Some(open), _) if open == octet => quote = None,
+    let (mut position, mut before) = (0, b' ');
+    while let Some(&octet) = attributes.as_bytes().get(position) {
+        position += 1;
+        match octet {
+            b'>' => return Ok(&attributes[position..]),
+            b'"' | b'\'' if before == b'=' => {
+                let value = memchr(octet, &attributes.as_bytes()[position..]);
+                position += 1 + value.ok_or_else(|| format!("<{name} ={}", char::from(octet)))?;
+            }
             _ => {}
         }
         if !octet.is_ascii_whitespace() {
             before = octet;
         }
     }
-    Err(match quote {
-        Some(quote) => format!("<{name} ={}", char::from(quote)),
-        None if before == b'=' => format!("<{name} ="),
-        None => format!("<{name} "),
-    })
+    Err(if before == b'=' { format!("<{name} =") } else { format!("<{name} ") })
 }
 
 /// Behind the end tag of an element whose content is no markup.

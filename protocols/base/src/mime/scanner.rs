@@ -2,7 +2,7 @@
 //! In: the octets; out: `Structure` or `Digest`. Keeps one bounded header section and the tree, no body.
 //! Line breaks may be CRLF or LF. Nothing is refused: what is broken becomes a coarser tree.
 
-use memchr::{memchr, memchr_iter};
+use memchr::{memchr, memchr_iter, memmem};
 
 use super::digest::Digest;
 use super::structure::Structure;
@@ -116,23 +116,13 @@ impl Scanner {
 
     /// Passes over lines until one begins with a dash.
     fn pass_over_to_dash(&mut self, chunk: &[u8]) -> usize {
-        let mut used = 0;
-        for newline in memchr_iter(b'\n', chunk) {
-            let next = newline + 1;
-            if matches!(chunk.get(next), Some(b'-') | None) {
-                self.advance(&chunk[used..next]);
-                return next;
-            }
-            self.here.line_feeds += 1;
-            self.here.offset += (next - used) as u64;
-            self.last_octet = b'\n';
-            used = next;
-        }
-        self.advance(&chunk[used..]);
-        chunk.len()
+        let end = memmem::find(chunk, b"\n-").map_or(chunk.len(), |newline| newline + 1);
+        self.here.line_feeds += memchr_iter(b'\n', &chunk[..end.saturating_sub(1)]).count() as u64;
+        self.advance(&chunk[..end]);
+        end
     }
 
-    /// Takes octets up to and including at most one line feed, which is the last of them.
+    /// Takes octets. It counts a line feed only if that is the last of them.
     fn advance(&mut self, piece: &[u8]) {
         self.here.offset += piece.len() as u64;
         let (before, last) = match piece {
