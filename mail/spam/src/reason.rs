@@ -32,8 +32,13 @@ pub enum Cause {
     LookalikeDomain,
     DeceptiveLink,
     Executable,
+    Scam,
+    Advertising,
     Correspondent,
     Contact,
+    Rule,
+    ForwardedSpam,
+    ForwardedWanted,
     Reply,
     MarkedSpam,
     MarkedHam,
@@ -54,7 +59,7 @@ pub struct Reason {
 const URIBL_PREFIX: &str = "uribl:";
 
 /// Name and sentence of each cause without a zone.
-static WORDING: [(Cause, &str, &str); 26] = [
+static WORDING: [(Cause, &str, &str); 31] = [
     (Cause::NoReverseName, "no-reverse-name", "The sending server's address has no confirmed name in the DNS."),
     (Cause::ShortHelo, "short-helo", "The sending server did not give its full name."),
     (Cause::NoDate, "no-date", "The message has no date."),
@@ -73,8 +78,13 @@ static WORDING: [(Cause, &str, &str); 26] = [
     (Cause::LookalikeDomain, "lookalike-domain", "The author's domain looks like a domain of this server."),
     (Cause::DeceptiveLink, "deceptive-link", "A link shows one site and leads to another."),
     (Cause::Executable, "executable", "An attachment is a program."),
+    (Cause::Scam, "scam", "The wording is typical of a scam."),
+    (Cause::Advertising, "advertising", "The wording is typical of unsolicited advertising."),
     (Cause::Correspondent, "correspondent", "The recipient has written to this sender."),
     (Cause::Contact, "contact", "The sender is among the recipient's contacts."),
+    (Cause::Rule, "rule", "A rule of the recipient names this sender."),
+    (Cause::ForwardedSpam, "forwarded-spam", "The message is spam for the account that forwarded it."),
+    (Cause::ForwardedWanted, "forwarded-wanted", "An account that forwarded the message wants mail from this sender."),
     (Cause::Reply, "reply", "The message answers one that the recipient sent."),
     (Cause::MarkedSpam, "marked-spam", "The recipient has marked mail from this sender as spam."),
     (Cause::MarkedHam, "marked-ham", "The recipient has marked mail from this sender as not spam."),
@@ -147,8 +157,11 @@ impl Cause {
                 | Cause::Allowed
                 | Cause::Impersonation
                 | Cause::LookalikeDomain
+                | Cause::Scam
+                | Cause::Advertising
                 | Cause::Correspondent
                 | Cause::Contact
+                | Cause::Rule
                 | Cause::Reply
                 | Cause::MarkedSpam
                 | Cause::MarkedHam
@@ -157,11 +170,11 @@ impl Cause {
     }
 
     pub(crate) fn decides_for_junk(&self) -> bool {
-        matches!(self, Cause::DmarcQuarantine | Cause::Milter | Cause::Gtube | Cause::Blocked)
+        matches!(self, Cause::DmarcQuarantine | Cause::Milter | Cause::Gtube | Cause::Blocked | Cause::ForwardedSpam)
     }
 
     pub(crate) fn decides_for_inbox(&self) -> bool {
-        matches!(self, Cause::Allowed | Cause::Released)
+        matches!(self, Cause::Allowed | Cause::Contact | Cause::Rule | Cause::ForwardedWanted | Cause::Released)
     }
 
     /// The reverse of [`Self::name`].

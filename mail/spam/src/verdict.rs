@@ -61,7 +61,7 @@ mod tests {
         assert!(!verdict(&[]).is_spam);
         assert!(!verdict(&[Reason::new(Cause::Model, 49)]).is_spam);
         assert!(verdict(&[Reason::new(Cause::Model, 40), Reason::new(Cause::NoDate, 10)]).can_be_rescued());
-        assert!(!verdict(&[Reason::new(Cause::Model, 60), Reason::new(Cause::Contact, -11)]).is_spam);
+        assert!(!verdict(&[Reason::new(Cause::Model, 60), Reason::new(Cause::Reply, -11)]).is_spam);
     }
 
     #[test]

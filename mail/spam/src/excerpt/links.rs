@@ -1,5 +1,7 @@
 //! Finds the links of HTML and of plain text. Work is linear in the input, which may be cut off anywhere.
 
+use std::borrow::Cow;
+
 use memchr::{memchr_iter, memmem};
 use protocols_base::mime::visible_text;
 
@@ -90,7 +92,10 @@ fn host(text: &str) -> Option<String> {
     (1..=VALUE_BYTES_MAX).contains(&host.len()).then(|| host.to_lowercase())
 }
 
-fn percent_decoded(text: &str) -> String {
+fn percent_decoded(text: &str) -> Cow<'_, str> {
+    if !text.contains('%') {
+        return text.into();
+    }
     let mut pieces = text.split('%');
     let mut octets = Vec::from(pieces.next().unwrap_or_default());
     for piece in pieces {
@@ -98,5 +103,5 @@ fn percent_decoded(text: &str) -> String {
         octets.push(octet);
         octets.extend_from_slice(&piece.as_bytes()[2..]);
     }
-    String::from_utf8_lossy(&octets).into_owned()
+    String::from_utf8_lossy(&octets).into_owned().into()
 }

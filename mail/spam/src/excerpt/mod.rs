@@ -54,6 +54,12 @@ pub struct Excerpt {
     pub links: Vec<Link>,
     /// Leaves that have a file name or are not text, in embedded messages too.
     pub attachments: Vec<Attachment>,
+    /// A part is another message or a report on one, as in a forward or a bounce.
+    pub embeds_message: bool,
+    /// No To or Cc field has an address.
+    pub hides_recipients: bool,
+    /// Date has a time zone that does not exist.
+    pub has_malformed_date: bool,
 }
 
 /// A mailbox of From or Reply-To.
@@ -102,6 +108,7 @@ impl Excerpt {
         let mut excerpt = Self::default();
         let Some(root) = structure.root() else { return Ok(excerpt) };
         excerpt.add_header(&mime::read_header(structure, root, source)?);
+        excerpt.embeds_message = structure.parts.iter().any(|part| &*part.media_type == "message");
         let leaves = || structure.parts.iter().filter(|part| part.children.is_empty());
         excerpt.attachments = leaves().filter_map(attachment).take(ATTACHMENTS_MAX).collect();
         let mut texts: Vec<&Part> = leaves().filter(|part| part.is_text() && !part.body.is_empty()).collect();
@@ -115,11 +122,16 @@ impl Excerpt {
 
     fn add_header(&mut self, header: &[u8]) {
         let (mut subject, mut id, mut answered, mut references) = (None, None, None, None);
+        self.hides_recipients = true;
         for field in mime::fields(header) {
             if field.is("From") {
                 add_authors(&mut self.authors, field);
             } else if field.is("Reply-To") {
                 add_authors(&mut self.reply_to, field);
+            } else if field.is("To") || field.is("Cc") {
+                self.hides_recipients &= !field.value.contains(&b'@');
+            } else if field.is("Date") {
+                self.has_malformed_date = has_impossible_zone(field.value);
             } else if field.is("Subject") {
                 subject.get_or_insert(field);
             } else if field.is("Message-ID") {
@@ -159,6 +171,17 @@ impl Excerpt {
         self.text.push('\n');
         Ok(())
     }
+}
+
+/// Real offsets are at most 14 hours, in steps of 15 minutes.
+fn has_impossible_zone(date: &[u8]) -> bool {
+    date.split(u8::is_ascii_whitespace).any(|word| match word {
+        [b'+' | b'-', digits @ ..] => {
+            let offset = str::from_utf8(digits).ok().and_then(|digits| digits.parse::<u32>().ok());
+            offset.is_some_and(|offset| offset > 1400 || !matches!(offset % 100, 0 | 15 | 30 | 45))
+        }
+        _ => false,
+    })
 }
 
 fn is_html(part: &Part) -> bool {

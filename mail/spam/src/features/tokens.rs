@@ -11,6 +11,20 @@ const SHAPE_RUNS_MAX: usize = 12;
 /// Octets of a word. Longer ones are identifiers or encoded data.
 const WORD_BYTES_MAX: usize = 40;
 
+/// What each ASCII letter and digit adds to the hash of a word; 0 for other octets.
+const FOLDED: [u8; 256] = {
+    let (mut folded, mut octet) = ([0; 256], 0_u8);
+    while octet.is_ascii() {
+        folded[octet as usize] = match octet {
+            b'0'..=b'9' => b'0',
+            b'a'..=b'z' | b'A'..=b'Z' => octet.to_ascii_lowercase(),
+            _ => 0,
+        };
+        octet += 1;
+    }
+    folded
+};
+
 pub(super) struct Tokens {
     /// Open addressing; 0 is a free slot.
     slots: [u32; SLOTS],
@@ -71,26 +85,50 @@ impl Tokens {
     /// Adds words, runs of symbols, and pairs of characters of scripts without spaces.
     pub(super) fn add_words(&mut self, kind: &str, mut text: &str) {
         let seed = seed(kind);
-        while let Some(first) = text.chars().next().filter(|_| self.count < self.count_max) {
-            let current = class(first);
-            let run;
-            (run, text) = text.split_at(text.find(|next| class(next) != current).unwrap_or(text.len()));
-            match current {
-                Class::Space => {}
-                Class::Symbol => self.insert(run.chars().take(3).fold(seed, step)),
-                Class::Word if run.len() > WORD_BYTES_MAX => self.insert(seed),
-                Class::Word => {
-                    self.insert(hash_lowercase(seed, run));
-                    if run.len() > 2 && run.bytes().all(|octet| octet.is_ascii_uppercase()) {
-                        self.insert(run.chars().fold(seed, step));
-                    }
-                }
-                Class::Unspaced => {
-                    for (left, right) in run.chars().zip(run.chars().skip(1).chain([' '])) {
-                        self.insert(step(step(seed, left), right));
-                    }
+        while self.count < self.count_max {
+            text = &text[text.bytes().take_while(|octet| *octet <= b' ').count()..];
+            let Some(rest) = self.add_ascii_word(seed, text).or_else(|| self.add_run(seed, text)) else { return };
+            text = rest;
+        }
+    }
+
+    /// A shortcut for [`Self::add_run`] that reads a word once. `None` unless `text` begins with a word of ASCII.
+    fn add_ascii_word<'a>(&mut self, seed: u32, text: &'a str) -> Option<&'a str> {
+        let folded = text.bytes().map(|octet| FOLDED[usize::from(octet)]).take_while(|folded| *folded != 0);
+        let (hash, length) = folded.fold((seed, 0), |(hash, length), folded| (step(hash, folded.into()), length + 1));
+        let (word, rest) = text.split_at(length);
+        if word.is_empty() || rest.bytes().next().is_some_and(|next| !next.is_ascii()) {
+            return None;
+        }
+        self.add_word(seed, word, hash);
+        Some(rest)
+    }
+
+    /// Adds the first run of one class of characters and returns the rest. `None` at the end of the text.
+    fn add_run<'a>(&mut self, seed: u32, text: &'a str) -> Option<&'a str> {
+        let current = class(text.chars().next()?);
+        let (run, rest) = text.split_at(text.find(|next| class(next) != current).unwrap_or(text.len()));
+        match current {
+            Class::Space => {}
+            Class::Symbol => self.insert(run.chars().take(3).fold(seed, step)),
+            Class::Word => self.add_word(seed, run, hash_lowercase(seed, run)),
+            Class::Unspaced => {
+                for (left, right) in run.chars().zip(run.chars().skip(1).chain([' '])) {
+                    self.insert(step(step(seed, left), right));
                 }
             }
+        }
+        Some(rest)
+    }
+
+    /// A word in capitals is a second token.
+    fn add_word(&mut self, seed: u32, word: &str, lowercase_hash: u32) {
+        if word.len() > WORD_BYTES_MAX {
+            return self.insert(seed);
+        }
+        self.insert(lowercase_hash);
+        if word.bytes().all(|octet| octet.is_ascii_uppercase()) && word.len() > 2 {
+            self.insert(word.chars().fold(seed, step));
         }
     }
 
@@ -108,6 +146,7 @@ impl Tokens {
     }
 }
 
+#[inline]
 fn class(character: char) -> Class {
     match character {
         'a'..='z' | 'A'..='Z' | '0'..='9' => Class::Word,
@@ -146,4 +185,23 @@ fn hash_lowercase(seed: u32, text: &str) -> u32 {
 
 fn step(hash: u32, character: char) -> u32 {
     (hash ^ u32::from(character)).wrapping_mul(0x0100_0193)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_shortcut_for_ascii_gives_the_same_hashes() {
+        let ascii: String = ('\0'..='\u{7f}').flat_map(|between| ['a', between, 'Z']).collect();
+        let text = format!("FREE OK B2B 2002 Größe né\u{a0}pil\u{200b}ls a免费b x… {} {ascii} END", "w".repeat(41));
+        let (mut short, mut long, mut rest) = (Tokens::new(), Tokens::new(), Some(text.as_str()));
+        short.allow(FEATURES_MAX);
+        long.allow(FEATURES_MAX);
+        short.add_words("text", &text);
+        while let Some(text) = rest {
+            rest = long.add_run(seed("text"), text);
+        }
+        assert_eq!(short.into_hashes(), long.into_hashes());
+    }
 }

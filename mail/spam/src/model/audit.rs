@@ -1,11 +1,11 @@
-//! Keeps one account from spoiling the shared weights, by cross-validation: accounts are dealt into folds, and each
-//! account's labels are checked by a small model of the other folds.
+//! Keeps one account's mistakes and taste out of the shared weights, by cross-validation: accounts are dealt into
+//! folds, and each account's labels are checked by a small model of the other folds.
 
 use std::array;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Label, Sample, math};
+use super::{Label, Sample, is_bulk, math};
 use crate::limits::SAMPLES_MIN;
 
 const FOLDS: usize = 8;
@@ -34,6 +34,12 @@ const REVIEWED_LOGIT: f32 = -0.5;
 
 /// Times that the validators are trained. Each round distrusts the worst suspect, and the last one all that remain.
 const ROUNDS_MAX: usize = 5;
+
+/// The other folds agree with a mark if its logit is this far from their typical ham to their typical spam.
+const AGREED: f32 = 0.6;
+
+/// The same for lists and newsletters, on which tastes differ most.
+const AGREED_BULK: f32 = 0.8;
 
 /// Which samples the shared weights learn.
 pub(super) struct Audit {
@@ -82,9 +88,7 @@ impl Audit {
             // Contradiction is mutual. Ham loses only as a clear minority: in doubt, the others keep getting the mail.
             let blames_ham = match (ham.first(), spam.first()) {
                 (None, None) => {
-                    for (sample, is_shared) in samples.iter().zip(&mut audit.is_shared) {
-                        *is_shared &= !validators.is_wanted_by_others(sample, &folds);
-                    }
+                    audit.withhold_taste(samples, &validators, &folds);
                     break;
                 }
                 (Some(worst), Some(rival)) => ham.len() < spam.len() && worst.contradicted > rival.contradicted,
@@ -101,6 +105,16 @@ impl Audit {
             audit.review(samples, &partly_right);
         }
         audit
+    }
+
+    /// Keeps spam to its account unless the other folds agree, but never so much that the model falls silent.
+    fn withhold_taste(&mut self, samples: &[&Sample], validators: &Validators, folds: &BTreeMap<u64, usize>) {
+        let spam = (0..samples.len()).filter(|index| self.is_shared[*index] && samples[*index].label == Label::Spam);
+        let spare = spam.clone().count().saturating_sub(SAMPLES_MIN);
+        let agreements = spam.filter_map(|index| Some((index, validators.agreement(samples[index], folds)?)));
+        let mut taste: Vec<(usize, f32)> = agreements.filter(|(_, agreement)| *agreement < 0.0).collect();
+        taste.sort_by(|left, right| left.1.total_cmp(&right.1));
+        taste.into_iter().take(spare).for_each(|(index, _)| self.is_shared[index] = false);
     }
 
     /// Recovers the right marks of distrusted accounts. Their unshared samples are mostly wrong, so validators learn
@@ -185,13 +199,12 @@ impl Validators {
         margins.into_iter().filter_map(suspect).collect()
     }
 
-    /// Whether an account's spam is ham to the other folds, like a newsletter that one reader is tired of.
-    fn is_wanted_by_others(&self, sample: &Sample, folds: &BTreeMap<u64, usize>) -> bool {
-        let (Label::Spam, Some(account)) = (sample.label, sample.account) else { return false };
-        let fold = folds[&account];
-        let [Some(ham), Some(spam)] = self.typical[fold] else { return false };
-        // Folds that have mostly ham give low logits to spam too.
-        self.logits(sample)[fold] < ((ham + spam) / 2.0).min(-CONFIRMED_LOGIT)
+    /// Negative unless the other folds take an account's spam for spam too. `None` if they have too few samples.
+    fn agreement(&self, sample: &Sample, folds: &BTreeMap<u64, usize>) -> Option<f32> {
+        let fold = folds[&sample.account?];
+        let [Some(ham), Some(spam)] = self.typical[fold] else { return None };
+        let needed = if is_bulk(&sample.features) { AGREED_BULK } else { AGREED };
+        Some(self.logits(sample)[fold] - (ham + needed * (spam - ham)))
     }
 
     fn logits(&self, sample: &Sample) -> [f32; FOLDS] {

@@ -3,9 +3,11 @@
 
 mod audit;
 mod math;
+mod proof;
 #[cfg(test)]
 mod tests;
 mod trainer;
+mod variants;
 mod weights;
 
 use std::collections::BTreeSet;
@@ -14,7 +16,10 @@ use std::sync::Arc;
 
 use crate::features::Features;
 use crate::limits::SAMPLES_MIN;
+use crate::reason::{Cause, Reason};
+use crate::rules;
 pub use trainer::Trainer;
+use variants::Variants;
 use weights::Weights;
 
 /// The logit that is worth [`JUNK_TENTHS`].
@@ -28,6 +33,12 @@ const OUTER_SLOPE: f32 = 5.0;
 
 /// The caution with 16 times as much spam as ham.
 const IMBALANCE_LOGIT: f32 = 5.0;
+
+/// The most that mail gets for its kind alone. One more reason of 2.5 points does not make it Junk.
+const UNPROVEN_TENTHS_MAX: i32 = 24;
+
+/// The features of the fields List-Id and List-Unsubscribe.
+const BULK_FEATURES: [u32; 2] = [0x0955_597b, 0x5970_0d43];
 
 /// What a sample is an example of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -53,10 +64,13 @@ pub struct Sample {
 #[derive(Clone, Default)]
 pub struct Model {
     weights: Option<Arc<Weights>>,
+    variants: Arc<Variants>,
     /// By label.
     samples: [usize; 2],
     /// By label, the samples that the shared weights have learned.
     shared: [usize; 2],
+    /// For each of [`BULK_FEATURES`], the shared good samples that have it.
+    bulk_ham: [usize; 2],
     distrusted: BTreeSet<(u64, Label)>,
 }
 
@@ -71,23 +85,27 @@ impl Label {
 }
 
 impl Model {
-    /// Tenths of a point from -50 to 100, where 0 is undecided and 50 is Junk. `None` with too few samples.
-    pub fn points(&self, account: Option<u64>, features: &Features) -> Option<i32> {
-        let has_enough = |label: Label| {
-            let has_unshared = account.is_some_and(|account| self.distrusted.contains(&(account, label)));
-            (if has_unshared { self.samples } else { self.shared })[label as usize] >= SAMPLES_MIN
-        };
-        let weights = self.weights.as_ref().filter(|_| has_enough(Label::Ham) && has_enough(Label::Spam))?;
-        let logit = weights.logit(account, features);
-        let logit = logit - logit.clamp(0.0, self.caution());
-        let inner = logit.clamp(0.0, JUNK_LOGIT);
-        let tenths = inner / JUNK_LOGIT * JUNK_TENTHS + (logit - inner) * OUTER_SLOPE;
-        Some(tenths.clamp(-JUNK_TENTHS, 2.0 * JUNK_TENTHS) as i32)
+    /// The reason `model`, and what it leaves of `wording`, which is from [`rules::of_wording`].
+    /// Mail gets at most 2.4 points from `model` if it only is of the same kind as spam.
+    pub fn reasons(&self, account: Option<u64>, features: &Features, wording: Option<&Reason>) -> Vec<Reason> {
+        let wording = wording.filter(|_| !self.has_similar_ham(account, features));
+        let learned = self.uncapped_points(account, features);
+        let needs_proof = |tenths| tenths > 0 && wording.is_some() || tenths > UNPROVEN_TENTHS_MAX;
+        let is_proven = learned.is_some_and(needs_proof) && self.is_proven(account, features, wording);
+        let wording = wording.and_then(|wording| rules::beside_model(wording, learned, is_proven));
+        let tenths_max = if is_proven { i32::MAX } else { UNPROVEN_TENTHS_MAX };
+        let learned = learned.filter(|tenths| *tenths != 0).map(|tenths| tenths.min(tenths_max));
+        wording.into_iter().chain(learned.map(|tenths| Reason::new(Cause::Model, tenths))).collect()
     }
 
     /// Whether the model gives points for every account.
     pub fn is_ready(&self) -> bool {
         self.shared.iter().all(|count| *count >= SAMPLES_MIN)
+    }
+
+    /// How many more samples with this label it needs to be ready.
+    pub fn lacking(&self, label: Label) -> u64 {
+        SAMPLES_MIN.saturating_sub(self.shared[label as usize]) as u64
     }
 
     /// The number of samples with this label.
@@ -107,15 +125,39 @@ impl Model {
         self.weights.as_ref().map_or(0, |weights| weights.digest())
     }
 
+    /// Tenths of a point from -50 to 100, where 0 is undecided and 50 is Junk. `None` with too few samples.
+    fn uncapped_points(&self, account: Option<u64>, features: &Features) -> Option<i32> {
+        let has_enough = |label: Label| {
+            let has_unshared = account.is_some_and(|account| self.distrusted.contains(&(account, label)));
+            (if has_unshared { self.samples } else { self.shared })[label as usize] >= SAMPLES_MIN
+        };
+        let weights = self.weights.as_ref().filter(|_| has_enough(Label::Ham) && has_enough(Label::Spam))?;
+        let logit = weights.logit(account, features);
+        let logit = logit - logit.clamp(0.0, self.caution());
+        let inner = logit.clamp(0.0, JUNK_LOGIT);
+        let tenths = inner / JUNK_LOGIT * JUNK_TENTHS + (logit - inner) * OUTER_SLOPE;
+        Some(tenths.clamp(-JUNK_TENTHS, 2.0 * JUNK_TENTHS) as i32)
+    }
+
+    /// Whether the message is a variant of good mail, the account's own or shared. Works from the first sample.
+    /// Scans all good samples.
+    fn has_similar_ham(&self, account: Option<u64>, features: &Features) -> bool {
+        self.variants.of(features, Label::Ham).any(|ham| ham.counts_for(account))
+    }
+
     /// Taken off a positive logit, because a model that has seen mostly spam takes any unfamiliar mail for spam.
     fn caution(&self) -> f32 {
         let [ham, spam] = self.shared.map(|count| count.max(1) as f32);
         IMBALANCE_LOGIT * ((spam / ham).max(1.0).sqrt().sqrt() - 1.0)
     }
 
-    fn count(&mut self, label: Label, is_shared: bool) {
-        self.samples[label as usize] += 1;
-        self.shared[label as usize] += usize::from(is_shared);
+    fn add(&mut self, sample: &Sample, is_shared: bool) {
+        self.samples[sample.label as usize] += 1;
+        self.shared[sample.label as usize] += usize::from(is_shared);
+        for (count, is_present) in self.bulk_ham.iter_mut().zip(bulk_fields(&sample.features)) {
+            *count += usize::from(is_present && is_shared && sample.label == Label::Ham);
+        }
+        Arc::make_mut(&mut self.variants).add(sample, is_shared);
     }
 }
 
@@ -123,4 +165,14 @@ impl fmt::Debug for Model {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         formatter.debug_struct("Model").field("samples", &self.samples).finish_non_exhaustive()
     }
+}
+
+/// Whether it is mail of a list or a newsletter.
+fn is_bulk(features: &Features) -> bool {
+    bulk_fields(features).contains(&true)
+}
+
+/// Which of [`BULK_FEATURES`] it has.
+fn bulk_fields(features: &Features) -> [bool; 2] {
+    BULK_FEATURES.map(|hash| features.hashes().binary_search(&hash).is_ok())
 }

@@ -4,6 +4,15 @@ use std::ops::Range;
 
 use super::Label::{Ham, Spam};
 use super::*;
+use crate::excerpt::Excerpt;
+
+impl Model {
+    /// Its tenths for a message without wording; `None` with too few samples.
+    fn points(&self, account: Option<u64>, features: &Features) -> Option<i32> {
+        self.uncapped_points(account, features)?;
+        Some(self.reasons(account, features, None).iter().map(|reason| reason.points.0).sum())
+    }
+}
 
 /// Words of a label's vocabulary, common words and rare words, a third each.
 fn message(kind: Label, number: u64) -> Features {
@@ -30,7 +39,7 @@ fn model(samples: &[Sample]) -> Model {
 
 /// Of 100 new messages of ham and of spam, how many go to Junk.
 fn junked(model: &Model, account: u64) -> [usize; 2] {
-    let is_junk = |kind, number| model.points(Some(account), &message(kind, number)) >= Some(50);
+    let is_junk = |kind, number| model.uncapped_points(Some(account), &message(kind, number)) >= Some(50);
     [Ham, Spam].map(|kind| (0..100).filter(|number| is_junk(kind, *number)).count())
 }
 
@@ -38,8 +47,10 @@ fn junked(model: &Model, account: u64) -> [usize; 2] {
 fn is_silent_until_it_has_enough_of_both_labels() {
     let samples = honest(1, SAMPLES_MIN as u64);
     assert!(model(&[]).weights.is_none());
-    assert_eq!(model(&samples[1..]).points(Some(1), &message(Spam, 0)), None);
+    assert_eq!(model(&samples[1..]).uncapped_points(Some(1), &message(Spam, 0)), None);
     assert!(model(&samples).is_ready());
+    let lacking = |model: Model| model.lacking(Ham) + model.lacking(Spam);
+    assert_eq!([model(&[]), model(&samples[1..]), model(&samples)].map(lacking), [2 * SAMPLES_MIN as u64, 1, 0]);
 }
 
 #[test]
@@ -58,7 +69,7 @@ fn weights_depend_only_on_the_samples_on_every_platform() {
         trainer.retain(|sequence| sequence > 0 || count < 150);
         trainer.model();
     }
-    assert_eq!([trainer.model().digest(), model(&samples).digest()], [9_868_022_913_090_237_396; 2]);
+    assert_eq!([trainer.model().digest(), model(&samples).digest()], [2_853_604_498_729_447_337; 2]);
 }
 
 #[test]
@@ -69,7 +80,9 @@ fn wrong_marks_count_only_for_their_account() {
             batches.insert(place, marks(3, label.opposite(), label, 10_000..11_000));
             let model = model(&batches.concat());
             assert_eq!((model.distrusted(), junked(&model, 1), junked(&model, 9)), (vec![3], [0, 100], [0, 100]));
-            assert_ne!(junked(&model, 3), [0, 100]);
+            let is_junk =
+                |number: &u64| model.uncapped_points(Some(3), &message(label.opposite(), *number)) >= Some(50);
+            assert_eq!((10_000..11_000).filter(is_junk).count() > 500, label == Spam);
         }
     }
 }
@@ -77,7 +90,7 @@ fn wrong_marks_count_only_for_their_account() {
 #[test]
 fn one_mark_on_mail_that_others_want_counts_only_for_its_account() {
     let model = model(&[marks(1, Ham, Spam, 0..1), honest(1, 50), honest(2, 50), honest(3, 50)].concat());
-    let points = [1, 2].map(|account| model.points(Some(account), &message(Ham, 0)).unwrap());
+    let points = [1, 2].map(|account| model.uncapped_points(Some(account), &message(Ham, 0)).unwrap());
     assert!(points[0] > 0 && points[1] < 0, "{points:?}");
     assert_eq!((model.shared, model.distrusted()), ([150, 150], vec![]));
 }
@@ -86,14 +99,14 @@ fn one_mark_on_mail_that_others_want_counts_only_for_its_account() {
 fn one_correction_changes_the_verdict_for_its_account() {
     for label in [Spam, Ham] {
         let model = model(&[honest(1, 100), marks(2, label.opposite(), label, 0..1)].concat());
-        assert_eq!(model.points(Some(2), &message(label.opposite(), 0)) >= Some(50), label == Spam);
+        assert_eq!(model.uncapped_points(Some(2), &message(label.opposite(), 0)) >= Some(50), label == Spam);
     }
 }
 
 #[test]
 fn a_surplus_of_spam_lowers_the_points_but_not_below_zero() {
     let model = model(&[honest(1, 25), marks(1, Spam, Spam, 2000..7000)].concat());
-    assert_eq!(model.points(Some(1), &message(Spam, 0)), Some(0));
+    assert_eq!(model.uncapped_points(Some(1), &message(Spam, 0)), Some(0));
 }
 
 #[test]
@@ -101,4 +114,161 @@ fn right_marks_of_a_distrusted_account_are_shared() {
     let model = model(&[honest(1, 40), honest(2, 40), marks(2, Ham, Spam, 10_000..11_000)].concat());
     assert_eq!(model.distrusted(), [2]);
     assert!((70..=80).contains(&model.shared[Spam as usize]), "{:?}", model.shared);
+}
+
+/// Words of a kind of mail (30), of one of its topics (10) and of this message alone (30).
+fn of_kind(kind: u64, topic: u64, number: u64) -> Features {
+    let words = [(0, 0, 30), (topic, 0, 10), (topic, number + 1, 30)].into_iter().flat_map(|(topic, number, count)| {
+        (0..count).map(move |place| math::mix((kind << 56) | (topic << 40) | (number << 8) | place) as u32)
+    });
+    Features::from_hashes(words.collect())
+}
+
+fn letter(topic: u64, number: u64) -> Features {
+    of_kind(1, topic, number)
+}
+
+fn letter_of_all_topics() -> Features {
+    let words = |topic| letter(topic, 0).into_hashes().into_iter();
+    let shared = |topic| words(topic).filter(move |word| letter(topic, 1).hashes().contains(word));
+    Features::from_hashes((1..=10).flat_map(shared).collect())
+}
+
+fn bulk(kind: u64, topic: u64, number: u64) -> Features {
+    Features::from_hashes([of_kind(kind, topic, number).hashes(), &BULK_FEATURES[1..]].concat())
+}
+
+fn newsletter(number: u64) -> Features {
+    Features::from_hashes([bulk(3, 1, 0).hashes(), &[number as u32]].concat())
+}
+
+fn mark(account: Option<u64>, label: Label, features: Features) -> Sample {
+    Sample { account, label, features }
+}
+
+/// Receipts as good mail, and letters of ten topics as spam.
+fn receipts_and_scams(account: u64) -> Vec<Sample> {
+    let pair = |number| [(Ham, of_kind(2, 1 + number % 10, number)), (Spam, letter(1 + number % 10, number))];
+    (account * 1000..account * 1000 + 96).flat_map(pair).map(|(label, one)| mark(Some(account), label, one)).collect()
+}
+
+#[test]
+fn mail_is_not_junked_for_its_kind_alone() {
+    let model = model(&receipts_and_scams(1));
+    for account in [None, Some(1), Some(2)] {
+        assert!(model.uncapped_points(account, &letter(99, 0)) >= Some(50));
+        assert_eq!(model.points(account, &letter(99, 0)), Some(UNPROVEN_TENTHS_MAX));
+    }
+}
+
+#[test]
+fn specific_words_prove_spam() {
+    let model = model(&receipts_and_scams(1));
+    let scam = letter_of_all_topics();
+    assert_eq!(model.variants.of(&scam, Spam).count(), 0);
+    assert!(model.points(Some(2), &scam) >= Some(50));
+}
+
+#[test]
+fn a_variant_is_junked_even_if_all_spam_is_alike() {
+    let pair = |number| [mark(None, Ham, of_kind(2, 1, number)), mark(None, Spam, letter(1, 0))];
+    let model = model(&(0..50).flat_map(pair).collect::<Vec<_>>());
+    let variant = Features::from_hashes([&letter(1, 0).hashes()[5..], &[1, 2, 3]].concat());
+    assert!(model.points(Some(1), &variant) >= Some(50));
+}
+
+#[test]
+fn one_good_sample_has_variants_and_a_message_without_features_has_none() {
+    let model = model(&[mark(Some(1), Ham, letter(1, 0)), mark(Some(1), Ham, Features::default())]);
+    let variant = Features::from_hashes(letter(1, 0).hashes()[10..].to_vec());
+    let found = [variant, letter(2, 0), Features::default()].map(|one| model.has_similar_ham(Some(1), &one));
+    assert_eq!(found, [true, false, false]);
+}
+
+#[test]
+fn taste_counts_for_its_account_until_another_agrees() {
+    let tired = |account| (0..10).map(move |number| mark(Some(account), Spam, newsletter(100 * account + number)));
+    // Moves the marks before a checkpoint.
+    let filler = marks(4, Ham, Ham, 0..32);
+    for filler in [&filler[..0], &filler] {
+        let mut samples: Vec<Sample> = (1..=4).flat_map(receipts_and_scams).chain(tired(1)).collect();
+        let is_junk = |samples: &[Sample]| {
+            let model = model(&[samples, filler].concat());
+            [1, 2].map(|account| model.points(Some(account), &newsletter(0)) >= Some(50))
+        };
+        assert_eq!(is_junk(&samples), [true, false]);
+        samples.extend(tired(3).chain(marks(4, Ham, Ham, 100..132)));
+        assert_eq!(is_junk(&samples), [true, true]);
+    }
+}
+
+#[test]
+fn the_operator_and_the_only_account_that_marks_spam_need_no_agreement() {
+    let mut samples = [marks(2, Ham, Ham, 0..100), receipts_and_scams(1)].concat();
+    assert_eq!(model(&samples).shared[Spam as usize], 96);
+    samples.extend((0..40).map(|number| mark(None, Spam, newsletter(number))));
+    assert!(model(&samples).points(Some(2), &newsletter(99)) >= Some(50));
+}
+
+#[test]
+fn a_list_that_passed_spam_on_is_not_junked_before_good_list_mail_is_known() {
+    let passed_on = (0..32).map(|number| mark(Some(1), Spam, bulk(3, 1 + number, number)));
+    let mut samples: Vec<Sample> = receipts_and_scams(1).into_iter().chain(passed_on).collect();
+    assert_eq!(model(&samples).points(Some(2), &bulk(3, 99, 0)), Some(UNPROVEN_TENTHS_MAX));
+    samples.extend((0..32).map(|number| mark(Some(1), Ham, bulk(4, 1, number))));
+    assert!(model(&samples).points(Some(2), &bulk(3, 99, 0)) >= Some(50));
+}
+
+#[test]
+fn accounts_that_agree_on_nothing_leave_the_model_ready() {
+    let spam = (0..64).map(|number| mark(Some(1 + number % 2), Spam, bulk(5 + number % 2, 1, number)));
+    let samples: Vec<Sample> = spam.chain(marks(1, Ham, Ham, 0..32)).chain(marks(2, Ham, Ham, 32..64)).collect();
+    assert_eq!(model(&samples).shared, [64, SAMPLES_MIN]);
+}
+
+#[test]
+fn bulk_mail_is_known_by_its_stored_features() {
+    let is_bulk = |field| is_bulk(&Features::of(&Excerpt::of(format!("{field}: <a>\r\n\r\nText").as_bytes())));
+    assert_eq!(["List-Id", "List-Unsubscribe", "Sender"].map(is_bulk), [true, true, false]);
+}
+
+/// The sum of the reasons.
+fn sum(model: &Model, features: &Features, cause: Cause, tenths: i32) -> i32 {
+    model.reasons(Some(2), features, Some(&Reason::new(cause, tenths))).iter().map(|one| one.points.0).sum()
+}
+
+/// With 330 unknown words.
+fn long(features: &Features) -> Features {
+    Features::from_hashes(features.hashes().iter().copied().chain(1..=330).collect())
+}
+
+#[test]
+fn wording_confirms_the_model_but_a_hint_does_not_junk_a_letter() {
+    let model = model(&receipts_and_scams(1));
+    assert_eq!(sum(&model, &letter(99, 0), Cause::Scam, 25), UNPROVEN_TENTHS_MAX);
+    assert!(sum(&model, &letter(99, 0), Cause::Scam, 40) >= 90);
+    assert!(sum(&model, &of_kind(2, 99, 0), Cause::Scam, 45) < 0);
+}
+
+#[test]
+fn a_long_message_needs_more_proof_unless_it_is_worded_like_a_scam() {
+    let model = model(&receipts_and_scams(1));
+    let specific = letter_of_all_topics();
+    assert_eq!([&specific, &long(&specific)].map(|one| model.is_proven(None, one, None)), [true, false]);
+    let is_junk = |cause| sum(&model, &long(&letter(99, 0)), cause, 45) >= 50;
+    assert_eq!([Cause::Advertising, Cause::Scam].map(is_junk), [false, true]);
+}
+
+#[test]
+fn one_good_sample_cancels_the_wording_of_its_variants() {
+    let model = model(&[mark(Some(2), Ham, letter(1, 0))]);
+    assert_eq!([letter(1, 0), letter(2, 0)].map(|one| sum(&model, &one, Cause::Scam, 70)), [0, 70]);
+}
+
+#[test]
+fn good_newsletters_tell_nothing_about_lists() {
+    let list = |topic, number| Features::from_hashes([bulk(3, topic, number).hashes(), &BULK_FEATURES].concat());
+    let pair = |number| [mark(Some(1), Spam, list(1 + number, number)), mark(Some(1), Ham, bulk(4, 1, number))];
+    let samples: Vec<Sample> = receipts_and_scams(1).into_iter().chain((0..32).flat_map(pair)).collect();
+    assert_eq!(model(&samples).points(Some(2), &list(99, 0)), Some(UNPROVEN_TENTHS_MAX));
 }

@@ -7,7 +7,8 @@ use std::sync::Arc;
 
 use super::audit::Audit;
 use super::weights::{SHARED_SLOTS, Weights};
-use super::{Model, Sample, math};
+use super::{JUNK_LOGIT, Label, Model, Sample, math};
+use crate::limits::SAMPLES_MIN;
 
 /// How much the last pass, and the samples behind the checkpoint, slow common features. Without it, the last few
 /// samples shift the score of every message.
@@ -74,31 +75,42 @@ impl Fit {
         let mut samples: Vec<&Sample> = samples.collect();
         samples.sort_by_cached_key(|sample| math::mix(sample.features.hashes().iter().copied().map(u64::from).sum()));
         let Audit { is_shared, distrusted } = Audit::of(&samples);
-        let (mut weights, mut squares) = (Weights::new(), vec![0.0; SHARED_SLOTS]);
+        let shared = samples.iter().zip(&is_shared).filter(|(_, is_shared)| **is_shared).map(|(sample, _)| *sample);
+        let mut weights = Weights::new(shared.clone().filter(|sample| sample.label == Label::Spam));
+        let mut squares = vec![0.0; SHARED_SLOTS];
         for settling in [0.0, SETTLING / 10.0, SETTLING] {
-            for (sample, _) in samples.iter().zip(&is_shared).filter(|(_, is_shared)| **is_shared) {
-                weights.learn_shared(sample, &mut squares, settling);
-            }
+            shared.clone().for_each(|sample| weights.learn_shared(sample, &mut squares, settling));
         }
         let mut model = Model { distrusted, ..Model::default() };
         for (sample, is_shared) in samples.iter().zip(is_shared) {
-            model.count(sample.label, is_shared);
+            model.add(sample, is_shared);
+            weights.learn_personal(sample, &squares);
         }
-        samples.iter().for_each(|sample| weights.learn_personal(sample, &squares));
         Self { model, weights: Arc::new(weights), squares, learned: samples.len() }
     }
 
     fn append(&mut self, sample: &Sample) {
+        let is_shared = self.is_shared_without_audit(sample);
         let weights = Arc::make_mut(&mut self.weights);
-        let is_shared = sample.account.is_none_or(|account| {
-            !self.model.distrusted.contains(&(account, sample.label))
-                && weights.logit(None, &sample.features) * sample.label.sign() > -SURPRISE_LOGIT
-        });
         if is_shared {
             weights.learn_shared(sample, &mut self.squares, SETTLING);
         }
         weights.learn_personal(sample, &self.squares);
-        self.model.count(sample.label, is_shared);
+        self.model.add(sample, is_shared);
         self.learned += 1;
+    }
+
+    fn is_shared_without_audit(&self, sample: &Sample) -> bool {
+        let Some(account) = sample.account else { return true };
+        let margin = self.weights.logit(None, &sample.features) * sample.label.sign();
+        if self.model.distrusted.contains(&(account, sample.label)) || margin <= -SURPRISE_LOGIT {
+            return false;
+        }
+        // Spam that is new to the shared weights may be taste, if other accounts mark spam too.
+        let variants = &self.model.variants;
+        sample.label == Label::Ham
+            || margin >= JUNK_LOGIT
+            || variants.shared_spam_of_others(account) < SAMPLES_MIN
+            || variants.of(&sample.features, Label::Spam).any(|spam| spam.account != sample.account)
     }
 }

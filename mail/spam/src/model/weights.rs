@@ -12,25 +12,66 @@ const MARGIN: f32 = 1.0;
 /// The size of a step of an account's part, relative to a shared one.
 const PERSONAL_RATE: f32 = 0.5;
 
+/// How far below zero an account's part keeps its good mail, against the pull of its own spam.
+const HAM_LOGIT: f32 = 2.0;
+
 /// Steps that an account's part takes for one sample.
 const PERSONAL_STEPS_MAX: usize = 8;
+
+/// A feature of more than this share of all spam tells the kind of mail: its language, its form, its sender's provider.
+const COMMON_PERCENT: usize = 30;
+
+/// An account's part leaves the features of more than this share of all spam alone. They would move all of its mail.
+const FREQUENT_PERCENT: usize = 10;
 
 #[derive(Clone)]
 pub(super) struct Weights {
     shared: Vec<f32>,
     /// Each weight with its key, so that an account does not read another's. The larger weight keeps a contested slot.
     personal: Vec<(u32, f32)>,
+    /// Shared slots of the features that are common in spam. Ascending.
+    common: Vec<usize>,
+    /// The same by [`FREQUENT_PERCENT`].
+    frequent: Vec<usize>,
 }
 
 impl Weights {
-    pub(super) fn new() -> Self {
-        Self { shared: vec![0.0; SHARED_SLOTS], personal: vec![(0, 0.0); PERSONAL_SLOTS] }
+    /// All zero. `spam` decides which features are common.
+    pub(super) fn new<'a>(spam: impl Iterator<Item = &'a Sample>) -> Self {
+        let (mut counts, mut total) = (vec![0_u16; SHARED_SLOTS], 0);
+        for sample in spam {
+            total += 1;
+            for slot in sample.features.hashes().iter().map(|hash| math::slot(*hash, SHARED_SLOTS)) {
+                counts[slot] = counts[slot].saturating_add(1);
+            }
+        }
+        let [common, frequent] = [COMMON_PERCENT, FREQUENT_PERCENT].map(|percent| {
+            (0..SHARED_SLOTS).filter(|slot| 100 * usize::from(counts[*slot]) > percent * total).collect()
+        });
+        Self { shared: vec![0.0; SHARED_SLOTS], personal: vec![(0, 0.0); PERSONAL_SLOTS], common, frequent }
     }
 
     /// The log odds of spam.
     pub(super) fn logit(&self, account: Option<u64>, features: &Features) -> f32 {
+        self.logit_of_slots(account, features, |_| true)
+    }
+
+    /// The same without the shared weights of the features that are common in spam, or of all while those are unknown.
+    pub(super) fn specific_logit(&self, account: Option<u64>, features: &Features) -> f32 {
+        self.logit_of_slots(account, features, |slot| {
+            !self.common.is_empty() && self.common.binary_search(slot).is_err()
+        })
+    }
+
+    /// The account's part alone.
+    pub(super) fn personal_logit(&self, account: Option<u64>, features: &Features) -> f32 {
+        self.logit_of_slots(account, features, |_| false)
+    }
+
+    fn logit_of_slots(&self, account: Option<u64>, features: &Features, counts: impl Fn(&usize) -> bool) -> f32 {
         let hashes = features.hashes().iter();
-        let mut sum: f32 = hashes.clone().map(|hash| self.shared[math::slot(*hash, SHARED_SLOTS)]).sum();
+        let slots = hashes.clone().map(|hash| math::slot(*hash, SHARED_SLOTS));
+        let mut sum: f32 = slots.filter(counts).map(|slot| self.shared[slot]).sum();
         if let Some(salt) = account.map(salt) {
             for key in hashes.map(|hash| hash ^ salt) {
                 let (owner, weight) = self.personal[math::slot(key, PERSONAL_SLOTS)];
@@ -54,7 +95,7 @@ impl Weights {
     /// Learns what the shared weights get wrong for the sample's account. By their `squares`, common words move least.
     pub(super) fn learn_personal(&mut self, sample: &Sample, squares: &[f32]) {
         let Some(salt) = sample.account.map(salt) else { return };
-        let goal = if sample.label == Label::Spam { JUNK_LOGIT } else { 0.0 };
+        let goal = if sample.label == Label::Spam { JUNK_LOGIT } else { -HAM_LOGIT };
         for _ in 0..PERSONAL_STEPS_MAX {
             let logit = self.logit(sample.account, &sample.features) - goal;
             if logit * sample.label.sign() > 0.0 {
@@ -62,8 +103,11 @@ impl Weights {
             }
             let gradient = math::error(sample.label, logit) * math::value(&sample.features);
             for hash in sample.features.hashes() {
-                let step = math::step(gradient, squares[math::slot(*hash, SHARED_SLOTS)] + gradient * gradient)
-                    * PERSONAL_RATE;
+                let slot = math::slot(*hash, SHARED_SLOTS);
+                if self.frequent.binary_search(&slot).is_ok() {
+                    continue;
+                }
+                let step = math::step(gradient, squares[slot] + gradient * gradient) * PERSONAL_RATE;
                 let key = hash ^ salt;
                 let (owner, weight) = &mut self.personal[math::slot(key, PERSONAL_SLOTS)];
                 if *owner == key {

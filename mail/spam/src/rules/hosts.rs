@@ -27,7 +27,7 @@ pub(super) fn registered_domain(host: &str) -> &str {
 }
 
 /// The domain that its owner has named, by the whole list: `shop.github.io` for `www.shop.github.io`.
-pub(super) fn owned_domain(host: &str) -> &str {
+pub fn owned_domain(host: &str) -> &str {
     one_label_below(public_suffix(host), host)
 }
 

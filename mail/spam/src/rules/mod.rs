@@ -8,8 +8,11 @@ mod links;
 pub mod points;
 #[cfg(test)]
 mod tests;
+mod wording;
 
-pub use hosts::{link_domains, with_parents};
+pub use hosts::{link_domains, owned_domain, with_parents};
+pub(crate) use wording::beside_model;
+pub use wording::of_wording;
 
 use crate::reason::{Cause, Reason};
 use crate::{Author, Excerpt};
@@ -31,6 +34,14 @@ pub fn of_message(excerpt: &Excerpt) -> Vec<Reason> {
 /// What counts besides [`of_message`] if From may be forged: a link that shows the author's site and leads to another.
 pub fn of_forgery(excerpt: &Excerpt) -> Option<Reason> {
     deceptive_link(excerpt, &[]).filter(|_| deceptive_link(excerpt, &excerpt.authors).is_none())
+}
+
+/// A deceptive link weighs more where a failed SPF or DMARC check counts.
+pub fn weigh_forged_link(reasons: &mut [Reason]) {
+    if reasons.iter().any(|reason| matches!(reason.cause, Cause::DmarcFail | Cause::SpfFail) && reason.points.0 > 0) {
+        let links = reasons.iter_mut().filter(|reason| reason.cause == Cause::DeceptiveLink);
+        links.for_each(|link| link.points.0 = points::FORGED_LINK);
+    }
 }
 
 fn deceptive_link(excerpt: &Excerpt, authors: &[Author]) -> Option<Reason> {

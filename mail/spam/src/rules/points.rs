@@ -1,4 +1,5 @@
-//! What the rules and an account's history count, in tenths. None reaches the default threshold of 50 alone.
+//! What the rules and an account's history count, in tenths. Only the wording, which sums several signs, reaches the
+//! default threshold of 50 alone.
 
 /// Private addresses of colleagues match too.
 pub const IMPERSONATION: i32 = 25;
@@ -8,6 +9,8 @@ pub const RELAYED_NAME: i32 = 5;
 pub const LOOKALIKE_DOMAIN: i32 = 30;
 /// Some click trackers are not recognised. Together with [`IMPERSONATION`] it reaches the threshold.
 pub const DECEPTIVE_LINK: i32 = 25;
+/// The same in a message that fails SPF or DMARC, with whose points it reaches the threshold.
+pub const FORGED_LINK: i32 = 30;
 /// Developers do mail programs to each other.
 pub const EXECUTABLE: i32 = 30;
 /// A program that is named like a document.
@@ -16,5 +19,17 @@ pub const DISGUISED_EXECUTABLE: i32 = 45;
 pub const URIBL: i32 = 35;
 /// A shop sends both advertising and receipts, so the content still has a say.
 pub const MARKED_SPAM: i32 = 40;
-/// For each of `marked-ham`, `correspondent`, `contact` and `reply`. Not decisive, because accounts get stolen.
+/// For each of `marked-ham`, `correspondent` and `reply`. Not decisive, because accounts get stolen.
 pub const KNOWN_SENDER: i32 = -60;
+/// The most for `scam` and `advertising`: [`KNOWN_SENDER`] outweighs it, even beside a failed check.
+pub const WORDING_MAX: i32 = 70;
+/// Wording from which a case is plain: the default threshold.
+pub const WORDING_PLAIN: i32 = 50;
+/// Wording that counts without a model. Less is common in good mail.
+pub const WORDING_MIN: i32 = 35;
+/// Wording that can confirm the model.
+pub const WORDING_HINT: i32 = 20;
+/// What a core family must count before the other signs of its kind do.
+pub const WORDING_CORE_MIN: i32 = 10;
+/// Tenths that the wording loses for each tenth by which the model speaks for a message.
+pub const WORDING_FADE: i32 = 2;

@@ -1,0 +1,42 @@
+//! Tells spam from mail that only is of the same kind, by its specific words, its wording and its variants.
+
+use super::{JUNK_LOGIT, JUNK_TENTHS, Label, Model, bulk_fields};
+use crate::features::Features;
+use crate::limits::SAMPLES_MIN;
+use crate::reason::{Cause, Reason};
+
+/// The logit of its specific features and its wording from which a message is more than of the same kind as spam.
+const PROOF_LOGIT: f32 = 2.4;
+
+/// Features beyond which proof counts less. A long newsletter has many words and phrases that only spam has had so far.
+const BRIEF_FEATURES_MAX: usize = 160;
+
+impl Model {
+    /// Whether a high logit is more than the model's ignorance of good mail of the message's kind.
+    pub(super) fn is_proven(&self, account: Option<u64>, features: &Features, wording: Option<&Reason>) -> bool {
+        let logit = self.specific_logit(account, features) + wording.map_or(0.0, |one| wording_logit(one, features));
+        logit >= PROOF_LOGIT || self.variants.of(features, Label::Spam).any(|spam| spam.counts_for(account))
+    }
+
+    fn specific_logit(&self, account: Option<u64>, features: &Features) -> f32 {
+        let Some(weights) = &self.weights else { return 0.0 };
+        // The footer and fields of a list that passed spam on are specific too.
+        let mut fields = bulk_fields(features).into_iter().zip(self.bulk_ham);
+        let logit = if fields.any(|(is_present, ham)| is_present && ham < SAMPLES_MIN) {
+            weights.personal_logit(account, features)
+        } else {
+            weights.specific_logit(account, features)
+        };
+        logit * brevity(features) * brevity(features)
+    }
+}
+
+fn wording_logit(wording: &Reason, features: &Features) -> f32 {
+    let share = if wording.cause == Cause::Advertising { brevity(features) } else { 1.0 };
+    wording.points.0 as f32 / JUNK_TENTHS * JUNK_LOGIT * share
+}
+
+/// 1 up to [`BRIEF_FEATURES_MAX`] features, and a half at twice as many.
+fn brevity(features: &Features) -> f32 {
+    BRIEF_FEATURES_MAX as f32 / features.hashes().len().max(BRIEF_FEATURES_MAX) as f32
+}
