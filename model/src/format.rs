@@ -96,6 +96,12 @@ pub enum Feature {
     AuditSubjects,
     /// The value `sender` of the setting `from-check`.
     OnBehalf,
+    /// Digests of doubtful mail in Junk, and their links.
+    JunkDigest,
+    /// Folders other than Junk expire, by their owner's choice or the site's default; `ExpungeUnchanged`.
+    FolderRetention,
+    /// The spam filter learns from existing mail by itself.
+    ExistingMail,
     /// The send-as grant `*`.
     AnySender,
 }
@@ -122,6 +128,9 @@ impl Feature {
             LoginSources => 16,
             SpamFilter => 17,
             Conformance => 18,
+            ExistingMail => 19,
+            FolderRetention => 19,
+            JunkDigest => 19,
             SickNodes | AuditSubjects | OnBehalf | AnySender => 19,
         }
     }

@@ -68,6 +68,12 @@ kinds! {
     GUEST_METADATA = 47, State, Silent;
     /// The last warning that the mailbox is full.
     QUOTA_WARNING = 48, State, Silent;
+    /// Which messages in Junk the digest has examined and listed.
+    JUNK_DIGEST = 50, State, Silent;
+    /// The days for which the owner wants a folder to keep its mail, by the folder's id.
+    RETENTION = 60, State, Silent;
+    /// Since when a folder's retention applies, by the folder's id.
+    RETENTION_START = 61, State, Silent;
     /// The first of 256 types for what users have read in mailboxes of others ([`crate::mailbox::seen`]).
     FIRST_SEEN = 256, State, Silent;
 }

@@ -133,3 +133,17 @@ fn expiry_erases_the_oldest_in_bounded_parts() {
     }
     assert_eq!(retained::oldest(&shard.rows).unwrap(), Some(before));
 }
+
+#[test]
+fn a_conditional_expunge_retains_what_it_removes_and_leaves_what_has_changed() {
+    let mut shard = Group::shard();
+    shard.append("Junk", 3, Flags::NONE, &[]);
+    let (account, folder) = (ANN, shard.folder("Junk"));
+    let since = view::states(&shard.rows, ANN, folder).unwrap().iter().map(|state| state.modseq).max().unwrap();
+    let (uids, mode, flags) = (UidSet::range(2, 2), model::mailbox::StoreMode::Add, Flags::FLAGGED);
+    run(&mut shard, Store { account, folder, uids, mode, flags, keywords: Vec::new(), unchanged_since: None });
+    let reply = run(&mut shard, ExpungeUnchanged { account, folder, uids: UidSet::range(1, u32::MAX), since });
+    assert_eq!(reply, Reply::Refused(model::Refusal::Limit));
+    run(&mut shard, ExpungeUnchanged { account, folder, uids: UidSet::range(1, 2), since });
+    assert_eq!((shard.uids("Junk"), shard.retained(ANN).len()), (vec![2, 3], 1));
+}

@@ -2,7 +2,9 @@
 
 use protocols::address::Address;
 use protocols::limits::sieve::{BODY_BYTES_MAX, REDIRECTS_DEFAULT, WORK_MAX};
-use protocols::sieve::{Account, Action, Library, Occasion, Outcome, compile, compile_new, run};
+use protocols::sieve::{
+    Account, Action, Author, Library, Occasion, Outcome, compile, compile_new, run, run_for_author,
+};
 use std::io;
 
 /// An account that answers every question with yes, and whose scripts include each other.
@@ -47,10 +49,9 @@ impl Account for Willing {
     }
 }
 
-fn decide(script: &str, message: &[u8]) -> Outcome {
-    let script = compile(script.as_bytes()).unwrap_or_else(|errors| panic!("{errors:?}"));
+fn occasion() -> Occasion {
     let address = || Address::parse("ann@example.org").unwrap();
-    let occasion = Occasion {
+    Occasion {
         sender: Some(address()),
         recipient: address(),
         owner: address(),
@@ -59,8 +60,48 @@ fn decide(script: &str, message: &[u8]) -> Outcome {
         zone_minutes: 0,
         hostname: "mail.example.org".into(),
         id: "id".into(),
+    }
+}
+
+fn decide(script: &str, message: &[u8]) -> Outcome {
+    let script = compile(script.as_bytes()).unwrap_or_else(|errors| panic!("{errors:?}"));
+    run(&script, &occasion(), (&mut &*message, message.len() as u64), &mut Willing).unwrap()
+}
+
+#[test]
+fn only_a_true_test_of_the_address_names_the_author() {
+    let message: &[u8] = b"From: \"boss@bank.example\" <ann@example.org>\r\nSubject: hi\r\n\r\ntext\r\n";
+    let is_named = |rule: &str| {
+        let rule = rule.replace("FROM", r#"address :is "from" "ann@example.org""#);
+        let script = compile(format!(r#"require ["envelope", "variables"]; {rule}"#).as_bytes()).unwrap();
+        let author = Author { local_part: "ann".into(), domains: vec!["example.org".into()] };
+        let size = message.len() as u64;
+        run_for_author(&script, &occasion(), (&mut &*message, size), &mut Willing, author).unwrap().is_some()
     };
-    run(&script, &occasion, (&mut &*message, message.len() as u64), &mut Willing).unwrap()
+    for rule in [
+        "if FROM { keep; }",
+        "if FROM { stop; }",
+        "if anyof (true, FROM) { keep; }",
+        r#"if FROM { if true { redirect "bob@example.org"; } }"#,
+        r#"if header :contains "from" "@example.org" { keep; }"#,
+        r#"if envelope :domain "from" "example.org" { keep; }"#,
+        r#"if header :matches "from" "*<an*@example.org>" { keep; }"#,
+    ] {
+        assert!(is_named(rule), "{rule}");
+    }
+    for rule in [
+        "if not FROM { keep; } else { keep; }",
+        "if anyof (not FROM, true) { keep; }",
+        "if anyof (allof (FROM, false), true) { keep; }",
+        "if FROM { if false { keep; } } if true { keep; }",
+        r#"if header :is "subject" "hi" { keep; }"#,
+        r#"if address :matches "from" "*" { if address :is "from" "${1}" { keep; } }"#,
+        r#"if header :contains "from" "boss@bank.example" { keep; }"#,
+        r#"if envelope :domain "to" "example.org" { keep; }"#,
+        r#"if header :matches "from" "*boss*@example.org*" { keep; }"#,
+    ] {
+        assert!(!is_named(rule), "{rule}");
+    }
 }
 
 /// The error of a run, which kept the message.

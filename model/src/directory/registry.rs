@@ -83,6 +83,10 @@ registry! {
         SHARED_WITH_GROUP: Family<Nested> = "shared-with-group/";
         /// The administrator's scripts.
         SIEVE_SCRIPT: Family<str> = "sieve ";
+        /// Marks an account whose imported mail the spam filter has yet to learn, with the time of the request.
+        SPAM_UNLEARNED: Family<AccountId> = "spam unlearned ";
+        /// The spam filter has yet to learn the existing mail of the accounts with greater ids.
+        SPAM_UNLEARNED_AFTER: SettingKey = "spam unlearned-after";
         /// In seconds.
         UNDELETE_RETENTION: SettingKey = "undelete-retention";
         /// PKCS #8 in base64url.
@@ -179,6 +183,8 @@ mod tests {
             (FROM_CHECK, "from-check"),
             (JUNK_SINCE, "spam junk-since"),
             (KEPT_UNTIL.of(GroupId(7)), "spam kept-until 7"),
+            (SPAM_UNLEARNED.of(AccountId(7)), "spam unlearned 7"),
+            (SPAM_UNLEARNED_AFTER, "spam unlearned-after"),
             (OUTGOING_HOLD.of(AccountId(7)), "outgoing hold 7"),
             (QUOTA.of("x"), "quota x"),
             (QUOTA_DEFAULT, "quota"),

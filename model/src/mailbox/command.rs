@@ -310,6 +310,17 @@ pub enum MailboxCommand {
         /// As [`crate::salvage`] found it.
         item: Box<Salvaged>,
     },
+    /// Removes messages whatever their flags, unless they have changed since the proposer read them (format 19).
+    ExpungeUnchanged {
+        /// Owner.
+        account: AccountId,
+        /// Where.
+        folder: FolderId,
+        /// Which; UIDs that are not there are passed over.
+        uids: UidSet,
+        /// Messages that changed after this stay.
+        since: ModSeq,
+    },
 }
 
 impl MailboxCommand {
@@ -334,6 +345,7 @@ impl MailboxCommand {
             AppendByName { .. } => Some(Feature::AppendByName),
             DeliverUnfiltered { .. } => Some(Feature::UnfilteredDelivery),
             Salvage { .. } => Some(Feature::SickNodes),
+            ExpungeUnchanged { .. } => Some(Feature::FolderRetention),
             Resync { .. } => Some(Feature::Resync),
             Undelete { .. } | PurgeRetained { .. } | ExpireRetained { .. } => Some(Feature::Undelete),
         }
@@ -379,6 +391,7 @@ impl MailboxCommand {
     pub fn deletes(&self) -> bool {
         match self {
             MailboxCommand::Expunge { .. } | MailboxCommand::Reap { .. } | MailboxCommand::ReapPart { .. } => true,
+            MailboxCommand::ExpungeUnchanged { .. } => true,
             MailboxCommand::Emails { changes, .. } => {
                 changes.changes.iter().any(|change| matches!(change, EmailChange::Destroy(_)))
             }

@@ -47,6 +47,7 @@ use serde::{Deserialize, Serialize};
 use thread::ThreadKeys;
 
 pub use command::MailboxCommand;
+pub use resync::floor as recovery_floor;
 
 /// By which rules a command is carried out. Replicas of an earlier release carry out the commands they know in their way,
 /// so what a later release does otherwise is asked for by name (docs/internals/formats.md).
@@ -199,6 +200,9 @@ pub fn apply(
             copy::copy(txn, place, *account, (*source, *destination), uids, *remove, outcome)
         }
         Expunge { account, folder, uids } => expunge::expunge(txn, place, (*account, *folder), uids.as_ref(), outcome),
+        ExpungeUnchanged { account, folder, uids, since } => {
+            expunge::unchanged(txn, place, (*account, *folder), uids, *since, outcome)
+        }
         CreateFolder { account, name, special_use } => {
             folder::create(txn, place, *account, name, *special_use, outcome)
         }

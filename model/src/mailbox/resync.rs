@@ -52,7 +52,7 @@ impl Epoch {
 }
 
 /// States below this MODSEQ are from before the shard's latest recovery; 0 when there was none.
-pub(super) fn floor(from: &dyn Read) -> Result<ModSeq, ReadError> {
+pub fn floor(from: &dyn Read) -> Result<ModSeq, ReadError> {
     Ok(Epoch::read(from)?.map_or(0, |epoch| epoch.at.saturating_mul(MODSEQS_PER_MILLISECOND_MAX)))
 }
 

@@ -244,6 +244,8 @@ fn any_command() -> impl Strategy<Value = MailboxCommand> {
             .prop_map(|(before, is_urgent)| MailboxCommand::ExpireRetained { before, is_urgent }),
         2 => salvaged().prop_map(move |item| MailboxCommand::Salvage { account, item: item.into() }),
         1 => Just(MailboxCommand::Resync { is_first: true }),
+        2 => (folder(), uids(), prop::sample::select(vec![0, 5, u64::MAX]))
+            .prop_map(move |(folder, uids, since)| MailboxCommand::ExpungeUnchanged { account, folder, uids, since }),
         2 => changes.prop_map(move |changes| {
             MailboxCommand::Submissions { account, changes: SubmissionChanges { if_in_state: None, changes } }
         }),

@@ -154,6 +154,7 @@ pub fn mailbox_commands() -> Vec<Sample<MailboxCommand>> {
             account, name: "Sent".into(), special_use: Some(Some(SpecialUse::Junk)), sort_order: Some(23),
         },
         19 Salvage { account, item: Salvaged::Counters { uidvalidity: 42 }.into() },
+        19 ExpungeUnchanged { account, folder, uids: uids(), since: 24 },
         13 Resync { is_first: true },
         18 UploadEvicting { account, id: id(40), body: body(41), quota: Quota { count: 2, bytes: 300 } },
         18 LargeScripts {

@@ -284,6 +284,12 @@ impl Store for Account {
         u64::MAX
     }
 
+    fn retention_defaults(&self) -> protocols::jmap::retention::Defaults {
+        use protocols::jmap::retention::{Defaults, Selector};
+        let folders = vec![(Selector::Role(model::mailbox::row::SpecialUse::Trash), 7 * 86_400)];
+        Defaults { is_supported: true, folders, junk_seconds: None }
+    }
+
     fn redirects_max(&self) -> usize {
         2
     }

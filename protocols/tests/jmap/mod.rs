@@ -15,6 +15,7 @@ mod parts;
 mod push_subscriptions;
 mod quotas;
 mod requests;
+mod retention;
 mod set_rules;
 mod sieve_scripts;
 mod vcard;

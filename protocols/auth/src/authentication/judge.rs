@@ -14,7 +14,7 @@ use protocols_base::mime::{addresses, fields};
 use std::net::IpAddr;
 
 /// Who brought the message.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Client {
     /// Where it connected from.
     pub address: IpAddr,
@@ -27,6 +27,8 @@ pub struct Client {
 /// What is known of a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Results {
+    /// The host that SPF was checked for. `None` when it is unknown: then `spf` neither passes nor fails.
+    pub client: Option<Client>,
     /// Whether the host may send for the domain of the envelope.
     pub spf: Spf,
     /// By signature, from the top.
@@ -63,7 +65,7 @@ pub struct SignatureResult {
 /// The evaluation of one message.
 #[derive(Debug)]
 pub struct Authentication {
-    client: Client,
+    client: Option<Client>,
     message: Verification,
     /// UTC seconds.
     now: u64,
@@ -75,8 +77,9 @@ pub struct Authentication {
 }
 
 impl Authentication {
-    /// Nothing is known yet. `now` is in UTC seconds.
-    pub fn new(client: Client, message: Verification, now: u64) -> Authentication {
+    /// Nothing is known yet. Without a client SPF is not checked. `now` is in UTC seconds.
+    pub fn new(client: impl Into<Option<Client>>, message: Verification, now: u64) -> Authentication {
+        let client = client.into();
         Authentication { client, message, now, trusted: Vec::new(), answers: Answers::default(), dkim: None }
     }
 
@@ -97,7 +100,10 @@ impl Authentication {
     /// The questions whose answers are needed next, each once.
     pub fn results(&mut self) -> Result<Results, Vec<Question>> {
         let mut missing = Vec::new();
-        let spf = check_client(&self.client, &self.answers).map_err(|question| missing.push(question)).ok();
+        let spf = match &self.client {
+            Some(client) => check_client(client, &self.answers).map_err(|question| missing.push(question)).ok(),
+            None => Some(Spf { outcome: Outcome::None, domain: String::new(), is_helo: false }),
+        };
         missing.extend(self.keys());
         let authors = authors(self.message.header());
         // The policy can be asked for before it is known who signed.
@@ -113,7 +119,7 @@ impl Authentication {
         self.dkim = Some(dkim.clone());
         let dmarc = self.dmarc(&authors, &identifiers).map_err(unique)?;
         let arc = self.arc(&dmarc.domain).map_err(unique)?;
-        Ok(Results { spf, dkim, dmarc, arc })
+        Ok(Results { client: self.client.clone(), spf, dkim, dmarc, arc })
     }
 
     /// The key records that are still to be asked for.

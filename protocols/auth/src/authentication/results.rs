@@ -77,7 +77,7 @@ pub fn padded(mut text: String, bytes: usize) -> Vec<u8> {
 }
 
 fn parts(results: &Results) -> Vec<Vec<String>> {
-    let mut parts = vec![spf(&results.spf)];
+    let mut parts: Vec<_> = results.client.iter().map(|_| spf(&results.spf)).collect();
     if results.dkim.is_empty() {
         parts.push(vec!["dkim=none".to_owned()]);
     }
@@ -147,6 +147,7 @@ const VALUE_CHARACTERS_MAX: usize = 255;
 #[cfg(test)]
 mod tests {
     use super::super::dmarc::Policy;
+    use super::super::judge::Client;
     use super::*;
     use crate::dkim::{Verdict, Word};
     use protocols_base::mime::fields;
@@ -158,6 +159,7 @@ mod tests {
             start: "ab/+cdef".into(),
         };
         Results {
+            client: Some(Client { address: [192, 0, 2, 1].into(), helo: String::new(), sender: None }),
             spf: Spf { outcome: Outcome::SoftFail, domain: "evil\r\nX: \"y".into(), is_helo: true },
             dkim: (0..signatures).map(signature).collect(),
             dmarc: Dmarc { outcome: Outcome::Fail, policy: Policy::Quarantine, ..Dmarc::none("s7.example") },

@@ -188,6 +188,7 @@ mod tests {
             is_spf_aligned: false,
         };
         Results {
+            client: None,
             spf: Spf { outcome: Outcome::SoftFail, domain: "e<vil\u{1}".into(), is_helo: false },
             dkim: vec![
                 signature("list.example", Word::Pass),

@@ -374,6 +374,8 @@ fn find(name: &str) -> Option<(Capability, Method)> {
         "Mailbox/query" => (Mail, Read(mailbox::query::query)),
         "Mailbox/queryChanges" => (Mail, Read(mailbox::query::changes)),
         "Mailbox/set" => (Mail, Change(mailbox::set::set)),
+        "MailboxRetention/get" => (Mail, Read(mailbox::retention::get)),
+        "MailboxRetention/set" => (Mail, Change(mailbox::retention::set)),
         "Thread/get" => (Mail, Read(thread::get)),
         "Thread/changes" => (Mail, Read(thread::changes)),
         "Email/get" => (Mail, Read(email::get::get)),

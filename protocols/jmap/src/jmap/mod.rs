@@ -29,6 +29,7 @@ pub mod push_subscription;
 mod quota;
 mod reference;
 mod request;
+pub mod retention;
 pub mod session;
 mod sieve_script;
 pub mod snooze;

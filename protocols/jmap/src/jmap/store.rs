@@ -4,6 +4,7 @@ use super::contacts::QueryCache;
 use super::email::index::EmailIndex;
 use super::error::SetError;
 use super::guest::Guest;
+use super::retention::Defaults;
 use model::directory::quota::Quota;
 use model::mailbox::lookup::Email;
 use model::mailbox::sharing::{Grantee, Rights};
@@ -103,6 +104,9 @@ pub trait Store {
 
     /// The setting `sieve-redirects`.
     fn redirects_max(&self) -> usize;
+
+    /// The site's settings for the expiry of mail.
+    fn retention_defaults(&self) -> Defaults;
 
     /// The time, for what is created.
     fn now(&self) -> UnixMillis;

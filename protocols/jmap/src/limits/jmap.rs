@@ -82,3 +82,5 @@ pub const PUSH_TYPES_MAX: usize = 64;
 pub const PUSH_TYPE_BYTES_MAX: usize = 64;
 /// Members that a submission's lists share and whose result counts for each list: they are stored in its object.
 pub const SUBMISSION_OVERLAPS_MAX: usize = 200;
+/// Days for which a mailbox can be told to keep its mail, ten years: anything longer is a typing error.
+pub const RETENTION_DAYS_MAX: u32 = 3650;

@@ -27,4 +27,4 @@ pub use new_mail::{NewMail, Purpose};
 pub use outcome::{
     Action, Duplicate, Edited, Mailbox, Note, Origin, Outcome, Piece, Redirect, Rejection, RunError, Store,
 };
-pub use run::{run, run_all};
+pub use run::{Author, run, run_all, run_for_author};

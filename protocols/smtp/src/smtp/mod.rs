@@ -11,6 +11,7 @@ mod envelope;
 pub mod header_peek;
 mod line_ends;
 pub mod received;
+pub mod received_from;
 mod reply;
 pub mod server;
 pub mod srs;

@@ -38,6 +38,21 @@ pub fn is_rewritten(local_part: &str) -> bool {
     behind(local_part, "SRS0=").or(behind(local_part, "SRS1=")).is_some()
 }
 
+/// The sender that another forwarder has rewritten to this address, by its form alone. Microsoft 365 writes
+/// `mailbox+SRS=hash=day=domain=local-part`.
+pub fn unverified_original(rewritten: &Address) -> Option<Address> {
+    let local_part = rewritten.local_part();
+    let after = |form: &str| behind(local_part, form)?.strip_prefix(['=', '+', '-']);
+    if let Some(rest) = after("SRS1") {
+        let (host, rest) = rest.split_once('=')?.1.split_once('=')?;
+        return Address::from_parts(&format!("SRS0{rest}"), host).ok();
+    }
+    let rest = after("SRS0").or_else(|| Some(local_part.split_once("+SRS=")?.1))?;
+    let mut parts = rest.splitn(4, '=').skip(2);
+    let (domain, local_part) = (parts.next()?, parts.next()?);
+    Address::from_parts(local_part, domain).ok()
+}
+
 impl Rewriter {
     /// `key` is the forwarder's secret, `now` the time in UTC seconds.
     pub fn new(key: [u8; 32], now: u64) -> Rewriter {
@@ -118,6 +133,21 @@ fn number(letters: &str) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn one_rewriting_of_another_forwarder_is_undone() {
+        for (local_part, expected) in [
+            ("SRS0=hash=tt=x.test=a=b", Some("a=b@x.test")),
+            ("srs0+hash=tt=x.test=a", Some("a@x.test")),
+            ("bounces+SRS=hash=tt=x.test=a", Some("a@x.test")),
+            ("SRS1=hash=first.test==h=tt=x.test=a", Some("SRS0=h=tt=x.test=a@first.test")),
+            ("SRS0=key", None),
+            ("ann", None),
+        ] {
+            let original = unverified_original(&Address::from_parts(local_part, "gw.test").unwrap());
+            assert_eq!(original.map(|address| address.to_string()).as_deref(), expected, "{local_part}");
+        }
+    }
     use proptest::prelude::*;
 
     const DAY: u64 = 86_400;

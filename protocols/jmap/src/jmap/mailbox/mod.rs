@@ -3,6 +3,7 @@
 pub mod get;
 mod given;
 pub mod query;
+pub mod retention;
 mod rights;
 pub mod set;
 mod tree;

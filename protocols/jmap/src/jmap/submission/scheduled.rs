@@ -87,6 +87,18 @@ pub(super) fn has_returned(rows: &dyn Read, account: AccountId, kept: &Kept, cre
     Ok(is_set(kept, IS_SCHEDULED) && email_of(rows, account, kept)?.is_some_and(|email| email.created > created))
 }
 
+/// The Emails that wait to be sent later. Removing one cancels its submission.
+///
+/// # Errors
+/// When rows cannot be read.
+pub fn waiting(rows: &dyn Read, account: AccountId) -> Result<BTreeSet<EmailId>, ReadError> {
+    let all = objects(rows, account, Kind::SUBMISSION, None, OBJECTS_PER_KIND_MAX as usize)?;
+    let marked = all.iter().filter(|(_, row)| memmem::find(&row.value, IS_SCHEDULED.as_bytes()).is_some());
+    let stored = marked.filter_map(|(_, row)| serde_json::from_slice::<Kept>(&row.value).ok());
+    let email = |kept: Kept| kept.get("emailId").and_then(Value::as_str).and_then(EmailId::parse);
+    Ok(stored.filter(|kept| is_set(kept, IS_SCHEDULED)).filter_map(email).collect())
+}
+
 fn is_set(kept: &Kept, name: &str) -> bool {
     kept.get(name) == Some(&Value::Bool(true))
 }

@@ -55,7 +55,7 @@ impl Command for Conditional {
                 continue;
             }
             run.note(if branch.test.is_some() { "true" } else { "else" });
-            return branch.block.run(run);
+            return run.branch(&branch.block);
         }
         Ok(Next::Command)
     }

@@ -155,6 +155,11 @@ impl Comparison {
             .then_some(Comparison { comparator: Comparator::Octet, ..self })
     }
 
+    /// Whether it is true for values that are like a key.
+    pub(super) fn is_positive(&self) -> bool {
+        matches!(self.kind, Kind::Is | Kind::Contains | Kind::Matches | Kind::Regex | Kind::Value(Relation::Equal))
+    }
+
     /// Whether keys are names of lists.
     pub(super) fn is_list(&self) -> bool {
         self.kind == Kind::List

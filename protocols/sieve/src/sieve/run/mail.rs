@@ -181,6 +181,12 @@ impl<'a> Mail<'a> {
         &self.fields
     }
 
+    /// Makes [`Self::verdicts`] empty, and hides the score from tests of the header.
+    pub(super) fn hide_verdicts(&mut self) {
+        self.fields.retain(|field| !field.is("X-Junk-Score"));
+        self.verdicts = 0;
+    }
+
     /// What this host has written above the message that came, whatever the script did to the header.
     pub(in crate::sieve) fn verdicts(&self) -> &[HeaderField] {
         self.original_fields.get(..self.verdicts).unwrap_or_default()

@@ -1,5 +1,6 @@
 //! Runs a compiled script for one message. The work is counted; an error ends the run with the implicit keep.
 
+mod author;
 mod frame;
 mod lists;
 mod mail;
@@ -8,6 +9,7 @@ mod results;
 mod rewrite;
 mod work;
 
+pub use author::Author;
 pub(super) use lists::{check_list, is_list};
 pub(super) use mail::HeaderField;
 pub(super) use work::Work;
@@ -20,6 +22,7 @@ use super::matching::{Comparison, Found, Regexes};
 use super::outcome::{Note, Origin, Outcome};
 use super::test_commands::BodyText;
 use crate::limits::sieve::{FIELDS_ADDED_MAX, NODE_WORK, NOTES_MAX};
+use author::Naming;
 use frame::{Frame, Scripts};
 use mail::Mail;
 use protocols_base::address::Address;
@@ -90,6 +93,7 @@ pub(super) struct Run<'a> {
     pub(super) body_text: Option<Arc<BodyText>>,
     work: Work,
     regexes: Regexes,
+    naming: Naming,
 }
 
 /// Runs a script for the message in `source`, which has `size` octets. Blocks on what it reads.
@@ -112,9 +116,36 @@ pub fn run(
 pub fn run_all(
     scripts: &[&Script],
     occasion: &Occasion,
-    (source, size): (&mut dyn ReadAt, u64),
+    source: (&mut dyn ReadAt, u64),
     account: &mut dyn Account,
 ) -> io::Result<Outcome> {
+    run_with(scripts, occasion, source, account, None).map(|(outcome, _)| outcome)
+}
+
+/// As [`run`], for a message that no filter has judged. `None` unless a rule has stored, redirected or flagged the
+/// message, or ended the script, because a test of From that names `author` was true.
+///
+/// # Errors
+/// As [`run`].
+pub fn run_for_author(
+    script: &Script,
+    occasion: &Occasion,
+    source: (&mut dyn ReadAt, u64),
+    account: &mut dyn Account,
+    author: Author,
+) -> io::Result<Option<Outcome>> {
+    let (outcome, has_rule_acted) = run_with(&[script], occasion, source, account, Some(author))?;
+    Ok(has_rule_acted.then_some(outcome))
+}
+
+/// The outcome, and whether a rule for `author` has acted in a run without an error.
+fn run_with(
+    scripts: &[&Script],
+    occasion: &Occasion,
+    (source, size): (&mut dyn ReadAt, u64),
+    account: &mut dyn Account,
+    author: Option<Author>,
+) -> io::Result<(Outcome, bool)> {
     let mut run = Run {
         mail: Mail::open(source, size)?,
         account,
@@ -132,12 +163,16 @@ pub fn run_all(
         body_text: None,
         work: Work::default(),
         regexes: Regexes::default(),
+        naming: Naming { author, ..Naming::default() },
     };
+    if run.naming.author.is_some() {
+        run.mail.hide_verdicts();
+    }
     match run.all(scripts).and_then(|()| run.keep_implicitly()) {
-        Ok(()) => Ok(run.results.outcome(run.notes)),
+        Ok(()) => Ok((run.results.outcome(run.notes), run.naming.has_rule_acted)),
         Err(Halt::Error(text)) => {
             let error = run.origin().error(text);
-            Ok(Outcome { notes: run.notes, ..Outcome::failed(&occasion.mailbox, error) })
+            Ok((Outcome { notes: run.notes, ..Outcome::failed(&occasion.mailbox, error) }, false))
         }
         Err(Halt::Unreadable(error)) => Err(error),
     }
@@ -193,7 +228,12 @@ impl Run<'_> {
     /// Evaluates a test.
     pub(super) fn holds(&mut self, test: &dyn Test) -> Result<bool, Halt> {
         self.work.spend(NODE_WORK)?;
-        test.holds(self)
+        let was_matched = self.naming.is_matched;
+        let holds = test.holds(self)?;
+        if !holds {
+            self.naming.is_matched = was_matched;
+        }
+        Ok(holds)
     }
 
     /// Goes on at another line of the same command.

@@ -67,6 +67,7 @@ impl Run<'_> {
 
     /// Stores the message as it is now. In a mailbox that has it already, the last flags win (RFC 5232 section 3).
     pub(in crate::sieve) fn store(&mut self, mailbox: Mailbox, flags: Vec<String>) -> Result<(), Halt> {
+        self.naming.deliveries += 1;
         let stored = self.results.actions.iter_mut().find_map(|action| match action {
             Action::Store(store) if store.mailbox.is_same(&mailbox) => Some(store),
             _ => None,
@@ -82,6 +83,7 @@ impl Run<'_> {
 
     /// Sends the message on, once to each address.
     pub(in crate::sieve) fn redirect(&mut self, redirect: Redirect) -> Result<(), Halt> {
+        self.naming.deliveries += 1;
         let addresses = || {
             self.results.actions.iter().filter_map(|action| match action {
                 Action::Redirect(redirect) => Some(&redirect.address),

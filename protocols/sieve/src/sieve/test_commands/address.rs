@@ -113,6 +113,9 @@ fn is_envelope_part(name: &str) -> bool {
 
 impl Test for InHeader {
     fn holds(&self, run: &mut Run<'_>) -> Result<bool, Halt> {
+        if self.fields.scope == Scope::Message {
+            run.note_naming(&self.fields.names, &self.comparison, &self.keys);
+        }
         let fields = self.fields.fields(run)?;
         let all = fields.iter().flat_map(HeaderField::addresses);
         let parts = all.filter_map(|(local_part, domain)| self.part.take(local_part, domain));
@@ -122,6 +125,7 @@ impl Test for InHeader {
 
 impl Test for InEnvelope {
     fn holds(&self, run: &mut Run<'_>) -> Result<bool, Halt> {
+        run.note_naming(&self.names, &self.comparison, &self.keys);
         let names = run.texts(&self.names)?;
         let occasion = run.occasion;
         let mut values = Vec::new();

@@ -108,6 +108,9 @@ impl View {
 
 impl Test for Header {
     fn holds(&self, run: &mut Run<'_>) -> Result<bool, Halt> {
+        if self.fields.scope == Scope::Message {
+            run.note_naming(&self.fields.names, &self.comparison, &self.keys);
+        }
         let fields = self.fields.fields(run)?;
         let parameters = match &self.view {
             View::Parameters(names) => run.texts(names)?,

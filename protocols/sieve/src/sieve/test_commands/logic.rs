@@ -41,11 +41,16 @@ impl Test for Not {
 
 impl Test for Several {
     fn holds(&self, run: &mut Run<'_>) -> Result<bool, Halt> {
+        let mut result = !self.ends;
         for test in &self.tests {
             if run.holds(&**test)? == self.ends {
-                return Ok(self.ends);
+                result = self.ends;
+            }
+            // In a trial, a later alternative may name the author.
+            if result == self.ends && !(result && run.seeks_author()) {
+                break;
             }
         }
-        Ok(!self.ends)
+        Ok(result)
     }
 }
