@@ -16,7 +16,7 @@ const TLS_REQUIRED: &str = " (TLS is required for relay authentication)";
 pub enum HoldReason<'a> {
     /// In quarantine until an operator decides, with a milter's reason or the junk score.
     Quarantine(&'a str),
-    /// In quarantine until it expires, because no mailbox would keep it. With the summary of its verdict.
+    /// In quarantine until it expires, for the outside members of an alias. With the summary of its verdict.
     WithheldSpam(&'a str),
     /// The outgoing mail of its account is held.
     Account,
@@ -42,6 +42,13 @@ impl<'a> HoldReason<'a> {
         quarantine
             .or_else(|| was_held_with_account(row).then_some(Self::Account))
             .filter(|_| row.next_attempt_at == HELD)
+    }
+
+    /// As [`Self::of`], for a message in a listing.
+    pub fn of_item(item: &'a QueueItem) -> Option<Self> {
+        let untried = item.recipients.first().filter(|_| item.held && item.attempts == 0);
+        let quarantine = untried.and_then(|first| Self::parse_quarantine(&first.said));
+        quarantine.or_else(|| item.is_held_with_account().then_some(Self::Account))
     }
 
     fn parse_quarantine(last_text: &'a str) -> Option<Self> {
@@ -141,6 +148,17 @@ mod tests {
             assert_eq!(was_held_with_account(&released), reason == HoldReason::Account);
         }
         assert_eq!(HoldReason::of(&row(HELD, 0, "")), None);
+    }
+
+    #[test]
+    fn a_listed_message_has_the_reason_of_its_row() {
+        for reason in [HoldReason::Quarantine("Eicar"), HoldReason::WithheldSpam("junk score 9"), HoldReason::Account] {
+            let (address, state, said) = ("bob@example.net".into(), "pending".into(), reason.last_text());
+            let recipients = vec![mail_api::admin::RecipientItem { address, state, said, relay: None }];
+            let item = QueueItem { held: true, recipients, ..QueueItem::default() };
+            assert_eq!(HoldReason::of_item(&item), Some(reason));
+            assert_eq!(HoldReason::of_item(&QueueItem { held: false, ..item }), None);
+        }
     }
 
     #[test]

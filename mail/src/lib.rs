@@ -17,6 +17,7 @@ pub mod delivery;
 pub mod directory;
 pub mod dkim;
 pub mod dns;
+mod expiry;
 pub mod health;
 pub mod history;
 pub mod hold_reason;

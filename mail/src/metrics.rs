@@ -153,6 +153,8 @@ pub struct Metrics {
     pub messages_accepted: Counter,
     /// Those of them that did not come by submission.
     pub messages_received: Counter,
+    /// Messages removed for their age from folders other than Junk.
+    pub messages_expired_from_folders: Counter,
     /// Messages refused after their data.
     pub messages_refused: Counter,
     /// Accepted messages that were marked as junk or quarantined.

@@ -26,6 +26,8 @@ pub struct Expiry {
     pub lifetime_ms: u64,
     /// The cluster's earlier lifetimes.
     pub former_ms: Arc<[u64]>,
+    /// How long spam that was not forwarded is held; `None` is forever.
+    pub withheld_ms: Option<u64>,
 }
 
 impl Expiry {
@@ -88,7 +90,7 @@ mod tests {
 
     #[test]
     fn a_new_lifetime_moves_only_what_an_earlier_one_has_set() {
-        let expiry = Expiry { lifetime_ms: 50, former_ms: [10, 100].into() };
+        let expiry = Expiry { lifetime_ms: 50, former_ms: [10, 100].into(), withheld_ms: None };
         assert_eq!([1_010, 1_100, 1_500].map(|stored| expiry.of(1_000, stored)), [1_050, 1_050, 1_500]);
     }
 

@@ -118,6 +118,7 @@ impl Shared {
                     self.change(|counts| counts.logins.push(String::from_utf8_lossy(command).into_owned()));
                     "235 ok\r\n"
                 }
+                command if command.starts_with(b"RCPT TO:<listed-host") => "550 5.7.1 your network is listed\r\n",
                 command if command.starts_with(b"RCPT TO:<no-such-user") => "550 5.1.1 no such user\r\n",
                 command => {
                     if command.starts_with(b"RCPT") {

@@ -104,6 +104,18 @@ fn deleted_messages_are_selected_and_restored_within_the_quota() {
 }
 
 #[test]
+fn a_message_that_its_folder_has_again_is_restored_only_by_id() {
+    let (_directory, node) = start();
+    let mut imap = session(&node, ANN, PASSWORD);
+    append_and_delete(&mut imap, &message("again"));
+    imap.append("INBOX", "", &message("again")).unwrap();
+    assert_eq!(undelete(&node, &[ANN]), serde_json::json!({ "restored": 0, "skipped": 1 }));
+    fails(&node, &[ANN], 0, "skipped 1 message");
+    let listed = undelete(&node, &[ANN, "--list"]);
+    assert_eq!(undelete(&node, &[ANN, "--id", listed[0]["id"].as_str().unwrap()])["restored"], 1);
+}
+
+#[test]
 fn a_deleted_folder_of_real_mail_returns_unchanged_after_a_kill() {
     let (directory, mut node) = start();
     let mut imap = session(&node, ANN, PASSWORD);
@@ -154,6 +166,15 @@ fn a_removed_account_returns_but_not_to_the_next_owner_of_its_address() {
     assert_eq!(undelete(&node, &["former@example.org", "--purge"])["erased"], 2);
     fails(&node, &["former@example.org"], 1, "no such account");
     wait_until("the body is gone", PATIENCE, || !has_body(&node, &message("private")));
+}
+
+#[test]
+fn undeleting_an_account_warns_of_the_sites_retention() {
+    let (_directory, node) = start();
+    session(&node, ANN, PASSWORD).append("INBOX", "", &message("kept")).unwrap();
+    assert!(node.cli(&["settings", "set", "folder-retention", "INBOX=30d"]).status.success());
+    assert!(node.cli(&["account", "remove", ANN]).status.success());
+    fails(&node, &[ANN], 0, "folder-retention applies");
 }
 
 #[test]

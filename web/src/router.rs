@@ -4,7 +4,7 @@ use crate::api::{self, ApiServices};
 use crate::auth::{account, login, openings, password_link, sign_on};
 use crate::limits::REQUEST_BYTES_MAX;
 use crate::server::request_drain::read_rest;
-use crate::site::{discovery, page};
+use crate::site::{discovery, junk_link, page};
 use crate::{jmap, message};
 use axum::extract::DefaultBodyLimit;
 use axum::http::{HeaderValue, header};
@@ -47,6 +47,7 @@ pub fn router(services: MailServices) -> Router {
         .merge(password_link::routes(links))
         .merge(message::routes(remote))
         .merge(discovery::routes(discovery))
+        .merge(junk_link::routes())
         .merge(page::routes())
         .layer(middleware::from_fn_with_state(api.gate, api::restrict))
         .layer(DefaultBodyLimit::max(REQUEST_BYTES_MAX))

@@ -65,6 +65,8 @@ pub enum AccountCommand {
     Undelete(Selection),
     /// The spam filter's state and the account's lists.
     ShowSpam,
+    /// Switches the Junk digest on or off.
+    SetDigest(bool),
     /// Puts a sender on one of the account's lists, and takes it off the other.
     ListSender {
         /// An address or a domain.
@@ -94,6 +96,7 @@ impl fmt::Debug for AccountCommand {
             AccountCommand::ListDeleted(_) => "ListDeleted",
             AccountCommand::Undelete(_) => "Undelete",
             AccountCommand::ShowSpam => "ShowSpam",
+            AccountCommand::SetDigest(_) => "SetDigest",
             AccountCommand::ListSender { .. } => "ListSender",
         })
     }
@@ -142,10 +145,23 @@ pub struct OwnSpamFilter {
     pub enabled: bool,
     /// How long mail stays in Junk; `None` if it does not expire.
     pub junk_retention_seconds: Option<u64>,
+    /// Whether the owner gets Junk digests; `None` if it would get none anyway.
+    pub digest: Option<bool>,
+    /// How far the training is; `None` while the filter is off.
+    pub lacking: Option<LackingSamples>,
     /// Allowed addresses and domains.
     pub allowed: Vec<String>,
     /// Blocked addresses and domains.
     pub blocked: Vec<String>,
+}
+
+/// How many more samples the model needs, from all accounts together, before it gives points.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+pub struct LackingSamples {
+    /// Of spam.
+    pub spam: u64,
+    /// Of good mail.
+    pub ham: u64,
 }
 
 /// What a browser needs to create a passkey (WebAuthn section 5.4).

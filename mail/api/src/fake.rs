@@ -7,6 +7,7 @@ use crate::account::{AccountCommand, AccountError, AccountReply, NewPassword, Ow
 use crate::admin::{
     AccountItem, AdminCommand, AdminError, AdminReply, AliasItem, Caller, Command, DomainItem, Page, command,
 };
+use crate::junk_link::{LinkRefusal, Whereabouts};
 use crate::mail::{
     Answer, Blob, ByteRange, Content, Discovery, LogIn, LoginError, MailAccount, MailService, PasskeyLogIn,
     RemoteContent, SocketMessage, StateChange, TokenIn,
@@ -118,6 +119,16 @@ impl MailService for FakeNode {
 
     fn allows_origin(&self, origin: &str) -> bool {
         origin == "https://client.example"
+    }
+
+    fn junk_link<'a>(&'a self, token: &'a str, moves: bool) -> BoxFuture<'a, Result<Whereabouts, LinkRefusal>> {
+        let found = match token {
+            "valid" if moves => Ok(Whereabouts::Inbox),
+            "valid" => Ok(Whereabouts::Junk { from: "Joe".to_owned(), subject: "<b>offer".to_owned() }),
+            "gone" => Ok(Whereabouts::Gone),
+            _ => Err(LinkRefusal::Invalid),
+        };
+        future::ready(found).boxed()
     }
 
     fn link_key(&self) -> [u8; 32] {

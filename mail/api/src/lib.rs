@@ -6,6 +6,7 @@ pub mod account;
 pub mod admin;
 pub mod fake;
 pub mod gate;
+pub mod junk_link;
 pub mod mail;
 pub mod password_link;
 pub mod servers;

@@ -3,6 +3,7 @@
 pub use crate::account::LoginError;
 
 use crate::account::{AccountCommand, AccountError, AccountReply};
+use crate::junk_link::{LinkRefusal, Whereabouts};
 use crate::servers::Servers;
 use futures::future::BoxFuture;
 use futures::stream::BoxStream;
@@ -100,6 +101,12 @@ pub trait MailService: Send + Sync + 'static {
 
     /// Whether the setting `cors-origin` lists this value of an `Origin` header.
     fn allows_origin(&self, origin: &str) -> bool;
+
+    /// Where the message is that a link in a Junk digest names; with `moves`, after moving it from Junk to the inbox.
+    ///
+    /// # Errors
+    /// See [`LinkRefusal`].
+    fn junk_link<'a>(&'a self, token: &'a str, moves: bool) -> BoxFuture<'a, Result<Whereabouts, LinkRefusal>>;
 
     /// The key by which addresses are signed that any node honours without a login.
     fn link_key(&self) -> [u8; 32];

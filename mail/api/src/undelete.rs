@@ -36,6 +36,9 @@ pub struct DeletedPage {
     pub messages: Vec<DeletedMessage>,
     /// Messages restored or erased. In an owner's listing, the messages of all pages.
     pub count: u64,
+    /// Messages that were not restored because their folder already has them.
+    #[serde(default)]
+    pub skipped: u64,
     /// Where to continue; `None` after the last page. An empty page need not be the last.
     pub next: Option<String>,
 }

@@ -3,6 +3,7 @@
 mod proposer;
 mod removal;
 pub mod renamed;
+mod roles;
 
 pub use proposer::Proposer;
 pub(crate) use removal::remove_from_shard;

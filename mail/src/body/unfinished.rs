@@ -16,18 +16,20 @@ struct Unfinished {
 }
 
 impl BodyWriter {
-    /// Calls `read` on a blocking thread with `header` followed by the bytes so far.
+    /// Calls `read` on a blocking thread with `header` followed by the bytes so far, and their size.
     ///
     /// # Errors
     /// When the body is lost, as it is if `read` panics.
     pub async fn inspect<T: Send + 'static>(
         &mut self,
         header: Vec<u8>,
-        read: impl FnOnce(&mut dyn ReadAt) -> T + Send + 'static,
+        read: impl FnOnce(&mut dyn ReadAt, u64) -> T + Send + 'static,
     ) -> io::Result<T> {
         let (staged, piece) = (self.staged.take().ok_or_else(lost)?, std::mem::take(&mut self.piece));
         let mut message = Unfinished { header, staged, reserved: self.reserved_bytes() as u64, piece };
-        let (result, message) = blocking(move || (read(&mut message), message)).await?;
+        let in_memory = (message.header.len() + message.piece.len()) as u64;
+        let size = (in_memory + message.staged.size()).saturating_sub(message.reserved);
+        let (result, message) = blocking(move || (read(&mut message, size), message)).await?;
         (self.staged, self.piece) = (Some(message.staged), message.piece);
         Ok(result)
     }

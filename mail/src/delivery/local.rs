@@ -83,6 +83,8 @@ impl Delivery {
         targets: &[LocalTarget],
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
         let _hold = self.hold_bodies(arrival, targets);
+        let targets = &*self.reconsider(shard, arrival, targets).await?;
+        let _revised_hold = self.hold_bodies(arrival, targets);
         let targets = &*self.with_folders(shard, arrival.submitter, targets).await?;
         let (mut rooms, mut results) = (self.rooms(shard, arrival, targets).await?, None);
         if is_one_copy_each(targets) && rooms.suffice() && self.expects_no_scripts(targets)? {

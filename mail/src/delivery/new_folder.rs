@@ -2,7 +2,7 @@
 //! These are separate entries. Until the folder has had a message, another call completes them after a crash.
 
 use super::{Delivery, unavailable};
-use crate::accounts::Account;
+use crate::accounts::{Account, Proposer};
 use crate::ids;
 use crate::limits::{ACCEPT_PATIENCE, NEW_FOLDER_GUESTS_MAX, NEW_FOLDER_GUESTS_TIMEOUT};
 use crate::quota::read_directory;
@@ -42,6 +42,10 @@ impl Delivery {
             Ok(is_created) => is_created,
             Err(reason) => return Ok(Some(reason)),
         };
+        if is_created {
+            let proposer = Proposer { cluster: self.cluster.clone(), clock: self.clock.clone() };
+            Box::pin(proposer.restore_role(account, name)).await;
+        }
         let found = new_folders(&self.rows(account.shard).await?, account.id, name, is_created);
         let NewFolders { folders, shared_parent } = found.map_err(|error| unreadable(&error))?;
         if let Some((_, acl)) = &shared_parent {

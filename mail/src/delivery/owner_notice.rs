@@ -15,7 +15,7 @@ use protocols::smtp::received::return_path;
 pub(super) const NEARLY_FULL_PERCENT: u64 = 50;
 
 impl Delivery {
-    pub(super) async fn notify_owner(
+    pub(crate) async fn notify_owner(
         &self,
         (shard, account): (GroupId, AccountId),
         message: MessageId,
@@ -71,7 +71,7 @@ pub(super) fn vacation_failure(address: &str, cause: MessageId, mail: (MessageId
         )
 }
 
-fn header(address: &str, subject: &str, (id, now): (MessageId, UnixMillis)) -> String {
+pub(super) fn header(address: &str, subject: &str, (id, now): (MessageId, UnixMillis)) -> String {
     let domain = idna::domain_to_ascii(domain_of(address)).unwrap_or_default();
     notice_header(&domain, None, subject, id, now) + "Content-Type: text/plain; charset=us-ascii\r\n\r\n"
 }

@@ -4,12 +4,14 @@ use super::filtering::unread;
 use super::quota_warning::{Event, Warned};
 use super::{Delivery, unavailable};
 use crate::accounts::Account;
+use crate::expiry::eviction::{self, Terms};
+use crate::expiry::removal;
 use crate::limits::FILES_PER_ENTRY;
 use crate::limits::queue::JUNK_EVICTED_MAX;
 use crate::quota::{read_directory, usage_of};
 use crate::recipients::{LocalTarget, Resolved};
 use crate::scripts::Arrival;
-use crate::spam::junk_folder;
+use crate::spam::SpamFilter;
 use cluster::runtime::blocking;
 use faults::Fault;
 use futures::FutureExt as _;
@@ -18,10 +20,9 @@ use model::directory::view::{self, Target};
 use model::mailbox::MailboxCommand;
 use model::mailbox::deliver::has_delivered;
 use model::mailbox::journal::{self, Kind};
-use model::{AccountId, GroupId, ModSeq, Read, ReadError, Reply as Applied};
+use model::{AccountId, Feature, GroupId, ModSeq, Read, ReadError};
 use protocols::smtp::{EnhancedCode, Reply};
 use std::collections::BTreeMap;
-use std::ops::ControlFlow;
 
 /// An account with a quota, and a message for it.
 #[derive(Clone)]
@@ -76,19 +77,9 @@ impl Room {
         self.event = (!reply.is_permanent()).then_some(Event::Deferred);
     }
 
-    /// The commands that remove a batch of the oldest Junk; empty unless Junk can make enough room.
-    fn eviction(&self, rows: &dyn Read) -> Result<Vec<MailboxCommand>, ReadError> {
-        let (mut left, mut oldest) = (self.used, Vec::new());
-        junk_folder::scan(rows, self.owner.id, |uid, row| {
-            if self.quota.has_room(left, self.more) || oldest.len() == JUNK_EVICTED_MAX {
-                return ControlFlow::Break(());
-            }
-            left = Usage { bytes: left.bytes.saturating_sub(row.size), messages: left.messages.saturating_sub(1) };
-            oldest.push((uid, row.hash));
-            ControlFlow::Continue(())
-        })?;
-        oldest.truncate(if self.quota.has_room(left, self.more) { FILES_PER_ENTRY } else { 0 });
-        junk_folder::removal(rows, self.owner.id, &oldest)
+    /// The command that removes a batch of the oldest Junk; `None` unless Junk can make enough room.
+    fn eviction(&self, rows: &dyn Read, terms: Terms) -> Result<Option<MailboxCommand>, ReadError> {
+        eviction::command(rows, self.owner.id, terms, self.used, |left| self.quota.has_room(left, self.more))
     }
 }
 
@@ -146,26 +137,23 @@ impl Delivery {
         self.spam().is_none_or(|filter| !filter.settings.current().junk_retention.is_zero())
     }
 
+    fn eviction_terms(&self) -> Terms {
+        let notice = self.spam().map(SpamFilter::digest_notice).unwrap_or_default();
+        Terms { notice, is_upgraded: self.cluster.supports_stale(Feature::FolderRetention) }
+    }
+
     async fn evict_junk(&self, room: &mut Room) -> Result<(), Reply> {
         let Account { id, shard, .. } = room.owner;
         for _ in 0..=JUNK_EVICTED_MAX.div_ceil(FILES_PER_ENTRY) {
-            let (rows, mut current) = (self.rows(shard).await?, room.clone());
+            let (rows, mut current, terms) = (self.rows(shard).await?, room.clone(), self.eviction_terms());
             let planned = blocking(move || {
                 current.used = usage_of(&rows, id)?;
-                Ok::<_, ReadError>((current.used, current.eviction(&rows)?))
+                Ok::<_, ReadError>((current.used, current.eviction(&rows, terms)?))
             });
-            let (used, commands) = planned.await.map_err(|_| unavailable())?.map_err(|error| unread(&error))?;
+            let (used, command) = planned.await.map_err(|_| unavailable())?.map_err(|error| unread(&error))?;
             room.used = used;
-            if commands.is_empty() {
-                break;
-            }
-            for command in commands {
-                let removed = match self.change_in(shard, command).await? {
-                    Applied::Emails { results, .. } => results.len() as u64,
-                    Applied::Expunged { uids, .. } => uids.len(),
-                    Applied::Refused(_) => break,
-                    _ => continue,
-                };
+            let Some(command) = command else { break };
+            if let Some(removed @ 1..) = removal::count(&self.change_in(shard, command).await?) {
                 tracing::info!(account = room.owner.address, removed, "old junk removed from a full mailbox");
             }
         }
@@ -208,11 +196,11 @@ impl Delivery {
     /// Whether a script may decide against storing the message, or Junk make room for it.
     async fn may_succeed_anyway(&self, room: Room) -> bool {
         let Ok(rows) = self.cluster.read_stale(room.owner.shard) else { return true };
-        let (filters, may_evict) = (self.filters.clone(), self.may_evict_junk());
+        let (filters, may_evict, terms) = (self.filters.clone(), self.may_evict_junk(), self.eviction_terms());
         let looked = blocking(move || {
             let may_store_nothing =
                 filters.map_or(Ok(false), |filters| filters.may_store_nothing(&rows, room.owner.id))?;
-            Ok::<_, ReadError>(may_store_nothing || (may_evict && !room.eviction(&rows)?.is_empty()))
+            Ok::<_, ReadError>(may_store_nothing || (may_evict && room.eviction(&rows, terms)?.is_some()))
         });
         !matches!(looked.await, Ok(Ok(false)))
     }

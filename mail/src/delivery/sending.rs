@@ -25,7 +25,7 @@ use protocols::sieve::{NewMail, Purpose, Redirect};
 use protocols::smtp::received::{by_script, return_path};
 use protocols::smtp::{Body, EnhancedCode, Mail, Notify, OriginalRecipient, Recipient, Reply};
 use serde::Serialize;
-use spam::Verdict;
+use spam::{Cause, Reason, Verdict};
 use std::collections::BTreeSet;
 use std::io;
 use std::sync::Arc;
@@ -96,7 +96,7 @@ impl Delivery {
             lineage: lineage.fields(from),
             edited: redirect.edited,
             received: by_script(self.policy()?.hostname, &arrival.id.to_hex(), seconds(now)),
-            verdict: target.verdict.as_ref().map(|own| Verdict::of(own.shared_reasons(), own.threshold)),
+            verdict: target.verdict.as_ref().map(passed_on),
         };
         // RET stays as it is: by it the queue knows messages that require TLS (RFC 8689).
         let mut mail = Mail { size: None, ..arrival.mail.clone() };
@@ -209,6 +209,19 @@ impl Delivery {
         }
         Ok(())
     }
+}
+
+/// The verdict on a redirected message. Of the account's own reasons only the decisive ones have an effect.
+fn passed_on(own: &Verdict) -> Verdict {
+    let mut reasons = own.shared_reasons();
+    let has = |cause: Cause| own.reasons.iter().any(|reason| reason.cause == cause);
+    if has(Cause::Blocked) && !has(Cause::ForwardedSpam) {
+        reasons.push(Reason::decisive(Cause::ForwardedSpam));
+    }
+    if (has(Cause::Allowed) || has(Cause::Contact) || has(Cause::Rule)) && !has(Cause::ForwardedWanted) {
+        reasons.push(Reason::decisive(Cause::ForwardedWanted));
+    }
+    Verdict::of(reasons, own.threshold)
 }
 
 fn leads(recipients: &[Resolved], outside: bool) -> bool {

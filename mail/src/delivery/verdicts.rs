@@ -7,7 +7,8 @@ use crate::limits::spam::evidence::CONCURRENT_VERDICTS_MAX;
 use crate::mailbox::source::MessageSource;
 use crate::recipients::LocalTarget;
 use crate::scripts::Arrival;
-use crate::spam::judge::Assessment;
+use crate::spam::SpamFilter;
+use crate::spam::judge::{Assessment, Content};
 use crate::spam::sender::Sender;
 use crate::trace::TraceEvent;
 use cluster::runtime::blocking;
@@ -18,6 +19,7 @@ use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols::mime::read_range;
 use spam::{Reason, Verdict};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 impl Delivery {
     /// Gives each target its verdict, if the message was judged on reception.
@@ -30,19 +32,28 @@ impl Delivery {
         if top.is_addressed {
             return targets.iter_mut().for_each(|target| target.verdict = Some(recorded.clone()));
         }
+        let content = self.content(filter, arrival).await;
+        let assessment = Assessment { id: arrival.id, content, reasons: recorded.shared_reasons() };
+        let asked: Vec<_> =
+            targets.iter().map(|target| filter.verdict(&assessment, Some(target.account)).boxed()).collect();
+        let verdicts = stream::iter(asked).buffered(CONCURRENT_VERDICTS_MAX).collect::<Vec<_>>().boxed().await;
+        targets.iter_mut().zip(verdicts).for_each(|(target, verdict)| target.verdict = Some(verdict));
+    }
+
+    /// Reads the message, unless its session on this node has. `None` when it cannot be parsed.
+    async fn content(&self, filter: &SpamFilter, arrival: &Arrival) -> Option<Arc<Content>> {
+        if let Some(content) = filter.shared_content(arrival.id) {
+            return Some(content);
+        }
         let (id, parser, bodies, body) = (arrival.id, filter.clone(), self.cluster.bodies(), arrival.body.clone());
         let read = blocking(move || {
             let source = MessageSource::of(&bodies, &body);
             let parsed = parser.parse(id, &mut &source)?;
             let header = read_range(&mut &source, 0..body.size, HEADER_SECTION_BYTES_MAX).unwrap_or_default();
             let sender = Sender::of_stored(&parsed.excerpt, &header);
-            Some((parsed, sender))
+            Some(Arc::new((parsed, sender)))
         });
-        let assessment = Assessment { id, content: read.await.ok().flatten(), reasons: recorded.shared_reasons() };
-        let asked: Vec<_> =
-            targets.iter().map(|target| filter.verdict(&assessment, Some(target.account)).boxed()).collect();
-        let verdicts = stream::iter(asked).buffered(CONCURRENT_VERDICTS_MAX).collect::<Vec<_>>().boxed().await;
-        targets.iter_mut().zip(verdicts).for_each(|(target, verdict)| target.verdict = Some(verdict));
+        read.await.ok().flatten()
     }
 
     /// Counts and traces the verdicts of the targets that got the message. `outcome` is in their order.

@@ -467,10 +467,13 @@ impl MailboxSession {
             return Err(StoreError::UseAttribute);
         }
         let (use_wanted, inheritance) = (special_use.is_some(), self.inheritance(&name).await?);
-        let made = self.change(|account| MailboxCommand::CreateFolder { account, name, special_use }).await;
+        let create = |account| MailboxCommand::CreateFolder { account, name: name.clone(), special_use };
+        let made = self.change(create).await;
         match made {
             Ok(model::Reply::Folder { folder, .. }) => {
                 self.inherit(inheritance).await?;
+                let owner = self.owner()?;
+                Box::pin(self.mailboxes.proposer.restore_role(&owner, &name)).await;
                 Ok(Reply::Created { folder: self.shown(folder) })
             }
             Ok(_) => Err(StoreError::Internal),

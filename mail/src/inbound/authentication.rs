@@ -1,15 +1,19 @@
 //! Finds out whether a message of another host comes from where it says, while it arrives and when it is complete, and what follows for it.
 //! The rules are in `protocols::authentication`; this asks the DNS, within its time.
 
+use super::gateway::{host_before, is_listed};
 use crate::directory::Directory;
 use crate::dns::Resolver;
 use crate::ip::is_public;
 use crate::limits::inbound::AUTHENTICATION_PATIENCE;
 use cluster::runtime::{Instant, timeout_at};
-use futures::future::join_all;
+use futures::future::{join, join_all};
+use ipnet::IpNet;
+use protocols::address::Address;
 use protocols::authentication::{Answers, Authentication, Client, Outcome, Policy, Results, Stripper, check_client};
 use protocols::dkim::Verifier;
-use protocols::smtp::{EnhancedCode, Envelope, Reply};
+use protocols::smtp::received_from::Source;
+use protocols::smtp::{EnhancedCode, Envelope, Reply, srs};
 use std::net::IpAddr;
 use std::sync::Arc;
 
@@ -25,30 +29,49 @@ pub struct Authenticator {
     pub enforces: bool,
     /// Domains whose ARC seal vouches for what they forward.
     pub trusted_forwarders: Vec<String>,
+    /// Hosts whose Received fields are believed.
+    pub gateways: Vec<IpNet>,
+}
+
+/// Who brings a message that is checked.
+enum Bringer {
+    Host(Client),
+    /// With the envelope sender.
+    Gateway(Option<Address>),
 }
 
 /// A message while it arrives.
 pub struct Arriving {
-    /// Who brings it, when that is a host of others: then it is checked.
-    checked: Option<(Client, Verifier)>,
+    /// Who brings it, when that is a host of others or a gateway: then it is checked.
+    checked: Option<(Bringer, Verifier)>,
     stripper: Stripper,
     passed: Vec<u8>,
 }
 
 impl Authenticator {
-    /// `None` for LMTP, whose clients are trusted: they may have written results under the name of this host. Hosts in a private network
-    /// are not checked: they are one's own, or a proxy hides the real one, and SPF says nothing about either.
+    /// Whether a client passes on mail of other hosts. The site's own clients do not, whatever their address.
+    pub fn is_gateway(&self, from: super::Client, peer: IpAddr) -> bool {
+        !from.is_submitting() && from != super::Client::Unnamed && is_listed(&self.gateways, peer)
+    }
+
+    /// `None` for LMTP, whose clients are trusted: they may have written results under the name of this host. Hosts in
+    /// a private network are not checked: they are one's own, or a proxy hides the real one, and SPF says nothing about
+    /// either. Mail of a gateway is checked in both cases.
     pub fn begin(&self, from: super::Client, peer: IpAddr, envelope: &Envelope) -> Option<Arriving> {
-        if from == super::Client::Agent {
+        let is_gateway = self.is_gateway(from, peer);
+        if from == super::Client::Agent && !is_gateway {
             return None;
         }
         let address = peer.to_canonical();
-        let client = || Client { address, helo: envelope.helo.clone(), sender: envelope.mail.sender.clone() };
-        let is_checked = from == super::Client::Stranger && is_public(address);
+        let bringer = || match (is_gateway, envelope.mail.sender.clone()) {
+            (true, sender) => Bringer::Gateway(sender),
+            (false, sender) => Bringer::Host(Client { address, helo: envelope.helo.clone(), sender }),
+        };
+        let is_checked = is_gateway || (from.is_stranger() && is_public(address));
         let nodes = self.directory.hostnames().unwrap_or_default();
         let names = nodes.iter().chain([&self.hostname]).cloned();
         Some(Arriving {
-            checked: is_checked.then(|| (client(), Verifier::default())),
+            checked: is_checked.then(|| (bringer(), Verifier::default())),
             stripper: Stripper::new(names.filter(|name| !name.is_empty())),
             passed: Vec::new(),
         })
@@ -57,11 +80,29 @@ impl Authenticator {
     /// The results for a complete message; `None` when it is not checked. Trouble with the DNS is one of them and never an error. `now` is
     /// in UTC seconds.
     pub async fn judge(&self, arriving: Arriving, now: u64) -> Option<Results> {
-        let (client, verifier) = arriving.checked?;
+        let (bringer, verifier) = arriving.checked?;
+        let message = verifier.finish();
+        let (client, is_ambiguous) = match bringer {
+            Bringer::Host(client) => (Some(client), false),
+            Bringer::Gateway(sender) => match host_before(&self.gateways, message.header()) {
+                Source::Peer(host) => {
+                    let given = Client { address: host.address, helo: host.helo, sender };
+                    (Some(Box::pin(self.before_rewriting(given)).await), false)
+                }
+                source => (None, source == Source::Ambiguous),
+            },
+        };
         let deadline = Instant::now() + AUTHENTICATION_PATIENCE;
-        let mut authentication = Authentication::new(client, verifier.finish(), now).trusting(&self.trusted_forwarders);
+        let mut authentication = Authentication::new(client, message, now).trusting(&self.trusted_forwarders);
         loop {
             let questions = match authentication.results() {
+                // A client can make its own field ambiguous, which must not excuse it.
+                Ok(mut results) if is_ambiguous => {
+                    results.spf.outcome = Outcome::PermError;
+                    return Some(results);
+                }
+                // Without a host, only signatures are checked. SPF might have passed, so DMARC has not failed.
+                Ok(results) if results.client.is_none() && results.dmarc.outcome == Outcome::Fail => return None,
                 Ok(results) => return Some(results),
                 Err(questions) => questions,
             };
@@ -73,6 +114,18 @@ impl Authenticator {
                 }
                 Err(_) => authentication.answers().end(),
             }
+        }
+    }
+
+    /// The client with the sender that it gave to the gateway. An SRS address is the gateway's work, unless SPF shows
+    /// that the client is the forwarder. The client could have given either address, so SRS needs no verification here.
+    async fn before_rewriting(&self, given: Client) -> Client {
+        let Some(sender) = given.sender.as_ref().and_then(srs::unverified_original) else { return given };
+        let original = Client { sender: Some(sender), ..given.clone() };
+        let passed = join(self.responsible_domain(&original), self.responsible_domain(&given)).await;
+        match passed {
+            (None, Some(_)) => given,
+            _ => original,
         }
     }
 

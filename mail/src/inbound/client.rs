@@ -7,6 +7,8 @@ use model::AccountId;
 pub enum Client {
     /// Another machine that has not logged in.
     Stranger,
+    /// A stranger behind a balancer that does not name it. The address is the balancer's, so it is never a gateway.
+    Unnamed,
     /// This machine, without a proxy between. It has a stranger's rights, and may use the machine's names.
     Loopback,
     /// A delivery agent that speaks LMTP.
@@ -28,6 +30,11 @@ impl Client {
     /// The Unix user who ran sendmail.
     pub fn uid(self) -> Option<u32> {
         if let Client::Sendmail(uid) = self { Some(uid) } else { None }
+    }
+
+    /// Whether it is another machine without any rights.
+    pub fn is_stranger(self) -> bool {
+        matches!(self, Client::Stranger | Client::Unnamed)
     }
 
     /// Whether it relays without a login, with any sender.

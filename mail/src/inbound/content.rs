@@ -2,6 +2,7 @@
 
 use super::authentication::refusal;
 use super::junk::{self, Judged};
+use super::score::Score;
 use super::session::{InboundSession, not_stored};
 use super::spool::Spool;
 use super::{ContentFilter, Findings};
@@ -24,8 +25,9 @@ impl<F: ContentFilter> InboundSession<F> {
     /// The reply with which it is refused.
     pub(super) async fn judge(&mut self, spool: &mut Spool) -> Result<(Findings, Judged), Reply> {
         let policy = self.authenticate(spool).await?;
+        let held = self.relayed.as_ref().map_or(Ok(None), |relayed| relayed.reason_to_hold(spool.results()))?;
         let (scored, quarantine) = self.weigh(spool).await?.unzip();
-        let quarantine = quarantine.flatten();
+        let quarantine = quarantine.flatten().or(held);
         let filtered = self.services.metrics.count(Refusal::Filter, self.filter.end().await);
         let mut findings =
             filtered.inspect_err(|_| tracing::debug!(target: TRACE, id = %spool.id(), "stopped by a milter"))?;
@@ -55,15 +57,29 @@ impl<F: ContentFilter> InboundSession<F> {
     async fn authenticate(&self, spool: &mut Spool) -> Result<Policy, Reply> {
         let (id, by) = (spool.id(), &self.services.authenticator);
         let judged = spool.judge(by, self.services.clock.now()).await.map_err(|error| not_stored(&error))?;
-        let Some(results) = judged else { return Ok(Policy::None) };
-        let (session, spf, dmarc) = (self.id, results.spf.outcome.name(), results.dmarc.outcome.name());
+        let (session, source) = (self.id, judged.and_then(|results| Some(results.client.as_ref()?.address)));
+        let hop = self.relayed.as_ref().map(|_| source.map_or_else(|| "unknown".to_owned(), |host| host.to_string()));
+        let Some(results) = judged else {
+            if let Some(hop) = hop {
+                tracing::info!(%id, %session, hop, "{}", TraceEvent::SenderChecked);
+            }
+            return Ok(Policy::None);
+        };
+        let (spf, dmarc) = (source.map(|_| results.spf.outcome.name()), results.dmarc.outcome.name());
         let dkim: Vec<&str> = results.dkim.iter().map(|signature| signature.verdict.word.name()).collect();
-        let (author, policy) = (&results.dmarc.domain, by.policy(results));
-        let voucher = results.voucher();
+        let policy = match by.policy(results) {
+            // The gateway would bounce it to the forged sender.
+            Policy::Reject if self.relayed.is_some() => Policy::Quarantine,
+            policy => policy,
+        };
+        let (author, voucher) = (&results.dmarc.domain, results.voucher());
         tracing::info!(
-            %id, %session, spf, dkim = dkim.join(" "), dmarc, author, voucher, ?policy, "{}", TraceEvent::SenderChecked
+            %id, %session, spf, dkim = dkim.join(" "), dmarc, author, voucher, hop, ?policy,
+            "{}", TraceEvent::SenderChecked
         );
-        self.services.counts.iter().for_each(|counts| counts.add_message(self.peer, results, policy));
+        if let (Some(counts), Some(source)) = (&self.services.counts, source) {
+            counts.add_message(source, results, policy);
+        }
         if policy != Policy::Reject {
             return Ok(policy);
         }
@@ -75,15 +91,13 @@ impl<F: ContentFilter> InboundSession<F> {
     /// # Errors
     /// The reply when it has too many points.
     async fn weigh(&mut self, spool: &mut Spool) -> Result<Option<(Verdict, Option<String>)>, Reply> {
-        let (Some(thresholds), Some(host)) = (self.services.screening.thresholds, &mut self.host) else {
-            return Ok(None);
-        };
-        let score = Step::Score.run_async(spool.id(), host.score(spool.results())).await;
+        let score = Step::Score.run_async(spool.id(), self.score(spool)).await;
         let Some(score) = score.flatten() else { return Ok(None) };
+        let thresholds = self.services.screening.thresholds.unwrap_or_default();
         let score = score.verdict(thresholds.junk);
         let (id, points) = (spool.id(), score.score.0.unsigned_abs() / 10);
         tracing::info!(%id, session = %self.id, points, junk_from = thresholds.junk, "{}", TraceEvent::Scored);
-        if thresholds.reject.is_some_and(|from| points >= from) {
+        if self.relayed.is_none() && thresholds.reject.is_some_and(|from| points >= from) {
             let reply = Reply::new(550, EnhancedCode::new(5, 7, 1), format!("Rejected with {}", score.summary()));
             return self.services.metrics.count(Refusal::Score, Err(reply));
         }
@@ -92,5 +106,21 @@ impl<F: ContentFilter> InboundSession<F> {
         }
         let quarantine = thresholds.quarantine.filter(|from| points >= *from).map(|_| score.summary());
         Ok(Some((score, quarantine)))
+    }
+
+    /// The points for the host that connects, or for the one before a gateway. `None` when there is none to score.
+    async fn score(&mut self, spool: &mut Spool) -> Option<Score> {
+        let screening = &self.services.screening;
+        let mut score = match &self.relayed {
+            Some(relayed) => {
+                let (client, to) = (spool.results()?.client.as_ref()?, &spool.envelope().recipients);
+                Box::pin(screening.score_relayed(client, &relayed.facts, to)).await?
+            }
+            None => self.host.as_mut().filter(|_| screening.thresholds.is_some())?.score().await?,
+        };
+        if let Some(results) = spool.results() {
+            score.add_results(results, self.services.authenticator.enforces);
+        }
+        Some(score)
     }
 }

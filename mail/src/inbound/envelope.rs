@@ -1,5 +1,7 @@
 //! The envelope of a transaction: what MAIL and RCPT are answered.
 
+use super::gateway::Relayed;
+use super::screening::check_rewritten;
 use super::{Client, ContentFilter, InboundSession, sender_policy};
 use crate::accounts::Account;
 use crate::metrics::Refusal;
@@ -31,6 +33,7 @@ impl<F: ContentFilter> InboundSession<F> {
             // For good: another machine logs in only under TLS, so no STARTTLS can follow.
             self.host = None;
         }
+        self.relayed = self.services.authenticator.is_gateway(self.client, self.peer).then(Relayed::default);
         self.announced_bytes = mail.size;
         self.message = None;
         if self.service == Service::Submission && !self.client.is_submitting() {
@@ -52,11 +55,15 @@ impl<F: ContentFilter> InboundSession<F> {
         if let Some(host) = &mut self.host {
             metrics.count(Refusal::Host, host.check_recipient(recipient, place).await)?;
         }
+        if self.relayed.is_some() {
+            metrics.count(Refusal::Host, check_rewritten(recipient, self.sender.is_none()))?;
+        }
         let is_submitting = self.client.is_submitting();
         if let Some(filter) = self.services.delivery.spam().filter(|_| !is_submitting)
             && filter.is_trap(&recipient.address).await
         {
             // A trap answers as a mailbox would.
+            self.relayed.as_mut().map_or(Ok(()), |relayed| relayed.check_recipient(false, place))?;
             self.ask_greylist(recipient).await?;
             self.ask_filters(recipient).await?;
             self.traps.push(place);
@@ -69,6 +76,9 @@ impl<F: ContentFilter> InboundSession<F> {
             && policy.is_restricted(&recipient.address)?
         {
             host.check_spf(&self.services).await?;
+        }
+        if let Some(relayed) = &mut self.relayed {
+            relayed.check_recipient(policy.is_restricted(&recipient.address)?, place)?;
         }
         if !is_submitting {
             // A user's message to several people goes to the others at once; the queue tries this one again.

@@ -1,67 +1,136 @@
 //! Keeps spam from being forwarded outside, which would cost the cluster its reputation.
 
-use super::spool::is_local;
+use super::Inbound;
+use super::spool::{Spool, is_local};
+use crate::accounts::Account;
+use crate::delivery::wish::Doubtful;
 use crate::directory::{Directory, Resolution};
-use crate::recipients::{Resolved, as_addressed};
+use crate::limits::spam::evidence::HISTORY_TIMEOUT;
+use crate::optional::Step;
+use crate::recipients::{LocalTarget, Resolved, as_addressed};
+use crate::replication::reading::read_until;
 use crate::spam::SpamFilter;
+use crate::spam::forwarded::Forwarder;
 use crate::spam::judge::Assessment;
+use crate::spam::sender::Sender;
 use crate::trace::TraceEvent;
 use model::directory::view::Target;
+use protocols::address::Address;
+use spam::{Cause, Verdict};
 use std::collections::BTreeSet;
+use std::io;
 
-/// Removes the outside targets for which the message is spam. An account's verdict decides about its own forwarding,
-/// and the account gets the message instead. `is_spam`, the cluster's verdict, decides about members of aliases.
-///
-/// Where no mailbox would keep the message, the targets stay and are returned, to be held in the queue.
-pub async fn withhold(
-    (filter, directory): (&SpamFilter, &Directory),
-    assessment: &Assessment,
-    is_spam: bool,
-    recipients: &mut [Resolved],
-) -> BTreeSet<Target> {
-    let (mut held, mut forwarded) = (BTreeSet::new(), BTreeSet::new());
-    for to in recipients {
-        if to.targets.iter().all(is_local) {
-            continue;
-        }
-        let mut withheld: BTreeSet<Target> = if is_spam { outside(directory, &to.targets) } else { BTreeSet::new() };
-        let members = members(directory, to);
-        let mut cleared = if is_spam { BTreeSet::new() } else { outside(directory, &members) };
-        for member in members {
-            let Target::Account { account, address, .. } = &member else { continue };
-            let Ok(Ok(expansion)) = directory.expand(address) else { continue };
-            let mut forwards = outside(directory, &expansion.targets);
-            // `members` ignores routes, so it may name an account that this message does not reach.
-            forwards.retain(|target| to.targets.contains(target));
-            if forwards.is_empty() || !filter.verdict(assessment, Some(*account)).await.is_spam {
-                cleared.extend(forwards);
+/// Decides about the outside targets of one message.
+pub(super) struct Forwarding<'a> {
+    pub services: &'a Inbound,
+    pub filter: &'a SpamFilter,
+    pub assessment: &'a Assessment,
+    /// The cluster's verdict.
+    pub general: &'a Verdict,
+}
+
+impl Forwarding<'_> {
+    /// Stops the message for the outside targets for which it is spam. An account that forwards gets it instead. The
+    /// members of aliases stay targets and are returned, to be held in the queue.
+    ///
+    /// # Errors
+    /// When the staged body is lost.
+    pub async fn withhold(&self, spool: &mut Spool) -> io::Result<BTreeSet<Target>> {
+        let (mut held, mut forwarded) = (BTreeSet::<Target>::new(), BTreeSet::<Target>::new());
+        let mut recipients = spool.given().to_vec();
+        for to in &mut recipients {
+            if to.targets.iter().all(is_local) {
                 continue;
             }
-            withheld.extend(forwards);
-            if !to.targets.contains(&member) {
-                to.targets.push(member);
+            let own = self.withhold_from(spool, to).await?;
+            forwarded.extend(to.targets.iter().filter(|target| !own.contains(*target)).cloned());
+            held.extend(own);
+        }
+        spool.given().clone_from_slice(&recipients);
+        Ok(&held - &forwarded)
+    }
+
+    async fn withhold_from(&self, spool: &mut Spool, to: &mut Resolved) -> io::Result<BTreeSet<Target>> {
+        let (directory, address) = (&self.services.directory, to.recipient.address.clone());
+        let is_allowed = self.assessment.content.as_deref().is_some_and(|(parsed, sender)| {
+            self.filter.is_allowed_in(address.domain(), &parsed.excerpt.authors, sender)
+        });
+        // A domain's list comes before the cluster's.
+        let mut unlisted = self.general.reasons.clone();
+        unlisted.retain(|reason| reason.cause != Cause::Blocked);
+        let is_spam =
+            self.general.is_spam && (!is_allowed || Verdict::of(unlisted, self.general.threshold).is_certain());
+
+        let (all, members) = (outside(directory, &to.targets), members(directory, &address));
+        let direct = &outside(directory, &members) & &all;
+        let mut cleared = if is_spam { BTreeSet::new() } else { direct.clone() };
+        for by in self.forwarders(&address) {
+            let forwards = &outside(directory, &by.targets) & &all;
+            if !forwards.is_subset(&cleared) && self.passes(spool, (&by.account, &address), is_allowed).await? {
+                cleared.extend(forwards);
             }
         }
-        withheld.retain(|target| !cleared.contains(target));
-        forwarded.extend(cleared);
-        if withheld.is_empty() {
-            continue;
+        let mut kept: BTreeSet<Target> = BTreeSet::new();
+        for member in members {
+            let Target::Account { address, .. } = &member else { continue };
+            let Ok(Ok(expansion)) = directory.expand(address) else { continue };
+            // `members` ignores routes, so it may name an account that this message does not reach.
+            let stopped = &(&outside(directory, &expansion.targets) & &all) - &cleared;
+            if !stopped.is_empty() && !to.targets.contains(&member) {
+                to.targets.push(member);
+            }
+            kept.extend(stopped);
         }
-        let (id, alias) = (assessment.id, &to.recipient.address);
-        if to.targets.iter().any(is_local) {
+        let kept = &kept - &direct;
+        let held = if is_spam { &(&all - &cleared) - &kept } else { BTreeSet::new() };
+        let (id, alias) = (self.assessment.id, &address);
+        if !kept.is_empty() {
             tracing::info!(%id, %alias, "{}", TraceEvent::JunkNotForwarded);
-            to.targets.retain(|target| !withheld.contains(target));
-        } else {
-            tracing::info!(%id, %alias, "{}", TraceEvent::JunkHeld);
-            held.extend(withheld);
+            to.targets.retain(|target| !kept.contains(target));
         }
+        if !held.is_empty() {
+            tracing::info!(%id, %alias, "{}", TraceEvent::JunkHeld);
+        }
+        Ok(held)
     }
-    &held - &forwarded
+
+    /// The accounts that forward mail to `address`, up to those that block the author.
+    fn forwarders(&self, address: &Address) -> Vec<Forwarder> {
+        let address = format!("{}@{}", address.local_part(), address.domain());
+        let way = match self.assessment.content.as_deref() {
+            Some((parsed, sender)) => self.filter.way(&address, &parsed.excerpt.authors, sender),
+            None => self.filter.way(&address, &[], &Sender::default()),
+        };
+        way.inspect_err(|error| Step::Score.report_failure(self.assessment.id, error)).unwrap_or_default().forwarders
+    }
+
+    /// Whether the message is good mail for an account on its way.
+    async fn passes(
+        &self,
+        spool: &mut Spool,
+        (account, to): (&Account, &Address),
+        is_allowed: bool,
+    ) -> io::Result<bool> {
+        let verdict = self.filter.verdict(self.assessment, Some(account.id)).await;
+        if !verdict.can_be_rescued() || is_allowed {
+            return Ok(!verdict.is_certain());
+        }
+        let content = self.assessment.content.clone().filter(|content| content.1.is_authenticated);
+        let Some(content) = content else { return Ok(false) };
+        // Delivery may yet find a rule, and could not forward the message then.
+        let Ok(rows) = read_until(&self.filter.cluster, account.shard, HISTORY_TIMEOUT).await else { return Ok(true) };
+        let (id, mail, delivery) = (self.assessment.id, spool.envelope().mail.clone(), self.services.delivery.clone());
+        let target = LocalTarget::new(account.id, account.address.clone(), to.clone(), None);
+        let found = spool.inspect(move |source, size| {
+            let message = Doubtful { id, mail: &mail, excerpt: &content.0.excerpt, sender: &content.1 };
+            Step::Score.run(id, || delivery.is_wanted(&rows, &target, message, (&mut *source, size)))
+        });
+        Ok(found.await?.unwrap_or(false))
+    }
 }
 
 /// Where the address leads if no account forwards.
-fn members(directory: &Directory, to: &Resolved) -> Vec<Target> {
-    let address = &to.recipient.address;
+fn members(directory: &Directory, address: &Address) -> Vec<Target> {
     match directory.resolve(&format!("{}@{}", address.local_part(), address.domain())) {
         Ok(Resolution::Targets(targets)) => as_addressed(address, &targets),
         _ => Vec::new(),

@@ -7,6 +7,7 @@
 //! DATA     authors, SPF, DKIM, DMARC, score, content filter, verdict, delivery  session, content, junk, spool
 //! ```
 //! Which of them apply depends on the [`Client`]. Mail of the sendmail command takes the same way (`sendmail`).
+//! For mail of a `gateway`, the checks of the host wait until DATA, and concern the host before it.
 //! The DNS and content filters are behind traits; the greylist takes and gives the bytes that nodes exchange.
 
 mod authentication;
@@ -17,6 +18,7 @@ mod content_filter;
 mod digest;
 mod envelope;
 mod forwarding;
+mod gateway;
 pub mod greylist;
 mod header_names;
 mod junk;

@@ -20,6 +20,12 @@ pub struct Thresholds {
     pub reject: Option<u32>,
 }
 
+impl Default for Thresholds {
+    fn default() -> Thresholds {
+        Thresholds { junk: JUNK_SCORE_DEFAULT, quarantine: None, reject: None }
+    }
+}
+
 impl Thresholds {
     /// `None` when mail is not scored.
     pub fn of(values: &Values) -> Option<Thresholds> {
@@ -58,23 +64,28 @@ impl Score {
         missing.into_iter().filter(|(_, is_there)| !is_there).for_each(|(reason, _)| self.add(reason, 1));
     }
 
-    /// What is known of the sender. What DMARC has passed is as its author's domain wants it.
-    pub fn add_results(&mut self, results: &Results) {
+    /// What is known of the sender. What DMARC has passed is as its author's domain wants it. A failure of DMARC counts
+    /// only if this host `enforces` it.
+    ///
+    /// One forwarding hop fails all these checks at once, so only the first with the most points counts. The others are
+    /// named with 0 points: rules and users' scripts test for them.
+    pub fn add_results(&mut self, results: &Results, enforces: bool) {
         if results.is_authors() {
             return;
         }
-        match results.spf.outcome {
-            Outcome::Fail => self.add(Cause::SpfFail, 2),
-            Outcome::SoftFail => self.add(Cause::SpfSoftFail, 1),
-            _ => {}
-        }
-        if results.dmarc.outcome == Outcome::Fail {
-            self.add(Cause::DmarcFail, 2);
-        }
+        let spf = results.spf.outcome;
         let is_signed =
             results.dkim.iter().any(|signature| matches!(signature.verdict.word, Word::Pass | Word::TempError));
-        if !is_signed && !matches!(results.spf.outcome, Outcome::Pass | Outcome::TempError) {
-            self.add(Cause::Unauthenticated, 1);
+        let checks = [
+            (spf == Outcome::Fail, Cause::SpfFail, 2),
+            (spf == Outcome::SoftFail, Cause::SpfSoftFail, 1),
+            (results.dmarc.outcome == Outcome::Fail, Cause::DmarcFail, if enforces { 2 } else { 0 }),
+            (!is_signed && !matches!(spf, Outcome::Pass | Outcome::TempError), Cause::Unauthenticated, 1),
+        ];
+        let failed = checks.into_iter().filter(|(has_failed, ..)| *has_failed);
+        let mut most: u32 = failed.clone().map(|(.., points)| points).max().unwrap_or_default();
+        for (_, cause, points) in failed {
+            self.add(cause, if points == most { std::mem::take(&mut most) } else { 0 });
         }
     }
 
@@ -92,6 +103,33 @@ impl Score {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use protocols::authentication::{Dmarc, Policy, Spf};
+
+    #[test]
+    fn failed_sender_checks_count_once() {
+        use Outcome::{Fail, Pass, SoftFail, TempError};
+        for (spf, dmarc, enforces, expected) in [
+            (Fail, Fail, true, "2: spf-fail=2 dmarc-fail=0 unauthenticated=0"),
+            (SoftFail, Fail, true, "2: spf-softfail=0 dmarc-fail=2 unauthenticated=0"),
+            (SoftFail, Fail, false, "1: spf-softfail=1 dmarc-fail=0 unauthenticated=0"),
+            (Pass, Fail, true, "2: dmarc-fail=2"),
+            (Pass, Fail, false, "0: dmarc-fail=0"),
+            (Outcome::None, Outcome::None, true, "1: unauthenticated=1"),
+            (TempError, TempError, true, "0: "),
+            (Fail, Pass, true, "0: "),
+        ] {
+            let results = Results {
+                client: None,
+                spf: Spf { outcome: spf, domain: "x.test".into(), is_helo: false },
+                dkim: Vec::new(),
+                dmarc: Dmarc { outcome: dmarc, domain: "x.test".into(), policy: Policy::None, feedback: None },
+                arc: None,
+            };
+            let mut score = Score::default();
+            score.add_results(&results, enforces);
+            assert_eq!(score.verdict(5).summary(), format!("junk score {expected}"));
+        }
+    }
 
     #[test]
     fn reasons_add_up_and_are_named() {

@@ -2,6 +2,7 @@
 //! message contains is looked at later (`super::authentication`).
 
 use super::Inbound;
+use super::gateway::spf_unreadable;
 use super::greylist::{Greylist, Origin};
 use super::reverse_dns::HostName;
 use super::score::{Score, Thresholds};
@@ -11,8 +12,8 @@ use crate::ip::is_public;
 use cluster::runtime::{JoinHandle, spawn};
 use futures::future::join_all;
 use futures::join;
+use protocols::authentication::Client;
 use protocols::authentication::Outcome;
-use protocols::authentication::{Client, Results};
 use protocols::smtp::header_peek::HeaderFacts;
 use protocols::smtp::srs::is_rewritten;
 use protocols::smtp::{EnhancedCode, Mail, Recipient, Reply};
@@ -46,7 +47,7 @@ enum Standing {
     Trusted,
     /// What speaks against it.
     Unknown(Score),
-    Refused(Reply),
+    Refused(Reply, Cause),
 }
 
 static NOTHING_KNOWN: Standing = Standing::Unknown(Score::NONE);
@@ -94,12 +95,12 @@ impl Screening {
             return Standing::Trusted;
         }
         if let Some(list) = blocked.iter().find(|list| list.points.is_none()) {
-            return Standing::Refused(self.refusal(list, address).await);
+            return Standing::Refused(self.refusal(list, address).await, Cause::Dnsbl(list.name().into()));
         }
         if !is_named && self.requires_name {
             let text = format!("{address} has no forward-confirmed reverse DNS");
             // RFC 7372 section 3.3.
-            return Standing::Refused(Reply::new(550, EnhancedCode::new(5, 7, 25), text));
+            return Standing::Refused(Reply::new(550, EnhancedCode::new(5, 7, 25), text), Cause::NoReverseName);
         }
         let mut score = Score::default();
         if !is_named {
@@ -107,6 +108,24 @@ impl Screening {
         }
         blocked.iter().for_each(|list| score.add(Cause::Dnsbl(list.name().into()), list.points.unwrap_or_default()));
         Standing::Unknown(score)
+    }
+
+    /// As [`Host::score`], for the host before a gateway; `None` too when nothing is scored. What would have refused
+    /// the host counts as many points as Junk takes.
+    pub(super) async fn score_relayed(&self, client: &Client, facts: &HeaderFacts, to: &[Recipient]) -> Option<Score> {
+        let mut score = Score::default();
+        match self.standing(client.address).await {
+            Standing::Trusted => return None,
+            Standing::Refused(_, cause) if !to.iter().all(takes_complaints) => {
+                score.add(cause, self.thresholds.unwrap_or_default().junk);
+            }
+            _ if self.thresholds.is_none() => return None,
+            Standing::Refused(..) => {}
+            Standing::Unknown(of_host) => score = of_host,
+        }
+        score.add_helo(&client.helo);
+        score.add_header(facts);
+        Some(score)
     }
 
     async fn refusal(&self, list: &DnsList, address: IpAddr) -> Reply {
@@ -173,12 +192,9 @@ impl Host {
                 "A message with a null sender must have exactly one recipient",
             ));
         }
-        if !is_report && is_rewritten(recipient.address.local_part()) {
-            let text = "This address only accepts bounces of forwarded mail";
-            return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), text));
-        }
+        check_rewritten(recipient, is_report)?;
         match self.standing().await {
-            Standing::Refused(reply) if !takes_complaints(recipient) => Err(reply.clone()),
+            Standing::Refused(reply, _) if !takes_complaints(recipient) => Err(reply.clone()),
             _ => Ok(()),
         }
     }
@@ -218,11 +234,7 @@ impl Host {
             Some((Outcome::Fail | Outcome::SoftFail, _)) => {
                 Err(Reply::new(550, EnhancedCode::new(5, 7, 23), "This list does not accept senders that fail SPF"))
             }
-            Some((Outcome::TempError, _)) | None => Err(Reply::new(
-                451,
-                EnhancedCode::new(4, 7, 24),
-                "The sender's SPF record cannot be read, try again later",
-            )),
+            Some((Outcome::TempError, _)) | None => Err(spf_unreadable()),
             Some(_) => Ok(()),
         }
     }
@@ -232,15 +244,14 @@ impl Host {
         self.score.add_header(facts);
     }
 
-    /// All that speaks against its message; `None` when it is trusted.
-    pub async fn score(&mut self, results: Option<&Results>) -> Option<Score> {
+    /// What speaks against it and its header section; `None` when it is trusted.
+    pub async fn score(&mut self) -> Option<Score> {
         let mut score = std::mem::take(&mut self.score);
         match self.standing().await {
             Standing::Trusted => return None,
             Standing::Unknown(of_host) => score.merge(of_host),
-            Standing::Refused(_) => {}
+            Standing::Refused(..) => {}
         }
-        results.into_iter().for_each(|results| score.add_results(results));
         Some(score)
     }
 
@@ -248,7 +259,7 @@ impl Host {
         if let Asked::UnderWay { task, .. } = &mut self.standing {
             // A panic there was logged by the runtime.
             let standing = task.await.ok().flatten().unwrap_or_else(|| NOTHING_KNOWN.clone());
-            if let Standing::Refused(reply) = &standing {
+            if let Standing::Refused(reply, _) = &standing {
                 tracing::info!(address = %self.address, %reply, "client host rejected");
             }
             self.standing = Asked::Known(standing);
@@ -258,6 +269,15 @@ impl Host {
             Asked::UnderWay { .. } => &NOTHING_KNOWN,
         }
     }
+}
+
+/// An SRS address leads outside, so strangers may send it only reports.
+pub(super) fn check_rewritten(recipient: &Recipient, is_report: bool) -> Result<(), Reply> {
+    if !is_report && is_rewritten(recipient.address.local_part()) {
+        let text = "This address only accepts bounces of forwarded mail";
+        return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), text));
+    }
+    Ok(())
 }
 
 /// RFC 5321 section 4.5.1 and RFC 2142 section 2: who is refused by mistake must be able to say so.

@@ -2,6 +2,7 @@
 //! DATA to delivery. The driver owns the connection and the protocol machine, and calls this for the machine's events.
 
 use super::digest::ContentDigest;
+use super::gateway::Relayed;
 use super::header_names::HeaderNames;
 use super::screening::Host;
 use super::sendmail::Proposal;
@@ -40,8 +41,10 @@ pub struct InboundSession<F> {
     pub(super) full_name: Option<String>,
     /// Set for mail of the sendmail command.
     pub(super) proposal: Option<Box<Proposal>>,
-    /// Set for a public host that connects to the MX service.
+    /// Set for a public host that connects to the MX service, unless it is a gateway.
     pub(super) host: Option<Host>,
+    /// Set for the transaction of a gateway.
+    pub(super) relayed: Option<Relayed>,
     /// The accepted recipients of the transaction, and what they expand to.
     pub(super) recipients: Vec<Resolved>,
     pub(super) fanout: Fanout,
@@ -73,8 +76,9 @@ impl<F: ContentFilter> InboundSession<F> {
         (peer, origin): (IpAddr, Client),
         filter: F,
     ) -> Self {
-        let host =
-            (service == Service::Mx && origin == Client::Stranger).then(|| Host::meet(&services, peer)).flatten();
+        let is_screened =
+            service == Service::Mx && origin.is_stranger() && !services.authenticator.is_gateway(origin, peer);
+        let host = is_screened.then(|| Host::meet(&services, peer)).flatten();
         InboundSession {
             filter,
             services,
@@ -86,6 +90,7 @@ impl<F: ContentFilter> InboundSession<F> {
             full_name: None,
             proposal: None,
             host,
+            relayed: None,
             recipients: Vec::new(),
             fanout: Fanout::default(),
             traps: Vec::new(),
@@ -167,6 +172,9 @@ impl<F: ContentFilter> InboundSession<F> {
         if let Some(host) = &mut self.host {
             host.note_header(facts);
         }
+        if let Some(relayed) = &mut self.relayed {
+            relayed.facts.clone_from(facts);
+        }
         if let Err(reply) = self.complete_header(user, facts).await {
             self.lose_message(reply);
         }
@@ -196,7 +204,7 @@ impl<F: ContentFilter> InboundSession<F> {
         let id = spool.id();
         let helo = spool.envelope().helo.clone();
         let replies = if answers == Answers::Each { spool.envelope().recipients.len() } else { 1 };
-        let (findings, judged) = match self.judge(&mut spool).await {
+        let (findings, mut judged) = match self.judge(&mut spool).await {
             Ok((findings, _)) if findings.is_discarded => {
                 self.log_dropped(&spool, TraceEvent::DiscardedByMilter, None);
                 return vec![accepted(id)];
@@ -210,7 +218,7 @@ impl<F: ContentFilter> InboundSession<F> {
         let given = spool.given().len();
         if given == 0 && !self.traps.is_empty() {
             self.log_dropped(&spool, TraceEvent::Trapped, None);
-            self.learn_if_trapped(judged.excerpt.as_ref());
+            self.learn_if_trapped(judged.excerpt());
             return vec![accepted(id); replies];
         }
         let is_junk = judged.is_junk || findings.quarantine.is_some();
@@ -224,7 +232,7 @@ impl<F: ContentFilter> InboundSession<F> {
         };
         let digest = std::mem::take(&mut self.digest).finish();
         let transmitted = Some(Transmitted { digest, has_message_id: self.names.message_id.is_some() });
-        let handling = Handling { submitter: self.client.account(), withheld: judged.withheld, transmitted };
+        let handling = Handling { submitter: self.client.account(), withheld: judged.withheld.take(), transmitted };
         let mut results = match self.client {
             Client::Sendmail(_) => vec![Box::pin(self.propose_local(Some(&message))).await],
             _ => self.services.delivery.accept_with(&message, answers, &handling).await,
@@ -237,7 +245,7 @@ impl<F: ContentFilter> InboundSession<F> {
             self.services.metrics.messages_received.add((!self.client.is_submitting()).into());
             self.services.metrics.messages_junk.add(is_junk.into());
             self.log_accepted(&message, given, &helo, &results);
-            self.learn_if_trapped(judged.excerpt.as_ref());
+            self.learn_if_trapped(judged.excerpt());
             self.note_submission(given);
         }
         if let (true, Some(from), Some(mail)) = (is_taken, reporter, &message.local_body) {

@@ -20,8 +20,10 @@ use model::directory::view::Target;
 use model::mailbox::row::seconds;
 use model::{AccountId, BodyRef, MessageId, UnixMillis};
 use protocols::authentication::Results;
+use protocols::mime::ReadAt;
 use protocols::smtp::Envelope;
 use protocols::smtp::received::{self, Received};
+use std::collections::BTreeSet;
 use std::io;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -187,16 +189,20 @@ impl Spool {
         self.score = field;
     }
 
-    /// Sends the message to Junk without the spam filter. An alias with members here does not forward it to its outside
-    /// members: that would cost this host its reputation. One without members here does, as no mailbox would keep the
-    /// message; so does any for a user's mail. `reason` follows "because" in the trace.
-    pub fn deliver_to_junk(&mut self, reason: &str) {
+    /// Sends the message to Junk without the spam filter. Returns the outside members of aliases with members here,
+    /// for which it is to be held: forwarding it would cost this host its reputation. An alias without members here
+    /// does forward it, and so does any for a user's mail. `reason` follows "because" in the trace.
+    pub fn deliver_to_junk(&mut self, reason: &str) -> BTreeSet<Target> {
         tracing::debug!(target: TRACE, id = %self.id, reason, "{}", TraceEvent::ClassifiedAsJunk);
         let (directory, is_submitted) = (&self.directory, self.client.is_submitting());
-        for to in self.recipients.iter_mut().take(self.given).filter(|to| to.targets.iter().any(is_local)) {
-            if !is_submitted && to.targets.iter().any(|target| is_forwarded(directory, target)) {
-                tracing::info!(id = %self.id, alias = %to.recipient.address, "{}", TraceEvent::JunkNotForwarded);
-                to.targets.retain(|target| !is_forwarded(directory, target));
+        let (mut held, mut forwarded) = (BTreeSet::<Target>::new(), BTreeSet::<Target>::new());
+        for to in self.recipients.iter_mut().take(self.given) {
+            let outside = Vec::from_iter(to.targets.iter().filter(|target| is_forwarded(directory, target)).cloned());
+            if is_submitted || !to.targets.iter().any(is_local) {
+                forwarded.extend(outside);
+            } else if !outside.is_empty() {
+                tracing::info!(id = %self.id, alias = %to.recipient.address, "{}", TraceEvent::JunkHeld);
+                held.extend(outside);
             }
             for target in &mut to.targets {
                 if let Target::Account { folder, .. } = target {
@@ -204,6 +210,7 @@ impl Spool {
                 }
             }
         }
+        &held - &forwarded
     }
 
     /// Has the spam filter read the complete message.
@@ -211,9 +218,21 @@ impl Spool {
     /// # Errors
     /// When the body is lost.
     pub async fn parse(&mut self, filter: &SpamFilter) -> io::Result<Option<Parsed>> {
-        let (id, header, filter) = (self.id, self.kept_header().to_vec(), filter.clone());
+        let (id, filter) = (self.id, filter.clone());
+        self.inspect(move |source, _| filter.parse(id, source)).await
+    }
+
+    /// Calls `read` on a blocking thread with the complete message and its size, if it has a body for mailboxes here.
+    ///
+    /// # Errors
+    /// When the body is lost.
+    pub async fn inspect<T: Send + 'static>(
+        &mut self,
+        read: impl FnOnce(&mut dyn ReadAt, u64) -> Option<T> + Send + 'static,
+    ) -> io::Result<Option<T>> {
+        let header = self.kept_header().to_vec();
         let Some(body) = &mut self.local else { return Ok(None) };
-        body.inspect(header, move |source| filter.parse(id, source)).await
+        body.inspect(header, read).await
     }
 
     /// The account, if the message has exactly one local target.
@@ -249,6 +268,11 @@ impl Spool {
     /// The header section while it is kept for content filters.
     pub fn kept_header(&self) -> &[u8] {
         if let Top::Header(header) = &self.top { &header.section } else { &[] }
+    }
+
+    /// Whether content filters may change the header section after the spam filter has read it.
+    pub fn is_editable(&self) -> bool {
+        matches!(self.top, Top::Header(_))
     }
 
     /// The header section ends.

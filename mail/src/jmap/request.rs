@@ -78,11 +78,18 @@ impl Mailboxes {
         let submitted = Submitted::of(&command);
         let spam = outbox.delivery.spam();
         record_submitter(&self.proposer.cluster, &mut command).await;
-        let is_new_child = matches!(&command, MailboxCommand::CreateFolder { name, .. } if name.contains(SEPARATOR));
+        let created = match &command {
+            MailboxCommand::CreateFolder { name, .. } => Some(name.clone()),
+            _ => None,
+        };
         let reply = self.change(owner, command).await?;
         submitted.record(owner, &reply, spam);
-        if is_new_child && let Reply::Folder { folder, .. } = &reply {
-            self.inherit_acl(owner, *folder).await?;
+        if let (Some(name), Reply::Folder { folder, .. }) = (&created, &reply) {
+            if name.contains(SEPARATOR) {
+                self.inherit_acl(owner, *folder).await?;
+            } else {
+                self.proposer.restore_role(owner, name).boxed().await;
+            }
         }
         Ok(reply)
     }

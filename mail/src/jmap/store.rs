@@ -10,6 +10,7 @@ use crate::mailbox::preview::preview;
 use crate::mailbox::sharing::{EVERYBODY, GROUP};
 use crate::mailbox::source::MessageSource;
 use crate::recipients::Policy;
+use crate::spam::SpamFilter;
 use cluster::{Bodies, ReadView};
 use model::directory::groups;
 use model::mailbox::email::Location;
@@ -19,6 +20,7 @@ use model::{AccountId, BodyHash, Read, ReadError, UnixMillis};
 use protocols::Indexed;
 use protocols::jmap::contacts::QueryCache;
 use protocols::jmap::guest::Guest;
+use protocols::jmap::retention::Defaults;
 use protocols::jmap::{EmailIndex, Owner, Store};
 use protocols::mime::{Digest, ReadAt};
 use std::io;
@@ -141,6 +143,10 @@ impl Store for AccountStore {
 
     fn message_bytes_max(&self) -> u64 {
         self.message_bytes_max
+    }
+
+    fn retention_defaults(&self) -> Defaults {
+        self.outbox.delivery.spam().map(SpamFilter::retention_defaults).unwrap_or_default()
     }
 
     fn redirects_max(&self) -> usize {

@@ -1,4 +1,4 @@
-//! Once a day, a shard's leader picks a few messages that were read and kept as samples of good mail. Each search
+//! Once a day, a shard's leader picks a few messages that were read or filed, and kept, as good mail. Each search
 //! continues where the last one ended, so a sample that was forgotten does not come back.
 
 use super::timestamp;
@@ -7,10 +7,10 @@ use crate::mailbox::signals::state::JUNK;
 use crate::mailbox::signals::{Observation, Observer, Signal};
 use crate::runner::Outcome;
 use crate::spam::SpamFilter;
-use crate::spam::learning::newest;
+use crate::spam::learning::{Candidate, Folders, newest};
 use model::directory::registry;
-use model::mailbox::row::{SpecialUse, seconds};
-use model::mailbox::{lookup, view};
+use model::mailbox::lookup;
+use model::mailbox::row::seconds;
 use model::{AccountId, Flags, GroupId, Read, ReadError, UnixMillis};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -37,23 +37,27 @@ pub(super) async fn round(filter: &SpamFilter, shard: GroupId, due_at: &mut Unix
     Ok(())
 }
 
-/// Takes one message of each account before a second of any. Their hashes stand in for a random choice.
+/// Takes one message of each account before a second of any, and likewise of its folders. Hashes stand in for a random
+/// choice.
 fn pick(from: &dyn Read, saved: &Range<i64>) -> Result<Vec<(AccountId, Observation)>, ReadError> {
     let mut picked = Vec::new();
     for (account, _) in lookup::accounts(from, None, usize::MAX)? {
-        let mut kept = BTreeMap::new();
-        for folder in view::folders(from, account)? {
-            if folder.row.name != "INBOX" && folder.row.special_use != Some(SpecialUse::Archive) {
-                continue;
-            }
-            for (row, flags) in newest(from, account, &folder, KEPT_SCAN_MAX, saved.start)? {
-                let is_kept = flags.contains(Flags::SEEN) && !flags.intersects(Flags::DELETED | Flags::DRAFT | JUNK);
-                if is_kept && saved.contains(&row.saved_at) {
-                    kept.insert(row.hash, row.size);
+        let mut turns = Vec::new();
+        for folder in Folders::read(from, account)?.good {
+            let mut kept = BTreeMap::new();
+            for message in newest(from, account, &folder, KEPT_SCAN_MAX, saved.start)? {
+                let candidate = Candidate::new(&folder, message);
+                let is_doubtful = candidate.flags.intersects(Flags::DELETED | Flags::DRAFT | JUNK);
+                if candidate.is_kept() && !is_doubtful && saved.contains(&candidate.row.saved_at) {
+                    kept.insert(candidate.row.hash, candidate.row.size);
                 }
             }
+            // A hash's last byte orders the folders: the least hash would mostly be that of the largest.
+            let first = kept.into_iter().take(KEPT_PER_SHARD_MAX).enumerate();
+            turns.extend(first.map(|(turn, (body, size))| (turn, body.0[31], body, size)));
         }
-        picked.extend(kept.into_iter().enumerate().map(|(rank, (body, size))| (rank, body, size, account)));
+        turns.sort_unstable();
+        picked.extend(turns.into_iter().enumerate().map(|(rank, (_, _, body, size))| (rank, body, size, account)));
         picked.sort_unstable();
         picked.truncate(KEPT_PER_SHARD_MAX);
     }

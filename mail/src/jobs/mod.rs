@@ -3,7 +3,9 @@
 mod account_upgrade;
 mod daily_reports;
 mod dkim_rotation;
-mod junk_expiry;
+mod existing_mail;
+mod expiry;
+mod junk_digest;
 mod kept_mail;
 mod low_disk;
 mod queue_times;
@@ -47,12 +49,14 @@ pub struct Jobs {
     pub dkim_rotation: Rotation,
     /// Sends the daily reports.
     pub reporter: Reporter,
-    /// Learns and expires Junk while it is on.
+    /// Learns while it is on, and has the settings for expiry.
     pub spam: SpamFilter,
     /// Synchronises login sources.
     pub sources: Sources,
     /// Publishes this node's overrides.
     pub settings: Settings,
+    /// The origin under which users reach the web server, for the links in Junk digests.
+    pub site: Live<Option<String>>,
     /// How often they look for work.
     pub intervals: Intervals,
 }
@@ -84,7 +88,10 @@ impl Default for Intervals {
 impl Jobs {
     /// Starts all jobs, including those of [`start`].
     pub fn start(self, runner: &Runner) {
-        let Jobs { proposer, dkim_keys, dkim_rotation, reporter, spam, sources, settings, intervals } = self;
+        let Jobs { proposer, dkim_keys, dkim_rotation, reporter, spam, sources, settings, site, intervals } = self;
+        let digests = junk_digest::Digests::new(spam.clone(), reporter.delivery.clone(), site);
+        let polls = Schedule::every(JOB_POLL_INTERVAL).backing_off(JOB_RETRY_WAIT);
+        runner.repeat("junk-digest", Shards, polls, digests, |digests, shard| digests.round(shard).boxed());
         start(runner, &proposer, reporter.delivery.retry_schedule());
         start_spam(runner, spam);
         runner.serve("source-sync", Directory, sources, Sources::run_sync_job);
@@ -139,13 +146,19 @@ pub fn start(runner: &Runner, proposer: &Proposer, retry: Live<Retry>) {
 fn start_spam(runner: &Runner, filter: SpamFilter) {
     let polls = || Schedule::every(JOB_POLL_INTERVAL).backing_off(JOB_RETRY_WAIT);
     runner.serve("spam-learning", Node, filter.clone(), SpamFilter::learn_from_backlog);
+    runner
+        .repeat("existing-mail", Directory, polls(), filter.clone(), |filter, _| existing_mail::round(filter).boxed());
     runner.repeat("kept-mail", Shards, polls(), (filter.clone(), 0), |(filter, due_at), shard| {
         kept_mail::round(filter, shard, due_at).boxed()
     });
     runner.repeat("junk-expiry-start", Directory, Schedule::every(JOB_POLL_INTERVAL), filter.clone(), |filter, _| {
-        junk_expiry::record_start(filter).boxed()
+        expiry::record_start(filter).boxed()
     });
-    runner.repeat("junk-expiry", Shards, polls(), (filter, 0), |(filter, last_round), shard| {
-        junk_expiry::round(filter, shard, last_round).boxed()
-    });
+    runner.repeat(
+        "junk-expiry",
+        Shards,
+        polls(),
+        (filter, expiry::Searches::default()),
+        |(filter, searches), shard| expiry::round(filter, shard, searches).boxed(),
+    );
 }

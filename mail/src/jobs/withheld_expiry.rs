@@ -1,5 +1,5 @@
-//! Removes expired spam that is held in the queue because no mailbox would keep it. Its sender is probably forged, so
-//! there is no bounce.
+//! Removes expired spam that is held in the queue for the outside members of an alias. Its sender is probably
+//! forged, so there is no bounce.
 
 use crate::hold_reason::HoldReason;
 use crate::ids;

@@ -10,6 +10,8 @@ pub const AUTHENTICATION_PATIENCE: Duration = Duration::from_secs(20);
 pub const DNS_LIST_PATIENCE: Duration = Duration::from_secs(10);
 /// How often the test entries of a DNS list are looked at (RFC 5782 section 5).
 pub const DNS_LIST_CHECK_INTERVAL: Duration = Duration::from_secs(3600);
+/// Received fields that are read to find the host before a gateway. Hosted services add about six.
+pub const GATEWAY_HOPS_MAX: usize = 16;
 /// Names of one address that are looked at: a host has one, a balancer perhaps some.
 pub const HOST_NAMES_MAX: usize = 10;
 /// How soon a host that is greylisted may come back, and how late: the range of RFC 6647 section 5.

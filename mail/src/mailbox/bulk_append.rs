@@ -123,7 +123,7 @@ impl Filling {
                 true => MailboxCommand::Append { account, folder, messages },
                 false => MailboxCommand::AppendAt { account, folder, uids, messages },
             };
-            // Not observed: an import would teach the spam filter its Junk and none of its good mail.
+            // Not observed: imported Junk is no correction. See `Mailboxes::report_import`.
             match mailboxes.apply_unordered(&owner, command).await? {
                 Reply::Appended { .. } => Ok(count),
                 _ => Err(StoreError::Internal),

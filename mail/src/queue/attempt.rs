@@ -22,6 +22,7 @@ use crate::limits::queue::{
 };
 use crate::replication::format::supports_if_known;
 use crate::replication::propose::propose_through;
+use crate::spam::outgoing::is_about_recipient;
 use crate::submissions::SubmissionResults;
 use cluster::ProposeError;
 use cluster::runtime::{Instant, blocking, sleep, sleep_until, timeout};
@@ -72,7 +73,7 @@ struct Known {
     refused_at: Option<Instant>,
     /// Recipients that other servers have accepted.
     relayed: u32,
-    /// The positions of the recipients that were refused.
+    /// The positions of the recipients that were refused for their address.
     refused: Vec<usize>,
 }
 
@@ -81,7 +82,8 @@ impl Known {
         for result in &results {
             let now = Instant::now();
             self.relayed += u32::from(matches!(result.verdict, Verdict::Relayed { .. }));
-            self.refused.extend((result.verdict == Verdict::Refused).then_some(result.recipient as usize));
+            let is_bounce = result.verdict == Verdict::Refused && is_about_recipient(&result.reply);
+            self.refused.extend(is_bounce.then_some(result.recipient as usize));
             match result.verdict {
                 Verdict::Delivered | Verdict::Relayed { .. } | Verdict::Discarded => {
                     self.delivered_at = self.delivered_at.or(Some(now))

@@ -5,6 +5,7 @@ use crate::hold_reason::HoldReason;
 use crate::ids;
 use crate::recipients::is_archive_copy;
 use crate::spam::SpamFilter;
+use futures::FutureExt as _;
 use model::queue::row::Progress;
 use model::queue::{Attempt, HELD, QueueCommand};
 use model::{AccountId, Command, Reply, UnixMillis};
@@ -36,6 +37,9 @@ impl Worker {
         if let Some((spam, account)) = self.screened(job) {
             bounced.retain(|at| job.row.recipients.get(*at).is_some_and(|to| !is_archive_copy(to)));
             spam.count_results(account, job.message, &job.row, (relayed, &bounced)).await;
+            if !bounced.is_empty() {
+                self.delivery.announce_hold(account).boxed().await;
+            }
         }
     }
 
@@ -56,10 +60,11 @@ impl Worker {
         self.change_hold(job, report).await;
         tracing::info!(id = %message, "message held with its account's outgoing mail");
         // A concurrent release may have read this shard before the report.
-        if let Some((spam, account)) = self.screened(job)
-            && spam.is_released(account).await
-        {
+        let Some((spam, account)) = self.screened(job) else { return };
+        if spam.is_released(account).await {
             self.change_hold(job, QueueCommand::Retry { message }).await;
+        } else {
+            self.delivery.announce_hold(account).boxed().await;
         }
     }
 

@@ -59,6 +59,20 @@ impl<I: Index> Follower<I> {
         read(&slot.insert(Built { index, applied, generation, used: Instant::now() }).index, rows)
     }
 
+    /// As [`Self::read`], but does not block: `None` if the index is in use or would have to be brought up to date.
+    pub fn read_if_current<T>(
+        &self,
+        cluster: &Cluster,
+        group: GroupId,
+        read: impl FnOnce(&I, storage::ReadView) -> T,
+    ) -> Option<T> {
+        let (mut slot, replica) = (self.0.try_lock()?, cluster.export(group)?);
+        let current = (replica.state().generation(), replica.applied());
+        let built = slot.as_mut().filter(|built| (built.generation, built.applied) == current)?;
+        built.used = Instant::now();
+        Some(read(&built.index, replica.state().read().ok()?))
+    }
+
     /// Frees the index if it has not been read for a while.
     pub fn drop_if_idle(&self) {
         if let Some(idle) = self.0.try_lock().and_then(|mut slot| slot.take_if(|at| at.used.elapsed() > INDEX_IDLE)) {

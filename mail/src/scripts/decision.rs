@@ -36,7 +36,7 @@ use std::sync::Arc;
 pub struct Filters {
     directory: Directory,
     hostname: String,
-    compiled: Compiled,
+    pub(super) compiled: Compiled,
     globals: Globals,
     filtered: FilteredAccounts,
     contacts: ContactIndex,
@@ -207,6 +207,38 @@ impl Filters {
         Ok(None)
     }
 
+    /// What a script may ask about.
+    pub(super) fn surroundings<'a>(
+        &'a self,
+        rows: &'a dyn Read,
+        (id, mail): (MessageId, &Mail),
+        target: &LocalTarget,
+        now: UnixMillis,
+    ) -> (Owner<'a>, Occasion) {
+        let owner = Owner {
+            rows,
+            account: target.account,
+            policy: self.policy(now),
+            message: id,
+            now,
+            contacts: &self.contacts,
+            scripts: None,
+            redirects_max: self.redirects_max.get(),
+        };
+        let mailbox = target.folder.as_deref().filter(|_| !target.is_folder_missing).unwrap_or(INBOX);
+        let occasion = Occasion {
+            sender: mail.sender.clone(),
+            recipient: target.recipient.clone(),
+            owner: owner_address(target),
+            mailbox: mailbox.to_owned(),
+            now: seconds(now),
+            zone_minutes: 0,
+            hostname: self.hostname.clone(),
+            id: format!("{id}.{:x}", target.account.0),
+        };
+        (owner, occasion)
+    }
+
     fn decide_one(
         &self,
         (rows, bodies): (&dyn Read, &Bodies),
@@ -231,27 +263,7 @@ impl Filters {
         if scripts.is_empty() && own.is_none() && response.is_none() || target.is_junk && !is_spam {
             return Ok(Decision::AsAddressed);
         }
-        let mut owner = Owner {
-            rows,
-            account: target.account,
-            policy: self.policy(now),
-            message: arrival.id,
-            now,
-            contacts: &self.contacts,
-            scripts: None,
-            redirects_max: self.redirects_max.get(),
-        };
-        let mailbox = target.folder.as_deref().filter(|_| !target.is_folder_missing).unwrap_or(INBOX);
-        let occasion = Occasion {
-            sender: arrival.mail.sender.clone(),
-            recipient: target.recipient.clone(),
-            owner: owner_address(target),
-            mailbox: mailbox.to_owned(),
-            now: seconds(now),
-            zone_minutes: 0,
-            hostname: self.hostname.clone(),
-            id: format!("{}.{:x}", arrival.id, target.account.0),
-        };
+        let (mut owner, occasion) = self.surroundings(rows, (arrival.id, &arrival.mail), target, now);
         let mut outcome = run_for(&scripts, place, &occasion, arrival, bodies, &mut owner)?;
         outcome.actions.retain(|action| match action {
             Action::Send(mail) if mail.purpose == Purpose::Notification => !is_spam,

@@ -12,6 +12,7 @@ mod owner;
 mod refusal;
 pub mod stored;
 mod vacation;
+mod wanted;
 
 pub use account::AccountScripts;
 pub use decision::{Arrival, Copy, Decision, Filters, Sorted, is_spam};

@@ -48,6 +48,8 @@ pub enum Kind {
     Secret,
     /// Several values.
     List,
+    /// Several values that must be the same on all nodes. It has no flag.
+    ClusterList,
     /// DNS lists, whose zones may begin with a subscriber's key.
     Zones,
     /// A user name and a password. The command line reads them from a file.
@@ -59,7 +61,12 @@ pub enum Kind {
 impl Definition {
     /// Whether it takes several items.
     pub fn is_list(&self) -> bool {
-        matches!(self.kind, Kind::List | Kind::Zones | Kind::HostLogins)
+        matches!(self.kind, Kind::List | Kind::ClusterList | Kind::Zones | Kind::HostLogins)
+    }
+
+    /// Whether a node can have a value of its own.
+    pub fn is_overridable(&self) -> bool {
+        !matches!(self.kind, Kind::Row | Kind::ClusterList)
     }
 
     /// [`Self::default`] as a value.
@@ -115,12 +122,14 @@ impl Definition {
             },
             Kind::List if self.name == "route" && self.check_item(item).is_err() => masked_rule(item),
             // `USER:PASSWORD@HOST:PORT` is refused, and the refusal is logged.
-            Kind::Switch | Kind::Single | Kind::Duration | Kind::Row | Kind::List => match item.rsplit_once('@') {
-                Some((login, host)) if login.contains(':') && self.check_item(item).is_err() => {
-                    format!("{SECRET_MASK}@{host}")
+            Kind::Switch | Kind::Single | Kind::Duration | Kind::Row | Kind::List | Kind::ClusterList => {
+                match item.rsplit_once('@') {
+                    Some((login, host)) if login.contains(':') && self.check_item(item).is_err() => {
+                        format!("{SECRET_MASK}@{host}")
+                    }
+                    _ => item.to_owned(),
                 }
-                _ => item.to_owned(),
-            },
+            }
         }
     }
 

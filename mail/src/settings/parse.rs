@@ -9,6 +9,9 @@ use crate::limits::settings::{GREETING_DELAY_SECONDS_MAX, MESSAGE_BYTES_MIN};
 use crate::limits::undelete::RETENTION_SECONDS_MAX;
 use crate::units;
 use ipnet::IpNet;
+use model::mailbox::name;
+use model::mailbox::row::SpecialUse;
+use protocols::jmap::retention::{Selector, may_expire};
 use protocols::limits::sieve::REDIRECTS_MAX;
 use protocols::sasl::Password;
 use std::net::IpAddr;
@@ -94,6 +97,24 @@ pub fn retention(text: &str) -> Result<u64, String> {
     seconds.ok_or_else(|| "expected a duration such as 36h or 30d, up to ten years, or 0".to_owned())
 }
 
+/// Adds a special use or a folder's name, with its seconds, to the items before it.
+pub(super) fn folder_retention(all: &mut Vec<(Selector, u64)>, text: &str) -> Result<(), String> {
+    let (folder, time) = text.rsplit_once('=').ok_or("expected FOLDER=TIME, such as \\Trash=30d or Newsletters=90d")?;
+    let selector = match folder.strip_prefix('\\').map(SpecialUse::named) {
+        Some(Some(role)) if may_expire(Some(role)) => Selector::Role(role),
+        Some(Some(_)) => return Err("mail never expires in a folder with this special use".to_owned()),
+        Some(None) => return Err("expected a special use such as \\Trash, \\Junk or \\Sent".to_owned()),
+        None => Selector::Name(name::canonical(folder).ok_or("expected the full name of a folder")?),
+    };
+    let seconds = retention(time).ok().filter(|seconds| *seconds > 0);
+    let seconds = seconds.ok_or("expected a duration such as 36h or 30d, up to ten years")?;
+    if all.iter().any(|(other, _)| *other == selector) {
+        return Err("expected one item for each folder".to_owned());
+    }
+    all.push((selector, seconds));
+    Ok(())
+}
+
 pub(super) fn message_size(text: &str) -> Result<u64, String> {
     let (least, most) = (MESSAGE_BYTES_MIN, MESSAGE_BYTES_MAX);
     let expected = || format!("expected a size such as 25M, from {}K to {}M", least >> 10, most >> 20);
@@ -168,6 +189,11 @@ pub(super) fn domain(text: &str) -> Result<String, String> {
     local_domain(text).map_err(|error| error.to_string())
 }
 
+pub(super) fn gateway_network(text: &str) -> Result<IpNet, String> {
+    let network = network(text)?;
+    if network.prefix_len() == 0 { Err("this would let every host forge any sender".to_owned()) } else { Ok(network) }
+}
+
 /// Trusting every host would make an open relay.
 pub(super) fn trusted_network(text: &str) -> Result<IpNet, String> {
     let network = network(text)?;
@@ -199,6 +225,19 @@ pub(super) fn webhook(text: &str) -> Result<String, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn folder_retentions_name_a_special_use_or_a_folder_once() {
+        let mut all = Vec::new();
+        for item in ["\\trash=1d", "a=b=1h", "inbox=1s"] {
+            folder_retention(&mut all, item).unwrap();
+        }
+        let named = |name: &str| Selector::Name(name.to_owned());
+        assert_eq!(all, [(Selector::Role(SpecialUse::Trash), 86_400), (named("a=b"), 3600), (named("INBOX"), 1)]);
+        for item in ["\\Trash=2d", "\\Drafts=1d", "\\Bin=1d", "News", "=1d", "News=0", "News=30", "News=11y"] {
+            assert!(folder_retention(&mut all, item).is_err(), "{item}");
+        }
+    }
 
     #[test]
     fn values_are_parsed_or_refused() {

@@ -170,6 +170,15 @@ pub static TABLE: &[Definition] = &[
         read: |all, text| parse::boolean(text).map(|value| all.dmarc_observe_only = value),
     },
     Definition {
+        name: "gateway-network",
+        section: INBOUND,
+        kind: Kind::List,
+        value_name: "NETWORK",
+        default: None,
+        help: "Network of gateways or backup MXs, whose mail is checked by the host before them; may be repeated",
+        read: |all, text| parse::gateway_network(text).map(|item| all.gateway_networks.push(item)),
+    },
+    Definition {
         name: "trusted-forwarder",
         section: INBOUND,
         kind: Kind::List,
@@ -196,6 +205,15 @@ pub static TABLE: &[Definition] = &[
         default: Some("30d"),
         help: "How long mail stays in Junk while the spam filter is on; 0 keeps it",
         read: |all, text| parse::retention(text).map(|value| all.junk_retention = Duration::from_secs(value)),
+    },
+    Definition {
+        name: "junk-digest",
+        section: INBOUND,
+        kind: Kind::Switch,
+        value_name: "BOOL",
+        default: Some("true"),
+        help: "List doubtful unread mail to its owner before it expires from Junk",
+        read: |all, text| parse::boolean(text).map(|value| all.junk_digest = value),
     },
     Definition {
         name: "uribl",
@@ -420,6 +438,16 @@ pub static TABLE: &[Definition] = &[
         default: None,
         help: "Local address that receives reports; published by `mailnode dns` and read by `mailnode reports list`",
         read: |all, text| parse::mail_address(text).map(|value| all.report_address = Some(value)),
+    },
+    Definition {
+        name: "folder-retention",
+        section: STORAGE,
+        kind: Kind::ClusterList,
+        value_name: "FOLDER=TIME",
+        default: None,
+        help: "How long a folder keeps mail unless its owner chooses otherwise, by special use or name, such as \
+            `\\Trash=30d` or `Newsletters=90d`; may be repeated [default: mail is kept]",
+        read: |all, text| parse::folder_retention(&mut all.folder_retention, text),
     },
     Definition {
         name: "undelete-retention",

@@ -8,6 +8,7 @@ use crate::directory::routing::{Hop, Relay, Routing, Rule};
 use crate::retry::{Expiry, Retry};
 use ipnet::IpNet;
 use mail_api::admin::SettingTexts;
+use protocols::jmap::retention::Selector;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -39,9 +40,13 @@ pub struct Values {
     pub greeting_delay: Duration,
     pub dmarc_observe_only: bool,
     pub trusted_forwarders: Vec<String>,
+    pub gateway_networks: Vec<IpNet>,
     pub spam_filter: bool,
     /// Zero keeps the mail.
     pub junk_retention: Duration,
+    /// In seconds.
+    pub folder_retention: Vec<(Selector, u64)>,
+    pub junk_digest: bool,
     pub uribl: Vec<BlockList>,
     /// Normalised.
     pub spam_traps: Vec<String>,
@@ -108,8 +113,12 @@ impl Values {
     /// Each source was checked alone. What has lost its counterpart to an override has no effect.
     pub(super) fn in_force(stored: &Stored, overrides: &Overrides) -> Values {
         let mut values = Values::parsed(&overrides.over(&stored.with_defaults(&stored.values))).with_routing();
-        values.expiry =
-            Expiry { lifetime_ms: values.retry.lifetime_ms, former_ms: stored.former_expiries_ms[..].into() };
+        let junk_ms = values.junk_retention.as_secs().saturating_mul(1000);
+        values.expiry = Expiry {
+            lifetime_ms: values.retry.lifetime_ms,
+            former_ms: stored.former_expiries_ms[..].into(),
+            withheld_ms: (junk_ms > 0 && values.spam_filter).then_some(junk_ms),
+        };
         values
     }
 

@@ -1,5 +1,6 @@
 //! Collects the reasons that this node's directory has for one recipient: lists, imitations and known senders.
 
+use super::arriving::Arriving;
 use super::correspondents::Pending;
 use super::rules::Imitations;
 use super::rules_index::LocalNames;
@@ -21,6 +22,7 @@ use std::fmt::Display;
 pub(super) struct Evidence {
     names: Follower<LocalNames>,
     contacts: ContactIndex,
+    pub arriving: Arriving,
     pub domain_lists: DomainLists,
     pub correspondents: Pending,
 }
@@ -43,9 +45,16 @@ impl SpamFilter {
     }
 
     async fn imitations(&self, account: Option<&Account>, excerpt: &Excerpt) -> Result<Vec<Reason>, ReadError> {
-        let (filter, authors, reply_to) = (self.clone(), excerpt.authors.clone(), excerpt.reply_to.clone());
         let home = account.map(|account| domain_of(&account.address).to_owned());
         let is_list_post = excerpt.sender_fields.iter().any(|(name, _)| *name == "list-id");
+        let current = self.evidence.names.read_if_current(&self.cluster, GroupId::DIRECTORY, |names, rows| {
+            let imitations = Imitations { names, rows: &rows, home: home.as_deref(), is_list_post };
+            imitations.reasons(&excerpt.authors, &excerpt.reply_to)
+        });
+        if let Some(reasons) = current {
+            return reasons;
+        }
+        let (filter, authors, reply_to) = (self.clone(), excerpt.authors.clone(), excerpt.reply_to.clone());
         let compare = move || {
             filter.evidence.names.read(&filter.cluster, GroupId::DIRECTORY, filter.clock.now(), |names, rows| {
                 Imitations { names, rows: &rows, home: home.as_deref(), is_list_post }.reasons(&authors, &reply_to)

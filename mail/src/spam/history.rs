@@ -1,9 +1,12 @@
 //! What an account knows about an authenticated sender. The first finding counts: a mark, having written to the sender,
-//! a thread with own mail, a contact. The last two need the account's shard.
+//! a thread with own mail. A contact decides by itself, unless the sender is marked as spam. Threads and contacts need
+//! the account's shard.
 
 use super::SpamFilter;
+use super::lists::without_tag;
 use super::sender::Sender;
 use crate::accounts::Account;
+use crate::contacts::ContactIndex;
 use crate::limits::spam::evidence::{HISTORY_TIMEOUT, THREAD_MESSAGES_MAX};
 use crate::replication::reading::read_until;
 use crate::threads::keys_of_relations;
@@ -29,12 +32,23 @@ pub(super) fn known_sender(rows: &dyn Read, account: AccountId, sender: &Sender)
     })
 }
 
+/// What is looked up in an account's shard.
+pub(crate) struct Question {
+    account: AccountId,
+    contacts: ContactIndex,
+    /// `None` for an address of the account itself: spam often claims that, and many users have their own card.
+    address: Option<String>,
+    /// `None` when the directory has a finding of the same weight.
+    relations: Option<Relations>,
+}
+
 impl SpamFilter {
-    /// The findings in the shard, for a message that would go to Junk. None if the shard does not answer in time.
+    /// The findings in the shard, for a message that would go to Junk. None if the shard does not answer in time;
+    /// delivery then asks again.
     pub async fn rescuing_reasons(&self, account: &Account, excerpt: &Excerpt, sender: &Sender) -> Vec<Reason> {
         let found = timeout(HISTORY_TIMEOUT, self.search_shard(account, excerpt, sender)).await;
         let found = found.unwrap_or_else(|_| Err("reading contacts and threads timed out".into()));
-        self.or_no_reasons(found.map(|cause| Vec::from_iter(cause.map(|cause| Reason::new(cause, KNOWN_SENDER)))))
+        self.or_no_reasons(found.map(Vec::from_iter))
     }
 
     async fn search_shard(
@@ -42,22 +56,43 @@ impl SpamFilter {
         account: &Account,
         excerpt: &Excerpt,
         sender: &Sender,
-    ) -> Result<Option<Cause>, Box<dyn Error + Send + Sync>> {
-        let (id, Some(address)) = (account.id, sender.authenticated().map(str::to_owned)) else { return Ok(None) };
-        if self.directory.with_rows(|rows| known_sender(rows, id, sender))?.is_some() {
+    ) -> Result<Option<Reason>, Box<dyn Error + Send + Sync>> {
+        let Some(question) = self.history_of(account.id, excerpt, sender)? else { return Ok(None) };
+        let rows = read_until(&self.cluster, account.shard, HISTORY_TIMEOUT).await?;
+        Ok(blocking(move || question.answer(&rows)).await??)
+    }
+
+    /// `None` when the sender is not authenticated, or the account has marked it as spam.
+    pub(crate) fn history_of(
+        &self,
+        account: AccountId,
+        excerpt: &Excerpt,
+        sender: &Sender,
+    ) -> Result<Option<Question>, ReadError> {
+        let Some(address) = sender.authenticated() else { return Ok(None) };
+        let known = self.directory.with_rows(|rows| known_sender(rows, account, sender))?;
+        if known.as_ref().is_some_and(|reason| reason.cause == Cause::MarkedSpam) {
             return Ok(None);
         }
-        let relations =
-            Relations { subject: thread_subject(&excerpt.subject), message_ids: excerpt.references.clone() };
-        let rows = read_until(&self.cluster, account.shard, HISTORY_TIMEOUT).await?;
-        let contacts = self.contacts();
-        let search = move || {
-            if continues_own_mail(&rows, id, &keys_of_relations(&relations))? {
-                return Ok(Some(Cause::Reply));
+        let address = (!self.members(address)?.contains(&account)).then(|| address.to_owned());
+        let relations = known
+            .is_none()
+            .then(|| Relations { subject: thread_subject(&excerpt.subject), message_ids: excerpt.references.clone() });
+        Ok(Some(Question { account, contacts: self.contacts(), address, relations }))
+    }
+}
+
+impl Question {
+    /// Blocks.
+    pub(crate) fn answer(&self, rows: &dyn Read) -> Result<Option<Reason>, ReadError> {
+        for address in self.address.iter().cloned().chain(self.address.as_deref().and_then(without_tag)) {
+            if self.contacts.find(rows, self.account, &address)?.is_some() {
+                return Ok(Some(Reason::decisive(Cause::Contact)));
             }
-            contacts.find(&rows, id, &address).map(|found| found.map(|_| Cause::Contact))
-        };
-        Ok(blocking(search).await??)
+        }
+        let Some(relations) = &self.relations else { return Ok(None) };
+        let is_reply = continues_own_mail(rows, self.account, &keys_of_relations(relations))?;
+        Ok(is_reply.then(|| Reason::new(Cause::Reply, KNOWN_SENDER)))
     }
 }
 

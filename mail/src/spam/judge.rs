@@ -12,6 +12,7 @@ use protocols::mime::ReadAt;
 use spam::reason::{Cause, Points};
 use spam::{Excerpt, Features, Reason, Verdict};
 use std::io;
+use std::sync::Arc;
 
 /// The threshold while `junk-score` is not set.
 pub const JUNK_SCORE_DEFAULT: u32 = 5;
@@ -25,24 +26,30 @@ pub struct Parsed {
     reasons: Vec<Reason>,
     /// Counts if the sender checks fail.
     forgery: Option<Reason>,
+    /// Counts only through the model.
+    wording: Option<Reason>,
 }
+
+/// A message as the filter has read it, and its author.
+pub type Content = (Parsed, Sender);
 
 /// What is known of a message before an account is considered.
 pub struct Assessment {
     /// The message.
     pub id: MessageId,
     /// `None` when it could not be parsed.
-    pub content: Option<(Parsed, Sender)>,
+    pub content: Option<Arc<Content>>,
     /// Those that are the same for all accounts.
     pub reasons: Vec<Reason>,
 }
 
 impl Parsed {
     /// Blocks.
-    fn read(source: &mut dyn ReadAt) -> io::Result<Parsed> {
+    pub(super) fn read(source: &mut dyn ReadAt) -> io::Result<Parsed> {
         let excerpt = Excerpt::read(source)?;
         let (reasons, forgery) = (spam::rules::of_message(&excerpt), spam::rules::of_forgery(&excerpt));
-        Ok(Parsed { features: Features::of(&excerpt), reasons, forgery, excerpt })
+        let wording = spam::rules::of_wording(&excerpt);
+        Ok(Parsed { features: Features::of(&excerpt), reasons, forgery, wording, excerpt })
     }
 }
 
@@ -63,7 +70,7 @@ impl SpamFilter {
     pub async fn verdict(&self, assessment: &Assessment, account: Option<AccountId>) -> Verdict {
         let Assessment { id, content, reasons } = assessment;
         let without_content = || Verdict::of(reasons.clone(), self.threshold());
-        let Some((parsed, sender)) = content else { return without_content() };
+        let Some((parsed, sender)) = content.as_deref() else { return without_content() };
         let verdict = Step::Score.run_async(*id, self.decide(parsed, sender, reasons.clone(), account)).await;
         self.count_failure(verdict).unwrap_or_else(without_content)
     }
@@ -100,13 +107,15 @@ impl SpamFilter {
     ) -> Verdict {
         if reasons.iter().any(|reason| matches!(reason.cause, Cause::DmarcFail | Cause::Unauthenticated)) {
             reasons.extend(parsed.forgery.clone());
+            spam::rules::weigh_forged_link(&mut reasons);
         }
         // Delivery reports an account that cannot be looked up.
         let row = id.and_then(|id| self.directory.account_by_id(id).ok().flatten());
         let account = id.zip(row).map(|(id, row)| Account { id, shard: row.shard, address: row.address });
         reasons.extend(self.account_reasons(account.as_ref(), &parsed.excerpt, sender).await);
-        let learned = self.trained_model().await.points(id.map(|id| id.0), &parsed.features);
-        reasons.extend(learned.filter(|tenths| *tenths != 0).map(|tenths| Reason::new(Cause::Model, tenths)));
+        let model = self.trained_model().await;
+        let wording = parsed.wording.as_ref();
+        reasons.extend(model.reasons(id.map(|id| id.0), &parsed.features, wording));
         let verdict = Verdict::of(reasons, self.threshold());
         let Some(account) = account.filter(|_| verdict.can_be_rescued()) else { return verdict };
         let rescuing = self.rescuing_reasons(&account, &parsed.excerpt, sender).await;

@@ -131,10 +131,20 @@ pub(super) fn reason(
     authors: &[Author],
     sender: &Sender,
 ) -> Result<Option<Reason>, ReadError> {
+    let own = account.map(|to| [ListScope::Account(to.id), ListScope::Domain(domain_of(&to.address).to_owned())]);
+    reason_in(rows, own.into_iter().flatten().chain([ListScope::Cluster]), authors, sender)
+}
+
+/// As [`reason`], in these lists.
+pub(super) fn reason_in(
+    rows: &dyn Read,
+    scopes: impl IntoIterator<Item = ListScope>,
+    authors: &[Author],
+    sender: &Sender,
+) -> Result<Option<Reason>, ReadError> {
     let addresses = authors.iter().filter_map(|author| normalised(&author.address));
     let candidates: Vec<String> = addresses.flat_map(|address| matching_senders(&address)).collect();
-    let own = account.map(|to| [ListScope::Account(to.id), ListScope::Domain(domain_of(&to.address).to_owned())]);
-    for scope in own.into_iter().flatten().chain([ListScope::Cluster]) {
+    for scope in scopes {
         for candidate in &candidates {
             match listing(rows, &scope, candidate)? {
                 Some(ListAction::Block) => return Ok(Some(Reason::decisive(Cause::Blocked))),
@@ -148,13 +158,17 @@ pub(super) fn reason(
     Ok(None)
 }
 
+/// `None` unless the address has a `+tag`.
+pub(super) fn without_tag(address: &str) -> Option<String> {
+    address.split_once('+').map(|(user, _)| format!("{user}@{}", domain_of(address)))
+}
+
 /// The stored forms that cover an address, the most specific first.
 fn matching_senders(address: &str) -> Vec<String> {
     let domain = domain_of(address);
-    let without_tag = address.split_once('+').map(|(user, _)| format!("{user}@{domain}"));
     let domains =
         with_parents(domain).map(|name| if name.contains('.') { name.to_owned() } else { format!(".{name}") });
-    [address.to_owned()].into_iter().chain(without_tag).chain(domains).collect()
+    [address.to_owned()].into_iter().chain(without_tag(address)).chain(domains).collect()
 }
 
 #[cfg(test)]

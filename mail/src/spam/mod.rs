@@ -3,12 +3,14 @@
 //!
 //! Delivery, the queue, jobs and administration use this module, so it imports none of them.
 
+mod arriving;
 mod correspondents;
+pub mod digest;
 mod evidence;
 mod follower;
+pub(crate) mod forwarded;
 mod history;
 pub mod judge;
-pub(crate) mod junk_folder;
 pub mod learning;
 pub mod lists;
 pub mod outgoing;
@@ -16,6 +18,7 @@ mod rules;
 mod rules_index;
 mod samples;
 pub mod sender;
+mod training;
 mod uribl;
 
 pub use samples::{address_hash, label_name, message_key, origin_name, sample};

@@ -17,10 +17,9 @@ use std::sync::Arc;
 pub(super) struct DomainLists(Mutex<BTreeMap<String, Arc<DomainList>>>);
 
 impl DomainLists {
-    /// Each zone once, with its points.
-    fn configured(&self, settings: &[BlockList]) -> Vec<(Arc<DomainList>, Points)> {
-        let weight = |list: &BlockList| list.points.map_or(Points(points::URIBL), Points::whole);
-        let wanted: BTreeMap<_, _> = settings.iter().map(|list| (list.zone.clone(), weight(list))).collect();
+    /// Each zone once, with its points if they are set.
+    fn configured(&self, settings: &[BlockList]) -> Vec<(Arc<DomainList>, Option<u32>)> {
+        let wanted: BTreeMap<_, _> = settings.iter().map(|list| (list.zone.clone(), list.points)).collect();
         let mut lists = self.0.lock();
         lists.retain(|zone, _| wanted.contains_key(zone));
         let new = |zone: &String| Arc::new(DomainList::new(zone.clone()));
@@ -40,6 +39,25 @@ impl SpamFilter {
         }
         let answers = join_all(lists.iter().map(|(list, _)| list.has_any(dns, &domains))).await;
         let listing = lists.into_iter().zip(answers).filter(|(_, is_listed)| *is_listed);
-        listing.map(|((list, points), _)| Reason { cause: Cause::Uribl(list.name().to_owned()), points }).collect()
+        reasons(listing.map(|((list, points), _)| (list.name().to_owned(), points)))
+    }
+}
+
+/// Lists share their sources and so their mistakes: the default points count once.
+fn reasons(zones: impl Iterator<Item = (String, Option<u32>)>) -> Vec<Reason> {
+    let mut unused = points::URIBL;
+    let mut weight = |set: Option<u32>| set.map_or_else(|| Points(std::mem::take(&mut unused)), Points::whole);
+    zones.map(|(zone, set)| Reason { cause: Cause::Uribl(zone), points: weight(set) }).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn default_points_count_once_and_set_points_add_up() {
+        let zones = [("a", Some(1)), ("b", None), ("c", None), ("d", Some(2))];
+        let found = reasons(zones.into_iter().map(|(zone, set)| (zone.to_owned(), set)));
+        assert_eq!(Vec::from_iter(found.iter().map(|reason| reason.points.0)), [10, points::URIBL, 0, 20]);
     }
 }

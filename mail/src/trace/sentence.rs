@@ -31,6 +31,7 @@ const CHECKED: &[Clause] = &[
     (", DMARC ", "dmarc", ""),
     (" for ", "author", ""),
     (", vouched for by ", "voucher", ""),
+    ("; the host before the gateway is ", "hop", ""),
 ];
 const SCORED: &[Clause] = &[(" ", "points", ""), ("; junk begins at ", "junk_from", "")];
 const JUDGED: &[Clause] = &[
@@ -79,7 +80,7 @@ pub fn sentence(message: &str, details: &BTreeMap<String, String>) -> String {
         Judged => say(&name, JUDGED),
         JunkNotForwarded => say(&name, &[(" of ", "alias", "")]),
         LoopEnded => say(&name, &[(": the message has come back from where ", "alias", " leads")]),
-        JunkHeld => say(&name, &[(" until it is released or expires, as ", "alias", " has no mailbox here")]),
+        JunkHeld => say(&name, &[(" for external recipients of ", "alias", ", until it is released or expires")]),
         DeliveryAttempt => say(&(say(&name, ATTEMPT) + outcome(details)), &[(": ", "reply", "")]),
         TestMessageCreated | ClassifiedAsJunk | RejectedByScript | ChangedByOperator => say(&name, REMARK),
         ScriptFailed => say(&name, &[(": ", "error", "")]),
@@ -130,7 +131,7 @@ mod tests {
             ("junk not forwarded to external recipients", "junk not forwarded to external recipients of a"),
             (
                 "junk held in the queue",
-                "junk held in the queue until it is released or expires, as a has no mailbox here",
+                "junk held in the queue for external recipients of a, until it is released or expires",
             ),
             ("delivery attempt", "delivery attempt to b"),
             ("classified as junk", "classified as junk for b"),

@@ -3,6 +3,8 @@
 
 mod filter;
 mod headers;
+mod present;
+mod returned;
 
 use crate::accounts::{Account, Proposer, remove_from_shard};
 use crate::limits::undelete::SETTLE_TIME_MAX;
@@ -13,13 +15,14 @@ use cluster::runtime::{Instant, blocking};
 use filter::{Filter, Found};
 use mail_api::undelete::{DeletedPage, Selection};
 use model::directory::quota::{Quota, Usage};
+use model::limits::RETAINED_PER_ENTRY_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::retained::{Cause, Item, Retained};
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::thread::ThreadKeys;
-use model::mailbox::{MailboxCommand, object, row};
+use model::mailbox::{MailboxCommand, lookup, object, row};
 use model::txn::{first_in, prefix_end};
-use model::{AccountId, GroupId, MessageId, Read, ReadError, Reply, key};
+use model::{AccountId, FolderId, GroupId, MessageId, Read, ReadError, Reply, Uid, key};
 use protocols::imap::store::StoreError;
 
 /// The retained mail of an account.
@@ -57,13 +60,25 @@ impl DeletedMail {
     }
 
     /// Restores a page into an account of the same shard. `OverQuota` when it has no room for the page.
+    ///
+    /// Skips a message that its folder had before the first page, unless the selection names ids.
     pub async fn restore(&self, selection: &Selection, into: &Account) -> Result<DeletedPage, StoreError> {
-        let filter = Filter::new(self.account, selection)?;
+        let (source, account, mut selection) = (self.account, into.id, selection.clone());
+        let mut start = present::take_start(&mut selection.cursor)?;
+        let filter = Filter::new(source, &selection)?;
+        let may_skip = selection.ids.is_none() && self.proposer.cluster.active_format_stale() >= present::FORMAT_MIN;
+        if may_skip && selection.cursor.is_none() {
+            start = self.read(move |rows| lookup::index(rows, account)).await?.map(|index| index.modseq);
+        }
         // Superseded drafts pass to the new account like all that was deleted before the removal.
         let found = self.next_page(if self.is_removed { filter.with_superseded() } else { filter }).await?;
+        let (found, skipped) = match start.filter(|_| selection.ids.is_none()) {
+            Some(start) => self.read(move |rows| present::skip(rows, (source, account), start, found)).await?,
+            None => (found, 0),
+        };
         self.check_quota(&found, into).await?;
-        self.put_back(found, into, |items| MailboxCommand::Undelete { account: into.id, source: self.account, items })
-            .await
+        let page = self.put_back(found, into, |items| MailboxCommand::Undelete { account, source, items }).await?;
+        Ok(DeletedPage { skipped, next: page.next.map(|next| present::with_start(next, start)), ..page })
     }
 
     /// Restores all that went with the account, whose removal the directory has undone. No quota applies.
@@ -107,6 +122,17 @@ impl DeletedMail {
         let ids = found.items.iter().map(|(id, _)| *id).collect();
         let command = MailboxCommand::PurgeRetained { account: self.account, ids };
         counted(&self.proposer.propose(self.shard, command).await?, found.cursor())
+    }
+
+    /// Ends the retention of the messages that `folder` has got back from a backup, under UIDs from `first` on.
+    pub async fn forget_returned(&self, folder: FolderId, first: Uid) -> Result<(), StoreError> {
+        let account = self.account;
+        while !self.settle().await? {}
+        let ids = self.read(move |rows| returned::find(rows, account, folder, first)).await?;
+        for ids in ids.chunks(RETAINED_PER_ENTRY_MAX) {
+            self.proposer.propose(self.shard, MailboxCommand::PurgeRetained { account, ids: ids.to_vec() }).await?;
+        }
+        Ok(())
     }
 
     /// Whether nothing is retained.
@@ -162,7 +188,7 @@ impl DeletedMail {
     async fn describe(&self, found: Found) -> Result<DeletedPage, StoreError> {
         let (bodies, next) = (self.proposer.cluster.bodies(), found.cursor());
         let messages = blocking(move || headers::describe(&bodies, &found)).await.map_err(|_| StoreError::Internal)?;
-        Ok(DeletedPage { messages, count: 0, next })
+        Ok(DeletedPage { messages, count: 0, skipped: 0, next })
     }
 
     async fn read<T: Send + 'static>(
@@ -205,5 +231,5 @@ fn is_active(script: &[u8]) -> bool {
 
 fn counted(reply: &Reply, next: Option<String>) -> Result<DeletedPage, StoreError> {
     let Reply::Counted { messages } = reply else { return Err(StoreError::Internal) };
-    Ok(DeletedPage { messages: Vec::new(), count: *messages, next })
+    Ok(DeletedPage { messages: Vec::new(), count: *messages, skipped: 0, next })
 }

@@ -1,9 +1,10 @@
-//! `alias …`, and `account rename`, `name`, `forward` and `vacation`.
+//! `alias …`, and `account rename`, `name`, `forward`, `vacation` and `retention`.
 
 use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::import::about;
 use super::listing;
+use super::retention::{self, RetentionArguments};
 use super::time::{parse_end, parse_start};
 use clap::{Args, Subcommand};
 use mail::time::rfc3339;
@@ -133,6 +134,9 @@ pub enum AccountAddressCommand {
     /// Show, set or turn off an account's vacation reply
     #[command(after_help = VACATION_HELP)]
     Vacation(VacationArguments),
+    /// Show or set how long an account's folders keep their mail
+    #[command(after_help = retention::HELP)]
+    Retention(RetentionArguments),
 }
 
 /// `account vacation`
@@ -195,6 +199,7 @@ pub fn account(client: &mut Client, command: AccountAddressCommand) -> Result<Ex
             change(client, command::AccountForward { address, forward })
         }
         AccountAddressCommand::Vacation(arguments) => vacation(client, arguments),
+        AccountAddressCommand::Retention(arguments) => retention::run(client, arguments),
     }
 }
 

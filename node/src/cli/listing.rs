@@ -2,6 +2,7 @@
 
 use super::arguments::Listing;
 use super::exit::{Exit, Failure};
+use mail::hold_reason::HoldReason;
 use mail::trace::sentence;
 use node_server::admin::{
     AccessItem, AccountItem, AliasItem, DomainItem, GroupItem, QueueItem, QuotaItem, ReceivedReports, ReportItem,
@@ -98,7 +99,13 @@ pub fn queue(items: &[QueueItem], how: Listing) -> Result<Exit, Failure> {
         let first = open.first().map_or("", |recipient| recipient.address.as_str());
         let more = if open.len() > 1 { format!(" and {} more", open.len() - 1) } else { String::new() };
         let sender = if item.sender.is_empty() { "<>" } else { &item.sender };
-        let next = next_attempt(item, "now").to_owned();
+        let reason = match HoldReason::of_item(item) {
+            Some(HoldReason::Quarantine(_)) => ": quarantined",
+            Some(HoldReason::WithheldSpam(_)) => ": spam, not forwarded",
+            Some(HoldReason::Account) => ": account is held",
+            None => "",
+        };
+        let next = next_attempt(item, "now").to_owned() + reason;
         let tries = item.attempts.to_string();
         vec![item.id.clone(), sender.to_owned(), format!("{first}{more}"), item.size.to_string(), tries, next]
     };
@@ -185,7 +192,8 @@ fn message_shown(items: &[QueueItem]) -> String {
     for item in items {
         let sender = if item.sender.is_empty() { "<>" } else { &item.sender };
         let _ = writeln!(text, "id        {}\nfrom      {}\nbytes     {}", item.id, printable(sender), item.size);
-        let _ = writeln!(text, "accepted  {}\nexpires   {}", item.accepted, item.expires);
+        let expires = if item.expires.is_empty() { "never" } else { &item.expires };
+        let _ = writeln!(text, "accepted  {}\nexpires   {expires}", item.accepted);
         let next = next_attempt(item, "delivery in progress");
         let _ = writeln!(text, "next      {next}\ntries     {}", item.attempts);
         for recipient in &item.recipients {

@@ -34,6 +34,7 @@ mod recover;
 #[cfg(test)]
 mod reference;
 mod restore;
+mod retention;
 mod roles;
 mod route;
 mod run;

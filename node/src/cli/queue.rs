@@ -7,6 +7,7 @@ use super::status::count;
 use super::{consent, listing};
 use clap::{ArgGroup, Args, Subcommand};
 use cluster::{Clock, SystemClock};
+use mail::hold_reason::HoldReason;
 use mail_api::admin::command;
 use node_server::admin::{Client, QueueChange, QueueFilter, QueueItem, SendingLimitChange};
 
@@ -52,7 +53,14 @@ pub enum QueueCommand {
     #[command(after_help = "Example:\n  mailnode queue hold --from ann@example.org")]
     Hold(Meant),
     /// Release messages from hold
-    Release(Meant),
+    Release {
+        /// Which
+        #[command(flatten)]
+        meant: Meant,
+        /// Leave quarantined mail and spam that was not forwarded on hold
+        #[arg(long, conflicts_with = "ids")]
+        skip_quarantined: bool,
+    },
     /// Redirect a pending recipient to another address
     #[command(after_help = "Example:\n  mailnode queue redirect 019b3c… bob@exmaple.net bob@example.net\n\n\
         Delivery status notifications still show the original address.")]
@@ -123,7 +131,13 @@ pub fn run(client: &mut Client, command: QueueCommand) -> Result<Exit, Failure> 
         }
         QueueCommand::Retry(meant) => change_all(client, meant, Some(false), &QueueChange::Retry),
         QueueCommand::Hold(meant) => change_all(client, meant, Some(false), &QueueChange::Hold),
-        QueueCommand::Release(meant) => change_all(client, meant, Some(true), &QueueChange::Release),
+        QueueCommand::Release { meant, skip_quarantined } => {
+            let is_skipped = |item: &QueueItem| {
+                skip_quarantined && HoldReason::of_item(item).and_then(HoldReason::quarantine_text).is_some()
+            };
+            let ids = find(client, meant, Some(true), &QueueChange::Release, is_skipped)?;
+            change(client, ids, &QueueChange::Release)
+        }
         QueueCommand::Redirect { id, from, to } => {
             done(client, command::QueueChange { id, change: QueueChange::Redirect { from, to } })
         }
@@ -134,7 +148,7 @@ pub fn run(client: &mut Client, command: QueueCommand) -> Result<Exit, Failure> 
         }
         QueueCommand::Limits(how) => listing::sending_limits(&client.call(command::SendingLimitList)?, how),
         QueueCommand::Remove { meant, consent } => {
-            let ids = find(client, meant, None, &QueueChange::Remove)?;
+            let ids = find(client, meant, None, &QueueChange::Remove, |_| false)?;
             let what = if let [id] = &ids[..] { id.clone() } else { format!("{} messages", ids.len()) };
             consent::ask(consent, &format!("{what} will be deleted without notifying the senders."))?;
             change(client, ids, &QueueChange::Remove)
@@ -148,7 +162,13 @@ fn list(client: &mut Client, filter: &QueueFilter) -> Result<Vec<QueueItem>, Fai
 }
 
 /// The ids of the messages that are meant.
-fn find(client: &mut Client, meant: Meant, held: Option<bool>, how: &QueueChange) -> Result<Vec<String>, Failure> {
+fn find(
+    client: &mut Client,
+    meant: Meant,
+    held: Option<bool>,
+    how: &QueueChange,
+    is_skipped: impl Fn(&QueueItem) -> bool,
+) -> Result<Vec<String>, Failure> {
     let Meant { ids, from, to, all: _ } = meant;
     if !ids.is_empty() {
         return Ok(ids);
@@ -161,7 +181,7 @@ fn find(client: &mut Client, meant: Meant, held: Option<bool>, how: &QueueChange
     // What a user has scheduled is sent early only by its id.
     let now = mail::time::rfc3339(SystemClock.now());
     let is_left = |item: &QueueItem| *how == QueueChange::Retry && item.attempts == 0 && item.next_attempt > now;
-    Ok(found.into_iter().filter(|item| !is_left(item)).map(|item| item.id).collect())
+    Ok(found.into_iter().filter(|item| !is_left(item) && !is_skipped(item)).map(|item| item.id).collect())
 }
 
 /// Releasing the queue after maintenance or a restore must not send the spam of a stolen account.
@@ -175,7 +195,7 @@ fn leave_out_held_accounts(items: &mut Vec<QueueItem>) {
 }
 
 fn change_all(client: &mut Client, meant: Meant, held: Option<bool>, how: &QueueChange) -> Result<Exit, Failure> {
-    let ids = find(client, meant, held, how)?;
+    let ids = find(client, meant, held, how, |_| false)?;
     change(client, ids, how)
 }
 

@@ -3,7 +3,7 @@
 
 use super::Arguments;
 use clap::{Arg, ArgAction, Command, CommandFactory};
-use mail::settings::{Kind, TABLE, find};
+use mail::settings::{TABLE, find};
 use node_server::config::{Config, Settings, services};
 use std::path::Path;
 
@@ -183,7 +183,7 @@ fn configuration_page() -> String {
         text += &format!("\n## {heading}\n\n");
         text += "| Flag | Environment | Key | Scope | Default | Description |\n|---|---|---|---|---|---|\n";
         text.extend(rest.extract_if(.., |setting| setting.get_help_heading() == Some(heading)).map(setting_row));
-        for setting in TABLE.iter().filter(|setting| setting.kind == Kind::Row && setting.section == heading) {
+        for setting in TABLE.iter().filter(|setting| !setting.is_overridable() && setting.section == heading) {
             let (key, default) = (format!("`{}`", setting.name), setting.default.unwrap_or("unset"));
             text += &table_row(&["(none)", "(none)", &key, "cluster only", default, setting.help]);
         }

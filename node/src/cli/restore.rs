@@ -132,7 +132,8 @@ fn next_steps(report: &RestoreReport, url: &str) -> String {
         format!("restored {accounts} and {messages}{until}\nStart the node. Unless this is a trial, then:\n");
     if report.held > 0 {
         let held = count(report.held, "message", "messages");
-        text += &format!("- review the queue ({held} on hold), and run: mailnode queue release --all\n");
+        text +=
+            &format!("- review the queue ({held} on hold), and run: mailnode queue release --all --skip-quarantined\n");
     }
     text + &format!("- resume the backup: mailnode backup set {}\n", printable(url))
 }

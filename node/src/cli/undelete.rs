@@ -136,6 +136,10 @@ impl Undelete<'_> {
                 listing::print(&format!("created {into}\npassword: {new}\n"))?;
             }
         }
+        if removed.is_some() && has_folder_retention(self.client) {
+            eprintln!("mailnode: note: choices such as \"never\" are not restored, so folder-retention applies");
+            eprintln!("mailnode: note: to see or change that: mailnode account retention {into}");
+        }
         let done = self.all_pages(removed, &UndeleteAction::Restore(into));
         if let (Some(id), Some(_), Err(_)) = (removed, &password, &done) {
             eprintln!("mailnode: note: to continue, repeat the command with --removed {id}");
@@ -145,15 +149,21 @@ impl Undelete<'_> {
 
     /// Also reports what was done before a failure.
     fn report(&self, verb: &str, password: Option<String>, done: Result<(), Failure>) -> Result<Exit, Failure> {
-        let count = self.total.count;
+        let DeletedPage { count, skipped, .. } = self.total;
         if done.is_ok() || count > 0 || password.is_some() {
-            match (self.arguments.listing.json, password) {
-                (true, Some(password)) => listing::json(&json!({ verb: count, "password": password })),
-                (true, None) => listing::json(&json!({ verb: count })),
-                (false, _) => listing::print(&format!("{verb} {}\n", status::count(count, "message", "messages"))),
-            }?;
+            if self.arguments.listing.json {
+                let mut fields = serde_json::Map::from_iter([(verb.to_owned(), json!(count))]);
+                fields.extend(password.map(|password| ("password".to_owned(), json!(password))));
+                fields.extend((skipped > 0).then(|| ("skipped".to_owned(), json!(skipped))));
+                listing::json(&serde_json::Value::Object(fields))?;
+            } else {
+                listing::print(&format!("{verb} {}\n", status::count(count, "message", "messages")))?;
+            }
         }
-        if done.is_ok() && count == 0 {
+        if skipped > 0 {
+            let messages = status::count(skipped, "message that its folder has", "messages that their folders have");
+            eprintln!("mailnode: note: skipped {messages} already; --id with an ID from --list restores one anyway");
+        } else if done.is_ok() && count == 0 {
             eprintln!("mailnode: note: no deleted message matches; --list without a selection shows what there is");
             eprintln!("mailnode: note: deleted mail is erased early when a disk runs low; the node logs that");
         }
@@ -166,6 +176,7 @@ impl Undelete<'_> {
             let page = self.page(removed, action, cursor)?;
             self.total.messages.extend(page.messages);
             self.total.count += page.count;
+            self.total.skipped += page.skipped;
             cursor = page.next;
             if cursor.is_none() {
                 return Ok(());
@@ -189,6 +200,12 @@ impl Undelete<'_> {
 
 fn owners(client: &mut Client, address: &str) -> Result<AddressOwners, Failure> {
     Ok(client.call(command::UndeleteOwners { address: address.to_owned() })?)
+}
+
+/// It only decides about a note, so a failure must not stop the restore.
+fn has_folder_retention(client: &mut Client) -> bool {
+    let all = client.call(command::SettingsList).unwrap_or_default();
+    all.iter().any(|setting| setting.name == "folder-retention" && !setting.value.is_empty())
 }
 
 fn removed_accounts(client: &mut Client, arguments: &UndeleteArguments) -> Result<Exit, Failure> {

@@ -46,6 +46,9 @@ fn what_an_account_lacks_comes_back_once() {
     assert_eq!(restore(" --dry-run"), [0, 1, 2]);
     assert_eq!(restore(&format!(" --at {moment}")), [0, 1, 2]);
     assert_eq!([restore(""), restore("")], [[0, 0, 1], [0, 0, 0]]);
+    for folder in ["INBOX", "Work"] {
+        assert_eq!(shell.json("live", &format!("undelete {ANN} --folder {folder}"))["restored"], 0, "{folder}");
+    }
     assert_eq!(all(&mut imap), expected);
 
     shell.run("live", &format!("account remove {ANN} --yes --wait")).ok();

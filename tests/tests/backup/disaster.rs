@@ -126,7 +126,7 @@ fn all_nodes_are_lost_and_every_saved_message_returns() {
     let node = shell.start("new");
     let queue = || shell.json("new", "queue list").as_array().unwrap().clone();
     assert!(queue().iter().all(|message| message["held"] == true), "{:?}", queue());
-    shell.run("new", "queue release --all").ok();
+    shell.run("new", "queue release --all --skip-quarantined").ok();
     wait_until("local mail has left the queue", PATIENCE, || {
         queue().iter().all(|message| message.to_string().contains("far@example.net"))
     });

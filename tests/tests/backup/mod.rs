@@ -6,6 +6,7 @@ mod disaster;
 mod errors;
 mod history;
 mod key_files;
+mod retention;
 mod roles;
 
 use clients::imap::Imap;

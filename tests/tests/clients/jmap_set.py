@@ -187,6 +187,7 @@ def table(push_port):
     yield Row(ann, "Identity", None, {"name": "new"}, ["replyTo", "textSignature"])
     yield Row(ann, "Identity", {"email": ANN}, {"name": "new"}, ["email", "bcc"])
     yield Row(ann, "VacationResponse", None, {"subject": "new"}, ["isEnabled", "toDate"])
+    yield Row(ann, "MailboxRetention", None, {"days": 3}, ["days", "seconds"])
     yield Row(ann, "SieveScript", script, {"name": "new"}, ["name", "blobId", "isActive"])
     yield Row(ann, "AddressBook", None, {"name": "new"}, ["sortOrder", "myRights"])
     yield Row(ann, "ContactCard", {"name": {"full": "old"}}, {"name": {"full": "new"}}, ["emails", "addressBookIds"])

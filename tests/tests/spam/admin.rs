@@ -41,6 +41,8 @@ fn files_are_learned_and_forgotten_and_their_text_is_not_recorded() {
     assert_eq!(site.json(&["spam", "learn", "--spam", &mbox])["skipped"], json!({ "known": 3 }));
     assert_eq!(site.json(&["spam", "learn", "--ham", &mbox, "--account", ANN])["ham"], 3);
     assert_eq!(site.json(&["spam", "status"])["origins"], json!([{ "origin": "operator", "spam": 3, "ham": 3 }]));
+    let (status, lacking) = (site.run(&["spam", "status"]), empty["samples_needed"].as_u64().unwrap() - 3);
+    assert!(status.contains(&format!("needs {lacking} more spam and {lacking} more ham")), "{status}");
 
     assert_fails(&site, &["spam", "forget"], "required");
     assert_eq!(site.json(&["spam", "forget", &site.file("first", &messages[0])])["samples"], 1);

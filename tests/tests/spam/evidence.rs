@@ -43,8 +43,8 @@ fn phishing_goes_to_junk_and_notifications_do_not() {
     for (from, fields, shown, expected) in [
         ("Bob Miller <x@sender.example>", "", "example.org", "yes, 5 of"),
         ("\"example.org IT Support\" <noreply@sender.example>", list, "example.org", "yes, 5 of"),
-        ("forged@bank.example", "", "bank.example", "yes, 5.5 of"),
-        ("forged@bank.example", "", "example.org", "yes, 5.5 of"),
+        ("forged@bank.example", "", "bank.example", "yes, 5 of"),
+        ("forged@bank.example", "", "example.org", "yes, 5 of"),
         ("news@sender.example", "", "sender.example", "no, 0 of"),
         ("Bob Miller <x@sender.example>", list, "example.org", "no, 3 of"),
         ("Bob Miller <no-reply@sender.example>", "", "example.org", "no, 3 of"),
@@ -91,7 +91,7 @@ fn history_counts_for_authenticated_senders_and_one_account() {
     let cards = site.file("cy.vcf", "BEGIN:VCARD\r\nVERSION:3.0\r\nFN:Cy\r\nEMAIL:Cy@Sender.example\r\nEND:VCARD\r\n");
     site.run(&["import", "contacts", ANN, &cards]);
     wait_until("the correspondent is recorded", PATIENCE, || program(PUBLIC, friend, ANN).has("correspondent"));
-    assert_eq!(program(PUBLIC, contact, ANN).field(), "no, -3 of 3; executable=3 contact=-6");
+    assert_eq!(program(PUBLIC, contact, ANN).field(), "no, -97 of 3; executable=3 contact=-100");
     for from in [friend, contact] {
         assert_eq!([program(PRIVATE, from, ANN).folder, program(PUBLIC, from, BOB).folder], ["Junk"; 2], "{from}");
     }

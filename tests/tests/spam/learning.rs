@@ -249,6 +249,23 @@ fn traps_are_learned_and_take_no_mail_from_others() {
 }
 
 #[test]
+fn folders_expire_without_the_filter_unless_their_owner_keeps_them() {
+    let site = Site::start(&[]);
+    site.run(&["settings", "set", "spam-filter", "false"]);
+    let imap = &mut site.imap(ANN);
+    for (folder, flags) in [("Archive", ""), ("Trash", r"\Flagged"), ("Trash", r"\Answered NonJunk")] {
+        append(imap, folder, flags, SENDER);
+    }
+    let kept = site.json(&["account", "retention", ANN, "Archive", "never"]);
+    assert_eq!(kept, json!([{ "folder": "Archive", "days": 0, "default_seconds": null, "seconds": null }]));
+    site.run(&["settings", "set", "folder-retention", r"\Trash=1s", "Archive=1s"]);
+    wait_until("Trash has only the flagged message", PATIENCE, || count(imap, "Trash") == 1);
+    site.run(&["settings", "set", "folder-retention", r"\Trash=30d"]);
+    site.run(&["undelete", ANN]);
+    assert_eq!((count(imap, "Archive"), count(imap, "Trash")), (1, 2));
+}
+
+#[test]
 fn expired_junk_can_be_undeleted() {
     let site = Site::start(&[]);
     let imap = &mut site.imap(ANN);

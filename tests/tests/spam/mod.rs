@@ -1,11 +1,16 @@
 //! The built-in spam filter, from outside. This file has the rig that its tests share.
 
 mod admin;
+mod digest;
 mod evidence;
+mod existing;
+mod gateway;
 mod learning;
 mod outgoing;
 mod samples;
 mod verdict;
+mod wanted;
+mod wording;
 
 use clients::imap::Imap;
 use clients::smtp::Smtp;

@@ -79,6 +79,8 @@ fn spam_spread_over_nodes_is_held_on_all_until_a_release() {
     site.submit(1, BOB, &[FAR], "Not held");
     site.settle(5, 4);
     assert_eq!(site.cluster.count(0, BOB, "INBOX").unwrap(), 3);
+    let notices = || site.cluster.count(0, ANN, "INBOX").unwrap();
+    site.cluster.wait_until("the owner is notified", PATIENCE, || notices() > 0);
     site.run("queue release --all");
     site.run("queue release --to example.net");
     site.settle(5, 4);
@@ -89,6 +91,7 @@ fn spam_spread_over_nodes_is_held_on_all_until_a_release() {
     site.settle(9, 0);
     (0..3).for_each(|node| site.submit(node, ANN, &[FAR], GTUBE));
     site.settle(12, 0);
+    assert_eq!(notices(), 1);
     assert_eq!(site.run("spam held"), json!([]));
     site.cluster.finish();
 }
@@ -97,6 +100,9 @@ fn spam_spread_over_nodes_is_held_on_all_until_a_release() {
 fn a_hold_for_bounces_survives_a_restart_and_raises_an_alert() {
     let mut site = Senders::start(1);
     site.mail_list(BOB, 75, 25);
+    // Refusals of the server's address do not count.
+    let listed: Vec<_> = (0..25).map(|number| format!("listed-host{number}@example.net")).collect();
+    site.submit(0, BOB, &listed.iter().map(String::as_str).collect::<Vec<_>>(), "Agenda");
     // The same addresses count once.
     (0..2).for_each(|_| site.mail_list(ANN, 0, 19));
     site.settle(1, 0);

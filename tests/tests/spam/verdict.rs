@@ -24,7 +24,7 @@ impl Site {
     }
 
     /// The addresses that the relay got, once only `held` messages are left in the queue.
-    fn relayed_except(&self, held: usize) -> Vec<String> {
+    pub(super) fn relayed_except(&self, held: usize) -> Vec<String> {
         wait_until("the queue is drained", PATIENCE, || {
             self.json(&["queue", "list"]).as_array().unwrap().len() == held
         });
@@ -135,9 +135,14 @@ fn spam_is_not_forwarded_outside() {
     site.assert_filed(ANN, "for all", "Junk", BY_GTUBE);
     site.assert_filed(BOB, "for all", "Junk", BY_GTUBE);
     assert!(site.relayed_except(1).is_empty());
-    site.await_trace("as away@example.org has no mailbox here");
+    site.await_trace("held in the queue for external recipients of team@example.org");
+    site.run(&["queue", "release", "--all", "--skip-quarantined"]);
+    assert!(site.run(&["queue", "list"]).contains("on hold: spam, not forwarded"));
+    let id = site.json(&["queue", "list"])[0]["id"].as_str().unwrap().to_owned();
+    site.run(&["settings", "set", "junk-retention", "0"]);
+    wait_until("it is kept", PATIENCE, || site.run(&["queue", "show", &id]).contains("expires   never"));
     site.run(&["queue", "release", "--all"]);
-    assert_eq!(site.relayed_except(0), ["away@example.net"]);
+    assert_eq!(site.relayed_except(0), ["away@example.net", "member@example.net"]);
 
     site.write_to(&[ANN], "good", "");
     site.run(&["spam", "block", SENDER, "--account", ANN]);
@@ -145,7 +150,10 @@ fn spam_is_not_forwarded_outside() {
     site.send(PRIVATE, SENDER, &[ANN], &message(SENDER, "alone", ""));
     site.assert_filed(ANN, "for one", "Junk", BLOCKED);
     site.assert_filed(ANN, "alone", "Junk", BLOCKED);
-    assert_eq!(site.relayed_except(0), ["ann@example.net", "away@example.net", "member@example.net"]);
+    assert_eq!(
+        site.relayed_except(0),
+        ["ann@example.net", "away@example.net", "member@example.net", "member@example.net"]
+    );
     assert_eq!(site.imap(ANN).ok("EXAMINE INBOX").unwrap().exists(), Some(0));
 }
 
@@ -180,7 +188,7 @@ fn only_scripts_that_test_for_spam_see_it_and_they_send_nothing_outside() {
         site.assert_filed(ANN, subject, folder, BLOCKED);
     }
     send("inside");
-    assert!(!site.assert_filed(BOB, "inside", "Archive", CLEAN).contains("blocked"));
+    assert!(!site.assert_filed(BOB, "inside", "Junk", "yes, 100 of 5; forwarded-spam=100").contains("blocked"));
     assert!(site.relayed_except(0).is_empty());
 
     site.run(&["spam", "allow", SENDER, "--account", ANN]);

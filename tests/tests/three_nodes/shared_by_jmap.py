@@ -198,6 +198,8 @@ def table(user):
     never = ["forbidden"] * 2
     yield "Email/set", {"update": {shown["id"]: {"snoozed": {"until": "2099-01-01T00:00:00Z"}}}}, *never
     yield "Mailbox/set", {"create": {"n": {"name": "Top"}}}, *never
+    yield "MailboxRetention/get", {}, *never
+    yield "MailboxRetention/set", {"update": {TEAM: {"days": 1}}}, *never
     yield "Mailbox/set", {"update": {TEAM: {"name": "Top"}}}, *never
     yield "Mailbox/set", {"update": {TEAM: {"shareWith/anyone": {"mayReadItems": True}}}}, *never
     child = owner.call("Mailbox/set", create={"n": {"name": user.id, "parentId": TEAM}})["created"]["n"]["id"]

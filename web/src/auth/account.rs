@@ -30,6 +30,7 @@ pub fn routes() -> Router<Mail> {
         .route("/account/second-factor", second_factor)
         .route("/account/deleted", get(list_deleted).post(undelete))
         .route("/account/spam", get(show_spam))
+        .route("/account/spam/digest", put(set_digest))
         .route("/account/spam/senders/{sender}", put(list_sender).delete(unlist_sender))
         .merge(passkey::account_routes())
         .body_limit(ACCOUNT_REQUEST_BYTES_MAX)
@@ -65,6 +66,11 @@ struct NewAppPassword {
 #[derive(Deserialize)]
 struct Code {
     code: String,
+}
+
+#[derive(Deserialize)]
+struct Switch {
+    enabled: bool,
 }
 
 #[derive(Deserialize)]
@@ -156,6 +162,10 @@ async fn undelete(owner: Owner, from: From, Json(selection): Json<Selection>) ->
 
 async fn show_spam(owner: Owner, from: From) -> Response {
     carry_out(owner, from, AccountCommand::ShowSpam).await
+}
+
+async fn set_digest(owner: Owner, from: From, Json(form): Json<Switch>) -> Response {
+    carry_out(owner, from, AccountCommand::SetDigest(form.enabled)).await
 }
 
 async fn list_sender(owner: Owner, from: From, Path(sender): Path<String>, Json(form): Json<Listing>) -> Response {

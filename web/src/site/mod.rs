@@ -3,4 +3,5 @@
 mod apple_profile;
 mod autodiscover;
 pub mod discovery;
+pub mod junk_link;
 pub mod page;

@@ -25,6 +25,7 @@ mod quota;
 mod redaction;
 mod repair;
 mod reports;
+mod retention;
 mod roster;
 mod routing;
 mod search;
@@ -72,6 +73,7 @@ pub use quota::QuotaItem;
 pub use redaction::{Note, Viewer};
 pub use repair::RepairReport;
 pub use reports::{ReceivedReports, ReportItem, ReportSourceItem, UnreadableReport};
+pub use retention::FolderRetention;
 pub use roster::{
     DiskState, InvitationItem, MoveItem, NodeItem, NodeStanding, RemovedAccount, ReplicaItem, ReplicaObstacle,
     ShardItem, TokenItem, group_name,

@@ -17,7 +17,7 @@ pub struct QueueItem {
     pub accepted: String,
     /// When it is tried next, RFC 3339.
     pub next_attempt: String,
-    /// When trying ends, RFC 3339.
+    /// When trying ends or withheld spam is deleted, RFC 3339. Empty for withheld spam that is kept forever.
     pub expires: String,
     /// Attempts so far.
     pub attempts: u32,

@@ -30,6 +30,7 @@ mod quota;
 mod references;
 mod rename;
 mod request;
+mod retention;
 mod rights;
 mod roles;
 mod routing;

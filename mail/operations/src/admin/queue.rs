@@ -313,13 +313,17 @@ pub(super) fn item(message: MessageId, row: QueueRow, expiry: &Expiry) -> QueueI
         relay: None,
     };
     let held = is_held(&row);
+    let expires_at = match HoldReason::of(&row) {
+        Some(HoldReason::WithheldSpam(_)) => expiry.withheld_ms.map(|kept| row.accepted_at.saturating_add(kept)),
+        _ => Some(expiry.of(row.accepted_at, row.expires_at)),
+    };
     QueueItem {
         id: message.to_hex(),
         sender: row.sender,
         size: row.size,
         accepted: rfc3339(row.accepted_at),
         next_attempt: if held { String::new() } else { rfc3339(row.next_attempt_at) },
-        expires: rfc3339(expiry.of(row.accepted_at, row.expires_at)),
+        expires: expires_at.map(rfc3339).unwrap_or_default(),
         attempts: row.attempts,
         trying: row.lease.is_some(),
         held,

@@ -2,12 +2,14 @@
 //! The node supplies the measurements, the resolver and the connection; nothing here needs a running cluster.
 
 mod addresses;
+mod gateways;
 mod machine;
 mod outgoing;
 mod records;
 mod trust;
 
 pub use addresses::{addresses_of, block_lists};
+pub use gateways::gateway_networks;
 pub use machine::{clock, of_survey, smtp_port};
 pub use outgoing::{NextHop, SmtpProbe};
 pub use records::{address_record, domain, is_needed, is_open, result, to_publish, zone};

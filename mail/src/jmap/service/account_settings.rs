@@ -74,6 +74,10 @@ impl UserMail {
             AccountCommand::ListSender { sender, list } => {
                 self.list_sender(&sender, list).await.map(|()| AccountReply::Done)?
             }
+            AccountCommand::SetDigest(is_wanted) => {
+                self.backend.mailboxes.choose_digest(&self.owner, is_wanted).await.map_err(not_stored)?;
+                AccountReply::Done
+            }
             AccountCommand::Preferences => {
                 let value = self.backend.mailboxes.preferences(&self.owner).await.map_err(not_stored)?;
                 AccountReply::Preferences(value.unwrap_or_else(|| b"{}".to_vec()))

@@ -25,6 +25,7 @@ use crate::live::Live;
 use crate::mailbox::Mailboxes;
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use mail_api::junk_link::{LinkRefusal, Whereabouts};
 use mail_api::mail::{Content, LogIn, LoginError, MailAccount, MailService, PasskeyLogIn, TokenIn};
 use protocols::sasl::{Mechanism, typed_password};
 use std::io;
@@ -178,6 +179,14 @@ impl MailService for JmapService {
 
     fn allows_origin(&self, origin: &str) -> bool {
         self.cors_origins.get().iter().any(|listed| listed == origin)
+    }
+
+    fn junk_link<'a>(&'a self, token: &'a str, moves: bool) -> BoxFuture<'a, Result<Whereabouts, LinkRefusal>> {
+        async move {
+            let filter = self.backend.outbox.delivery.spam().ok_or(LinkRefusal::Invalid)?;
+            filter.follow_link(&self.backend.mailboxes, token, moves).await
+        }
+        .boxed()
     }
 
     fn link_key(&self) -> [u8; 32] {

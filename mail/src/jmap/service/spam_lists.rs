@@ -16,6 +16,8 @@ impl UserMail {
                 ListAction::Block => shown.blocked.push(entry.sender),
             }
         }
+        shown.digest = filter.digest_choice(&self.owner).await.map_err(|_| LoginError::Unavailable)?;
+        shown.lacking = filter.lacking_samples().await;
         Ok(shown)
     }
 

@@ -1,5 +1,6 @@
 //! Bounds of the spam filter. Those of its rows are in `model`, and those of its features and rules in `spam`.
 
+pub mod digest;
 pub mod evidence;
 pub mod learning;
 pub mod outgoing;

@@ -30,3 +30,5 @@ pub const PROPOSE_TIMEOUT: Duration = Duration::from_secs(10);
 pub const RELEASE_BATCH: usize = 128;
 /// The same for the expiry of spam that was not forwarded, which runs in the background.
 pub const EXPIRY_BATCH: usize = 32;
+/// How long after its beginning a hold is announced to its owner: well within the time for which a shard drops repeats.
+pub const NOTICE_WINDOW_MS: u64 = model::limits::OPERATION_MEMORY_MS / 2;

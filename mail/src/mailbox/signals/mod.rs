@@ -2,6 +2,7 @@
 //! a body, and its change does not depend on the result.
 
 mod command;
+pub(crate) mod names;
 pub(crate) mod state;
 
 pub(crate) use command::AccountRows;
@@ -34,11 +35,21 @@ pub trait Observer: Send + Sync {
 
     /// Must not block.
     fn observe(&self, account: AccountId, observations: Vec<Observation>);
+
+    /// An import into the account has ended. Must not block.
+    fn imported(&self, account: AccountId);
 }
 
 impl Mailboxes {
     pub(super) fn active_observer(&self) -> Option<&dyn Observer> {
         self.observer.as_deref().filter(|observer| observer.is_observing())
+    }
+
+    /// Reports the end of an import, whose messages gave no signals.
+    pub fn report_import(&self, owner: &Account) {
+        if let Some(observer) = self.active_observer() {
+            observer.imported(owner.id);
+        }
     }
 
     /// Runs `apply`, and reports the signals of what succeeded.

@@ -1,6 +1,6 @@
 //! What a message's folder and flags say about it, and what a change of them means. Pure.
 
-use crate::mailbox::foreign_names::usual_names;
+use super::names::implied_use;
 use model::Flags;
 use model::mailbox::row::{FolderRow, SpecialUse};
 
@@ -19,6 +19,8 @@ pub enum Signal {
     Answered,
     /// Read and kept.
     Kept,
+    /// Uploaded to Sent. It names correspondents, and is no sample.
+    Sent,
 }
 
 impl Signal {
@@ -35,8 +37,9 @@ pub(crate) enum Role {
     Trash,
     Ordinary,
     Junk,
-    /// For mail that the user wrote, such as Sent and Drafts.
+    /// For mail that the user has written and not sent, such as Drafts.
     Own,
+    Sent,
 }
 
 impl Role {
@@ -44,17 +47,11 @@ impl Role {
         match folder.special_use.or_else(|| implied_use(&folder.name)) {
             Some(SpecialUse::Junk) => Role::Junk,
             Some(SpecialUse::Trash) => Role::Trash,
-            Some(SpecialUse::Sent | SpecialUse::Drafts | SpecialUse::Scheduled | SpecialUse::Templates) => Role::Own,
+            Some(SpecialUse::Sent) => Role::Sent,
+            Some(SpecialUse::Drafts | SpecialUse::Scheduled | SpecialUse::Templates) => Role::Own,
             _ => Role::Ordinary,
         }
     }
-}
-
-/// Clients that ignore RFC 6154 create folders of their own. Deleting spam there must not count as a rescue.
-fn implied_use(name: &str) -> Option<SpecialUse> {
-    let top = name.strip_prefix("INBOX/").unwrap_or(name).split('/').next()?.to_lowercase();
-    let uses = [SpecialUse::Junk, SpecialUse::Trash, SpecialUse::Sent, SpecialUse::Drafts];
-    uses.into_iter().find(|special| usual_names(*special).contains(&top.as_str()))
 }
 
 /// Stands for all spellings of `$Junk` in a [`State`].
@@ -91,6 +88,7 @@ impl State {
         match self.role {
             _ if self.flags.contains(Flags::DRAFT) => None,
             Role::Junk => Some(Signal::Junk),
+            Role::Sent => Some(Signal::Sent),
             Role::Ordinary if !self.flags.intersects(JUNK | Flags::DELETED) => Some(Signal::Uploaded),
             _ => None,
         }
@@ -112,7 +110,7 @@ impl State {
     pub(super) fn signal(self, after: State) -> Option<Signal> {
         let (gained, lost) = (after.flags & !self.flags, self.flags & !after.flags);
         match (self.role, after.role) {
-            (Role::Own, _) | (_, Role::Own) => None,
+            (Role::Own | Role::Sent, _) | (_, Role::Own | Role::Sent) => None,
             _ if after.flags.contains(Flags::DRAFT) => None,
             (Role::Ordinary | Role::Trash, Role::Junk) => Some(Signal::Junk),
             _ if gained.contains(JUNK) => Some(Signal::Junk),

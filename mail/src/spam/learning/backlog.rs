@@ -1,13 +1,15 @@
 //! What waits to be learned on this node, in memory. Accounts are served round-robin, each in the order of its actions.
 
 use crate::limits::spam::learning::{
-    BACKLOG_FOR_UPLOADS_MAX, BACKLOG_MAX, BACKLOG_PER_ACCOUNT_MAX, BATCH_MAX, TRAPPED_MAX,
+    BACKLOG_FOR_UPLOADS_MAX, BACKLOG_MAX, BACKLOG_PER_ACCOUNT_MAX, BATCH_MAX, MIGRATION_PAUSE, MIGRATION_UPLOADS_MIN,
+    TRAPPED_MAX,
 };
 use crate::mailbox::signals::{Observation, Signal};
+use cluster::runtime::{Instant, timeout};
 use model::AccountId;
 use model::directory::spam::Sample;
 use parking_lot::Mutex;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::mem::take;
 use std::sync::Arc;
 use tokio::sync::Notify;
@@ -28,6 +30,10 @@ struct Waiting {
     current: Option<Batch>,
     observations: usize,
     trapped: Vec<Sample>,
+    /// Accounts that got mail in bulk. Each waits until its queue is empty, so that a long upload is read once.
+    filled: BTreeSet<AccountId>,
+    /// Series of uploads that are under way: their number, and the time of the last.
+    uploads: BTreeMap<AccountId, (usize, Instant)>,
     dropped: usize,
 }
 
@@ -36,13 +42,17 @@ struct Waiting {
 pub(super) struct Batch {
     pub observed: Option<(AccountId, Vec<Observation>)>,
     pub trapped: Vec<Sample>,
+    /// Accounts whose folders are to be read.
+    pub filled: Vec<AccountId>,
     /// Messages that found no room since the last batch.
     pub dropped: usize,
 }
 
 impl Backlog {
     pub(super) fn push(&self, account: AccountId, observations: Vec<Observation>) {
-        self.waiting.lock().push(account, observations);
+        let mut waiting = self.waiting.lock();
+        waiting.count_uploads(account, &observations, Instant::now());
+        waiting.push(account, observations);
         self.added.notify_one();
     }
 
@@ -56,10 +66,17 @@ impl Backlog {
         self.added.notify_one();
     }
 
+    pub(super) fn push_filled(&self, account: AccountId) {
+        self.waiting.lock().filled.insert(account);
+        self.added.notify_one();
+    }
+
     /// Returns the same batch until [`Self::complete`] is called.
     pub(super) fn current(&self) -> Option<Batch> {
         let mut waiting = self.waiting.lock();
-        if waiting.current.is_none() && (waiting.observations > 0 || !waiting.trapped.is_empty()) {
+        waiting.end_uploads(Instant::now());
+        let has_work = waiting.observations > 0 || !waiting.trapped.is_empty() || !waiting.filled.is_empty();
+        if waiting.current.is_none() && has_work {
             waiting.current = Some(waiting.pop());
         }
         waiting.current.clone()
@@ -69,15 +86,42 @@ impl Backlog {
         self.waiting.lock().current = None;
     }
 
+    /// Also returns when a series of uploads may have ended.
     pub(super) async fn added(&self) {
-        self.added.notified().await;
+        let has_uploads = !self.waiting.lock().uploads.is_empty();
+        if has_uploads {
+            let _ = timeout(MIGRATION_PAUSE, self.added.notified()).await;
+        } else {
+            self.added.notified().await;
+        }
     }
 }
 
 impl Waiting {
+    fn count_uploads(&mut self, account: AccountId, new: &[Observation], now: Instant) {
+        let count = new.iter().filter(|observation| observation.signal == Signal::Uploaded).count();
+        if count > 0 {
+            let before = self.uploads.get(&account).map_or(0, |(before, _)| *before);
+            self.uploads.insert(account, (before + count, now));
+        }
+    }
+
+    fn end_uploads(&mut self, now: Instant) {
+        self.uploads.retain(|account, (count, last)| {
+            let has_ended = now.saturating_duration_since(*last) >= MIGRATION_PAUSE;
+            if has_ended && *count >= MIGRATION_UPLOADS_MIN {
+                self.filled.insert(*account);
+            }
+            !has_ended
+        });
+    }
+
     fn push(&mut self, account: AccountId, mut new: Vec<Observation>) {
         if self.observations + new.len() > BACKLOG_FOR_UPLOADS_MAX {
-            new.retain(|observation| observation.signal != Signal::Uploaded);
+            if new.iter().any(|observation| observation.signal == Signal::Sent) {
+                self.filled.insert(account);
+            }
+            new.retain(|observation| !matches!(observation.signal, Signal::Uploaded | Signal::Sent));
         }
         let queued = self.queues.get(&account).map_or(0, VecDeque::len);
         let room = (BACKLOG_PER_ACCOUNT_MAX - queued).min(BACKLOG_MAX - self.observations);
@@ -104,7 +148,9 @@ impl Waiting {
             }
             (account, first)
         });
-        Batch { observed, trapped: take(&mut self.trapped), dropped: take(&mut self.dropped) }
+        let filled = Vec::from_iter(self.filled.iter().copied().filter(|account| !self.queues.contains_key(account)));
+        self.filled.retain(|account| self.queues.contains_key(account));
+        Batch { observed, trapped: take(&mut self.trapped), filled, dropped: take(&mut self.dropped) }
     }
 }
 
@@ -120,6 +166,31 @@ mod tests {
             waiting.push(AccountId(1), vec![Observation { body: BodyHash([0; 32]), size: 1, signal }]);
         }
         assert_eq!((waiting.observations, waiting.dropped), (BACKLOG_FOR_UPLOADS_MAX + 1, 0));
+    }
+
+    #[test]
+    fn sent_mail_without_room_is_read_from_its_folder_after_the_upload() {
+        let (mut waiting, one) =
+            (Waiting::default(), Observation { body: BodyHash([0; 32]), size: 1, signal: Signal::Sent });
+        waiting.push(AccountId(1), vec![one; BATCH_MAX + 1]);
+        waiting.push(AccountId(1), vec![one; BACKLOG_FOR_UPLOADS_MAX]);
+        assert_eq!([(); 3].map(|()| waiting.pop().filled), [vec![], vec![AccountId(1)], vec![]]);
+    }
+
+    #[test]
+    fn many_uploads_are_an_import_once_they_have_ended() {
+        let (mut waiting, start) = (Waiting::default(), Instant::now());
+        let many =
+            vec![Observation { body: BodyHash([0; 32]), size: 1, signal: Signal::Uploaded }; MIGRATION_UPLOADS_MIN];
+        waiting.count_uploads(AccountId(1), &many[1..], start);
+        waiting.count_uploads(AccountId(2), &many[1..], start);
+        waiting.count_uploads(AccountId(1), &many[..1], start + MIGRATION_PAUSE / 2);
+        let filled = [1, 2, 3].map(|pauses| {
+            waiting.end_uploads(start + MIGRATION_PAUSE * pauses);
+            waiting.pop().filled
+        });
+        assert_eq!(filled, [vec![], vec![AccountId(1)], vec![]]);
+        assert!(waiting.uploads.is_empty());
     }
 
     #[test]

@@ -1,20 +1,26 @@
-//! Where samples come from: users' actions, trap addresses, and the folders and files that an operator names.
+//! Where samples come from: users' actions, trap addresses, existing mail, and files that an operator names.
 
 mod backlog;
 mod folders;
 mod message;
+mod purpose;
+mod selection;
+mod sent;
 mod stored;
 mod traps;
+mod unasked;
 mod worker;
 
 pub(super) use backlog::Backlog;
+pub(crate) use purpose::Folders;
+pub(crate) use selection::Candidate;
 pub(crate) use stored::newest;
 
 use cluster::ProposeError;
 use cluster::runtime::JoinError;
 use std::ops::AddAssign;
 
-/// What became of the messages that an operator named. Each is counted once.
+/// What became of the messages that an operator named. Each is counted once, in the fields up to `unreadable`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
     /// Newly learned as spam.
@@ -23,14 +29,18 @@ pub struct Counts {
     pub ham: u64,
     /// Already a sample, or a duplicate.
     pub known: u64,
-    /// The account's sent mail and drafts.
+    /// The account's own mail and drafts, and this server's notices.
     pub own: u64,
     /// Unread and filed by the filter itself, flagged `\Deleted`, or with a keyword that contradicts its folder.
     pub unconfirmed: u64,
-    /// Beyond the limit for one folder.
+    /// Beyond the limit for one account.
     pub older: u64,
     /// Its body could not be read.
     pub unreadable: u64,
+    /// The folders that have good mail, new or known.
+    pub folders: u64,
+    /// Recipients of sent mail that were not known.
+    pub correspondents: u64,
 }
 
 impl AddAssign for Counts {
@@ -42,6 +52,8 @@ impl AddAssign for Counts {
         self.unconfirmed += other.unconfirmed;
         self.older += other.older;
         self.unreadable += other.unreadable;
+        self.folders += other.folders;
+        self.correspondents += other.correspondents;
     }
 }
 

@@ -24,7 +24,7 @@ use std::io;
 /// A message of an account.
 pub(super) struct Stored {
     pub sample: Sample,
-    /// The account wrote it.
+    /// The account or this server wrote it.
     pub is_own: bool,
     /// It got a verdict on arrival, unlike imported mail.
     pub was_judged: bool,
@@ -58,10 +58,12 @@ impl SpamFilter {
             let sender = Sender::of_stored(&excerpt, &head);
             // Spam often forges its recipient's address.
             let may_be_forged = !sender.is_authenticated && came_from_outside(&head);
+            let is_by_owner =
+                !may_be_forged && sender.address.as_ref().is_some_and(|it| self.leads_only_to(it, account));
             let verdict = Verdict::read(&head);
             Ok(Stored {
                 sample: sample(&excerpt, Some(account), label, origin, sender.hash()),
-                is_own: !may_be_forged && sender.address.is_some_and(|author| self.leads_only_to(&author, account)),
+                is_own: is_by_owner || is_notice(&head),
                 was_judged: verdict.is_some(),
                 was_judged_spam: verdict.is_some_and(|verdict| verdict.is_spam),
             })
@@ -70,7 +72,7 @@ impl SpamFilter {
         read.inspect_err(|error| tracing::info!(%error, hash = hash.to_hex(), "failed to read a spam sample")).ok()
     }
 
-    fn leads_only_to(&self, address: &str, owner: AccountId) -> bool {
+    pub(super) fn leads_only_to(&self, address: &str, owner: AccountId) -> bool {
         let Ok(Ok(targets)) = self.directory.with_rows(|rows| resolve(rows, address)) else { return false };
         matches!(targets.as_slice(), [Target::Account { account, .. }] if *account == owner)
     }
@@ -78,6 +80,12 @@ impl SpamFilter {
 
 fn came_from_outside(head: &[u8]) -> bool {
     fields(head).any(|field| field.is("Received")) && !is_from_owner(head)
+}
+
+/// Whether this server wrote it, as it does bounces and digests, which quote spam. All other mail has been received.
+fn is_notice(head: &[u8]) -> bool {
+    let has = |name: &str| fields(head).any(|field| field.is(name));
+    has("Auto-Submitted") && !has("Received")
 }
 
 /// The last `count` messages that entered a folder since `saved_since` (UTC seconds), the latest first, with the flags

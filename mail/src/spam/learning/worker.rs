@@ -17,6 +17,10 @@ impl Observer for SpamFilter {
     fn observe(&self, account: AccountId, observations: Vec<Observation>) {
         self.learning.push(account, observations);
     }
+
+    fn imported(&self, account: AccountId) {
+        self.learning.push_filled(account);
+    }
 }
 
 impl SpamFilter {
@@ -42,12 +46,15 @@ impl SpamFilter {
 
     /// Returns whether there was one.
     async fn learn_next_batch(&self) -> bool {
-        let Some(Batch { observed, trapped: mut samples, dropped }) = self.learning.current() else { return false };
+        let Some(Batch { observed, trapped: mut samples, filled, dropped }) = self.learning.current() else {
+            return false;
+        };
         if dropped > 0 {
             tracing::warn!(messages = dropped, "the spam filter's backlog is full, not learning from some mail");
         }
         let observed = observed.filter(|_| self.is_on());
         if let Some((account, observations)) = observed.clone() {
+            self.record_uploaded_sent(account, &observations).await;
             if observations.iter().any(|observation| observation.signal.only_reverses()) {
                 self.directory.catch_up().await;
             }
@@ -66,8 +73,21 @@ impl SpamFilter {
         if let Some((account, observations)) = observed.filter(|_| !samples.is_empty()) {
             self.queue_reversals(account, observations).await;
         }
+        for account in filled {
+            if let Err(error) = self.request_learning(account).await {
+                tracing::warn!(%error, account = account.0, "imported mail is not learned; run `mailnode spam learn`");
+            }
+        }
         self.learning.complete();
         true
+    }
+
+    async fn record_uploaded_sent(&self, account: AccountId, observations: &[Observation]) {
+        let sent: Vec<_> =
+            observations.iter().rev().filter(|it| it.signal == Signal::Sent).map(|it| (it.body, it.size)).collect();
+        if !sent.is_empty() && self.learn_sent(account, &sent).await.is_err() {
+            self.learning.push_filled(account);
+        }
     }
 
     /// Another node may have learned a later action first. The mailbox shows which came last.
@@ -93,6 +113,7 @@ impl SpamFilter {
                 Signal::NotJunk | Signal::Withdrawn | Signal::Uploaded => (Label::Ham, Origin::Correction),
                 Signal::Answered => (Label::Ham, Origin::Answered),
                 Signal::Kept => (Label::Ham, Origin::Kept),
+                Signal::Sent => continue,
             };
             if let Some(stored) = self.read_stored(account, (body, size), label, origin)
                 && !stored.is_own

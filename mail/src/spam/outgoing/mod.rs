@@ -6,10 +6,13 @@
 //! ```
 
 mod hold;
+mod notice;
+mod refusals;
 mod release;
 mod screening;
 mod tally;
 
 pub use hold::{Cause, HeldAccount};
+pub(crate) use refusals::is_about_recipient;
 pub use release::HeldMail;
 pub use tally::Tallies;

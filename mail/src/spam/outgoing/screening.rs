@@ -13,7 +13,7 @@ use cluster::runtime::blocking;
 use model::queue::HELD;
 use model::queue::row::QueueRow;
 use model::{AccountId, MessageId};
-use spam::{Cause, Excerpt, Features, Points, Reason, Verdict};
+use spam::{Cause, Excerpt, Features, Points, Verdict};
 use std::io;
 use std::sync::Arc;
 
@@ -86,7 +86,10 @@ impl SpamFilter {
         let judging = blocking(move || {
             let excerpt = Excerpt::read(&mut Source(&body))?;
             let mut reasons = spam::rules::of_message(&excerpt);
-            reasons.extend(model.points(None, &Features::of(&excerpt)).map(|tenths| Reason::new(Cause::Model, tenths)));
+            let wording = spam::rules::of_wording(&excerpt);
+            let learned = model.reasons(None, &Features::of(&excerpt), wording.as_ref());
+            // The wording can lift the model's cap, but adds no points of its own.
+            reasons.extend(learned.into_iter().filter(|reason| reason.cause == Cause::Model));
             io::Result::Ok(Verdict::of(reasons, threshold))
         });
         let verdict = judging.await??;

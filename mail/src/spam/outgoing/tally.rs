@@ -3,8 +3,8 @@
 
 use super::hold::{Cause, Hold};
 use crate::limits::spam::outgoing::{
-    BOUNCE_PERCENT_MIN, BOUNCED_ADDRESSES_MAX, BOUNCES_MIN, BULK_MESSAGES_MIN, BULK_RECIPIENTS_MIN, PERIOD_MS, PERIODS,
-    SPAM_MESSAGES_MIN, SPAM_PERCENT_MIN, TALLIES_MAX,
+    BOUNCE_PERCENT_MIN, BOUNCED_ADDRESSES_MAX, BOUNCES_MIN, BULK_MESSAGES_MIN, BULK_RECIPIENTS_MIN, NOTICE_WINDOW_MS,
+    PERIOD_MS, PERIODS, SPAM_MESSAGES_MIN, SPAM_PERCENT_MIN, TALLIES_MAX,
 };
 use crate::peer_messages::Broadcast;
 use model::directory::spam::AddressHash;
@@ -39,6 +39,8 @@ struct State {
     bounced: BTreeSet<(u64, Epoch, u64)>,
     /// Not broadcast yet.
     news: BTreeMap<Epoch, Tally>,
+    /// The recent holds, by their beginning, whose owners this node has notified.
+    announced: BTreeSet<(UnixMillis, AccountId)>,
 }
 
 impl Tally {
@@ -125,6 +127,16 @@ impl Tallies {
         let periods = (0..PERIODS).filter_map(|age| (now / PERIOD_MS).checked_sub(age));
         periods.filter_map(|period| state.by_period.get(&(period, epoch))).for_each(|tally| sum.add(tally));
         sum.hold(now)
+    }
+
+    pub(super) fn is_announced(&self, account: AccountId, since: UnixMillis) -> bool {
+        self.0.lock().announced.contains(&(since, account))
+    }
+
+    pub(super) fn note_announced(&self, account: AccountId, since: UnixMillis) {
+        let mut state = self.0.lock();
+        state.announced.retain(|(earlier, _)| since.saturating_sub(*earlier) <= NOTICE_WINDOW_MS);
+        state.announced.insert((since, account));
     }
 
     /// A broadcast of what this node has counted since the last call.

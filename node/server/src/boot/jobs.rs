@@ -13,13 +13,26 @@ use crate::{acme, probes};
 use futures::FutureExt;
 use mail::delivery::Delivery;
 use mail::jobs::{Intervals, Jobs, Reporter, Rotation};
+use mail::live::Live;
 use mail::mailbox::Mailboxes;
 use mail::runner::Schedule;
 use mail::runner::Scope::Node;
 use std::sync::Arc;
 
 /// The jobs that the simulation runs as well.
-pub fn start(services: &Services, mailboxes: &Mailboxes, delivery: Delivery) -> Result<(), BootError> {
+pub fn start(
+    services: &Services,
+    mailboxes: &Mailboxes,
+    delivery: Delivery,
+    https_port: Option<u16>,
+) -> Result<(), BootError> {
+    let (settings, hostname) = (services.settings.clone(), services.config.hostname.clone());
+    let site = Live::new(move || {
+        let values = settings.current();
+        // A name without a dot, such as `localhost`, leads nowhere on a user's machine.
+        let host = Some(values.public_hostname.as_ref().unwrap_or(&hostname)).filter(|host| host.contains('.'))?;
+        Some(crate::discovery::servers::origin(host, https_port?))
+    });
     let (config, dkim_keys) = (&services.config, key_manager(services));
     let dns = Arc::new(resolver(config)?);
     let age = services.settings.live(|values| values.dkim_rotation);
@@ -43,6 +56,7 @@ pub fn start(services: &Services, mailboxes: &Mailboxes, delivery: Delivery) -> 
         spam: services.spam.clone(),
         sources: services.sources.clone(),
         settings: services.settings.clone(),
+        site,
         intervals: Intervals::default(),
     };
     jobs.start(&services.runner);

@@ -382,7 +382,8 @@ async fn serve(
     }
     reports::start(services).await;
     abuse_sync::start(services).await;
-    jobs::start(services, &mailboxes, delivery.clone())?;
+    let https_port = sockets.of(Service::Https).first().map(|socket| socket.address.port());
+    jobs::start(services, &mailboxes, delivery.clone(), https_port)?;
     let alerts = crate::alerts::new(services, delivery.clone(), protocols::resolver(&services.config)?);
     let (directory, hostname) = (services.directory.clone(), services.config.hostname.clone());
     let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending: services.sending.clone() };

@@ -126,6 +126,7 @@ fn smtp(
             hostname: services.config.hostname.clone(),
             enforces: !values.dmarc_observe_only,
             trusted_forwarders: values.trusted_forwarders.clone(),
+            gateways: values.gateway_networks.clone(),
         },
         counts: values.dmarc_reports.then(|| services.reports.counts.clone()),
         reports: Arc::new(services.reports.received.clone()),

@@ -202,7 +202,7 @@ fn set(settings: &mut Settings, name: &str, at: usize, value: &Spanned<DeValue<'
 
 fn overridable(name: &str) -> Result<&'static Definition, String> {
     match find(name) {
-        Some(setting) if setting.kind != Kind::Row => Ok(setting),
+        Some(setting) if setting.is_overridable() => Ok(setting),
         Some(_) => Err(format!("{name} is the same on all nodes; use: mailnode settings set {name}")),
         None => Err(format!("unknown setting \"{name}\"{}", did_you_mean(name, &keys()))),
     }
@@ -328,6 +328,7 @@ mod tests {
             dnsbl = ["zen.spamhaus.org", "bl.spamcop.net=3"]
             spam-filter = true
             junk-retention = 0
+            junk-digest = false
             uribl = ["links.example=3"]
             spam-trap = ["trap@example.org"]
             spam-hold-outgoing = false
@@ -337,6 +338,7 @@ mod tests {
             dkim-rotation = 180
             dnswl = ["list.dnswl.org"]
             junk-training = "/var/lib/mailnode-training"
+            gateway-network = ["192.0.2.25"]
             trusted-forwarder = ["lists.example.net"]
             greylist = true
             require-reverse-dns = true
@@ -385,6 +387,12 @@ mod tests {
         for key in keys() {
             assert!(text.contains(key), "{key} is not in the example");
         }
+    }
+
+    #[test]
+    fn a_node_has_no_folder_retention_of_its_own() {
+        assert!(wrong("folder-retention = ['Keep=1d']").contains("is the same on all nodes"));
+        assert!(!keys().contains(&"folder-retention"));
     }
 
     #[test]

@@ -13,7 +13,7 @@ use std::sync::LazyLock;
 /// The settings that a node can override, with their variables.
 static FLAGS: LazyLock<Vec<(&Definition, String)>> = LazyLock::new(|| {
     let variable = |name: &str| format!("MAILNODE_{}", name.to_uppercase().replace('-', "_"));
-    TABLE.iter().filter(|setting| setting.kind != Kind::Row).map(|setting| (setting, variable(setting.name))).collect()
+    TABLE.iter().filter(|setting| setting.is_overridable()).map(|setting| (setting, variable(setting.name))).collect()
 });
 
 /// Overrides as they are given: logins are still the names of files.
@@ -25,8 +25,8 @@ impl SharedFlags {
     pub(super) fn over(self, mut base: SharedFlags) -> SharedFlags {
         for (name, (source, items)) in self.0.0 {
             // As in earlier releases, a variable does not turn off a switch: an upgrade must not drop DANE, say.
-            let is_switch = find(name).is_some_and(|setting| setting.kind == Kind::Switch);
-            let yields = is_switch && source == SettingSource::Environment && items == ["false"];
+            let yields =
+                find(name).is_some_and(is_off_by_default) && source == SettingSource::Environment && items == ["false"];
             if !(yields && base.0.0.contains_key(name)) {
                 base.0.0.insert(name, (source, items));
             }
@@ -71,8 +71,12 @@ impl clap::FromArgMatches for SharedFlags {
     }
 }
 
+fn is_off_by_default(setting: &Definition) -> bool {
+    setting.kind == Kind::Switch && setting.default != Some("true")
+}
+
 fn flag(setting: &'static Definition) -> Arg {
-    let default = setting.default.filter(|_| setting.kind != Kind::Switch);
+    let default = setting.default.filter(|_| !is_off_by_default(setting));
     let help = setting.help.to_owned() + &default.map(|value| format!(" [default: {value}]")).unwrap_or_default();
     let flag = Arg::new(setting.name).long(setting.name).value_name(setting.value_name);
     // The errors of clap repeat the value, so those that may be secret are checked later.

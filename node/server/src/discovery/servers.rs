@@ -25,12 +25,14 @@ pub fn of(services: &Services, listeners: &[ListenerItem]) -> Servers {
     at(public_hostname(services).unwrap_or_else(|| services.config.hostname.clone()), listeners)
 }
 
+/// The beginning of a link to the HTTPS port.
+pub fn origin(host: &str, port: u16) -> String {
+    if port == 443 { format!("https://{host}") } else { format!("https://{host}:{port}") }
+}
+
 pub(super) fn at(host: String, listeners: &[ListenerItem]) -> Servers {
     let running =
         |(listener, protocol, starttls)| Some(Port { protocol, number: port(listeners, listener)?, starttls });
-    let https = port(listeners, "https").map(|port| match port {
-        443 => format!("https://{host}"),
-        port => format!("https://{host}:{port}"),
-    });
+    let https = port(listeners, "https").map(|port| origin(&host, port));
     Servers { host, ports: LISTENERS.into_iter().filter_map(running).collect(), https }
 }

@@ -33,6 +33,7 @@ pub async fn check(config: &Arc<Config>, values: &Values, request: DoctorRequest
     findings.extend(disk.ok());
     let gateway = spawn_blocking(gateway::of_container).await.ok().flatten();
     findings.extend(doctor::trusted_networks(&values.trusted_networks, &config.forwarded_from, gateway));
+    findings.extend(doctor::gateway_networks(&values.gateway_networks, &values.trusted_networks, gateway));
     findings.push(doctor::clock(SystemClock.now(), is_synchronized.ok().and_then(Result::ok).flatten()));
     findings
 }

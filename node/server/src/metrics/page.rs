@@ -47,6 +47,8 @@ impl Page {
         jobs::write(&mut out, &self.services.runner.jobs());
         damage::write(&mut out, &self.services.cluster);
         spam::write(&mut out, &self.services.metrics.spam);
+        let expired = self.services.metrics.messages_expired_from_folders.get();
+        out.counter("mailnode_folder_expired_total", "Messages removed from other folders than Junk by age.", expired);
         self.disk(&mut out);
         // These ask the database, and must not hold up the metric of the hung disk.
         if !is_disk_hung(&self.services.cluster) {

@@ -250,9 +250,9 @@ impl Refusals {
 
 fn admit(start: &ListenerStart, peer: SocketAddr) -> Result<Admission, Refused> {
     let stop = start.gate.enter().ok_or(Refused::Closed)?;
-    let relayed = start.spec.balancers.contains(peer.ip());
+    let is_shared = start.spec.balancers.contains(peer.ip()) || start.spec.protocol.speaks_for_many(peer.ip());
     let pool = start.spec.protocol.pool();
-    let permit = if relayed { start.permits.take_uncounted(pool) } else { start.permits.take(pool, peer.ip()) };
+    let permit = if is_shared { start.permits.take_uncounted(pool) } else { start.permits.take(pool, peer.ip()) };
     Ok(Admission { permit: permit?, stop })
 }
 

@@ -30,6 +30,11 @@ pub trait Protocol: Send + Sync + 'static {
     /// The complete line that sends a client to another node, when this one is draining.
     fn closed_line(&self) -> &'static str;
 
+    /// Whether the limits for one address and one network do not apply to this peer. Must not block.
+    fn speaks_for_many(&self, _peer: IpAddr) -> bool {
+        false
+    }
+
     /// Called for each connection that gets no session. Must not block.
     fn turned_away(&self, _peer: IpAddr, _reason: Refused) {}
 

@@ -120,7 +120,9 @@ impl SessionStart {
             ended.is_quiet = origin == Origin::Balancer;
             if let Origin::Client { source, .. } = origin {
                 ended.peer = source;
-                if let Err(reason) = context.permit.count(source.ip()) {
+                if !protocol.speaks_for_many(source.ip())
+                    && let Err(reason) = context.permit.count(source.ip())
+                {
                     ended.is_quiet = true;
                     protocol.turned_away(source.ip(), reason);
                     turn_away(&stream, security, &*protocol, reason, context.permit.limit(reason));

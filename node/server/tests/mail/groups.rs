@@ -4,7 +4,7 @@ use crate::dns::Zone;
 use crate::sessions::{Node, hand_over};
 use crate::sieve::filter;
 use crate::sink::{Script, Sink};
-use crate::world::{ANN, BEN, Plan, add};
+use crate::world::{ANN, BEN, Plan, add, until};
 use model::directory::DirectoryCommand;
 
 async fn alias(node: &Node, address: &str, targets: &[&str]) {
@@ -101,7 +101,7 @@ async fn junk_does_not_go_to_the_outside_members_of_an_alias() {
     alias(&node, "team@example.org", &[ANN.0, BEN.0, "far@elsewhere.example"]).await;
     let forged = "From: alice@sender.example\r\nSubject: s\r\n\r\nbody";
     assert!(hand_over(&node, "8.8.8.8", "team@example.org", forged).await.starts_with("250"));
-    node.world.drained().await;
+    until("only what is held is queued", || node.world.recipients().keys().eq(["far@elsewhere.example"])).await;
     assert_eq!([0, 1].map(|account| node.world.folder(account, "Junk").len()), [1, 1]);
     assert!(sink.taken.lock().is_empty());
     node.stop().await;

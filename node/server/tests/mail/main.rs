@@ -12,6 +12,7 @@ mod dns;
 mod families;
 mod filters;
 mod forwarding;
+mod gateways;
 mod groups;
 mod hanging;
 mod new_folders;

@@ -187,7 +187,7 @@ async fn spam_is_handed_to_the_old_server_and_not_forwarded_elsewhere() {
         client.expect("EHLO mx.sender.example", "250-").await;
         let reply = send(&mut client, &["team@example.org", "dan@example.org"], "pills").await;
         assert!(reply.starts_with("250"), "{reply}");
-        node.world.drained().await;
+        until("only what is held is queued", || node.world.recipients().keys().eq(["far@elsewhere.example"])).await;
         assert_eq!(recipients(&old), ["cay@example.org", "dan@example.org"]);
         node.stop().await;
     }

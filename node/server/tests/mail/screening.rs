@@ -148,7 +148,7 @@ async fn what_speaks_against_a_message_is_counted_and_named() {
         .host("9.9.9.9.points.test", LISTED);
     let plan = Plan { dns: Some(zone.serve().await), ..Plan::relay("127.0.0.1:9".parse().unwrap()) };
     let dnsbl = vec![("points.test".to_owned(), Some(1))];
-    let thresholds = Some(Thresholds { junk: 4, quarantine: Some(7), reject: Some(8) });
+    let thresholds = Some(Thresholds { junk: 4, quarantine: Some(6), reject: Some(7) });
     let node = Node::start(Plan { thresholds, dnsbl, ..plan }).await;
     let content = "From: a@sender.example\r\nDate: Sun, 20 Dec 2026 12:00:00 +0000\r\n\r\nhello";
     for host in ["9.9.9.9", "8.8.8.8"] {
@@ -157,9 +157,9 @@ async fn what_speaks_against_a_message_is_counted_and_named() {
     let held = hand_over(&node, "8.8.8.8", ANN.0, "From: a@sender.example\r\n\r\nhello").await;
     assert!(held.starts_with("250"), "{held}");
     let rejected = hand_over(&node, "8.8.8.8", ANN.0, "Subject: bare\r\n\r\nhello").await;
-    assert!(rejected.starts_with("550 5.7.1 Rejected with junk score 8: no-date=1 no-from=1"), "{rejected}");
+    assert!(rejected.starts_with("550 5.7.1 Rejected with junk score 7: no-date=1 no-from=1"), "{rejected}");
     let (_, reason) = &node.world.recipients()[ANN.0];
-    assert!(node.world.queued() == 1 && reason.starts_with("quarantined: junk score 7: no-date=1"), "{reason}");
+    assert!(node.world.queued() == 1 && reason.starts_with("quarantined: junk score 6: no-date=1"), "{reason}");
     let [inbox, junk] = ["INBOX", "Junk"].map(|folder| node.world.folder(0, folder));
     let scored = |messages: &[String], score: &str| {
         let to = crate::sessions::delivered_to(ANN.0);
@@ -168,6 +168,6 @@ async fn what_speaks_against_a_message_is_counted_and_named() {
         assert!(messages.len() == 1 && messages[0].starts_with(&top), "{messages:?}");
     };
     scored(&inbox, "no, 2 of 4;\r\n\tno-message-id=1\r\n\tpoints.test=1");
-    scored(&junk, "yes, 6 of 4;\r\n\tno-message-id=1\r\n\tno-reverse-name=2\r\n\tspf-fail=2\r\n\tunauthenticated=1");
+    scored(&junk, "yes, 5 of 4;\r\n\tno-message-id=1\r\n\tno-reverse-name=2\r\n\tspf-fail=2\r\n\tunauthenticated=0");
     node.stop().await;
 }

@@ -48,6 +48,7 @@ impl Node {
     /// `prepare` changes the world before the sessions take their services from it.
     pub async fn start_with(plan: Plan, prepare: fn(&mut World)) -> Node {
         let enforces = plan.enforces;
+        let gateways = plan.gateways.iter().map(|network| network.parse().unwrap()).collect();
         let filters = plan.filters.iter().map(|filter| Arc::new(filter.parse().unwrap())).collect();
         // A closed port.
         let dns = Arc::new(Dns::at(plan.dns.unwrap_or(([127, 0, 0, 1], 9).into())).unwrap());
@@ -77,6 +78,7 @@ impl Node {
                 hostname: "node.example.org".into(),
                 enforces,
                 trusted_forwarders: vec!["example.org".to_owned()],
+                gateways,
             },
             screening: Screening {
                 dns,

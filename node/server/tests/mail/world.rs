@@ -97,6 +97,8 @@ pub struct Plan {
     /// DNS lists that refuse or count points, and that allow.
     pub dnsbl: Vec<(String, Option<u32>)>,
     pub dnswl: Vec<String>,
+    /// The networks of gateways.
+    pub gateways: Vec<&'static str>,
     /// Whether hosts must have a name, and whether unknown ones must come back; then at once.
     pub requires_name: bool,
     pub greylists: bool,
@@ -131,6 +133,7 @@ impl Plan {
             filters: Vec::new(),
             dnsbl: Vec::new(),
             dnswl: Vec::new(),
+            gateways: Vec::new(),
             requires_name: false,
             greylists: false,
             thresholds: None,

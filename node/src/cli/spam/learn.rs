@@ -20,6 +20,9 @@ pub fn learn(data: &Path, arguments: &Learn) -> Result<Exit, Failure> {
     let mut add = |learned: SpamLearned| {
         total.spam += learned.spam;
         total.ham += learned.ham;
+        let sum = |total: Option<u64>, more: Option<u64>| total.into_iter().chain(more).reduce(|a, b| a + b);
+        total.folders = sum(total.folders, learned.folders);
+        total.correspondents = sum(total.correspondents, learned.correspondents);
         for (reason, number) in &learned.skipped {
             *total.skipped.entry(reason.clone()).or_default() += number;
         }
@@ -84,7 +87,7 @@ fn each_account(
             Ok(learned) => {
                 failures = 0;
                 if !is_quiet {
-                    print(&format!("{account}: {} spam, {} ham\n", learned.spam, learned.ham))?;
+                    print(&format!("{account}: {}\n", output::learned_counts(&learned)))?;
                 }
             }
             Err(failure) => {

@@ -38,7 +38,7 @@ pub enum SpamCommand {
         #[command(flatten)]
         listing: Listing,
     },
-    /// Learn from the Inbox and Junk folders of accounts, or from files
+    /// Learn spam, good mail and correspondents from the folders of accounts, or learn files
     #[command(after_help = LEARN_HELP)]
     Learn(Learn),
     /// Forget learned files, an account's samples, or all samples
@@ -54,6 +54,17 @@ pub enum SpamCommand {
         /// The only list to show
         #[command(flatten)]
         owner: Owner,
+        /// Output format
+        #[command(flatten)]
+        listing: Listing,
+    },
+    /// Move a message that a Junk digest lists to the inbox
+    Rescue {
+        /// Account address
+        account: String,
+        /// The message's ID or link, as the digest gives it
+        #[arg(value_name = "ID|LINK")]
+        message: String,
         /// Output format
         #[command(flatten)]
         listing: Listing,
@@ -161,6 +172,10 @@ pub fn run(data: &Path, command: SpamCommand) -> Result<Exit, Failure> {
         SpamCommand::Block(entry) => set_entry(data, entry, Some(SpamList::Block)),
         SpamCommand::Unlist(entry) => set_entry(data, entry, None),
         SpamCommand::Lists { owner, listing: how } => lists(data, &owner, how),
+        SpamCommand::Rescue { account, message, listing: how } => {
+            let id = call(data, command::SpamRescue { account, message })?;
+            if how.json { json(&serde_json::json!({ "id": id })) } else { print("the message is in the inbox\n") }
+        }
         SpamCommand::Held(how) => output::holds(&call(data, command::SpamHeld)?, how),
         SpamCommand::Release { account, discard, consent, listing: how } => {
             if discard {

@@ -9,7 +9,10 @@ use node_server::terminal::table;
 
 pub fn status(status: &SpamStatus) -> String {
     let SpamStatus { threshold, samples_needed, spam_samples, ham_samples, digest, .. } = status;
-    let silent = format!("silent until it has {samples_needed} samples each of spam and ham");
+    // A node of an earlier release does not say what is lacking.
+    let spam = status.spam_lacking.unwrap_or(samples_needed.saturating_sub(*spam_samples));
+    let ham = status.ham_lacking.unwrap_or(samples_needed.saturating_sub(*ham_samples));
+    let silent = format!("needs {spam} more spam and {ham} more ham; until then only the built-in rules work");
     let mut text = format!("filter     {}\nthreshold  {threshold}\n", spam_filter(status.enabled));
     text += &format!("model      {}\n", if status.ready { "ready" } else { &silent });
     text += &format!("samples    {spam_samples} spam, {ham_samples} ham\ndigest     {digest}\n");
@@ -43,14 +46,23 @@ pub fn verdict(SpamVerdict { spam, score, threshold, reasons }: &SpamVerdict) ->
     format!("{word}: score {score}, threshold {threshold}\n{}", table(&rows))
 }
 
-pub fn learned(SpamLearned { spam, ham, skipped }: &SpamLearned) -> String {
-    let mut text = format!("learned {spam} spam, {ham} ham\n");
-    for (reason, number) in skipped {
+pub fn learned_counts(SpamLearned { spam, ham, folders, correspondents, .. }: &SpamLearned) -> String {
+    let (Some(folders), Some(correspondents)) = (folders, correspondents) else {
+        return format!("{spam} spam, {ham} ham");
+    };
+    let folders = crate::cli::status::count(*folders, "folder", "folders");
+    let correspondents = crate::cli::status::count(*correspondents, "correspondent", "correspondents");
+    format!("{spam} spam, {ham} ham from {folders}, {correspondents}")
+}
+
+pub fn learned(learned: &SpamLearned) -> String {
+    let mut text = format!("learned {}\n", learned_counts(learned));
+    for (reason, number) in &learned.skipped {
         let reason = match reason.as_str() {
             "known" => "already learned",
-            "own" => "sent mail or drafts",
+            "own" => "own mail, drafts or this server's notices",
             "unconfirmed" => "filed by the filter and unread, deleted, or marked otherwise",
-            "older" => "older than the messages that are learned from one folder",
+            "older" => "older than the messages that are learned from one account",
             other => other,
         };
         text += &format!("skipped {number}: {reason}\n");

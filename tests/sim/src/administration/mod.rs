@@ -9,6 +9,7 @@
 pub mod accounts;
 mod audit;
 pub mod certificates;
+mod digest;
 pub mod dkim;
 mod junk;
 mod lists;
@@ -84,6 +85,7 @@ pub fn clients(
             audit::run(world.clone()).boxed(),
             spam::run(world.clone(), length).boxed(),
             junk::run(world.clone(), length).boxed(),
+            digest::run(world.clone()).boxed(),
         ])
         .collect()
 }

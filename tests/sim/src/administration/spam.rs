@@ -41,6 +41,10 @@ pub async fn run(world: Arc<World>, length: Duration) {
 
 async fn change(world: &World, random: &mut Random, account: Option<AccountId>) {
     let samples: Vec<Sample> = (0..4).map(|_| sample(account, random.below(MESSAGES), random.chance(50))).collect();
+    // The leader's job then meets faults, and the removal of the account.
+    if let Some(account) = account.filter(|_| random.chance(20)) {
+        on(world, world.any_machine(), |node| async move { node.spam.request_learning(account).await.is_ok() }).await;
+    }
     if random.chance(75) {
         learn(world, samples).await;
     } else {

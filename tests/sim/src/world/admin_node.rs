@@ -117,6 +117,7 @@ pub fn start(
         dkim_keys: dkim_keys.clone(),
         dkim_rotation: Rotation { keys: dkim_keys.clone(), dns: internet.clone(), age: Some(KEY_AGE).into() },
         reporter,
+        site: Some(format!("https://{DOMAIN}")).into(),
         intervals: INTERVALS,
     };
     jobs.start(runner);
@@ -156,7 +157,9 @@ pub fn start(
 /// It is on by settings of its own: in the cluster's, it would make the conflicting changes of scores valid.
 pub(super) fn idle_spam_filter(cluster: &cluster::Cluster, directory: &Directory) -> SpamFilter {
     let flag = |name, value: &str| (name, (SettingSource::Flag, vec![value.to_owned()]));
-    let overrides = Overrides([flag("spam-filter", "true"), flag("junk-retention", "2s")].into());
+    let overrides = Overrides(
+        [flag("spam-filter", "true"), flag("junk-retention", "2s"), flag("folder-retention", "Expiring=2s")].into(),
+    );
     let settings = Settings::new(directory.clone(), overrides);
     SpamFilter::new(cluster.clone(), directory.clone(), settings, true_clock(), Arc::default())
 }

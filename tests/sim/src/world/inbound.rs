@@ -56,6 +56,7 @@ pub fn start(proposer: &Proposer, backup: Backup, tallies: Tallies) -> Arc<Inbou
             hostname: HOSTNAME.into(),
             enforces: true,
             trusted_forwarders: Vec::new(),
+            gateways: Vec::new(),
         },
         screening: Screening {
             dns: Arc::new(Lists),

@@ -2,7 +2,7 @@
 
 use super::shared::{not_empty, with_password};
 use crate::api::prelude::*;
-use mail_api::admin::{AddressChange, Forwarding, Vacation};
+use mail_api::admin::{AddressChange, FolderRetention, Forwarding, Vacation};
 
 inputs! {
     struct NewAccount {
@@ -17,6 +17,12 @@ inputs! {
     struct NewForwarding { targets: Vec<String>, keeps_copy: bool }
     /// Times are in RFC 3339. While a reply is on, fields that are left out stay.
     struct NewVacation { from: Option<String>, until: Option<String>, subject: Option<String>, text: Option<String> }
+    struct NewRetention {
+        /// Its full name.
+        folder: String,
+        /// 0 keeps the mail. Null leaves it to the site's default.
+        days: Option<u32>,
+    }
     struct SendAs {
         /// Addresses and `@domain`s.
         senders: Vec<String>,
@@ -78,6 +84,10 @@ fn mail_handling() -> Vec<Route> {
         delete("/accounts/{address}/vacation", "endVacation", "End the vacation reply", async |call, _: Nothing| {
             call.run(command::VacationSet { address: call.path("address"), vacation: None }).await
         }),
+        get("/accounts/{address}/retention", "listFolderRetention", "List retentions", async |call, _: Nothing| {
+            call.run(command::RetentionList { address: call.path("address") }).await.map(Items::all)
+        }),
+        put("/accounts/{address}/retention", "setFolderRetention", "Set a folder's retention", set_retention),
         post("/accounts/{address}/send-as", "addSendAs", "Allow other senders", async |call, SendAs { senders }| {
             send_as(&call, not_empty("senders", senders)?, true).await
         }),
@@ -96,4 +106,8 @@ async fn forward(call: Call, forward: Option<Forwarding>) -> Result<AddressChang
 
 async fn send_as(call: &Call, senders: Vec<String>, add: bool) -> Result<(), Problem> {
     call.done(command::AccountSendAs { address: call.path("address"), senders, add }).await
+}
+
+async fn set_retention(call: Call, NewRetention { folder, days }: NewRetention) -> Result<FolderRetention, Problem> {
+    call.run(command::RetentionSet { address: call.path("address"), folder, days }).await
 }

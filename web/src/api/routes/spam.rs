@@ -47,7 +47,7 @@ pub fn routes() -> Vec<Route> {
             call.run(command::SpamUnlearn { messages, account }).await
         })
         .body_limit(SpamMessage::BYTES_MAX),
-        post("/spam/accounts/{address}/learn", "learnAccount", "Learn Inbox and Junk", async |call, _: Nothing| {
+        post("/spam/accounts/{address}/learn", "learnAccount", "Learn its folders", async |call, _: Nothing| {
             call.run(command::SpamLearnAccount { account: call.path("address") }).await
         }),
         post("/spam/accounts/{address}/forget", "forgetAccount", "Forget its samples", async |call, _: Nothing| {

@@ -38,6 +38,9 @@ inputs! {
 struct Progress {
     /// Messages restored or erased by this request.
     count: u64,
+    /// Messages that their folder already has, if any. They stay deleted; `ids` restores them anyway.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    skipped: Option<u64>,
     /// Repeat the request with this `cursor` until it is null.
     next: Option<String>,
 }
@@ -92,8 +95,8 @@ async fn purge(call: Call, given: DeletedSelection) -> Result<Progress, Problem>
     page(call, given, UndeleteAction::Purge).await.map(progress)
 }
 
-fn progress(DeletedPage { count, next, .. }: DeletedPage) -> Progress {
-    Progress { count, next }
+fn progress(DeletedPage { count, skipped, next, .. }: DeletedPage) -> Progress {
+    Progress { count, skipped: (skipped > 0).then_some(skipped), next }
 }
 
 async fn page(call: Call, given: DeletedSelection, action: UndeleteAction) -> Result<DeletedPage, Problem> {

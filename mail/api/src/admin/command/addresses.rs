@@ -40,6 +40,25 @@ commands! { Addresses:
         effect: Changes(DirectoryAndShard, Atomic), risk: Harmless, redact: nothing,
     }
 
+    /// How long each folder of an account keeps its mail, by name.
+    "retention-list" RetentionList { address: String } -> "folder-retentions" Vec<FolderRetention> {
+        text: format!("account retention {address}"),
+        rights: on_users(&[DomainAdmin], [address]), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
+    /// 0 days keep the folder's mail, and `None` leaves it to the site's default.
+    "retention-set" RetentionSet { address: String, folder: String, days: Option<u32> }
+    -> "folder-retention" FolderRetention {
+        text: match days {
+            None => format!("account retention {address} {folder} default"),
+            Some(0) => format!("account retention {address} {folder} never"),
+            Some(days) => format!("account retention {address} {folder} {days}d"),
+        },
+        rights: on_users(&[DomainAdmin], [address]),
+        effect: Changes(DirectoryAndShard, Atomic),
+        risk: dangerous_if(days.is_some_and(|days| days > 0)), redact: nothing,
+    }
+
     /// Creates or replaces an alias.
     "alias-add" AliasAdd { address: String, targets: Vec<String> } -> "changed" AddressChange {
         text: format!("alias add {address} {}", targets.join(" ")),

@@ -15,7 +15,7 @@ commands! { Spam:
         rights: on_users(&[DomainAdmin], account), effect: Reads, risk: Harmless, redact: nothing,
     }
 
-    /// Learns from an account's Inbox and Junk.
+    /// Learns spam, good mail and correspondents from an account's folders.
     "spam/learn-account" SpamLearnAccount { account: String } -> "spam/learned" SpamLearned {
         text: format!("spam learn {account}"),
         rights: on_users(&[DomainAdmin], [account]), effect: Changes(Directory, Steps), risk: Harmless, redact: nothing,
@@ -62,6 +62,13 @@ commands! { Spam:
     "spam/lists" SpamLists { scope: Option<SpamScope>, cursor: Option<String> } -> "spam/lists" SpamListPage {
         text: "spam lists",
         rights: allow(ALL, scope.as_ref().and_then(SpamScope::owner)), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
+    /// Moves the message that an ID or a link from a Junk digest names to the inbox. Replies its ID.
+    "spam/rescue" SpamRescue { account: String, message: String } -> "spam/rescued" String {
+        // A link is a credential.
+        text: format!("spam rescue {account}"),
+        rights: on_users(&[DomainAdmin], [account]), effect: Changes(Shard, Batch), risk: Harmless, redact: nothing,
     }
 
     /// The accounts whose outgoing mail is held.

@@ -16,6 +16,12 @@ pub struct SpamStatus {
     pub ready: bool,
     /// How many samples of each label that takes.
     pub samples_needed: u64,
+    /// How many more samples of spam it needs. Those that count only for their own account do not help.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub spam_lacking: Option<u64>,
+    /// How many more samples of good mail it needs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ham_lacking: Option<u64>,
     /// Samples of spam.
     pub spam_samples: u64,
     /// Samples of good mail.
@@ -91,6 +97,12 @@ pub struct SpamLearned {
     pub ham: u64,
     /// Messages that were left out, by reason: `known`, `own`, `unconfirmed`, `older` or `unreadable`.
     pub skipped: BTreeMap<String, u64>,
+    /// The folders in which good mail was found, new or known. Absent for files.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub folders: Option<u64>,
+    /// Recipients of sent mail that were newly recorded. Absent for files.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub correspondents: Option<u64>,
 }
 
 /// What the filter has forgotten.

@@ -3,8 +3,17 @@
 use mail::directory::routing::Rule;
 use mail_api::admin::SettingChange;
 
-const SINCE_FORMAT_19: [&str; 6] =
-    ["trusted-network", "smtp-auth", "sendmail-user", "default-domain", "master-user", "daily-summary"];
+const SINCE_FORMAT_19: [&str; 9] = [
+    "gateway-network",
+    "junk-digest",
+    "folder-retention",
+    "trusted-network",
+    "smtp-auth",
+    "sendmail-user",
+    "default-domain",
+    "master-user",
+    "daily-summary",
+];
 
 /// The first such change, in words. Removing is always possible.
 pub(super) fn needing_format_19(changes: &[SettingChange]) -> Option<String> {

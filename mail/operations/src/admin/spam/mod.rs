@@ -2,6 +2,7 @@
 
 mod doctor;
 mod lists;
+mod rescue;
 mod samples;
 mod status;
 
@@ -26,6 +27,7 @@ execute! { admin: Admin, caller: Caller;
     SpamForget { account } => samples::forget(upgraded(admin).await?, id(admin, account)?).await,
     SpamSetEntry { scope, sender, list } => lists::set(upgraded(admin).await?, &scope, &sender, list).await,
     SpamLists { scope, cursor } => lists::page(admin.refreshed().await, caller, scope, cursor).await,
+    SpamRescue { account, message } => rescue::run(upgraded(admin).await?, &account, &message).await,
     SpamHeld => {
         let held = admin.refreshed().await.services.spam.held_accounts();
         Ok(held.map_err(unreadable)?.iter().map(hold).collect())

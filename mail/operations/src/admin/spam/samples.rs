@@ -9,7 +9,8 @@ use model::directory::spam::{Label, pools};
 use std::collections::BTreeSet;
 
 pub async fn learn_account(admin: &Admin, name: &str) -> Result<SpamLearned, AdminError> {
-    admin.services.spam.learn_folders(&accounts::owner(admin, name)?).await.map(learned).map_err(failed)
+    let counts = admin.services.spam.learn_folders(&accounts::owner(admin, name)?).await.map_err(failed)?;
+    Ok(SpamLearned { folders: Some(counts.folders), correspondents: Some(counts.correspondents), ..learned(counts) })
 }
 
 pub async fn learn(
@@ -59,11 +60,11 @@ pub async fn forget(admin: &Admin, account: Option<AccountId>) -> Result<SpamFor
     Ok(SpamForgotten { samples })
 }
 
-fn learned(Counts { spam, ham, known, own, unconfirmed, older, unreadable }: Counts) -> SpamLearned {
+fn learned(Counts { spam, ham, known, own, unconfirmed, older, unreadable, .. }: Counts) -> SpamLearned {
     let skipped =
         [("known", known), ("own", own), ("unconfirmed", unconfirmed), ("older", older), ("unreadable", unreadable)];
     let skipped = skipped.into_iter().filter(|(_, count)| *count > 0).map(|(reason, count)| (reason.to_owned(), count));
-    SpamLearned { spam, ham, skipped: skipped.collect() }
+    SpamLearned { spam, ham, skipped: skipped.collect(), folders: None, correspondents: None }
 }
 
 fn failed(error: LearnError) -> AdminError {

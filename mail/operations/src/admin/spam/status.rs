@@ -24,6 +24,8 @@ pub async fn report(admin: &Admin) -> Result<SpamStatus, AdminError> {
         threshold: filter.threshold().as_f64(),
         ready: model.is_ready(),
         samples_needed: spam::limits::SAMPLES_MIN as u64,
+        spam_lacking: Some(model.lacking(spam::Label::Spam)),
+        ham_lacking: Some(model.lacking(spam::Label::Ham)),
         spam_samples: origins.iter().map(|origin| origin.spam).sum(),
         ham_samples: origins.iter().map(|origin| origin.ham).sum(),
         origins,

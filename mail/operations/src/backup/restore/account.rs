@@ -1,5 +1,5 @@
-//! Puts the missing mail of one account back into the running cluster, under new UIDs. It only adds, and reads
-//! everything once before it changes anything.
+//! Puts the missing mail of one account back into the running cluster, under new UIDs. It only adds to folders,
+//! and reads everything once before it changes anything. What it adds can no longer be undeleted.
 
 use super::account_history::{Folder, Message, Owner, Source};
 use super::account_objects::{recreate, restore_objects};
@@ -16,12 +16,15 @@ use mail::mailbox::Mailboxes;
 use mail::replication::propose::propose_until;
 use mail::replication::reading::read_until;
 use mail::time::rfc3339_millis;
+use mail::undelete::DeletedMail;
 use mail_api::admin::{AccountRestore, RestoreReport};
 use model::directory::row::AccountRow;
 use model::directory::{DirectoryCommand, holders};
-use model::mailbox::{MailboxCommand, view};
+use model::mailbox::journal::Kind;
+use model::mailbox::{MailboxCommand, row, view};
 use model::{AccountId, Command, Flags, FolderId, GroupId, Reply};
 use protocols::imap::store::{FlagNames, StoreError};
+use protocols::jmap::retention;
 use std::collections::BTreeSet;
 use storage::Store;
 
@@ -82,7 +85,7 @@ pub fn restore_account(
         let link = holders::continuation(&live.read(GroupId::DIRECTORY)?, &account.address, owner.id, account.id)?;
         link.map(|link| live.change_directory(link)).transpose()?;
         (0..plan.folders.len())
-            .try_for_each(|number| restore_folder(&plan, &live, &account, number))
+            .try_for_each(|number| restore_folder(&plan, &live, &account, number, &has_folders))
             .map_err(resumable)?;
         if let Some(rows) = &plan.last_rows {
             report.objects = restore_objects(&live, (rows, owner.id), &account, findings)?;
@@ -147,9 +150,23 @@ fn repair(plan: &Plan, store: &Store, findings: &mut Findings) -> Result<()> {
     Ok(())
 }
 
-fn restore_folder(plan: &Plan, live: &Live<'_>, account: &Account, number: usize) -> Result<()> {
+/// The folders that the account `had` keep their retention.
+fn restore_folder(
+    plan: &Plan,
+    live: &Live<'_>,
+    account: &Account,
+    number: usize,
+    had: &BTreeSet<String>,
+) -> Result<()> {
     let (folder, objects) = &plan.folders[number];
     let id = ensure_folder(&live.read(account.shard)?, account.id, folder, |command| live.change(account, command))?;
+    let rows = live.read(account.shard)?;
+    let first = row::folder(&rows, account.id, id)?.map(|row| row.uidnext);
+    let change = retention::change(&rows, account.id, id, folder.retention)?;
+    drop(rows);
+    if let Some(change) = change.filter(|_| folder.retention.is_some() && !had.contains(&folder.name)) {
+        live.wait(live.0.change_objects(account, Kind::RETENTION, vec![change]))?;
+    }
     let mut filling = live.0.fill(account, id);
     let mut packs = PackReader::new(objects);
     let sent = plan.each_message(number, |Message { flags, keywords, internal_date, .. }, location| {
@@ -160,7 +177,10 @@ fn restore_folder(plan: &Plan, live: &Live<'_>, account: &Account, number: usize
         live.wait(filling.end())
     });
     // Also after an error, so that the next restore sees all that this one added.
-    sent.and(live.wait(filling.settle()).map(drop))
+    let settled = live.wait(filling.settle()).map(drop);
+    let deleted = DeletedMail::of(live.0.proposer().clone(), account);
+    let forgotten = first.map_or(Ok(()), |first| live.wait(deleted.forget_returned(id, first)));
+    sent.and(settled).and(forgotten)
 }
 
 fn ensure_folder(
@@ -198,7 +218,8 @@ mod tests {
 
     /// Restores Sent while the first command fails. Returns the outcome, and the role of each folder asked for.
     fn restore_sent(error: StoreError) -> (Result<FolderId>, Vec<Option<SpecialUse>>) {
-        let folder = Folder { name: "Sent".into(), special_use: SENT, sort_order: None, is_deleted: false };
+        let folder =
+            Folder { name: "Sent".into(), special_use: SENT, sort_order: None, retention: None, is_deleted: false };
         let mut error = Some(error);
         let mut roles = Vec::new();
         let outcome = ensure_folder(&MemoryTxn::new(), AccountId(1), &folder, |command| {

@@ -10,6 +10,7 @@ use model::directory::{access, view};
 use model::mailbox::email::{self, EmailId};
 use model::mailbox::row::{self, SpecialUse};
 use model::{AccountId, BodyHash, Flags, FolderId, GroupId, Read, Touch, Txn, UnixMillis, codec, key};
+use protocols::jmap::retention::{self, Days};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::ControlFlow::{self, Break, Continue};
@@ -143,6 +144,8 @@ pub struct Folder {
     pub name: String,
     pub special_use: Option<SpecialUse>,
     pub sort_order: Option<u32>,
+    /// Its owner's choice. Changing it touches no folder, so [`Mail`] knows it only of those that were deleted.
+    pub retention: Option<Days>,
     pub is_deleted: bool,
 }
 
@@ -189,11 +192,14 @@ impl Mail {
         };
         let is_garbage = rows.get(&key::garbage(account, folder))?.is_some();
         let Some(folder_row) = row::folder(rows, account, folder)?.filter(|_| !is_garbage) else {
-            self.folders.entry(folder).and_modify(|known| known.is_deleted = true);
+            if let Some(known) = self.folders.get_mut(&folder).filter(|known| !known.is_deleted) {
+                (known.is_deleted, known.retention) = (true, retention::choice(rows, account, folder)?);
+            }
             return Ok(());
         };
         let row::FolderRow { name, special_use, keywords, settings, .. } = folder_row;
-        self.folders.insert(folder, Folder { name, special_use, sort_order: settings.sort_order, is_deleted: false });
+        let sort_order = settings.sort_order;
+        self.folders.insert(folder, Folder { name, special_use, sort_order, retention: None, is_deleted: false });
         let Some(uid) = uid else { return Ok(()) };
         let key = key::message(account, folder, uid);
         let present = row::message(rows, account, folder, uid)?.zip(row::state(rows, account, folder, uid)?);

@@ -8,6 +8,7 @@ use crate::backup::format::{GroupObjects, Location, PackReader, Repository};
 use model::mailbox::email::EmailId;
 use model::mailbox::{row, view};
 use model::{AccountId, BodyHash, Read, Txn, codec, key};
+use protocols::jmap::retention::choice;
 use std::collections::BTreeSet;
 use storage::rows::Scratch;
 use storage::snapshot::scan;
@@ -92,7 +93,8 @@ impl Plan {
                 }
                 Ok(())
             })?;
-            self.folders.extend(is_wanted.then(|| (folder.clone(), objects.clone())));
+            let retention = choice(&replay.rows, owner.id, *id)?.or(folder.retention);
+            self.folders.extend(is_wanted.then(|| (Folder { retention, ..folder.clone() }, objects.clone())));
         }
         if !mail.folders.is_empty() {
             self.last_rows.get_or_insert(replay.rows);

@@ -67,6 +67,9 @@ fn hold_queue(rows: &mut dyn Txn, point: &mut RestorePoint, now: UnixMillis) -> 
                 .notes
                 .add(format!("queued message {id} was scheduled for {at}; releasing it sends it at once"));
         }
+        if row.next_attempt_at == HELD && mail::hold_reason::HoldReason::of(&row).is_none() {
+            point.findings.notes.add(format!("queued message {id} was on hold already; releasing the queue sends it"));
+        }
         model::backup::hold(rows, id)?;
         (after, held) = (Some(id), held + 1);
     }

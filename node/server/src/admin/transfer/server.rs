@@ -45,8 +45,8 @@ impl Transfers {
         tracing::info!(account = owner.address, "mailbox import or export started by an operator");
         let (from, to) = stream.into_split();
         let from = BufReader::with_capacity(TRANSFER_PIECE_BYTES_MAX, from);
-        let session =
-            Session { mailboxes: self.mailboxes.clone(), owner, from, to, filling: None, stored: 0, failed: None };
+        let mailboxes = self.mailboxes.clone();
+        let session = Session { mailboxes, owner, from, to, is_import: false, filling: None, stored: 0, failed: None };
         tokio::select! {
             () = stop.cancelled() => Ok(()),
             served = session.run(&self.outbox) => served,
@@ -72,11 +72,21 @@ struct Session {
     owner: Account,
     from: BufReader<tokio::net::unix::OwnedReadHalf>,
     to: OwnedWriteHalf,
+    /// Whether the client has sent a message.
+    is_import: bool,
     filling: Option<Filling>,
     /// Messages stored in other folders since the client settled.
     stored: u64,
     /// Why messages could not be stored; the client hears of it when it settles.
     failed: Option<StoreError>,
+}
+
+impl Drop for Session {
+    fn drop(&mut self) {
+        if self.is_import {
+            self.mailboxes.report_import(&self.owner);
+        }
+    }
 }
 
 impl Session {
@@ -139,6 +149,10 @@ impl Session {
                 let unchanged_since = None;
                 self.change(MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since })
                     .await
+            }
+            TransferRequest::Expunge { folder, uid } => {
+                let (folder, uids) = (FolderId(folder), Some(UidSet::from_ranges(vec![(uid, uid)])));
+                self.change(MailboxCommand::Expunge { account, folder, uids }).await
             }
             TransferRequest::Adopt(Adopt { folder, messages, uidnext, uidvalidity, uidnext_there }) => {
                 let adoption = Adoption { folder: FolderId(folder), messages, uidnext, uidvalidity, uidnext_there };
@@ -220,6 +234,7 @@ impl Session {
             self.stored += other.settle().await?;
             self.filling = None;
         }
+        self.is_import = true;
         let filling = self.filling.get_or_insert_with(|| self.mailboxes.fill(&self.owner, folder));
         filling.start(names(labels), date, uid)
     }

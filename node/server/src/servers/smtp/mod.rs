@@ -10,7 +10,7 @@ use crate::tls::Tls;
 use futures::future::BoxFuture;
 use mail::auth::passwords::Passwords;
 use mail::ids;
-use mail::inbound::Inbound;
+use mail::inbound::{Client, Inbound};
 use mail::live::Live;
 use mail::trace::{REFUSED, TraceEvent};
 use protocols::Limit;
@@ -80,6 +80,11 @@ impl Protocol for Smtp {
 
     fn busy_line(&self, limit: Limit) -> String {
         format!("421 4.3.2 Too many connections, try again later. {limit}\r\n")
+    }
+
+    fn speaks_for_many(&self, peer: IpAddr) -> bool {
+        let is_gateway = || self.shared.get().inbound.authenticator.is_gateway(Client::Stranger, peer);
+        self.service != Service::Submission && is_gateway()
     }
 
     /// Only for the trace: the listener logs a summary, because these come in floods.

@@ -66,6 +66,7 @@ impl Session {
             Service::Lmtp => Client::Agent,
             _ if connection.client_address().is_some_and(|address| (shared.trusts)(address)) => Client::Trusted,
             _ if connection.is_from_here() => Client::Loopback,
+            _ if connection.client_address().is_none() => Client::Unnamed,
             _ => Client::Stranger,
         };
         let is_trusted = origin == Client::Trusted;

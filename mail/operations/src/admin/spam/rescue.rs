@@ -1,0 +1,21 @@
+//! `spam rescue`: the way back from a Junk digest for a user who cannot follow its links.
+
+use crate::admin::{Admin, accounts};
+use mail::spam::digest::named_email;
+use mail_api::admin::AdminError;
+use mail_api::junk_link::Whereabouts;
+
+/// Returns the ID of the message, which is in the inbox then.
+pub(super) async fn run(admin: &Admin, name: &str, message: &str) -> Result<String, AdminError> {
+    let owner = accounts::owner(admin, name)?;
+    let email = named_email(message).ok_or_else(|| AdminError::refused("not an ID or a link from a Junk digest"))?;
+    let found = admin.services.spam.rescue(&admin.services.mailboxes, &owner, email).await;
+    match found.map_err(|error| AdminError::unavailable(error.to_string()))? {
+        Whereabouts::Inbox => Ok(email.to_string()),
+        Whereabouts::Gone => Err(AdminError::not_found(format!("{name} has no such message"))
+            .remedy(format!("if it has expired, restore it first: mailnode undelete {name}"))),
+        Whereabouts::Elsewhere | Whereabouts::Junk { .. } => {
+            Err(AdminError::refused(format!("{name} has moved the message to another folder")))
+        }
+    }
+}

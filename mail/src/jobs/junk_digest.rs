@@ -1,0 +1,66 @@
+//! A shard's leader delivers the Junk digests of its accounts. They bypass the filter, scripts, forwarding and quota.
+
+use crate::delivery::Delivery;
+use crate::ids;
+use crate::live::Live;
+use crate::mailbox::throttle::Pace;
+use crate::runner::Outcome;
+use crate::spam::SpamFilter;
+use crate::spam::digest::Sending;
+use faults::Fault;
+use model::{AccountId, GroupId, UnixMillis};
+use std::time::Duration;
+
+/// The job's state for one shard.
+#[derive(Clone)]
+pub(super) struct Digests {
+    filter: SpamFilter,
+    delivery: Delivery,
+    site: Live<Option<String>>,
+    last_round: UnixMillis,
+}
+
+impl Digests {
+    pub fn new(filter: SpamFilter, delivery: Delivery, site: Live<Option<String>>) -> Digests {
+        Digests { filter, delivery, site, last_round: 0 }
+    }
+
+    /// Does nothing until the next search is due. One account's failure does not stop the others.
+    pub async fn round(&mut self, shard: GroupId) -> Outcome {
+        let (removals, now) = (self.filter.digest_removals(), self.filter.clock.trusted_now());
+        let (Some(removals), Some(now)) = (removals, now) else { return Ok(()) };
+        if Duration::from_millis(now.abs_diff(self.last_round)) < removals.search_interval() {
+            return Ok(());
+        }
+        let accounts = self.filter.accounts_for_digest(shard).await?;
+        if !accounts.is_empty() && !self.filter.directory.catch_up().await {
+            return Err("the directory cannot be read".into());
+        }
+        let (mut pace, mut outcome) = (Pace::new(&self.filter.cluster, shard), Ok(()));
+        for account in accounts {
+            pace.next().await;
+            let served = self.serve(shard, account).await;
+            outcome = outcome.and(served);
+            if !self.filter.cluster.leads(shard) {
+                break;
+            }
+        }
+        outcome.map(|()| self.last_round = now)
+    }
+
+    async fn serve(&self, shard: GroupId, account: AccountId) -> Outcome {
+        let Some(sending) = self.filter.advance_digest(shard, account).await? else { return Ok(()) };
+        let Sending { mut id, .. } = sending;
+        if faults::planted(Fault::DigestIdRandom) {
+            id = ids::operation(self.filter.clock.now());
+        }
+        let Some(text) = self.filter.write_digest((shard, account), sending, self.site.get()).await? else {
+            return Ok(());
+        };
+        let delivered = self.delivery.notify_owner((shard, account), id, text).await;
+        delivered.map_err(|reply| format!("a Junk digest was not delivered: {reply}"))?;
+        tracing::info!(%id, account = account.0, "Junk digest delivered");
+        self.filter.advance_digest(shard, account).await?;
+        Ok(())
+    }
+}

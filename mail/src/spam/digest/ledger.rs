@@ -1,0 +1,179 @@
+//! One object of an account that records what the digest has done with each message in Junk.
+//!
+//! ```text
+//! unexamined ─┬─ doubtful → waiting → sending → listed → may go after the notice
+//!             └─ otherwise may go
+//! ```
+//!
+//! The id of a digest is recorded before its delivery, so any leader repeats the delivery under the same id (I7).
+
+use super::switch::Periods;
+use crate::limits::spam::digest::{ENTRIES_MAX, EXAMINED_MAX, GAP, REMEMBERED_MAX, WAITING_MAX};
+use crate::time::is_far_ahead;
+use model::limits::RESUMABLE_FOR_MS;
+use model::mailbox::MailboxCommand;
+use model::mailbox::deliver::has_delivered;
+use model::mailbox::journal::Kind;
+use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, object};
+use model::mailbox::row::{self, MessageRow};
+use model::mailbox::view::{self, FolderView};
+use model::{AccountId, Flags, FolderId, MessageId, ModSeq, Read, ReadError, Uid, UidSet, UnixMillis, codec};
+use serde::{Deserialize, Serialize};
+
+const ID: &[u8] = b"ledger";
+
+/// The object's value. UIDs are those of `folder`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct Ledger {
+    /// The Junk folder and its UIDVALIDITY.
+    folder: (FolderId, u32),
+    /// The first UID that has not been examined.
+    pub unexamined: Uid,
+    /// Doubtful and not listed. Read messages too, since they can be marked as unread again.
+    pub waiting: UidSet,
+    pub sending: Option<Sending>,
+    /// The latest digests, the oldest first.
+    pub listed: Vec<Listed>,
+}
+
+/// A digest that may or may not have been delivered.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Sending {
+    pub id: MessageId,
+    pub uids: UidSet,
+    /// Unread doubtful messages that did not fit.
+    pub more: u64,
+    /// How long the digest promises to keep them. A later change of the retention does not shorten it.
+    pub notice_ms: u64,
+}
+
+/// A digest that was delivered.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub(super) struct Listed {
+    /// Not before its delivery.
+    pub at: UnixMillis,
+    pub uids: UidSet,
+    pub notice_ms: u64,
+}
+
+/// An account's Junk folder at one moment.
+pub(super) struct Junk<'a> {
+    pub from: &'a dyn Read,
+    pub account: AccountId,
+    pub folder: &'a FolderView,
+    /// By a trusted clock.
+    pub now: UnixMillis,
+}
+
+impl Ledger {
+    /// With the MODSEQ of the object, if there is one. Starts anew for another folder or UIDVALIDITY.
+    pub fn read(from: &dyn Read, account: AccountId, junk: &FolderView) -> Result<(Ledger, Option<ModSeq>), ReadError> {
+        let folder = (junk.id, junk.row.uidvalidity);
+        let mut ledger = Ledger { folder, unexamined: 1, waiting: UidSet::new(), sending: None, listed: Vec::new() };
+        let row = object(from, account, Kind::JUNK_DIGEST, ID)?;
+        if let Some(row) = &row {
+            let stored: Ledger = codec::decode(&row.value)?;
+            if stored.folder == folder {
+                ledger = stored;
+            } else {
+                ledger.listed.extend(stored.listed.last().map(|last| Listed { uids: UidSet::new(), ..*last }));
+            }
+        }
+        // What a folder had before it got the role was not filed as spam.
+        ledger.unexamined = ledger.unexamined.max(junk.row.settings.role_from);
+        Ok((ledger, row.map(|row| row.changed)))
+    }
+
+    /// Replaces the object that was read at `changed`, unless another leader was first.
+    pub fn store(&self, account: AccountId, changed: Option<ModSeq>) -> MailboxCommand {
+        let value = codec::encode(self).into();
+        let action = match changed {
+            None => ObjectAction::Create(value),
+            unchanged_since => ObjectAction::Update { value, unchanged_since },
+        };
+        let changes = vec![ObjectChange { id: ID.to_vec(), action }];
+        let changes = ObjectChanges { kind: Kind::JUNK_DIGEST, if_in_state: None, changes };
+        MailboxCommand::Objects { account, changes }
+    }
+
+    /// Whether [`Self::settle`], [`Self::examine`] or [`Self::begin`] could change it.
+    pub fn has_work(&self, junk: &Junk<'_>) -> bool {
+        self.unexamined < junk.folder.row.uidnext
+            || !self.waiting.is_empty()
+            || self.sending.is_some()
+            || self.listed.iter().any(|listed| is_far_ahead(listed.at, junk.now))
+    }
+
+    /// Records a delivery, gives up a digest that cannot be repeated, and corrects times from a wrong clock.
+    pub fn settle(&mut self, junk: &Junk<'_>, is_reachable: bool) -> Result<(), ReadError> {
+        let now = junk.now;
+        self.listed.iter_mut().filter(|listed| is_far_ahead(listed.at, now)).for_each(|listed| listed.at = now);
+        let Some(sending) = self.sending.take() else { return Ok(()) };
+        if has_delivered(junk.from, sending.id, junk.account)? {
+            self.listed.push(Listed { at: now, uids: sending.uids, notice_ms: sending.notice_ms });
+            self.listed.drain(..self.listed.len().saturating_sub(REMEMBERED_MAX));
+        } else if is_reachable
+            && now.abs_diff(sending.id.millis()) < RESUMABLE_FOR_MS
+            && !junk.flags(&sending.uids)?.is_empty()
+        {
+            self.sending = Some(sending);
+        } else {
+            self.waiting = UidSet::from_ranges(self.waiting.ranges().iter().chain(sending.uids.ranges()).copied());
+        }
+        Ok(())
+    }
+
+    /// Forgets the messages that have left, and examines a batch of new ones.
+    pub fn examine(&mut self, junk: &Junk<'_>, is_doubtful: &dyn Fn(&MessageRow) -> bool) -> Result<(), ReadError> {
+        self.waiting = junk.flags(&self.waiting)?.into_iter().map(|(uid, _)| uid).collect();
+        let end = junk.folder.row.uidnext;
+        if self.unexamined >= end || self.waiting.len() >= WAITING_MAX {
+            return Ok(());
+        }
+        let new = junk.flags(&UidSet::range(self.unexamined, end - 1))?;
+        let end = new.get(EXAMINED_MAX).map_or(end, |(uid, _)| *uid);
+        let uids = UidSet::range(self.unexamined, end - 1);
+        view::messages_of(junk.from, junk.account, junk.folder.id, &uids, &mut |uid, row| {
+            if is_doubtful(&row) {
+                self.waiting.append(uid, uid);
+            }
+            Ok(())
+        })?;
+        self.unexamined = end;
+        Ok(())
+    }
+
+    /// Begins the digest `id` with the oldest unread messages, if one is due.
+    pub fn begin(&mut self, junk: &Junk<'_>, periods: Periods, id: MessageId) -> Result<(), ReadError> {
+        let is_recent = |listed: &Listed| u128::from(junk.now.saturating_sub(listed.at)) < GAP.as_millis();
+        if self.sending.is_some() || self.listed.last().is_some_and(is_recent) {
+            return Ok(());
+        }
+        let unread = junk.flags(&self.waiting)?.into_iter().filter(|(_, flags)| !is_noticed(*flags));
+        let unread = Vec::from_iter(unread.map(|(uid, _)| uid));
+        let Some(&oldest) = unread.first() else { return Ok(()) };
+        let Some(oldest) = row::message(junk.from, junk.account, junk.folder.id, oldest)? else { return Ok(()) };
+        // One that a wrong clock dated in the future must not hold up the others.
+        let young = row::seconds(junk.now.saturating_sub(periods.delay_ms)) + 1..=row::seconds(junk.now);
+        if !young.contains(&oldest.saved_at) {
+            let uids: UidSet = unread.iter().copied().take(ENTRIES_MAX).collect();
+            self.waiting = self.waiting.without(uids.iter());
+            let more = unread.len() as u64 - uids.len();
+            self.sending = Some(Sending { id, uids, more, notice_ms: periods.notice_ms });
+        }
+        Ok(())
+    }
+}
+
+impl Junk<'_> {
+    /// Of those of `uids` that exist, ascending.
+    fn flags(&self, uids: &UidSet) -> Result<Vec<(Uid, Flags)>, ReadError> {
+        let states = view::states_of(self.from, self.account, self.folder.id, uids)?;
+        Ok(states.into_iter().map(|state| (state.uid, state.flags)).collect())
+    }
+}
+
+/// Whether its owner has dealt with a message.
+pub(super) fn is_noticed(flags: Flags) -> bool {
+    flags.intersects(Flags::SEEN | Flags::DELETED)
+}

@@ -1,0 +1,122 @@
+//! Moves one message from Junk to the inbox, for the holder of a link or for an administrator. The filter learns from
+//! it as from the owner's own move.
+
+use super::link::{Claim, Key};
+use super::summary::Summary;
+use crate::accounts::Account;
+use crate::mailbox::Mailboxes;
+use crate::spam::SpamFilter;
+use mail_api::junk_link::{LinkRefusal, Whereabouts};
+use model::mailbox::email::EmailId;
+use model::mailbox::name::INBOX;
+use model::mailbox::row::{self, MessageRow, SpecialUse};
+use model::mailbox::{MailboxCommand, StoreMode, lookup, view};
+use model::{AccountId, Flags, Read, ReadError, UidSet};
+use protocols::imap::store::StoreError;
+
+/// Where an Email is.
+enum Found {
+    /// With the commands that move it.
+    Junk(MessageRow, Vec<MailboxCommand>),
+    Other(Whereabouts),
+}
+
+impl SpamFilter {
+    /// Says where the message of a link is, after moving it if `moves`.
+    pub(crate) async fn follow_link(
+        &self,
+        mailboxes: &Mailboxes,
+        token: &str,
+        moves: bool,
+    ) -> Result<Whereabouts, LinkRefusal> {
+        let claim = Claim::read(token).ok_or(LinkRefusal::Invalid)?;
+        let signed = || -> Result<_, LinkRefusal> {
+            let key = Key::of(&self.directory).map_err(|_| LinkRefusal::Unavailable)?;
+            let row = self.directory.account_by_id(claim.account).map_err(|_| LinkRefusal::Unavailable)?;
+            let is_signed = |created_at| key.as_ref().is_some_and(|key| key.has_signed(token, created_at));
+            row.filter(|row| is_signed(row.created_at)).ok_or(LinkRefusal::Invalid)
+        };
+        // Only a real link may cost a read barrier. Behind it, the account may be gone or disabled (I18).
+        signed()?;
+        if !self.directory.catch_up().await {
+            return Err(LinkRefusal::Unavailable);
+        }
+        let row = Some(signed()?).filter(|row| row.enabled).ok_or(LinkRefusal::Invalid)?;
+        if self.clock.now() / 1000 > u64::from(claim.until) {
+            return Err(LinkRefusal::Expired);
+        }
+        let owner = Account { id: claim.account, shard: row.shard, address: row.address };
+        let found = if moves {
+            self.rescue(mailboxes, &owner, claim.email).await
+        } else {
+            self.whereabouts(&owner, claim.email).await
+        };
+        found.map_err(|_| LinkRefusal::Unavailable)
+    }
+
+    /// Moves the Email to the inbox if it is in Junk, and says where it is then. May be repeated.
+    ///
+    /// # Errors
+    /// As [`Mailboxes::change`].
+    pub async fn rescue(
+        &self,
+        mailboxes: &Mailboxes,
+        owner: &Account,
+        email: EmailId,
+    ) -> Result<Whereabouts, StoreError> {
+        let account = owner.id;
+        let commands = match self.read_shard(owner.shard, move |from| find(from, account, email)).await? {
+            Found::Junk(_, commands) => commands,
+            Found::Other(whereabouts) => return Ok(whereabouts),
+        };
+        for command in commands {
+            if let Err(error) = mailboxes.change(owner, command).await {
+                // Another request, or expiry, may have been first.
+                let now = self.whereabouts(owner, email).await?;
+                return if matches!(now, Whereabouts::Junk { .. }) { Err(error) } else { Ok(now) };
+            }
+        }
+        tracing::info!(account = owner.address, %email, "message moved from Junk to the inbox");
+        Ok(Whereabouts::Inbox)
+    }
+
+    async fn whereabouts(&self, owner: &Account, email: EmailId) -> Result<Whereabouts, StoreError> {
+        let (filter, account) = (self.clone(), owner.id);
+        let read = self.read_shard(owner.shard, move |from| match find(from, account, email)? {
+            Found::Junk(row, _) => {
+                let Summary { from, subject } = filter.summarise_junk(&row);
+                Ok(Whereabouts::Junk { from, subject })
+            }
+            Found::Other(whereabouts) => Ok(whereabouts),
+        });
+        read.await
+    }
+}
+
+fn find(from: &dyn Read, account: AccountId, email: EmailId) -> Result<Found, ReadError> {
+    let (Some(email), Some(inbox)) = (lookup::email(from, account, email)?, view::folder_id(from, account, INBOX)?)
+    else {
+        return Ok(Found::Other(Whereabouts::Gone));
+    };
+    // Moving another copy would double it there.
+    for at in email.locations.iter().filter(|at| at.folder == inbox) {
+        if row::state(from, account, inbox, at.uid)?.is_some_and(|state| !state.flags.contains(Flags::DELETED)) {
+            return Ok(Found::Other(Whereabouts::Inbox));
+        }
+    }
+    let junk = view::special(from, account, Some(SpecialUse::Junk))?.map(|junk| junk.id);
+    let Some(at) = email.locations.iter().find(|at| Some(at.folder) == junk) else {
+        return Ok(Found::Other(Whereabouts::Elsewhere));
+    };
+    let (folder, uids, mut commands) = (at.folder, UidSet::range(at.uid, at.uid), Vec::new());
+    let Some(message) = row::message(from, account, folder, at.uid)? else {
+        return Ok(Found::Other(Whereabouts::Gone));
+    };
+    // With this flag, the next EXPUNGE in the inbox would remove it.
+    if row::state(from, account, folder, at.uid)?.is_some_and(|state| state.flags.contains(Flags::DELETED)) {
+        let (uids, mode, flags, keywords) = (uids.clone(), StoreMode::Remove, Flags::DELETED, Vec::new());
+        commands.push(MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None });
+    }
+    commands.push(MailboxCommand::Copy { account, source: folder, destination: inbox, uids, remove: true });
+    Ok(Found::Junk(message, commands))
+}

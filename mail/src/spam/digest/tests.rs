@@ -1,0 +1,126 @@
+//! The ledger and what it holds back, on an account in memory.
+
+use super::announced::{Announced, Notice};
+use super::ledger::{Junk, Ledger, Sending};
+use super::switch::{self, Periods, Removals};
+use crate::limits::spam::digest::ENTRIES_MAX;
+use crate::mailbox::sample::Sample;
+use cluster::clock::Leap;
+use model::mailbox::journal::Kind;
+use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
+use model::mailbox::row::{MessageRow, SpecialUse};
+use model::mailbox::{LocalRecipient, MailboxCommand, Rules, view};
+use model::{BodyHash, BodyRef, Flags, MessageId, Uid, UnixMillis, codec};
+use protocols::jmap::retention::{self, Defaults, Selector};
+
+/// When the messages of a [`Sample`] arrive.
+const START: UnixMillis = 1_000_000_000_000;
+const DAY: u64 = 24 * 3600 * 1000;
+const PERIODS: Periods = Periods { delay_ms: DAY, notice_ms: 7 * DAY, link_ms: 60 * DAY };
+const SURE: &str = "sure spam";
+
+/// Junk has [`SURE`] under UID 1, and doubtful messages behind it.
+fn sample(doubtful: usize) -> Sample {
+    let mut sample = Sample::by(Rules::Format5);
+    sample.append("Junk", &[SURE]);
+    (0..doubtful).for_each(|number| sample.append("Junk", &[&number.to_string()]));
+    sample
+}
+
+fn advance(sample: &mut Sample, now: UnixMillis) -> Option<Sending> {
+    let (from, account) = (sample.rows(), sample.account);
+    let folder = &view::special(from, account, Some(SpecialUse::Junk)).unwrap().unwrap();
+    let (junk, (mut ledger, changed)) =
+        (Junk { from, account, folder, now }, Ledger::read(from, account, folder).unwrap());
+    ledger.settle(&junk, true).unwrap();
+    ledger.examine(&junk, &|row: &MessageRow| row.size != SURE.len() as u64).unwrap();
+    ledger.begin(&junk, PERIODS, MessageId::new(now, [1; 10])).unwrap();
+    sample.apply(ledger.store(account, changed));
+    ledger.sending
+}
+
+fn deliver(sample: &mut Sample, sending: &Sending) {
+    let body = BodyRef { hash: BodyHash(*blake3::hash(b"digest").as_bytes()), size: 6, inline: Some("digest".into()) };
+    let recipients = vec![LocalRecipient { account: sample.account, folder: None }];
+    sample.apply(MailboxCommand::Deliver { message: sending.id, body, recipients });
+}
+
+fn may_go(sample: &Sample, uid: Uid, now: UnixMillis) -> bool {
+    let notice = Notice::At(now, Leap::default());
+    Announced::read(sample.rows(), sample.account, notice).unwrap().may_go(uid, Flags::NONE)
+}
+
+#[test]
+fn old_doubtful_mail_stays_until_its_digest_has_been_there_for_the_notice() {
+    let (mut sample, now) = (sample(1), START + 100 * DAY);
+    assert!(!may_go(&sample, 1, now) && !may_go(&sample, 2, now));
+    let sending = advance(&mut sample, now).unwrap();
+    assert!(may_go(&sample, 1, now) && !may_go(&sample, 2, now + 99 * DAY));
+    // The next leader finds the same digest.
+    assert_eq!(advance(&mut sample, now + 1).as_ref(), Some(&sending));
+    deliver(&mut sample, &sending);
+    assert_eq!(advance(&mut sample, now + DAY), None);
+    assert!(!may_go(&sample, 2, now + 8 * DAY) && may_go(&sample, 2, now + 8 * DAY + 1));
+    assert_eq!(advance(&mut sample, now + 5 * DAY), None);
+}
+
+#[test]
+fn what_does_not_fit_is_kept_for_the_next_day() {
+    let (mut sample, now, last) = (sample(ENTRIES_MAX + 1), START + 2 * DAY, ENTRIES_MAX as Uid + 2);
+    assert_eq!(advance(&mut sample, START + DAY / 2), None);
+    let first = advance(&mut sample, now).unwrap();
+    assert_eq!((first.uids.len(), first.more), (ENTRIES_MAX as u64, 1));
+    deliver(&mut sample, &first);
+    assert_eq!([advance(&mut sample, now), advance(&mut sample, now + DAY - 1)], [None, None]);
+    assert!(!may_go(&sample, last, now + 99 * DAY));
+    assert_eq!(Vec::from_iter(advance(&mut sample, now + DAY).unwrap().uids.iter()), [last]);
+}
+
+#[test]
+fn a_wrong_clock_neither_loses_a_digest_nor_holds_mail_for_years() {
+    let (mut sample, now, wrong) = (sample(1), START + 2 * DAY, START + 999 * DAY);
+    let abandoned = advance(&mut sample, wrong).unwrap();
+    let sending = advance(&mut sample, now).unwrap();
+    assert!(sending.id != abandoned.id && sending.uids == abandoned.uids);
+    deliver(&mut sample, &sending);
+    assert_eq!([advance(&mut sample, wrong), advance(&mut sample, now)], [None, None]);
+    assert!(!may_go(&sample, 2, now + DAY) && may_go(&sample, 2, now + 8 * DAY));
+}
+
+#[test]
+fn nothing_is_held_once_it_is_read_or_the_digest_is_off() {
+    let mut sample = sample(1);
+    let read = |sample: &Sample, notice| Announced::read(sample.rows(), sample.account, notice).unwrap();
+    assert!(read(&sample, Notice::Off).may_go(2, Flags::NONE));
+    assert!(read(&sample, Notice::At(0, Leap::default())).may_go(2, Flags::SEEN) && !may_go(&sample, 2, START));
+    let action = ObjectAction::Create(codec::encode(&false).into());
+    let changes = vec![ObjectChange { id: switch::ID.to_vec(), action }];
+    let changes = ObjectChanges { kind: Kind::SETTINGS, if_in_state: None, changes };
+    sample.apply(MailboxCommand::Objects { account: sample.account, changes });
+    assert!(may_go(&sample, 2, START));
+}
+
+#[test]
+fn the_digest_runs_whenever_junk_can_lose_mail_although_the_filter_is_off() {
+    // The site's rule, `junk-retention` and the owner's choice in days, a quota, and the resulting notice in days.
+    for (site, eviction, choice, has_quota, notice) in [
+        (None, 30, None, false, None),
+        (None, 0, None, true, None),
+        (None, 30, None, true, Some(7)),
+        (Some(4), 0, None, false, Some(2)),
+        (None, 0, Some(2), false, Some(1)),
+        (Some(4), 30, Some(0), true, None),
+    ] {
+        let mut sample = sample(0);
+        let (account, seconds) = (sample.account, |days: u64| days * DAY / 1000);
+        let junk = view::folder_id(sample.rows(), account, "Junk").unwrap().unwrap();
+        let changes = Vec::from_iter(retention::change(sample.rows(), account, junk, choice).unwrap());
+        let changes = ObjectChanges { kind: Kind::RETENTION, if_in_state: None, changes };
+        sample.apply(MailboxCommand::Objects { account, changes });
+        let folders = Vec::from_iter(site.map(|days| (Selector::Role(SpecialUse::Junk), seconds(days))));
+        let defaults = Defaults { is_supported: true, folders, junk_seconds: None };
+        let removals = Removals { defaults, eviction_seconds: seconds(eviction) };
+        let found = removals.threatened(sample.rows(), account, || Ok(has_quota)).unwrap();
+        assert_eq!(found.map(|(_, periods)| periods.notice_ms / DAY), notice, "{site:?} {eviction} {choice:?}");
+    }
+}
