@@ -96,6 +96,7 @@ test("the console switches the filter on, lists a sender and explains a file", a
   await look("spam-switch");
   await save();
   await sees("The spam filter is on");
+  await sees(/only the built-in rules work\. Samples still needed: \d+ of spam, \d+ of good mail/);
   await visit("spam/lists");
   await press("Add sender");
   await submit({ Sender: "shop" });
@@ -118,6 +119,7 @@ test("Junk gives our reasons and a way out, and the inbox warns", async (t) => {
   assert.equal(await receive("Test", { text: GTUBE, headers }), "junk");
   await open("Test");
   await sees("Messages stay here for 30 days");
+  await sees(/only its built-in rules work\. Examples still needed: \d+ of junk, \d+ of good mail/);
   await untilEqual(
     () => note.getByRole("listitem").allInnerTexts(),
     ["It is a test message for spam filters."],
@@ -144,6 +146,50 @@ test("Junk gives our reasons and a way out, and the inbox warns", async (t) => {
   await open("Invoice");
   await note.getByText("An attachment is a program").waitFor();
   await look("spam-warning");
+});
+
+test("the settings say how far training is, and switch the digest", async (t) => {
+  const { page, go, sees, look } = await reader(t);
+  const digest = page.getByRole("switch", { name: "Mail me a list of doubtful junk" });
+  const stored = () => page.evaluate(async () => (await (await fetch("/account/spam")).json()).digest);
+  await go("settings/filters");
+  await sees("The spam filter is still learning");
+  await digest.uncheck();
+  await untilEqual(stored, false);
+  await look("spam-training");
+
+  await page.route("**/account/spam/digest", (route) => route.fulfill({ status: 503 }));
+  await digest.click();
+  await untilEqual(() => digest.isChecked(), false);
+});
+
+test("a folder's owner and the console choose when its mail expires", async (t) => {
+  const [ann, bob] = [await reader(t), await operator(t, world, BOB)];
+  const line = () => ann.page.getByText("Messages stay here").allInnerTexts();
+  const days = (name) => json("account", "retention", ANN).find(({ folder }) => folder === name).days;
+  await ann.go("mail/trash");
+  await ann.page.getByRole("link", { name: "Trash", exact: true }).click({ button: "right" });
+  await ann.page.getByRole("menuitem", { name: "Automatic deletion" }).click();
+  await ann.field("Delete old messages").selectOption("After a number of days");
+  await ann.look("expiry-dialog");
+  await ann.save({ Days: "7" });
+  await untilEqual(line, ["Messages stay here for 7 days and are then deleted. Flagged messages stay."]);
+
+  await bob.visit(`accounts/${ANN}/mail`);
+  await bob.sees("Trash: 7 days");
+  await bob.press("Edit: Automatic deletion");
+  await bob.field("Folder").selectOption("Junk");
+  await bob.field("Delete old messages").selectOption("Never");
+  await bob.look("expiry-console");
+  await bob.save();
+  assert.equal(days("Junk"), 0);
+
+  await ann.go("settings/folders");
+  await ann.press("Automatic deletion: Junk");
+  assert.equal(await ann.field("Delete old messages").inputValue(), "never");
+  await ann.field("Delete old messages").selectOption("Server default: after 30 days");
+  await ann.save();
+  assert.deepEqual(["Junk", "Trash"].map(days), [null, 7]);
 });
 
 test(
@@ -196,7 +242,7 @@ test("the console shows verdicts and samples, and releases a held account", LONG
   await page.getByRole("link", { name: "Open held accounts" }).click();
   await press("Learn from an account");
   await save({ Account: ANN });
-  for (const text of [/Messages judged: [1-9]/, "Inbox and Junk folders", "Sent spam"]) await sees(text);
+  for (const text of [/Messages judged: [1-9]/, "Existing mail", "Sent spam"]) await sees(text);
   await look("spam-status");
 
   await t.test("in German on a dark phone", async (t) => {

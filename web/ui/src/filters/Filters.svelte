@@ -1,10 +1,11 @@
-<!-- Filters of incoming mail: rules or a hand-written script, and the lists of senders. -->
+<!-- Filters of incoming mail: rules or a hand-written script, the spam filter, and the lists of senders. -->
 <script lang="ts">
   import { setImagesAllowed } from "../mail/images";
   import Group from "../settings/Group.svelte";
   import Loading from "../settings/Loading.svelte";
   import { reasonOf } from "../settings/objects";
   import type { List, SpamFilter } from "../spam/filter";
+  import FilterSettings from "../spam/FilterSettings.svelte";
   import { t } from "../spam/text";
   import { preferences } from "../ui/preferences.svelte";
   import { readBlocked, withBlocked } from "./blocked";
@@ -55,6 +56,7 @@
         <ScriptEditor {script} saved={adopt} />
       </Group>
     {/if}
+    <FilterSettings {filter} />
     <SenderList
       title={t("filters.blockedSenders")}
       hint={t("filters.blockedHint")}

@@ -1,14 +1,17 @@
-<!-- The folders as a tree: create, rename, move, delete, import and export. -->
+<!-- The folders as a tree: create, rename, move, delete, expiry, import and export. -->
 <script lang="ts">
   import Download from "@lucide/svelte/icons/download";
   import Ellipsis from "@lucide/svelte/icons/ellipsis-vertical";
   import FolderPlus from "@lucide/svelte/icons/folder-plus";
   import Pencil from "@lucide/svelte/icons/pencil";
+  import Timer from "@lucide/svelte/icons/timer";
   import Trash from "@lucide/svelte/icons/trash-2";
   import Upload from "@lucide/svelte/icons/upload";
+  import ExpiryDialog from "../expiry/ExpiryDialog.svelte";
+  import { hasRetention } from "../expiry/retention";
+  import { t } from "../expiry/text";
   import type { Mailbox } from "../jmap/client";
   import { isStandard, mailboxes, mailboxName } from "../mail/mailboxes.svelte";
-  import { t } from "../text";
   import ImportDialog from "../transfer/ImportDialog.svelte";
   import { exportFolder } from "../transfer/mailImport";
   import Button from "../ui/Button.svelte";
@@ -22,6 +25,7 @@
 
   let edited: Mailbox | "new" | null = $state.raw(null);
   let deleted: Mailbox | null = $state.raw(null);
+  let expiring: Mailbox | null = $state.raw(null);
   /** Where files that are being chosen go. */
   let target: Mailbox | null = null;
   let imported: { files: File[]; mailbox: Mailbox } | null = $state.raw(null);
@@ -62,6 +66,11 @@
             <Trash size={17} />
           </IconButton>
         {/if}
+        {#if hasRetention(mailbox)}
+          <IconButton label={t("expiry.titleOf", { name })} onclick={() => (expiring = mailbox)}>
+            <Timer size={17} />
+          </IconButton>
+        {/if}
         <Menu label={t("transfer.more", { name })} items={transfers(mailbox)}><Ellipsis size={17} /></Menu>
       </Row>
     {/each}
@@ -80,4 +89,5 @@
   <FolderDialog mailbox={edited === "new" ? null : edited} close={() => (edited = null)} />
 {/if}
 {#if deleted}<DeleteFolder mailbox={deleted} close={() => (deleted = null)} />{/if}
+{#if expiring}<ExpiryDialog mailbox={expiring} close={() => (expiring = null)} />{/if}
 {#if imported}<ImportDialog {...imported} close={() => (imported = null)} />{/if}

@@ -17,6 +17,15 @@ test("reasons against a message are merged and sorted", () => {
   ]);
 });
 
+test("a check without points is not given as a reason", () => {
+  expect(against("spf-fail=2", "dmarc-fail=0", "unauthenticated=0", "scam=4")).toEqual([
+    "scam",
+    "unauthenticated",
+  ]);
+  expect(against("dmarc-fail=0", "model=6")).toEqual(["model"]);
+  expect(parseScore(field("executable=0"))?.warnings).toEqual([]);
+});
+
 test("good mail keeps its warnings", () => {
   const score = parseScore(" no, -1 of 5;\r\n\texecutable=3\r\n\tmodel=-4");
   expect(score).toMatchObject({ isSpam: false, warnings: ["executable"] });

@@ -11,8 +11,11 @@ const EXPLANATIONS = [
   ["blocked", /^blocked$/],
   ["forged", /^dmarc-(quarantine|fail)$/],
   ["milter", /^milter$/],
+  ["forwarded-spam", /^forwarded-spam$/],
   ["gtube", /^gtube$/],
   ["model", /^model$/],
+  ["scam", /^scam$/],
+  ["advertising", /^advertising$/],
   ["marked-spam", /^marked-spam$/],
   ["trap", /^trap$/],
   ["deceptive-link", /^deceptive-link$/],
@@ -42,6 +45,7 @@ export function parseScore(value: string): Score | null {
     .split(/\s+/)
     .map((word) => word.split("="))
     .map(([name, points]) => ({ name, weight: Number(points) }))
+    // A failed check has 0 points where another one counts in its place, or the server only observes it.
     .filter(({ weight }) => weight > 0)
     .sort((one, other) => other.weight - one.weight);
   const against = [...new Set(reasons.map(({ name }) => explanationOf(name)))];
@@ -71,6 +75,6 @@ export function isAuthenticated(fields: HeaderField[], address: string): boolean
 
 /** Not where a reason would overrule an allow entry, or the entry would admit an impostor. */
 export function isAllowable({ against }: Score): boolean {
-  const obstacles = ["forged", "milter", "gtube", "impersonation", "lookalike-domain"];
+  const obstacles = ["forged", "milter", "forwarded-spam", "gtube", "impersonation", "lookalike-domain"];
   return !against.some((name) => obstacles.includes(name));
 }

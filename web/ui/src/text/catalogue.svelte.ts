@@ -1,5 +1,6 @@
 // The message catalogue. English is always there; other languages are loaded when they are chosen.
 import { en } from "./en";
+import type { expiry } from "./en/expiry";
 import type { spam } from "./en/spam";
 
 export type Key = keyof typeof en;
@@ -7,7 +8,7 @@ export type Key = keyof typeof en;
 export type Text = string | Partial<Record<Intl.LDMLPluralRule, string>>;
 export type Catalogue = Record<Key, Text>;
 /** Also has the texts whose English ones are loaded on demand. */
-export type Translation = Catalogue & Record<keyof typeof spam, Text>;
+export type Translation = Catalogue & Record<keyof typeof expiry | keyof typeof spam, Text>;
 export type Values = Record<string, string | number>;
 
 export const LANGUAGES = {

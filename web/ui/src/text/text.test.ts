@@ -11,9 +11,10 @@ import {
   t,
 } from ".";
 import { en as atStart } from "./en";
+import { expiry } from "./en/expiry";
 import { spam } from "./en/spam";
 
-const en = { ...atStart, ...spam };
+const en = { ...atStart, ...expiry, ...spam };
 
 // Compiling them must not count towards the time limit of a test.
 await Promise.all(Object.values(catalogues).map((load) => load()));

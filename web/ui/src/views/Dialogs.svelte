@@ -1,5 +1,6 @@
 <!-- The dialog that is open. -->
 <script lang="ts">
+  import ExpiryDialog from "../expiry/ExpiryDialog.svelte";
   import DeleteLabel from "../labels/DeleteLabel.svelte";
   import LabelDialog from "../labels/LabelDialog.svelte";
   import LabelPicker from "../labels/LabelPicker.svelte";
@@ -38,6 +39,8 @@
   <FolderDialog mailbox={open.mailbox} parentId={open.parentId} close={closeDialog} />
 {:else if open?.kind === "deleteFolder"}
   <DeleteFolder mailbox={open.mailbox} close={closeDialog} />
+{:else if open?.kind === "expiry"}
+  <ExpiryDialog mailbox={open.mailbox} close={closeDialog} />
 {:else if open?.kind === "share"}
   <ShareDialog mailbox={open.mailbox} close={closeDialog} />
 {:else if open?.kind === "copyHome"}

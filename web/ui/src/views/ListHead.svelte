@@ -3,6 +3,8 @@
   import ArrowDownWideNarrow from "@lucide/svelte/icons/arrow-down-wide-narrow";
   import Bookmark from "@lucide/svelte/icons/bookmark";
   import ListChecks from "@lucide/svelte/icons/list-checks";
+  import ExpiryLine from "../expiry/ExpiryLine.svelte";
+  import { hasRetention } from "../expiry/retention";
   import { jmap } from "../jmap/client";
   import { labels } from "../labels/labels.svelte";
   import { isShown, searchFor } from "../labels/links";
@@ -89,7 +91,8 @@
 </header>
 {#if view.mailbox?.role === "trash" && !jmap.isShared}<a href="#/settings/deleted">{t("deleted.title")}</a
   >{/if}
-{#if view.mailbox?.role === "junk"}{#await loadSpam() then spam}<spam.JunkRetention />{/await}{/if}
+{#if view.mailbox && hasRetention(view.mailbox)}<ExpiryLine mailbox={view.mailbox} />{/if}
+{#if view.mailbox?.role === "junk"}{#await loadSpam() then spam}<spam.TrainingLine />{/await}{/if}
 {#if here.kind === "search"}<SearchChips text={here.text} />{/if}
 
 <style>

@@ -10,7 +10,7 @@ export type OpenDialog =
   | { kind: "move" | "snooze" | "labels" | "copyHome"; rows?: Id[] }
   | { kind: "destroy"; count: number; rows?: Id[] }
   | { kind: "folder"; mailbox: Mailbox | null; parentId?: Id }
-  | { kind: "deleteFolder" | "share"; mailbox: Mailbox }
+  | { kind: "deleteFolder" | "expiry" | "share"; mailbox: Mailbox }
   | { kind: "label"; label?: Label }
   | { kind: "deleteLabel"; label: Label }
   | { kind: "search"; search: SavedSearch }

@@ -2,12 +2,14 @@
 import FolderPlus from "@lucide/svelte/icons/folder-plus";
 import MailOpen from "@lucide/svelte/icons/mail-open";
 import Pencil from "@lucide/svelte/icons/pencil";
+import Timer from "@lucide/svelte/icons/timer";
 import Trash from "@lucide/svelte/icons/trash-2";
 import Users from "@lucide/svelte/icons/users-round";
+import { hasRetention } from "../expiry/retention";
+import { t } from "../expiry/text";
 import type { Mailbox } from "../jmap/types";
 import { markFolderRead } from "../mail/folders";
 import { isStandard } from "../mail/mailboxes.svelte";
-import { t } from "../text";
 import type { MenuItem } from "../ui/Menu.svelte";
 import { openDialog } from "./dialogs.svelte";
 
@@ -31,6 +33,11 @@ export function folderMenu(mailbox: Mailbox): MenuItem[] {
         icon: Pencil,
         run: () => openDialog({ kind: "folder", mailbox }),
       },
+    hasRetention(mailbox) && {
+      label: t("expiry.title"),
+      icon: Timer,
+      run: () => openDialog({ kind: "expiry", mailbox }),
+    },
     !isStandard(mailbox) &&
       myRights.mayDelete && {
         label: t("settings.delete"),

@@ -88,6 +88,7 @@ export const checks = texts<string>({
   clock: ["Clock", "Uhr"],
   disk: ["Disk", "Datenträger"],
   backup: ["Backup", "Sicherung"],
+  gateways: ["Gateways", "Gateways"],
   milter: ["Milter", "Milter"],
   node: ["Node", "Knoten"],
   outgoing: ["Outgoing mail", "Versand"],

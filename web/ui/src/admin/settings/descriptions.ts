@@ -80,6 +80,10 @@ const DESCRIPTIONS: Record<string, [english: Description, german: Description]> 
     ["Only observe DMARC", "Records the results in each message, but enforces no policy."],
     ["DMARC nur beobachten", "Vermerkt die Ergebnisse in jeder Nachricht, setzt aber nichts durch."],
   ],
+  "gateway-network": [
+    ["Gateways and backup MXs", "Their mail is checked by the host before them. They cannot relay."],
+    ["Gateways und Backup-MX", "Geprüft wird der Rechner vor ihnen. Sie dürfen nicht nach außen senden."],
+  ],
   "trusted-forwarder": [
     ["Trusted forwarders", "Domains whose ARC seals are trusted, such as a mailing list's."],
     ["Vertraute Weiterleiter", "Domains, deren ARC-Siegel gelten, etwa die einer Mailingliste."],
@@ -88,11 +92,22 @@ const DESCRIPTIONS: Record<string, [english: Description, german: Description]> 
     ["Spam filter", "Files spam in Junk and learns from the users. It rejects nothing."],
     ["Spamfilter", "Legt Spam im Spam-Ordner ab und lernt von den Benutzern. Er lehnt nichts ab."],
   ],
+  "folder-retention": [
+    ["Empty folders after", "Such as \\Trash=30d or Newsletters=90d. Users can choose otherwise."],
+    ["Ordner leeren nach", "Etwa \\Trash=30d oder Newsletters=90d. Benutzer können anders wählen."],
+  ],
   "junk-retention": [
     ["Keep Junk for", "While the spam filter is on, mail in Junk is deleted after this time. 0 keeps it."],
     [
       "Spam aufbewahren für",
       "Solange der Spamfilter an ist, wird Spam nach dieser Zeit gelöscht. 0 behält ihn.",
+    ],
+  ],
+  "junk-digest": [
+    ["Junk digest", "Users get a list of doubtful unread spam before it is deleted, at most once a day."],
+    [
+      "Spam-Übersicht",
+      "Benutzer erhalten vor dem Löschen eine Liste zweifelhafter ungelesener Mails, höchstens einmal am Tag.",
     ],
   ],
   uribl: [

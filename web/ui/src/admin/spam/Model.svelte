@@ -16,10 +16,11 @@
   import { originText, t } from "./text";
 
   let { status }: { status: Schema["SpamStatus"] } = $props();
-  const counts = $derived({
-    spam: status.spam_samples,
-    ham: status.ham_samples,
-    needed: status.samples_needed,
+  const counts = $derived({ spam: status.spam_samples, ham: status.ham_samples });
+  /** A node of an earlier release does not say it. */
+  const lacking = $derived({
+    spam: status.spam_lacking ?? Math.max(0, status.samples_needed - counts.spam),
+    ham: status.ham_lacking ?? Math.max(0, status.samples_needed - counts.ham),
   });
   const origins = $derived(status.origins.filter(({ spam, ham }) => spam + ham > 0));
   let isLearning = $state(false);
@@ -36,7 +37,7 @@
     {#if isAdmin()}<Button onclick={() => ([address, isLearning] = ["", true])}>{t("learnAccount")}</Button
       >{/if}
   {/snippet}
-  <p>{t(status.ready ? "ready" : "notReady", counts)}</p>
+  <p>{status.ready ? t("ready", counts) : t("notReady", lacking)}</p>
   {#if status.distrusted.length > 0}
     <Notice tone="warning">{t("distrusted", { accounts: status.distrusted.join(", ") })}</Notice>
   {/if}

@@ -58,8 +58,8 @@ export const t = texts({
     "Das Modell ist bereit, mit {spam} Beispielen für Spam und {ham} für erwünschte E-Mails.",
   ],
   notReady: [
-    "The model gives no points yet. It needs {needed} samples of each kind, and has {spam} of spam and {ham} of good mail.",
-    "Das Modell vergibt noch keine Punkte. Es braucht {needed} Beispiele jeder Art und hat {spam} für Spam und {ham} für erwünschte E-Mails.",
+    "The model is still learning, so only the built-in rules work. Samples still needed: {spam} of spam, {ham} of good mail.",
+    "Das Modell lernt noch, daher wirken nur die eingebauten Regeln. Noch benötigte Beispiele: {spam} für Spam, {ham} für erwünschte E-Mails.",
   ],
   distrusted: [
     "These accounts contradict the others, so their samples count only for themselves: {accounts}",
@@ -69,8 +69,8 @@ export const t = texts({
   digest: ["Digest on this node:", "Prüfsumme auf diesem Knoten:"],
   learnAccount: ["Learn from an account", "Von einem Konto lernen"],
   learnHint: [
-    "Its Inbox is learned as good mail, and its Junk as spam.",
-    "Sein Posteingang wird als erwünscht gelernt, sein Spam-Ordner als Spam.",
+    "Its Junk is learned as spam, its Sent as correspondents, and its other folders as good mail.",
+    "Sein Spam-Ordner wird als Spam gelernt, Gesendet als Korrespondenten, seine anderen Ordner als erwünscht.",
   ],
   learn: ["Learn", "Lernen"],
   learned: [
@@ -146,7 +146,7 @@ export const originText = texts<string>({
   correction: ["Corrections by users", "Korrekturen der Benutzer"],
   answered: ["Answered mail", "Beantwortete E-Mails"],
   kept: ["Mail that was read and kept", "Gelesene und behaltene E-Mails"],
-  import: ["Inbox and Junk folders", "Posteingänge und Spam-Ordner"],
+  import: ["Existing mail", "Vorhandene E-Mails"],
   trap: ["Trap addresses", "Spamfallen"],
   operator: ["Files from administrators", "Dateien der Administration"],
 });
@@ -196,8 +196,16 @@ export const reasonText = texts<string>({
     "Ein Link zeigt eine Website und führt zu einer anderen",
   ],
   executable: ["An attachment is a program", "Ein Anhang ist ein Programm"],
+  advertising: [
+    "The wording is typical of unsolicited advertising",
+    "Der Wortlaut ist typisch für unverlangte Werbung",
+  ],
+  scam: ["The wording is typical of a scam", "Der Wortlaut ist typisch für Betrug"],
   correspondent: ["The recipient has written to the sender", "Der Empfänger hat dem Absender geschrieben"],
   contact: ["The sender is a contact of the recipient", "Der Absender ist ein Kontakt des Empfängers"],
+  rule: ["A rule of the recipient names the sender", "Eine Regel des Empfängers nennt den Absender"],
+  "forwarded-wanted": ["Wanted by the forwarding account", "Vom weiterleitenden Konto erwünscht"],
+  "forwarded-spam": ["Spam for the forwarding account", "Spam für das weiterleitende Konto"],
   reply: ["Answers a message of the recipient", "Antwortet auf eine Nachricht des Empfängers"],
   "marked-spam": [
     "The recipient marked the sender's mail as spam",

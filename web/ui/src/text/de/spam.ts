@@ -7,7 +7,14 @@ export const spam = {
   "spam.alwaysAllow": "Diesen Absender immer erlauben",
   "spam.allowed": "Bestätigte Mail von {address} landet nicht mehr im Spam",
   "spam.unlisted": "{address} ist kein erlaubter Absender mehr",
-  "spam.retention": "Nachrichten bleiben hier {time} und werden dann gelöscht.",
+  "spam.filter": "Spamfilter",
+  "spam.learning":
+    "Der Spamfilter lernt noch, daher wirken nur seine eingebauten Regeln. Noch benötigte Beispiele: {spam} für Spam, {ham} für erwünschte Mail.",
+  "spam.trained": "Der Spamfilter hat genug gelernt, um Spam zu erkennen, und lernt weiter.",
+  "spam.learningHint":
+    "Er lernt, wenn Benutzer dieses Servers Mail als Spam oder „Kein Spam“ melden oder erwünschte Mail beantworten oder behalten.",
+  "spam.digest": "Mir vor dem Löschen eine Liste mit zweifelhaftem Spam senden",
+  "spam.digestHint": "Höchstens einmal am Tag und nur ungelesene Nachrichten.",
   "spam.allowedSenders": "Erlaubte Absender",
   "spam.allowedHint":
     "Mail dieser Absender landet nicht im Spam, wenn der Server ihre Herkunft bestätigen kann.",
@@ -22,8 +29,11 @@ export const spam = {
   "spam.reason.blocked": "Sie oder Ihre Administration haben den Absender blockiert.",
   "spam.reason.forged": "Die Adresse des Absenders könnte gefälscht sein.",
   "spam.reason.milter": "Ein anderer Filter dieses Servers hat sie als Spam markiert.",
+  "spam.reason.forwarded-spam": "Sie gilt als Spam für das Konto, das sie an Sie weitergeleitet hat.",
   "spam.reason.gtube": "Sie ist eine Testnachricht für Spamfilter.",
   "spam.reason.model": "Sie ähnelt früherem Spam.",
+  "spam.reason.advertising": "Ihr Wortlaut ist typisch für unverlangte Werbung.",
+  "spam.reason.scam": "Ihr Wortlaut ist typisch für Betrug.",
   "spam.reason.marked-spam": "Sie haben Mail dieses Absenders als Spam gemeldet.",
   "spam.reason.trap": "Sie ging auch an eine Adresse, die nur Spam erhält.",
   "spam.reason.deceptive-link": "Ein Link führt zu einer anderen Website, als sein Text angibt.",

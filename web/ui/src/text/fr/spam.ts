@@ -7,7 +7,14 @@ export const spam = {
   "spam.alwaysAllow": "Toujours autoriser cet expéditeur",
   "spam.allowed": "Les messages vérifiés de {address} n’iront plus dans les indésirables",
   "spam.unlisted": "{address} n’est plus un expéditeur autorisé",
-  "spam.retention": "Les messages restent ici {time}, puis sont supprimés.",
+  "spam.filter": "Filtre antispam",
+  "spam.learning":
+    "Le filtre antispam est encore en apprentissage : seules ses règles intégrées s’appliquent. Exemples manquants : {spam} de spam, {ham} de courrier légitime.",
+  "spam.trained": "Le filtre antispam a assez appris pour reconnaître le spam, et continue d’apprendre.",
+  "spam.learningHint":
+    "Il apprend quand les utilisateurs de ce serveur signalent un message comme indésirable ou non, répondent à un message légitime ou le conservent.",
+  "spam.digest": "M’envoyer la liste des indésirables douteux avant leur suppression",
+  "spam.digestHint": "Une fois par jour au plus, et seulement les messages non lus.",
   "spam.allowedSenders": "Expéditeurs autorisés",
   "spam.allowedHint":
     "Leurs messages ne vont pas dans les indésirables si le serveur peut en vérifier l’origine.",
@@ -22,8 +29,11 @@ export const spam = {
   "spam.reason.blocked": "Vous ou votre administrateur avez bloqué l’expéditeur.",
   "spam.reason.forged": "L’adresse de l’expéditeur est peut-être falsifiée.",
   "spam.reason.milter": "Un autre filtre de ce serveur l’a marqué comme spam.",
+  "spam.reason.forwarded-spam": "C’est un spam pour le compte qui vous l’a transféré.",
   "spam.reason.gtube": "C’est un message de test pour les filtres antispam.",
   "spam.reason.model": "Il ressemble à des spams précédents.",
+  "spam.reason.advertising": "Sa formulation est typique d’une publicité non sollicitée.",
+  "spam.reason.scam": "Sa formulation est typique d’une escroquerie.",
   "spam.reason.marked-spam": "Vous avez signalé des messages de cet expéditeur comme indésirables.",
   "spam.reason.trap": "Il a aussi été envoyé à une adresse qui ne reçoit que du spam.",
   "spam.reason.deceptive-link": "Un lien mène à un autre site que celui qu’il affiche.",

@@ -3,6 +3,7 @@ import type { Translation } from "../catalogue.svelte";
 import { compose } from "./compose";
 import { contacts } from "./contacts";
 import { device } from "./device";
+import { expiry } from "./expiry";
 import { filters } from "./filters";
 import { mail } from "./mail";
 import { organising } from "./organising";
@@ -19,6 +20,7 @@ export const ja: Translation = {
   ...compose,
   ...contacts,
   ...device,
+  ...expiry,
   ...filters,
   ...mail,
   ...organising,

@@ -14,6 +14,7 @@
     TextArea,
     type Schema,
   } from "../../kit";
+  import Retention from "./Retention.svelte";
   import { t } from "./text";
   import Vacation from "./Vacation.svelte";
 
@@ -65,7 +66,7 @@
   <Property label={t("sendAs")} hint={t("sendAsHint")} run={editor("senders", send_as)}
     >{send_as.join(", ") || common("none")}</Property
   >
-  {#if canManage(account)}<Vacation {address} />{/if}
+  {#if canManage(account)}<Vacation {address} /><Retention {address} />{/if}
 </Card>
 {#if open === "forward"}
   <FormDialog
