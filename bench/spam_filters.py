@@ -1,31 +1,50 @@
-"""The two filters that `bench/spam.py` compares: a node, driven by SMTP, IMAP and its command line, and bogofilter."""
+"""What `bench/spam.py` asks of a filter, and the peers: bogofilter and SpamAssassin."""
 
 import contextlib
-import imaplib
+import email.utils
 import os
-import re
-import smtplib
 import subprocess
 import tempfile
-import time
 from collections.abc import Iterator
 from pathlib import Path
-from typing import NamedTuple
+from typing import NamedTuple, Protocol
 
-from jmap_bench import Node
+from spam_corpus import Message, arrival_time
+from spam_network import HOST, HOST_ADDRESS, envelope_sender
+from spam_recent import RECIPIENT
 
-PASSWORD = "a password for the benchmark"
-DELIVERY_TIMEOUT_S = 60
-
-
-class Message(NamedTuple):
-    path: Path
-    is_spam: bool
+# Instead of 200, which the recent mail would never reach. A node needs as many.
+BAYES_SAMPLES_MIN = 25
+SPAMASSASSIN_SETTINGS = f"""\
+bayes_auto_learn 0
+bayes_auto_expire 0
+bayes_min_ham_num {BAYES_SAMPLES_MIN}
+bayes_min_spam_num {BAYES_SAMPLES_MIN}
+dns_available no
+trusted_networks 192.0.2.1
+util_rb_tld example test
+"""
+TRACE = """\
+Return-Path: <{sender}>
+Received: from {host} ({host} [{address}])
+\tby mx.bench.test (Postfix) with ESMTPS id 4XKq1v2Lz9
+\tfor <{recipient}>; {date}
+Received: by {host} with SMTP id 5b1f17b1804b1
+\tfor <{recipient}>; {date}
+"""
 
 
 class Verdict(NamedTuple):
     score: float
     is_spam: bool
+    reasons: str = ""
+    passed_dmarc: bool = False
+
+
+class Filter(Protocol):
+    def judge(self, message: Message) -> Verdict: ...
+
+    def learn(self, messages: list[Message]) -> None: ...
 
 
 class Bogofilter:
@@ -44,90 +63,42 @@ class Bogofilter:
             subprocess.run([*self.command, "-s" if message.is_spam else "-n", "-I", message.path], check=True)
 
 
-class Folder:
-    """Reads the verdicts of new messages, and leaves them unseen."""
+class SpamAssassin:
+    """With the installed rules and local tests only. It sees a message as an MTA would hand it over."""
 
-    def __init__(self, port: int, account: int, name: str) -> None:
-        self.imap, self.uid, self.name = imaplib.IMAP4("127.0.0.1", port), 1, name
-        self.imap.login(address(account), PASSWORD)
-        self.imap.select(name, readonly=True)
-
-    def next_verdict(self) -> Verdict | None:
-        self.imap.noop()
-        found = self.imap.uid("FETCH", str(self.uid), "(BODY.PEEK[HEADER.FIELDS (X-Junk-Score)])")[1][0]
-        if not found:
-            return None
-        self.uid += 1
-        return Verdict(float(found[1].split()[2]), self.name == "Junk")
-
-
-class Mailnode:
-    def __init__(self, binary: str, directory: str) -> None:
-        self.binary, self.directory = binary, directory
-        self.node = Node(binary, directory, 1)
-        self.folders: dict[int, list[Folder]] = {}
-        self.smtp: smtplib.SMTP | None = None
+    def __init__(self, process: subprocess.Popen[bytes]) -> None:
+        self.process = process
 
     @classmethod
     @contextlib.contextmanager
-    def running(cls, binary: str, accounts: int) -> Iterator["Mailnode"]:
+    def running(cls, free_mail: list[str]) -> Iterator["SpamAssassin"]:
+        """`free_mail` has the invented domains that stand for providers which its rules know."""
         with tempfile.TemporaryDirectory() as directory:
-            node = cls(binary, directory)
-            try:
-                node.switch(True)
-                for account in range(accounts):
-                    node.cli("account", "add", address(account), "--password-stdin", text=PASSWORD)
-                yield node
-            finally:
-                node.stop()
+            settings = SPAMASSASSIN_SETTINGS + f"bayes_path {directory}/bayes\n"
+            settings += "".join(f"freemail_domains {domain}\n" for domain in free_mail)
+            command = ["perl", str(Path(__file__).with_name("spam_assassin.pl")), directory, settings]
+            environment = {**os.environ, "HOME": directory}
+            with subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment) as process:
+                yield cls(process)
 
-    def stop(self) -> None:
-        self.folders, self.smtp = {}, None
-        self.node.process.terminate()
-        self.node.process.wait()
+    def ask(self, action: str, message: Message) -> str:
+        data = message.path.read_bytes()
+        date = email.utils.formatdate(arrival_time(data))
+        trace = TRACE.format(
+            sender=envelope_sender(data), host=HOST, address=HOST_ADDRESS, recipient=RECIPIENT, date=date
+        )
+        data = trace.encode() + data.replace(b"\r\n", b"\n")
+        assert self.process.stdin and self.process.stdout
+        self.process.stdin.write(f"{action} {len(data)}\n".encode() + data)
+        self.process.stdin.flush()
+        if not (answer := self.process.stdout.readline()):
+            raise SystemExit(f"SpamAssassin ended at {message.path.name}")
+        return answer.decode().rstrip("\n")
 
-    def restart(self) -> None:
-        self.stop()
-        self.node = Node(self.binary, self.directory, 1)
+    def judge(self, message: Message) -> Verdict:
+        is_spam, score, rules = self.ask("judge", message).split(" ")
+        return Verdict(float(score), is_spam == "1", rules)
 
-    def cli(self, *arguments: str, text: str = "") -> str:
-        try:
-            return str(self.node.cli(*arguments, text=text))
-        except subprocess.CalledProcessError as error:
-            raise SystemExit(error.stderr) from error
-
-    def switch(self, is_on: bool) -> None:
-        self.cli("settings", "set", "spam-filter", str(is_on).lower())
-
-    def send(self, message: Message, account: int) -> None:
-        self.smtp = self.smtp or smtplib.SMTP("127.0.0.1", self.node.port(25), "sender.test")
-        self.smtp.sendmail("corpus@sender.test", address(account), message.path.read_bytes())
-
-    def judge(self, message: Message, account: int = 0) -> Verdict:
-        if account not in self.folders:
-            self.folders[account] = [Folder(self.node.port(143), account, name) for name in ("INBOX", "Junk")]
-        self.send(message, account)
-        deadline = time.monotonic() + DELIVERY_TIMEOUT_S
-        while time.monotonic() < deadline:
-            for folder in self.folders[account]:
-                if verdict := folder.next_verdict():
-                    return verdict
-        raise TimeoutError(f"{message.path} was not delivered")
-
-    def learn(self, messages: list[Message], account: int = 0) -> None:
-        for is_spam, flag in ((False, "--ham"), (True, "--spam")):
-            if paths := [str(message.path) for message in messages if message.is_spam == is_spam]:
-                self.cli("spam", "learn", "--account", address(account), flag, *paths)
-
-    def cpu_ms(self) -> float:
-        fields = Path(f"/proc/{self.node.process.pid}/stat").read_text().rpartition(")")[2].split()
-        return (int(fields[11]) + int(fields[12])) * 1000 / os.sysconf("SC_CLK_TCK")
-
-    def peak_mb(self) -> float:
-        """Without the pages of the binary."""
-        sizes = dict(re.findall(r"(\w+):\s+(\d+) kB", Path(f"/proc/{self.node.process.pid}/status").read_text()))
-        return (int(sizes["VmHWM"]) - int(sizes["RssFile"])) * 1024 / 1e6
-
-
-def address(account: int) -> str:
-    return f"user{account}@bench.test"
+    def learn(self, messages: list[Message]) -> None:
+        for message in messages:
+            self.ask("spam" if message.is_spam else "ham", message)

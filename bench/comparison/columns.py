@@ -12,7 +12,8 @@ from pathlib import Path
 from servers import Cluster, Peer, Server, concurrently
 
 PEERS = ("dovecot", "xapian")
-COLUMNS = (*PEERS, "scan1", "old1", "new1", "old3", "new3")
+USUAL_COLUMNS = (*PEERS, "scan1", "old1", "new1", "old3", "new3")
+COLUMNS = (*USUAL_COLUMNS, "filter1", "filter3")
 PEER_PACKAGES = {
     "postfix": "/usr/sbin/postfix",
     "dovecot-imapd": "/usr/lib/dovecot/imap",
@@ -71,7 +72,7 @@ def running(options: argparse.Namespace, users: int) -> Iterator[list[Server]]:
     with tempfile.TemporaryDirectory(prefix="bench") as directory, ExitStack() as cleanup:
         # Postfix and Dovecot drop their privileges.
         os.chmod(directory, 0o755)
-        binaries = {"old": options.old, "new": options.binary, "scan": options.binary}
+        binaries = {"old": options.old, "new": options.binary, "scan": options.binary, "filter": options.binary}
         peers = [Peer(Path(directory, name)) for name in options.columns if name in PEERS]
         names = [name for name in options.columns if name not in PEERS]
         clusters = [Cluster(Path(directory, name), binaries[name[:-1]], int(name[-1])) for name in names]
@@ -79,4 +80,5 @@ def running(options: argparse.Namespace, users: int) -> Iterator[list[Server]]:
         for peer in peers:
             peer.start(users, cleanup)
         concurrently(lambda cluster: cluster.start(users, cleanup), clusters)
+        concurrently(lambda cluster: cluster.train(options.corpus), [one for one in clusters if one.has_filter])
         yield [*peers, *clusters]

@@ -93,7 +93,7 @@ def main() -> int:
     parser.add_argument("--xapian-messages", type=positive, default=10, help="in a round of that slow column")
     parser.add_argument("--small", action="store_true", help="messages of 4 KB instead")
     parser.add_argument("--no-searches", action="store_true", help="do not time and compare searches")
-    options = columns.parse(parser, columns.COLUMNS)
+    options = columns.parse(parser, columns.USUAL_COLUMNS)
     mix, table = Mix(options.corpus, USERS), Table(options.columns)
     with columns.running(options, USERS) as servers:
         deliver(servers, mix, options, table)

@@ -23,6 +23,10 @@ REST_S = 4.5
 REST_SAMPLE_S = 0.5
 # Of a core, for each node. An idle member of a cluster uses about half of this.
 REST_LOAD = 0.04
+# Of each label. The model's size hardly changes the cost of a verdict.
+SPAM_SAMPLES = 500
+# No message reaches it, so that all are judged and still land in the inbox, where they are counted.
+JUNK_SCORE = 100
 
 Item = TypeVar("Item")
 
@@ -38,6 +42,15 @@ def wait_for(what: str, condition: Callable[[], bool], interval_s: float = 0.2) 
         if time.monotonic() > deadline:
             raise TimeoutError(f"waited {TIMEOUT_S} s for {what}")
         time.sleep(interval_s)
+
+
+def closed_address(kind: socket.SocketKind, cleanup: ExitStack) -> str:
+    """Reserves a port that refuses everybody: it does not listen, or for UDP only to itself."""
+    reserved = cleanup.enter_context(socket.socket(type=kind))
+    reserved.bind(("127.0.0.1", 0))
+    if kind == socket.SOCK_DGRAM:
+        reserved.connect(reserved.getsockname())
+    return f"127.0.0.1:{reserved.getsockname()[1]}"
 
 
 class Server(ABC):
@@ -131,6 +144,7 @@ class Cluster(Server):
     def __init__(self, directory: Path, binary: Path, size: int) -> None:
         super().__init__(directory)
         self.binary, self.size = binary, size
+        self.has_filter = self.name.startswith("filter")
 
     def start(self, users: int, cleanup: ExitStack) -> None:
         self.directory.mkdir()
@@ -142,14 +156,15 @@ class Cluster(Server):
 
     def start_node(self, node: int, cleanup: ExitStack) -> None:
         flags = f"--name n{node} --hostname n{node}.bench.test --domain bench.test --bind 127.0.0.1 --ephemeral-ports"
-        command = self.command(node, *flags.split(), "--dns", "127.0.0.1:9", "--relay", "127.0.0.1:9")
+        dns, relay = closed_address(socket.SOCK_DGRAM, cleanup), closed_address(socket.SOCK_STREAM, cleanup)
+        command = self.command(node, *flags.split(), "--dns", dns, "--relay", relay)
         if self.name == "scan1":
             command += ["--search-index", "false"]
         if node:
             token = json.loads(self.cli("token", "create", "--json"))["token"]
             command += ["--join", f"127.0.0.1:{self.ports['cluster'][0]}", "--token", token]
         # A release without the filter ignores the variable, but would reject the flag.
-        environment = {**os.environ, "MAILNODE_SPAM_FILTER": "false"}
+        environment = {**os.environ, "MAILNODE_SPAM_FILTER": str(self.has_filter).lower()}
         log, listeners = self.directory / f"n{node}.log", self.directory / f"n{node}/listeners.json"
         with log.open("w") as output:
             process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
@@ -166,6 +181,17 @@ class Cluster(Server):
         wait_for(f"{self.name} to start", is_ready)
         for listener in json.loads(listeners.read_text())["listeners"]:
             self.ports[listener["name"]].append(int(listener["address"].rpartition(":")[2]))
+
+    def train(self, corpus: Path) -> None:
+        self.cli("settings", "set", "junk-score", str(JUNK_SCORE))
+        for flag, pattern in (("--ham", "*-ham-*/*.txt"), ("--spam", "spam-*/*.txt")):
+            # By the checksum in their names, which mixes the kinds.
+            paths = sorted(corpus.glob(pattern), key=lambda path: path.suffixes)[:SPAM_SAMPLES]
+            self.cli("spam", "learn", flag, *map(str, paths))
+        for node in range(self.size):
+            status = json.loads(self.cli("spam", "status", "--json", node=node))
+            if not (status["enabled"] and status["ready"]):
+                raise RuntimeError(f"{self.name} has no trained filter: {status}")
 
     def command(self, node: int, *arguments: str) -> list[str]:
         return [str(self.binary), "--data", str(self.directory / f"n{node}"), *arguments]

@@ -141,7 +141,7 @@ def main() -> None:
     parser.add_argument("--stored", type=positive, default=10, help="messages in each inbox at the start")
     parser.add_argument("--seconds", type=positive, default=30, help="for each server")
     parser.add_argument("--rate", type=positive, default=10, help="operations per second of each of the six kinds")
-    options = columns.parse(parser, [name for name in columns.COLUMNS if name not in ("xapian", "scan1")])
+    options = columns.parse(parser, [name for name in columns.USUAL_COLUMNS if name not in ("xapian", "scan1")])
     watchers_max = int(Path("/proc/sys/fs/inotify/max_user_instances").read_text())
     if options.users > watchers_max and set(options.columns) & set(columns.PEERS):
         parser.error(f"Dovecot's IDLE needs `sysctl fs.inotify.max_user_instances={options.users}`")
