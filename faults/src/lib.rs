@@ -131,10 +131,12 @@ pub enum Fault {
     JoinUndone = 57,
     /// An account redirects each copy of a message that reaches it.
     RedirectRepeated = 58,
+    /// Each attempt to deliver a Junk digest has a new message id (I7).
+    DigestIdRandom = 59,
 }
 
 /// All of them.
-pub const ALL: [Fault; 58] = [
+pub const ALL: [Fault; 59] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -193,6 +195,7 @@ pub const ALL: [Fault; 58] = [
     Fault::DoubtedClockForgets,
     Fault::JoinUndone,
     Fault::RedirectRepeated,
+    Fault::DigestIdRandom,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -276,6 +279,7 @@ impl Fault {
             Fault::DoubtedClockForgets => "doubted-clock-forgets",
             Fault::JoinUndone => "join-undone",
             Fault::RedirectRepeated => "redirect-repeated",
+            Fault::DigestIdRandom => "digest-id-random",
         }
     }
 
