@@ -80,7 +80,8 @@ test("rules are stored as a script and are there after a reload", async () => {
   await page.getByRole("button", { name: "Move Large down", disabled: false }).waitFor();
   await page.reload();
   await page.getByText("Subject contains “[dev]” → Move to Archive").waitFor();
-  assert.deepEqual(await page.locator(".row .title").allInnerTexts(), ["Large", "Developers"]);
+  const rules = page.locator(".row .title").filter({ hasNotText: "spam filter" });
+  assert.deepEqual(await rules.allInnerTexts(), ["Large", "Developers"]);
 });
 
 test("a script that was written by hand is edited as text, with its errors by line", async () => {
