@@ -54,6 +54,16 @@ async fn step(replica: &Replica, desired: &DesiredGroup, vitals: &VitalsTable) -
         // A previous leader may have left a joint configuration; repeating a finished change does nothing.
         replica.set_voters(observed.voters.clone(), deadline).await?;
     }
+    // That change may have taken this leader's vote. It would go on to remove itself, and lead a group that it is not in.
+    if !observed.voters.contains(&replica.context().replica) {
+        faults::mark("leader without a vote hands over");
+        let caught_up = caught_up(replica).ok_or(ChangeError::NotLeader)?;
+        let fitness = |id: &&u64| observed.nodes.get(*id).map(|node| vitals.fitness(*node)).unwrap_or_default();
+        return match observed.voters.intersection(&caught_up).min_by_key(fitness) {
+            Some(voter) => replica.transfer_leadership(*voter, deadline).await,
+            None => Ok(()),
+        };
+    }
     for (id, node) in desired.places.iter().filter(|(id, _)| !observed.nodes.contains_key(id)) {
         let member = Member { node: *node, address: String::new() };
         replica.add_learner(*id, member, deadline).await?;
