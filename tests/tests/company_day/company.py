@@ -45,12 +45,19 @@ def until(what, look):
     return found
 
 
+def is_withheld_spam(message):
+    return message["held"] and all("spam is not forwarded" in to["said"] for to in message["recipients"])
+
+
+def queued():
+    return [message for message in json.loads(cli("queue", "list", "--json")) if not is_withheld_spam(message)]
+
+
 def wait_for_the_queue():
     try:
-        until("the queue is empty", lambda: not json.loads(cli("queue", "list", "--json")))
+        until("the queue is empty", lambda: not queued())
     except AssertionError as error:
-        waiting = json.loads(cli("queue", "list", "--json"))
-        raise AssertionError(f"still queued: {waiting[:10]}") from error
+        raise AssertionError(f"still queued: {queued()[:10]}") from error
 
 
 class Sender(smtplib.SMTP):
