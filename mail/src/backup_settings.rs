@@ -66,6 +66,11 @@ pub fn pauses_alerts(row: &str) -> bool {
     serde_json::from_str::<Stored>(row).is_ok_and(is_pausing)
 }
 
+/// Whether the cluster was restored and may still be a trial. Digests and lists of held spam wait, as alerts do.
+pub(crate) fn may_be_trial(directory: &crate::directory::Directory) -> Result<bool, ReadError> {
+    Ok(directory.setting(&registry::BACKUP)?.is_some_and(|row| pauses_alerts(&row)))
+}
+
 /// The command that resumes the alerts and leaves the backup paused; `None` if they are not paused.
 pub fn resuming_alerts(directory: &dyn Read) -> Result<Option<DirectoryCommand>, ReadError> {
     let Some(old) = view::setting(directory, &registry::BACKUP)?.filter(|row| pauses_alerts(row)) else {

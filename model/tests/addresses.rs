@@ -57,7 +57,7 @@ impl Directory {
     fn reaches(&self, address: &str) -> String {
         let shown = |target| match target {
             Target::Account { address, folder: Some(folder), .. } => format!("{address}/{folder}"),
-            Target::Account { address, .. } | Target::Outside(address) => address,
+            other => other.address().to_owned(),
         };
         match view::expand(&self.0.rows, address).unwrap() {
             Ok(found) => found.targets.into_iter().map(shown).collect::<Vec<_>>().join(" "),

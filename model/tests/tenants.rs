@@ -71,11 +71,11 @@ impl Site {
     /// The firm's mailboxes that a sender reaches whom only the shop's lists admit; `None` if a list refuses the mail.
     fn reaches(&self, address: &str) -> Option<Vec<String>> {
         let closed = BTreeSet::from(["board@firm".to_owned()]);
-        let found = view::expand_without(&self.0.rows, address, &NoRoutes, &closed, &BTreeSet::new()).unwrap();
+        let found = view::expand_without(&self.0.rows, address, &NoRoutes, &closed).unwrap();
         let Ok(found) = found else { return Some(Vec::new()) };
         let mailbox = |target: Target| match target {
             Target::Account { address, .. } => Some(address).filter(|address| domain_of(address) == "firm"),
-            Target::Outside(_) => None,
+            Target::Outside(_) | Target::Waiting { .. } => None,
         };
         let is_refused = found.restricted.iter().any(|list| domain_of(list) == "firm" || domain_of(address) == "firm");
         (!is_refused).then(|| found.targets.into_iter().filter_map(mailbox).collect())
@@ -213,8 +213,7 @@ fn a_forwarding_lifts_a_restriction_only_within_its_tenant() {
     site.run([SetForward { account: site.id("a@shop"), forward }]);
     let closed = BTreeSet::from(["board@firm".to_owned()]);
     assert_eq!(view::expand(&site.0.rows, "a@shop").unwrap().unwrap().foreign, closed);
-    let kept =
-        view::expand_without(&site.0.rows, "a@shop", &NoRoutes, &closed, &BTreeSet::new()).unwrap().unwrap().targets;
+    let kept = view::expand_without(&site.0.rows, "a@shop", &NoRoutes, &closed).unwrap().unwrap().targets;
     assert_eq!(kept, [Target::Account { account: site.id("a@shop"), address: "a@shop".into(), folder: None }]);
 
     assert!(tenants::may_share(&site.0.rows, "a@shop", "ann@firm").unwrap());

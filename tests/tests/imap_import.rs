@@ -1,5 +1,6 @@
 //! `import imap` from a server with the habits of Gmail and Exchange, behind a proxy that injects faults.
 
+use clients::imap::Imap;
 use parking_lot::Mutex;
 use serde_json::Value;
 use std::io::{self, BufRead, BufReader, Write};
@@ -104,11 +105,22 @@ fn look_alikes_arrive_stand_ins_do_not_and_a_rerun_downloads_only_what_is_new() 
 
     // A message that is cut short is a problem, and is not remembered.
     node.add_account("cy@example.org", "a password for tests");
-    server.lock().messages = vec![("INBOX", 1, "Subject: t\r\n")];
+    server.lock().messages = vec![("INBOX", 1, "Subject: ti")];
     assert_eq!(import("cy", &[]).0, ([1, 0, 0, 1], vec![1, 1]));
+    assert_eq!(import("cy", &[]).0, ([0, 1, 0, 1], vec![1, 1]));
+    let mut cy = Imap::connect(node.address("imap")).unwrap();
+    cy.login("cy@example.org", "a password for tests").unwrap();
+    cy.ok("SELECT INBOX").unwrap();
+    cy.ok("STORE 1 +FLAGS (\\Flagged \\Deleted Work)").unwrap();
+    // An even shorter copy is not kept, and the whole one takes the place and the flags of the short one.
+    server.lock().messages[0].2 = "Subj";
     assert_eq!(import("cy", &[]).0, ([0, 1, 0, 1], vec![1, 1]));
     server.lock().messages[0].2 = one;
     assert_eq!(import("cy", &[]).0, ([1, 0, 0, 0], vec![1]));
+    assert!(cy.ok("EXAMINE INBOX").unwrap().text().contains("* 1 EXISTS"));
+    let whole = cy.ok("FETCH 1 (FLAGS RFC822.SIZE)").unwrap().text();
+    assert!(["SIZE 21", "\\Flagged", "Work"].iter().all(|it| whole.contains(*it)), "{whole}");
+    assert!(!whole.contains("\\Deleted"), "{whole}");
 
     node.add_account("bob@example.org", "a password for tests");
     let messages = vec![("INBOX", 1, one), ("INBOX", 2, STAND_IN), ("Calendar", 3, STAND_IN)];

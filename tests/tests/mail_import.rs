@@ -212,6 +212,27 @@ fn an_mbox_file_that_was_cut_is_copied_as_far_as_it_goes() {
 }
 
 #[test]
+fn a_message_with_a_nul_arrives_once_by_maildir_and_imap() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
+    write(&root, "cur/1551780000.a.host:2,", "Subject: nul\n\na\0b\n");
+    fs::create_dir(root.join("new")).unwrap();
+    let (server, password) = (node.address("imap").to_string(), directory.path().join("password"));
+    fs::write(&password, format!("{PASSWORD}\n")).unwrap();
+    let by_file = |address: &str| counts(&report(&node, &["import", "maildir", address, root.to_str().unwrap()]).0);
+    let by_imap = |address: &str| {
+        let named = ["import", "imap", address, &server, "--user", "ann@example.org", "--tls", "starttls"];
+        let flags = ["--insecure", "--password-file", password.to_str().unwrap()];
+        counts(&report(&node, &[&named[..], &flags[..]].concat()).0)
+    };
+    let (ann, bob) = ("ann@example.org", "bob@example.org");
+    assert_eq!([by_file(ann), by_imap(ann), by_imap(bob), by_file(bob)], [[1, 0, 0], [0, 1, 0], [1, 0, 0], [0, 1, 0]]);
+    for address in [ann, bob] {
+        assert!(log_in(&node, address).ok("EXAMINE INBOX").unwrap().text().contains("* 1 EXISTS"), "{address}");
+    }
+}
+
+#[test]
 fn an_account_comes_from_an_imap_server() {
     let directory = tempfile::tempdir().unwrap();
     let node = node(directory.path());

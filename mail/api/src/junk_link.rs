@@ -15,6 +15,10 @@ pub enum Whereabouts {
     },
     /// In the inbox.
     Inbox,
+    /// In the inbox of an account that keeps no mail, and not known to have been forwarded.
+    Unforwarded,
+    /// In the inbox, and forwarded now or earlier.
+    Forwarded,
     /// In another folder, where it stays.
     Elsewhere,
     /// Deleted.
@@ -24,7 +28,7 @@ pub enum Whereabouts {
 /// Why a link says nothing about its message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LinkRefusal {
-    /// It is damaged, or its account is removed or disabled: the client does not learn which.
+    /// It is damaged, its account is removed or disabled, or its forwarding has changed: the client is not told which.
     Invalid,
     /// It is too old.
     Expired,

@@ -1,10 +1,10 @@
 //! The queue rows of an accepted message: a local part and an outside part, each with the bytes made for it. Pure.
 
-use super::{Message, Withheld};
+use super::{Message, Withheld, handover};
 use crate::hold_reason::HoldReason;
 use crate::recipients::Resolved;
 use crate::retry::Retry;
-use model::directory::view::Target;
+use model::directory::view::{Target, with_subaddress};
 use model::limits::RECIPIENTS_MAX;
 use model::limits::REPLY_TEXT_BYTES_MAX;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
@@ -104,7 +104,8 @@ fn sibling(id: MessageId, number: u8) -> MessageId {
 /// One for each envelope recipient and each of its mailboxes (I21).
 fn local_recipients(recipients: &[Resolved]) -> Vec<QueueRecipient> {
     let pairs = recipients.iter().flat_map(|to| to.targets.iter().map(|target| (&to.recipient, target)));
-    pairs.filter_map(|(asked, target)| Some(queue_recipient(asked, local(target)?, pending(target)))).collect()
+    let others = handover::others(recipients.iter().flat_map(|to| &to.targets));
+    pairs.filter_map(|(asked, target)| Some(queue_recipient(asked, local(target)?, pending(target, &others)))).collect()
 }
 
 /// One for each address. Its sender gets the reports that it has asked for with any recipient that leads there.
@@ -166,19 +167,21 @@ fn queue_recipient(asked: &Recipient, address: String, progress: Progress) -> Qu
 /// forwarding nor aliases that lead outside. Without targets it stays as it is, and the queue logs its failure.
 pub fn address_to(row: &mut QueueRow, targets: &[Target]) {
     let Some(asked) = row.recipients.pop_if(|_| !targets.is_empty()) else { return };
+    let others = handover::others(targets.iter());
     let member = |target: &Target| {
         let address = local(target).or_else(|| outside(target))?;
         let original =
             (address != asked.address && asked.address.is_ascii()).then(|| format!("rfc822;{}", asked.address));
-        Some(QueueRecipient { address, original, progress: pending(target), ..asked.clone() })
+        Some(QueueRecipient { address, original, progress: pending(target, &others), ..asked.clone() })
     };
     row.recipients = targets.iter().filter_map(member).take(RECIPIENTS_MAX).collect();
 }
 
-fn pending(target: &Target) -> Progress {
+fn pending(target: &Target, others: &[u64]) -> Progress {
     match target {
         Target::Account { account, .. } => Progress::PendingFor(*account),
         Target::Outside(_) => Progress::Pending,
+        Target::Waiting { .. } => Progress::PendingHandover(others.to_vec()),
     }
 }
 
@@ -196,6 +199,9 @@ fn local(target: &Target) -> Option<String> {
             Some(format!("{user}+{folder}@{domain}"))
         }
         Target::Account { address, .. } => Some(address.clone()),
+        Target::Waiting { address, folder } => {
+            Some(with_subaddress(address, folder.as_deref()).unwrap_or_else(|| address.clone()))
+        }
         Target::Outside(_) => None,
     }
 }
@@ -203,7 +209,7 @@ fn local(target: &Target) -> Option<String> {
 fn outside(target: &Target) -> Option<String> {
     match target {
         Target::Outside(address) => Some(address.clone()),
-        Target::Account { .. } => None,
+        Target::Account { .. } | Target::Waiting { .. } => None,
     }
 }
 

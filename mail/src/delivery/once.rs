@@ -93,7 +93,12 @@ impl Delivery {
         read.await.map_err(|_| unavailable())?.map_err(|_| unavailable())
     }
 
-    async fn propose_in(&self, shard: GroupId, operation: OperationId, command: Command) -> Result<Applied, Reply> {
+    pub(super) async fn propose_in(
+        &self,
+        shard: GroupId,
+        operation: OperationId,
+        command: Command,
+    ) -> Result<Applied, Reply> {
         let applied = propose_until(&self.cluster, shard, operation, command, ACCEPT_PATIENCE).await;
         applied.map_err(|error| self.refusal(shard, &error))
     }

@@ -39,9 +39,14 @@ impl Delivery {
     /// # Errors
     /// When it cannot be staged, or perhaps is not queued: then it may be queued again.
     pub async fn queue_own(&self, policy: Policy<'_>, mail: OwnMail) -> io::Result<()> {
+        let targets = policy.targets_of_own_mail(&mail.to).map_err(|reply| io::Error::other(reply.to_string()))?;
+        self.queue_own_for(targets, mail).await
+    }
+
+    /// As [`Self::queue_own`], for targets that its address leads to.
+    pub(crate) async fn queue_own_for(&self, targets: Vec<Target>, mail: OwnMail) -> io::Result<()> {
         let OwnMail { id, to, text, lifetime_ms } = mail;
-        let targets = policy.targets_of_own_mail(&to).map_err(|reply| io::Error::other(reply.to_string()))?;
-        let is_local = targets.iter().any(|target| matches!(target, Target::Account { .. }));
+        let is_local = targets.iter().any(Target::is_local);
         let bodies = self.cluster.bodies();
         let stage = blocking(move || {
             let mut staged = bodies.stage();

@@ -134,7 +134,7 @@ fn fingerprint(message: &Message, route: &Route, handling: &Handling, digest: [u
     let envelope = (sender, recipients, message.mail.requires_tls, handling.submitter);
     let mut targets = BTreeSet::new();
     for target in message.recipients.iter().flat_map(|to| &to.targets) {
-        let (Target::Account { address, .. } | Target::Outside(address)) = target;
+        let (Target::Account { address, .. } | Target::Outside(address) | Target::Waiting { address, .. }) = target;
         let is_withheld = handling.withheld.as_ref().is_some_and(|withheld| withheld.targets.contains(target));
         targets.insert((address, is_withheld || message.quarantine.is_some()));
     }

@@ -164,7 +164,9 @@ impl Delivery {
     async fn evict_junk(&self, room: &mut Room) -> Result<(), Reply> {
         let Account { id, shard, .. } = room.owner;
         for _ in 0..=JUNK_EVICTED_MAX.div_ceil(FILES_PER_ENTRY) {
-            let (rows, mut current, terms) = (self.rows(shard).await?, room.clone(), self.eviction_terms(id));
+            let mut terms = self.eviction_terms(id);
+            terms.notice.is_disabled |= self.have_links_ended(shard, id).boxed().await;
+            let (rows, mut current) = (self.rows(shard).await?, room.clone());
             let planned = blocking(move || {
                 current.used = usage_of(&rows, id)?;
                 let command = current.make_room(&rows, terms)?;

@@ -136,7 +136,7 @@ impl Delivery {
         Ok(self.filters.as_ref().ok_or_else(unavailable)?.policy(self.clock.now()))
     }
 
-    async fn resolve(&self, account: AccountId, recipients: Vec<Recipient>) -> Result<Vec<Resolved>, Reply> {
+    pub(super) async fn resolve(&self, account: AccountId, recipients: Vec<Recipient>) -> Result<Vec<Resolved>, Reply> {
         let (policy, mut fanout, mut resolved) = (self.policy()?, Fanout::default(), Vec::new());
         for recipient in recipients {
             let to = policy
@@ -151,7 +151,7 @@ impl Delivery {
         Ok(resolved)
     }
 
-    async fn stage(
+    pub(super) async fn stage(
         &self,
         id: MessageId,
         mail: Mail,
@@ -176,7 +176,7 @@ impl Delivery {
         shard_for(self.cluster.shards(), id, |_| false)
     }
 
-    async fn is_queued(&self, id: MessageId) -> Result<bool, Reply> {
+    pub(super) async fn is_queued(&self, id: MessageId) -> Result<bool, Reply> {
         let rows = self.rows(self.shard_of_sent(id)).await?;
         let reply = blocking(move || rows.get(&key::operation(id))?.map(|row| codec::decode(&row)).transpose()).await;
         Ok(reply.map_err(|error| unread(&error))?.map_err(|error| unread(&error))? == Some(Applied::Done))

@@ -8,6 +8,7 @@
 mod known;
 mod local_replica;
 mod names;
+pub mod references;
 pub mod routing;
 pub(crate) mod stored_names;
 
@@ -130,8 +131,22 @@ impl Directory {
     /// When the rows cannot be read.
     pub fn expand(&self, address: &str) -> Result<Result<Arc<Expansion>, NoTarget>, ReadError> {
         let expand = |rows: &dyn model::Read, address: &str| view::expand_routed(rows, address, &*self.routing());
-        let size = |all: &Expansion| all.targets.len() + all.indirect.len();
-        self.look_up(address, |found| &mut found.expansions, size, expand)
+        self.look_up(address, |found| &mut found.expansions, |all: &Expansion| all.targets.len(), expand)
+    }
+
+    /// As [`Self::expand`], for mail that is meant for an account: see [`view::expand_account`].
+    ///
+    /// # Errors
+    /// When the rows cannot be read.
+    pub fn expand_account(&self, address: &str) -> Result<Result<Arc<Expansion>, NoTarget>, ReadError> {
+        let found = self.expand(address)?;
+        if let Ok(all) = &found
+            && let [Target::Waiting { address, folder }] = all.targets.as_slice()
+            && let Some(address) = view::with_subaddress(address, folder.as_deref())
+        {
+            return Ok(self.with_rows(|rows| view::expand_account(rows, &address, &*self.routing()))?.map(Arc::new));
+        }
+        Ok(found)
     }
 
     /// Whether `address` may lead to many members, also by forwarding or a catch-all, without expanding it.

@@ -73,7 +73,7 @@ impl Forwarding<'_> {
         let mut kept: BTreeSet<Target> = BTreeSet::new();
         for member in members {
             let Target::Account { address, .. } = &member else { continue };
-            let Ok(Ok(expansion)) = directory.expand(address) else { continue };
+            let Ok(Ok(expansion)) = directory.expand_account(address) else { continue };
             // `members` ignores routes, so it may name an account that this message does not reach.
             let stopped = &(&outside(directory, &expansion.targets) & &all) - &cleared;
             if !stopped.is_empty() && !to.targets.contains(&member) {

@@ -205,7 +205,7 @@ impl Spool {
                 held.extend(outside);
             }
             for target in &mut to.targets {
-                if let Target::Account { folder, .. } = target {
+                if let Target::Account { folder, .. } | Target::Waiting { folder, .. } = target {
                     *folder = Some(JUNK.to_owned());
                 }
             }
@@ -345,7 +345,7 @@ impl Spool {
 }
 
 pub(super) fn is_local(target: &Target) -> bool {
-    matches!(target, Target::Account { .. })
+    target.is_local()
 }
 
 /// What final delivery puts on top (RFC 5321 section 4.4, RFC 9228). With several recipients here, delivery names each in a copy of

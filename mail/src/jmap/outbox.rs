@@ -8,7 +8,6 @@ use crate::recipients::{Fanout, LIST_TOO_LARGE, Policy, Sender, WITHHELD, forwar
 use crate::sending_rate::SendingRate;
 use crate::trace::TraceEvent;
 use futures::future::BoxFuture;
-use model::directory::view::Target;
 use model::mailbox::row::seconds;
 use model::{AccountId, BodyRef, MessageId, UnixMillis};
 use protocols::imap::store::StoreError;
@@ -80,14 +79,13 @@ impl Outbox {
             let can_wait = recipients.len() <= limit as usize;
             return Err(if can_wait { Refused::TooMany(limit) } else { Refused::OverHourlyLimit(limit) });
         }
-        let is_local = |target: &Target| matches!(target, Target::Account { .. });
         let received =
             by_http(&self.hostname, &id.to_hex(), seconds(now)) + &forwarding_marks(&self.directory, id, &resolved);
         let copies = policy.archive_copies(sender, &resolved).map_err(|_| Refused::Unavailable)?;
         let overlaps = overlaps(&resolved).take(SUBMISSION_OVERLAPS_MAX).collect();
         resolved.extend(copies);
         let mut body = async |wanted: bool, top: String| {
-            if !resolved.iter().flat_map(|to| &to.targets).any(|target| is_local(target) == wanted) {
+            if !resolved.iter().flat_map(|to| &to.targets).any(|target| target.is_local() == wanted) {
                 return Ok(None);
             }
             let top = [top.as_bytes(), received.as_bytes(), &header].concat();

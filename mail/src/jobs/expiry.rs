@@ -3,6 +3,7 @@
 
 use super::{timestamp, withheld_expiry};
 use crate::accounts::Proposer;
+use crate::delivery::Delivery;
 use crate::expiry::batch::Batch;
 use crate::expiry::removal;
 use crate::expiry::schedule::{Moment, Schedule};
@@ -11,6 +12,7 @@ use crate::mailbox::throttle::Pace;
 use crate::mailbox::{on_blocking_thread, unread};
 use crate::runner::Outcome;
 use crate::spam::SpamFilter;
+use futures::FutureExt as _;
 use model::directory::registry;
 use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::view::FolderView;
@@ -40,7 +42,12 @@ pub(super) async fn record_start(filter: &SpamFilter) -> Outcome {
 }
 
 /// Does nothing until the next search is due.
-pub(super) async fn round(filter: &SpamFilter, shard: GroupId, searches: &mut Searches) -> Outcome {
+pub(super) async fn round(
+    filter: &SpamFilter,
+    delivery: &Delivery,
+    shard: GroupId,
+    searches: &mut Searches,
+) -> Outcome {
     let Some(moment) = moment(filter) else { return Ok(()) };
     let retentions = moment.defaults.folders.iter().map(|item| item.1).chain(moment.defaults.junk_seconds);
     let interval = retentions.map(|seconds| Duration::from_secs(seconds) / 2).fold(SEARCH_INTERVAL, Duration::min);
@@ -59,7 +66,7 @@ pub(super) async fn round(filter: &SpamFilter, shard: GroupId, searches: &mut Se
     for account in accounts {
         for folder in record_rules(filter, shard, account).await? {
             let start = searches.unfinished.get(&(account, folder.id)).copied().unwrap_or(0);
-            let next = expire_folder(filter, shard, account, &folder, start).await?;
+            let next = expire_folder(filter, delivery, shard, account, &folder, start).await?;
             unfinished.extend(next.map(|next| ((account, folder.id), next)));
         }
     }
@@ -109,6 +116,7 @@ async fn record_rules(filter: &SpamFilter, shard: GroupId, account: AccountId) -
 /// Returns where to continue, if the search has not reached the end.
 async fn expire_folder(
     filter: &SpamFilter,
+    delivery: &Delivery,
     shard: GroupId,
     account: AccountId,
     folder: &FolderView,
@@ -120,7 +128,9 @@ async fn expire_folder(
     for _ in 0..BATCHES_MAX {
         pace.next().await;
         let Some(moment) = moment(filter) else { break };
-        let moment = Moment { notice: filter.digest_notice_for(account), ..moment };
+        let mut notice = filter.digest_notice_for(account);
+        notice.is_disabled |= is_junk && delivery.have_links_ended(shard, account).boxed().await;
+        let moment = Moment { notice, ..moment };
         let batch = filter.read_shard(shard, move |from| {
             // The rule may have changed since the last batch.
             let due = Schedule::read(from, account, &moment)?.due.into_iter().find(|due| due.folder.id == id);

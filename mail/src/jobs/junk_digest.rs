@@ -1,5 +1,6 @@
-//! A shard's leader delivers the Junk digests of its accounts. They bypass the filter, scripts, forwarding and quota.
+//! A shard's leader delivers the Junk digests of its accounts.
 
+use crate::accounts::Account;
 use crate::delivery::Delivery;
 use crate::ids;
 use crate::live::Live;
@@ -8,6 +9,7 @@ use crate::runner::Outcome;
 use crate::spam::SpamFilter;
 use crate::spam::digest::Sending;
 use faults::Fault;
+use futures::FutureExt as _;
 use model::{AccountId, GroupId, UnixMillis};
 use std::time::Duration;
 
@@ -32,6 +34,9 @@ impl Digests {
         if Duration::from_millis(now.abs_diff(self.last_round)) < removals.search_interval() {
             return Ok(());
         }
+        if crate::backup_settings::may_be_trial(&self.filter.directory)? {
+            return Ok(());
+        }
         let accounts = self.filter.accounts_for_digest(shard).await?;
         if !accounts.is_empty() && !self.filter.directory.catch_up().await {
             return Err("the directory cannot be read".into());
@@ -49,18 +54,22 @@ impl Digests {
     }
 
     async fn serve(&self, shard: GroupId, account: AccountId) -> Outcome {
-        let Some(sending) = self.filter.advance_digest(shard, account).await? else { return Ok(()) };
+        let Some(row) = self.filter.directory.account_by_id(account)? else { return Ok(()) };
+        let owner = Account { id: account, shard, address: row.address };
+        let route = self.delivery.digest_route(&owner).boxed().await;
+        let route = route.map_err(|reply| format!("a Junk digest was not delivered: {reply}"))?;
+        let fingerprint = route.as_ref().map_or(0, |route| route.fingerprint());
+        let sending = self.filter.advance_digest(shard, account, fingerprint).await?;
+        let (Some(sending), Some(route)) = (sending, route) else { return Ok(()) };
         let Sending { mut id, .. } = sending;
         if faults::planted(Fault::DigestIdRandom) {
             id = ids::operation(self.filter.clock.now());
         }
-        let Some(text) = self.filter.write_digest((shard, account), sending, self.site.get()).await? else {
-            return Ok(());
-        };
-        let delivered = self.delivery.notify_owner((shard, account), id, text).await;
+        let written = self.filter.write_digest((shard, account), sending, self.site.get(), fingerprint);
+        let Some(text) = written.await? else { return Ok(()) };
+        let delivered = self.delivery.send_digest(&owner, route, id, text).boxed().await;
         delivered.map_err(|reply| format!("a Junk digest was not delivered: {reply}"))?;
-        tracing::info!(%id, account = account.0, "Junk digest delivered");
-        self.filter.advance_digest(shard, account).await?;
+        self.filter.advance_digest(shard, account, fingerprint).await?;
         Ok(())
     }
 }

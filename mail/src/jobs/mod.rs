@@ -17,6 +17,7 @@ pub mod salvage;
 pub mod snooze;
 mod timestamp;
 mod withheld_expiry;
+mod withheld_list;
 
 pub use daily_reports::{ReportPoster, Reporter};
 pub use dkim_rotation::Rotation;
@@ -94,8 +95,12 @@ impl Jobs {
         let digests = junk_digest::Digests::new(spam.clone(), reporter.delivery.clone(), site);
         let polls = Schedule::every(JOB_POLL_INTERVAL).backing_off(JOB_RETRY_WAIT);
         runner.repeat("junk-digest", Shards, polls, digests, |digests, shard| digests.round(shard).boxed());
+        let (filter, delivery, hostname) = (spam.clone(), reporter.delivery.clone(), reporter.hostname.clone());
+        let lists = withheld_list::Lists { filter, delivery, hostname, last_round: 0 };
+        let polls = Schedule::every(JOB_POLL_INTERVAL).backing_off(JOB_RETRY_WAIT);
+        runner.repeat("held-spam-list", Directory, polls, lists, |lists, _| lists.round().boxed());
         start(runner, &proposer, reporter.delivery.retry_schedule(), settings.derived(|values| values.alert_delay));
-        start_spam(runner, spam);
+        start_spam(runner, spam, reporter.delivery.clone());
         runner.serve("source-sync", Directory, sources, Sources::run_sync_job);
         runner.serve("setting-overrides", Node, (settings, proposer.clone()), |(settings, proposer), _| {
             settings.publish_overrides(proposer.cluster, proposer.clock)
@@ -145,7 +150,7 @@ pub fn start(runner: &Runner, proposer: &Proposer, retry: Live<Retry>, alert_del
     runner.repeat("retention", Node, Schedule::every(EXPIRY_INTERVAL), state, |state, _| state.round().boxed());
 }
 
-fn start_spam(runner: &Runner, filter: SpamFilter) {
+fn start_spam(runner: &Runner, filter: SpamFilter, delivery: crate::delivery::Delivery) {
     let polls = || Schedule::every(JOB_POLL_INTERVAL).backing_off(JOB_RETRY_WAIT);
     runner.serve("spam-learning", Node, filter.clone(), SpamFilter::learn_from_backlog);
     runner
@@ -160,7 +165,7 @@ fn start_spam(runner: &Runner, filter: SpamFilter) {
         "junk-expiry",
         Shards,
         polls(),
-        (filter, expiry::Searches::default()),
-        |(filter, searches), shard| expiry::round(filter, shard, searches).boxed(),
+        (filter, delivery, expiry::Searches::default()),
+        |(filter, delivery, searches), shard| expiry::round(filter, delivery, shard, searches).boxed(),
     );
 }

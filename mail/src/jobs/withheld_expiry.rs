@@ -1,11 +1,12 @@
 //! Removes expired spam that is held in the queue for the outside members of an alias. Its sender is probably
-//! forged, so there is no bounce.
+//! forged, so there is no bounce. It stays until [`super::withheld_list`] has told the postmaster.
 
 use crate::hold_reason::HoldReason;
 use crate::ids;
 use crate::limits::spam::outgoing::{EXPIRY_BATCH, PROPOSE_TIMEOUT};
 use crate::replication::propose::propose_until;
 use crate::spam::SpamFilter;
+use crate::spam::digest::held_ledger::may_expire;
 use futures::future::join_all;
 use model::mailbox::row::seconds;
 use model::queue::{QueueCommand, view};
@@ -22,7 +23,13 @@ pub(super) async fn expire(filter: &SpamFilter, shard: GroupId, before: i64) -> 
         let Some(&(last, _)) = page.last() else { return Ok(()) };
         after = Some(last);
         page.retain(|(_, row)| matches!(HoldReason::of(row), Some(HoldReason::WithheldSpam(_))));
-        let removals: Vec<_> = page.into_iter().map(|(message, _)| remove(filter, shard, message)).collect();
+        let mut removals = Vec::new();
+        for (message, row) in page {
+            let is_listed = filter.directory.with_rows(|rows| may_expire(rows, &row, filter.clock.now()));
+            if is_listed.map_err(|_| StoreError::Unavailable)? {
+                removals.push(remove(filter, shard, message));
+            }
+        }
         join_all(removals).await.into_iter().collect::<Result<(), _>>()?;
     }
 }

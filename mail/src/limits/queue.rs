@@ -119,3 +119,6 @@ pub const ENVELOPE_BYTES_MAX: usize = 1_700_000;
 pub const INLINE_ROWS_MAX: usize = 3;
 /// Recipients of a queue row that are looked up on an async worker: about a millisecond.
 pub const SORTED_INLINE_MAX: usize = 100;
+
+/// Hashes of a message's other targets that its copies for withheld addresses keep, all together: 72 KiB of its entry.
+pub const HANDOVER_MARKS_MAX: usize = 8_192;

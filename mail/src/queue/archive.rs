@@ -43,7 +43,7 @@ impl Worker {
             let to = report_recipient(policy, None).map_err(|reply| io::Error::other(reply.to_string()))?;
             let row = QueueRow { sender: to.recipient.address.to_string(), dsn: DsnEnvelope::default(), ..row };
             let domain = &notice::author_domain(&directory, &hostname, &row).map_err(io::Error::other)?;
-            let sender_is_local = to.targets.iter().any(|target| matches!(target, Target::Account { .. }));
+            let sender_is_local = to.targets.iter().any(Target::is_local);
             let occasion =
                 Occasion { hostname: &hostname, domain, row: &row, by: None, body: &body, sender_is_local, now, retry };
             let header = format!("Subject: An archive copy is lost; see: mailnode trace {id}\r\n\r\n").into_bytes();

@@ -71,6 +71,8 @@ struct Known {
     delivered_at: Option<Instant>,
     /// When the first fresh recipient was refused.
     refused_at: Option<Instant>,
+    /// Whether any recipient has the message.
+    has_arrived: bool,
     /// Recipients that other servers have accepted.
     relayed: u32,
     /// The positions of the recipients that were refused for their address.
@@ -82,6 +84,7 @@ impl Known {
         for result in &results {
             let now = Instant::now();
             self.relayed += u32::from(matches!(result.verdict, Verdict::Relayed { .. }));
+            self.has_arrived |= matches!(result.verdict, Verdict::Delivered | Verdict::Relayed { .. });
             let is_bounce = result.verdict == Verdict::Refused && is_about_recipient(&result.reply);
             self.refused.extend(is_bounce.then_some(result.recipient as usize));
             match result.verdict {
@@ -183,7 +186,13 @@ impl Worker {
             Ending::Held => self.hold(job).boxed(),
             _ => {
                 let counting = self.count_for_submitter(job, known.relayed, std::mem::take(&mut known.refused));
-                join(counting, self.finish(job, ending, known, noting)).map(drop).boxed()
+                let may_be_digest = known.has_arrived && job.row.sender.is_empty();
+                let confirming = async move {
+                    if may_be_digest {
+                        self.delivery.confirm_digest(job.message, &job.row).boxed().await;
+                    }
+                };
+                join(join(counting, confirming), self.finish(job, ending, known, noting)).map(drop).boxed()
             }
         };
         tokio::select! {
@@ -276,7 +285,7 @@ impl Worker {
                 return FuturesUnordered::new();
             }
         };
-        let Sorted { results, local, mut outside } = if job.row.recipients.len() > SORTED_INLINE_MAX {
+        let Sorted { results, local, mut outside, handed_over } = if job.row.recipients.len() > SORTED_INLINE_MAX {
             let (row, directory) = (job.row.clone(), self.directory.clone());
             // Recipients without a result stay pending.
             blocking(move || sort(&row, of_sender, now, &directory)).await.unwrap_or_default()
@@ -294,7 +303,7 @@ impl Worker {
         let body = match self.open(job).await {
             Ok(body) => body,
             Err(error) => {
-                let places = local.iter().map(|(place, _)| *place);
+                let places = local.iter().map(|(place, _)| *place).chain(handed_over);
                 let places = places.chain(outside.iter().flat_map(|group| group.places.iter().copied()));
                 self.learn(job, known, unreadable(job, &error, places));
                 return sending;
@@ -319,11 +328,17 @@ impl Worker {
             };
             sending.push(self.send(errand, group, turn).boxed());
         }
-        if !local.is_empty() {
+        if !local.is_empty() || !handed_over.is_empty() {
             sending.push(
                 async move {
-                    let _turn = turn;
-                    self.deliver_locally(job, body, local).await
+                    let (_turn, mut results) = (turn, Vec::new());
+                    if !local.is_empty() {
+                        results = self.deliver_locally(job, Arc::clone(&body), local).await;
+                    }
+                    if !handed_over.is_empty() {
+                        results.extend(self.hand_over(job, body, handed_over).boxed().await);
+                    }
+                    results
                 }
                 .boxed(),
             );

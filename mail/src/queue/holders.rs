@@ -3,8 +3,9 @@
 
 use super::notice::envelope_recipient;
 use crate::directory::stored_names::{candidates, exists};
-use crate::directory::{Directory, Resolution, normalise_domain, unquoted};
+use crate::directory::{Directory, Resolution, normalise_address, normalise_domain, unquoted};
 use crate::recipients::Policy;
+use crate::sources::sync::is_withheld;
 use cluster::limits::CLOCK_STOP_PLAUSIBLE_MS;
 use model::directory::import::{continues, successor, was_contested, was_removed};
 use model::directory::view::{self, NoTarget, Target};
@@ -39,6 +40,9 @@ pub(super) fn of_recipient(
 ) -> Result<Holder, ReadError> {
     // The directory keeps local parts without quotes.
     let address = format!("{}@{}", address.local_part(), address.domain());
+    if matches!(progress, Progress::PendingHandover(_)) {
+        return of_handover(&address, directory);
+    }
     let Some(account) = progress.account() else { return of_address(&address, period, directory) };
     let resolution = directory.resolve(&address)?;
     if is_mailbox_of(&resolution, account) {
@@ -149,6 +153,13 @@ fn renamed(rows: &dyn Read, former: &str, progress: &Progress) -> Result<Option<
     Ok(view::account(rows, account)?.map(|row| row.address))
 }
 
+/// The mail is for the address's next holder: neither for the account that has lost it since, nor for a catch-all.
+fn of_handover(address: &str, directory: &Directory) -> Result<Holder, ReadError> {
+    let (resolution, name) = (directory.resolve(address)?, normalise_address(address).unwrap_or_default());
+    let is_given_up = directory.with_rows(|rows| Ok(view::is_removed(rows, &name)? && !is_withheld(rows, &name)?))?;
+    Ok(if is_given_up { Holder::Removed } else { Holder::Same(resolution) })
+}
+
 /// For a recipient that is bound to no account, as those that were queued before format 19.
 fn of_address(address: &str, period: &Range<UnixMillis>, directory: &Directory) -> Result<Holder, ReadError> {
     let resolution = directory.resolve(address)?;
@@ -156,9 +167,15 @@ fn of_address(address: &str, period: &Range<UnixMillis>, directory: &Directory) 
         return Ok(Holder::Same(resolution));
     }
     directory.with_rows(|rows| {
-        let Some(Claim::Former(account)) = holder(rows, address, None, period)? else {
-            return Ok(Holder::Same(resolution));
+        let account = match (holder(rows, address, None, period)?, &resolution) {
+            (Some(Claim::Former(account)), _) => Some(account),
+            // It was accepted for the account whose own address has been withheld since.
+            (_, Resolution::Targets(targets)) if targets.iter().all(Target::is_waiting) => {
+                view::account_id(rows, &view::split_subaddress(address).0)?
+            }
+            _ => None,
         };
+        let Some(account) = account else { return Ok(Holder::Same(resolution)) };
         Ok(holders::living(rows, account)?
             .map_or(Holder::Removed, |(account, row)| Holder::Moved(account, row.address)))
     })
@@ -290,6 +307,33 @@ mod tests {
 
     fn bounce_to(directory: &Directory, from: &str) -> Option<String> {
         sender(&row(from), None, policy(directory, NOW)).unwrap()
+    }
+
+    #[test]
+    fn a_copy_for_a_withheld_address_waits_for_its_next_holder() {
+        use crate::queue::sorting::sort;
+        use model::directory::registry::{AUTH_SOURCE, AUTH_WITHHELD};
+        let set = |name, value: &str| SetSetting { name, value: Some(value.to_owned().into()) };
+        let mut commands = vec![
+            add("ann"),
+            set(AUTH_SOURCE.of("hr"), r#"{"domains": ["x.org"]}"#),
+            set(AUTH_WITHHELD.of("ann@x.org"), "hr 1"),
+        ];
+        let sorted = |commands: &[DirectoryCommand], progress: Progress| {
+            let mut row = row("ann@x.org");
+            row.recipients[0].progress = progress;
+            let sorted = sort(&row, None, NOW, &after(commands));
+            let waits = sorted.results.iter().any(|result| result.verdict.is_deferred());
+            (waits, sorted.local.first().map(|(_, targets)| targets[0].account), sorted.handed_over.len())
+        };
+        for earlier in [Progress::Pending, Progress::PendingFor(AccountId(1))] {
+            assert_eq!(sorted(&commands, earlier), (false, Some(AccountId(1)), 0));
+        }
+        for next in [move_to_lee("ann"), RemoveAlias { address: "ann@x.org".into() }, add("ann")] {
+            assert_eq!(sorted(&commands, Progress::PendingHandover(Vec::new())), (true, None, 0), "before {next:?}");
+            commands.push(next);
+        }
+        assert_eq!(sorted(&commands, Progress::PendingHandover(Vec::new())), (false, None, 1));
     }
 
     #[test]

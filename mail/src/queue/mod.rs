@@ -11,6 +11,7 @@ pub mod attempt;
 mod callout;
 pub mod claims;
 pub mod destinations;
+mod handover;
 mod held;
 pub mod holders;
 pub mod look;

@@ -2,6 +2,7 @@
 //! Pure: row, results and time in, [`Plan`] out. It composes no report and proposes nothing.
 
 use super::result::{Protection, RecipientResult, Verdict};
+use crate::recipients::WITHHELD;
 use crate::retry::Retry;
 use model::queue::Attempt;
 use model::queue::deliver_by::DeliverBy;
@@ -68,7 +69,9 @@ pub fn plan(
         );
     }
     // The wait for the next attempt is for other servers; what is only held up here goes on soon.
-    let is_soon = !results.iter().any(|result| result.verdict == Verdict::Later);
+    let has_soon = results.iter().any(|result| result.verdict == Verdict::Soon);
+    let is_withheld = |result: &RecipientResult| result.host.is_none() && result.reply.enhanced() == Some(WITHHELD);
+    let is_soon = !results.iter().any(|result| result.verdict == Verdict::Later && !(has_soon && is_withheld(result)));
     let first_ms = if is_soon { retry.soon_ms } else { retry.first_ms };
     let next = retry.next_attempt(message, (first_ms, row.attempts), now, row.expires_at);
     Plan {

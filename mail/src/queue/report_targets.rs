@@ -7,6 +7,7 @@ use crate::recipients::{Policy, Sender, machine, without_closed_lists};
 use crate::trace::TraceEvent;
 use cluster::BodyReader;
 use cluster::runtime::blocking;
+use model::directory::domain_of;
 use model::directory::view::{NoTarget, Target};
 use model::{AccountId, MessageId, UnixMillis};
 use protocols::address::Address;
@@ -16,7 +17,8 @@ use std::sync::Arc;
 
 /// The targets of a report to `sender` on the message in `body`; `None` if its address is not here. Programs and
 /// devices often send as a name without a mailbox, such as `www-data`: the postmaster gets their reports. If it leads
-/// only to restricted lists of other domains, the account that submitted the message gets it, or else nobody.
+/// only to restricted lists of other domains, the account that submitted the message gets it, or else the postmaster
+/// of its domain.
 pub(super) async fn find(
     (directory, hostname, now): (&Directory, &str, UnixMillis),
     (id, submitter): (MessageId, Option<AccountId>),
@@ -25,15 +27,25 @@ pub(super) async fn find(
 ) -> io::Result<Option<Vec<Target>>> {
     match directory.expand(sender).map_err(io::Error::other)? {
         Ok(expansion) => {
+            // The submitter has sent it before its own address was withheld.
+            if let [Target::Waiting { address, .. }] = expansion.targets.as_slice()
+                && let Some(own) = mailbox(directory, submitter)?.filter(|own| own.address() == address.as_str())
+            {
+                return Ok(Some(vec![own]));
+            }
             let mut left_out = Vec::new();
             let open = without_closed_lists(directory, sender, expansion, Sender::NOBODY, &mut left_out);
             for list in left_out {
                 tracing::info!(%id, %list, "{}", TraceEvent::ReportLeftOut);
             }
-            return match open.map_err(io::Error::other)? {
-                Ok(open) => Ok(Some(open.targets.clone())),
-                Err(_) => Ok(Some(Vec::from_iter(mailbox(directory, submitter)?))),
-            };
+            if let Ok(open) = open.map_err(io::Error::other)? {
+                return Ok(Some(open.targets.clone()));
+            }
+            if let Some(own) = mailbox(directory, submitter)? {
+                return Ok(Some(vec![own]));
+            }
+            let postmasters = Policy { directory, hostname, now }.postmasters_for_bounce(domain_of(sender));
+            return postmasters.map(Some).map_err(|reply| io::Error::other(reply.to_string()));
         }
         Err(NoTarget::Unknown) => {}
         Err(_) => return Ok(None),

@@ -1,5 +1,6 @@
 //! What one attempt found out about one recipient, whichever way it was tried. Plain data, no decisions.
 
+use crate::recipients::WITHHELD;
 use protocols::smtp::{EnhancedCode, Reply};
 
 /// The state of a recipient after an attempt.
@@ -140,6 +141,11 @@ impl Obstacle {
     pub fn refused(subject: u16, detail: u16, text: impl Into<String>) -> Self {
         let reply = Reply::new(550, EnhancedCode::new(5, subject, detail), text.into());
         Obstacle { verdict: Verdict::Refused, reply, host: None }
+    }
+
+    /// A login source withholds the address.
+    pub fn withheld() -> Self {
+        Obstacle::later(WITHHELD.subject, WITHHELD.detail, "the address waits for its new user")
     }
 
     /// A rule of the routing table drops the mail.

@@ -83,7 +83,7 @@ impl Worker {
         let Resolution::Targets(targets) = self.directory.resolve(&sender)? else { return Ok(Vec::new()) };
         let account = |target: &Target| match target {
             Target::Account { account, .. } => Some(*account),
-            Target::Outside(_) => None,
+            Target::Outside(_) | Target::Waiting { .. } => None,
         };
         Ok(targets.iter().filter_map(account).collect())
     }

@@ -27,6 +27,8 @@ pub struct Sorted {
     pub local: Vec<(u32, Vec<LocalTarget>)>,
     /// By destination, in the order of the row.
     pub outside: Vec<Group>,
+    /// The places of copies that have waited for a withheld address, and are resolved like new mail now.
+    pub handed_over: Vec<u32>,
 }
 
 /// Recipients that go the same way.
@@ -48,6 +50,7 @@ pub struct Group {
 
 enum Way {
     Decided(Obstacle),
+    HandedOver,
     Local(Vec<LocalTarget>, Recipient),
     Outside { recipient: Recipient, hop: NextHop, keeps_sender: bool },
 }
@@ -68,6 +71,7 @@ pub fn sort(row: &QueueRow, of_sender: Option<Rule>, now: UnixMillis, directory:
     for (place, kept) in (0_u32..).zip(&row.recipients).filter(|(_, kept)| kept.progress.is_pending()) {
         match ways.of(kept) {
             Way::Decided(obstacle) => sorted.results.push(obstacle.result(place)),
+            Way::HandedOver => sorted.handed_over.push(place),
             Way::Local(mut targets, to) => {
                 targets.iter_mut().for_each(|target| target.is_archive_copy = is_archive_copy(kept));
                 sorted.local.push((place, with_envelope_recipient(targets, &kept.progress, &to, directory)))
@@ -164,10 +168,15 @@ impl<'a> Ways<'a> {
         // The directory keeps local parts without quotes.
         let name = format!("{}@{}", address.local_part(), address.domain());
         let is_bound = progress.account().is_some();
+        let has_waited = matches!(progress, Progress::PendingHandover(_));
         if !is_bound && self.directory.downstream(&name)?.is_some() {
-            return self.outside(recipient, true, is_copy);
+            return if has_waited { Ok(Way::HandedOver) } else { self.outside(recipient, true, is_copy) };
         }
         let resolution = match holders::of_recipient(address, progress, &self.period, self.directory)? {
+            Holder::Same(Resolution::Targets(targets)) if has_waited => {
+                let waits = targets.iter().all(Target::is_waiting);
+                return Ok(if waits { Way::Decided(Obstacle::withheld()) } else { Way::HandedOver });
+            }
             Holder::Same(Resolution::Targets(_))
                 if !is_bound && is_copy && self.directory.account(&name)?.is_none() =>
             {
@@ -187,6 +196,9 @@ impl<'a> Ways<'a> {
             }
         };
         Ok(match resolution {
+            Resolution::Targets(targets) if targets.iter().any(Target::is_waiting) => {
+                Way::Decided(Obstacle::withheld())
+            }
             Resolution::Targets(targets) => {
                 let local = local_targets(as_written(address, &targets).iter().map(|target| (address, target)));
                 match local {
@@ -243,7 +255,7 @@ impl<'a> Ways<'a> {
 }
 
 /// A row names the mailbox; the address of RCPT is in its progress, or else its original recipient.
-fn with_envelope_recipient(
+pub(super) fn with_envelope_recipient(
     mut targets: Vec<LocalTarget>,
     progress: &Progress,
     to: &Recipient,
@@ -267,7 +279,7 @@ fn with_envelope_recipient(
     for target in &mut targets {
         let order = |one: &Target| match one {
             Target::Account { account, .. } => account.cmp(&target.account),
-            Target::Outside(_) => Ordering::Greater,
+            Target::Outside(_) | Target::Waiting { .. } => Ordering::Greater,
         };
         if reached.binary_search_by(order).is_ok() {
             target.recipient = original.clone();

@@ -284,8 +284,7 @@ impl Worker {
             tracing::info!(id = %job.message, "{}", TraceEvent::ReportDropped);
             return Ok(None);
         }
-        let is_mailbox = |target: &Target| matches!(target, Target::Account { .. });
-        let sender_is_local = targets.iter().flatten().any(is_mailbox);
+        let sender_is_local = targets.iter().flatten().any(Target::is_local);
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
         let directory = self.directory.clone();
         let composed = blocking(move || {
@@ -339,7 +338,7 @@ fn give_back(plan: &mut Plan, notice: &Notice) {
 }
 
 /// The envelope that a row was made from. Whether it requires TLS stands in the message.
-fn envelope(row: &QueueRow) -> Mail {
+pub(super) fn envelope(row: &QueueRow) -> Mail {
     Mail {
         sender: Address::parse(&row.sender).ok(),
         size: None,
@@ -353,7 +352,7 @@ fn envelope(row: &QueueRow) -> Mail {
 }
 
 /// A body as an entry names it: small ones ride in the entry.
-async fn body_ref(body: Arc<BodyReader>, row: &QueueRow) -> io::Result<BodyRef> {
+pub(super) async fn body_ref(body: Arc<BodyReader>, row: &QueueRow) -> io::Result<BodyRef> {
     let (hash, size) = (row.hash, row.size);
     if size > model::limits::INLINE_BODY_BYTES_MAX as u64 {
         return Ok(BodyRef { hash, size, inline: None });
@@ -366,7 +365,7 @@ async fn body_ref(body: Arc<BodyReader>, row: &QueueRow) -> io::Result<BodyRef> 
     Ok(BodyRef { hash, size, inline: Some(bytes.into()) })
 }
 
-fn local_result(recipient: u32, outcome: Result<(), Reply>) -> RecipientResult {
+pub(super) fn local_result(recipient: u32, outcome: Result<(), Reply>) -> RecipientResult {
     let (verdict, reply) = match outcome {
         Ok(()) => (Verdict::Delivered, Reply::new(250, EnhancedCode::new(2, 1, 5), "delivered to the mailbox")),
         Err(reply) => (if reply.is_permanent() { Verdict::Refused } else { Verdict::Soon }, reply),

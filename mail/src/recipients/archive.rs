@@ -69,9 +69,7 @@ impl Policy<'_> {
             return Ok(archives);
         }
         let named = recipients.iter().map(|to| to.recipient.address.to_string());
-        let reached = recipients.iter().flat_map(|to| &to.targets).map(|target| match target {
-            Target::Account { address, .. } | Target::Outside(address) => address.clone(),
-        });
+        let reached = recipients.iter().flat_map(|to| &to.targets).map(|target| target.address().to_owned());
         let submitter = sender.account.map(|account| self.directory.account_by_id(account)).transpose();
         let submitter = submitter.map_err(|error: ReadError| unreadable(&error))?.flatten().map(|row| row.address);
         let owner = self.owner_of(sender)?;

@@ -92,14 +92,16 @@ fn original_bytes(to: &Resolved) -> usize {
     let asked = to.recipient.address.to_string();
     let Some(original) = &to.recipient.original else { return asked.len() };
     // Beside another address in ORCPT, a mailbox here needs that of RCPT too.
-    let is_both = original.address != asked && to.targets.iter().any(|target| matches!(target, Target::Account { .. }));
+    let is_both = original.address != asked && to.targets.iter().any(Target::is_local);
     let given = original.address_type.len().saturating_sub("rfc822".len()) + original.address.len();
     given + if is_both { asked.len() + 1 } else { 0 }
 }
 
 fn parts(target: &Target) -> (&str, &str) {
     match target {
-        Target::Account { address, folder, .. } => (address, folder.as_deref().unwrap_or_default()),
+        Target::Account { address, folder, .. } | Target::Waiting { address, folder } => {
+            (address, folder.as_deref().unwrap_or_default())
+        }
         Target::Outside(address) => (address, ""),
     }
 }

@@ -1,70 +1,32 @@
-//! Keeps the mail of an address that a login source withholds from its former holder and from catch-alls.
+//! Defers a recipient that leads only to addresses that a login source withholds: see [`Target::Waiting`].
 
-use crate::directory::{Directory, normalise_address, stored_names};
-use crate::sources::sync::is_withheld_as_target;
-use model::ReadError;
-use model::directory::registry;
-use model::directory::view::{self, Expansion, NoTarget};
+use model::directory::view::Target;
 use protocols::smtp::{EnhancedCode, Reply};
-use std::collections::BTreeSet;
-use std::sync::Arc;
 
 /// Defers a withheld recipient. That may last for days, so nothing else should wait for it.
 pub const WITHHELD: EnhancedCode = EnhancedCode::new(4, 2, 1);
 
-pub(super) fn not_ready() -> Reply {
-    Reply::new(450, WITHHELD, "This mailbox is not ready, try again later")
-}
-
-/// The withheld addresses on the way to the targets.
-pub(super) fn withheld_in(directory: &Directory, expansion: &Expansion) -> Result<BTreeSet<String>, ReadError> {
-    let mut withheld = BTreeSet::new();
-    if expansion.indirect.is_empty() {
-        return Ok(withheld);
+/// While nobody can have the message, its sender keeps it.
+pub(super) fn check_ready(targets: &[Target]) -> Result<(), Reply> {
+    if targets.iter().all(Target::is_waiting) {
+        return Err(Reply::new(450, WITHHELD, "This mailbox is not ready, try again later"));
     }
-    directory.with_rows(|rows| {
-        if !registry::AUTH_WITHHELD.first(rows, 1)?.is_empty() {
-            for address in &expansion.indirect {
-                if is_withheld_as_target(rows, address)? {
-                    withheld.insert(address.clone());
-                }
-            }
-        }
-        Ok(withheld)
-    })
-}
-
-/// The `expansion` of `address`, as [`view::expand_without`] makes it.
-pub(super) fn without(
-    directory: &Directory,
-    address: &str,
-    expansion: Arc<Expansion>,
-    closed: &BTreeSet<String>,
-    withheld: &BTreeSet<String>,
-) -> Result<Result<Arc<Expansion>, NoTarget>, ReadError> {
-    if closed.is_empty() && withheld.is_empty() {
-        return Ok(Ok(expansion));
-    }
-    for member in withheld {
-        tracing::info!(address, member, "a target is left out until its new user can have that address");
-    }
-    let Ok(normalised) = normalise_address(address) else { return Ok(Err(NoTarget::NotLocal)) };
-    directory.with_rows(|rows| {
-        let stored = stored_names::recipient(rows, address, &normalised)?;
-        Ok(view::expand_without(rows, &stored, &*directory.routing(), closed, withheld)?.map(Arc::new))
-    })
+    Ok(())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::directory::DirectorySource;
-    use crate::recipients::{Policy, Sender};
+    use crate::directory::{Directory, DirectorySource};
+    use crate::recipients::{Policy, Sender, lists, machine};
     use model::directory::DirectoryCommand::*;
+    use model::directory::aliases::Senders;
+    use model::directory::forward::Forward;
     use model::directory::recovery::FORMAT_COUNTER;
+    use model::directory::registry;
     use model::directory::row::{Credentials, key};
     use model::memory::MemoryTxn;
-    use model::{AccountId, GroupId, Outcome, Read, Txn};
+    use model::{AccountId, GroupId, Outcome, Read, ReadError, Txn};
     use protocols::address::Address;
     use protocols::smtp::Recipient;
 
@@ -100,6 +62,16 @@ mod tests {
             alias("orders", &["sales"]),
             alias("postmaster", &["ann"]),
             alias("all", &["sales", "bob"]),
+            alias("club", &["sales"]),
+            RestrictAlias { address: at("club"), senders: Some(Senders { members: true, ..Senders::default() }) },
+            add("eve"),
+            alias("gone", &["ann"]),
+            RemoveAlias { address: at("gone") },
+            alias("old", &["gone"]),
+            SetForward {
+                account: AccountId(2),
+                forward: Some(Forward { targets: vec![at("sales")], keeps_copy: false }),
+            },
             SendAs { account: AccountId(2), add: vec![at("sales")], remove: Vec::new() },
         ] {
             let reply = model::directory::apply(&mut rows, 1, &command, &mut Outcome::default()).unwrap();
@@ -107,23 +79,34 @@ mod tests {
         }
         let source = br#"{"name": "hr", "domains": ["x.org"], "options": {"pam": {}}}"#;
         rows.put(&key::setting(&registry::AUTH_SOURCE.of("hr")), source);
-        for address in ["sales@x.org", "postmaster@x.org"] {
+        for address in ["sales@x.org", "postmaster@x.org", "gone@x.org"] {
             rows.put(&key::setting(&registry::AUTH_WITHHELD.of(address)), b"hr 1 alias");
         }
+        rows.put(&key::setting(&registry::AUTH_WITHHELD.of("eve@x.org")), b"hr 3");
         let directory = Directory::new(Rows(rows));
         let policy = Policy { directory: &directory, hostname: "mail.x.org", now: 2 };
         let address = |local: &str| Address::parse(&at(local)).unwrap();
         let received = |local: &str| {
             policy.resolve_recipient(Sender::NOBODY, &Recipient::new(address(local))).map(|found| found.targets)
         };
-        for local in ["sales", "sales+x", "orders"] {
+        for local in ["sales", "sales+x", "orders", "gone", "old", "eve"] {
             assert_eq!(received(local).unwrap_err().enhanced(), Some(WITHHELD), "{local}");
-            assert!(policy.targets_of_own_mail(&address(local)).is_err(), "{local}");
+            let report = machine::report_recipient(policy, Some(&address(local))).unwrap();
+            assert!(matches!(report.targets[..], [Target::Waiting { .. }]), "{local}");
+            let copy = directory.with_rows(|rows| directory.routing().archive_targets(rows, &at(local))).unwrap();
+            assert!(matches!(copy.unwrap()[..], [Target::Waiting { .. }]), "{local}");
         }
-        assert_eq!(received("all").unwrap(), received("bob").unwrap());
-        assert_eq!(received("abuse").unwrap(), received("bob").unwrap());
-        assert_eq!(policy.targets_of_own_mail(&address("abuse")).unwrap(), received("bob").unwrap());
+        let mailbox = |id, local: &str| Target::Account { account: AccountId(id), address: at(local), folder: None };
+        let bob_and_sales = [mailbox(2, "bob"), Target::Waiting { address: at("sales"), folder: None }];
+        for local in ["all", "bob", "abuse"] {
+            assert_eq!(received(local).unwrap(), bob_and_sales, "{local}");
+            assert_eq!(policy.targets_of_own_mail(&address(local)).unwrap(), bob_and_sales, "{local}");
+        }
+        assert_eq!(policy.targets_of_own_mail(&address("eve")).unwrap(), [mailbox(3, "eve")]);
         let may_send = |account, local: &str| policy.may_send_as(AccountId(account), &at(local)).unwrap();
         assert_eq!([may_send(1, "ann"), may_send(1, "sales"), may_send(2, "sales")], [true, false, false]);
+        assert_eq!([may_send(1, "orders"), may_send(1, "all"), may_send(2, "all")], [false, false, true]);
+        let ann = Sender { account: Some(AccountId(1)), ..Sender::NOBODY };
+        assert!(!directory.with_rows(|rows| lists::admits(rows, &at("club"), ann)).unwrap());
     }
 }

@@ -1,7 +1,6 @@
 //! Decides whether a restricted list admits a sender.
 
-use super::handovers::{withheld_in, without};
-use crate::directory::{Directory, normalise_address};
+use crate::directory::{Directory, normalise_address, stored_names};
 use model::directory::aliases::{self, Senders};
 use model::directory::view::{self, Expansion, NoTarget, Target, split_subaddress};
 use model::directory::{domain_of, tenants};
@@ -32,7 +31,7 @@ impl Sender<'_> {
 }
 
 /// The `expansion` of `address` without the restricted lists of other domains that refuse the sender. Those are added
-/// to `left_out`. Targets that a login source withholds are left out too.
+/// to `left_out`.
 ///
 /// # Errors
 /// When the directory cannot be read.
@@ -50,8 +49,14 @@ pub fn without_closed_lists(
         }
     }
     left_out.extend(closed.iter().cloned());
-    let withheld = withheld_in(directory, &expansion)?;
-    without(directory, address, expansion, &closed, &withheld)
+    if closed.is_empty() {
+        return Ok(Ok(expansion));
+    }
+    let Ok(normalised) = normalise_address(address) else { return Ok(Err(NoTarget::NotLocal)) };
+    directory.with_rows(|rows| {
+        let stored = stored_names::recipient(rows, address, &normalised)?;
+        Ok(view::expand_without(rows, &stored, &*directory.routing(), &closed)?.map(Arc::new))
+    })
 }
 
 pub(super) fn admits(rows: &dyn Read, list: &str, sender: Sender<'_>) -> Result<bool, ReadError> {
@@ -68,6 +73,7 @@ pub(super) fn admits(rows: &dyn Read, list: &str, sender: Sender<'_>) -> Result<
     let is_sender = |target: &Target| match target {
         Target::Account { account, .. } => sender.account == Some(*account),
         Target::Outside(address) => normalise_address(address).is_ok_and(|address| names.contains(&address)),
+        Target::Waiting { .. } => false,
     };
     // An alias among the senders stands for its members.
     let addresses = listed.iter().map(String::as_str).filter(|entry| !entry.starts_with('@'));

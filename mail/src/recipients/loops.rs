@@ -36,7 +36,7 @@ pub fn forwarding_marks(directory: &Directory, id: MessageId, recipients: &[Reso
     let salt = id.to_hex();
     let marks =
         BTreeSet::from_iter(names.iter().take(FORWARDING_MARKS_PER_MESSAGE_MAX).map(|name| mark(&secret, &salt, name)));
-    let outside = recipients.iter().filter(|to| to.targets.iter().any(|target| account_of(target).is_none()));
+    let outside = recipients.iter().filter(|to| to.targets.iter().any(|target| !target.is_local()));
     let shared = (outside.count() > 1).then(|| SHARED.to_owned());
     field(FORWARDED, &Vec::from_iter([salt].into_iter().chain(shared).chain(marks)))
 }
@@ -98,7 +98,7 @@ pub fn end_loops(
             for member in members.iter() {
                 if let Target::Account { account, address, .. } = member
                     && !reached.contains(account)
-                    && directory.expand(address)?.is_ok_and(|forwarding| forwarding.targets.iter().all(is_cut))
+                    && directory.expand_account(address)?.is_ok_and(|forwarding| forwarding.targets.iter().all(is_cut))
                 {
                     rest.push(member.clone());
                 }
@@ -120,7 +120,7 @@ fn is_routed(directory: &Directory, to: &Resolved) -> bool {
 fn account_of(target: &Target) -> Option<AccountId> {
     match target {
         Target::Account { account, .. } => Some(*account),
-        Target::Outside(_) => None,
+        Target::Outside(_) | Target::Waiting { .. } => None,
     }
 }
 

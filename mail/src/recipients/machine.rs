@@ -95,7 +95,7 @@ fn stand_in(policy: Policy<'_>, address: &Address, is_first: bool) -> Result<Opt
 pub fn report_recipient(policy: Policy<'_>, sender: Option<&Address>) -> Result<Resolved, Reply> {
     let postmaster = Address::from_parts("postmaster", &domain(policy)).ok();
     for address in sender.cloned().into_iter().chain(postmaster) {
-        let targets = policy.targets_of_own_mail(&address)?;
+        let targets = policy.targets_of_report(&address)?;
         if !targets.is_empty() {
             return Ok(Resolved::new(Recipient::new(address), targets));
         }

@@ -1,13 +1,13 @@
 //! Checks sender addresses and resolves recipients against the directory. Stateless.
 
-use super::handovers::{not_ready, withheld_in, without};
+use super::handovers::check_ready;
 use super::lists::{Sender, admits, without_closed_lists};
 use super::routed::passes_source_route;
 use super::srs::first_sender;
 use super::{Fanout, LIST_TOO_LARGE, Resolved, as_addressed};
 use crate::directory::routing::ROLES;
 use crate::directory::{Directory, Resolution, normalise_address};
-use crate::sources::sync::{is_awaited, is_withheld, is_withheld_as_target};
+use crate::sources::sync::{is_awaited, is_withheld};
 use cluster::runtime::blocking;
 use model::directory::domain_of;
 use model::directory::send_as::{self, FromCheck};
@@ -16,7 +16,6 @@ use model::limits::ALIAS_DEPTH_MAX;
 use model::{AccountId, UnixMillis};
 use protocols::address::Address;
 use protocols::smtp::{EnhancedCode, Recipient, Reply};
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The directory, and the name of this host, whose postmaster is known.
@@ -41,7 +40,7 @@ impl Policy<'_> {
             Resolution::Targets(targets) => {
                 let own =
                     |target: &Target| matches!(target, Target::Account { account: other, .. } if *other == account);
-                Ok(targets.iter().any(own) && !self.is_withheld(address)?)
+                Ok(targets.iter().any(own))
             }
             Resolution::Nowhere(_) => Ok(false),
         }
@@ -53,12 +52,7 @@ impl Policy<'_> {
     /// As [`Self::owns`].
     pub fn is_group(&self, address: &Address) -> Result<bool, Reply> {
         let Resolution::Targets(targets) = self.resolve(address)? else { return Ok(false) };
-        fn mailbox(target: &Target) -> &str {
-            match target {
-                Target::Account { address, .. } | Target::Outside(address) => address,
-            }
-        }
-        Ok(targets.windows(2).any(|pair| mailbox(&pair[0]) != mailbox(&pair[1])))
+        Ok(targets.windows(2).any(|pair| pair[0].address() != pair[1].address()))
     }
 
     /// The address as the directory writes it, if only a catch-all takes it.
@@ -69,7 +63,8 @@ impl Policy<'_> {
         let Ok(plain) = normalise_address(&format!("{}@{}", address.local_part(), address.domain())) else {
             return Ok(None);
         };
-        let is_named = self.directory.with_rows(|rows| Ok(view::named_by(rows, &plain)?.is_some()));
+        let is_named =
+            self.directory.with_rows(|rows| Ok(view::named_by(rows, &plain)?.is_some() || is_withheld(rows, &plain)?));
         let is_caught =
             !is_named.map_err(|error| unreadable(&error))? && matches!(self.resolve(address)?, Resolution::Targets(_));
         Ok(is_caught.then_some(plain))
@@ -201,7 +196,6 @@ impl Policy<'_> {
         let mut left_out = Vec::new();
         let targets = match self.expand(address.local_part(), address.domain())? {
             Ok(expansion) => {
-                self.check_handover(address)?;
                 self.check_lists(&expansion, sender)?;
                 let open = self.open_to(sender, (address.local_part(), address.domain()), expansion, &mut left_out)?;
                 self.targets_as_addressed(address, &open)?
@@ -225,6 +219,7 @@ impl Policy<'_> {
         if !sender.may_relay() && passes_source_route(address, &targets) {
             return Err(relaying_denied());
         }
+        check_ready(&targets)?;
         let resolved = Resolved { recipient: recipient.clone(), targets, left_out };
         let too_large = |limit| Reply::new(550, LIST_TOO_LARGE, format!("The list is too large ({limit})"));
         Fanout::default().check(&resolved).map_err(too_large)?;
@@ -239,33 +234,6 @@ impl Policy<'_> {
 
     fn is_downstream(&self, address: &Address) -> Result<bool, Reply> {
         Ok(self.directory.downstream(&address.to_string()).map_err(|error| unreadable(&error))?.is_some())
-    }
-
-    /// Defers the mail of a source's user who lacks the address so far. Another server may have that user's mailbox.
-    fn check_handover(&self, address: &Address) -> Result<(), Reply> {
-        if self.is_withheld(address)? && !self.is_downstream(address)? { Err(not_ready()) } else { Ok(()) }
-    }
-
-    fn is_withheld(&self, address: &Address) -> Result<bool, Reply> {
-        let plain = format!("{}@{}", address.local_part(), address.domain());
-        self.directory.with_rows(|rows| is_withheld(rows, &plain)).map_err(|error| unreadable(&error))
-    }
-
-    /// For the cluster's own mail. What it writes to an account's own address is meant for that account.
-    fn without_withheld(&self, to: &Address, expansion: Arc<Expansion>) -> Result<Arc<Expansion>, Reply> {
-        let plain = format!("{}@{}", to.local_part(), to.domain());
-        let must_wait = self.directory.with_rows(|rows| is_withheld_as_target(rows, &plain));
-        if must_wait.map_err(|error| unreadable(&error))? && !self.is_downstream(to)? {
-            return Err(not_ready());
-        }
-        self.rest_of(&plain, expansion)?.ok_or_else(not_ready)
-    }
-
-    /// The `expansion` of `address` without its withheld targets, if any other is left.
-    fn rest_of(&self, address: &str, expansion: Arc<Expansion>) -> Result<Option<Arc<Expansion>>, Reply> {
-        let rest = withheld_in(self.directory, &expansion)
-            .and_then(|withheld| without(self.directory, address, expansion, &BTreeSet::new(), &withheld));
-        Ok(rest.map_err(|error| unreadable(&error))?.ok())
     }
 
     fn unknown_user(&self, address: &Address) -> Reply {
@@ -295,16 +263,24 @@ impl Policy<'_> {
         Ok(found.is_ok_and(|found| !found.restricted.is_empty() || !found.foreign.is_empty()))
     }
 
-    /// Where mail that the cluster itself writes to an address goes; empty for nowhere. No list refuses it.
+    /// Where mail that the cluster itself writes to an address goes; empty for nowhere. No list refuses it. What it
+    /// writes to an account's own address is meant for that account.
     ///
     /// # Errors
     /// As [`Self::owns`].
     pub fn targets_of_own_mail(&self, to: &Address) -> Result<Vec<Target>, Reply> {
-        Ok(match self.expand(to.local_part(), to.domain())? {
-            Ok(expansion) => {
-                let rest = self.without_withheld(to, expansion)?;
-                self.targets_as_addressed(to, &rest)?
-            }
+        let found = self.directory.expand_account(&format!("{}@{}", to.local_part(), to.domain()));
+        self.own_targets(to, found.map_err(|error| unreadable(&error))?)
+    }
+
+    /// As [`Self::targets_of_own_mail`], for a report to the sender of a message.
+    pub(super) fn targets_of_report(&self, to: &Address) -> Result<Vec<Target>, Reply> {
+        self.own_targets(to, self.expand(to.local_part(), to.domain())?)
+    }
+
+    fn own_targets(&self, to: &Address, found: Result<Arc<Expansion>, NoTarget>) -> Result<Vec<Target>, Reply> {
+        Ok(match found {
+            Ok(expansion) => self.targets_as_addressed(to, &expansion)?,
             Err(reason) if self.is_role(to, reason) => self.postmasters(to.domain()).unwrap_or_default(),
             Err(NoTarget::NotLocal) => vec![Target::Outside(to.to_string())],
             Err(NoTarget::Unknown | NoTarget::Loop) => Vec::new(),
@@ -329,12 +305,8 @@ impl Policy<'_> {
         left_out: &mut Vec<String>,
     ) -> Result<Arc<Expansion>, Reply> {
         let address = format!("{local}@{domain}");
-        let open = without_closed_lists(self.directory, &address, Arc::clone(&expansion), sender, left_out);
-        if let Ok(open) = open.map_err(|error| unreadable(&error))? {
-            return Ok(open);
-        }
-        let withheld = withheld_in(self.directory, &expansion).map_err(|error| unreadable(&error))?;
-        Err(if withheld.is_empty() { closed_list() } else { not_ready() })
+        let open = without_closed_lists(self.directory, &address, expansion, sender, left_out);
+        open.map_err(|error| unreadable(&error))?.map_err(|_| closed_list())
     }
 
     /// Mail to postmaster (RFC 5321 section 4.5.1) and abuse (RFC 2142) of this host and of its domains is taken, alias
@@ -344,29 +316,42 @@ impl Policy<'_> {
         ROLES.iter().any(|role| address.local_part().eq_ignore_ascii_case(role)) && is_ours()
     }
 
-    /// Where the postmaster address of a domain leads, unless a login source withholds it.
+    /// Where the postmaster address of a domain leads, unless all that is withheld.
     fn postmaster(&self, domain: &str) -> Result<Option<Arc<Expansion>>, Reply> {
-        let must_wait = self.directory.with_rows(|rows| is_withheld(rows, &format!("postmaster@{domain}")));
-        if must_wait.map_err(|error| unreadable(&error))? {
-            return Ok(None);
-        }
-        Ok(self.expand("postmaster", domain)?.ok())
+        Ok(self.expand("postmaster", domain)?.ok().filter(|all| check_ready(&all.targets).is_ok()))
     }
 
     /// The postmaster of a domain, or else the oldest account that administers.
     fn postmasters(&self, domain: &str) -> Result<Vec<Target>, Reply> {
-        if let Some(all) = self.postmaster(domain)?
-            && let Some(rest) = self.rest_of(&format!("postmaster@{domain}"), all)?
-        {
-            return Ok(rest.targets.clone());
+        let targets = self.postmaster(domain)?.map_or_else(|| self.administrator(), |all| Ok(all.targets.clone()))?;
+        if targets.is_empty() {
+            return Err(Reply::new(
+                450,
+                EnhancedCode::new(4, 1, 1),
+                "No postmaster is configured yet, try again later",
+            ));
         }
+        Ok(targets)
+    }
+
+    /// As [`Self::postmasters`], for a bounce: it passes no restricted list of another domain. Empty for nobody.
+    ///
+    /// # Errors
+    /// As [`Self::owns`].
+    pub fn postmasters_for_bounce(&self, domain: &str) -> Result<Vec<Target>, Reply> {
+        let Some(all) = self.postmaster(domain)? else { return self.administrator() };
+        match self.open_to(Sender::NOBODY, ("postmaster", domain), all, &mut Vec::new()) {
+            Err(reply) if reply.is_permanent() => self.administrator(),
+            open => open.map(|open| open.targets.clone()),
+        }
+    }
+
+    fn administrator(&self) -> Result<Vec<Target>, Reply> {
         let admin = self.directory.with_rows(|rows| match view::first_admin(rows)? {
-            Some((_, row)) => Ok(view::expand_routed(rows, &row.address, &*self.directory.routing())?.ok()),
+            Some((_, row)) => Ok(view::expand_account(rows, &row.address, &*self.directory.routing())?.ok()),
             None => Ok(None),
         });
-        admin.map_err(|error| unreadable(&error))?.map(|admin| admin.targets).ok_or_else(|| {
-            Reply::new(450, EnhancedCode::new(4, 1, 1), "No postmaster is configured yet, try again later")
-        })
+        Ok(admin.map_err(|error| unreadable(&error))?.map(|admin| admin.targets).unwrap_or_default())
     }
 }
 

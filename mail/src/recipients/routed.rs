@@ -38,7 +38,7 @@ pub(super) fn passes_source_route(address: &Address, targets: &[Target]) -> bool
     let local = fold(address.local_part());
     let is_passed_on = |target: &Target| match target {
         Target::Outside(to) => Address::parse(to).is_ok_and(|to| fold(to.local_part()) == local),
-        Target::Account { .. } => false,
+        Target::Account { .. } | Target::Waiting { .. } => false,
     };
     local.contains(['%', '!', '@']) && targets.iter().any(is_passed_on)
 }

@@ -78,7 +78,7 @@ pub fn local_targets<'a>(targets: impl Iterator<Item = (&'a Address, &'a Target)
         Target::Account { account, address, folder } => {
             Some(LocalTarget::new(account, address, recipient.clone(), folder))
         }
-        Target::Outside(_) => None,
+        Target::Outside(_) | Target::Waiting { .. } => None,
     };
     targets.map(local).collect()
 }
@@ -95,6 +95,9 @@ pub fn as_written(address: &Address, targets: &[Target]) -> Vec<Target> {
     let restore = |target: &Target| match (target, written) {
         (Target::Account { account, address, folder: Some(folder) }, Some(written)) if fold(written) == *folder => {
             Target::Account { account: *account, address: address.clone(), folder: Some(written.to_owned()) }
+        }
+        (Target::Waiting { address, folder: Some(folder) }, Some(written)) if fold(written) == *folder => {
+            Target::Waiting { address: address.clone(), folder: Some(written.to_owned()) }
         }
         _ => target.clone(),
     };

@@ -10,10 +10,12 @@ use super::refusal::refusal;
 use super::vacation;
 use crate::contacts::ContactIndex;
 use crate::directory::Directory;
+use crate::limits::TRACE_FIELDS_BYTES_MAX;
 use crate::live::Live;
 use crate::mailbox::source::MessageSource;
 use crate::optional::Step;
 use crate::recipients::{LocalTarget, Policy};
+use crate::spam::digest::is_own_list;
 use cluster::Bodies;
 use model::mailbox::deliver::is_filtered;
 use model::mailbox::name::INBOX;
@@ -23,6 +25,7 @@ use model::{AccountId, BodyRef, Flags, MessageId, Read, ReadError, UnixMillis};
 use protocols::address::Address;
 use protocols::imap::attributes::system_flag;
 use protocols::limits::sieve::REDIRECTS_DEFAULT;
+use protocols::mime::read_range;
 use protocols::sieve::{
     Action, Edited, NewMail, Occasion, Origin, Outcome, Purpose, Redirect, Rejection, RunError, Script, ScriptError,
     Store, run_all,
@@ -249,6 +252,13 @@ impl Filters {
         now: UnixMillis,
     ) -> io::Result<Decision> {
         let unread = |error: ReadError| io::Error::other(error.to_string());
+        if arrival.mail.sender.is_none() {
+            let source = MessageSource::of(bodies, &arrival.body);
+            // A digest quotes senders, who could steer it and its links through a script's conditions.
+            if is_own_list(&read_range(&mut &source, 0..arrival.body.size, TRACE_FIELDS_BYTES_MAX)?) {
+                return Ok(Decision::AsAddressed);
+            }
+        }
         // A script that does not ask about spam would sort it among good mail.
         let is_spam = is_spam(target);
         let [before, after] =

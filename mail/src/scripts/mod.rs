@@ -9,6 +9,7 @@ mod filtered;
 pub mod global;
 pub mod memory;
 mod owner;
+mod redirected;
 mod refusal;
 pub mod stored;
 pub mod targets;

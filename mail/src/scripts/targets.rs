@@ -2,8 +2,8 @@
 
 use super::stored::scripts;
 use crate::directory::Directory;
-use model::directory::tenants;
 use model::directory::view::Target;
+use model::directory::{domain_of, tenants};
 use model::{AccountId, Read, ReadError};
 use protocols::address::Address;
 use protocols::sieve::{Reach, compile};
@@ -62,8 +62,14 @@ pub(super) fn stays_here(directory: &Directory, owner: AccountId, address: &Addr
     let expansion = directory.expand(&format!("{}@{}", address.local_part(), address.domain()))?;
     let Ok(found) = expansion else { return Ok(false) };
     for target in &found.targets {
-        let Target::Account { account, .. } = target else { return Ok(false) };
-        if !directory.with_rows(|rows| tenants::accounts_may_share(rows, owner, *account))? {
+        let stays = directory.with_rows(|rows| match target {
+            Target::Account { account, .. } => tenants::accounts_may_share(rows, owner, *account),
+            Target::Waiting { address, .. } => {
+                Ok(tenants::of_account(rows, owner)? == tenants::of(rows, domain_of(address))?)
+            }
+            Target::Outside(_) => Ok(false),
+        })?;
+        if !stays {
             return Ok(false);
         }
     }

@@ -1,5 +1,8 @@
 //! Login sources: PAM, LDAP and OpenID Connect. Their users are copied into the directory, and only logins wait for them.
 
+pub mod adoption;
+pub mod former;
+mod login_record;
 mod provision;
 mod requests;
 mod source;

@@ -1,8 +1,10 @@
 //! Links single accounts: at a user's login, or on an operator's request.
 
+use super::former::{self, End};
 use super::sync::users::{Users, check_id};
 use super::sync::{SyncOptions, link_kind, plan, report, unavailable};
 use super::{Listing, SourceError, Sources, Steps, User};
+use crate::replication::audit::AuditScope;
 use mail_api::admin::{AdminError, ErrorKind, Source, SourceOptions};
 use model::directory::links::{self, LinkKind};
 use model::directory::row::AccountRow;
@@ -16,7 +18,7 @@ impl Sources {
     /// the address and password of a PAM or LDAP user. The caller checks that it is enabled.
     ///
     /// # Errors
-    /// `Rejected` if the user cannot have an account, `Unavailable` without a quorum.
+    /// `Rejected` if the user cannot have an account, `Unavailable` without a quorum or a source that must be asked.
     pub async fn provision(&self, source: &Source, user: &User) -> Result<(AccountId, AccountRow), SourceError> {
         if !source.has_passwords() {
             Box::pin(self.add_from_password_source(source, user)).await?;
@@ -85,7 +87,12 @@ impl Sources {
         if let Some(linked) = self.linked(source, &user.id)?.filter(is_current) {
             return Ok(linked);
         }
+        let mut record = None;
         if let Some(address) = &address {
+            if !source.has_passwords() {
+                Box::pin(self.confirm_holder(source, &user.id, address)).await?;
+            }
+            record = self.login_record(source, &user.id, address).map_err(unavailable)?.map(AuditScope::new);
             // Dropped aliases and groups are no reason for a refusal.
             users.warnings.clear();
             if let Some(obstacle) = Self::creation_obstacle(source, address)
@@ -94,7 +101,11 @@ impl Sources {
                 return Err(AdminError::refused(format!("{address}: no such account, and {obstacle}")));
             }
         }
-        let mut plan = self.converge(context, users, plan::login, SyncOptions::default()).await?;
+        let converge = Box::pin(self.converge(context, users, plan::login, SyncOptions::default()));
+        let mut plan = match &record {
+            Some(scope) => scope.run(converge).await?,
+            None => converge.await?,
+        };
         if !plan.steps.is_empty() {
             tracing::info!(source = source.name, account = address, "account provisioned at login");
         }
@@ -120,6 +131,8 @@ impl Sources {
                 // Only unlinking ends the sessions of the former subject.
                 if former.map_err(unavailable)?.is_some() && !source.has_passwords() {
                     self.unlink(account, LinkKind::OpenId).await?;
+                } else {
+                    self.prepare_unlinking(account, context.kind).await?;
                 }
                 self.change_link(context.batch(vec![(id.to_owned(), UserChange::Adopt { account, is_explicit: true })]))
                     .await
@@ -135,7 +148,15 @@ impl Sources {
         let run = self.new_run().await?;
         let link = self.directory.with_rows(|rows| links::of(rows, account, kind)).map_err(unavailable)?;
         let link = link.ok_or_else(|| AdminError::not_found("the account is not linked"))?;
+        self.prepare_unlinking(account, kind).await?;
         self.change_link(Batch { source: link.source, kind, run, changes: vec![(link.id, UserChange::Unlink)] }).await
+    }
+
+    /// Keeps a leaver whose link is about to end from getting another account.
+    async fn prepare_unlinking(&self, account: AccountId, kind: LinkKind) -> Result<(), AdminError> {
+        let record = self.directory.with_rows(|rows| former::record(rows, account, kind, End::Unlinking));
+        let Some(record) = record.map_err(unavailable)? else { return Ok(()) };
+        if self.propose(record).await? == Reply::Done { Ok(()) } else { Err(changed_meanwhile()) }
     }
 
     /// Ends memberships that a source has added, each given as a user's id and a group.

@@ -38,7 +38,7 @@ impl SpamFilter {
         let Resolution::Targets(targets) = self.directory.resolve(address)? else { return Ok(BTreeSet::new()) };
         let account = |target: &Target| match target {
             Target::Account { account, .. } => Some(*account),
-            Target::Outside(_) => None,
+            Target::Outside(_) | Target::Waiting { .. } => None,
         };
         Ok(targets.iter().filter_map(account).collect())
     }
@@ -72,7 +72,8 @@ impl SpamFilter {
             for next in &forward.targets {
                 waiting.extend(self.members(next)?);
             }
-            let targets = self.directory.expand(&account.address)?.map(|all| all.targets.to_vec()).unwrap_or_default();
+            let expansion = self.directory.expand_account(&account.address)?;
+            let targets = expansion.map(|all| all.targets.to_vec()).unwrap_or_default();
             way.forwarders.push(Forwarder { account, allows: listed.is_some(), targets });
         }
         Ok(way)

@@ -69,7 +69,7 @@ impl TargetRules {
 }
 
 /// A list that is replaced stays restricted.
-pub(super) fn set(txn: &mut dyn Txn, address: &str, targets: &[String]) -> Result<Reply, ReadError> {
+pub(super) fn set(txn: &mut dyn Txn, now: UnixMillis, address: &str, targets: &[String]) -> Result<Reply, ReadError> {
     if !is_address(address) {
         return refused(Refusal::Invalid);
     }
@@ -85,6 +85,9 @@ pub(super) fn set(txn: &mut dyn Txn, address: &str, targets: &[String]) -> Resul
     if view::account_id(txn, address)?.is_some() {
         return refused(Refusal::Exists);
     }
+    if view::alias(txn, address)?.is_some_and(|alias| alias.targets != targets) {
+        holders::record_alias_loss(txn, now, address)?;
+    }
     Ok(put(txn, &key::alias(address), &AliasRow { targets: targets.to_vec() }))
 }
 
@@ -96,6 +99,7 @@ pub(super) fn remove(txn: &mut dyn Txn, now: UnixMillis, address: &str) -> Resul
     {
         holders::record_loss(txn, now, address, account)?;
     }
+    holders::record_alias_loss(txn, now, address)?;
     holders::record_alias_removal(txn, now, address)?;
     for key in [key::alias, key::list_senders, key::former_address] {
         txn.delete(&key(address));
@@ -105,6 +109,7 @@ pub(super) fn remove(txn: &mut dyn Txn, now: UnixMillis, address: &str) -> Resul
 
 pub(super) fn change_members(
     txn: &mut dyn Txn,
+    now: UnixMillis,
     address: &str,
     add: &[String],
     remove: &[String],
@@ -122,7 +127,7 @@ pub(super) fn change_members(
     if targets.is_empty() {
         return refused(Refusal::Cannot);
     }
-    set(txn, address, &targets)
+    set(txn, now, address, &targets)
 }
 
 pub(super) fn restrict(txn: &mut dyn Txn, address: &str, senders: Option<&Senders>) -> Result<Reply, ReadError> {

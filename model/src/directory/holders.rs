@@ -7,6 +7,7 @@ use super::{DirectoryCommand, registry, undelete, view};
 use crate::format::Feature;
 use crate::ids::{AccountId, UnixMillis};
 use crate::key::number_at;
+use crate::limits::ALIAS_DEPTH_MAX;
 use crate::txn::{Read, ReadError, Txn, first_in};
 use std::ops::Range;
 
@@ -37,6 +38,48 @@ pub(super) fn record_alias_removal(txn: &mut dyn Txn, now: UnixMillis, address: 
         txn.put(&alias_removal(address), &now.to_be_bytes());
     }
     Ok(())
+}
+
+/// Begins the counters with the ids of the accounts that lost the alias `address` at `time`.
+fn alias_loss(address: &str, time: UnixMillis) -> Vec<u8> {
+    key::counter(&format!("former alias holder {address}\0{time:020}"))
+}
+
+/// Called before the alias `address` is removed or gets other targets. Kept apart from [`former`], by which queued mail
+/// and rights follow an account.
+pub(super) fn record_alias_loss(txn: &mut dyn Txn, now: UnixMillis, address: &str) -> Result<(), ReadError> {
+    if view::supports(txn, Feature::SickNodes)?
+        && let Some(account) = alias_holder(txn, address)?
+    {
+        let id = account.0.to_be_bytes();
+        let mut name = alias_loss(address, now);
+        name.extend_from_slice(account.0.to_string().as_bytes());
+        txn.put(&name, &id);
+    }
+    Ok(())
+}
+
+/// The account to which the alias `address` alone leads, or led until that account lost its address.
+fn alias_holder(from: &dyn Read, address: &str) -> Result<Option<AccountId>, ReadError> {
+    let mut name = address.to_owned();
+    for _ in 0..=ALIAS_DEPTH_MAX {
+        let Some(alias) = view::alias(from, &name)? else { break };
+        let [target] = &alias.targets[..] else { break };
+        let Some((next, _)) = view::named_by(from, target)? else {
+            return Ok(former(from, target, &(0..UnixMillis::MAX))?.last().copied());
+        };
+        if let Some(account) = view::account_id(from, &next)? {
+            return Ok(Some(account));
+        }
+        name = next;
+    }
+    Ok(None)
+}
+
+/// The accounts for which `address` has ceased to be an alias at `since` or later.
+pub fn former_by_alias(from: &dyn Read, address: &str, since: UnixMillis) -> Result<Vec<AccountId>, ReadError> {
+    let losses = first_in(from, &alias_loss(address, since)..&alias_loss(address, UnixMillis::MAX), usize::MAX)?;
+    Ok(losses.iter().filter_map(|(_, account)| number_at(account, 0).map(AccountId)).collect())
 }
 
 /// Whether an account or alias has had exactly this address. Of removals before format 19, only those of accounts whose

@@ -34,6 +34,7 @@ mod tally;
 pub mod tenants;
 pub mod undelete;
 pub mod view;
+pub mod withheld;
 
 use crate::codec;
 use crate::format::Feature;
@@ -358,7 +359,7 @@ fn carry_out(
             import::salvage(txn, now, (*id, address), account, *enabled)?
         }
         SkipAccountIds => account_ids::skip(txn, now)?,
-        SetAlias { address, targets } => aliases::set(txn, address, targets)?,
+        SetAlias { address, targets } => aliases::set(txn, now, address, targets)?,
         RemoveAlias { address } => aliases::remove(txn, now, address)?,
         SetNode { node, row } => set_node(txn, *node, row)?,
         SetSetting { name, value } => match caps::domain_of_quota(txn, name)? {
@@ -384,7 +385,7 @@ fn carry_out(
         UpdateReferrer { referrer, old } => rename::update_referrer(txn, referrer, old)?,
         SetDisplayName { account, name } => rename::set_display_name(txn, *account, name)?,
         SetForward { account, forward } => forward::set(txn, *account, forward.as_ref())?,
-        ChangeMembers { address, add, remove } => aliases::change_members(txn, address, add, remove)?,
+        ChangeMembers { address, add, remove } => aliases::change_members(txn, now, address, add, remove)?,
         RestrictAlias { address, senders } => aliases::restrict(txn, address, senders.as_ref())?,
         SetDomainAlias { domain, target } => domain_aliases::set(txn, domain, target.as_deref())?,
         SetRole { account, role } => roles::set(txn, *account, role.as_ref())?,

@@ -40,6 +40,8 @@ registry! {
         ALERTS_PUBLISHED: Family<str> = "alerts published ";
         ALERTS_STATE: SettingKey = "alerts state";
         API_TOKEN: Family<str> = "api-token ";
+        /// By login source, a space and a user's id: what that user does not get without a link.
+        AUTH_BARRED: Family<str> = "auth barred ";
         /// Counts the changes of login sources, so that two concurrent ones cannot give one domain two sources.
         AUTH_REVISION: SettingKey = "auth revision";
         AUTH_SOURCE: Family<str> = "auth source ";
@@ -65,6 +67,8 @@ registry! {
         FROM_CHECK: SettingKey = "from-check";
         /// See [`groups_of`].
         GROUP_MEMBER: Family<Nested> = "group-member ";
+        /// By domain: the latest lists of held spam that its postmaster was sent. It ends when none is held.
+        HELD_SPAM_LISTED: Family<str> = "spam held-listed ";
         /// The time since which Junk expires; absent while it does not.
         JUNK_SINCE: SettingKey = "spam junk-since";
         /// The time up to which a shard's kept mail was sampled.
@@ -204,6 +208,7 @@ mod tests {
             (ALERTS_DNS.of("x"), "alerts dns x"),
             (ALERTS_STATE, "alerts state"),
             (API_TOKEN.of("x"), "api-token x"),
+            (AUTH_BARRED.of("x"), "auth barred x"),
             (AUTH_REVISION, "auth revision"),
             (AUTH_SOURCE.of("x"), "auth source x"),
             (AUTH_STATUS.of("x"), "auth status x"),
@@ -216,6 +221,7 @@ mod tests {
             (FIRST_RUN, "first-run"),
             (FIRST_START_DONE, "first-start-done"),
             (FROM_CHECK, "from-check"),
+            (HELD_SPAM_LISTED.of("x"), "spam held-listed x"),
             (JUNK_SINCE, "spam junk-since"),
             (KEPT_UNTIL.of(GroupId(7)), "spam kept-until 7"),
             (SPAM_UNLEARNED.of(AccountId(7)), "spam unlearned 7"),

@@ -1,6 +1,7 @@
 //! Follows an address through aliases, groups, domain aliases, catch-all addresses, forwarding and routes.
 
 use super::row::key;
+use super::withheld::{self, Withheld};
 use super::{aliases, domain_aliases, domain_of, forward, groups, holders, is_within_bounds, rename, tenants, view};
 use crate::format::Feature;
 use crate::ids::AccountId;
@@ -22,6 +23,31 @@ pub enum Target {
     },
     /// An address at another server, reached through an alias, a catch-all or a route.
     Outside(String),
+    /// The next holder of an address that a login source withholds. The queue keeps the mail until there is one.
+    Waiting {
+        /// The withheld address.
+        address: String,
+        /// From its sub-address.
+        folder: Option<String>,
+    },
+}
+
+impl Target {
+    /// Whether the mail ends in a mailbox here, now or later.
+    pub fn is_local(&self) -> bool {
+        !matches!(self, Target::Outside(_))
+    }
+
+    /// Whether it is [`Target::Waiting`].
+    pub fn is_waiting(&self) -> bool {
+        matches!(self, Target::Waiting { .. })
+    }
+
+    /// Without the folder.
+    pub fn address(&self) -> &str {
+        let (Target::Account { address, .. } | Target::Outside(address) | Target::Waiting { address, .. }) = self;
+        address
+    }
 }
 
 /// Why an address leads nowhere.
@@ -47,8 +73,6 @@ pub struct Expansion {
     /// lifts their restriction. Those that refuse the sender are left out ([`expand_without`]) and do not refuse the
     /// message: otherwise one member's domain could close the list of another.
     pub foreign: BTreeSet<String>,
-    /// The local addresses on the way that are no account's own: aliases, and what names nothing.
-    pub indirect: BTreeSet<String>,
 }
 
 /// The routing table, as far as it concerns local domains.
@@ -65,12 +89,12 @@ pub fn is_diverted(from: &dyn Read, routes: &dyn Routes, address: &str, is_named
 /// Whom a normalised address stands for: what it names ([`named_by`]), or else the catch-all. Targets are unique and
 /// sorted. Forwarding is ignored: it gives nobody a claim to the address.
 pub fn resolve(from: &dyn Read, address: &str) -> Result<Result<Vec<Target>, NoTarget>, ReadError> {
-    Ok(Walk::run(from, address, false, None, &BTreeSet::new(), &BTreeSet::new())?.map(|expansion| expansion.targets))
+    Ok(Walk::run(from, address, Purpose::Resolve, None, &BTreeSet::new())?.map(|expansion| expansion.targets))
 }
 
 /// As [`resolve`], for a message that is being accepted: with forwarding and restrictions.
 pub fn expand(from: &dyn Read, address: &str) -> Result<Result<Expansion, NoTarget>, ReadError> {
-    Walk::run(from, address, true, None, &BTreeSet::new(), &BTreeSet::new())
+    Walk::run(from, address, Purpose::Expand, None, &BTreeSet::new())
 }
 
 /// As [`expand`], with routes. They come before the catch-all, and also apply to the members of aliases.
@@ -79,19 +103,26 @@ pub fn expand_routed(
     address: &str,
     routes: &dyn Routes,
 ) -> Result<Result<Expansion, NoTarget>, ReadError> {
-    expand_without(from, address, routes, &BTreeSet::new(), &BTreeSet::new())
+    expand_without(from, address, routes, &BTreeSet::new())
 }
 
-/// As [`expand_routed`], where the lists `closed` of [`Expansion::foreign`] and the addresses `withheld` of
-/// [`Expansion::indirect`] lead nowhere.
+/// As [`expand_routed`], for mail that is meant for the account with this address, even if a login source withholds it.
+pub fn expand_account(
+    from: &dyn Read,
+    address: &str,
+    routes: &dyn Routes,
+) -> Result<Result<Expansion, NoTarget>, ReadError> {
+    Walk::run(from, address, Purpose::ExpandAccount, Some(routes), &BTreeSet::new())
+}
+
+/// As [`expand_routed`], where the lists `closed` of [`Expansion::foreign`] lead nowhere.
 pub fn expand_without(
     from: &dyn Read,
     address: &str,
     routes: &dyn Routes,
     closed: &BTreeSet<String>,
-    withheld: &BTreeSet<String>,
 ) -> Result<Result<Expansion, NoTarget>, ReadError> {
-    Walk::run(from, address, true, Some(routes), closed, withheld)
+    Walk::run(from, address, Purpose::Expand, Some(routes), closed)
 }
 
 /// The account or alias that a normalised address names, and the folder of its sub-address. The exact address counts
@@ -142,18 +173,26 @@ fn can_have_folder(from: &dyn Read, address: &str, folder: Option<&str>) -> Resu
     }
 }
 
-type Reached = Result<(), NoTarget>;
+/// `Ok(false)` if all its targets are [`Target::Waiting`].
+type Reached = Result<bool, NoTarget>;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Purpose {
+    Resolve,
+    Expand,
+    ExpandAccount,
+}
 
 struct Walk<'a> {
     from: &'a dyn Read,
-    forwards: bool,
+    purpose: Purpose,
     routes: Option<&'a dyn Routes>,
     targets: BTreeSet<Target>,
     restricted: BTreeSet<String>,
     foreign: BTreeSet<String>,
     closed: &'a BTreeSet<String>,
-    indirect: BTreeSet<String>,
-    withheld: &'a BTreeSet<String>,
+    /// Spares each member of a list the search for a row of [`withheld`].
+    is_any_withheld: bool,
     /// The domains whose aliases, catch-alls or forwardings were followed, each with its tenant.
     domains: Vec<(String, Option<String>)>,
     /// The accounts whose forwarding is being followed.
@@ -182,37 +221,36 @@ impl Walk<'_> {
     fn run(
         from: &dyn Read,
         address: &str,
-        forwards: bool,
+        purpose: Purpose,
         routes: Option<&dyn Routes>,
         closed: &BTreeSet<String>,
-        withheld: &BTreeSet<String>,
     ) -> Result<Result<Expansion, NoTarget>, ReadError> {
         let (targets, restricted, foreign, domains, forwarding, visited, memberships, folders) = Default::default();
         let mut walk = Walk {
             from,
-            forwards,
+            purpose,
             routes,
             targets,
             restricted,
             foreign,
             closed,
-            indirect: BTreeSet::new(),
-            withheld,
+            is_any_withheld: withheld::exist(from)?,
             domains,
             forwarding,
             visited,
             memberships,
             folders,
         };
-        let first = Step { depth: 0, is_admitted: !forwards, domain: None, has_crossed: false, folder: None };
+        let is_admitted = purpose == Purpose::Resolve;
+        let first = Step { depth: 0, is_admitted, domain: None, has_crossed: false, folder: None };
         let reached = walk.visit(address, first)?;
-        let Walk { targets, restricted, foreign, indirect, .. } = walk;
-        Ok(reached.map(|()| Expansion { targets: Vec::from_iter(targets), restricted, foreign, indirect }))
+        let Walk { targets, restricted, foreign, .. } = walk;
+        Ok(reached.map(|_| Expansion { targets: Vec::from_iter(targets), restricted, foreign }))
     }
 
     /// The step with which an alias, catch-all or forwarding of `domain` is followed. An admission ends at the border.
     fn enter(&mut self, domain: &str, step: Step) -> Result<Step, ReadError> {
-        if !self.forwards {
+        if self.purpose == Purpose::Resolve {
             return Ok(step);
         }
         let known = self.domains.iter().position(|(name, _)| name == domain);
@@ -241,19 +279,16 @@ impl Walk<'_> {
                 return Ok(Err(NoTarget::NotLocal));
             }
             self.targets.insert(Target::Outside(address.to_owned()));
-            return Ok(Ok(()));
+            return Ok(Ok(true));
         };
         let named = named_by(self.from, address)?;
         if let Some(routed) = self.routed(address, named.as_ref().map(|(name, _)| name.as_str()))? {
             self.targets.insert(Target::Outside(routed));
-            return Ok(Ok(()));
+            return Ok(Ok(true));
         }
-        let account = named.as_ref().map_or(Ok(None), |(name, _)| view::account_id(self.from, name))?;
-        if self.forwards && step.depth > 0 && account.is_none() {
-            if self.withheld.contains(address) {
-                return Ok(Err(NoTarget::Unknown));
-            }
-            self.indirect.insert(address.to_owned());
+        if let Some(Withheld { address, folder, .. }) = self.withheld(address, step)? {
+            self.targets.insert(Target::Waiting { address, folder });
+            return Ok(Ok(false));
         }
         let Some((address, own_folder)) = named else {
             // The catch-all takes mail that is sent to a removed address, but not that address's place in a list.
@@ -272,7 +307,7 @@ impl Walk<'_> {
         };
         let inherited = step.folder.and_then(|index| self.folders.get(index).cloned());
         let passed_on = own_folder.or(inherited.as_deref());
-        let Some(account) = account else {
+        let Some(account) = view::account_id(self.from, &address)? else {
             return self.visit_alias(&address, passed_on, step);
         };
         if !self.forward(account, &address, step)? {
@@ -280,7 +315,15 @@ impl Walk<'_> {
             let folder = passed_on.filter(|_| is_usable).map(str::to_owned);
             self.targets.insert(Target::Account { account, address, folder });
         }
-        Ok(Ok(()))
+        Ok(Ok(true))
+    }
+
+    fn withheld(&self, address: &str, step: Step) -> Result<Option<Withheld>, ReadError> {
+        if !self.is_any_withheld {
+            return Ok(None);
+        }
+        let is_member = step.depth > 0 || self.purpose == Purpose::ExpandAccount;
+        Ok(withheld::find(self.from, address)?.filter(|found| !is_member || found.holds_for_members()))
     }
 
     /// The form of an address that has a route: its own, or that in the domain of which its domain is an alias.
@@ -316,9 +359,9 @@ impl Walk<'_> {
         self.follow(targets, folder, step)
     }
 
-    /// Whether the mail goes elsewhere instead. It stays if forwarding leads nowhere, or back to the account.
+    /// Whether the mail goes elsewhere instead. It stays if forwarding reaches nobody now, or only the account.
     fn forward(&mut self, account: AccountId, address: &str, step: Step) -> Result<bool, ReadError> {
-        if !self.forwards || self.forwarding.contains(&account) {
+        if self.purpose == Purpose::Resolve || self.forwarding.contains(&account) {
             return Ok(false);
         }
         let Some(forward) = forward::of(self.from, account)? else { return Ok(false) };
@@ -326,7 +369,7 @@ impl Walk<'_> {
         self.forwarding.push(account);
         let reached = self.follow(forward.targets, None, Step { is_admitted: true, ..step })?;
         self.forwarding.pop();
-        Ok(reached.is_ok() && !forward.keeps_copy)
+        Ok(reached == Ok(true) && !forward.keeps_copy)
     }
 
     /// Passes `folder` on to the local addresses of `next`, as Postfix's `propagate_unmatched_extensions` does.
@@ -348,7 +391,9 @@ impl Walk<'_> {
             let key = (address, step);
             let reached = self.visited.get(&key).copied().map_or_else(|| self.visit(&key.0, step), Ok)?;
             self.visited.insert(key, reached);
-            result = result.or(reached);
+            if result != Ok(true) && (reached.is_ok() || result.is_err()) {
+                result = reached;
+            }
         }
         Ok(result)
     }

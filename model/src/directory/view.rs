@@ -1,8 +1,8 @@
 //! Reading the directory: who lives where, and where an address leads.
 
 pub use super::resolution::{
-    Expansion, NoTarget, Routes, Target, expand, expand_routed, expand_without, is_diverted, is_removed, named_by,
-    resolve, split_subaddress, with_subaddress,
+    Expansion, NoTarget, Routes, Target, expand, expand_account, expand_routed, expand_without, is_diverted,
+    is_removed, named_by, resolve, split_subaddress, with_subaddress,
 };
 
 use super::recovery::FORMAT_COUNTER;

@@ -111,6 +111,9 @@ pub enum Progress {
     PendingFor(AccountId),
     /// The same, with the address of RCPT, where the original recipient is another that the client gave. Format 19.
     PendingVia(AccountId, String),
+    /// Pending for the next holder of an address that a login source withholds, with hashes of the message's other
+    /// targets, which must not get it again. Format 19.
+    PendingHandover(Vec<u64>),
 }
 
 impl Progress {
@@ -123,7 +126,7 @@ impl Progress {
     pub fn account(&self) -> Option<AccountId> {
         match self {
             Progress::PendingFor(account) | Progress::PendingVia(account, _) => Some(*account),
-            Progress::Pending | Progress::Delivered | Progress::Failed => None,
+            Progress::Pending | Progress::PendingHandover(_) | Progress::Delivered | Progress::Failed => None,
         }
     }
 

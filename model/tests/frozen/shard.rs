@@ -46,7 +46,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
     encoded.add(samples!(SpecialUse: 1 Archive, 1 Drafts, 1 Junk, 1 Sent, 1 Trash,
         18 All, 18 Flagged, 18 Important, 18 Memos, 18 Scheduled, 18 Snoozed, 18 Templates));
     encoded.add(samples!(Progress: 1 Pending, 1 Delivered, 1 Failed, 19 PendingFor(model::AccountId(7)),
-        19 PendingVia(model::AccountId(7), "a".into())));
+        19 PendingVia(model::AccountId(7), "a".into()), 19 PendingHandover(vec![7])));
     encoded.add(samples!(PartOrder: 3 First, 3 Middle, 3 Last));
     encoded.add(samples!(Patch: 5 Replace(vec![1_u8]), 5 Change { add: vec![2], remove: vec![3] }));
     encoded.add(samples!(ObjectAction:

@@ -8,7 +8,7 @@ use super::retention::{self, RetentionArguments};
 use super::time::{parse_end, parse_start};
 use clap::{Args, Subcommand};
 use mail::time::rfc3339;
-use mail_api::admin::{AddressChange, Command, Forwarding, Note, RouteStepKind, Vacation, command};
+use mail_api::admin::{AddressChange, Command, Forwarding, Note, Vacation, command};
 use model::UnixMillis;
 use node_server::admin::{Client, some_of};
 use node_server::terminal::printable::printable;
@@ -209,26 +209,11 @@ pub fn account(client: &mut Client, command: AccountAddressCommand) -> Result<Ex
         AccountAddressCommand::Name { address, name } => change(client, command::AccountName { address, name }),
         AccountAddressCommand::Forward { address, targets, no_copy, off } => {
             let forward = (!off).then_some(Forwarding { targets, keeps_copy: !no_copy });
-            let exit = change(client, command::AccountForward { address: address.clone(), forward })?;
-            if no_copy && leaves_site(client, address).unwrap_or(true) {
-                warn(
-                    "spam is not forwarded to other servers, and no Junk digest lists it: \
-                     good mail among it stays unnoticed in this account's Junk",
-                );
-            }
-            Ok(exit)
+            change(client, command::AccountForward { address, forward })
         }
         AccountAddressCommand::Vacation(arguments) => vacation(client, arguments),
         AccountAddressCommand::Retention(arguments) => retention::run(client, arguments),
     }
-}
-
-/// Whether mail to an account may go to another server, also by way of a local alias or forwarding.
-fn leaves_site(client: &mut Client, address: String) -> Result<bool, Failure> {
-    use RouteStepKind::{Mx, NextHop, Omitted, Relay};
-    let address = client.call(command::AccountShow { address })?.item.address;
-    let steps = client.call(command::RouteExplain { address, from: None })?.steps;
-    Ok(steps.iter().any(|step| matches!(step.kind, NextHop | Relay | Mx | Omitted)))
 }
 
 /// Sends a command, and prints what else it has changed.

@@ -4,8 +4,9 @@ use super::address::warn;
 use super::arguments::Consent;
 use super::exit::Failure;
 use super::import::about;
-use crate::migration::{Occupant, mark};
+use crate::migration::{Occupant, Unmarked, mark};
 use mail_api::admin::AccountDetails;
+use node_server::admin::TransferClient;
 use rustix::fs::Mode;
 use std::io::{self, IsTerminal};
 use std::path::Path;
@@ -16,11 +17,11 @@ pub fn claim(data: &Path, directory: &Path, account: &AccountDetails, consent: C
     let (address, shown) = (&account.item.address, directory.display());
     rustix::process::umask(Mode::from_raw_mode(0o077));
     std::fs::create_dir_all(directory).map_err(failed)?;
-    let (real, data) = (directory.canonicalize().map_err(failed)?, data.canonicalize()?);
-    if real == data {
+    let (real, real_data) = (directory.canonicalize().map_err(failed)?, data.canonicalize()?);
+    if real == real_data {
         return Err(failed(io::Error::other("this is the node's data directory; export into another one")));
     }
-    if real.starts_with(&data) {
+    if real.starts_with(&real_data) {
         warn(&format!("{shown} is inside the node's data directory, and takes its space; move the export elsewhere"));
     }
     match Occupant::of(directory, account).map_err(failed)? {
@@ -30,13 +31,36 @@ pub fn claim(data: &Path, directory: &Path, account: &AccountDetails, consent: C
             return Err(failed(io::Error::other(text)));
         }
         Occupant::Unknown => {
-            let text = format!("{shown} already has mail, and does not say whose; that of {address} is mixed with it");
-            if consent.yes || !io::stdin().is_terminal() {
-                warn(&text);
-            }
-            super::consent::ask(consent, &text)?;
+            let found = Unmarked::of(&real, TransferClient::open(data, address)?)?;
+            clear(&real, &found, address, consent)?;
         }
         Occupant::Nobody => {}
     }
     mark(directory, account).map_err(failed)
+}
+
+/// Takes what may be another account's export out of a directory without a mark.
+fn clear(directory: &Path, found: &Unmarked, address: &str, consent: Consent) -> Result<(), Failure> {
+    let shown = directory.display();
+    if found.has_foreign_mail {
+        let text = format!("{shown} has mail that another program has written; that of {address} is added to it");
+        if consent.yes || !io::stdin().is_terminal() {
+            warn(&text);
+        }
+        super::consent::ask(consent, &text)?;
+    }
+    if found.doubtful.is_empty() {
+        return Ok(());
+    }
+    let what = format!("files of an earlier export that may not belong to {address}");
+    match found.move_aside(directory) {
+        Ok(aside) => warn(&format!("{shown} had {what}; they are now in {}", aside.display())),
+        // The export lists them as it lists all mail that was deleted since.
+        Err(_) if found.is_mostly_own() => {}
+        Err(error) => {
+            let text = format!("has {what}, which cannot be moved beside it ({error}); use an empty directory");
+            return Err(about(directory, &io::Error::other(text)).into());
+        }
+    }
+    Ok(())
 }

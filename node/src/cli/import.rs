@@ -34,6 +34,9 @@ struct Report {
     weak_hashes: Vec<WrongLine>,
     /// Columns and lines that were skipped, and a guessed encoding.
     notes: Vec<String>,
+    /// Lists, routes and the like that already name a new address.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    warnings: Vec<String>,
 }
 
 /// A line with an error or a warning.
@@ -89,10 +92,17 @@ pub fn run(
     )?;
     let wrong_at_check = report.name_wrong_lines(file, 0)?;
     report.warn_of_weak_passwords(file, &fresh)?;
+    let addresses = Vec::from_iter(fresh.iter().map(|entry| entry.item.address.clone()));
+    report.warnings = crate::migration::inherited(data, &addresses)?;
+    for warning in &report.warnings {
+        writeln!(io::stderr(), "{}", printable(&format!("{}: warning: {warning}", file.display())))?;
+    }
     if dry_run {
         report.made = fresh.len();
         return report.show(how, "would be created");
     }
+    // The node closes a connection that has been idle meanwhile.
+    client = Client::connect(data)?;
     let (total, mut limited) = (fresh.len(), Vec::<(String, Quota)>::new());
     let written = in_batches(
         &mut client,

@@ -43,6 +43,9 @@ pub struct RestoreArguments {
     /// Restore only this account, into the running cluster
     #[arg(long, value_name = "ADDRESS")]
     pub account: Option<String>,
+    /// Give --account the mail of the account that had this address, even if that was another person's
+    #[arg(long, value_name = "ADDRESS", requires = "account")]
+    pub from: Option<String>,
     /// With --account, only count what is missing
     #[arg(long, requires = "account")]
     pub dry_run: bool,
@@ -54,13 +57,13 @@ pub struct RestoreArguments {
 }
 
 pub fn run(data: &Path, arguments: RestoreArguments) -> Result<Exit, Failure> {
-    let RestoreArguments { target, access, at, account, dry_run, skip_damaged, listing } = arguments;
+    let RestoreArguments { target, access, at, account, from, dry_run, skip_damaged, listing } = arguments;
     if let Some(at) = at.filter(|at| *at > SystemClock.now()) {
         return Ok(tell(&format!("{} is in the future", mail::time::rfc3339(at)), Exit::Usage));
     }
     let (access, options) = (backup_access::read(target, access)?, RestoreOptions { at, skip_damaged });
     let Some(address) = account else { return everything(data, &access, options, listing) };
-    let command = command::BackupRestore { access, request: AccountRestore { address, options, dry_run } };
+    let command = command::BackupRestore { access, request: AccountRestore { address, from, options, dry_run } };
     let report = on_node(data, command)?;
     let parts = [
         (report.accounts > 0).then(|| "the account".to_owned()),

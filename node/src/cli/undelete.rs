@@ -141,6 +141,10 @@ impl Undelete<'_> {
             if let Some(references) = super::inventory::references(self.client, &into) {
                 eprintln!("mailnode: note: {into} is named by {references}");
             }
+            let shown = self.client.call(command::AccountShow { address: into.clone() });
+            for note in shown.map(|account| account.warnings).unwrap_or_default() {
+                super::address::warn(&note.text);
+            }
         }
         if removed.is_some() && !self.arguments.id.is_empty() && has_folder_retention(self.client) {
             eprintln!("mailnode: note: --id restores no choices such as \"never\", so folder-retention applies");

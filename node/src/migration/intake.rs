@@ -210,6 +210,10 @@ impl Intake {
         }
         source.report_left_out(at, &mut self.report);
         self.settle()?;
+        // An mbox store has its own record of truncated messages.
+        if self.growth.is_none() {
+            self.remove_doubles(&here, &pass.known)?;
+        }
         if folder.role != Some(Role::All) {
             self.add_flags(here.id, pass.known)?;
         }
@@ -217,7 +221,8 @@ impl Intake {
         if let Some(recording) = &mut self.recording {
             recording.brought.confirm_flags()?;
         }
-        self.progress.line(&format!("{}: {} of {count} messages copied", here.name, self.report.copied - before));
+        let copied = self.report.copied.saturating_sub(before);
+        self.progress.line(&format!("{}: {copied} of {count} messages copied", here.name));
         Ok(())
     }
 

@@ -84,6 +84,18 @@ impl Known {
         is_there
     }
 
+    /// Whether the source was compared, and lacks a message that is there.
+    pub fn has_unclaimed(&self) -> bool {
+        self.is_sorted && self.entries.iter().any(|entry| entry.uid != CLAIMED)
+    }
+
+    /// Whether this is such a message.
+    pub fn is_unclaimed(&self, item: &MessageItem) -> bool {
+        let hash = data_encoding::HEXLOWER.decode(item.hash.as_bytes()).unwrap_or_default();
+        let Some(&hash) = hash.first_chunk() else { return false };
+        self.is_sorted && self.entries.binary_search_by_key(&(hash, item.uid), |entry| (entry.hash, entry.uid)).is_ok()
+    }
+
     fn take(&mut self, at: usize, wanted: &Labels) {
         let (wanted, _) = self.admit(wanted);
         let Some(entry) = self.entries.get_mut(at) else { return };

@@ -12,6 +12,7 @@
 
 pub mod aliases;
 mod brought;
+mod doubles;
 mod export;
 mod folder_labels;
 mod folder_list;
@@ -25,6 +26,7 @@ mod line_ends;
 mod maildir;
 mod mbox;
 mod names;
+mod namesakes;
 mod only_new;
 mod owner;
 pub mod postfix;
@@ -33,11 +35,12 @@ mod report;
 mod source;
 mod tails;
 
-pub use export::{ExportFormat, Occupant, export, mark};
+pub use export::{ExportFormat, Occupant, Unmarked, export, mark};
 pub use imap::{Certificate, Credentials, ImapRun, ImapServer, ImapSource, Tls, Trust, read_token};
 pub use intake::{Intake, Surveyed, Wishes, survey};
 pub use maildir::MaildirSource;
 pub use mbox::{MboxDialect, MboxSource};
+pub use namesakes::inherited;
 pub use owner::Owner;
 pub use progress::print_line;
 pub use report::Report;

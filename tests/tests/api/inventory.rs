@@ -45,6 +45,34 @@ fn lists_leave_with_an_account_and_return_with_its_undelete() {
 }
 
 #[test]
+fn every_door_names_what_a_new_account_inherits() {
+    let Server { node, admin, .. } = &Server::start();
+    node.add_account("lea@example.org", PASSWORD);
+    run(node, "alias add board@example.org lea@example.org");
+    for user in ["one", "two", "three"] {
+        run(node, &format!("alias member add board@example.org {user}@example.org"));
+    }
+    let named = "is already named by the list board@example.org";
+    let added = admin.call("POST /accounts", json!({ "address": "one@example.org" })).ok();
+    let accounts = ["lea@example.org", "two@example.org"].map(|it| json!({ "address": it, "password": PASSWORD }));
+    let batch = admin.call("POST /account-batches", json!({ "accounts": accounts })).ok();
+    assert_eq!(added["warnings"], json!([format!("one@example.org {named}")]));
+    assert_eq!(batch["warnings"], json!([format!("two@example.org {named}")]));
+    let file = format!("address,password\nthree@example.org,{PASSWORD}\n");
+    let imported = node.cli_with_input(&["account", "import", "-"], &file);
+    assert!(String::from_utf8_lossy(&imported.stderr).contains(named), "{imported:?}");
+}
+
+#[test]
+fn a_cap_names_the_limit_that_is_reached() {
+    let Server { node, .. } = &Server::start();
+    run(node, "domain add small.example");
+    node.add_account("lea@small.example", PASSWORD);
+    let full = said(node, "domain cap small.example --accounts 1");
+    assert!(full.contains("no room for another account: its limit of accounts is 1"), "{full}");
+}
+
+#[test]
 fn a_removed_domain_keeps_its_keys_and_loses_its_administrators() {
     let Server { node, admin, .. } = &Server::start();
     run(node, "domain add shop.example");

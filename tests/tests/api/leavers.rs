@@ -37,6 +37,19 @@ fn a_leaver_loses_role_tokens_sessions_and_link_for_good() {
 }
 
 #[test]
+fn the_last_reader_of_a_leavers_mailbox_does_not_leave_unnoticed() {
+    let Server { node, admin, .. } = &Server::start();
+    let [kim, max] = ["kim@example.org", "max@example.org"];
+    [LEA, kim, max].iter().for_each(|user| node.add_account(user, PASSWORD));
+    let leave = |user: &str, body: Value| admin.call(&format!("POST /accounts/{user}/leave"), body).ok().to_string();
+    let warning = "lea@example.org will have no reader";
+    leave(LEA, json!({ "hand_to": kim }));
+    assert!(leave(kim, json!({ "hand_to": max })).contains(warning));
+    leave(LEA, json!({ "hand_to": max }));
+    assert!(!leave(kim, json!({})).contains(warning));
+}
+
+#[test]
 fn a_hand_over_says_what_will_not_work_and_ends_a_temporary_password() {
     let Server { node, admin, .. } = &Server::start();
     let [kim, max] = ["kim@example.org", "max@example.org"];

@@ -55,3 +55,33 @@ fn only_an_account_that_was_created_again_gets_its_rules_as_they_were() {
     run(format!("restore target --account {ANN} --at {moment}"));
     assert_eq!(state(ANN), json!([true, true]));
 }
+
+#[test]
+fn a_restore_follows_the_person_unless_it_is_told_to_copy() {
+    let shell = Shell::new(None);
+    let (node, mut imap) = shell.start_live();
+    let run = |line: String| shell.run("live", &line).ok();
+    let (berg, cat) = ("berg@example.org", "cat@example.org");
+    node.add_account(cat, PASSWORD);
+    append(&mut imap, "INBOX", "", &letter("private", 100));
+    run("backup set target --key-file key".to_owned());
+    let restore = format!("restore target --at {} --account", shell.save());
+    expunge(&mut imap, "INBOX", "1");
+    run(format!("account rename {ANN} {berg}"));
+    run(format!("alias remove {ANN}"));
+    let refused = |words: &str| shell.fails("live", &format!("{restore} {ANN}"), 1, words);
+    refused("is now berg@example.org");
+
+    run(format!("account rename {cat} {ANN}"));
+    refused("--account berg@example.org --from ann@example.org");
+    shell.save();
+    let report = shell.json("live", &format!("restore target --account {ANN}"));
+    assert!(report["messages"] == 0 && report.to_string().contains("is now berg@example.org"), "{report}");
+    assert_eq!(shell.json("live", &format!("{restore} {berg} --from {ANN}"))["messages"], 1);
+    assert_eq!([berg, ANN].map(|user| content(&mut login(&node, user), "INBOX").len()), [1, 0]);
+
+    run(format!("account remove {berg} --yes --wait"));
+    refused("another person has the address now");
+    assert_eq!(shell.json("live", &format!("{restore} {ANN} --from {ANN}"))["messages"], 1);
+    assert_eq!(content(&mut login(&node, ANN), "INBOX").len(), 1);
+}

@@ -1,5 +1,6 @@
 //! The Junk digest, as a user who has only POP3 meets it.
 
+use super::wanted::activate;
 use super::{ANN, BOB, PUBLIC, SENDER, Site, message};
 use clients::pop3::Pop3;
 use tests::cluster::{PASSWORD, PATIENCE, wait_until};
@@ -31,11 +32,7 @@ fn a_pop3_user_gets_doubtful_mail_back_from_the_digest() {
     assert_eq!([ANN, BOB].map(|account| site.filed(account, "See https").folder), ["Junk", "Junk"]);
     // A forwarding that leads nowhere leaves the mail in the inbox, so the digest goes there too.
     site.node.add_account("gone@example.org", PASSWORD);
-    for (target, is_remote) in [("bob@example.net", true), ("gone@example.org", false)] {
-        let forwarded = site.node.cli(&["account", "forward", BOB, target, "--no-copy"]);
-        assert!(forwarded.status.success(), "{forwarded:?}");
-        assert_eq!(String::from_utf8_lossy(&forwarded.stderr).contains("no Junk digest"), is_remote, "{forwarded:?}");
-    }
+    site.run(&["account", "forward", BOB, "gone@example.org", "--no-copy"]);
     site.run(&["account", "remove", "gone@example.org", "--yes"]);
     site.run(&["settings", "set", "junk-retention", "20s"]);
     let [ann, bob] = [ANN, BOB].map(|account| {
@@ -64,6 +61,65 @@ fn a_pop3_user_gets_doubtful_mail_back_from_the_digest() {
     site.node.add_account("cleo@example.org", PASSWORD);
     let refused = site.node.cli(&["spam", "rescue", "cleo@example.org", ann]);
     assert!(String::from_utf8_lossy(&refused.stderr).contains("belongs to another account"), "{refused:?}");
+}
+
+#[test]
+fn the_digest_and_rescued_mail_follow_a_forwarding_or_a_redirect_without_a_copy() {
+    const CLEO: &str = "cleo@example.org";
+    let site = Site::start(&[]);
+    site.node.add_account(CLEO, PASSWORD);
+    site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
+    for (account, subject) in [(ANN, "forwarded"), (BOB, "redirected")] {
+        site.send(PUBLIC, AUTHOR, &[account], &message(AUTHOR, subject, "the wallet"));
+        assert_eq!(site.filed(account, subject).folder, "Junk");
+    }
+    site.run(&["account", "forward", ANN, CLEO, "ann@example.net", "--no-copy"]);
+    activate(&site, BOB, r#"redirect "cleo@example.org";"#);
+    site.run(&["settings", "set", "junk-retention", "20s"]);
+    wait_until("both digests have arrived", PATIENCE, || maildrop(&site, CLEO).len() == 2);
+    site.run(&["settings", "set", "junk-retention", "30d"]);
+    assert_eq!(site.relayed_except(0), ["ann@example.net"]);
+    assert!(maildrop(&site, ANN).is_empty() && maildrop(&site, BOB).is_empty());
+
+    let digests = maildrop(&site, CLEO);
+    let [ann, bob] = [ANN, BOB].map(|account| {
+        let digest = digests.iter().find(|text| text.contains(&format!("spam rescue {account}"))).unwrap();
+        digest.lines().find(|line| line.starts_with("https://")).unwrap()
+    });
+    for _ in 0..2 {
+        assert!(request(&site, "POST", ann).ends_with("200"));
+        site.run(&["spam", "rescue", BOB, bob]);
+    }
+    assert_eq!(site.relayed_except(0), ["ann@example.net"; 2]);
+    assert_eq!(["forwarded", "redirected"].map(|subject| site.filed(CLEO, subject).folder), ["INBOX"; 2]);
+    assert_eq!(maildrop(&site, CLEO).len(), 4);
+
+    site.run(&["account", "forward", ANN, "ann@example.net", "--no-copy"]);
+    assert!(request(&site, "GET", ann).ends_with("404"));
+}
+
+#[test]
+fn a_target_with_its_own_copy_gets_no_second_and_unrescued_mail_expires_after_a_forwarded_digest() {
+    let site = Site::start(&[]);
+    site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
+    site.run(&["account", "forward", ANN, BOB, "ann@example.net", "--no-copy"]);
+    for subject in ["wanted", "unwanted"] {
+        site.send(PUBLIC, AUTHOR, &[ANN], &message(AUTHOR, subject, "the wallet"));
+        assert_eq!([ANN, BOB].map(|account| site.filed(account, subject).folder), ["Junk", "Junk"]);
+    }
+    let digest = || maildrop(&site, BOB).into_iter().find(|text| text.contains(&format!("spam rescue {ANN}")));
+    site.run(&["settings", "set", "junk-retention", "20s"]);
+    wait_until("the digest has arrived", PATIENCE, || digest().is_some());
+    site.run(&["settings", "set", "junk-retention", "30d"]);
+    let digest = digest().unwrap();
+    site.run(&["spam", "rescue", ANN, digest.lines().find(|line| line.starts_with("https://")).unwrap()]);
+    assert_eq!(site.relayed_except(0), ["ann@example.net"; 2]);
+    assert!(maildrop(&site, BOB).iter().all(|text| !text.contains("the wallet")));
+
+    // Only the queue can have recorded that the digest has arrived.
+    site.run(&["settings", "set", "junk-retention", "1s"]);
+    let mut imap = site.imap(ANN);
+    wait_until("the listed mail has expired", PATIENCE, || imap.ok("EXAMINE Junk").unwrap().exists() == Some(0));
 }
 
 #[test]

@@ -162,15 +162,30 @@ fn spam_is_not_forwarded_outside() {
 }
 
 #[test]
-fn spam_that_was_not_forwarded_expires_silently_and_other_held_mail_stays() {
+fn spam_that_was_not_forwarded_expires_once_the_postmaster_knows_and_other_held_mail_stays() {
     let site = Site::start(&["--junk-score", "2", "--quarantine-score", "4"]);
     site.run(&["alias", "add", "away@example.org", "away@example.net"]);
     site.send("11.0.0.9", SENDER, &[ANN], &message(SENDER, "quarantined", ""));
+    site.run(&["alias", "add", "postmaster@example.org", BOB]);
     (0..40).for_each(|_| site.write_to(&["away@example.org"], "offer", GTUBE));
     assert!(site.relayed_except(41).is_empty());
+    let first = site.json(&["queue", "list", "--to", "example.net"])[0]["id"].as_str().unwrap().to_owned();
     site.run(&["settings", "set", "junk-retention", "1s"]);
     assert!(site.relayed_except(1).is_empty());
     assert_eq!(site.json(&["queue", "list"])[0]["recipients"][0]["address"], ANN);
+    let list = site.filed(BOB, "not forwarded").text;
+    assert!(list.contains(&first) && list.contains("mailnode queue release ID"), "{list}");
+    assert_eq!(list.matches("Subject: offer").count(), 40);
+
+    // The next list is not due for a day, so this outlasts the mail in Junk that arrives after it.
+    site.write_to(&["away@example.org"], "later", GTUBE);
+    let mut imap = site.imap(ANN);
+    for _ in 0..2 {
+        site.write_to(&[ANN], "certain", GTUBE);
+        wait_until("Junk has expired", PATIENCE, || imap.ok("EXAMINE Junk").unwrap().exists() == Some(0));
+    }
+    assert!(site.relayed_except(2).is_empty());
+    assert_eq!(site.imap(BOB).ok("EXAMINE INBOX").unwrap().exists(), Some(1));
 }
 
 #[test]

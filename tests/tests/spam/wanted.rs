@@ -7,7 +7,7 @@ use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpStream;
 use tests::cluster::{PASSWORD, PATIENCE};
 
-fn activate(site: &Site, account: &str, script: &str) {
+pub(super) fn activate(site: &Site, account: &str, script: &str) {
     let mut stream = TcpStream::connect(site.node.address("managesieve")).unwrap();
     stream.set_read_timeout(Some(PATIENCE)).unwrap();
     let login = BASE64_STANDARD.encode(format!("\0{account}\0{PASSWORD}"));

@@ -48,6 +48,15 @@ fn page(found: Result<Whereabouts, LinkRefusal>) -> Response {
             "The message is in your inbox",
             paragraph("Your mail program gets it with its next check."),
         ),
+        Ok(Whereabouts::Unforwarded) => {
+            let text = paragraph("It is in the inbox of an account whose mail is forwarded.");
+            (StatusCode::OK, "Forward this message?", text + "<form method=\"post\"><button>Forward</button></form>")
+        }
+        Ok(Whereabouts::Forwarded) => {
+            let text = "It was forwarded, now or earlier, to those who got this account's mail and had no copy. It is \
+                        not sent again.";
+            (StatusCode::OK, "The message is in the account's inbox", paragraph(text))
+        }
         Ok(Whereabouts::Elsewhere) => {
             let text = "It was moved to another folder. You can find it in webmail or an IMAP client.";
             (StatusCode::OK, "The message is no longer in Junk", paragraph(text))
@@ -61,8 +70,8 @@ fn page(found: Result<Whereabouts, LinkRefusal>) -> Response {
             (StatusCode::GONE, "This link has expired", text + &paragraph(UNDELETE))
         }
         Err(LinkRefusal::Invalid) => {
-            let text =
-                "Check that you have copied all of it. Links also end when their account is disabled or removed.";
+            let text = "Check that you have copied all of it. Links also end when their account is disabled or removed, \
+                        or its forwarding changes.";
             (StatusCode::NOT_FOUND, "This link is not valid", paragraph(text))
         }
         Err(LinkRefusal::Unavailable) => {

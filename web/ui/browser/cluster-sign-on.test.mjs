@@ -246,6 +246,16 @@ test("a user who signs on before LDAP is synchronised belongs to LDAP", { skip: 
   assert.equal(await outcomeOf("leo"), "leo@example.org");
   await assert.rejects(run("account rename leo@example.org leon@example.org"), /login source ldap/);
   assert.equal(await outcomeOf("guest"), "guest@example.org");
+
+  // Until the next run, only LDAP knows that an address has changed hands.
+  for (const uid of ["mia", "ned"]) slapd.add(uid);
+  await run("auth sync");
+  slapd.remove("mia");
+  assert.equal(await outcomeOf("mia"), "no-account");
+  slapd.add("successor", "mia@example.org");
+  assert.equal(await outcomeOf("mia"), "no-account");
+  await slapd.stop();
+  assert.equal(await outcomeOf("ned"), "unavailable");
 });
 
 test("a response works once and in its own browser, and a ticket in its own session", async () => {

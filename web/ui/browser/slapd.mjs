@@ -50,6 +50,7 @@ export async function startSlapd(test) {
   return {
     url,
     stop,
+    remove: (uid) => apply(`dn: uid=${uid},${BASE}`, "changetype: delete"),
     add: (uid, mail = `${uid}@example.org`) =>
       apply(
         `dn: uid=${uid},${BASE}`,

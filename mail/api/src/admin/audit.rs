@@ -32,9 +32,9 @@ pub struct AuditItem {
     pub id: String,
     /// When (RFC 3339).
     pub time: String,
-    /// An address, `token NAME`, or a user of the node's machine.
+    /// An address, `token NAME`, `source NAME`, or a user of the node's machine.
     pub actor: String,
-    /// `cli`, `api` or `console`; for the login of a master user `imap`, `pop3` or `managesieve`.
+    /// `cli`, `api`, `console`, `job` or `login`; for the login of a master user `imap`, `pop3` or `managesieve`.
     pub interface: String,
     /// The client's IP address.
     pub peer: Option<String>,

@@ -41,8 +41,11 @@ pub struct RestoreOptions {
 /// The restore of one account.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AccountRestore {
-    /// Its address in the backup and in the cluster.
+    /// Its address in the cluster, and by default in the backup.
     pub address: String,
+    /// The address in the backup whose mail it gets, even if that was another person's.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from: Option<String>,
     /// Without a moment, mail of any time is restored.
     pub options: RestoreOptions,
     /// Only counts.

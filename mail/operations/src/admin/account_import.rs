@@ -3,7 +3,7 @@
 //! Makes entries of the directory only: a session or the first delivery makes the mailbox. The client sends batches, so
 //! that one request is one log entry at most.
 
-use super::errors::{accepted, refusal_words, unreadable};
+use super::errors::{accepted, blocking, refusal_words, unreadable};
 use super::paging::fitting;
 use super::send_as::parse_grants;
 use super::{Admin, Services};
@@ -11,9 +11,9 @@ use cluster::runtime::Instant;
 use futures::StreamExt;
 use mail::auth::passwords::foreign::{self, Given};
 use mail::auth::passwords::{Passwords, prepared, strength};
-use mail::directory::{Directory, parse_new_address};
+use mail::directory::{Directory, parse_new_address, references};
 use mail::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX, SHARD_COUNT_LIFETIME};
-use mail_api::admin::{AdminError, AliasItem, ExportPage, ImportItem, ImportOutcome};
+use mail_api::admin::{AddressChange, AdminError, AliasItem, ExportPage, ImportItem, ImportOutcome};
 use mail_api::execute;
 use model::directory::caps::Room;
 use model::directory::import::NewAccount;
@@ -27,6 +27,7 @@ use std::collections::{BTreeMap, BTreeSet};
 execute! { admin: Admin;
     AccountCheck { accounts } => check(admin, &accounts).await,
     AccountImport { accounts } => import(admin, &accounts).await,
+    AccountReferences { addresses } => inherited(admin, addresses).await,
     AccountExport { after } => export(admin, after),
     AliasExport { after } => export_aliases(admin, after.as_deref()),
 }
@@ -120,6 +121,25 @@ pub fn check_alone(item: &ImportItem) -> Result<Checked, String> {
 /// What would become of these accounts. Writes nothing.
 async fn check(admin: &Admin, items: &[ImportItem]) -> Result<Vec<ImportOutcome>, AdminError> {
     Ok(checked(admin, items).await?.into_iter().map(|(outcome, _)| outcome).collect())
+}
+
+/// What new accounts with these addresses would inherit. An address that has an account gets no new one.
+async fn inherited(admin: &Admin, typed: Vec<String>) -> Result<AddressChange, AdminError> {
+    if typed.len() > IMPORT_BATCH_ACCOUNTS_MAX {
+        return Err(AdminError::refused(format!("one request can have at most {IMPORT_BATCH_ACCOUNTS_MAX} accounts")));
+    }
+    let directory = admin.refreshed().await.services.directory.clone();
+    let found = blocking(move || {
+        let mut free = Vec::new();
+        for address in typed.iter().filter_map(|name| parse_new_address(name).ok()) {
+            if directory.account(&address)?.is_none() {
+                free.push(address);
+            }
+        }
+        references::inherited(&directory, &free)
+    });
+    let warnings = fitting(found.await?.into_iter().map(|(_, note)| note));
+    Ok(AddressChange { warnings, ..AddressChange::default() })
 }
 
 /// Makes those of these accounts that can be made.

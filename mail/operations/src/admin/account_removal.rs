@@ -10,10 +10,11 @@ use mail::jobs::remove_mailboxes;
 use mail::limits::admin::LEFT_COUNTED_MAX;
 use mail::replication::format::active_format;
 use mail::replication::rules::retains;
+use mail::sources::former::{self, Bar, End};
 use mail_api::admin::{AdminError, ErrorCode, Note, RemovedAccount};
 use mail_api::execute;
 use model::directory::inventory::{Holding, Removal, departure};
-use model::directory::links::Standing;
+use model::directory::links::{LinkKind, Standing};
 use model::directory::{DirectoryCommand, view};
 use model::mailbox::row;
 use model::txn::scan_prefix;
@@ -45,7 +46,9 @@ async fn remove(admin: &Admin, name: &str) -> Result<RemovedAccount, AdminError>
     if let Some(link) =
         super::auth::links::to_passwords(admin, account)?.filter(|link| link.standing != Standing::Vanished)
     {
-        let text = format!("the login source {} (its user gets a new, empty account)", link.source);
+        let bar = admin.read_directory(move |rows| former::bar_after(rows, account, LinkKind::Password, End::Removal));
+        let fate = if bar.await? == Some(Bar::Account) { "stays refused" } else { "gets a new, empty account" };
+        let text = format!("the login source {} (its user {fate})", link.source);
         still_there.insert(0, Note::new(text, &[&link.source]));
     }
     // Before the account: what is cut short here is finished when the command is repeated.
@@ -57,6 +60,11 @@ async fn remove(admin: &Admin, name: &str) -> Result<RemovedAccount, AdminError>
     if is_retained && services.directory.setting(&mark).map_err(unreadable)?.is_some() == found.enabled {
         let value = (!found.enabled).then(|| "yes".to_owned().into());
         admin.change_directory(DirectoryCommand::SetSetting { name: mark, value }).await?;
+    }
+    for kind in [LinkKind::Password, LinkKind::OpenId] {
+        if let Some(bar) = admin.read_directory(move |rows| former::record(rows, account, kind, End::Removal)).await? {
+            admin.change_directory(bar).await?;
+        }
     }
     let command = if is_retained {
         DirectoryCommand::RetireAccount { address }

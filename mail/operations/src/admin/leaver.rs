@@ -4,6 +4,7 @@
 use super::accounts::existing;
 use super::errors::{interrupted, unreadable};
 use super::leaver_mail::submitted;
+use super::leaver_shares::unread_without;
 use super::rights::domain_of;
 use super::{Admin, api_tokens, inventory, roles, sieve, vacation};
 use mail::accounts::Account;
@@ -12,6 +13,7 @@ use mail_api::admin::{AdminError, Caller, ErrorKind, LeaveReport, LeaveStep, Lea
 use mail_api::execute;
 use model::directory::access::{self, AccessCommand, AccessKind};
 use model::directory::inventory::departure;
+use model::directory::links::{self, LinkKind};
 use model::directory::row::key;
 use model::directory::{DirectoryCommand, forward, tenants};
 use model::limits::ACL_ENTRIES_MAX;
@@ -162,6 +164,12 @@ impl Leaving<'_> {
                 unless_gone(admin.change_directory(command).await.map(drop))?;
             }
         }
+        // Unlinking a disabled account also bars its subject.
+        if let Some(link) = admin.read_directory(move |rows| links::of(rows, account, LinkKind::OpenId)).await?
+            && self.step(LeaveStepKind::Login, format!("end single sign-on through {}", link.source))
+        {
+            unless_gone(admin.services.sources.unlink(account, LinkKind::OpenId).await)?;
+        }
         let link = admin.read_directory(move |rows| rows.get(&key::password_link(account))).await?;
         if link.is_some() && self.step(LeaveStepKind::PasswordLink, "revoke the password link".to_owned()) {
             admin.change_directory(DirectoryCommand::SetPasswordLink { account, link: None }).await?;
@@ -248,6 +256,11 @@ impl Leaving<'_> {
             if !note.subjects.iter().any(|name| colleagues.contains(name)) {
                 self.report.warnings.push(Note { text: format!("there are {}", note.text), ..note });
             }
+        }
+        for other in unread_without(admin, &self.owner).await? {
+            let remedy = format!("mailnode account leave {other} --hand-to COLLEAGUE");
+            let text = format!("folders of the disabled account {other} will have no reader; see: {remedy}");
+            self.report.warnings.push(Note::new(text, &[other.as_str()]));
         }
         let mail = submitted(admin, account).await?;
         for (messages, text) in [

@@ -27,6 +27,7 @@ mod inventory;
 mod jmap_objects;
 mod leaver;
 mod leaver_mail;
+mod leaver_shares;
 mod local_node;
 mod membership;
 mod paging;

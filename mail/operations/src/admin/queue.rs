@@ -137,6 +137,7 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
     let refused = |reason: &str| Err(AdminError::refused(format!("{text}: {reason}")));
     let said = format!("{change:?}");
     let is_release = change == QueueChange::Release;
+    let mut released = Vec::new();
     let command = match change {
         QueueChange::Retry if is_held(&row) => {
             return Err(AdminError::refused("the message is on hold")
@@ -144,7 +145,13 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
                 .remedy("see: mailnode queue release"));
         }
         QueueChange::Release if !is_held(&row) => return refused("the message is not on hold"),
-        QueueChange::Retry | QueueChange::Release => QueueCommand::Retry { message },
+        QueueChange::Retry => QueueCommand::Retry { message },
+        QueueChange::Release => {
+            let planned = Box::pin(admin.services.delivery.plan_release(shard, message, &row)).await;
+            let (command, used) = planned.map_err(|reply| AdminError::unavailable(reply.to_string()))?;
+            released = used;
+            command
+        }
         QueueChange::Remove => QueueCommand::Remove { message },
         QueueChange::Hold => QueueCommand::Schedule { message, at: HELD },
         QueueChange::Redirect { from, to } => redirection(admin, message, row, from, &to).await?,
@@ -162,6 +169,7 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
         Reply::Refused(Refusal::NotFound) => refused("no such message or pending recipient"),
         reply => {
             accepted(reply)?;
+            admin.services.delivery.note_release(released).await;
             if let Some(removal) = removal {
                 removal.store(cluster, admin.services.clock.now()).await;
             }
@@ -200,6 +208,10 @@ async fn redirection(
     match admin.services.directory.resolve(&to).map_err(unreadable)? {
         Resolution::Targets(targets) if targets.iter().any(|target| matches!(target, Target::Outside(_))) => {
             Err(AdminError::refused(format!("{to} is an alias: specify one of its targets")))
+        }
+        Resolution::Targets(targets) if targets.iter().any(Target::is_waiting) => {
+            let error = AdminError::refused(format!("{to} leads to an address that waits for its new user"));
+            Err(error.remedy("see: mailnode auth show"))
         }
         Resolution::Nowhere(NoTarget::Unknown | NoTarget::Loop) => {
             Err(AdminError::refused(format!("{to}: no such local user")))
@@ -310,6 +322,7 @@ pub(super) fn item(message: MessageId, row: QueueRow, expiry: &Expiry) -> QueueI
         address: recipient.address,
         state: match recipient.progress {
             Progress::Pending | Progress::PendingFor(_) | Progress::PendingVia(..) => "pending",
+            Progress::PendingHandover(_) => "pending",
             Progress::Delivered => "delivered",
             Progress::Failed => "failed",
         }

@@ -65,6 +65,7 @@ pub(super) fn dead_ends(
             continue;
         }
         let reason = match view::resolve(rows, target)? {
+            Ok(reached) if reached.iter().all(view::Target::is_waiting) => continue,
             _ if view::is_removed(rows, target)? => "its account or alias was removed",
             Ok(_) if view::named_by(rows, target)?.is_none() => {
                 "there is no such account or alias, so the catch-all gets its mail"

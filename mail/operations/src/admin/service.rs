@@ -10,6 +10,7 @@ use cluster::{Clock, Cluster};
 use mail::accounts::Account;
 use mail::auth::passkeys::Passkeys;
 use mail::auth::passwords::Passwords;
+use mail::delivery::Delivery;
 use mail::directory::Directory;
 use mail::dkim::KeyManager;
 use mail::ids;
@@ -42,6 +43,8 @@ pub struct Services {
     pub spam: SpamFilter,
     /// Passkeys of accounts, which are in their shards.
     pub passkeys: Passkeys,
+    /// Forwards rescued mail.
+    pub delivery: Delivery,
     /// Takes restored mail.
     pub mailboxes: Mailboxes,
     /// This node's part of the backup.

@@ -64,6 +64,8 @@ fn read(rows: &dyn Read, domain: String) -> Result<Tenancy, ReadError> {
         Some(format!("an account without a quota can pass the cap; set one with: mailnode quota set {domain} SIZE"))
     } else if !cap.allows(Allotted::default(), allotted) {
         Some("the domain is over its cap: it keeps what it has, but cannot grow".to_owned())
+    } else if let Some(most) = cap.accounts.filter(|most| allotted.accounts >= *most) {
+        Some(format!("the cap has no room for another account: its limit of accounts is {most}"))
     } else if !Room::default().take(rows, &format!("@{domain}"))? {
         Some(format!("the cap has no room for another account with the quota in: mailnode quota show {domain}"))
     } else {

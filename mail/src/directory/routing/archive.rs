@@ -2,7 +2,7 @@
 
 use super::{Action, Hop, Pattern, Routing, Rule};
 use model::directory::view::{self, NoTarget, Routes, Target};
-use model::directory::{domain_aliases, domain_of, forward, groups};
+use model::directory::{domain_aliases, domain_of, forward, groups, withheld};
 use model::{Read, ReadError};
 use std::collections::BTreeSet;
 
@@ -66,8 +66,15 @@ impl Routing {
         let mut targets = Vec::new();
         for target in reached {
             match target {
-                Target::Outside(address) => targets.extend(self.leaving_as(rows, address)?.map(Target::Outside)),
-                account @ Target::Account { .. } => targets.push(account),
+                Target::Outside(address) => match self.leaving_as(rows, address.clone())? {
+                    Some(routed) => targets.push(Target::Outside(routed)),
+                    // `Uncaught` has ended the expansion before it could see that.
+                    None => targets.extend(
+                        withheld::find(rows, &address)?
+                            .map(|found| Target::Waiting { address: found.address, folder: found.folder }),
+                    ),
+                },
+                local => targets.push(local),
             }
         }
         Ok(if targets.is_empty() { Err(NoTarget::Unknown) } else { Ok(targets) })

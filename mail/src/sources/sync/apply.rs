@@ -2,14 +2,16 @@
 
 use super::plan::{Context, Plan, Step};
 use super::users::Users;
+use super::warnings::{Topic, Warnings};
 use super::{SyncOptions, link_kind, unavailable};
 use crate::accounts::{Account, Proposer, renamed};
+use crate::directory::{Directory, references};
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::sync::{REFERRER_WEIGHT, REFUSED_PLANS_MAX, REPLAN_WAIT};
 use crate::replication::format::supports;
 use crate::replication::propose::propose_until;
-use crate::sources::Sources;
+use crate::sources::{Sources, adoption};
 use cluster::runtime::{blocking, sleep};
 use mail_api::admin::{AdminError, ErrorCode, Source};
 use model::directory::DirectoryCommand;
@@ -19,11 +21,27 @@ use model::limits::SYNC_CHANGES_PER_ENTRY_MAX;
 use model::{Command, Feature, GroupId, Read, ReadError, Reply};
 use std::sync::Arc;
 
+/// What already names the addresses of the accounts that the steps create. To be asked before they are applied.
+fn inherited_by_new_accounts(directory: &Directory, steps: &[Step]) -> Result<Vec<String>, ReadError> {
+    let created = steps.iter().flatten().filter_map(|(_, change)| match change {
+        UserChange::Create { address, .. } => Some(address.clone()),
+        _ => None,
+    });
+    let found = references::inherited(directory, &Vec::from_iter(created))?;
+    // Lesser roles read the report too.
+    let texts = found.into_iter().map(|(address, note)| match note.is_for_admins {
+        true => format!("{address} is named by a route; see: mailnode account show {address}"),
+        false => note.text,
+    });
+    Ok(texts.collect())
+}
+
 impl Sources {
     /// To be called before the source is asked.
     pub(in crate::sources) async fn begin_run(&self, source: &Source) -> Result<Context, AdminError> {
         let (run, shards) = (self.new_run().await?, self.cluster.shards().collect());
-        Ok(Context { source: source.clone(), kind: link_kind(source), run, shards })
+        let recent_since = adoption::recent_since(&*self.clock);
+        Ok(Context { source: source.clone(), kind: link_kind(source), run, shards, recent_since })
     }
 
     pub(in crate::sources) async fn new_run(&self) -> Result<Run, AdminError> {
@@ -46,17 +64,27 @@ impl Sources {
         options: SyncOptions,
     ) -> Result<Plan, AdminError> {
         let (input, mut steps, mut refused) = (Arc::new((context, users)), Vec::new(), 0);
+        let mut inherited = Warnings::new();
         while refused < REFUSED_PLANS_MAX {
             self.catch_up().await?;
             let (directory, shared) = (self.directory.clone(), Arc::clone(&input));
-            let planned = blocking(move || directory.with_rows(|rows| planner(rows, &shared.0, &shared.1))).await;
-            let mut plan = planned.map_err(unavailable)?.map_err(unavailable)?;
+            let planned = blocking(move || {
+                let plan = directory.with_rows(|rows| planner(rows, &shared.0, &shared.1))?;
+                inherited_by_new_accounts(&directory, &plan.steps).map(|found| (plan, found))
+            });
+            let (mut plan, found) = planned.await.map_err(unavailable)?.map_err(unavailable)?;
+            inherited.extend(found.iter().map(|text| (Topic::Inherited, text.clone())));
+            plan.warnings.extend(inherited.iter().cloned());
             plan.stopped.take_if(|_| options.force);
             if options.dry_run || (plan.stopped.is_some() && !plan.stops_only_groups) {
                 return Ok(plan);
             }
             if plan.stopped.is_some() {
                 plan.hold_groups();
+            }
+            // A login has no report, and the next run replaces the warnings of the status.
+            for warning in &found {
+                tracing::warn!(source = input.0.source.name, warning, "a new account's address is already in use");
             }
             for grant in &plan.revoked {
                 self.check_configured(&input.0.source)?;

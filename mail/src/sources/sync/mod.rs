@@ -15,7 +15,7 @@ mod withheld;
 
 pub use plan::original_address;
 pub use status::{is_awaited, status};
-pub use withheld::{is_withheld, is_withheld_as_target};
+pub use withheld::is_withheld;
 
 use super::{Listing, SourceError, Sources};
 use crate::limits::sync::{LISTING_TIMEOUT, LISTINGS_PER_RUN_MAX};
@@ -24,6 +24,7 @@ use mail_api::admin::{AdminError, Source, SyncReport, SyncState, SyncStatus};
 use model::directory::links::LinkKind;
 use std::fmt::Display;
 use users::Users;
+use warnings::{Topic, Warnings};
 
 /// What an operator can ask of a run.
 #[derive(Clone, Copy, Debug, Default)]
@@ -51,7 +52,7 @@ impl Sources {
     }
 
     async fn run(&self, source: &Source, options: SyncOptions) -> Result<SyncReport, AdminError> {
-        let (mut steps, mut listings) = (Vec::new(), 0);
+        let (mut steps, mut listings, mut inherited) = (Vec::new(), 0, Warnings::new());
         loop {
             let context = self.begin_run(source).await?;
             let earlier = self.sync_status(&source.name).map_err(unavailable)?;
@@ -71,6 +72,9 @@ impl Sources {
             let users = blocking(move || Users::new(listing, &listed)).await.map_err(unavailable)?;
             let mut plan = self.converge(context, users, plan::all, options).await?;
             steps.append(&mut plan.steps);
+            // The next listing finds these accounts made.
+            inherited.extend(plan.warnings.iter().filter(|(topic, _)| *topic == Topic::Inherited).cloned());
+            plan.warnings.extend(inherited.iter().cloned());
             listings += 1;
             let is_applied = plan.stopped.is_none() || plan.held.is_some();
             if plan.is_outdated && listings < LISTINGS_PER_RUN_MAX && !options.dry_run && is_applied {

@@ -10,6 +10,8 @@ pub enum Topic {
     Run,
     /// A user gets no account, or not its address.
     SkippedUser,
+    /// Lists or routes already name the address of a new account.
+    Inherited,
     /// Users have their addresses in a domain of others.
     ForeignUsers,
     /// A group is not copied as it is.

@@ -20,7 +20,7 @@ pub(crate) struct Notice {
     /// 0 while the clock is not trusted.
     pub now: UnixMillis,
     pub leap: Leap,
-    /// Whether the account is disabled, so that its links do not work.
+    /// Whether the account's links do not work: it is disabled, or its targets have just changed.
     pub is_disabled: bool,
 }
 

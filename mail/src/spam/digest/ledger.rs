@@ -5,7 +5,7 @@
 //!             └─ otherwise may go
 //! ```
 //!
-//! Disabling the account makes all its mail unexamined again, once something has been listed.
+//! Disabling the account, or a change of its targets, makes all its mail unexamined again, once something was listed.
 //!
 //! The id of a digest is recorded before its delivery, so any leader repeats the delivery under the same id (I7).
 
@@ -38,6 +38,8 @@ pub(super) struct Ledger {
     pub sending: Option<Sending>,
     /// The latest digests, the oldest first. One without UIDs marks a new start.
     pub listed: Vec<Listed>,
+    /// The fingerprint of the targets that its links are bound to, or 0.
+    pub route: u64,
 }
 
 /// A digest that may or may not have been delivered.
@@ -73,7 +75,8 @@ impl Ledger {
     /// With the MODSEQ of the object, if there is one. Starts anew for another folder or UIDVALIDITY.
     pub fn read(from: &dyn Read, account: AccountId, junk: &FolderView) -> Result<(Ledger, Option<ModSeq>), ReadError> {
         let folder = (junk.id, junk.row.uidvalidity);
-        let mut ledger = Ledger { folder, unexamined: 1, waiting: UidSet::new(), sending: None, listed: Vec::new() };
+        let mut ledger =
+            Ledger { folder, unexamined: 1, waiting: UidSet::new(), sending: None, listed: Vec::new(), route: 0 };
         let row = object(from, account, Kind::JUNK_DIGEST, ID)?;
         if let Some(row) = &row {
             let stored: Ledger = codec::decode(&row.value)?;
@@ -121,6 +124,17 @@ impl Ledger {
             self.listed.extend(mark);
             (self.unexamined, self.waiting) = (junk.row.settings.role_from.max(1), UidSet::new());
         }
+    }
+
+    /// Links that are bound to other targets have ended, so their mail must be listed again.
+    pub fn reroute(&mut self, junk: &FolderView, route: u64) {
+        if self.route != 0 && self.route != route {
+            if let Some(sending) = self.sending.take() {
+                self.waiting = UidSet::from_ranges(self.waiting.ranges().iter().chain(sending.uids.ranges()).copied());
+            }
+            self.start_over(junk);
+        }
+        self.route = route;
     }
 
     /// Records a delivery, gives up a digest that cannot be repeated, and corrects times from a wrong clock.

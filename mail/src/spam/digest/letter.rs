@@ -11,7 +11,7 @@ use protocols::address::Address;
 use protocols::mime::automatic::notice_header;
 
 /// Lets mail programs sort digests. Its value is the number of entries.
-const FIELD: &str = "X-Junk-Digest";
+pub(super) const FIELD: &str = "X-Junk-Digest";
 
 /// A listed message.
 pub(super) struct Entry {
@@ -56,7 +56,7 @@ pub(super) fn write(address: &str, sending: &Sending, entries: &[Entry], kept_un
     header + &text.replace('\n', "\r\n")
 }
 
-fn time(seconds: i64) -> String {
+pub(super) fn time(seconds: i64) -> String {
     let time = DateTime::from_timestamp(seconds, 0).unwrap_or_default().naive_utc().to_string();
     // Without the seconds.
     format!("{} UTC", time.rsplit_once(':').map_or(time.as_str(), |(minute, _)| minute))

@@ -1,4 +1,4 @@
-//! The token in a digest's link: an account, one of its Emails and an expiry, signed with a key of the cluster.
+//! The token in a digest's link: an account, one of its Emails, an expiry and a route, signed with a key of the cluster.
 
 use crate::directory::Directory;
 use base64::Engine as _;
@@ -21,6 +21,8 @@ pub(super) struct Claim {
     pub email: EmailId,
     /// In UTC seconds.
     pub until: u32,
+    /// The fingerprint of the targets that the digest was forwarded to, or 0.
+    pub route: u64,
 }
 
 impl Key {
@@ -33,6 +35,7 @@ impl Key {
     /// `created_at` is that of the account: a cluster that was restored from a backup may use its id again.
     pub fn token(&self, claim: Claim, created_at: UnixMillis) -> String {
         let mut bytes = [&claim.account.0.to_be_bytes()[..], &claim.email.0, &claim.until.to_be_bytes()].concat();
+        bytes.extend(claim.route.to_be_bytes());
         let signature = blake3::Hasher::new_keyed(&self.0).update(&bytes).update(&created_at.to_be_bytes()).finalize();
         bytes.extend(signature.as_bytes().iter().take(SIGNATURE_BYTES));
         URL_SAFE_NO_PAD.encode(bytes)
@@ -49,9 +52,11 @@ impl Claim {
         let bytes = URL_SAFE_NO_PAD.decode(token).ok()?;
         let (account, rest) = bytes.split_first_chunk::<8>()?;
         let (email, rest) = rest.split_first_chunk::<20>()?;
-        let (until, signature) = rest.split_first_chunk::<4>()?;
+        let (until, rest) = rest.split_first_chunk::<4>()?;
+        let (route, signature) = rest.split_first_chunk::<8>()?;
+        let route = u64::from_be_bytes(*route);
         let (account, until) = (AccountId(u64::from_be_bytes(*account)), u32::from_be_bytes(*until));
-        (signature.len() == SIGNATURE_BYTES).then_some(Claim { account, email: EmailId(*email), until })
+        (signature.len() == SIGNATURE_BYTES).then_some(Claim { account, email: EmailId(*email), until, route })
     }
 }
 
@@ -75,7 +80,8 @@ mod tests {
 
     #[test]
     fn a_token_is_good_for_one_message_of_one_account() {
-        let (key, claim) = (Key([1; 32]), Claim { account: AccountId(7), email: EmailId([2; 20]), until: 99 });
+        let key = Key([1; 32]);
+        let claim = Claim { account: AccountId(7), email: EmailId([2; 20]), until: 99, route: 3 };
         let token = key.token(claim, 5);
         assert!(key.has_signed(&token, 5) && Claim::read(&token) == Some(claim));
         assert!(!key.has_signed(&token, 6) && !Key([3; 32]).has_signed(&token, 5));

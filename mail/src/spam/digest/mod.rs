@@ -3,10 +3,13 @@
 
 pub(crate) mod announced;
 mod doubt;
+pub(crate) mod held;
+pub(crate) mod held_ledger;
 mod inert;
 mod ledger;
 mod letter;
 mod link;
+mod recognition;
 mod rescue;
 mod step;
 mod summary;
@@ -16,3 +19,5 @@ mod tests;
 
 pub(crate) use ledger::Sending;
 pub use link::{named_account, named_email};
+pub(crate) use recognition::is_own_list;
+pub use rescue::PassesOn;

@@ -7,6 +7,7 @@ use crate::accounts::Account;
 use crate::mailbox::Mailboxes;
 use crate::mailbox::signals::state::{JUNK, junk_flags};
 use crate::spam::SpamFilter;
+use futures::future::BoxFuture;
 use mail_api::junk_link::{LinkRefusal, Whereabouts};
 use model::mailbox::email::EmailId;
 use model::mailbox::name::INBOX;
@@ -15,10 +16,30 @@ use model::mailbox::{MailboxCommand, StoreMode, lookup, view};
 use model::{AccountId, Flags, Read, ReadError, UidSet};
 use protocols::imap::store::StoreError;
 
+/// Marks a message in the inbox that a rescue has forwarded. The queue remembers that only for some days.
+const FORWARDED: &str = "$Rescued";
+
+/// The part of delivery in a rescue.
+pub trait PassesOn: Sync {
+    /// Whether the account would pass this message on and not keep it. If `sends`, queues it for those who get it then.
+    /// Again is no error and sends nothing.
+    fn pass_on<'a>(
+        &'a self,
+        owner: &'a Account,
+        row: MessageRow,
+        sends: bool,
+    ) -> BoxFuture<'a, Result<bool, StoreError>>;
+
+    /// The fingerprint of the targets that get the account's digests now; 0 for none.
+    fn route<'a>(&'a self, owner: &'a Account) -> BoxFuture<'a, Result<u64, StoreError>>;
+}
+
 /// Where an Email is.
 enum Found {
-    /// With the commands that move it.
-    Junk(MessageRow, Vec<MailboxCommand>),
+    /// With the commands that move it, and whether it was marked as [`FORWARDED`] before it came back.
+    Junk(MessageRow, Vec<MailboxCommand>, bool),
+    /// Not marked as [`FORWARDED`], with the command that does so.
+    Inbox(MessageRow, Vec<MailboxCommand>),
     Other(Whereabouts),
 }
 
@@ -27,6 +48,7 @@ impl SpamFilter {
     pub(crate) async fn follow_link(
         &self,
         mailboxes: &Mailboxes,
+        delivery: &dyn PassesOn,
         token: &str,
         moves: bool,
     ) -> Result<Whereabouts, LinkRefusal> {
@@ -47,50 +69,83 @@ impl SpamFilter {
             return Err(LinkRefusal::Expired);
         }
         let owner = Account { id: claim.account, shard: row.shard, address: row.address };
+        if claim.route != 0 && delivery.route(&owner).await.map_err(|_| LinkRefusal::Unavailable)? != claim.route {
+            return Err(LinkRefusal::Invalid);
+        }
         let found = if moves {
-            self.rescue(mailboxes, &owner, claim.email).await
+            self.rescue(mailboxes, delivery, &owner, claim.email).await
         } else {
-            self.whereabouts(&owner, claim.email).await
+            self.whereabouts(delivery, &owner, claim.email).await
         };
         found.map_err(|_| LinkRefusal::Unavailable)
     }
 
-    /// Moves the Email to the inbox if it is in Junk, and says where it is then. May be repeated.
+    /// Moves the Email to the inbox if it is in Junk, passes it on, and says where it is then. May be repeated.
     ///
     /// # Errors
-    /// As [`Mailboxes::change`].
+    /// As [`Mailboxes::change`], and [`StoreError::NotPermitted`] if the account forwards to a list that refuses it.
     pub async fn rescue(
         &self,
         mailboxes: &Mailboxes,
+        delivery: &dyn PassesOn,
         owner: &Account,
         email: EmailId,
     ) -> Result<Whereabouts, StoreError> {
         let account = owner.id;
-        let commands = match self.read_shard(owner.shard, move |from| find(from, account, email)).await? {
-            Found::Junk(_, commands) => commands,
+        let (row, commands, sends) = match self.read_shard(owner.shard, move |from| find(from, account, email)).await? {
+            Found::Junk(row, commands, is_marked) => (row, commands, !is_marked),
+            Found::Inbox(row, _) => (row, Vec::new(), true),
             Found::Other(whereabouts) => return Ok(whereabouts),
         };
+        // First, so that a failure leaves it in Junk.
+        let (is_forwarded, moves) = (delivery.pass_on(owner, row, sends).await?, !commands.is_empty());
         for command in commands {
             if let Err(error) = mailboxes.change(owner, command).await {
                 // Another request, or expiry, may have been first.
-                let now = self.whereabouts(owner, email).await?;
-                return if matches!(now, Whereabouts::Junk { .. }) { Err(error) } else { Ok(now) };
+                match self.read_shard(owner.shard, move |from| find(from, account, email)).await? {
+                    Found::Junk(..) => return Err(error),
+                    Found::Inbox(..) => break,
+                    Found::Other(whereabouts) => return Ok(whereabouts),
+                }
             }
         }
-        tracing::info!(account = owner.address, %email, "message moved from Junk to the inbox");
-        Ok(Whereabouts::Inbox)
+        if moves {
+            tracing::info!(account = owner.address, %email, "message moved from Junk to the inbox");
+        }
+        if !is_forwarded {
+            return Ok(Whereabouts::Inbox);
+        }
+        if let Found::Inbox(_, marks) = self.read_shard(owner.shard, move |from| find(from, account, email)).await? {
+            for mark in marks {
+                if let Err(error) = mailboxes.change(owner, mark).await {
+                    tracing::warn!(account = owner.address, %email, %error, "failed to mark a message as forwarded");
+                }
+            }
+        }
+        Ok(Whereabouts::Forwarded)
     }
 
-    async fn whereabouts(&self, owner: &Account, email: EmailId) -> Result<Whereabouts, StoreError> {
+    async fn whereabouts(
+        &self,
+        delivery: &dyn PassesOn,
+        owner: &Account,
+        email: EmailId,
+    ) -> Result<Whereabouts, StoreError> {
         let (filter, account) = (self.clone(), owner.id);
         let read = self.read_shard(owner.shard, move |from| match find(from, account, email)? {
-            Found::Junk(row, _) => {
+            Found::Junk(row, ..) => {
                 let Summary { from, subject } = filter.summarise_junk(&row);
-                Ok(Whereabouts::Junk { from, subject })
+                Ok(Found::Other(Whereabouts::Junk { from, subject }))
+            }
+            found => Ok(found),
+        });
+        match read.await? {
+            Found::Junk(row, ..) | Found::Inbox(row, _) => {
+                let would_forward = delivery.pass_on(owner, row, false).await?;
+                Ok(if would_forward { Whereabouts::Unforwarded } else { Whereabouts::Inbox })
             }
             Found::Other(whereabouts) => Ok(whereabouts),
-        });
-        read.await
+        }
     }
 }
 
@@ -101,9 +156,20 @@ fn find(from: &dyn Read, account: AccountId, email: EmailId) -> Result<Found, Re
     };
     // Moving another copy would double it there.
     for at in email.locations.iter().filter(|at| at.folder == inbox) {
-        if row::state(from, account, inbox, at.uid)?.is_some_and(|state| !state.flags.contains(Flags::DELETED)) {
-            return Ok(Found::Other(Whereabouts::Inbox));
+        let Some(state) = row::state(from, account, inbox, at.uid)? else { continue };
+        if state.flags.contains(Flags::DELETED) {
+            continue;
         }
+        let names = view::folder_by_name(from, account, INBOX)?.map(|it| it.row.keywords).unwrap_or_default();
+        let bit = names.iter().position(|name| name.eq_ignore_ascii_case(FORWARDED));
+        if bit.is_some_and(|bit| state.flags.has_keyword(bit)) {
+            return Ok(Found::Other(Whereabouts::Forwarded));
+        }
+        let Some(message) = row::message(from, account, inbox, at.uid)? else { continue };
+        let (folder, uids, mode, flags) = (inbox, UidSet::range(at.uid, at.uid), StoreMode::Add, Flags::NONE);
+        let keywords = vec![FORWARDED.to_owned()];
+        let mark = MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None };
+        return Ok(Found::Inbox(message, vec![mark]));
     }
     let Some(junk) = view::special(from, account, Some(SpecialUse::Junk))? else {
         return Ok(Found::Other(Whereabouts::Elsewhere));
@@ -118,13 +184,14 @@ fn find(from: &dyn Read, account: AccountId, email: EmailId) -> Result<Found, Re
     // In the inbox, the next EXPUNGE would remove it for `\Deleted`, and a mail program move it back for `$Junk`.
     let had = row::state(from, account, folder, at.uid)?.map_or(Flags::NONE, |state| state.flags);
     let keywords = junk.row.keywords.iter().enumerate().filter(|(bit, _)| had.has_keyword(*bit));
+    let is_marked = keywords.clone().any(|(_, name)| name.eq_ignore_ascii_case(FORWARDED));
     let keywords = Vec::from_iter(keywords.map(|(_, name)| name.clone()).filter(|name| junk_flags([name]) == JUNK));
     if had.contains(Flags::DELETED) || !keywords.is_empty() {
         let (uids, mode, flags) = (uids.clone(), StoreMode::Remove, Flags::DELETED);
         commands.push(MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None });
     }
     commands.push(MailboxCommand::Copy { account, source: folder, destination: inbox, uids, remove: true });
-    Ok(Found::Junk(message, commands))
+    Ok(Found::Junk(message, commands, is_marked))
 }
 
 #[cfg(test)]
@@ -143,7 +210,7 @@ mod tests {
         let keywords = ["$Junk", "JUNK", "Work"].map(str::to_owned).to_vec();
         sample.apply(MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None });
         let email = EmailId::of(&row::message(sample.rows(), account, folder, 1).unwrap().unwrap().hash);
-        let Found::Junk(_, commands) = find(sample.rows(), account, email).unwrap() else { panic!("not in Junk") };
+        let Found::Junk(_, commands, false) = find(sample.rows(), account, email).unwrap() else { panic!("not new") };
         for command in commands {
             sample.apply(command);
         }
@@ -151,5 +218,15 @@ mod tests {
         let flags = row::state(sample.rows(), account, inbox.id, 1).unwrap().unwrap().flags;
         let kept = inbox.row.keywords.iter().enumerate().filter(|(bit, _)| flags.has_keyword(*bit));
         assert_eq!(Vec::from_iter(kept.map(|(_, name)| name.to_lowercase())), ["work"]);
+
+        let Found::Inbox(_, marks) = find(sample.rows(), account, email).unwrap() else { panic!("not in the inbox") };
+        for mark in marks {
+            sample.apply(mark);
+        }
+        assert!(matches!(find(sample.rows(), account, email).unwrap(), Found::Other(Whereabouts::Forwarded)));
+
+        let uids = UidSet::range(1, 1);
+        sample.apply(MailboxCommand::Copy { account, source: inbox.id, destination: folder, uids, remove: true });
+        assert!(matches!(find(sample.rows(), account, email).unwrap(), Found::Junk(_, _, true)));
     }
 }

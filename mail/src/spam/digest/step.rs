@@ -8,13 +8,12 @@ use crate::accounts::Proposer;
 use crate::ids;
 use crate::spam::SpamFilter;
 use mail_api::junk_link::FOLDER;
-use model::directory::view::Target;
-use model::directory::{forward, view as directory};
 use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
 use model::mailbox::object::ObjectResult;
+use model::mailbox::row::SpecialUse;
 use model::mailbox::view::{self, FolderView};
-use model::{AccountId, GroupId, Read, ReadError, Reply};
+use model::{AccountId, GroupId, MessageId, Read, ReadError, Reply};
 use protocols::imap::store::StoreError;
 
 impl SpamFilter {
@@ -28,7 +27,7 @@ impl SpamFilter {
                 let Some((folder, _)) = &filter.watched_junk(from, account, &removals)? else { continue };
                 let (ledger, _) = Ledger::read(from, account, folder)?;
                 if ledger.has_work(&Junk { from, account, folder, now })
-                    || (ledger.has_listed() && filter.is_disabled(account)?)
+                    || (ledger.has_listed() && (ledger.route != 0 || filter.is_disabled(account)?))
                 {
                     found.push(account);
                 }
@@ -39,10 +38,12 @@ impl SpamFilter {
     }
 
     /// Brings the account's ledger up to date. Returns the digest that must be delivered; the next call records that.
+    /// `route` is the fingerprint of the targets that get its digests now.
     pub(crate) async fn advance_digest(
         &self,
         shard: GroupId,
         account: AccountId,
+        route: u64,
     ) -> Result<Option<Sending>, StoreError> {
         let (Some(removals), Some(now)) = (self.digest_removals(), self.clock.trusted_now()) else { return Ok(None) };
         let (filter, id) = (self.clone(), ids::operation(now));
@@ -50,10 +51,12 @@ impl SpamFilter {
             let Some((folder, periods)) = &filter.watched_junk(from, account, &removals)? else {
                 return Ok((None, None));
             };
-            let is_reachable = filter.is_reachable(account)?;
+            // The doubtful mail of a disabled account waits.
+            let is_reachable = filter.directory.account_by_id(account)?.is_some_and(|row| row.enabled);
             let (junk, (before, changed)) = (Junk { from, account, folder, now }, Ledger::read(from, account, folder)?);
             let mut ledger = before.clone();
             ledger.settle(&junk, is_reachable)?;
+            ledger.reroute(folder, route);
             if filter.is_disabled(account)? {
                 ledger.start_over(folder);
             }
@@ -75,12 +78,38 @@ impl SpamFilter {
         }
     }
 
+    /// The fingerprint that the links of listed mail are bound to; 0 for none, or if no digest would list it again.
+    pub(crate) async fn recorded_route(&self, shard: GroupId, account: AccountId) -> Result<u64, StoreError> {
+        let Some(removals) = self.digest_removals() else { return Ok(0) };
+        let filter = self.clone();
+        let read = self.read_shard(shard, move |from| {
+            let Some((junk, _)) = filter.watched_junk(from, account, &removals)? else { return Ok(0) };
+            let (ledger, _) = Ledger::read(from, account, &junk)?;
+            Ok(if ledger.has_listed() { ledger.route } else { 0 })
+        });
+        read.await
+    }
+
+    /// The id of the digest that has been begun, and is not yet recorded as delivered.
+    pub(crate) async fn digest_under_way(
+        &self,
+        shard: GroupId,
+        account: AccountId,
+    ) -> Result<Option<MessageId>, StoreError> {
+        let read = self.read_shard(shard, move |from| {
+            let Some(junk) = view::special(from, account, Some(SpecialUse::Junk))? else { return Ok(None) };
+            Ok(Ledger::read(from, account, &junk)?.0.sending.map(|sending| sending.id))
+        });
+        read.await
+    }
+
     /// The message; `None` when nothing is left to list. `site` is the origin of the links.
     pub(crate) async fn write_digest(
         &self,
         (shard, account): (GroupId, AccountId),
         sending: Sending,
         site: Option<String>,
+        route: u64,
     ) -> Result<Option<String>, StoreError> {
         let Some(removals) = self.digest_removals() else { return Ok(None) };
         let (filter, now) = (self.clone(), self.clock.now());
@@ -95,7 +124,7 @@ impl SpamFilter {
             let (signer, mut entries) = (site.zip(Key::of(&filter.directory)?), Vec::new());
             view::messages_of(from, account, junk.id, &sending.uids, &mut |_, row| {
                 let email = EmailId::of(&row.hash);
-                let token = |key: &Key| key.token(Claim { account, email, until }, owner.created_at);
+                let token = |key: &Key| key.token(Claim { account, email, until, route }, owner.created_at);
                 let link = signer.as_ref().map(|(site, key)| format!("{site}{FOLDER}{}", token(key)));
                 entries.push(Entry { summary: filter.summarise_junk(&row), received: row.internal_date, email, link });
                 Ok(())
@@ -118,20 +147,5 @@ impl SpamFilter {
         } else {
             Ok(None)
         }
-    }
-
-    /// Nobody reads the inbox of an account that is disabled, or whose mail goes elsewhere. Its doubtful mail waits.
-    fn is_reachable(&self, account: AccountId) -> Result<bool, ReadError> {
-        let routing = self.directory.routing();
-        self.directory.with_rows(|rows| {
-            let Some(row) = directory::account(rows, account)?.filter(|row| row.enabled) else { return Ok(false) };
-            if forward::of(rows, account)?.is_none_or(|forward| forward.keeps_copy) {
-                return Ok(true);
-            }
-            // Forwarding that leads nowhere, or back, leaves the mail here.
-            let is_own = |target: &Target| matches!(target, Target::Account { account: to, .. } if *to == account);
-            let expansion = directory::expand_routed(rows, &row.address, &*routing)?;
-            Ok(expansion.is_ok_and(|expansion| expansion.targets.iter().any(is_own)))
-        })
     }
 }

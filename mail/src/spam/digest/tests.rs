@@ -8,7 +8,7 @@ use crate::mailbox::sample::Sample;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::row::{MessageRow, SpecialUse};
-use model::mailbox::{LocalRecipient, MailboxCommand, Rules, view};
+use model::mailbox::{FilingRecipient, LocalRecipient, MailboxCommand, Rules, view};
 use model::{BodyHash, BodyRef, Flags, MessageId, Uid, UnixMillis, codec};
 use protocols::jmap::retention::{self, Defaults, Selector};
 
@@ -64,6 +64,18 @@ fn old_doubtful_mail_stays_until_its_digest_has_been_there_for_the_notice() {
     assert_eq!(advance(&mut sample, now + DAY), None);
     assert!(!may_go(&sample, 2, now + 8 * DAY) && may_go(&sample, 2, now + 8 * DAY + 1));
     assert_eq!(advance(&mut sample, now + 5 * DAY), None);
+}
+
+#[test]
+fn a_forwarded_digest_counts_only_once_a_target_has_taken_it() {
+    let (mut sample, now) = (sample(1), START + 2 * DAY);
+    let lost = advance(&mut sample, now).unwrap();
+    let again = advance(&mut sample, now + 2 * DAY).unwrap();
+    assert!(again.id != lost.id && again.uids == lost.uids && !may_go(&sample, 2, now + 99 * DAY));
+    let recipients = vec![FilingRecipient { account: sample.account, copies: Vec::new() }];
+    sample.apply(MailboxCommand::File { message: again.id, bodies: Vec::new(), recipients });
+    assert_eq!(advance(&mut sample, now + 2 * DAY), None);
+    assert!(may_go(&sample, 2, now + 99 * DAY));
 }
 
 #[test]
@@ -138,6 +150,27 @@ fn a_disabled_account_keeps_listed_mail_and_gets_it_listed_again() {
     assert_eq!(advance(&mut sample, later).unwrap().uids, first.uids);
     // Sure spam still goes.
     assert!(may_go_by(&sample, 1, disabled));
+}
+
+#[test]
+fn mail_is_listed_again_when_a_change_of_targets_ends_its_links() {
+    let (mut sample, now, later) = (sample(1), START + 2 * DAY, START + 99 * DAY);
+    let reroute = |sample: &mut Sample, route: u64| {
+        let account = sample.account;
+        let junk = view::special(sample.rows(), account, Some(SpecialUse::Junk)).unwrap().unwrap();
+        let (mut ledger, changed) = Ledger::read(sample.rows(), account, &junk).unwrap();
+        ledger.reroute(&junk, route);
+        sample.apply(ledger.store(account, changed));
+    };
+    let first = advance(&mut sample, now).unwrap();
+    deliver(&mut sample, &first);
+    advance(&mut sample, now);
+    // Links without a route stay good.
+    reroute(&mut sample, 1);
+    assert!(may_go(&sample, 2, later));
+    reroute(&mut sample, 3);
+    assert!(!may_go(&sample, 2, later));
+    assert_eq!(advance(&mut sample, later).unwrap().uids, first.uids);
 }
 
 #[test]

@@ -63,7 +63,7 @@ impl Linked {
             SetPasswordStamp(stamp) => set_stamp(txn, self.account, &self.row, stamp)?,
             SetStanding(standing) => self.set_standing(txn, *standing),
             SetQuota(bytes) => self.set_quota(txn, *bytes)?,
-            AddAlias(alias) => self.add_alias(txn, alias)?,
+            AddAlias(alias) => self.add_alias(txn, now, alias)?,
             RemoveAlias(alias) => self.remove_alias(txn, now, alias)?,
             JoinGroup(group) => self.join(txn, group)?,
             LeaveGroup(group) => self.leave(txn, group),
@@ -109,12 +109,12 @@ impl Linked {
         Ok(settings::set(txn, &own, bytes.map(|bytes| text(bytes).into()).as_ref()))
     }
 
-    fn add_alias(&mut self, txn: &mut dyn Txn, alias: &str) -> Result<Reply, ReadError> {
+    fn add_alias(&mut self, txn: &mut dyn Txn, now: UnixMillis, alias: &str) -> Result<Reply, ReadError> {
         if view::alias(txn, alias)?.is_some() && !self.owns_alias(txn, alias)? {
             return refused(Refusal::Exists);
         }
         self.link.managed.aliases.insert(alias.to_owned());
-        aliases::set(txn, alias, std::slice::from_ref(&self.row.address))
+        aliases::set(txn, now, alias, std::slice::from_ref(&self.row.address))
     }
 
     fn remove_alias(&mut self, txn: &mut dyn Txn, now: UnixMillis, alias: &str) -> Result<Reply, ReadError> {

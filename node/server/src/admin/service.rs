@@ -9,6 +9,7 @@ use cluster::limits::{QUESTION_TIMEOUT, STATUS_TIMEOUT};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::auth::passkeys::Passkeys;
+use mail::delivery::Delivery;
 use mail::health::{Finding, Findings};
 use mail::mailbox::Mailboxes;
 use mail_api::admin::VerifyItem;
@@ -43,7 +44,13 @@ pub(super) struct NodeAdmin {
 }
 
 /// All admin commands of this node.
-pub fn commands(services: &Services, facts: NodeFacts, passkeys: Passkeys, mailboxes: Mailboxes) -> Admin {
+pub fn commands(
+    services: &Services,
+    facts: NodeFacts,
+    passkeys: Passkeys,
+    mailboxes: Mailboxes,
+    delivery: Delivery,
+) -> Admin {
     Admin::new(mail_operations::admin::Services {
         cluster: services.cluster.clone(),
         directory: services.directory.clone(),
@@ -53,6 +60,7 @@ pub fn commands(services: &Services, facts: NodeFacts, passkeys: Passkeys, mailb
         spam: services.spam.clone(),
         passkeys,
         mailboxes,
+        delivery,
         backup: services.backup.clone(),
         dkim_keys: crate::dkim::key_manager(services),
         acme: services.acme.clone(),

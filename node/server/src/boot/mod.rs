@@ -414,7 +414,7 @@ async fn serve(
     };
     let transfers =
         Transfers { directory: services.directory.clone(), mailboxes: mailboxes.clone(), outbox: outbox.clone() };
-    let commands = Arc::new(admin::commands(services, facts, passkeys, mailboxes.clone()));
+    let commands = Arc::new(admin::commands(services, facts, passkeys, mailboxes.clone(), outbox.delivery.clone()));
     history::start(services, Arc::clone(&commands)).await;
     peer_rpc::answer(services, Arc::downgrade(&commands));
     crate::alerts::start(alerts, services, Arc::clone(&commands)).map_err(protocols::not_started)?;

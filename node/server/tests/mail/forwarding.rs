@@ -2,12 +2,13 @@
 
 use crate::sessions::Node;
 use crate::sink::{Script, Sink};
-use crate::world::{ANN, BEN, Plan, World};
+use crate::world::{ANN, BEN, Plan, World, until};
 use cluster::{Clock, SystemClock};
 use mail::delivery::{Answers, Handling, Message};
 use mail::recipients::Resolved;
 use model::directory::DirectoryCommand;
 use model::directory::aliases::Senders;
+use model::directory::forward::Forward;
 use model::directory::registry;
 use model::directory::view::Target;
 use protocols::address::Address;
@@ -51,11 +52,11 @@ async fn forwarded_mail_has_a_sender_of_ours_to_whom_reports_find_their_way() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_bounce_passes_no_closed_list_of_another_domain_but_reaches_who_sent_the_message() {
+async fn a_bounce_passes_no_closed_list_of_another_domain_but_reaches_the_submitter_or_the_postmaster() {
     const BOARD: &str = "board@example.org";
     const ORDERS: &str = "orders@shop.example";
     const BOB: &str = "bob@elsewhere.example";
-    let sink = Sink::start(Script { recipient: ["550 5.1.1 no such user"; 2].into(), ..Script::default() }).await;
+    let sink = Sink::start(Script { recipient: ["550 5.1.1 no such user"; 3].into(), ..Script::default() }).await;
     let world = World::start(Plan::relay(sink.address)).await;
     let alias = |address: &str, targets: &[&str]| DirectoryCommand::SetAlias {
         address: address.into(),
@@ -65,12 +66,14 @@ async fn a_bounce_passes_no_closed_list_of_another_domain_but_reaches_who_sent_t
     for command in [
         DirectoryCommand::AddDomain { name: "shop.example".into() },
         alias(BOARD, &[BEN.0]),
+        alias("postmaster@shop.example", &[ANN.0, BOARD]),
         DirectoryCommand::RestrictAlias { address: BOARD.into(), senders: Some(Senders::default()) },
         DirectoryCommand::SendAs { account: ann, add: vec![ORDERS.into()], remove: Vec::new() },
     ] {
         world.change_directory(command).await;
     }
-    for (bounces, targets, submitter) in [(1, vec![ANN.0, BOARD], None), (2, vec![BOARD], Some(ann))] {
+    let cases = [(1, vec![ANN.0, BOARD], None), (2, vec![BOARD], Some(ann)), (3, vec![BOARD], None)];
+    for (bounces, targets, submitter) in cases {
         world.change_directory(alias(ORDERS, &targets)).await;
         world.directory.forget_answers();
         let (now, to) = (SystemClock.now(), Recipient::new(Address::parse(BOB).unwrap()));
@@ -88,5 +91,43 @@ async fn a_bounce_passes_no_closed_list_of_another_domain_but_reaches_who_sent_t
         world.drained().await;
         assert_eq!([0, 1].map(|account| world.inbox(account).len()), [bounces, 0]);
     }
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_copy_for_a_withheld_address_goes_the_way_of_new_mail_and_doubles_for_nobody() {
+    const SALES: &str = "sales@example.org";
+    const EARLY: &str = "early@elsewhere.example";
+    const LATE: &str = "late@elsewhere.example";
+    const HOME: &str = "ben@home.example";
+    let sink = Sink::start(Script::default()).await;
+    let world = World::start(Plan::relay(sink.address)).await;
+    let set = |name, value: &str| DirectoryCommand::SetSetting { name, value: Some(value.to_owned().into()) };
+    let forward = Some(Forward { targets: vec![HOME.into(), LATE.into()], keeps_copy: false });
+    for command in [
+        set(registry::AUTH_SOURCE.of("hr"), r#"{"name": "hr", "domains": ["example.org"], "options": {"pam": {}}}"#),
+        set(registry::AUTH_WITHHELD.of(SALES), "hr -"),
+        DirectoryCommand::SetForward { account: world.accounts[1].0, forward },
+    ] {
+        world.change_directory(command).await;
+    }
+    world.directory.forget_answers();
+    let targets = vec![
+        Target::Account { account: world.accounts[0].0, address: ANN.0.into(), folder: None },
+        Target::Outside(EARLY.into()),
+        Target::Waiting { address: SALES.into(), folder: None },
+    ];
+    let all = Resolved::new(Recipient::new(Address::parse("all@example.org").unwrap()), targets);
+    world.accept(Some(ANN.0), vec![all], b"Subject: x\r\n\r\nhello\r\n").await.unwrap();
+    until("the copy waits", || world.recipients().get(SALES).is_some_and(|(_, said)| said.contains("waits"))).await;
+
+    let targets = [ANN.0, BEN.0, EARLY, LATE].map(str::to_owned).to_vec();
+    world.change_directory(DirectoryCommand::SetAlias { address: SALES.into(), targets }).await;
+    world.directory.forget_answers();
+    world.drained().await;
+    let commands = Vec::from_iter(sink.taken.lock().iter().flat_map(|taken| taken.recipients.clone()));
+    let count = |to: &str| commands.iter().filter(|line| line.starts_with(&format!("RCPT TO:<{to}>"))).count();
+    assert_eq!([EARLY, LATE, HOME].map(count), [1; 3], "{commands:?}");
+    assert_eq!([0, 1].map(|account| world.inbox(account).len()), [1, 0]);
     world.stop().await;
 }

@@ -16,6 +16,14 @@ use std::time::{Duration, SystemTime};
 /// Keywords that can be in the names of files: one small letter for each.
 const KEYWORDS_MAX: usize = 26;
 
+/// Follows the [`identity`] in the name of each file.
+pub const NAME_MARK: &str = ".mailnode,";
+
+/// The date, UID and hash of a message, as all releases have named its file.
+pub fn identity(item: &MessageItem) -> String {
+    format!("{}.U{}H{}", item.internal_date.max(0), item.uid, item.hash.get(..16).unwrap_or(""))
+}
+
 /// See the module.
 pub struct Writer {
     path: PathBuf,
@@ -57,9 +65,9 @@ impl Writer {
 
     /// The name of a message: its fixed part, and all of it.
     fn name(&mut self, item: &MessageItem, labels: &Labels) -> (String, String) {
-        let (date, size) = (item.internal_date.max(0), item.size);
+        let size = item.size;
         // The UIDVALIDITY is in the list; a folder that is another one by now has other dates or sizes.
-        let unique = format!("{date}.U{}H{}.mailnode,S={size},W={size}", item.uid, item.hash.get(..16).unwrap_or(""));
+        let unique = format!("{}{NAME_MARK}S={size},W={size}", identity(item));
         let mut letters = flag_letters(Flags(labels.flags.into()));
         for keyword in &labels.keywords {
             let at = self.keywords.iter().position(|known| known == keyword).unwrap_or_else(|| {

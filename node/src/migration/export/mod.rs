@@ -6,8 +6,10 @@ mod mbox;
 mod paths;
 mod personal;
 mod surplus;
+mod unmarked;
 
 pub use mark::{Occupant, mark};
+pub use unmarked::Unmarked;
 
 use super::folder_list::{self, FOLDER_LIST};
 use super::progress::Progress;

@@ -12,7 +12,8 @@ pub fn messages_in(folder: &Path) -> impl Iterator<Item = String> + use<> {
     ["cur", "new"].map(|part| folder.join(part)).into_iter().flat_map(|part| names_in(&part))
 }
 
-fn names_in(directory: &Path) -> impl Iterator<Item = String> + use<> {
+/// The names in a directory; none if it cannot be read.
+pub fn names_in(directory: &Path) -> impl Iterator<Item = String> + use<> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten();
     entries.map(|entry| entry.file_name().to_string_lossy().into_owned())
 }

@@ -142,6 +142,7 @@ pub fn start(
         passwords: administration.passwords.clone(),
         passkeys: Passkeys::new(administration.passwords.clone(), mailboxes.clone()),
         mailboxes: mailboxes.clone(),
+        delivery: delivery.clone(),
         backup,
         dkim_keys,
         acme: acme.clone(),

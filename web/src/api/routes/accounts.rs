@@ -1,6 +1,6 @@
 //! Accounts: their names, forwarding, vacation replies and send-as grants.
 
-use super::shared::{not_empty, with_password};
+use super::shared::{AddedAccount, inherited, not_empty};
 use crate::api::prelude::*;
 use mail_api::admin::{AddressChange, FolderRetention, Forwarding, Vacation};
 
@@ -36,7 +36,9 @@ pub fn routes() -> Vec<Route> {
 fn accounts() -> Vec<Route> {
     vec![
         post("/accounts", "addAccount", "Add an account", async |call, NewAccount { address, password }| {
-            with_password(&call, command::AccountAdd { address, password, admin: false }).await
+            let warnings = inherited(&call, vec![address.clone()]).await;
+            let added = call.run(command::AccountAdd { address, password, admin: false }).await;
+            added.map(|password| AddedAccount { password, warnings })
         }),
         get("/accounts/{address}", "showAccount", "Show an account", async |call, _: Nothing| {
             call.run(command::AccountShow { address: call.path("address") }).await

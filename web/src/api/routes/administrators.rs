@@ -7,6 +7,10 @@ use mail_api::admin::{AuditQuery, Role};
 
 inputs! {
     struct NewApiToken { name: String, role: Role, valid_seconds: u64 }
+    struct NewRole {
+        /// Null removes the role.
+        role: Option<Role>,
+    }
     struct AuditSearch {
         /// Text in the actor, peer or action.
         search: Option<String>,
@@ -21,6 +25,10 @@ pub fn routes() -> Vec<Route> {
     vec![
         put("/accounts/{address}/role", "setRole", "Give an account a role", |call, role| set_role(call, Some(role))),
         delete("/accounts/{address}/role", "removeRole", "Remove the role", |call, _: Nothing| set_role(call, None)),
+        // `PUT` and `DELETE` were released without content, so they cannot carry the warnings.
+        post("/accounts/{address}/role", "changeRole", "Change the role, with warnings", async |call, new: NewRole| {
+            call.changed(command::AccountRole { address: call.path("address"), role: new.role }).await
+        }),
         get("/api-tokens", "listApiTokens", "List API tokens", async |call, _: Nothing| {
             call.run(command::ApiTokenList).await.map(Items::all)
         }),

@@ -47,6 +47,8 @@ inputs! {
     }
     struct Restore {
         address: String,
+        /// The address in the backup whose mail the account gets, even if that was another person's.
+        from: Option<String>,
         /// The moment, in milliseconds since 1970. Without it, mail of any time is restored.
         at: Option<u64>,
         #[serde(default)]
@@ -133,7 +135,7 @@ async fn list(call: Call, BackupChoice { target }: BackupChoice) -> Result<Items
 }
 
 async fn restore(call: Call, given: Restore) -> Result<BackupJob, Problem> {
-    let Restore { address, at, skip_damaged, dry_run, target } = given;
+    let Restore { address, from, at, skip_damaged, dry_run, target } = given;
     if at.is_some_and(|at| u128::from(at) > UNIX_EPOCH.elapsed().unwrap_or_default().as_millis()) {
         return Err(Kind::Refused.because("at: the time is in the future"));
     }
@@ -144,7 +146,7 @@ async fn restore(call: Call, given: Restore) -> Result<BackupJob, Problem> {
             BackupLocation { url: own.target, ..BackupLocation::default() }
         }
     };
-    let request = AccountRestore { address, options: RestoreOptions { at, skip_damaged }, dry_run };
+    let request = AccountRestore { address, from, options: RestoreOptions { at, skip_damaged }, dry_run };
     start(call, command::BackupRestore { access: access(target)?, request }).await
 }
 

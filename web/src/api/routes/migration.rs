@@ -1,8 +1,8 @@
 //! Accounts with their password hashes, out of and into a cluster.
 
-use super::shared::Cursor;
+use super::shared::{Cursor, inherited};
 use crate::api::prelude::*;
-use mail_api::admin::{ExportPage, ImportItem};
+use mail_api::admin::{ExportPage, ImportItem, ImportOutcome};
 
 inputs! {
     struct AccountBatch {
@@ -11,6 +11,17 @@ inputs! {
         #[serde(default)]
         dry_run: bool,
     }
+}
+
+#[derive(Serialize, ToSchema)]
+struct AddedAccounts {
+    /// In the order of the accounts.
+    items: Vec<ImportOutcome>,
+    /// Always null.
+    #[schema(required)]
+    next: Option<String>,
+    /// Lists, routes and the like that already name the new addresses.
+    warnings: Vec<String>,
 }
 
 pub fn routes() -> Vec<Route> {
@@ -28,14 +39,16 @@ pub fn routes() -> Vec<Route> {
                 Ok(Items { next: items.last().map(|item| item.address.clone()), items })
             },
         ),
-        post(
-            "/account-batches",
-            "addAccounts",
-            "Add many accounts",
-            async |call, AccountBatch { accounts, dry_run }| match dry_run {
-                true => call.run(command::AccountCheck { accounts }).await.map(Items::all),
-                false => call.run(command::AccountImport { accounts }).await.map(Items::all),
-            },
-        ),
+        post("/account-batches", "addAccounts", "Add many accounts", add_accounts),
     ]
+}
+
+async fn add_accounts(call: Call, AccountBatch { accounts, dry_run }: AccountBatch) -> Result<AddedAccounts, Problem> {
+    let addresses: Vec<String> = accounts.iter().map(|item| item.address.clone()).collect();
+    let warnings = inherited(&call, addresses).await;
+    let items = match dry_run {
+        true => call.run(command::AccountCheck { accounts }).await?,
+        false => call.run(command::AccountImport { accounts }).await?,
+    };
+    Ok(AddedAccounts { items, next: None, warnings })
 }

@@ -25,6 +25,14 @@ pub struct Password {
     password: Option<String>,
 }
 
+#[derive(Serialize, ToSchema)]
+pub struct AddedAccount {
+    /// Set if the node has generated it. It is not shown again.
+    pub password: Option<String>,
+    /// Lists, routes and the like that already name the address.
+    pub warnings: Vec<String>,
+}
+
 impl Validity {
     pub fn or(&self, default_seconds: u64) -> Result<u64, Problem> {
         Ok(within("valid_seconds", self.valid_seconds, API_VALID_SECONDS)?.unwrap_or(default_seconds))
@@ -42,6 +50,13 @@ pub async fn with_password(
     command: impl Command<Reply: Into<Option<String>>>,
 ) -> Result<Password, Problem> {
     Ok(Password { password: call.run(command).await?.into() })
+}
+
+/// What already names these addresses, to be asked before they get accounts. If it is refused, so are the accounts,
+/// and their refusal is the one to reply.
+pub async fn inherited(call: &Call, addresses: Vec<String>) -> Vec<String> {
+    let found = call.run(command::AccountReferences { addresses }).await.unwrap_or_default();
+    found.warnings.into_iter().map(|note| note.text).collect()
 }
 
 pub fn within(field: &str, value: Option<u64>, range: RangeInclusive<u64>) -> Result<Option<u64>, Problem> {

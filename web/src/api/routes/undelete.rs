@@ -1,6 +1,6 @@
 //! Deleted mail and removed accounts.
 
-use super::shared::{Password, with_password};
+use super::shared::{AddedAccount, inherited};
 use crate::api::prelude::*;
 use mail_api::undelete::{DeletedMessage, DeletedPage, RetainedAccount, Selection, UndeleteAction};
 
@@ -114,7 +114,9 @@ async fn owners(call: Call, _: Nothing) -> Result<Owners, Problem> {
     Ok(Owners { exists: owners.exists, removed: owners.removed.into_iter().map(item).collect() })
 }
 
-async fn recreate(call: Call, Recreation { removed, address }: Recreation) -> Result<Password, Problem> {
+async fn recreate(call: Call, Recreation { removed, address }: Recreation) -> Result<AddedAccount, Problem> {
     let new_address = address.unwrap_or_else(|| call.path("address"));
-    with_password(&call, command::UndeleteAccount { address: call.path("address"), removed, new_address }).await
+    let warnings = inherited(&call, vec![new_address.clone()]).await;
+    let password = call.run(command::UndeleteAccount { address: call.path("address"), removed, new_address }).await?;
+    Ok(AddedAccount { password, warnings })
 }

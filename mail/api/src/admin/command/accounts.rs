@@ -97,6 +97,13 @@ commands! { Accounts:
         rights: to_import(accounts), effect: Plans, risk: Harmless, redact: nothing,
     }
 
+    /// Warns of what already names these addresses, and would apply to new accounts. At most one batch of an import.
+    "account-references" AccountReferences { addresses: Vec<String> } -> "changed" AddressChange {
+        text: format!("account import (references to {} addresses)", addresses.len()),
+        rights: allow(&[DomainAdmin], addresses.iter().filter(|name| name.contains('@'))),
+        effect: Reads, risk: Harmless, redact: foreign_notes,
+    }
+
     /// Creates those of these accounts that can be created.
     "account-import" AccountImport { accounts: Vec<ImportItem> } -> "imported" Vec<ImportOutcome> {
         text: format!("account import (batch of {})", accounts.len()),

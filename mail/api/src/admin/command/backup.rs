@@ -45,9 +45,10 @@ commands! { Backup:
     /// Puts the missing mail of an account back.
     "backup/restore-account" BackupRestore { access: BackupAccess, request: AccountRestore } -> "backup" BackupReply {
         text: format!("restore {} --account {}", access.target.url, request.address)
+            + &option("from", request.from.as_deref())
             + &flag("dry-run", request.dry_run),
         rights: admins(), effect: if request.dry_run { Rehearses } else { Changes(Backup, Steps) },
-        risk: Harmless, redact: nothing,
+        risk: dangerous_if(request.from.is_some() && !request.dry_run), redact: nothing,
     }
 
     /// Continues a command that replied [`BackupReply::Running`].

@@ -5,7 +5,8 @@ use crate::admin::{Admin, arguments};
 use cluster::runtime::timeout;
 use mail::limits::admin::SOURCE_TEST_TIMEOUT;
 use mail::sources::SourceError::{self, Disabled, Rejected, Unavailable};
-use mail::sources::{LoginSource, Proof, Sources, Steps, User};
+use mail::sources::former::Bar;
+use mail::sources::{LoginSource, Proof, Sources, Steps, User, adoption};
 use mail_api::admin::{AdminError, AuthStep, LoginOutcome, LoginTest, Source};
 use model::directory::caps::Room;
 use model::directory::links::{self, Link, LinkKind, Standing};
@@ -98,8 +99,10 @@ impl Test<'_> {
     async fn note_conflict(&self, source: &Source, account: AccountId) -> Result<(), SourceError> {
         let (name, address, unlisted) = (&source.name, &self.address, Steps::default());
         let Ok(client) = self.client(source) else { return Ok(()) };
-        if let Ok(Some(_)) = within_time_limit(source, client.find(address, &unlisted)).await {
-            let next = match self.obstacle(source, account, LinkKind::Password)? {
+        if let Ok(Some(user)) = within_time_limit(source, client.find(address, &unlisted)).await {
+            let bar = self.read(|rows| Bar::of(rows, LinkKind::Password, name, &user.id))?;
+            let barred = bar.map(|_| "an earlier account of that user was disabled or removed".to_owned());
+            let next = match self.obstacle(source, account)?.or(barred) {
                 Some(obstacle) => format!("but {obstacle}; to use that user's password: mailnode auth link {address}"),
                 None => "who takes the account over at the next synchronisation".to_owned(),
             };
@@ -110,10 +113,14 @@ impl Test<'_> {
 
     async fn without_password(&self, account: AccountId) -> Outcome {
         if let Some(source) = self.password_source()? {
-            if self.password.is_some() && self.obstacle(&source, account, LinkKind::Password)?.is_none() {
+            if self.password.is_some() && self.obstacle(&source, account)?.is_none() {
                 self.steps.passed("account", format!("a user of {} takes it over at the first login", source.name));
                 let client = self.client(&source)?;
-                return self.authenticate(&source, &*client, &self.find(&source, &*client).await?.id).await;
+                let id = self.find(&source, &*client).await?.id;
+                if let Some(bar) = self.read(|rows| Bar::of(rows, LinkKind::Password, &source.name, &id))? {
+                    return self.reject("account", bar.explain(LinkKind::Password, &id, &self.address));
+                }
+                return self.authenticate(&source, &*client, &id).await;
             }
             self.note_conflict(&source, account).await?;
         }
@@ -152,6 +159,9 @@ impl Test<'_> {
                 return self.reject("account", format!("disabled, see: mailnode auth test {}", row.address));
             }
         }
+        if self.read(|rows| Bar::of(rows, LinkKind::Password, &source.name, &user.id))? == Some(Bar::Account) {
+            return self.reject("account", Bar::Account.explain(LinkKind::Password, &user.id, &self.address));
+        }
         if renamed.is_none() && !has_room {
             return self.reject_as_capped("account");
         }
@@ -178,7 +188,7 @@ impl Test<'_> {
             },
             Some(account) => {
                 let link = self.read(|rows| links::of(rows, account, LinkKind::OpenId))?;
-                match (link.filter(|link| link.source == *name), self.obstacle(provider, account, LinkKind::OpenId)?) {
+                match (link.filter(|link| link.source == *name), self.obstacle(provider, account)?) {
                     (Some(link), _) => format!("linked to the user {} of {name}", link.id),
                     (None, None) => format!("the first login through {name} links the account"),
                     (None, Some(obstacle)) => {
@@ -214,8 +224,9 @@ impl Test<'_> {
     }
 
     /// Why the source does not adopt an account.
-    fn obstacle(&self, source: &Source, account: AccountId, kind: LinkKind) -> Result<Option<String>, SourceError> {
-        let obstacle = self.read(|rows| links::adoption_obstacle(rows, account, kind, &source.name))?;
+    fn obstacle(&self, source: &Source, account: AccountId) -> Result<Option<String>, SourceError> {
+        let since = adoption::recent_since(&*self.admin.services.clock);
+        let obstacle = self.read(|rows| adoption::obstacle(rows, source, account, since))?;
         let never = (!source.adopt).then(|| "the source adopts no accounts".to_owned());
         Ok(obstacle.map(|clause| format!("the account {clause}")).or(never))
     }

@@ -32,7 +32,14 @@ pub async fn import(admin: &Admin, caller: &Caller, table: AccountTable) -> Resu
                 rights::check(admin, caller, &command::AccountCheck { accounts: vec![entry.item.clone()] }.describe());
             allowed.map_err(|error| report.lines.push(line(entry, ImportOutcome::Wrong(error.to_string())))).is_ok()
         });
-        for (entry, outcome) in send(admin, caller, batch, |accounts| command::AccountCheck { accounts }).await? {
+        let checked = send(admin, caller, batch, |accounts| command::AccountCheck { accounts }).await?;
+        let new = checked.iter().filter(|(_, outcome)| *outcome == ImportOutcome::Made);
+        let addresses: Vec<String> = new.map(|(entry, _)| entry.item.address.clone()).collect();
+        if !addresses.is_empty() {
+            let inherited = mail_api::call(admin, caller.clone(), command::AccountReferences { addresses }).await?;
+            report.notes.extend(inherited.warnings.into_iter().map(|note| note.text));
+        }
+        for (entry, outcome) in checked {
             match outcome {
                 ImportOutcome::Made if !table.dry_run => fresh.push(entry),
                 outcome => report.lines.push(line(&entry, outcome)),

@@ -1,8 +1,8 @@
 //! The addresses that only an administrator can change, because archive rules depend on them.
 
 use crate::admin::errors::unreadable;
-use crate::admin::routing::mentions::may_mean;
 use crate::admin::{Admin, arguments};
+use mail::directory::references::may_mean;
 use mail::directory::routing::{Action, Pattern, Routing, Rule, sole_account};
 use mail_api::admin::{AdminError, Naming};
 use model::directory::{holders, undelete, view};

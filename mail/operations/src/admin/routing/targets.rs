@@ -19,6 +19,10 @@ pub(super) fn describe(routing: &Routing, of_sender: Option<&Rule>, has_stranger
                 let text = format!("Delivered to the mailbox of {address}{}.", place.unwrap_or_default());
                 steps.add(Kind::Mailbox, address, text);
             }
+            Target::Waiting { address, .. } => {
+                let text = format!("Mail to {address} waits in the queue until its new user can have that address.");
+                steps.add(Kind::Mailbox, address, text);
+            }
             Target::Outside(address) => {
                 outside(routing, of_sender, ("Mail", address), &mut steps);
                 if has_strangers && routing.deciding_rule(of_sender, address) != routing.deciding_rule(None, address) {

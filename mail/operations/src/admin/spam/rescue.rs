@@ -9,9 +9,10 @@ use mail_api::junk_link::Whereabouts;
 pub(super) async fn run(admin: &Admin, name: &str, message: &str) -> Result<String, AdminError> {
     let owner = accounts::owner(admin, name)?;
     let email = named_email(message).ok_or_else(|| AdminError::refused("not an ID or a link from a Junk digest"))?;
-    let found = admin.services.spam.rescue(&admin.services.mailboxes, &owner, email).await;
+    let services = &admin.services;
+    let found = services.spam.rescue(&services.mailboxes, &services.delivery, &owner, email).await;
     match found.map_err(|error| AdminError::unavailable(error.to_string()))? {
-        Whereabouts::Inbox => Ok(email.to_string()),
+        Whereabouts::Inbox | Whereabouts::Unforwarded | Whereabouts::Forwarded => Ok(email.to_string()),
         // Only now: an account that was restored under a new id still has the messages of its old links.
         Whereabouts::Gone if named_account(message).is_some_and(|account| account != owner.id) => {
             Err(AdminError::refused(format!("the link belongs to another account, not to {name}"))

@@ -2,6 +2,7 @@
 //! and reads everything once before it changes anything. What it adds can no longer be undeleted.
 
 use super::account_history::{Folder, Message, Owner, Source};
+use super::account_holder::Fate;
 use super::account_objects::{recreate, restore_objects};
 use super::account_plan::Plan;
 use super::point::{Findings, RestorePoint};
@@ -15,10 +16,8 @@ use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::mailbox::Mailboxes;
 use mail::replication::propose::propose_until;
 use mail::replication::reading::read_until;
-use mail::time::rfc3339_millis;
 use mail::undelete::{DeletedMail, other_person};
 use mail_api::admin::{AccountRestore, RestoreReport};
-use model::directory::inventory::departure;
 use model::directory::row::AccountRow;
 use model::directory::{DirectoryCommand, holders};
 use model::mailbox::journal::Kind;
@@ -61,16 +60,22 @@ pub fn restore_account(
     let point = RestorePoint::find(repository, request.options)?;
     let mut source = Source::new(repository, point, request.options.at.is_some())?;
     let existing = current_owner(&live.read(GroupId::DIRECTORY)?, &address)?;
-    let owners = source.owners(&address, existing.as_ref())?;
-    let present = existing.clone().filter(|_| request.options.at.is_none());
-    let Some(owner) = find_owner(&mut source, &address, owners, present)? else {
+    let from = request.from.as_deref().map(login_name);
+    if from.is_some() && existing.is_none() {
+        return Err(BackupError::Refused(format!("{address}: no such account; --from needs one to restore into")));
+    }
+    let Some(owner) = find_owner(&live, &mut source, from.as_ref().unwrap_or(&address), existing.as_ref())? else {
         return Ok(source.point.finish(RestoreReport::default()));
     };
-    let is_same_person = match &existing {
-        Some((id, row)) if *id == owner.id => row.created_at == owner.row.created_at,
-        Some((id, _)) => departure::is_recreation(&live.read(GroupId::DIRECTORY)?, owner.id, *id)?,
-        None => true,
-    };
+    let fate = Fate::of(&live.read(GroupId::DIRECTORY)?, &owner, existing.as_ref())?;
+    if from.is_none() {
+        fate.check(&address, existing.is_some())?;
+    }
+    let is_same_person = existing.is_none() || matches!(fate, Fate::Same);
+    if !is_same_person {
+        let (id, then) = (owner.id.0, &owner.row.address);
+        source.point.findings.notes.add(format!("{address} gets the mail of another account: {then} with the id {id}"));
+    }
     let existing = existing.map(|(id, row)| Account { id, shard: row.shard, address: row.address });
     let mut plan = Plan::new(repository, mailboxes.proposer().cluster.bodies().missing().into_iter().collect());
     let has_folders = existing.as_ref().map(|account| plan.exclude(&live.read(account.shard)?, account.id));
@@ -114,23 +119,26 @@ fn current_owner(directory: &dyn model::Read, address: &str) -> Result<Option<(A
     Ok(view::account(directory, id)?.map(|row| (id, row)))
 }
 
-/// `None` when the backup has only other accounts than the `present` one. The mail of an earlier owner of the address
-/// is restored only when the administrator names its time.
+/// `None` when the backup has only other accounts than the one that has the address now. The mail of an earlier owner
+/// of the address is restored only when the administrator names its time.
 fn find_owner(
+    live: &Live<'_>,
     source: &mut Source,
     address: &str,
-    owners: Vec<Owner>,
-    present: Option<(AccountId, AccountRow)>,
+    receiver: Option<&(AccountId, AccountRow)>,
 ) -> Result<Option<Owner>> {
-    let mut owners = owners.into_iter().peekable();
+    let current = current_owner(&live.read(GroupId::DIRECTORY)?, address)?;
+    let mut owners = source.owners(address, current.as_ref())?.into_iter().peekable();
+    let present = current.filter(|_| !source.is_one_moment());
     let is_saved = |saved: &Owner| {
         present.as_ref().is_none_or(|(id, row)| (*id, row.created_at) == (saved.id, saved.row.created_at))
     };
     let unknown = || BackupError::Refused(format!("{address}: no such account in the backup at that time"));
     owners.peek().ok_or_else(unknown)?;
     let owner = owners.next_if(is_saved);
-    for until in owners.map(|earlier| rfc3339_millis(earlier.until)) {
-        source.point.findings.notes.add(format!("an earlier account had this address; for its mail, add --at {until}"));
+    for earlier in owners {
+        let fate = Fate::of(&live.read(GroupId::DIRECTORY)?, &earlier, receiver)?;
+        source.point.findings.notes.add(fate.advice(&earlier, address));
     }
     Ok(owner)
 }

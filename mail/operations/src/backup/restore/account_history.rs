@@ -5,6 +5,7 @@ use super::point::RestorePoint;
 use super::replay::{Cutoff, Replay};
 use crate::backup::error::{BackupError, Result};
 use crate::backup::format::{Generation, GroupObjects, History, Kind, Repository};
+use model::directory::links::{self, Link, LinkKind};
 use model::directory::row::AccountRow;
 use model::directory::{access, view};
 use model::mailbox::email::{self, EmailId};
@@ -35,6 +36,10 @@ impl Source {
         let generations =
             if is_one_moment { None } else { Some(repository.generations()?.into_iter().rev().collect()) };
         Ok(Source { point, generations })
+    }
+
+    pub fn is_one_moment(&self) -> bool {
+        self.generations.is_none()
     }
 
     /// Passes a follower through each chain of a group, newest first, and then to `finish` with the last state it saw.
@@ -102,6 +107,9 @@ pub struct Owner {
     pub row: AccountRow,
     pub has_second_factor: bool,
     pub spam: SpamRows,
+    pub links: Vec<(LinkKind, Link)>,
+    /// Whether the current owner of the address existed at the same time, as another account.
+    pub is_beside_current: bool,
     /// The last moment at which it is known to have existed.
     pub until: UnixMillis,
     exists: bool,
@@ -115,15 +123,22 @@ struct Owners<'a> {
 
 impl Follower for Owners<'_> {
     fn see(&mut self, rows: &dyn Read, at: UnixMillis, _: Option<&[Touch]>) -> Result<ControlFlow<()>> {
-        let mut owner = view::account_by_address(rows, self.address)?;
-        if let (None, Some((id, now))) = (&owner, self.current) {
-            owner = view::account(rows, *id)?.filter(|then| then.created_at == now.created_at).map(|row| (*id, row));
+        let mut current = None;
+        if let Some((id, now)) = self.current {
+            current = view::account(rows, *id)?.filter(|then| then.created_at == now.created_at).map(|row| (*id, row));
         }
-        if let Some((id, row)) = owner {
+        let current_id = current.as_ref().map(|(id, _)| *id);
+        if let Some((id, row)) = view::account_by_address(rows, self.address)?.or(current) {
+            let is_beside_current = current_id.is_some_and(|current| current != id);
+            let mut links = Vec::new();
+            for kind in [LinkKind::Password, LinkKind::OpenId] {
+                links.extend(links::of(rows, id, kind)?.map(|link| (kind, link)));
+            }
             let has_second_factor = access::second_factor(rows, id)?.is_some();
             let mut spam = self.found.pop_if(|last| last.id == id).map(|last| last.spam).unwrap_or_default();
             spam.update(rows, id)?;
-            self.found.push(Owner { id, row, has_second_factor, spam, until: at, exists: true });
+            let owner = Owner { id, row, has_second_factor, spam, links, is_beside_current, until: at, exists: true };
+            self.found.push(owner);
         } else if let Some(last) = self.found.last_mut().filter(|last| last.exists) {
             (last.until, last.exists) = (at.saturating_sub(1), false);
         }

@@ -3,6 +3,7 @@
 
 mod account;
 mod account_history;
+mod account_holder;
 mod account_objects;
 mod account_plan;
 mod account_spam;

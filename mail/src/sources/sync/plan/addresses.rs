@@ -2,8 +2,9 @@
 
 use super::attributes::{stamp, standing};
 use super::{Context, Planner, Step};
-use crate::sources::User;
+use crate::sources::former::{self, Bar};
 use crate::sources::sync::warnings::Topic;
+use crate::sources::{User, adoption};
 use model::directory::links::{self, LinkKind, Standing};
 use model::directory::sync::{Linked, UserChange};
 use model::directory::{domain_of, undelete, view};
@@ -68,6 +69,10 @@ impl Planner<'_> {
             return Ok(());
         }
         self.plan.addresses.insert(user.id.clone(), user.address.clone());
+        if self.bar(user)? == Some(Bar::Account) {
+            self.warn_of_bar(user, Bar::Account);
+            return Ok(());
+        }
         let mut changes =
             Vec::from_iter(source.has_passwords().then(|| UserChange::SetPasswordStamp(stamp(source, user))));
         match view::account_id(&self.rows, &user.address)? {
@@ -83,17 +88,32 @@ impl Planner<'_> {
     }
 
     fn adopt(&mut self, user: &User, account: AccountId, mut changes: Vec<UserChange>) -> Result<(), ReadError> {
-        let Context { source, kind, .. } = self.context;
-        let obstacle = links::adoption_obstacle(&self.rows, account, *kind, &source.name)?;
-        if let Some(obstacle) = obstacle.or((!source.adopt).then_some("the source is not set to adopt it")) {
-            let warning = format!("{}: the account exists and {obstacle}; see: mailnode auth link", user.address);
+        let Context { source, kind, recent_since, .. } = self.context;
+        let obstacle = adoption::obstacle(&self.rows, source, account, *recent_since)?;
+        if let Some(obstacle) = obstacle.or((!source.adopt).then(|| "the source is not set to adopt it".to_owned())) {
+            let (address, remedy) = (&user.address, former::remedy(*kind, &user.id, &user.address));
+            let warning = format!("{address}: the account exists and {obstacle}; if it is this user's: {remedy}");
             self.warn(Topic::SkippedUser, warning);
+            return Ok(());
+        }
+        if let Some(bar) = self.bar(user)? {
+            self.warn_of_bar(user, bar);
             return Ok(());
         }
         changes.insert(0, UserChange::Adopt { account, is_explicit: false });
         let earlier = links::of(&self.rows, account, *kind)?.map_or(Standing::Active, |link| link.standing);
         changes.extend((earlier != standing(user)).then(|| UserChange::SetStanding(standing(user))));
         self.attempt(changes.into_iter().map(|change| (user.id.clone(), change)).collect()).map(drop)
+    }
+
+    /// See [`Bar::of`].
+    pub(super) fn bar(&self, user: &User) -> Result<Option<Bar>, ReadError> {
+        Bar::of(&self.rows, self.context.kind, &self.context.source.name, &user.id)
+    }
+
+    fn warn_of_bar(&mut self, user: &User, bar: Bar) {
+        let cause = bar.explain(self.context.kind, &user.id, &user.address);
+        self.warn(Topic::SkippedUser, format!("{}: {cause}", user.address));
     }
 
     /// Retained mail can be restored only within its shard, so a removed address returns to where it was.
@@ -120,7 +140,11 @@ impl Planner<'_> {
         } else {
             "it exists as another account or alias; if that is the same person's, see: mailnode account rename"
         };
-        let claimant = if is_alias { user.address.clone() } else { format!("user {:?} ({:?})", user.name, user.id) };
+        let claimant = match (is_alias, user.name.is_empty()) {
+            (true, _) => user.address.clone(),
+            (false, true) => format!("user {:?}", user.id),
+            (false, false) => format!("user {:?} ({:?})", user.name, user.id),
+        };
         let topic = if is_alias { Topic::Value } else { Topic::SkippedUser };
         self.warn(topic, format!("{address}: not given to {claimant}, because {conflict}"));
         Ok(false)

@@ -2,11 +2,12 @@
 //! mail of the next.
 
 use super::{Planner, Step};
+use crate::sources::former::Bar;
 use crate::sources::sync::warnings::Topic;
-use crate::sources::sync::withheld::Holder;
 use model::directory::send_as::{self, Grant};
 use model::directory::sync::UserChange;
 use model::directory::view;
+use model::directory::withheld::Holder;
 use model::{AccountId, ReadError};
 use std::collections::BTreeMap;
 
@@ -29,6 +30,10 @@ impl Planner<'_> {
     pub(super) fn withhold_addresses(&mut self) -> Result<(), ReadError> {
         let (users, mut withheld) = (self.users, BTreeMap::new());
         for user in users.by_id.values() {
+            // No mail waits for a leaver.
+            if self.bar(user)? == Some(Bar::Account) {
+                continue;
+            }
             for address in user.aliases.iter().chain([&user.address]) {
                 let holder = Holder::of(&self.rows, address)?;
                 let is_misdirected = match holder {

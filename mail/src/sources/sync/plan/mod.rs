@@ -16,14 +16,14 @@ pub use attributes::new_stamp;
 use super::report::describe;
 use super::users::Users;
 use super::warnings::{Topic, Warnings};
-use super::withheld::Holder;
 use mail_api::admin::Source;
 use model::directory::domain_of;
 use model::directory::links::{self, LinkKind, Run, Standing};
 use model::directory::send_as::Grant;
 use model::directory::sync::{self, Batch, Linked, UserChange};
+use model::directory::withheld::Holder;
 use model::overlay::Overlay;
-use model::{GroupId, Read, ReadError, Refusal, Reply};
+use model::{GroupId, Read, ReadError, Refusal, Reply, UnixMillis};
 use referrers::Referrers;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,6 +37,8 @@ pub struct Context {
     pub run: Run,
     /// Not empty.
     pub shards: Vec<GroupId>,
+    /// See [`crate::sources::adoption::recent_since`].
+    pub recent_since: UnixMillis,
 }
 
 #[derive(Debug, Default)]

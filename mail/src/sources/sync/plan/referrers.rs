@@ -1,7 +1,7 @@
 //! Makes lists, catch-all addresses and forwardings follow a renamed account, before its old address can be reused.
 
 use super::Planner;
-use crate::sources::sync::is_withheld_as_target;
+use crate::sources::sync::withheld::is_withheld_as_target;
 use model::directory::rename::{self, Referrer};
 use model::directory::sync::UserChange;
 use model::directory::{self, DirectoryCommand, aliases, forward, view};

@@ -1,10 +1,11 @@
 //! Plans, applied to rows in memory.
 
+mod adoption;
 mod boundaries;
 
 use super::*;
 use crate::sources::sync::{SyncOptions, apply::entries, report};
-use crate::sources::{Listing, User};
+use crate::sources::{Listing, User, former};
 use mail_api::admin::{SourceOptions, SyncReport};
 use model::directory::DirectoryCommand::{self, *};
 use model::directory::quota::{Quota, Scope};
@@ -54,7 +55,7 @@ impl Site {
     fn begin(&self) -> Context {
         let run = Run { id: crate::ids::operation(1), revision: links::revision(&self.rows).unwrap() };
         let kind = crate::sources::sync::link_kind(&self.source);
-        Context { source: self.source.clone(), kind, run, shards: vec![GroupId(1), GroupId(2)] }
+        Context { source: self.source.clone(), kind, run, shards: vec![GroupId(1), GroupId(2)], recent_since: 0 }
     }
 
     fn users(&self, users: &[User]) -> Users {
@@ -95,7 +96,7 @@ impl Site {
             Target::Account { account, .. } => {
                 links::of(&self.rows, account, LinkKind::Password).unwrap().map_or("local".into(), |link| link.id)
             }
-            Target::Outside(address) => address,
+            Target::Outside(address) | Target::Waiting { address, .. } => address,
         };
         view::resolve(&self.rows, &at(local)).unwrap().unwrap_or_default().into_iter().map(id).collect()
     }
@@ -252,6 +253,47 @@ fn adoption_is_optional_and_spares_roles_and_unlinked_accounts() {
     assert_eq!(site.run(set_password.clone()), Reply::Refused(Refusal::Cannot));
     site.apply(&site.begin(), &[vec![("A".into(), UserChange::Unlink)]]);
     assert_eq!((site.sync(&users).adopted, site.run(set_password)), (0, Reply::Done));
+}
+
+/// Removes the account of the user A as `account remove` does.
+fn remove_ann(site: &mut Site) {
+    let record = former::record(&site.rows, site.of("A").account, site.begin().kind, former::End::Removal);
+    site.run(record.unwrap().unwrap());
+    site.run(RemoveAccount { address: at("ann") });
+}
+
+#[test]
+fn a_removed_subject_gets_no_account_until_it_is_linked() {
+    let mut site = Site::with(&[]);
+    (site.source.options, site.source.adopt) = (SourceOptions::Oidc(Box::default()), true);
+    site.log_in(user("A", "ann")).unwrap();
+    remove_ann(&mut site);
+    assert_eq!([site.log_in(user("A", "ann")), site.log_in(user("A", "other"))], [None, None]);
+    site.add_local("ann", false);
+    assert_eq!(site.log_in(user("A", "ann")), None);
+    let account = view::account_id(&site.rows, &at("ann")).unwrap().unwrap();
+    site.apply(&site.begin(), &[vec![("A".into(), UserChange::Adopt { account, is_explicit: true })]]);
+    assert_eq!(site.log_in(user("A", "ann")), Some(account));
+}
+
+#[test]
+fn a_run_creates_a_removed_account_again_unless_it_was_disabled_by_hand() {
+    let users = [user("A", "ann")];
+    let mut site = Site::with(&users);
+    site.source.adopt = true;
+    remove_ann(&mut site);
+    site.add_local("ann", false);
+    assert_eq!((site.sync(&users).adopted, site.receivers("ann")), (0, "local".into()));
+    site.run(RemoveAccount { address: at("ann") });
+    assert_eq!(site.sync(&users).created, 1);
+
+    site.run(SetEnabled { address: at("ann"), enabled: false });
+    remove_ann(&mut site);
+    let plan = site.plan(&site.begin(), &users);
+    assert!(plan.steps.is_empty() && plan.withheld == Some(BTreeMap::new()), "{plan:?}");
+    assert!(plan.warnings.iter().any(|(_, text)| text.ends_with("mailnode auth link ann@example.org")), "{plan:?}");
+    assert_eq!(site.log_in(user("A", "ann")), None);
+    assert_eq!((site.sync(&[user("B", "ann")]).created, site.receivers("ann")), (1, "B".into()));
 }
 
 #[test]

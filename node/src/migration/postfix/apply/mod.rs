@@ -14,7 +14,7 @@ pub use self::mail::ScriptImporter;
 use super::change::Change;
 use super::plan::{Plan, Step};
 use super::report::{Findings, Status};
-use crate::migration::Stop;
+use crate::migration::{Stop, inherited, print_line};
 use held::Held;
 use identity::{Doubt, Renames};
 use ledger::Ledger;
@@ -159,6 +159,18 @@ impl Node {
         if !is_dry_run && new.iter().any(|step| matches!(step.change, Change::Mail { .. })) {
             let mut accounts = new.chunk_by(|left, right| left.change.account() == right.change.account());
             return accounts.try_for_each(|stores| self.copy_mail(stores, scripts, findings));
+        }
+        let accounts = new.iter().filter_map(|step| match self.renames.change(&step.change) {
+            Change::Account(item) => Some(item.address.clone()),
+            _ => None,
+        });
+        let accounts = Vec::from_iter(accounts);
+        if !accounts.is_empty() {
+            for warning in inherited(&self.data, &accounts)? {
+                print_line(&format!("warning: {warning}"));
+            }
+            // It has been idle meanwhile.
+            self.client = Client::connect(&self.data)?;
         }
         // One revision for a whole list. If that is refused, the items are tried singly, to name the wrong one.
         let is_made = is_dry_run || self.add_to_setting(&new).is_ok_and(|is_setting| is_setting);

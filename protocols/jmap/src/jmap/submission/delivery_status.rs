@@ -52,10 +52,12 @@ impl Status {
         let after_colons = text.match_indices(": ").filter_map(|(at, _)| text.get(at + 2..));
         let reply = std::iter::once(text).chain(after_colons).find(is_reply);
         let (delivered, codes) = match recipient.progress {
-            Progress::Pending | Progress::PendingFor(_) | Progress::PendingVia(..) if text.is_empty() => {
-                return Status(Delivered::Queued, "250 2.0.0 queued".into());
+            Progress::Pending | Progress::PendingFor(_) | Progress::PendingVia(..) | Progress::PendingHandover(_) => {
+                if text.is_empty() {
+                    return Status(Delivered::Queued, "250 2.0.0 queued".into());
+                }
+                (Delivered::Queued, "451 4.0.0")
             }
-            Progress::Pending | Progress::PendingFor(_) | Progress::PendingVia(..) => (Delivered::Queued, "451 4.0.0"),
             Progress::Failed => (Delivered::No, "554 5.0.0"),
             Progress::Delivered if reply == Some(text) => (Delivered::Yes, "250 2.0.0"),
             Progress::Delivered => (Delivered::Unknown, "250 2.0.0"),

@@ -56,11 +56,10 @@
 
   const saveName = () =>
     api.put("/accounts/{address}/name", { path, body: { name: text.trim() } }).then(showWarnings);
-  const saveRole = () =>
-    (role === "user"
-      ? api.delete("/accounts/{address}/role", { path })
-      : api.put("/accounts/{address}/role", { path, body: chosenRole(role, text) })
-    ).then(showWarnings);
+  function saveRole() {
+    const body = { role: role === "user" ? null : chosenRole(role, text) };
+    return api.post("/accounts/{address}/role", { path, body }).then(showWarnings);
+  }
   const toggleShared = () =>
     act(() => api.put("/accounts/{address}/shared", { path, body: { shared: !account.shared } }));
 

@@ -18,6 +18,7 @@
 
   async function create() {
     const into = typed.trim();
+    const notes: string[] = [];
     if (created?.address !== into && !(taken?.address === into && taken.merges)) {
       if ((await api.get("/accounts/{address}/owners", { path: { address: into } })).exists) {
         taken = { address: into, merges: false };
@@ -28,8 +29,8 @@
         body: { removed, address: into },
       });
       created = { address: into, password: reply?.password };
+      notes.push(...(reply?.warnings ?? []));
     }
-    const notes: string[] = [];
     await restore(address, { removed, into }, notes);
     warnings = [...notes, ...((await inventoryOf(into).catch(() => null))?.warnings ?? [])];
     if (created?.address === into) return created.password;

@@ -1,0 +1,125 @@
+//! Where the mail of an account goes that keeps none: by its forwarding, or else by its script. Nobody reads its inbox,
+//! so its Junk digest and what is rescued from its Junk go the same way.
+
+use super::Delivery;
+use super::filtering::unread;
+use super::script_copies::Content;
+use crate::accounts::Account;
+use crate::mailbox::source::MessageSource;
+use crate::optional::Step;
+use crate::recipients::{LocalTarget, Resolved, Sender};
+use crate::scripts::Filters;
+use cluster::runtime::blocking;
+use model::directory::forward;
+use model::directory::view::Target;
+use model::mailbox::deliver::is_filtered;
+use model::{BodyRef, MessageId};
+use protocols::address::Address;
+use protocols::sieve::{Edited, Redirect};
+use protocols::smtp::received::return_path;
+use protocols::smtp::{Mail, OriginalRecipient, Recipient, Reply};
+use std::io;
+use std::sync::Arc;
+
+/// The way of one message.
+pub(super) struct Onward {
+    /// Each names the account as the original recipient.
+    pub recipients: Vec<Resolved>,
+    /// What the script has made of the message, and the body that this refers to.
+    pub edited: Option<(BodyRef, Arc<Edited>)>,
+}
+
+/// Which scripts a message follows.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Scripts {
+    Any,
+    /// Those that do the same with every message.
+    Unconditional,
+}
+
+impl Delivery {
+    /// `None` if the account would keep this message. A disabled account has its forwarding, but no script.
+    ///
+    /// # Errors
+    /// A permanent reply if the forwarding leads to a list that refuses the sender.
+    pub(super) async fn onward(
+        &self,
+        owner: &Account,
+        (id, mail): (MessageId, &Mail),
+        content: &Content,
+        scripts: Scripts,
+    ) -> Result<Option<Onward>, Reply> {
+        let parts = owner.address.rsplit_once('@');
+        let address = parts.and_then(|(user, domain)| Address::from_parts(user, domain).ok());
+        let (Some(filters), Some(address)) = (&self.filters, address) else { return Ok(None) };
+        let policy = filters.policy(self.clock.now());
+        let row = policy.directory.account_by_id(owner.id).map_err(|error| unread(&error))?;
+        let Some(is_enabled) = row.map(|row| row.enabled) else { return Ok(None) };
+        let forward = policy.directory.with_rows(|rows| forward::of(rows, owner.id)).map_err(|error| unread(&error))?;
+        if forward.is_some_and(|forward| !forward.keeps_copy) {
+            let sender = Sender { account: None, address: mail.sender.as_ref(), is_trusted: false };
+            let to = match policy.check_recipient(sender, &by_way_of(owner, address.clone())).await {
+                Err(reply) if reply.is_permanent() && !is_enabled => return Ok(None),
+                to => to?,
+            };
+            // Forwarding that leads nowhere, or back, leaves the mail here.
+            if !to.targets.iter().any(|to| matches!(to, Target::Account { account, .. } if *account == owner.id)) {
+                return Ok(Some(Onward { recipients: vec![to], edited: None }));
+            }
+        }
+        if !is_enabled {
+            return Ok(None);
+        }
+        if scripts == Scripts::Unconditional {
+            let (rows, account) = (self.rows(owner.shard).await?, owner.id);
+            let is_alike = blocking(move || Filters::treats_all_alike(&rows, account)).await;
+            if !is_alike.map_err(|error| unread(&error))?.map_err(|error| unread(&error))? {
+                return Ok(None);
+            }
+        }
+        let target = LocalTarget::new(owner.id, owner.address.clone(), address, None);
+        let tried = self.try_script(Arc::clone(filters), (owner, target), (id, mail.clone()), content.clone()).await?;
+        let Some((body, redirects)) = tried else { return Ok(None) };
+        // A redirect that cannot be made keeps the message.
+        for redirect in &redirects {
+            if policy.is_removed(&redirect.address)? {
+                return Ok(None);
+            }
+        }
+        let edited = redirects.last().and_then(|last| last.edited.clone()).map(|edited| (body, edited));
+        let recipients = Vec::from_iter(redirects.into_iter().map(|redirect| by_way_of(owner, redirect.address)));
+        match self.resolve(owner.id, recipients).await {
+            Ok(recipients) => Ok(Some(Onward { recipients, edited })),
+            Err(reply) if reply.is_permanent() => Ok(None),
+            Err(reply) => Err(reply),
+        }
+    }
+
+    /// The body that the script has seen and its redirects, if it has any and stores nothing.
+    async fn try_script(
+        &self,
+        filters: Arc<Filters>,
+        (owner, target): (&Account, LocalTarget),
+        (id, mail): (MessageId, Mail),
+        content: Content,
+    ) -> Result<Option<(BodyRef, Vec<Redirect>)>, Reply> {
+        let (rows, bodies, now) = (self.rows(owner.shard).await?, self.cluster.bodies(), self.clock.now());
+        let tried = blocking(move || -> io::Result<Option<(BodyRef, Vec<Redirect>)>> {
+            if !is_filtered(&rows, target.account).map_err(io::Error::other)? {
+                return Ok(None);
+            }
+            let body = content.stage(&bodies, &return_path(mail.sender.as_ref()))?;
+            let source = MessageSource::of(&bodies, &body);
+            let run = || filters.redirects_without_copy(&rows, (id, &mail), (&mut &source, body.size), &target, now);
+            let redirects = Step::Script.run(id, run).transpose()?.unwrap_or_default();
+            Ok((!redirects.is_empty()).then(|| (body.clone(), redirects)))
+        });
+        tried.await.map_err(|error| unread(&error))?.map_err(|error| unread(&error))
+    }
+}
+
+fn by_way_of(owner: &Account, to: Address) -> Recipient {
+    let address_type = if owner.address.is_ascii() { "rfc822" } else { "utf-8" }.to_owned();
+    let original = Some(OriginalRecipient { address_type, address: owner.address.clone() });
+    Recipient { original, ..Recipient::new(to) }
+}
