@@ -23,7 +23,7 @@ impl Cluster {
     }
 
     /// Records an attempt that must never acknowledge its message from now on. Waits until this node and its peers have
-    /// saved the record, at most [`ABANDONED_TIMEOUT`]; the rest is done in the background.
+    /// saved the record, at most [`ABANDONED_TIMEOUT`] and two round trips; the rest is done in the background.
     pub async fn abandon(&self, record: Abandoned) {
         if !self.can_abandon() {
             return;
@@ -74,7 +74,7 @@ async fn store(context: &NodeContext, records: &[Abandoned]) -> bool {
 }
 
 async fn send(context: &NodeContext, node: NodeId, records: &[Abandoned]) -> bool {
-    let deadline = Instant::now() + ABANDONED_TIMEOUT;
+    let deadline = Instant::now() + context.peer_client.liveness.timeout(node, ABANDONED_TIMEOUT);
     context.transport.call(node, Service::Abandoned, codec::encode(&records).into(), deadline).await.is_ok()
 }
 

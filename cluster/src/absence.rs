@@ -4,7 +4,7 @@
 use crate::context::NodeContext;
 use crate::error::ProposeError;
 use crate::limits::ABSENCE_NOOP_INTERVAL;
-use crate::runtime::{Instant, sleep};
+use crate::runtime::{Instant, beat};
 use faults::Fault;
 use model::directory::DirectoryCommand;
 use model::{Command, Feature, GroupId};
@@ -13,7 +13,7 @@ use model::{Command, Feature, GroupId};
 /// An idle cluster would have no evidence that the last entry of a shard was acknowledged. Never returns.
 pub async fn write_noops(context: &NodeContext) {
     loop {
-        sleep(ABSENCE_NOOP_INTERVAL).await;
+        beat(ABSENCE_NOOP_INTERVAL).await;
         if context.leads(GroupId::DIRECTORY) && may_diverge(context).await && !faults::planted(Fault::NoopsSkipped) {
             // The next one follows whatever the outcome.
             let _ = context.propose_own(Command::Noop, Instant::now() + ABSENCE_NOOP_INTERVAL).await;

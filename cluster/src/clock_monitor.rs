@@ -9,7 +9,7 @@ use crate::limits::{
     CLOCK_CHECK_INTERVAL, CLOCK_POLL_INTERVAL, CLOCK_SAVE_INTERVAL_MS, CLOCK_SET_FROM_MS, STATUS_TIMEOUT,
 };
 use crate::members::StatusResponse;
-use crate::runtime::{Instant, blocking, sleep};
+use crate::runtime::{Instant, beat, blocking};
 use crate::transport::{CallError, Service};
 use bytes::Bytes;
 use faults::Fault;
@@ -65,7 +65,7 @@ async fn watch(context: Arc<NodeContext>) {
                 _ => tracing::warn!("the system clock {trust}; expiry is suspended on this node, check NTP"),
             }
         }
-        sleep(CLOCK_CHECK_INTERVAL).await;
+        beat(CLOCK_CHECK_INTERVAL).await;
     }
 }
 
@@ -116,6 +116,6 @@ async fn save_regularly(context: Arc<NodeContext>) {
                 tracing::debug!(%error, "failed to save the time, will retry");
             }
         }
-        sleep(CLOCK_CHECK_INTERVAL).await;
+        beat(CLOCK_CHECK_INTERVAL).await;
     }
 }

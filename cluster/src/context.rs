@@ -5,6 +5,7 @@ use crate::abandoned::AbandonedTable;
 use crate::authority::Authority;
 use crate::body_transfer::BodyRepair;
 use crate::clock::{Clock, NodeClock};
+use crate::delegation_table::DelegationTable;
 use crate::disk_health::DiskReport;
 use crate::error::{ProposeError, ReadError};
 use crate::group::Group;
@@ -38,6 +39,8 @@ pub(crate) struct NodeContext {
     pub node: NodeId,
     /// This node's entry in the directory.
     pub facts: NodeFacts,
+    /// The zone that it was started with, until the directory has it.
+    pub unregistered_zone: parking_lot::Mutex<Option<String>>,
     pub authority: Arc<Authority>,
     pub transport: Transport,
     /// The client that the replicas use, over the same transport.
@@ -55,6 +58,7 @@ pub(crate) struct NodeContext {
     pub notices: Notices,
     /// Answers the questions of other nodes.
     pub questions: Questions,
+    pub delegations: DelegationTable,
     pub body_repair: Arc<BodyRepair>,
     pub scrub: ScrubState,
     pub abandoned: AbandonedTable,

@@ -205,6 +205,11 @@ impl Cluster {
         self.context.transport.removed().await;
     }
 
+    /// Whether a peer has recently said that this node was removed. That alone is not certain.
+    pub fn is_reported_removed(&self) -> bool {
+        self.context.transport.is_reported_removed()
+    }
+
     /// The node's store, for local data.
     pub fn store(&self) -> &Store {
         &self.context.store
@@ -223,6 +228,11 @@ impl Cluster {
     /// The state of the connections to the other nodes.
     pub fn peers(&self) -> Vec<PeerStatus> {
         self.context.transport.peers()
+    }
+
+    /// The round trip of small calls to a peer. `None` for this node, and for a peer that has not answered yet.
+    pub fn round_trip(&self, node: NodeId) -> Option<Duration> {
+        self.context.peer_client.liveness.round_trip(node)
     }
 
     /// Every group this node holds a replica of, the directory first.

@@ -8,6 +8,7 @@ use crate::body_transfer::BodyRepair;
 use crate::clock_monitor;
 use crate::compaction;
 use crate::context::NodeContext;
+use crate::delegation_table::DelegationTable;
 use crate::error::StartError;
 use crate::files::Files;
 use crate::handle::Cluster;
@@ -80,6 +81,7 @@ impl Cluster {
         let context = Arc::new(NodeContext {
             node,
             facts,
+            unregistered_zone: parking_lot::Mutex::new(options.zone.clone()),
             authority,
             transport,
             peer_client: shared.peer_client.clone(),
@@ -94,6 +96,7 @@ impl Cluster {
             shards: options.shards,
             notices: Notices::default(),
             questions: Questions::default(),
+            delegations: DelegationTable::default(),
             body_repair,
             scrub: ScrubState::default(),
             abandoned: AbandonedTable::default(),

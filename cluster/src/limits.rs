@@ -85,6 +85,14 @@ pub const PLACEMENT_INTERVAL_IDLE: Duration = Duration::from_secs(5);
 pub const NODE_LOST_AFTER: Duration = Duration::from_secs(15);
 /// Groups whose placement changes concurrently.
 pub const PLACED_GROUPS_MAX: usize = 8;
+/// How long the placement controller uses a node's measurement, which reads a row of each account.
+pub const USAGE_FRESH_FOR: Duration = Duration::from_secs(30);
+/// Added to the bytes of each shard when nodes are compared, so that nearly empty shards are spread by their number.
+pub const SHARD_WEIGHT_BYTES_MIN: u64 = 256 * 1024 * 1024;
+/// Loads of nodes that differ by less are not worth copying a shard. Below two shards of 32, which are.
+pub const IMBALANCE_PERCENT_MIN: u64 = 5;
+/// A node that gets a shard must have room for its mail to grow by this much. It also covers rows and indexes.
+pub const GROWTH_ROOM_PERCENT: u64 = 20;
 /// Interval of the leadership balancer.
 pub const BALANCE_INTERVAL: Duration = Duration::from_millis(500);
 /// Leaderships that a node transfers per round: each transfer interrupts its group for a moment.
@@ -101,6 +109,8 @@ pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 /// Interval at which the directory's leader checks whether every node supports a later format, while the directory does
 /// not change.
 pub const FORMAT_CHECK_INTERVAL: Duration = Duration::from_secs(5);
+/// Polling loops wake together at multiples of this, which is the period of the most frequent ones.
+pub const BEAT: Duration = Duration::from_millis(250);
 /// Replica ids skipped by a recovery: more than the lost nodes can have drawn without this node's knowledge.
 pub const REPLICAS_SKIPPED: u64 = 1 << 20;
 /// Account ids skipped for the same reason.
@@ -235,7 +245,7 @@ pub const HANDSHAKES_PER_NETWORK_MAX: usize = 4;
 pub const JOINS_MAX: usize = 8;
 /// Timeout of a handshake, of a stream's header and of a join request.
 pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
-/// Timeout of one dial. Lost packets are retransmitted within it.
+/// Timeout of one dial: up to three round trips of [`ROUND_TRIP_MAX`], and the retransmission of lost packets.
 pub const DIAL_TIMEOUT: Duration = Duration::from_secs(2);
 /// Addresses of a peer's host name that are tried, one after the other.
 pub const DIAL_ADDRESSES_MAX: usize = 4;
@@ -251,6 +261,8 @@ pub const UNKNOWN_PEER_FORGOTTEN_AFTER: Duration = Duration::from_secs(10);
 pub const IDLE_TIMEOUT: Duration = Duration::from_secs(4);
 /// Keep-alive interval of an idle connection.
 pub const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
+/// The same on the bulk lane, which is idle most of the time. A lost one is repeated well within [`IDLE_TIMEOUT`].
+pub const BULK_KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(1_500);
 /// Initial estimate of the round trip: peers are near, and lost first packets are retransmitted soon.
 pub const INITIAL_ROUND_TRIP: Duration = Duration::from_millis(100);
 /// The UDP payload that fits Ethernet under IPv6. Every path is probed up to it.
@@ -269,6 +281,10 @@ pub const CONTROL_WINDOW_MIN: u64 = 64 * 1024;
 pub const BULK_WINDOW_MIN: u64 = 32 * 1024;
 /// Share of a round trip's bytes that a bulk connection may lose before it sends less: above what links lose at random.
 pub const BULK_LOSS_PERCENT_MAX: u64 = 10;
+/// What delayed acknowledgements and busy workers commonly add to a round trip: no sign of a longer route.
+pub const BULK_DELAY_NOISE: Duration = Duration::from_millis(10);
+/// Round trips between two measurements of a busy bulk connection's delay. Each leaves the line idle for half of one.
+pub const BULK_PROBE_ROUNDS: u32 = 8;
 /// Receive window of a stream on the bulk lane.
 pub const BULK_STREAM_WINDOW: u32 = 8 * 1024 * 1024;
 /// Receive and send window of a connection: several streams may stall without blocking the others.
@@ -313,14 +329,14 @@ pub const HEARTBEAT_BATCH_WINDOW: Duration = Duration::from_millis(5);
 pub const HEARTBEATS_QUEUED_MAX: usize = 1_024;
 /// How long one group's response to a heartbeat may delay those of the others in its frame.
 pub const HEARTBEAT_RESPONSE_TIMEOUT: Duration = Duration::from_millis(150);
-/// Interval at which a node checks which peers respond and which groups have a quorum.
+/// Interval at which a node checks which peers respond and which groups have a quorum, while a peer is silent.
 pub const QUORUM_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 /// A peer that has responded this recently is not probed: heartbeats to it, every [`HEARTBEAT_INTERVAL`], are enough.
 pub const PEER_FRESH_FOR: Duration = Duration::from_millis(300);
 /// Timeout of a probe.
 pub const PROBE_TIMEOUT: Duration = Duration::from_millis(250);
-/// Total time of unanswered probes after which a peer counts as unresponsive. With [`PEER_FRESH_FOR`] less than a
-/// second in all.
+/// Total time of unanswered probes after which a peer counts as unresponsive. With [`PEER_FRESH_FOR`] at most a
+/// second in all, on a LAN.
 pub const PEER_UNRESPONSIVE_AFTER: Duration = Duration::from_millis(500);
 /// A leader whose heartbeats arrived without a gap for this long has a quorum, though its voters may be unreachable
 /// from here: one without a quorum pauses every [`QUORUM_PROBE_INTERVAL`].
@@ -334,6 +350,31 @@ pub const ELECTION_TIMEOUT_MAX: Duration = Duration::from_millis(600);
 /// How long a leader without a quorum pauses its heartbeats before it resumes them: longer than a lease and an
 /// election.
 pub const QUORUM_PROBE_INTERVAL: Duration = Duration::from_millis(1_500);
+/// The longest round trip between nodes at which leaders are stable.
+pub const ROUND_TRIP_MAX: Duration = Duration::from_millis(300);
+/// The most that a peer's distance adds to a wait: two round trips, with room above [`ROUND_TRIP_MAX`].
+pub const DISTANCE_ALLOWANCE_MAX: Duration = Duration::from_millis(900);
+/// Responses of which the fastest counts as the round trip: a delay that has risen is known within a second.
+pub const ROUND_TRIP_SAMPLES: usize = 4;
+/// How long after a small call its response is still awaited, to measure the round trip.
+pub const LATE_RESPONSE_TIMEOUT: Duration = Duration::from_millis(1_500);
+/// How long a write waits for a heartbeat to renew the leader's lease: the one in flight, and the next.
+pub const LEASE_RENEWAL_TIMEOUT: Duration = Duration::from_secs(1);
+/// A group rests after this long without a read or a write. The next one then waits for a round trip.
+pub const REST_AFTER: Duration = Duration::from_secs(2);
+/// Heartbeat intervals between the heartbeats of a resting group, which show that its consensus tasks work: 5 seconds.
+pub const REST_CHECK_TICKS: u32 = 25;
+/// A rest ends when a follower has acknowledged no heartbeat of this age: one such check was not answered.
+pub const REST_UNCHECKED_MAX: Duration = Duration::from_secs(6);
+/// How long a follower waits for a pulse before it stands. With the tick after it, as long as a lease and an election
+/// timeout.
+pub const RESTING_SILENCE_MAX: Duration = Duration::from_millis(900);
+/// A rest ends when a member's node has answered no pulse for this long: one may be lost.
+pub const PULSE_FRESH_FOR: Duration = Duration::from_millis(500);
+/// How long after a peer's last response its pulses save probes: longer than [`HISTORY_INTERVAL`].
+pub const PEER_REACHED_FOR: Duration = Duration::from_millis(1_500);
+/// How long a peer that has refused a pulse is sent none: it may be upgraded.
+pub const REST_REFUSED_FOR: Duration = Duration::from_secs(10);
 /// Entries of one append request; their bytes are bounded by [`READ_BYTES_MAX`].
 pub const PAYLOAD_ENTRIES_MAX: u64 = 300;
 /// Bytes of unanswered appends to one replica: enough to fill a link, few enough for 33 groups at once.
@@ -427,8 +468,32 @@ pub const LAGGING_REMEMBERED_FOR: Duration = Duration::from_secs(1);
 pub const VIEWS_SERVED_MAX: usize = 256;
 /// Bytes of rows in one response to a scan from another node.
 pub const VIEW_CHUNK_BYTES: usize = 64 * 1024;
+/// Memory for the rows that one view remembers of another node: some ten responses.
+pub const VIEW_CACHE_BYTES_MAX: usize = 2 * 1024 * 1024;
+/// Reads near each other that a view sends to another node before it reads ahead. A delivery needs no more.
+pub const VIEW_READ_AHEAD_AFTER: u32 = 3;
+/// How often a view reads ahead in a table without using any of it.
+pub const VIEW_READ_AHEAD_TRIES: u32 = 8;
+/// A view that answers from memory asks its node again after this long: well within [`VIEW_IDLE_MAX`].
+pub const VIEW_KEEP_ALIVE: Duration = Duration::from_secs(5);
 /// A view is closed when it is unused for this long.
 pub const VIEW_IDLE_MAX: Duration = Duration::from_secs(30);
+/// Delegated work that a node runs at a time: half of [`STREAMS_MAX`], which leaves room for bodies.
+pub const DELEGATIONS_SERVED_MAX: usize = 512;
+/// The same for one account, so that it cannot starve the others.
+pub const DELEGATIONS_PER_ACCOUNT_MAX: usize = 32;
+/// Bytes of answers that a delegate sends ahead of what was consumed: 17 MB/s at a round trip of 30 ms.
+pub const DELEGATION_WINDOW_BYTES: usize = 512 * 1024;
+/// Larger answers travel in pieces of this size, so that the window holds for them too.
+pub const DELEGATION_PIECE_BYTES: usize = 128 * 1024;
+/// Timeout of opening a stream to a delegate on a LAN, with the dial. Another replica may be quicker.
+pub const DELEGATION_OPEN_TIMEOUT: Duration = Duration::from_millis(1500);
+/// Interval of a delegate's signs of life, which tell a long computation from a lost stream.
+pub const DELEGATION_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
+/// Interval at which the caller of a silent delegate checks whether that node still answers probes.
+pub const DELEGATION_CHECK_INTERVAL: Duration = Duration::from_millis(250);
+/// A delegate that answers probes is given up after this silence. Long, because bodies share the connection.
+pub const DELEGATION_SILENCE_MAX: Duration = Duration::from_secs(4);
 /// Bodies that local readers fetch from other nodes concurrently.
 pub const REMOTE_BODIES_MAX: usize = 8;
 /// Timeout of one read of rows on another node.

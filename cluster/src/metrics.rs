@@ -12,6 +12,9 @@ pub(crate) struct Counters {
     pub(crate) proposed_bytes: AtomicU64,
     pub(crate) reads: AtomicU64,
     pub(crate) reads_by_message: AtomicU64,
+    pub(crate) delegated: AtomicU64,
+    pub(crate) delegations_served: AtomicU64,
+    pub(crate) delegation_fallbacks: AtomicU64,
     pub(crate) applied_entries: AtomicU64,
     pub(crate) applied_batches: AtomicU64,
     pub(crate) snapshots: AtomicU64,
@@ -33,6 +36,12 @@ pub struct ClusterMetrics {
     pub reads: u64,
     /// Of those, reads that had to ask the group's consensus task.
     pub reads_by_message: u64,
+    /// Work that was sent to another node; each attempt counts.
+    pub delegated: u64,
+    /// Work that was accepted from other nodes.
+    pub delegations_served: u64,
+    /// Work that ran here without a ready replica, because no other node took it.
+    pub delegation_fallbacks: u64,
     /// Entries applied.
     pub applied_entries: u64,
     /// Batches in which they were applied.
@@ -53,6 +62,9 @@ impl Counters {
             proposed_bytes: self.proposed_bytes.load(Relaxed),
             reads: self.reads.load(Relaxed),
             reads_by_message: self.reads_by_message.load(Relaxed),
+            delegated: self.delegated.load(Relaxed),
+            delegations_served: self.delegations_served.load(Relaxed),
+            delegation_fallbacks: self.delegation_fallbacks.load(Relaxed),
             applied_entries: self.applied_entries.load(Relaxed),
             applied_batches: self.applied_batches.load(Relaxed),
             snapshots: self.snapshots.load(Relaxed),

@@ -21,6 +21,8 @@ pub struct StartOptions {
     pub store: Store,
     /// This node's name; no two nodes of a cluster have the same.
     pub node_name: String,
+    /// Replaces the zone that the directory has for this node; `None` keeps it.
+    pub zone: Option<String>,
     /// The name in its SMTP and IMAP greetings.
     pub hostname: String,
     /// Its release, as shown to operators.
@@ -59,6 +61,7 @@ impl StartOptions {
         StartOptions {
             store,
             node_name: node_name.into(),
+            zone: None,
             hostname: node_name.into(),
             release: env!("CARGO_PKG_VERSION").into(),
             bind: SocketAddr::from((Ipv4Addr::LOCALHOST, 0)),

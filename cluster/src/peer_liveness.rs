@@ -1,30 +1,81 @@
-//! Which peers respond. The heartbeats that a node sends anyway are the usual evidence; peers without any are probed.
+//! Which peers respond, and how far away they are. The heartbeats and pulses that a node sends anyway are the usual
+//! evidence; peers without any are probed.
 
-use crate::limits::{PEER_FRESH_FOR, PEER_UNRESPONSIVE_AFTER, PROBE_TIMEOUT, QUORUM_CHECK_INTERVAL};
+use crate::limits::{
+    DISTANCE_ALLOWANCE_MAX, PEER_FRESH_FOR, PEER_REACHED_FOR, PEER_UNRESPONSIVE_AFTER, PROBE_TIMEOUT,
+    QUORUM_CHECK_INTERVAL, ROUND_TRIP_SAMPLES,
+};
 use crate::runtime::Instant;
 use model::NodeId;
 use parking_lot::Mutex;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
 use std::time::Duration;
 
-/// The last response of each peer. One entry per peer.
-#[derive(Default)]
+/// The last responses of each peer. One entry per peer. Clones share it.
+#[derive(Clone, Default)]
 pub struct PeerLiveness {
-    peers: Mutex<BTreeMap<NodeId, PeerContact>>,
+    peers: Arc<Mutex<BTreeMap<NodeId, PeerContact>>>,
 }
 
 #[derive(Default)]
 struct PeerContact {
+    /// The last sign that the peer and this node hear each other.
     responded: Option<Instant>,
+    /// The last one on a connection that this node has opened.
+    reached: Option<Instant>,
     /// Total time of unanswered probes since then. Not the elapsed time: while this process itself is suspended, no
     /// peer becomes unresponsive.
     silence: Duration,
+    /// Newest first.
+    round_trips: VecDeque<Duration>,
 }
 
 impl PeerLiveness {
     /// A peer has responded to a request of this node.
     pub fn responded(&self, node: NodeId) {
-        self.peers.lock().insert(node, PeerContact { responded: Some(Instant::now()), silence: Duration::ZERO });
+        let (now, mut peers) = (Some(Instant::now()), self.peers.lock());
+        let contact = peers.entry(node).or_default();
+        (contact.responded, contact.reached, contact.silence) = (now, now, Duration::ZERO);
+    }
+
+    /// As [`Self::responded`], to a small call that took `round_trip`.
+    pub fn measured(&self, node: NodeId, round_trip: Duration) {
+        self.responded(node);
+        if let Some(contact) = self.peers.lock().get_mut(&node) {
+            contact.round_trips.truncate(ROUND_TRIP_SAMPLES - 1);
+            contact.round_trips.push_front(round_trip);
+        }
+    }
+
+    /// A call of the peer shows that it receives this node's responses. That saves probes only while this node's own
+    /// calls succeed too: they use another connection.
+    pub fn called(&self, node: NodeId) {
+        if let Some(contact) = self.peers.lock().get_mut(&node)
+            && contact.reached.is_some_and(|at| at.elapsed() < PEER_REACHED_FOR)
+        {
+            (contact.responded, contact.silence) = (Some(Instant::now()), Duration::ZERO);
+        }
+    }
+
+    /// The shortest of the latest round trips: the others include a dial, a lost packet or a busy processor.
+    pub fn round_trip(&self, node: NodeId) -> Option<Duration> {
+        self.peers.lock().get(&node)?.round_trips.iter().min().copied()
+    }
+
+    /// What a peer's distance adds to a wait: a round trip, and another for jitter or a lost packet.
+    pub fn allowance(&self, node: NodeId) -> Duration {
+        (self.round_trip(node).unwrap_or_default() * 2).min(DISTANCE_ALLOWANCE_MAX)
+    }
+
+    /// The timeout of a call to `node` that may take `base` on a LAN.
+    pub fn timeout(&self, node: NodeId, base: Duration) -> Duration {
+        base + self.allowance(node)
+    }
+
+    /// Whether a peer is among the [`Self::unresponsive`] ones.
+    pub fn is_unresponsive(&self, node: NodeId) -> bool {
+        self.peers.lock().get(&node).is_some_and(|contact| contact.silence >= PEER_UNRESPONSIVE_AFTER)
     }
 
     /// A probe that was sent at `asked_at` was not answered.
@@ -44,9 +95,8 @@ impl PeerLiveness {
 
     /// The unresponsive peers. Removes all entries except those of `peers`.
     pub fn unresponsive(&self, peers: &BTreeSet<NodeId>) -> BTreeSet<NodeId> {
-        let mut known = self.peers.lock();
-        known.retain(|node, _| peers.contains(node));
-        known.iter().filter(|(_, contact)| contact.silence >= PEER_UNRESPONSIVE_AFTER).map(|(node, _)| *node).collect()
+        self.peers.lock().retain(|node, _| peers.contains(node));
+        peers.iter().copied().filter(|node| self.is_unresponsive(*node)).collect()
     }
 }
 
@@ -83,6 +133,33 @@ mod tests {
             assert_eq!(missed, 2);
             liveness.responded(PEER);
             assert!(!is_silent(&liveness) && liveness.is_fresh(PEER));
+        });
+    }
+
+    #[test]
+    fn waits_follow_a_lasting_delay_and_not_a_late_response() {
+        let (liveness, near, far) = (PeerLiveness::default(), Duration::from_millis(1), Duration::from_millis(300));
+        assert_eq!((liveness.round_trip(PEER), liveness.timeout(PEER, PROBE_TIMEOUT)), (None, PROBE_TIMEOUT));
+        liveness.measured(PEER, near);
+        (1..ROUND_TRIP_SAMPLES).for_each(|_| liveness.measured(PEER, far));
+        assert_eq!(liveness.round_trip(PEER), Some(near));
+        liveness.measured(PEER, far);
+        assert_eq!(liveness.timeout(PEER, PROBE_TIMEOUT), PROBE_TIMEOUT + far * 2);
+        (0..ROUND_TRIP_SAMPLES).for_each(|_| liveness.measured(PEER, far * 10));
+        assert_eq!(liveness.allowance(PEER), DISTANCE_ALLOWANCE_MAX);
+    }
+
+    #[test]
+    fn the_calls_of_a_peer_that_cannot_be_reached_save_no_probe() {
+        on_virtual_time(async {
+            let liveness = PeerLiveness::default();
+            liveness.responded(PEER);
+            sleep(PEER_FRESH_FOR).await;
+            liveness.called(PEER);
+            assert!(liveness.is_fresh(PEER));
+            sleep(PEER_REACHED_FOR).await;
+            liveness.called(PEER);
+            assert!(!liveness.is_fresh(PEER));
         });
     }
 

@@ -10,6 +10,7 @@ use model::{GroupId, NodeId};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
+use std::time::Duration;
 
 /// What a node reports about itself.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -39,6 +40,8 @@ pub struct NodeHealth {
     pub unreachable: BTreeSet<NodeId>,
     /// The addresses of nodes that have joined this cluster and are not in its directory.
     pub unknown_peers: BTreeSet<IpAddr>,
+    /// Its round trip to each peer that has answered.
+    pub round_trips: BTreeMap<NodeId, Duration>,
 }
 
 /// Why a group cannot rely on a replica to commit now.

@@ -59,6 +59,7 @@ impl Handler for RpcHandler {
                 Service::DeferredNames => Ok(codec::encode(&members::deferred_names(&context)).into()),
                 Service::Clock => Ok(codec::encode(&context.clock.reading()).into()),
                 Service::Health => members::answer_health(&context, from, &request),
+                Service::Usage => members::answer_usage(&context).await,
                 Service::Configure => members::released_replicas(&context, &request).await,
                 Service::Handover => members::take_over_bodies(&context, &request).await,
                 Service::Members => members::known_members(&context).await,
@@ -80,6 +81,8 @@ impl Handler for RpcHandler {
                 self.raft_service.stream(from, service, head, duplex).await;
             } else if Router::serves(service) {
                 self.router.serve(from, service, head, duplex).await;
+            } else if service == Service::Delegate {
+                crate::delegation::serve(self.context(), from, &head, duplex).await;
             }
         })
     }

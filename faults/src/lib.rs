@@ -135,10 +135,18 @@ pub enum Fault {
     DigestIdRandom = 59,
     /// An import makes accounts beyond their domain's cap.
     CapIgnored = 60,
+    /// Delegated work begins again on the next replica, instead of after its last answer.
+    DelegationRestarts = 61,
+    /// `status` counts the loss of a zone as that of its first node (I20).
+    ZoneCountsAsOneNode = 62,
+    /// The directory keeps five voters although one zone has three of them.
+    ZoneHoldsMajority = 63,
+    /// Any pulse of a leader's node keeps its followers from electing, also after that node has restarted.
+    AnyPulseVouches = 64,
 }
 
 /// All of them.
-pub const ALL: [Fault; 60] = [
+pub const ALL: [Fault; 64] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -199,6 +207,10 @@ pub const ALL: [Fault; 60] = [
     Fault::RedirectRepeated,
     Fault::DigestIdRandom,
     Fault::CapIgnored,
+    Fault::DelegationRestarts,
+    Fault::ZoneCountsAsOneNode,
+    Fault::ZoneHoldsMajority,
+    Fault::AnyPulseVouches,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -284,6 +296,10 @@ impl Fault {
             Fault::RedirectRepeated => "redirect-repeated",
             Fault::DigestIdRandom => "digest-id-random",
             Fault::CapIgnored => "cap-ignored",
+            Fault::DelegationRestarts => "delegation-restarts",
+            Fault::ZoneCountsAsOneNode => "zone-counts-as-one-node",
+            Fault::ZoneHoldsMajority => "zone-holds-majority",
+            Fault::AnyPulseVouches => "any-pulse-vouches",
         }
     }
 

@@ -93,6 +93,8 @@ pub const PROPOSAL_DEADLINE: Duration = Duration::from_secs(8);
 pub const BODY_PATIENCE_MAX: Duration = Duration::from_secs(9 * 60);
 /// The pause before something is proposed again.
 pub const PROPOSE_AGAIN_WAIT: Duration = Duration::from_millis(100);
+/// One answer of delegated work, below what a node decodes. Work with a larger one runs on the client's node.
+pub const DELEGATED_ANSWER_BYTES_MAX: usize = 60 * 1024 * 1024;
 /// How long a read waits for a leader: an election takes two seconds, and a client waits longer.
 pub const READ_PATIENCE: Duration = Duration::from_secs(5);
 /// The same for reads that may be answered from what is here.
@@ -100,6 +102,10 @@ pub const STALE_READ_PATIENCE: Duration = Duration::from_secs(3);
 /// After a session waited for a leader in vain it reads what is here for so long before it asks again: one command
 /// waits once, not for each of its parts.
 pub const STALE_READ_AGAIN: Duration = Duration::from_secs(1);
+/// A delegate that fails only after this long has waited for a leader in vain. Well below [`STALE_READ_PATIENCE`].
+pub const DELEGATE_VAIN_WAIT_MIN: Duration = Duration::from_secs(2);
+/// How long each further node then waits for its read barrier: enough for a round trip to a distant leader.
+pub const HURRIED_READ_TIMEOUT: Duration = Duration::from_millis(500);
 /// The pause before a read is tried again.
 pub const READ_AGAIN_WAIT: Duration = Duration::from_millis(50);
 /// How often a node looks which groups it leads: news of an election, for work that is not in a hurry. 33 reads of a
@@ -173,6 +179,8 @@ pub const QUOTA_GRACE_FACTOR: u64 = 2;
 /// Accounts whose mailboxes LIST looks for, of those that share some with the user and of those that share some with
 /// everybody. A session reads one row of the directory for each.
 pub const SHARING_OWNERS_MAX: usize = 1000;
+/// Reads of different accounts or shards that one IMAP command runs at a time, so that their round trips overlap.
+pub const READS_AT_ONCE: usize = 16;
 /// Other users who are subscribed to a shared folder that a script creates. The delivery waits for an entry for each.
 pub const NEW_FOLDER_GUESTS_MAX: usize = 100;
 /// How long it waits for those entries: the shard of a guest must not hold up the owner's mail.
@@ -183,6 +191,8 @@ pub const SHARED_ACCOUNTS_TIMEOUT: Duration = Duration::from_millis(500);
 pub const SHARED_ACCOUNTS_INTERVAL: Duration = Duration::from_secs(60);
 /// Shared accounts that one event stream follows. Each adds 30 bytes to the event id, which returns in a header.
 pub const SHARED_ACCOUNTS_WATCHED_MAX: usize = 100;
+/// Of those, how many a new event stream reads at once: half of what a delegate serves for one account.
+pub const SHARED_ACCOUNTS_AT_ONCE: usize = 16;
 /// How often a guest's rights are checked during a download. Each check takes read barriers.
 pub const SHARED_DOWNLOAD_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -228,6 +238,8 @@ pub const HEAVY_SLICE: Duration = Duration::from_millis(25);
 pub const TURNS_SWEEP_MIN: usize = 1_024;
 /// Bytes of one read of a body that is sent to a client.
 pub const BODY_PIECE_BYTES: usize = 128 * 1024;
+/// Messages that an export requests from another node at once. Each request costs a round trip and 40 bytes a message.
+pub const BODIES_PER_STREAM_MAX: usize = 256;
 /// Messages that are read at once for a POP3 client that takes one after the other: a thread switch costs more than a small file.
 pub const READ_AHEAD_MESSAGES: usize = 32;
 /// Bytes of them: a session holds twice as much while its client takes its messages.
@@ -264,6 +276,8 @@ pub const LOOKUP_GAP_MAX: u32 = 32;
 pub const SHORTLIST_EMAILS_MAX: usize = 4_000;
 /// Places of those Emails that the session keeps: one Email can have any number of copies.
 pub const SHORTLIST_PLACES_MAX: usize = 4 * SHORTLIST_EMAILS_MAX;
+/// Candidates of a SEARCH that are compared with the answers of the index in one turn: a few milliseconds of rows.
+pub const SIFTED_PER_TURN: usize = 4_096;
 /// Rows that a scan reads in the time that the places of one Email take.
 pub const SHORTLIST_ROWS_PER_EMAIL: usize = 8;
 

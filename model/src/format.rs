@@ -108,6 +108,10 @@ pub enum Feature {
     SourceGroups,
     /// Domains have tenants, which confine sharing, and caps, which apply enforces.
     Tenants,
+    /// Zones and measured bytes decide where replicas, voters and leaders are.
+    Zones,
+    /// Searches go to one replica of a shard, and the others do not index it.
+    Indexers,
 }
 
 impl Feature {
@@ -137,6 +141,8 @@ impl Feature {
             JunkDigest => 19,
             SourceGroups => 19,
             Tenants => 19,
+            Zones => 19,
+            Indexers => 19,
             SickNodes | AuditSubjects | OnBehalf | AnySender => 19,
         }
     }

@@ -144,6 +144,8 @@ pub const NODES_MAX: usize = 128;
 pub const NODES_BEFORE_FORMAT_10_MAX: usize = 64;
 /// A node's name in bytes: a label of a host name (RFC 1035 section 2.3.4) fits.
 pub const NODE_NAME_BYTES_MAX: usize = 64;
+/// A zone's name in bytes: that of a label in Kubernetes and at cloud providers fits.
+pub const ZONE_NAME_BYTES_MAX: usize = 63;
 /// A node's host name, address and release in bytes each: a domain name (RFC 1035 section 2.3.4) and a port fit.
 pub const NODE_TEXT_BYTES_MAX: usize = 270;
 /// Replicas of one shard, one that is moving included.

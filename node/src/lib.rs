@@ -1,4 +1,6 @@
 //! The command line of the `mailnode` binary, with imports and exports. The running node is in `node_server`.
+// The layout of the future of a running node is nested deeper than the default allows.
+#![recursion_limit = "256"]
 #![forbid(unsafe_code)]
 
 pub mod cli;

@@ -42,10 +42,9 @@ pub struct Stream<'a> {
 
 impl TokenStream for Stream<'_> {
     fn advance(&mut self) -> bool {
+        let next = || self.lexer.next_behind(&mut self.token.text, self.account_bytes, self.word);
         // A panic would end tantivy's thread, and again each time this text is retried (I16).
-        let Ok(Some(word)) = catch_unwind(AssertUnwindSafe(|| self.lexer.next(self.word))) else { return false };
-        self.token.text.truncate(self.account_bytes);
-        self.token.text.push_str(self.word);
+        let Ok(Some(word)) = catch_unwind(AssertUnwindSafe(next)) else { return false };
         self.token.position = self.token.position.wrapping_add(1);
         (self.token.offset_from, self.token.offset_to) = (word.range.start, word.range.end);
         true

@@ -221,7 +221,7 @@ fn searches_end_when_their_clients_hang_up_and_hold_up_no_other_account() {
 }
 
 /// How many documents the full-text index of a node has committed.
-fn indexed(data: &Path) -> u64 {
+pub fn indexed(data: &Path) -> u64 {
     let found = fs::read_dir(data.join("search")).into_iter().flatten().flatten();
     let commits = found.filter_map(|version| fs::read(version.path().join("meta.json")).ok());
     let documents = |meta: Vec<u8>| {

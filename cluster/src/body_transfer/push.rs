@@ -7,8 +7,8 @@
 
 use crate::body_transfer::staging::{StageFrame, StageResponse};
 use crate::limits::{
-    PUSH_AVOIDED_FOR, PUSH_CHECK_INTERVAL, PUSH_CHUNKS_QUEUED_MAX, PUSH_DELAYED_MAX, PUSH_FINISH_MAX, PUSH_STALLED_MAX,
-    PUSH_STRAGGLER_TIMEOUT_MAX, PUSH_STRAGGLER_TIMEOUT_MIN, PUSHES_MAX, STREAM_OPEN_TIMEOUT,
+    DIAL_TIMEOUT, PUSH_AVOIDED_FOR, PUSH_CHECK_INTERVAL, PUSH_CHUNKS_QUEUED_MAX, PUSH_DELAYED_MAX, PUSH_FINISH_MAX,
+    PUSH_STALLED_MAX, PUSH_STRAGGLER_TIMEOUT_MAX, PUSH_STRAGGLER_TIMEOUT_MIN, PUSHES_MAX,
 };
 use crate::runtime::{Instant, timeout, timeout_at};
 use crate::transport::{CallError, Duplex, Service, Transport};
@@ -221,7 +221,8 @@ impl Push {
 
 /// Sends the queued frames; returns whether the body arrived with the right hash.
 async fn send(transport: &Transport, node: NodeId, mut queued: mpsc::Receiver<Bytes>) -> Result<bool, CallError> {
-    let deadline = Instant::now() + STREAM_OPEN_TIMEOUT;
+    // The bulk lane may have to be dialed first, and a push is not repeated.
+    let deadline = Instant::now() + DIAL_TIMEOUT;
     let opened = transport.open(node, Service::Stage, Bytes::new(), deadline).await?;
     let Duplex { mut sender, mut receiver } = opened;
     while let Some(frame) = queued.recv().await {

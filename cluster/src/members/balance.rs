@@ -9,7 +9,7 @@ use crate::limits::{
 use crate::members::leaders::preferred;
 use crate::raft::Replica;
 use crate::replicas::DirectoryRows;
-use crate::runtime::{Instant, sleep};
+use crate::runtime::{Instant, beat};
 use futures::future::join_all;
 use model::directory::row::NodeState;
 use model::{GroupId, NodeId};
@@ -23,7 +23,7 @@ pub async fn run(context: Arc<NodeContext>) {
     let mut seen = (BTreeSet::new(), Instant::now());
     let mut transferred = BTreeMap::new();
     loop {
-        sleep(BALANCE_INTERVAL).await;
+        beat(BALANCE_INTERVAL).await;
         let Some(rows) = context.directory.rows().await else { continue };
         if context.router.vitals.fitness(context.node) >= Fitness::Slow {
             // An election may need this node's vote, so `sick_leader` decides.
@@ -79,7 +79,7 @@ async fn transfer_leaderships(
     room: usize,
     transferred: &mut BTreeMap<GroupId, Instant>,
 ) {
-    let preferred = preferred(&rows.nodes, &rows.groups, connected);
+    let preferred = preferred(&rows.nodes, &rows.groups, &rows.zones, connected);
     transferred.retain(|_, at| at.elapsed() < BALANCE_REST);
     let mut moved = 0;
     for group in context.replicas.groups() {
@@ -107,7 +107,8 @@ async fn transfer_leaderships(
 /// Transfers all leaderships of this node before it stops, so that no group has to wait for an election.
 pub async fn step_down_all(context: &NodeContext) {
     let mut connected = Vec::from_iter(connected(context));
-    connected.sort_by_key(|node| context.router.vitals.fitness(*node));
+    let rows = context.directory.last_rows().unwrap_or_default();
+    connected.sort_by_key(|node| (context.router.vitals.fitness(*node), !rows.zones.is_preferred(*node)));
     let led = context.replicas.groups().into_iter().filter_map(|group| {
         let replica = group.replica().filter(|replica| replica.leadership().here)?;
         let target = connected

@@ -3,14 +3,16 @@
 
 use crate::replicas::voters;
 use model::directory::row::{GroupRow, NodeRow, NodeState};
+use model::directory::zones::Zones;
 use model::{GroupId, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The preferred leader of each group: a voter that is active and reachable, and leads no more groups than the others.
-/// A group without such a node has none.
+/// The preferred leader of each group: a voter that is active and reachable, in the preferred zone if there is such a
+/// voter, and leads no more groups than the others. A group without such a node has none.
 pub fn preferred(
     nodes: &BTreeMap<NodeId, NodeRow>,
     groups: &BTreeMap<GroupId, GroupRow>,
+    zones: &Zones,
     connected: &BTreeSet<NodeId>,
 ) -> BTreeMap<GroupId, NodeId> {
     let able =
@@ -18,10 +20,11 @@ pub fn preferred(
     let mut led: BTreeMap<NodeId, usize> = nodes.keys().filter(|node| able(node)).map(|node| (*node, 0)).collect();
     let mut chosen = BTreeMap::new();
     for (group, row) in groups {
-        let voting = voters(*group, row, nodes);
+        let voting = voters(*group, row, nodes, zones);
         let places = row.replicas.iter().filter(|place| voting.contains(&place.replica));
-        let least = places.filter_map(|place| Some((*led.get(&place.node)?, place.node))).min();
-        if let Some((_, node)) = least {
+        let rank = |node: NodeId| Some((!zones.is_preferred(node), *led.get(&node)?, node));
+        let least = places.filter_map(|place| rank(place.node)).min();
+        if let Some((_, _, node)) = least {
             chosen.insert(*group, node);
             led.entry(node).and_modify(|count| *count += 1);
         }
@@ -55,16 +58,35 @@ mod tests {
     fn groups_are_led_evenly_by_those_that_answer_and_are_not_drained() {
         let (mut nodes, groups) = three();
         let all = (1..=3).map(NodeId).collect();
-        assert_eq!(counts(&preferred(&nodes, &groups, &all)), BTreeMap::from([(1, 11), (2, 11), (3, 11)]));
+        assert_eq!(
+            counts(&preferred(&nodes, &groups, &Zones::default(), &all)),
+            BTreeMap::from([(1, 11), (2, 11), (3, 11)])
+        );
         let without_two = BTreeSet::from([NodeId(1), NodeId(3)]);
-        assert_eq!(counts(&preferred(&nodes, &groups, &without_two)), BTreeMap::from([(1, 17), (3, 16)]));
+        assert_eq!(
+            counts(&preferred(&nodes, &groups, &Zones::default(), &without_two)),
+            BTreeMap::from([(1, 17), (3, 16)])
+        );
         nodes.get_mut(&NodeId(3)).unwrap().state = NodeState::Draining;
-        assert_eq!(counts(&preferred(&nodes, &groups, &all)), BTreeMap::from([(1, 17), (2, 16)]));
+        assert_eq!(counts(&preferred(&nodes, &groups, &Zones::default(), &all)), BTreeMap::from([(1, 17), (2, 16)]));
+    }
+
+    #[test]
+    fn the_preferred_zone_leads_while_it_has_an_able_node() {
+        let (mut nodes, groups) = three();
+        let names = [1, 2].map(|node| (NodeId(node), "a".to_owned())).into();
+        let zones = Zones { names, preferred: Some("a".to_owned()) };
+        let all = (1..=3).map(NodeId).collect();
+        assert_eq!(counts(&preferred(&nodes, &groups, &zones, &all)), BTreeMap::from([(1, 17), (2, 16)]));
+        nodes.get_mut(&NodeId(1)).unwrap().state = NodeState::Draining;
+        assert_eq!(counts(&preferred(&nodes, &groups, &zones, &all)), BTreeMap::from([(2, 33)]));
+        let without_two = BTreeSet::from([NodeId(1), NodeId(3)]);
+        assert_eq!(counts(&preferred(&nodes, &groups, &zones, &without_two)), BTreeMap::from([(3, 33)]));
     }
 
     #[test]
     fn a_group_that_nobody_should_lead_is_left_alone() {
         let (nodes, groups) = three();
-        assert_eq!(preferred(&nodes, &groups, &BTreeSet::new()), BTreeMap::new());
+        assert_eq!(preferred(&nodes, &groups, &Zones::default(), &BTreeSet::new()), BTreeMap::new());
     }
 }

@@ -26,6 +26,7 @@ mod replica_gc;
 mod sick_leader;
 mod status_poll;
 mod token;
+mod usage;
 
 pub use admit::admit;
 pub use balance::step_down_all;
@@ -39,6 +40,7 @@ pub use peers::{load as load_peers, save as save_peers};
 pub use registration::register_founder;
 pub use replica_gc::released_replicas;
 pub use status_poll::{StatusResponse, answer_health, deferred_names, local_status};
+pub use usage::answer_usage;
 
 use crate::context::NodeContext;
 use crate::transport::Peer;
@@ -50,6 +52,7 @@ use std::sync::Arc;
 pub(crate) fn start(context: &Arc<NodeContext>, peers: BTreeMap<NodeId, Peer>) {
     context.spawn(peer_sync::run(context.clone(), peers));
     context.spawn(registration::register(context.clone()));
+    context.spawn(registration::register_zone(context.clone()));
     context.spawn(replica_gc::run(context.clone()));
     context.spawn(reconcile::run(context.clone()));
     context.spawn(placement_controller::run(context.clone()));

@@ -5,8 +5,9 @@ use crate::error::{ProposeError, ReadError};
 use crate::handle::Cluster;
 use crate::limits::{DIAL_BACKOFF_MIN, FIND_NODE_TIMEOUT};
 use crate::members::token::Token;
+use crate::members::usage::Measurements;
 use crate::members::{placement_controller, status_poll};
-use crate::replicas::{DirectoryRows, Step};
+use crate::replicas::{DirectoryRows, Step, lacks_room};
 use crate::report::{NodeHealth, NodeReport};
 use crate::runtime::{Instant, random_bytes, sleep};
 use crate::transport::{CallError, Service, resolve};
@@ -91,6 +92,15 @@ impl Cluster {
     /// matches its row or is changing.
     pub async fn rebalance(&self, dry_run: bool) -> Vec<Step> {
         placement_controller::rebalance(self.context(), dry_run).await
+    }
+
+    /// Whether the disk of `node` is too small to receive `shards`. `false` when that cannot be measured.
+    pub async fn lacks_room(&self, node: NodeId, shards: &[GroupId]) -> bool {
+        let Some(rows) = self.context().directory.rows().await else { return false };
+        let members: Vec<NodeId> = rows.members().map(|(member, _)| member).collect();
+        let mut measurements = Measurements::default();
+        let usage = measurements.refresh(self.context(), &rows, members).await;
+        usage.is_some_and(|usage| lacks_room(&rows.groups, &usage, node, shards))
     }
 
     /// The status of every node that responds, this one included.

@@ -4,7 +4,9 @@
 use crate::context::NodeContext;
 use crate::limits::{NODE_LOST_AFTER, PLACED_GROUPS_MAX, PLACEMENT_INTERVAL, PLACEMENT_INTERVAL_IDLE};
 use crate::members::status_poll::{ObservedGroup, StatusResponse, poll_nodes};
-use crate::replicas::{DirectoryRows, PlacementInput, Step, plan};
+use crate::members::usage::Measurements;
+use crate::quorum::is_majority;
+use crate::replicas::{DesiredGroup, DirectoryRows, PlacementInput, Step, Usage, plan};
 use crate::runtime::Instant;
 use model::directory::members::MemberCommand;
 use model::directory::row::{GroupRow, NodeRow, NodeState};
@@ -28,18 +30,19 @@ impl Silence {
 pub async fn run(context: Arc<NodeContext>) {
     let mut watch = context.directory.watch();
     let mut silence = Silence::default();
+    let mut measurements = Measurements::default();
     loop {
         let leads = context.leads(GroupId::DIRECTORY);
         if !leads {
             silence = Silence::default();
         }
-        let is_busy = leads && round(&context, &mut silence).await;
+        let is_busy = leads && round(&context, &mut silence, &mut measurements).await;
         watch.changed(if is_busy { PLACEMENT_INTERVAL } else { PLACEMENT_INTERVAL_IDLE }).await;
     }
 }
 
 /// Plans once; returns whether changes are in progress.
-async fn round(context: &NodeContext, silence: &mut Silence) -> bool {
+async fn round(context: &NodeContext, silence: &mut Silence, measurements: &mut Measurements) -> bool {
     let Some(rows) = context.directory.rows().await else { return false };
     if rows.members().count() < 2 {
         return false;
@@ -47,11 +50,21 @@ async fn round(context: &NodeContext, silence: &mut Silence) -> bool {
     let reports = poll_nodes(context).await;
     let silent = rows.members().map(|(node, _)| node).filter(|node| !reports.contains_key(node));
     let lost = silence.record(silent, Instant::now());
-    let (steps, is_settled) = decide(&rows, &lost, reports.iter().map(|(node, (report, _))| (*node, report)));
+    let usage = measurements.refresh(context, &rows, reports.keys().copied().collect()).await;
+    if usage.is_some() && have_zones_changed(context, &rows).await {
+        return true;
+    }
+    let (steps, is_settled) =
+        decide(&rows, &lost, usage.as_ref(), reports.iter().map(|(node, (report, _))| (*node, report)));
     for step in &steps {
         carry_out(context, step).await;
     }
     !steps.is_empty() || !is_settled
+}
+
+/// A node that was just measured has registered its zone, perhaps after `rows` were read.
+async fn have_zones_changed(context: &NodeContext, rows: &DirectoryRows) -> bool {
+    context.directory.rows().await.is_none_or(|now| now.zones != rows.zones)
 }
 
 /// The next steps, and whether nothing is pending: every group matches its row except for unreachable nodes, and every
@@ -59,6 +72,7 @@ async fn round(context: &NodeContext, silence: &mut Silence) -> bool {
 fn decide<'a>(
     rows: &DirectoryRows,
     lost: &BTreeSet<NodeId>,
+    usage: Option<&BTreeMap<NodeId, Usage>>,
     reports: impl Iterator<Item = (NodeId, &'a StatusResponse)>,
 ) -> (Vec<Step>, bool) {
     // A node that only missed a poll may have the last sound copy of a body (I15).
@@ -77,7 +91,7 @@ fn decide<'a>(
     }
     let is_settled = |group: &GroupId| {
         let (observed, desired) = (observations.get(group), rows.desired(*group));
-        observed.is_some_and(|observed| desired.is_some_and(|desired| observed.matches_reachable(&desired, &reachable)))
+        observed.zip(desired).is_some_and(|(observed, desired)| is_at_rest(rows, observed, desired, &reachable))
     };
     let settled: BTreeSet<GroupId> = rows.groups.keys().copied().filter(is_settled).collect();
     // A group that waits for an unreachable node must not block the others.
@@ -85,13 +99,33 @@ fn decide<'a>(
         !settled.contains(group) && row.nodes().all(|node| reachable.contains(&node))
     };
     let room = PLACED_GROUPS_MAX.saturating_sub(rows.groups.iter().filter(is_changing).count());
-    let (nodes, groups) = (&rows.nodes, &rows.groups);
-    let input = PlacementInput { nodes, groups, settled: &settled, reachable: &reachable, holding: &holding };
+    let (nodes, groups, zones) = (&rows.nodes, &rows.groups, &rows.zones);
+    let input =
+        PlacementInput { nodes, groups, settled: &settled, reachable: &reachable, holding: &holding, zones, usage };
     // A new node has to be planned for as soon as it is reachable.
     let directory = rows.groups.get(&GroupId::DIRECTORY);
     let is_new = |node: &NodeId| directory.is_some_and(|row| row.replica_on(*node).is_none());
     let is_awaited = |(node, row): (&NodeId, &NodeRow)| row.state == NodeState::Active && is_new(node);
     (plan(input, room), settled.len() == rows.groups.len() && !rows.nodes.iter().any(is_awaited))
+}
+
+/// Whether nothing is left to do in a group except for unreachable nodes. For the sake of zones, a learner of the
+/// directory may take the vote of a node that stays. While that learner or a majority of the next voters is away,
+/// others must still be able to join.
+fn is_at_rest(
+    rows: &DirectoryRows,
+    observed: &ObservedGroup,
+    mut desired: DesiredGroup,
+    reachable: &BTreeSet<NodeId>,
+) -> bool {
+    let is_away = |id: &u64| desired.places.get(id).is_some_and(|node| !reachable.contains(node));
+    let has_majority = is_majority(desired.voters.iter().filter(|id| !is_away(id)).count(), desired.voters.len());
+    if !has_majority || desired.voters.difference(&observed.voters).any(is_away) {
+        let stays = |node: &NodeId| matches!(rows.state(*node), Some(NodeState::Active | NodeState::Draining));
+        let staying = observed.voters.iter().copied().filter(|id| desired.places.get(id).is_some_and(stays));
+        desired.voters.extend(staying);
+    }
+    observed.matches_reachable(&desired, reachable)
 }
 
 async fn carry_out(context: &NodeContext, step: &Step) {
@@ -111,7 +145,11 @@ async fn carry_out(context: &NodeContext, step: &Step) {
 pub async fn rebalance(context: &NodeContext, dry_run: bool) -> Vec<Step> {
     let Some(rows) = context.directory.rows().await else { return Vec::new() };
     let reports = poll_nodes(context).await;
-    let (steps, _) = decide(&rows, &BTreeSet::new(), reports.iter().map(|(node, (report, _))| (*node, report)));
+    let mut measurements = Measurements::default();
+    let usage = measurements.refresh(context, &rows, reports.keys().copied().collect()).await;
+    let Some(rows) = context.directory.rows().await else { return Vec::new() };
+    let (steps, _) =
+        decide(&rows, &BTreeSet::new(), usage.as_ref(), reports.iter().map(|(node, (report, _))| (*node, report)));
     if !dry_run {
         for step in &steps {
             carry_out(context, step).await;
@@ -126,11 +164,27 @@ mod tests {
     use model::directory::row::NodeFacts;
 
     #[test]
+    fn a_new_voter_that_is_away_holds_up_only_the_removal_of_the_voter_that_it_replaces() {
+        let row = NodeRow { facts: NodeFacts::default(), state: NodeState::Active };
+        let nodes = (1..=4).map(|node| (NodeId(node), row.clone())).collect();
+        let mut rows = DirectoryRows { nodes, ..DirectoryRows::default() };
+        let places = BTreeMap::from_iter((1..=4).map(|id| (id, NodeId(id))));
+        let observed = ObservedGroup { places: places.clone(), voters: [1, 2, 3].into(), settled: true, term: 1 };
+        let desired = DesiredGroup { places, voters: [1, 3, 4].into() };
+        let rests = |rows: &DirectoryRows, reachable: u64| {
+            is_at_rest(rows, &observed, desired.clone(), &(1..=reachable).map(NodeId).collect())
+        };
+        assert_eq!((rests(&rows, 3), rests(&rows, 4)), (true, false));
+        rows.nodes.insert(NodeId(2), NodeRow { state: NodeState::Leaving, ..row });
+        assert!(!rests(&rows, 3));
+    }
+
+    #[test]
     fn a_silent_leaving_node_is_retired_only_once_it_is_lost() {
         let (node, mut rows) = (NodeId(3), DirectoryRows::default());
         rows.nodes.insert(node, NodeRow { facts: NodeFacts::default(), state: NodeState::Leaving });
         let (mut silence, start) = (Silence::default(), Instant::now());
-        let steps = |lost| decide(&rows, &lost, [].into_iter()).0;
+        let steps = |lost| decide(&rows, &lost, None, [].into_iter()).0;
         assert_eq!(steps(silence.record([node].into_iter(), start)), []);
         silence.record([].into_iter(), start);
         assert_eq!(steps(silence.record([node].into_iter(), start + NODE_LOST_AFTER)), [], "it responded in between");

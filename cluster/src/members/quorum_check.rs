@@ -2,9 +2,9 @@
 //! respond to it, and no leader's heartbeats arrive. An election is no lost quorum: its voters respond.
 
 use crate::context::NodeContext;
-use crate::limits::{PROBE_TIMEOUT, QUORUM_CHECK_INTERVAL};
+use crate::limits::{HEARTBEAT_INTERVAL, PROBE_TIMEOUT, QUORUM_CHECK_INTERVAL};
 use crate::quorum::{LostQuorums, is_majority};
-use crate::runtime::{Instant, ticks};
+use crate::runtime::{Instant, next_beat, sleep_until};
 use futures::future::join_all;
 use model::NodeId;
 use std::collections::BTreeSet;
@@ -12,9 +12,8 @@ use std::sync::Arc;
 
 /// Checks the quorums periodically; never returns.
 pub async fn run(context: Arc<NodeContext>) {
-    let mut ticks = ticks(QUORUM_CHECK_INTERVAL);
     loop {
-        ticks.tick().await;
+        let due = Instant::now() + QUORUM_CHECK_INTERVAL;
         let peers: BTreeSet<NodeId> = context.transport.peers().into_iter().map(|peer| peer.node).collect();
         let context = &context;
         let silent = peers.iter().filter(|node| !context.peer_client.liveness.is_fresh(**node));
@@ -31,6 +30,8 @@ pub async fn run(context: Arc<NodeContext>) {
         } else {
             lost(context, &unresponsive).await
         });
+        let are_fresh = peers.iter().all(|node| context.peer_client.liveness.is_fresh(*node));
+        sleep_until(if are_fresh { next_beat(HEARTBEAT_INTERVAL) } else { due }).await;
     }
 }
 

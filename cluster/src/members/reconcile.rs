@@ -3,14 +3,16 @@
 //! change.
 
 use crate::context::NodeContext;
-use crate::fitness::{Fitness, VitalsTable};
+use crate::fitness::Fitness;
 use crate::limits::{
     CATCH_UP_LAG_MAX, CHANGE_TIMEOUT, RECONCILE_INTERVAL, RECONCILE_INTERVAL_IDLE, RECONCILED_GROUPS_MAX,
 };
+use crate::quorum::is_majority;
 use crate::raft::{ChangeError, Member, Members, Replica};
 use crate::replicas::{DesiredGroup, DirectoryRows};
 use crate::runtime::Instant;
 use futures::StreamExt;
+use model::{GroupId, NodeId};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -35,7 +37,7 @@ async fn round(context: &NodeContext, rows: &DirectoryRows) -> bool {
     });
     let steps = futures::stream::iter(led.map(|(replica, desired)| async move {
         let group = replica.context().group;
-        match step(&replica, &desired, &context.router.vitals).await {
+        match step(context, &replica, &desired).await {
             Ok(()) => {}
             Err(ChangeError::NotLeader) => tracing::debug!(%group, "another replica leads now"),
             Err(error) => tracing::info!(%group, %error, "group does not match the directory yet, will retry"),
@@ -48,7 +50,7 @@ fn matches(observed: &Members, desired: &DesiredGroup) -> bool {
     observed.settled && observed.nodes == desired.places && observed.voters == desired.voters
 }
 
-async fn step(replica: &Replica, desired: &DesiredGroup, vitals: &VitalsTable) -> Result<(), ChangeError> {
+async fn step(context: &NodeContext, replica: &Replica, desired: &DesiredGroup) -> Result<(), ChangeError> {
     let (observed, deadline) = (replica.members(), Instant::now() + CHANGE_TIMEOUT);
     if !observed.settled {
         // A previous leader may have left a joint configuration; repeating a finished change does nothing.
@@ -57,7 +59,7 @@ async fn step(replica: &Replica, desired: &DesiredGroup, vitals: &VitalsTable) -
     // That change may have taken this leader's vote. It would go on to remove itself, and lead a group that it is not in.
     if !observed.voters.contains(&replica.context().replica) {
         faults::mark("leader without a vote hands over");
-        let caught_up = caught_up(replica).ok_or(ChangeError::NotLeader)?;
+        let (caught_up, vitals) = (live_and_caught_up(context, replica, &observed)?, &context.router.vitals);
         let fitness = |id: &&u64| observed.nodes.get(*id).map(|node| vitals.fitness(*node)).unwrap_or_default();
         return match observed.voters.intersection(&caught_up).min_by_key(fitness) {
             Some(voter) => replica.transfer_leadership(*voter, deadline).await,
@@ -78,7 +80,7 @@ async fn step(replica: &Replica, desired: &DesiredGroup, vitals: &VitalsTable) -
     if observed.voters == desired.voters {
         return Ok(());
     }
-    change_voters(replica, &observed, desired, vitals, deadline).await
+    change_voters(context, replica, &observed, desired, deadline).await
 }
 
 /// The learners that the directory does not list. A voter becomes one only after those in its place have caught up.
@@ -88,17 +90,17 @@ fn left_over(observed: &Members, desired: &DesiredGroup) -> BTreeSet<u64> {
 }
 
 async fn change_voters(
+    context: &NodeContext,
     replica: &Replica,
     observed: &Members,
     desired: &DesiredGroup,
-    vitals: &VitalsTable,
     deadline: Instant,
 ) -> Result<(), ChangeError> {
-    let own = replica.context().replica;
-    let Some(caught_up) = caught_up(replica) else { return Err(ChangeError::NotLeader) };
+    let (own, vitals) = (replica.context().replica, &context.router.vitals);
+    let caught_up = live_and_caught_up(context, replica, observed)?;
     let target = next_voters(&observed.voters, &desired.voters, &caught_up);
     if target == observed.voters {
-        // The new replicas are still catching up.
+        // The new replicas are still catching up, or too many of the next voters are away.
         return Ok(());
     }
     if target.contains(&own) {
@@ -116,12 +118,32 @@ async fn change_voters(
     }
 }
 
+/// In a quiet group, a replica that is down does not fall behind.
+fn live_and_caught_up(
+    context: &NodeContext,
+    replica: &Replica,
+    observed: &Members,
+) -> Result<BTreeSet<u64>, ChangeError> {
+    let mut replicas = caught_up(replica).ok_or(ChangeError::NotLeader)?;
+    replicas.retain(|id| observed.nodes.get(id).is_some_and(|node| is_live(context, replica.context().group, *node)));
+    replicas.insert(replica.context().replica);
+    Ok(replicas)
+}
+
+/// Whether a peer has just responded, and has not reported its replica of `group` as stopped.
+fn is_live(context: &NodeContext, group: GroupId, node: NodeId) -> bool {
+    context.peer_client.liveness.is_fresh(node)
+        && context.router.vitals.of(node).is_none_or(|vitals| !vitals.stopped.contains(&group))
+}
+
 /// New replicas become voters once they have caught up, independently of each other: an offline one blocks none. Voters
-/// that are to be removed keep their vote until all new ones have one.
+/// that are to be removed keep their vote until all new ones have one. Nothing changes unless a majority of the next
+/// voters has caught up: the change could not commit, nor could anything after it.
 fn next_voters(observed: &BTreeSet<u64>, desired: &BTreeSet<u64>, caught_up: &BTreeSet<u64>) -> BTreeSet<u64> {
     let ready: BTreeSet<u64> =
         desired.iter().copied().filter(|id| observed.contains(id) || caught_up.contains(id)).collect();
-    if ready == *desired { ready } else { observed.union(&ready).copied().collect() }
+    let next: BTreeSet<u64> = if ready == *desired { ready } else { observed.union(&ready).copied().collect() };
+    if is_majority(next.intersection(caught_up).count(), next.len()) { next } else { observed.clone() }
 }
 
 /// The replicas whose lag is small; `None` when this one does not lead.
@@ -145,12 +167,19 @@ mod tests {
     fn voters_go_only_when_those_in_their_place_have_caught_up() {
         assert_eq!(next(&[1, 2, 3], &[2, 3, 4], &[1, 2, 3]), [1, 2, 3]);
         assert_eq!(next(&[1, 2, 3], &[2, 3, 4], &[1, 2, 3, 4]), [2, 3, 4]);
-        assert_eq!(next(&[1, 2, 3], &[1, 2], &[1]), [1, 2], "who is away goes on voting");
+        assert_eq!(next(&[1, 2, 3], &[1, 2, 4], &[1, 3, 4]), [1, 2, 4], "who is away goes on voting");
+    }
+
+    #[test]
+    fn voters_stay_while_the_next_ones_have_no_majority() {
+        assert_eq!(next(&[1, 2, 3], &[1, 2], &[1, 3]), [1, 2, 3]);
+        assert_eq!(next(&[1, 2, 3, 4, 5], &[1, 4, 5], &[1, 2, 3]), [1, 2, 3, 4, 5]);
+        assert_eq!(next(&[1, 2, 3, 4, 5], &[1, 4, 5], &[1, 2, 3, 4]), [1, 4, 5]);
     }
 
     #[test]
     fn a_left_over_learner_goes_while_a_new_replica_waits_for_its_node_and_a_voter_stays() {
-        let places = |places: &[(u64, u64)]| places.iter().map(|(id, node)| (*id, model::NodeId(*node))).collect();
+        let places = |places: &[(u64, u64)]| places.iter().map(|(id, node)| (*id, NodeId(*node))).collect();
         let nodes = places(&[(2, 1), (5, 2), (8, 3), (11, 4), (13, 3)]);
         let observed = Members { nodes, voters: [2, 5, 11].into(), settled: true };
         let desired = DesiredGroup { places: places(&[(2, 1), (11, 4), (13, 3)]), voters: [2, 11, 13].into() };

@@ -1,13 +1,14 @@
-//! Registration of this node in the directory: its name, addresses, key and format, and the replicas of a new cluster.
+//! Registration of this node in the directory: its name, addresses, key, format and zone, and the replicas of a new
+//! cluster.
 
 use crate::context::NodeContext;
 use crate::error::{ProposeError, StartError};
-use crate::limits::{REGISTRATION_BACKOFF_MAX, REGISTRATION_BACKOFF_MIN};
-use crate::runtime::{self, sleep};
+use crate::limits::{PROPOSE_TIMEOUT, REGISTRATION_BACKOFF_MAX, REGISTRATION_BACKOFF_MIN};
+use crate::runtime::{self, Instant, sleep};
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeFacts;
-use model::directory::view;
-use model::{Feature, GroupId, NodeId, Refusal, Reply};
+use model::directory::{DirectoryCommand, registry, view};
+use model::{Command, Feature, GroupId, NodeId, Refusal, Reply};
 use std::sync::Arc;
 
 /// Registers this node in the directory; retries until the directory has its entry.
@@ -50,6 +51,29 @@ async fn is_registered(context: &NodeContext, node: NodeId, facts: &NodeFacts) -
     let Ok(rows) = context.read(GroupId::DIRECTORY).await else { return false };
     let row = runtime::blocking(move || view::node(&rows, node)).await;
     matches!(row, Ok(Ok(Some(row))) if row.facts == *facts)
+}
+
+/// Writes the zone that this node was started with into the directory; retries until it is there.
+pub async fn register_zone(context: Arc<NodeContext>) {
+    let Some(zone) = context.unregistered_zone.lock().clone() else { return };
+    let mut wait = REGISTRATION_BACKOFF_MIN;
+    while write_zone(&context, &zone).await.is_none() {
+        sleep(wait).await;
+        wait = (wait * 2).min(REGISTRATION_BACKOFF_MAX);
+    }
+    *context.unregistered_zone.lock() = None;
+}
+
+async fn write_zone(context: &NodeContext, zone: &str) -> Option<()> {
+    let name = registry::NODE_ZONE.of(context.node);
+    let (rows, key) = (context.read(GroupId::DIRECTORY).await.ok()?, name.clone());
+    let stored = runtime::blocking(move || view::setting(&rows, &key)).await.ok()?.ok()?;
+    if stored.as_deref() == Some(zone) {
+        return Some(());
+    }
+    let command = Command::Directory(DirectoryCommand::SetSetting { name, value: Some(zone.to_owned().into()) });
+    let reply = context.propose_own(command, Instant::now() + PROPOSE_TIMEOUT).await.ok()?;
+    (reply == Reply::Done).then(|| tracing::info!(zone, previous = ?stored, "zone registered"))
 }
 
 /// Writes the replicas of a new cluster of one into the directory, when that was never done. A new cluster starts

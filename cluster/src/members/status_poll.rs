@@ -150,6 +150,7 @@ pub fn answer_health(context: &NodeContext, from: NodeId, request: &[u8]) -> Res
 pub fn local_health(context: &NodeContext) -> NodeHealth {
     let vitals = &context.router.vitals;
     let disconnected = context.transport.peers().into_iter().filter(|peer| !peer.connected).map(|peer| peer.node);
+    let peers = context.transport.peers().into_iter().map(|peer| peer.node);
     NodeHealth {
         disk: context.disk(),
         clock: context.clock.trust(),
@@ -157,6 +158,7 @@ pub fn local_health(context: &NodeContext) -> NodeHealth {
         applied_earlier: vitals.applied_earlier(),
         unreachable: disconnected.filter(|node| vitals.is_unresponsive(*node)).collect(),
         unknown_peers: context.transport.unknown_peers(),
+        round_trips: peers.filter_map(|node| Some((node, context.peer_client.liveness.round_trip(node)?))).collect(),
     }
 }
 

@@ -3,11 +3,10 @@
 //! openraft uses the longest election timeout as the leader's lease. A follower without heartbeats waits until the
 //! lease has expired and then for its own timeout, which is random between the shortest and the longest: a dead leader
 //! is replaced after about one to one and a quarter seconds, and a live one may stall for almost a second before an
-//! election starts.
+//! election starts. The lease is the same at every distance and in every release; only waits grow with the round trip.
 
 use crate::limits::{
-    ELECTION_TIMEOUT_MAX, ELECTION_TIMEOUT_MIN, GROUP_MESSAGES_QUEUED_MAX, PAYLOAD_ENTRIES_MAX, QUORUM_PROBE_INTERVAL,
-    REPLICA_CALL_TIMEOUT,
+    ELECTION_TIMEOUT_MAX, ELECTION_TIMEOUT_MIN, GROUP_MESSAGES_QUEUED_MAX, PAYLOAD_ENTRIES_MAX, REPLICA_CALL_TIMEOUT,
 };
 use openraft::{Config, ConfigError, SnapshotPolicy};
 use std::time::Duration;
@@ -23,9 +22,8 @@ pub fn replica() -> Result<Config, ConfigError> {
         election_timeout_min: millis(ELECTION_TIMEOUT_MIN),
         election_timeout_max: millis(ELECTION_TIMEOUT_MAX),
         enable_pre_vote: Some(true),
-        // A leader without responses pauses its heartbeats from time to time, so that replicas that receive them but
-        // cannot reach it elect another.
-        quorum_loss_probe_interval: Some(millis(QUORUM_PROBE_INTERVAL)),
+        // `Pace` pauses instead: openraft would take a rest, or distant followers, for a lost quorum.
+        quorum_loss_probe_interval: None,
         // A restarted leader must be elected again: its state in memory is lost.
         enable_leader_restore: Some(false),
         // A follower that has lost entries fences itself, and then needs them again.

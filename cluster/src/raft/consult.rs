@@ -4,9 +4,11 @@ use crate::history::IncidentKind;
 use crate::limits::HISTORY_TIMEOUT;
 use crate::raft::codec;
 use crate::raft::history::{History, Inquiry, Testimonies};
+use crate::raft::rest_call::{Exchange, Fingerprint, RestCall};
 use crate::raft::rpc::PeerClient;
-use crate::runtime::Instant;
+use crate::raft::types::DecodeError;
 use crate::transport::{CallError, Service};
+use bytes::Bytes;
 use futures::future::join_all;
 use model::{GroupId, NodeId};
 use std::collections::BTreeSet;
@@ -116,8 +118,47 @@ impl PeerClient {
     }
 
     pub(in crate::raft) async fn inquire(&self, node: NodeId, inquiry: &Inquiry) -> Result<Testimonies, CallError> {
-        let deadline = Instant::now() + HISTORY_TIMEOUT;
-        let response = self.transport()?.call(node, Service::History, codec::encode(inquiry), deadline).await?;
-        codec::decode(&response).map_err(|error| CallError::Unknown(error.to_string()))
+        let request = codec::encode(inquiry);
+        let testimonies = match self.recheck(node, &request).await? {
+            Some(unchanged) => unchanged,
+            None => self.timed_call(node, Service::History, request.clone(), HISTORY_TIMEOUT).await?,
+        };
+        if is_remembered(inquiry) {
+            let exchange = Exchange { inquiry: request, testimonies: testimonies.clone() };
+            self.last_inquiries.sent.lock().insert(node, exchange);
+        }
+        codec::decode(&testimonies).map_err(|error| CallError::Unknown(error.to_string()))
     }
+
+    /// The last testimonies of `node`, if they answered the same inquiry and `node` would repeat them now.
+    async fn recheck(&self, node: NodeId, inquiry: &Bytes) -> Result<Option<Bytes>, CallError> {
+        let last = self.last_inquiries.sent.lock().get(&node).filter(|last| last.inquiry == *inquiry).cloned();
+        let Some(last) = last else { return Ok(None) };
+        match self.rest_call::<bool>(node, &RestCall::Recheck(last.fingerprint()), HISTORY_TIMEOUT).await {
+            Ok(is_same) => Ok(is_same.then_some(last.testimonies)),
+            Err(CallError::Refused(_)) => Ok(None),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// The encoded testimonies for an encoded inquiry of `node`.
+    pub(in crate::raft) fn answer_inquiry(&self, node: NodeId, request: Bytes) -> Result<Bytes, DecodeError> {
+        let inquiry: Inquiry = codec::decode(&request)?;
+        if is_remembered(&inquiry) {
+            self.last_inquiries.received.lock().insert(node, request);
+        }
+        Ok(codec::encode(&self.histories.testify(node, inquiry)))
+    }
+
+    /// Whether the last inquiry of `node` and the present answer to it have this fingerprint.
+    pub(in crate::raft) fn answer_recheck(&self, node: NodeId, fingerprint: Fingerprint) -> bool {
+        let Some(inquiry) = self.last_inquiries.received.lock().get(&node).cloned() else { return false };
+        let testimonies = self.answer_inquiry(node, inquiry.clone());
+        testimonies.is_ok_and(|testimonies| Exchange { inquiry, testimonies }.fingerprint() == fingerprint)
+    }
+}
+
+/// An inquiry about one group is not repeated, and must not displace the regular one.
+fn is_remembered(inquiry: &Inquiry) -> bool {
+    inquiry.len() > 1
 }

@@ -115,7 +115,7 @@ impl SharedContext {
     /// From now on peers are reached over `transport`, and local leaders send heartbeats.
     pub fn connect(&self, transport: Transport) {
         self.peer_client.connect(transport);
-        self.heartbeat_ticker.start();
+        self.heartbeat_ticker.start(&self.peer_client);
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::limits::{HEARTBEAT_BATCH_WINDOW, HEARTBEATS_QUEUED_MAX};
 use crate::raft::message::{AppendResponse, Heartbeat};
 use crate::raft::rpc::PeerClient;
-use crate::runtime::sleep;
+use crate::runtime::{Instant, sleep};
 use crate::transport::CallError;
 use model::NodeId;
 use parking_lot::Mutex;
@@ -16,6 +16,7 @@ use tokio::sync::oneshot;
 #[derive(Default)]
 pub struct HeartbeatBatches {
     waiting: Mutex<HashMap<NodeId, Vec<Waiting>>>,
+    hurried_at: Mutex<Option<Instant>>,
 }
 
 struct Waiting {
@@ -24,7 +25,7 @@ struct Waiting {
 }
 
 impl HeartbeatBatches {
-    /// Sends a heartbeat to `node` in the next batch, and waits at most `patience` for its response.
+    /// Sends a heartbeat to `node` in the next batch, and waits `patience`, and more at a distance, for its response.
     pub async fn send(
         self: &Arc<Self>,
         peer_client: &Arc<PeerClient>,
@@ -48,9 +49,17 @@ impl HeartbeatBatches {
         received.await.unwrap_or_else(|_| Err(CallError::Unknown("a heartbeat was dropped".into())))
     }
 
+    /// A request waits for a heartbeat that is about to be sent: batches that begin now do not wait for more.
+    pub fn hurry(&self) {
+        *self.hurried_at.lock() = Some(Instant::now());
+    }
+
     /// Collects heartbeats for a moment, then sends them.
     async fn flush(&self, peer_client: &PeerClient, node: NodeId, patience: Duration) {
-        sleep(HEARTBEAT_BATCH_WINDOW).await;
+        let is_hurried = self.hurried_at.lock().is_some_and(|at| at.elapsed() < HEARTBEAT_BATCH_WINDOW);
+        if !is_hurried {
+            sleep(HEARTBEAT_BATCH_WINDOW).await;
+        }
         let batch = self.waiting.lock().remove(&node).unwrap_or_default();
         let (heartbeats, senders): (Vec<Heartbeat>, Vec<_>) =
             batch.into_iter().map(|waiting| (waiting.heartbeat, waiting.response)).unzip();

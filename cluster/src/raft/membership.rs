@@ -131,6 +131,7 @@ impl Replica {
         let Leadership { here, term, .. } = self.leadership();
         if here {
             self.mark_resigned(term);
+            self.wake();
             let raft = self.raft().clone();
             // Fails only when the replica has stopped.
             spawn(async move { drop(raft.trigger().transfer_leader(to).await) });
@@ -145,17 +146,20 @@ impl Replica {
     /// Adds a replica that receives the log and does not vote. It is created on its node when the first entries arrive
     /// there.
     pub async fn add_learner(&self, replica: u64, member: Member, deadline: Instant) -> Result<(), ChangeError> {
+        self.renew_lease(deadline).await;
         seen_through(timeout_at(deadline, self.raft().add_learner(replica, member, false)).await)
     }
 
     /// Changes the voters by joint consensus. They must be members; voters that are removed stay as learners.
     pub async fn set_voters(&self, voters: BTreeSet<u64>, deadline: Instant) -> Result<(), ChangeError> {
+        self.renew_lease(deadline).await;
         seen_through(timeout_at(deadline, self.raft().change_membership(voters, true)).await)
     }
 
     /// Removes learners from the group.
     pub async fn remove_learners(&self, replicas: BTreeSet<u64>, deadline: Instant) -> Result<(), ChangeError> {
         let change = ChangeMembers::RemoveNodes(replicas);
+        self.renew_lease(deadline).await;
         seen_through(timeout_at(deadline, self.raft().change_membership(change, false)).await)
     }
 
@@ -165,6 +169,7 @@ impl Replica {
         if !seen.here {
             return Err(ChangeError::NotLeader);
         }
+        self.wake();
         self.raft().trigger().transfer_leader(to).await.map_err(|fatal| ChangeError::Refused(fatal.to_string()))?;
         let gone = async {
             let mut now = seen;

@@ -7,6 +7,7 @@
 //! sending             rpc, pipeline, commit_delay, heartbeat_batch, snapshot_sender
 //! receiving           service, append_receiver, snapshot_receiver
 //! both                message
+//! timing              heartbeat_ticker, timing, timers, pace, pulse, rest_call
 //! old data            history, consult, fence, replace, relation
 //! ```
 
@@ -32,12 +33,15 @@ mod log_cache;
 mod membership;
 mod message;
 mod network;
+mod pace;
 mod pipeline;
+mod pulse;
 mod read_index;
 pub mod recover;
 mod relation;
 mod replace;
 mod replica;
+mod rest_call;
 mod rpc;
 mod runtime;
 mod service;
@@ -47,6 +51,8 @@ mod snapshot_sender;
 mod state_machine;
 #[cfg(test)]
 mod tests;
+mod timers;
+mod timing;
 mod types;
 
 pub use checksums::Checksum;

@@ -99,7 +99,7 @@ impl Connection {
         request: &impl Serialize,
         option: &RPCOption,
     ) -> RpcResult<A> {
-        let deadline = Instant::now() + option.soft_ttl();
+        let deadline = Instant::now() + self.peer_client.liveness.timeout(self.node, option.soft_ttl());
         let called = async {
             let answer =
                 self.peer_client.transport()?.call(self.node, service, codec::encode(request), deadline).await?;
@@ -163,7 +163,7 @@ impl RaftNetworkV2<TypeConfig> for Connection {
                 return Ok(futures::stream::empty().boxed());
             };
             let requests = futures::stream::iter([first]).chain(requests);
-            let deadline = Instant::now() + STREAM_OPEN_TIMEOUT;
+            let deadline = Instant::now() + self.peer_client.liveness.timeout(self.node, STREAM_OPEN_TIMEOUT);
             let head = codec::encode(&self.to);
             let opened = async { self.peer_client.transport()?.open(self.node, Service::Append, head, deadline).await };
             let opened = opened.await;

@@ -2,7 +2,7 @@
 //! before the read.
 
 use crate::error::ReadError;
-use crate::limits::READ_TIMEOUT;
+use crate::limits::{ELECTION_TIMEOUT_MAX, LEASE_RENEWAL_TIMEOUT, READ_TIMEOUT};
 use crate::raft::replica::{Replica, leader_of, only_voter};
 use crate::raft::types::TypeConfig;
 use crate::runtime::{Instant, timeout, timeout_at};
@@ -51,9 +51,24 @@ impl Replica {
         timeout_at(deadline, applied).await.unwrap_or(Err(ReadError::Unavailable))
     }
 
+    /// Before a write, which openraft rejects without a lease: that has expired after a rest, and has gaps at a
+    /// distance. Returns `false` when no quorum has answered in time.
+    pub(in crate::raft) async fn renew_lease(&self, deadline: Instant) -> bool {
+        self.wake();
+        let acked = self.metrics().borrow_watched().last_quorum_acked;
+        if acked.is_some_and(|sent| *sent + ELECTION_TIMEOUT_MAX > Instant::now())
+            || self.leads_alone()
+            || !self.is_backed()
+        {
+            return true;
+        }
+        // The write reports any other error.
+        timeout_at(deadline.min(Instant::now() + LEASE_RENEWAL_TIMEOUT), Box::pin(self.linearizer())).await.is_ok()
+    }
+
     /// Returns at once under the leader's lease; when it has expired, once a quorum has responded to another heartbeat.
     async fn linearizer(&self) -> Result<Linearizer<TypeConfig>, ReadError> {
-        let option = LinearizerOption::new(None, true).with_wait_timeout(READ_TIMEOUT);
+        let option = LinearizerOption::new(None, self.record_read()).with_wait_timeout(READ_TIMEOUT);
         match self.raft().get_read_linearizer(option).await {
             Ok(linearizer) => Ok(linearizer),
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => {

@@ -2,15 +2,17 @@
 //! caller decides what happens then.
 
 use crate::error::{ProposeError, StartError};
-use crate::limits::{ELECTION_TIMEOUT_MAX, LEADER_SILENCE_MAX, LEADER_STEADY_AFTER, RECOVERY_TIMEOUT};
+use crate::limits::{ELECTION_TIMEOUT_MAX, RECOVERY_TIMEOUT};
 use crate::raft::config;
 use crate::raft::context::{Origin, ReplicaContext};
 use crate::raft::heartbeat_ticker::Ticked;
 use crate::raft::history::Electorate;
 use crate::raft::log::Log;
 use crate::raft::network::NetworkFactory;
+use crate::raft::pulse::Pulsed;
 use crate::raft::state_machine::StateMachine;
-use crate::raft::types::{ApplyResponse, Proposal, TypeConfig};
+use crate::raft::timers::Timers;
+use crate::raft::types::{ApplyResponse, LogId, Proposal, TypeConfig};
 use crate::runtime::{Instant, sleep_until, timeout_at};
 use crate::status::{GroupStatus, ReplicaStatus, Role};
 use futures::FutureExt;
@@ -19,7 +21,7 @@ use model::{GroupId, NodeId, Reply};
 use openraft::async_runtime::WatchReceiver;
 use openraft::errors::{ClientWriteError, ForwardReason, ForwardToLeader, RaftError};
 use openraft::{Raft, RaftMetrics, ServerState};
-use parking_lot::Mutex;
+use parking_lot::{Mutex, MutexGuard};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
 
@@ -37,17 +39,9 @@ struct Inner {
     metrics: MetricsWatch,
     context: ReplicaContext,
     log: Log,
-    leader_contact: Mutex<Option<LeaderContact>>,
+    timers: Mutex<Timers>,
     /// The last term in which it resigned. A consensus task that is stuck on the disk still shows it as leader.
     resigned: Mutex<Option<u64>>,
-}
-
-/// When the leader's heartbeats arrived.
-#[derive(Clone, Copy)]
-struct LeaderContact {
-    last: Instant,
-    /// The first one without a gap to the last.
-    since: Instant,
 }
 
 impl Replica {
@@ -77,7 +71,7 @@ impl Replica {
                 raft,
                 context: context.clone(),
                 log,
-                leader_contact: Mutex::default(),
+                timers: Mutex::new(Timers::new(Instant::now())),
                 resigned: Mutex::default(),
             }),
         };
@@ -85,8 +79,10 @@ impl Replica {
             replica.stop().await;
             return Err(error);
         }
-        let ticked: Weak<Inner> = Arc::downgrade(&replica.inner);
-        context.heartbeat_ticker.add(ticked);
+        let (ticked, pulsed): (Weak<Inner>, Weak<Inner>) =
+            (Arc::downgrade(&replica.inner), Arc::downgrade(&replica.inner));
+        context.heartbeat_ticker.add(context.member.node, ticked);
+        context.peer_client.pulses.add(context.group, pulsed);
         Ok(replica)
     }
 
@@ -121,6 +117,9 @@ impl Replica {
     pub async fn propose(&self, proposal: Proposal, deadline: Instant) -> Result<(Reply, u64), ProposeError> {
         if self.inner.context.space.status().exhausted && self.is_alone() {
             return Err(ProposeError::DiskFull);
+        }
+        if !self.renew_lease(deadline).await {
+            return Err(ProposeError::Unavailable);
         }
         let written = timeout_at(deadline, self.raft().client_write(proposal)).await;
         match written.map_err(|_| ProposeError::Unknown)? {
@@ -162,20 +161,6 @@ impl Replica {
         *self.inner.resigned.lock() == Some(term)
     }
 
-    /// Whether this replica neither leads nor has received a heartbeat of a leader just now.
-    pub fn leader_is_silent(&self) -> bool {
-        !self.leads() && self.leader_contact().is_none()
-    }
-
-    /// Whether the leader's heartbeats arrive, and have without a gap for [`LEADER_STEADY_AFTER`].
-    pub(in crate::raft) fn leader_is_steady(&self) -> bool {
-        self.leader_contact().is_some_and(|contact| contact.since.elapsed() >= LEADER_STEADY_AFTER)
-    }
-
-    fn leader_contact(&self) -> Option<LeaderContact> {
-        self.inner.leader_contact.lock().filter(|contact| contact.last.elapsed() < LEADER_SILENCE_MAX)
-    }
-
     /// The state of the replica.
     pub fn status(&self, group: GroupId) -> GroupStatus {
         let metrics = self.metrics().borrow_watched();
@@ -213,11 +198,13 @@ impl Replica {
             self.update_electorate();
             self.update_timers();
         }
+        self.wake();
         self.failure().unwrap_or_else(|| "stopped".into())
     }
 
     /// Stops the replica and waits until it has stopped.
     pub async fn stop(&self) {
+        self.wake();
         // Fails only when the task was cancelled, which is stopped as well.
         let _ = self.raft().shutdown().await;
     }
@@ -236,6 +223,14 @@ impl Replica {
         &self.inner.metrics
     }
 
+    pub(in crate::raft) fn timers(&self) -> MutexGuard<'_, Timers> {
+        self.inner.timers.lock()
+    }
+
+    pub(in crate::raft) fn last_log_id(&self) -> Option<LogId> {
+        self.inner.log.last()
+    }
+
     /// Makes the state machine panic, as a defect would.
     #[cfg(test)]
     pub async fn panic_in_state_machine(&self) {
@@ -252,13 +247,11 @@ impl Replica {
         only_voter(&self.metrics().borrow_watched(), self.inner.context.replica)
     }
 
-    /// The election timer runs only to detect that the leader has failed: a leader, and a follower with a current
-    /// leader, need none. With other replicas a full disk stops this one, so that another leads; a single one waits for
-    /// space, and serves reads.
+    /// With other replicas a full disk stops this one, so that another leads; a single one waits for space, and serves
+    /// reads.
     fn update_timers(&self) {
         self.inner.context.log.set_patient(self.is_alone());
-        let stands = self.leader_is_silent() && self.inner.context.history.standing().may_lead();
-        self.raft().runtime_config().tick(stands);
+        self.update_election_timer();
     }
 
     fn update_electorate(&self) {
@@ -268,29 +261,30 @@ impl Replica {
         let voters = membership.get_joint_config().iter().map(|voters| voters.iter().filter_map(place).collect());
         self.inner.context.history.standing().electorate = Electorate { voters: voters.collect() };
     }
-
-    /// A heartbeat of the leader was accepted.
-    pub(in crate::raft) fn record_heartbeat(&self) {
-        let (now, known) = (Instant::now(), self.leader_contact());
-        *self.inner.leader_contact.lock() =
-            Some(LeaderContact { last: now, since: known.map_or(now, |contact| contact.since) });
-    }
-
-    /// Whether this replica leads a group that has others.
-    fn leads_others(&self) -> bool {
-        let metrics = self.metrics().borrow_watched();
-        metrics.state == ServerState::Leader && metrics.membership_config.membership().nodes().count() > 1
-    }
 }
 
 impl Ticked for Inner {
-    fn tick(self: Arc<Self>) -> Option<BoxFuture<'static, ()>> {
+    fn tick(self: Arc<Self>, checks: bool) -> Option<BoxFuture<'static, ()>> {
         let replica = Replica { inner: self };
         replica.update_timers();
         replica.inner.log.tick();
         // Fails only when the replica has stopped.
         let heartbeat = |replica: Replica| async move { drop(replica.raft().trigger().heartbeat().await) }.boxed();
-        replica.leads_others().then(|| heartbeat(replica))
+        replica.is_heartbeat_due(checks).then(|| heartbeat(replica))
+    }
+}
+
+impl Pulsed for Inner {
+    fn resting_term(self: Arc<Self>, node: NodeId) -> Option<u64> {
+        Replica { inner: self }.term_at_rest(node)
+    }
+
+    fn accept_pulse(self: Arc<Self>, node: NodeId, term: u64) -> bool {
+        Replica { inner: self }.record_pulse(node, term)
+    }
+
+    fn disputed(self: Arc<Self>) {
+        Replica { inner: self }.wake();
     }
 }
 

@@ -1,18 +1,25 @@
 //! Sending to replicas on other nodes: one client per node, over one transport, shared by all its groups.
 
 use crate::body_transfer::{ActiveFetches, Pushes, RateLimit};
-use crate::limits::{SNAPSHOTS_RECEIVED_MAX, SNAPSHOTS_SENT_MAX};
+use crate::limits::{
+    LATE_RESPONSE_TIMEOUT, PROBE_TIMEOUT, REST_REFUSED_FOR, SNAPSHOTS_RECEIVED_MAX, SNAPSHOTS_SENT_MAX,
+};
 use crate::load::Load;
 use crate::peer_liveness::PeerLiveness;
 use crate::raft::codec;
 use crate::raft::history::Histories;
 use crate::raft::message::{Heartbeat, HeartbeatResponses};
+use crate::raft::pulse::Pulses;
+use crate::raft::rest_call::{LastInquiries, RestCall};
 use crate::raft::types::TypeConfig;
-use crate::runtime::Instant;
+use crate::runtime::{Instant, spawn, timeout};
 use crate::transport::{CallError, Service, Transport};
+use bytes::Bytes;
 use model::NodeId;
 use openraft::errors::{NetworkError, RPCError, Unreachable};
-use parking_lot::RwLock;
+use parking_lot::{Mutex, RwLock};
+use serde::de::DeserializeOwned;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::Semaphore;
@@ -20,8 +27,12 @@ use tokio::sync::Semaphore;
 /// A node's client for the replicas of other nodes. Without a transport every peer is unreachable.
 pub struct PeerClient {
     transport: RwLock<Option<Transport>>,
-    /// When each peer last responded.
+    /// When each peer last responded, and how fast.
     pub liveness: PeerLiveness,
+    pub(in crate::raft) pulses: Pulses,
+    pub(in crate::raft) last_inquiries: LastInquiries,
+    /// When each peer of an earlier release last refused `Service::Rest`.
+    rest_refused_at: Mutex<BTreeMap<NodeId, Instant>>,
     /// What the replicas here and on the peers have acknowledged.
     pub histories: Histories,
     /// The proposals that this node works on.
@@ -45,6 +56,9 @@ impl Default for PeerClient {
         PeerClient {
             transport: RwLock::default(),
             liveness: PeerLiveness::default(),
+            pulses: Pulses::default(),
+            last_inquiries: LastInquiries::default(),
+            rest_refused_at: Mutex::default(),
             histories: Histories::default(),
             load: Arc::default(),
             pushes: Pushes::default(),
@@ -81,10 +95,63 @@ impl PeerClient {
         heartbeats: &Vec<Heartbeat>,
         patience: Duration,
     ) -> Result<HeartbeatResponses, CallError> {
-        let (deadline, request) = (Instant::now() + patience, codec::encode(heartbeats));
-        let response = self.transport()?.call(node, Service::Heartbeats, request, deadline).await?;
-        self.liveness.responded(node);
+        let response = self.timed_call(node, Service::Heartbeats, codec::encode(heartbeats), patience).await?;
         codec::decode(&response).map_err(|error| CallError::Unknown(error.to_string()))
+    }
+
+    /// Exchanges pulses with `node`. Without them, groups that it is a member of do not rest.
+    pub(in crate::raft) async fn pulse(&self, node: NodeId) {
+        if let Ok(pulse) = self.rest_call(node, &RestCall::Pulse(self.pulses.compose(node)), PROBE_TIMEOUT).await {
+            self.pulses.receive(node, pulse);
+        }
+    }
+
+    /// A peer that has refused such a call is not asked again for a while.
+    pub(in crate::raft) async fn rest_call<A: DeserializeOwned>(
+        &self,
+        node: NodeId,
+        call: &RestCall,
+        patience: Duration,
+    ) -> Result<A, CallError> {
+        let has_refused = self.rest_refused_at.lock().get(&node).is_some_and(|at| at.elapsed() < REST_REFUSED_FOR);
+        if has_refused {
+            return Err(CallError::Refused("the peer runs an earlier release".into()));
+        }
+        let response = self.timed_call(node, Service::Rest, codec::encode(call), patience).await;
+        if matches!(response, Err(CallError::Refused(_))) {
+            self.rest_refused_at.lock().insert(node, Instant::now());
+        }
+        codec::decode(&response?).map_err(|error| CallError::Unknown(error.to_string()))
+    }
+
+    /// A call that the peer answers from memory, and that measures the round trip. Waits `patience`, and more at a
+    /// distance. A late response is still measured, or a delay that has risen would never be known.
+    pub(in crate::raft) async fn timed_call(
+        &self,
+        node: NodeId,
+        service: Service,
+        request: Bytes,
+        patience: Duration,
+    ) -> Result<Bytes, CallError> {
+        let (transport, liveness) = (self.transport()?, self.liveness.clone());
+        let (sent_at, patience) = (Instant::now(), self.liveness.timeout(node, patience));
+        let deadline = sent_at + patience.max(LATE_RESPONSE_TIMEOUT);
+        let mut call = Box::pin(async move {
+            let response = transport.call(node, service, request, deadline).await;
+            response.inspect(|_| liveness.measured(node, sent_at.elapsed()))
+        });
+        if let Ok(response) = timeout(patience, call.as_mut()).await {
+            return response;
+        }
+        spawn(async move { drop(call.await) });
+        Err(CallError::Unknown(format!("request to node {} timed out", node.0)))
+    }
+
+    /// Forgets all nodes except `peers`.
+    pub(in crate::raft) fn retain(&self, peers: &BTreeSet<NodeId>) {
+        self.pulses.retain(peers);
+        self.last_inquiries.retain(peers);
+        self.rest_refused_at.lock().retain(|node, _| peers.contains(node));
     }
 
     /// Whether a peer responds: a call without heartbeats, which every release accepts.

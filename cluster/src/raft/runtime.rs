@@ -1,5 +1,6 @@
 //! openraft's runtime on top of this crate's: its tasks, timers and random numbers are tokio's or a simulation's.
 
+use crate::limits::DISTANCE_ALLOWANCE_MAX;
 use crate::runtime::{self, Elapsed, Instant, JoinError, JoinHandle, Sleep, Timeout};
 use openraft::OptionalSend;
 use openraft::async_runtime::{self, AsyncRuntime};
@@ -48,8 +49,9 @@ impl AsyncRuntime for Runtime {
         runtime::sleep_until(deadline)
     }
 
+    /// openraft bounds its calls to all peers alike with this. The network ends each by the distance of its peer.
     fn timeout<R, F: Future<Output = R> + OptionalSend>(duration: Duration, future: F) -> Timeout<F> {
-        runtime::timeout(duration, future)
+        runtime::timeout(duration + DISTANCE_ALLOWANCE_MAX, future)
     }
 
     fn timeout_at<R, F: Future<Output = R> + OptionalSend>(deadline: Instant, future: F) -> Timeout<F> {

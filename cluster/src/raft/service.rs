@@ -10,6 +10,7 @@ use crate::raft::message::{
 };
 use crate::raft::replace;
 use crate::raft::replica::Replica;
+use crate::raft::rest_call::RestCall;
 use crate::raft::rpc::PeerClient;
 use crate::raft::snapshot_receiver;
 use crate::runtime::{sleep, timeout};
@@ -51,10 +52,10 @@ impl RaftService {
 
     /// Whether requests for `service` are handled here.
     pub fn serves(service: Service) -> bool {
-        use Service::{Append, Bodies, Heartbeats, History, PreVote, Replace, Snapshot, Stage, Transfer, Vote};
+        use Service::{Append, Bodies, Heartbeats, History, PreVote, Replace, Rest, Snapshot, Stage, Transfer, Vote};
         matches!(
             service,
-            Vote | PreVote | Append | Heartbeats | Transfer | Snapshot | Bodies | Stage | History | Replace
+            Vote | PreVote | Append | Heartbeats | Transfer | Snapshot | Bodies | Stage | History | Replace | Rest
         )
     }
 
@@ -67,7 +68,11 @@ impl RaftService {
             }
             Service::PreVote => {
                 let call: VoteCall = codec::decode(&request).map_err(text)?;
-                answer(self.voter(from, &call).await?.raft().pre_vote(call.request).await)
+                let voter = self.voter(from, &call).await?;
+                match voter.refuse_pre_vote() {
+                    Some(refusal) => Ok(codec::encode(&refusal)),
+                    None => answer(voter.raft().pre_vote(call.request).await),
+                }
             }
             Service::Transfer => {
                 let TransferCall { to, request } = codec::decode(&request).map_err(text)?;
@@ -77,10 +82,8 @@ impl RaftService {
                 }
                 answer(replica.raft().handle_transfer_leader(request).await)
             }
-            Service::History => {
-                let inquiry = codec::decode(&request).map_err(text)?;
-                Ok(codec::encode(&self.peer_client.histories.testify(from, inquiry)))
-            }
+            Service::History => self.peer_client.answer_inquiry(from, request).map_err(text),
+            Service::Rest => Ok(self.rest(from, codec::decode(&request).map_err(text)?)),
             Service::Heartbeats => {
                 let heartbeats: Vec<Heartbeat> = codec::decode(&request).map_err(text)?;
                 let responses: HeartbeatResponses =
@@ -88,6 +91,18 @@ impl RaftService {
                 Ok(codec::encode(&responses))
             }
             _ => Err(format!("{service:?} is not a Raft call")),
+        }
+    }
+
+    fn rest(&self, from: NodeId, call: RestCall) -> Bytes {
+        match call {
+            RestCall::Pulse(pulse) => {
+                if self.peer_client.pulses.receive(from, pulse) {
+                    self.peer_client.liveness.called(from);
+                }
+                codec::encode(&self.peer_client.pulses.compose(from))
+            }
+            RestCall::Recheck(fingerprint) => codec::encode(&self.peer_client.answer_recheck(from, fingerprint)),
         }
     }
 
@@ -105,7 +120,7 @@ impl RaftService {
         }
         let response = response.into_stream_result(heartbeat.previous, heartbeat.previous);
         if !matches!(response, Err(StreamAppendError::HigherVote(_))) {
-            replica.record_heartbeat();
+            replica.record_heartbeat(from, heartbeat.vote);
         }
         Some(response)
     }

@@ -3,11 +3,12 @@
 
 use crate::limits::DISK_OPERATION_SLOW;
 use crate::replicas::local::LocalReplicas;
-use crate::replicas::planner::voters;
-use crate::runtime::{sleep, timeout};
+use crate::replicas::voters::voters;
+use crate::runtime::{next_beat, sleep, timeout, timeout_at};
 use crate::watch::Subscription;
 use model::directory::row::{GroupRow, NodeRow, NodeState};
 use model::directory::view;
+use model::directory::zones::Zones;
 use model::{Feature, GroupId, NodeId, ReadError};
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
@@ -31,6 +32,8 @@ pub struct DirectoryRows {
     pub active_format: u32,
     /// Whether the cluster has ever continued with one node alone.
     pub was_recovered: bool,
+    /// The zones of the nodes, and the preferred one.
+    pub zones: Zones,
 }
 
 /// The desired replicas of one group.
@@ -46,14 +49,15 @@ impl DirectoryRows {
     fn read(view: &ReadView) -> Result<Self, ReadError> {
         let (nodes, groups) = (view::nodes(view)?, view::groups(view)?);
         let (drawn, active_format) = (view::counter(view, "replica")?, view::active_format(view)?);
-        Ok(DirectoryRows { nodes, groups, drawn, active_format, was_recovered: view::recovery(view)?.is_some() })
+        let (was_recovered, zones) = (view::recovery(view)?.is_some(), Zones::read(view)?);
+        Ok(DirectoryRows { nodes, groups, drawn, active_format, was_recovered, zones })
     }
 
     /// The desired replicas of a group; `None` when it has no row.
     pub fn desired(&self, group: GroupId) -> Option<DesiredGroup> {
         let row = self.groups.get(&group)?;
         let places = row.replicas.iter().map(|place| (place.replica, place.node)).collect();
-        Some(DesiredGroup { places, voters: voters(group, row, &self.nodes) })
+        Some(DesiredGroup { places, voters: voters(group, row, &self.nodes, &self.zones) })
     }
 
     /// Whether the rows are new enough to know a replica and do not list it.
@@ -152,7 +156,7 @@ impl DirectoryWatch {
             self.subscription = group.map(|group| group.context().changes.subscribe());
         }
         let Some(subscription) = &mut self.subscription else { return sleep(patience).await };
-        match timeout(patience, subscription.next()).await {
+        match timeout_at(next_beat(patience), subscription.next()).await {
             Ok(Some(_)) => {
                 sleep(GATHER).await;
                 while let Ok(Some(_)) = timeout(Duration::ZERO, subscription.next()).await {}

@@ -5,7 +5,11 @@ mod local;
 mod planner;
 #[cfg(test)]
 mod planner_tests;
+mod shares;
+mod voters;
 
 pub use directory::{DesiredGroup, Directory, DirectoryRows};
 pub use local::LocalReplicas;
-pub use planner::{PlacementInput, SHARD_REPLICAS, Step, plan, voters};
+pub use planner::{PlacementInput, SHARD_REPLICAS, Step, plan};
+pub use shares::{Usage, lacks_room};
+pub use voters::voters;

@@ -1,14 +1,17 @@
 //! Plans where replicas are placed. Pure: nodes, rows and the observed state of the groups go in, steps come out. Each
-//! step adds at most one replica to a group and removes at most one, so majorities always overlap.
+//! step adds at most one replica to a group and removes at most one, so majorities always overlap. A shard's spread
+//! over zones comes first, and the load of the nodes second.
 
+use super::shares::{Shares, Usage};
+use super::voters::stays;
 use model::directory::row::{GroupRow, NodeRow, NodeState};
+use model::directory::zones::Zones;
 use model::{GroupId, NodeId};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Replicas of a shard, in a cluster with that many nodes.
 pub const SHARD_REPLICAS: usize = 3;
-/// The maximum of voters of the directory; the other nodes' replicas are learners.
-pub const DIRECTORY_VOTERS: usize = 5;
 
 /// The input of a plan.
 #[derive(Clone, Copy)]
@@ -23,6 +26,10 @@ pub struct PlacementInput<'a> {
     pub reachable: &'a BTreeSet<NodeId>,
     /// Nodes that may still hold a replica, and are not lost.
     pub holding: &'a BTreeSet<NodeId>,
+    /// The zones of the nodes.
+    pub zones: &'a Zones,
+    /// With measurements, a node that has none is given no shard. Without, replicas are spread by their number.
+    pub usage: Option<&'a BTreeMap<NodeId, Usage>>,
 }
 
 /// One change of the placement.
@@ -49,11 +56,11 @@ pub fn plan(input: PlacementInput<'_>, room: usize) -> Vec<Step> {
     let mut steps = Vec::new();
     for (group, row) in input.groups {
         if steps.len() < room && input.settled.contains(group) {
-            let step = if group.is_directory() { planner.directory(row) } else { planner.shard(row) };
+            let step = if group.is_directory() { planner.directory(row) } else { planner.shard(*group, row) };
             steps.extend(step.map(|step| planner.step(*group, row, step)));
         }
     }
-    // No replica is moved while others are missing; without room for more steps it is unknown whether some are.
+    // No replica is moved for balance while others are missing or in the wrong zone; without room that is unknown.
     if steps.is_empty() && room > 0 {
         steps.extend(planner.even_out());
     }
@@ -63,64 +70,38 @@ pub fn plan(input: PlacementInput<'_>, room: usize) -> Vec<Step> {
     steps
 }
 
-/// The voters among the replicas of a group's row.
-pub fn voters(group: GroupId, row: &GroupRow, nodes: &BTreeMap<NodeId, NodeRow>) -> BTreeSet<u64> {
-    if !group.is_directory() {
-        return row.replicas.iter().map(|place| place.replica).collect();
-    }
-    let staying = row.replicas.iter().filter(|place| nodes.get(&place.node).is_some_and(stays));
-    let staying: Vec<u64> = staying.map(|place| place.replica).collect();
-    let count = match staying.len() {
-        // Two voters lose no acknowledged entry when one of them is lost.
-        0..=2 => staying.len(),
-        many => (many - 1 + many % 2).min(DIRECTORY_VOTERS),
-    };
-    let chosen: BTreeSet<u64> = staying.into_iter().take(count).collect();
-    if chosen.is_empty() { row.replicas.iter().map(|place| place.replica).collect() } else { chosen }
-}
-
-fn stays(row: &NodeRow) -> bool {
-    matches!(row.state, NodeState::Active | NodeState::Draining)
-}
-
 /// The nodes that a group adds and removes.
 type Change = (Option<NodeId>, Option<NodeId>);
 
+/// In how many zones some nodes are, and whether the preferred one is among them. More is better.
+type Spread = (usize, bool);
+
 struct Planner<'a> {
     input: PlacementInput<'a>,
-    /// Shard replicas of each node that stays, including the steps planned so far.
-    loads: BTreeMap<NodeId, usize>,
+    staying: BTreeSet<NodeId>,
+    /// Includes the steps planned so far.
+    shares: Shares<'a>,
 }
 
 impl<'a> Planner<'a> {
     fn new(input: PlacementInput<'a>) -> Self {
-        let staying = input.nodes.iter().filter(|(_, row)| stays(row)).map(|(node, _)| (*node, 0));
-        let mut loads: BTreeMap<NodeId, usize> = staying.collect();
-        for (_, row) in input.groups.iter().filter(|(group, _)| !group.is_directory()) {
-            for node in row.nodes() {
-                loads.entry(node).and_modify(|load| *load += 1);
-            }
-        }
-        Planner { input, loads }
+        let staying = input.nodes.iter().filter(|(_, row)| stays(row)).map(|(node, _)| *node).collect();
+        Planner { input, staying, shares: Shares::new(input.groups, input.usage) }
     }
 
     fn step(&mut self, group: GroupId, row: &GroupRow, (add, remove): Change) -> Step {
-        if !group.is_directory() {
-            self.count(add, |load| *load += 1);
-            self.count(remove, |load| *load = load.saturating_sub(1));
+        if let Some(node) = add.filter(|_| !group.is_directory()) {
+            self.shares.add(node, group);
+        }
+        if let Some(node) = remove {
+            self.shares.remove(node, group);
         }
         Step::Place { group, revision: row.revision, add, remove }
     }
 
-    fn count(&mut self, node: Option<NodeId>, change: impl FnOnce(&mut usize)) {
-        if let Some(load) = node.and_then(|node| self.loads.get_mut(&node)) {
-            change(load);
-        }
-    }
-
     /// Every node that stays holds a replica of the directory.
     fn directory(&self, row: &GroupRow) -> Option<Change> {
-        let newcomer = self.loads.keys().find(|node| row.replica_on(**node).is_none() && self.is_reachable(**node));
+        let newcomer = self.staying.iter().find(|node| row.replica_on(**node).is_none() && self.is_reachable(**node));
         match newcomer {
             Some(node) => Some((Some(*node), None)),
             // A leaving node needs the directory to see which replicas it may delete, and to transfer its leaderships:
@@ -132,45 +113,78 @@ impl<'a> Planner<'a> {
         }
     }
 
-    fn shard(&self, row: &GroupRow) -> Option<Change> {
+    fn shard(&self, group: GroupId, row: &GroupRow) -> Option<Change> {
         let leaving = row.nodes().find(|node| self.leaves(*node));
-        let staying = row.nodes().filter(|node| !self.leaves(*node)).count();
-        let wanted = SHARD_REPLICAS.min(self.loads.len());
-        let newcomer = if staying < wanted { self.candidate(row) } else { None };
-        match (newcomer, leaving) {
-            // The last replica is removed only when another is added.
-            (None, Some(_)) if staying == 0 => None,
-            (None, None) if staying > wanted => Some((None, self.heaviest(row))),
-            (None, None) => None,
-            change => Some(change),
+        let staying = self.holders(row).count();
+        let wanted = SHARD_REPLICAS.min(self.staying.len());
+        if staying < wanted {
+            let rank =
+                |to: &NodeId| (Reverse(self.spread(row, Some(*to), None)), self.shares.load_with(*to, group), *to);
+            let roomy = self.candidates(row).filter(|to| self.shares.fits(group, *to)).min_by_key(rank);
+            // A missing replica matters more than room to grow.
+            let tight = || self.candidates(row).filter(|to| self.shares.barely_fits(group, *to)).min_by_key(rank);
+            if let Some(to) = roomy.or_else(tight) {
+                return Some((Some(to), leaving));
+            }
+            // The last replica is removed only when another is added, and none for lack of space.
+            if staying == 0 || self.candidates(row).next().is_some() {
+                return None;
+            }
         }
+        if leaving.is_some() {
+            return Some((None, leaving));
+        }
+        if staying > wanted {
+            let rank = |from: &NodeId| (self.spread(row, None, Some(*from)), self.shares.load(*from), *from);
+            return Some((None, self.holders(row).max_by_key(rank)));
+        }
+        let now = self.spread(row, None, None);
+        self.best_move(group, row, |from, to| self.spread(row, Some(to), Some(from)) > now)
     }
 
-    /// Moves one replica from the fullest node to the emptiest, when that balances them.
+    /// Moves one replica from a fuller node to an emptier one, when that balances them and costs no zone.
     fn even_out(&mut self) -> Option<Step> {
         let input = self.input;
         for (group, row) in input.groups.iter().filter(|(group, _)| !group.is_directory()) {
-            let (Some(to), Some(from)) = (self.candidate(row), self.heaviest(row)) else { continue };
-            let load = |node: &NodeId| self.loads.get(node).copied().unwrap_or(0);
-            if input.settled.contains(group) && load(&from) > load(&to) + 1 {
-                return Some(self.step(*group, row, (Some(to), Some(from))));
+            let now = self.spread(row, None, None);
+            let is_good = |from: NodeId, to: NodeId| {
+                self.spread(row, Some(to), Some(from)) >= now && self.shares.is_worth_moving(*group, from, to)
+            };
+            let change = if input.settled.contains(group) { self.best_move(*group, row, is_good) } else { None };
+            if let Some(change) = change {
+                return Some(self.step(*group, row, change));
             }
         }
         None
     }
 
-    /// The emptiest node that can take a replica of this group.
-    fn candidate(&self, row: &GroupRow) -> Option<NodeId> {
-        let active = |node: &NodeId| self.input.nodes.get(node).is_some_and(|row| row.state == NodeState::Active);
-        let able = |node: &NodeId| row.replica_on(*node).is_none() && active(node) && self.is_reachable(*node);
-        let able = self.loads.iter().filter(|(node, _)| able(node));
-        able.min_by_key(|(node, load)| (**load, **node)).map(|(node, _)| *node)
+    /// Of the good moves that fit, the one with the best spread, from the fullest node to the emptiest.
+    fn best_move(&self, group: GroupId, row: &GroupRow, is_good: impl Fn(NodeId, NodeId) -> bool) -> Option<Change> {
+        let moves = self.candidates(row).flat_map(|to| self.holders(row).map(move |from| (from, to)));
+        let best =
+            moves.filter(|&(from, to)| is_good(from, to) && self.shares.fits(group, to)).max_by_key(|&(from, to)| {
+                let target = Reverse((self.shares.load_with(to, group), to));
+                (self.spread(row, Some(to), Some(from)), self.shares.load(from), from, target)
+            });
+        best.map(|(from, to)| (Some(to), Some(from)))
     }
 
-    /// The fullest node that holds a replica of this group and stays.
-    fn heaviest(&self, row: &GroupRow) -> Option<NodeId> {
-        let holders = row.nodes().filter_map(|node| Some((*self.loads.get(&node)?, node)));
-        holders.max().map(|(_, node)| node)
+    /// The spread of a group's replicas that stay, after a change.
+    fn spread(&self, row: &GroupRow, add: Option<NodeId>, remove: Option<NodeId>) -> Spread {
+        let nodes = || self.holders(row).filter(move |node| Some(*node) != remove).chain(add);
+        let zones = self.input.zones;
+        (zones.count(nodes()), nodes().any(|node| zones.is_preferred(node)))
+    }
+
+    /// The nodes that could take a replica of this group, if they have the space.
+    fn candidates(&self, row: &GroupRow) -> impl Iterator<Item = NodeId> {
+        let active = self.input.nodes.iter().filter(|(_, row)| row.state == NodeState::Active).map(|(node, _)| *node);
+        active.filter(move |node| row.replica_on(*node).is_none() && self.is_reachable(*node))
+    }
+
+    /// The nodes that hold a replica of this group and stay.
+    fn holders(&self, row: &GroupRow) -> impl Iterator<Item = NodeId> {
+        row.nodes().filter(move |node| !self.leaves(*node))
     }
 
     /// A leaving node that no group lists or holds any more.
@@ -184,7 +198,7 @@ impl<'a> Planner<'a> {
     }
 
     fn leaves(&self, node: NodeId) -> bool {
-        !self.loads.contains_key(&node)
+        !self.staying.contains(&node)
     }
 
     fn is_reachable(&self, node: NodeId) -> bool {

@@ -2,10 +2,15 @@
 //! once.
 
 use super::planner::*;
+use super::shares::Usage;
+use super::voters::voters;
 use model::directory::row::{GroupRow, NodeFacts, NodeRow, NodeState, ReplicaPlace};
+use model::directory::zones::Zones;
 use model::{GroupId, NodeId};
 use proptest::prelude::*;
 use std::collections::{BTreeMap, BTreeSet};
+
+const GIB: u64 = 1 << 30;
 
 /// A cluster whose groups match their rows at once.
 struct TestCluster {
@@ -13,6 +18,10 @@ struct TestCluster {
     groups: BTreeMap<GroupId, GroupRow>,
     unreachable: BTreeSet<NodeId>,
     next_replica: u64,
+    zones: Zones,
+    /// The size of each disk; without any, nothing is measured.
+    disks: BTreeMap<NodeId, u64>,
+    shard_bytes: BTreeMap<GroupId, u64>,
 }
 
 impl TestCluster {
@@ -22,6 +31,9 @@ impl TestCluster {
             groups: BTreeMap::new(),
             unreachable: BTreeSet::new(),
             next_replica: 1,
+            zones: Zones::default(),
+            disks: BTreeMap::new(),
+            shard_bytes: BTreeMap::new(),
         };
         cluster.join();
         for group in std::iter::once(GroupId::DIRECTORY).chain(GroupId::shards()) {
@@ -59,8 +71,41 @@ impl TestCluster {
         let members = self.nodes.iter().filter(|(_, row)| row.is_member()).map(|(node, _)| *node);
         let reachable = members.filter(|node| !self.unreachable.contains(node)).collect();
         let holding = self.groups.values().flat_map(GroupRow::nodes).collect();
-        let (nodes, groups) = (&self.nodes, &self.groups);
-        plan(PlacementInput { nodes, groups, settled: &settled, reachable: &reachable, holding: &holding }, room)
+        let (nodes, groups, zones) = (&self.nodes, &self.groups, &self.zones);
+        let usage = BTreeMap::from_iter(self.disks.keys().map(|node| (*node, self.usage(*node))));
+        let usage = (!usage.is_empty()).then_some(&usage);
+        let (settled, reachable, holding) = (&settled, &reachable, &holding);
+        plan(PlacementInput { nodes, groups, settled, reachable, holding, zones, usage }, room)
+    }
+
+    fn usage(&self, node: NodeId) -> Usage {
+        let mut shards = self.shard_bytes.clone();
+        shards.retain(|group, _| self.groups[group].replica_on(node).is_some());
+        let total_bytes = self.disks[&node];
+        Usage { total_bytes, free_bytes: total_bytes.saturating_sub(shards.values().sum()), shards }
+    }
+
+    /// Nodes in the zones of these letters, which join one by one.
+    fn in_zones(layout: &str) -> Self {
+        let mut cluster = TestCluster::one();
+        cluster.zones.names = (1..).map(NodeId).zip(layout.chars().map(String::from)).collect();
+        for _ in 1..layout.len() {
+            cluster.join();
+            cluster.settle();
+        }
+        cluster
+    }
+
+    /// Disks of so many GiB, and the same bytes in every shard.
+    fn measure(&mut self, disks: &[u64], shard_bytes: u64) {
+        self.disks = (1..).map(NodeId).zip(disks.iter().map(|size| size * GIB)).collect();
+        self.shard_bytes = GroupId::shards().map(|group| (group, shard_bytes)).collect();
+    }
+
+    /// The number of shards on each node.
+    fn counts(&self) -> Vec<usize> {
+        let holds = |node: &NodeId| GroupId::shards().filter(|group| self.replicas_of(*group).contains(node)).count();
+        self.nodes.keys().map(holds).collect()
     }
 
     fn carry_out(&mut self, step: Step) {
@@ -86,6 +131,9 @@ impl TestCluster {
                 row.revision += 1;
                 let kept = row.nodes().filter(|node| before.contains(node)).count();
                 assert!(row.nodes().count() > 0 && kept + 1 >= before.len(), "more than one at a time");
+                if remove.is_some_and(|node| self.nodes[&node].state == NodeState::Active) {
+                    assert!(self.zones.count(row.nodes()) >= self.zones.count(before.into_iter()), "fewer zones");
+                }
             }
         }
     }
@@ -125,7 +173,7 @@ impl TestCluster {
     }
 
     fn voters(&self, group: GroupId) -> usize {
-        voters(group, &self.groups[&group], &self.nodes).len()
+        voters(group, &self.groups[&group], &self.nodes, &self.zones).len()
     }
 }
 
@@ -192,7 +240,8 @@ fn nothing_is_given_to_who_does_not_answer_and_nothing_is_planned_for_a_group_in
     cluster.unreachable.clear();
     let (settled, reachable) = (BTreeSet::from([GroupId(5)]), BTreeSet::from([NodeId(1), two]));
     let (nodes, groups, holding) = (&cluster.nodes, &cluster.groups, &BTreeSet::new());
-    let steps = plan(PlacementInput { nodes, groups, settled: &settled, reachable: &reachable, holding }, 4);
+    let (settled, reachable, zones) = (&settled, &reachable, &cluster.zones);
+    let steps = plan(PlacementInput { nodes, groups, settled, reachable, holding, zones, usage: None }, 4);
     assert_eq!(steps, [Step::Place { group: GroupId(5), revision: 1, add: Some(two), remove: None }]);
 }
 
@@ -234,8 +283,77 @@ fn a_leaving_node_keeps_the_directory_while_a_shard_may_still_count_it() {
     assert_eq!(cluster.plan(4), [last]);
 }
 
+#[test]
+fn every_shard_spreads_over_three_zones_and_then_evenly_within_each() {
+    assert_eq!(TestCluster::in_zones("aabbc").counts(), [16, 16, 16, 16, 32]);
+    let mut cluster = TestCluster::in_zones("aaabc");
+    assert_eq!(cluster.counts()[3..], [32, 32]);
+    assert_eq!(cluster.voters(GroupId::DIRECTORY), 3);
+    cluster.zones.names.insert(NodeId(3), "b".to_owned());
+    cluster.settle();
+    assert_eq!(cluster.counts(), [16, 16, 16, 16, 32]);
+    cluster.set(NodeId(1), NodeState::Leaving);
+    cluster.settle();
+    assert_eq!(cluster.counts(), [0, 32, 16, 16, 32]);
+}
+
+#[test]
+fn the_preferred_zone_gets_a_replica_of_every_shard() {
+    let mut cluster = TestCluster::in_zones("abcde");
+    cluster.zones.preferred = Some("e".to_owned());
+    cluster.settle();
+    assert_eq!(cluster.counts()[4], 32);
+}
+
+#[test]
+fn nodes_hold_bytes_in_proportion_to_their_disks_and_a_trifle_moves_nothing() {
+    let mut cluster = TestCluster::in_zones("aabc");
+    cluster.measure(&[1_000, 3_000, 1_000, 1_000], 10 * GIB);
+    cluster.settle();
+    assert_eq!(cluster.counts(), [8, 24, 32, 32]);
+    cluster.shard_bytes.insert(GroupId(1), 12 * GIB);
+    assert_eq!(cluster.plan(4), []);
+    cluster.measure(&[1_000; 4], 0);
+    cluster.shard_bytes.insert(GroupId(1), 100 * GIB);
+    cluster.settle();
+    let counts = cluster.counts();
+    assert_eq!((counts[0].min(counts[1]), counts[0].max(counts[1])), (1, 31));
+}
+
+#[test]
+fn no_disk_is_filled_and_no_replica_is_dropped_for_lack_of_space() {
+    let mut cluster = TestCluster::in_zones("aab");
+    let small = cluster.join();
+    cluster.measure(&[1_000; 3], 10 * GIB);
+    cluster.settle();
+    assert_eq!(cluster.counts(), [32, 32, 32, 0], "it is not measured");
+    cluster.disks.insert(small, 100 * GIB);
+    cluster.settle();
+    assert_eq!(cluster.counts()[3], 7);
+    cluster.set(NodeId(3), NodeState::Leaving);
+    cluster.settle();
+    assert!(GroupId::shards().all(|group| cluster.replicas_of(group).len() == SHARD_REPLICAS));
+    assert_eq!((cluster.counts()[3], cluster.nodes[&NodeId(3)].state), (9, NodeState::Leaving));
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
+    #[test]
+    fn any_zones_and_sizes_converge_to_the_widest_spread(
+        layout in "[a-d]{4,6}",
+        disks in proptest::collection::vec(2_000..9_000u64, 6),
+        sizes in proptest::collection::vec(0..20 * GIB, 32),
+    ) {
+        let mut cluster = TestCluster::in_zones(&layout);
+        cluster.measure(&disks[..layout.len()], 0);
+        cluster.shard_bytes = GroupId::shards().zip(sizes).collect();
+        cluster.settle();
+        let widest = cluster.zones.count(cluster.nodes.keys().copied()).min(SHARD_REPLICAS);
+        for group in GroupId::shards() {
+            prop_assert_eq!(cluster.zones.count(cluster.groups[&group].nodes()), widest);
+        }
+    }
+
     #[test]
     fn whatever_comes_and_goes_it_converges_evenly(moves in proptest::collection::vec((0..4u8, 0..8usize), 1..12)) {
         let mut cluster = TestCluster::one();

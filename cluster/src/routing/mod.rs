@@ -18,12 +18,14 @@ mod propose;
 mod read;
 mod read_index_batch;
 mod read_view;
+mod readiness;
 mod remote_bodies;
 mod remote_view;
 mod remote_watch;
 mod server;
 #[cfg(test)]
 mod tests;
+mod view_cache;
 
 pub use read_view::ReadView;
 

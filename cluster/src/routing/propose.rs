@@ -105,7 +105,7 @@ impl Router {
         let transport = self.peer_client.transport().map_err(|error| not_proposed(&error))?;
         // A slow leader would append each retry and answer none in time.
         let timeout = if self.vitals.fitness(node) == Fitness::Slow { FORWARD_TIMEOUT_SLOW } else { FORWARD_TIMEOUT };
-        let deadline = attempts.deadline.min(Instant::now() + timeout);
+        let deadline = attempts.deadline.min(Instant::now() + self.peer_client.liveness.timeout(node, timeout));
         let patience = deadline.saturating_duration_since(Instant::now());
         let request = encode(&ProposeRequest { group, patience_ms: millis(patience), entry });
         let answered = transport.call(node, Service::Propose, request, deadline).await;

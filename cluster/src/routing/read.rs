@@ -86,7 +86,7 @@ impl Router {
 
     async fn request_read_index(&self, node: NodeId, group: GroupId) -> Result<u64, ReadError> {
         let transport = self.peer_client.transport().map_err(|_| ReadError::Unavailable)?;
-        let deadline = Instant::now() + READ_INDEX_TIMEOUT;
+        let deadline = Instant::now() + self.peer_client.liveness.timeout(node, READ_INDEX_TIMEOUT);
         let asked = transport.call(node, Service::ReadIndex, encode(&ReadIndexRequest { group }), deadline);
         let answer = tokio::select! {
             biased;

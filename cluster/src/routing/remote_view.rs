@@ -116,7 +116,7 @@ impl Router {
 }
 
 /// Blocks on the disk.
-fn look(rows: &ReadView, ask: ViewQuery) -> ViewResponse {
+pub(super) fn look(rows: &dyn Read, ask: ViewQuery) -> ViewResponse {
     let answer = match ask {
         ViewQuery::Get(key) => rows.get(&key).map(|row| ViewResponse::Row(row.map(Bytes::from))),
         ViewQuery::Scan { start, end } => {

@@ -5,6 +5,7 @@
 //! operation looks up which of the two runs it, so that one build serves both; outside a simulation that look-up is the
 //! only cost. Channels and locks of tokio need no runtime and are used directly, `select!` only `biased`.
 
+mod beat;
 mod blocking;
 mod clock;
 mod random;
@@ -12,8 +13,9 @@ pub mod simulation;
 mod task;
 mod timer;
 
+pub use beat::{align_beats, next_beat};
 pub use blocking::{Waiter, blocking, blocking_detached, blocking_with};
 pub use clock::Instant;
 pub use random::{fill_random, random, random_bytes};
 pub use task::{JoinError, JoinHandle, catch_panic, spawn};
-pub use timer::{Elapsed, Sleep, Ticks, Timeout, sleep, sleep_until, ticks, timeout, timeout_at};
+pub use timer::{Elapsed, Sleep, Ticks, Timeout, beat, sleep, sleep_until, ticks, timeout, timeout_at};

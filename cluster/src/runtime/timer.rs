@@ -1,6 +1,6 @@
 //! Sleeping and waiting with a deadline.
 
-use super::{Instant, simulation};
+use super::{Instant, next_beat, simulation};
 use pin_project_lite::pin_project;
 use std::pin::Pin;
 use std::task::{Context, Poll};
@@ -20,6 +20,11 @@ pub fn sleep_until(deadline: Instant) -> Sleep {
     Sleep { inner }
 }
 
+/// Sleeps until [`next_beat`].
+pub fn beat(period: Duration) -> Sleep {
+    sleep_until(next_beat(period))
+}
+
 /// Waits for `future` at most `patience`.
 pub fn timeout<F: IntoFuture>(patience: Duration, future: F) -> Timeout<F::IntoFuture> {
     timeout_at(Instant::now() + patience, future)
@@ -36,6 +41,7 @@ pub fn timeout_at<F: IntoFuture>(deadline: Instant, future: F) -> Timeout<F::Int
 }
 
 /// Ticks at once and then every `period`, counted from the previous tick: a late tick delays those after it.
+/// Ticks fall on the common beats ([`next_beat`]).
 pub fn ticks(period: Duration) -> Ticks {
     Ticks { next: Instant::now(), period }
 }
@@ -50,7 +56,7 @@ impl Ticks {
     /// Waits for the next tick. Cancel-safe.
     pub async fn tick(&mut self) {
         sleep_until(self.next).await;
-        self.next = Instant::now() + self.period;
+        self.next = next_beat(self.period);
     }
 }
 

@@ -185,6 +185,7 @@ async fn call(
     match duplex.receiver.next().await {
         Ok(Some(request)) => {
             let answer = quic.handler.call(from, service, request).await;
+            duplex.receiver.read_end();
             // The caller may be gone.
             let _ = duplex.sender.answer(answer).await;
             drop(permit);

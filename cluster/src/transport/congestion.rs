@@ -7,8 +7,10 @@
 //! **Bulk lane**: BBR with an upper bound. BBR ignores lost packets, which a link with random loss needs. While it looks for the
 //! bandwidth, it sends nearly three times what the line carries, and for several round trips two of three packets are
 //! dropped, those of the control lane too. A round trip that loses many packets lowers the bound, as BBRv3 does.
+//! Below that bound, [`PathDelay`] corrects the window after the delay has risen.
 
 use crate::limits::{BULK_LOSS_PERCENT_MAX, BULK_WINDOW_MIN, CONTROL_WINDOW_MIN};
+use crate::transport::path_delay::{Acknowledgement, PathDelay};
 use quinn::congestion::{BbrConfig, Controller, ControllerFactory, ControllerMetrics, CubicConfig};
 use quinn_proto::RttEstimator;
 use std::any::Any;
@@ -32,7 +34,8 @@ pub struct BulkCongestion(Arc<BbrConfig>);
 
 impl ControllerFactory for BulkCongestion {
     fn build(self: Arc<Self>, now: Instant, current_mtu: u16) -> Box<dyn Controller> {
-        Box::new(Bounded { inner: self.0.clone().build(now, current_mtu), bound: Losses::default() })
+        let inner = Box::new(Bounded { inner: self.0.clone().build(now, current_mtu), bound: PathDelay::new(now) });
+        Box::new(Bounded { inner, bound: Losses::default() })
     }
 }
 
@@ -41,6 +44,7 @@ trait Bound: Clone + Send + Sync + 'static {
     fn apply(&self, window: u64) -> u64;
     fn sent(&mut self, _packet: u64) {}
     fn acknowledged(&mut self, _bytes: u64) {}
+    fn timed(&mut self, _ack: Acknowledgement) {}
     fn lost(&mut self, _bytes: u64) {}
     fn end_of_acks(&mut self, _largest: Option<u64>) {}
 }
@@ -51,6 +55,16 @@ struct AtLeast(u64);
 impl Bound for AtLeast {
     fn apply(&self, window: u64) -> u64 {
         window.max(self.0)
+    }
+}
+
+impl Bound for PathDelay {
+    fn apply(&self, window: u64) -> u64 {
+        self.window(window)
+    }
+
+    fn timed(&mut self, ack: Acknowledgement) {
+        self.record(ack);
     }
 }
 
@@ -133,6 +147,7 @@ impl<B: Bound> Controller for Bounded<B> {
 
     fn on_ack(&mut self, now: Instant, sent: Instant, bytes: u64, app_limited: bool, rtt: &RttEstimator) {
         self.bound.acknowledged(bytes);
+        self.bound.timed(Acknowledgement { now, sent, bytes, is_app_limited: app_limited, shortest_ever: rtt.min() });
         self.inner.on_ack(now, sent, bytes, app_limited, rtt);
     }
 

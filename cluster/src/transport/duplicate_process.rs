@@ -6,7 +6,7 @@
 
 use crate::limits::{
     DUPLICATE_PROBE_INTERVAL, DUPLICATE_PROBE_TIMEOUT, DUPLICATE_REJECTED_FOR_MIN, DUPLICATE_REJECTED_FOR_MIN_LATER,
-    DUPLICATE_REJECTIONS_MIN, PROCESS_YOUNG_FOR, REMOVAL_REPORT_FRESH_FOR,
+    DUPLICATE_REJECTIONS_MIN, PROCESS_YOUNG_FOR, REMOVAL_REPORT_FRESH_FOR, ROUND_TRIP_MAX,
 };
 use crate::runtime::{Instant, sleep, timeout};
 use crate::transport::error::{CallError, Code, describe};
@@ -59,7 +59,9 @@ impl Instance {
 /// Whether the process at the other end of any of these connections still responds.
 pub async fn is_alive(connections: &[Connection]) -> bool {
     let asked = connections.iter().map(|connection| Box::pin(answers(connection)));
-    !connections.is_empty() && matches!(timeout(DUPLICATE_PROBE_TIMEOUT, select_ok(asked)).await, Ok(Ok(_)))
+    let round_trip = connections.iter().map(Connection::rtt).max().unwrap_or_default().min(ROUND_TRIP_MAX);
+    let wait = DUPLICATE_PROBE_TIMEOUT + round_trip * 2;
+    !connections.is_empty() && matches!(timeout(wait, select_ok(asked)).await, Ok(Ok(_)))
 }
 
 /// Waits for two new acknowledgements: the first may be for data that was in flight when the process died. An error

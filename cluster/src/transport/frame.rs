@@ -6,6 +6,7 @@ use crate::transport::error::{CallError, Code};
 use crate::transport::service::Service;
 use crate::transport::stream::{FrameSink, FrameSource};
 use bytes::{BufMut, Bytes, BytesMut};
+use futures::FutureExt;
 use quinn::{RecvStream, SendStream};
 
 /// The status of a successful call.
@@ -194,6 +195,14 @@ impl FrameReceiver {
 
     pub(super) fn custom(source: Box<dyn FrameSource>) -> Self {
         FrameReceiver::over(Inward::Custom(source), FRAME_BYTES_MAX)
+    }
+
+    /// Reads the end of a call's stream if it has arrived. Dropping a stream before that sends STOP_SENDING, which costs
+    /// a packet and its acknowledgement.
+    pub(super) fn read_end(&mut self) {
+        if let Inward::Quic(stream) = &mut self.backend {
+            drop(stream.read_chunk(1, true).now_or_never());
+        }
     }
 
     fn over(backend: Inward, bytes_max: usize) -> Self {

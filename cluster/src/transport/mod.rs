@@ -27,6 +27,7 @@ mod handshake_limit;
 mod join_handshake;
 mod log_throttle;
 mod outgoing;
+mod path_delay;
 mod peer;
 mod peer_table;
 mod protocol;
@@ -164,13 +165,19 @@ impl Transport {
         let Backend::Quic(quic) = &self.backend else { return std::future::pending().await };
         let mut since = None;
         loop {
-            runtime::sleep(REMOVAL_CHECK_INTERVAL).await;
+            runtime::beat(REMOVAL_CHECK_INTERVAL).await;
             let is_out = quic.rejections.removal_reported_by().is_some() && !quic.peer_table.lock().is_connected();
             since = if is_out { since.or(Some(Instant::now())) } else { None };
             if since.is_some_and(|since: Instant| since.elapsed() >= REMOVED_FOR_MIN) {
                 return;
             }
         }
+    }
+
+    /// Whether a peer has recently said that this node was removed. That alone is not certain.
+    pub fn is_reported_removed(&self) -> bool {
+        let Backend::Quic(quic) = &self.backend else { return false };
+        quic.rejections.removal_reported_by().is_some()
     }
 
     /// Sets the keys of removed nodes, which are rejected with that reason.
@@ -247,6 +254,7 @@ impl Transport {
             Ok(answer) => answer.map_err(CallError::after_asking)?,
             Err(_) => return Err(CallError::Unknown(format!("request to node {} timed out", node.0))),
         };
+        receiver.read_end();
         let mut answer = answer.ok_or_else(|| CallError::Unknown("the response is missing".into()))?;
         match answer.first().copied() {
             Some(frame::ANSWERED) => Ok(answer.split_off(1)),

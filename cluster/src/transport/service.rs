@@ -54,6 +54,12 @@ pub enum Service {
     Abandoned = 25,
     /// A bulk stream: the whole state of a group, for a replica that is replaced by it.
     Replace = 26,
+    /// A bulk stream: work on a shard, and its answers. Nodes before format 19 refuse it.
+    Delegate = 27,
+    /// A call: the size of the node's disk and of its shards. Nodes before format 19 refuse it.
+    Usage = 28,
+    /// A call: a pulse, or the repetition of a `History` call by its fingerprint. Nodes before format 19 refuse it.
+    Rest = 29,
 }
 
 /// A connection of its own per peer, with its own congestion control.
@@ -66,7 +72,7 @@ pub enum Lane {
 }
 
 impl Service {
-    const ALL: [Service; 25] = [
+    const ALL: [Service; 28] = [
         Service::Vote,
         Service::PreVote,
         Service::Append,
@@ -92,6 +98,9 @@ impl Service {
         Service::History,
         Service::Abandoned,
         Service::Replace,
+        Service::Delegate,
+        Service::Usage,
+        Service::Rest,
     ];
 
     /// The service of a number on the wire.
@@ -102,21 +111,21 @@ impl Service {
     /// The connection that it uses.
     pub fn lane(self) -> Lane {
         match self {
-            Service::Snapshot | Service::Bodies | Service::Stage | Service::Replace => Lane::Bulk,
+            Service::Snapshot | Service::Bodies | Service::Stage | Service::Replace | Service::Delegate => Lane::Bulk,
             _ => Lane::Control,
         }
     }
 
     /// Whether it is a long-lived stream; otherwise it is a call.
     pub fn is_stream(self) -> bool {
-        use Service::{Append, Bodies, Replace, Snapshot, Stage, View, Watch};
-        matches!(self, Append | Snapshot | Bodies | View | Watch | Stage | Replace)
+        use Service::{Append, Bodies, Delegate, Replace, Snapshot, Stage, View, Watch};
+        matches!(self, Append | Snapshot | Bodies | View | Watch | Stage | Replace | Delegate)
     }
 
     /// A higher priority is sent first on a connection: elections and heartbeats before everything else.
     pub(super) fn priority(self) -> i32 {
-        use Service::{Heartbeats, History, PreVote, Transfer, Vote};
-        i32::from(matches!(self, Vote | PreVote | Heartbeats | Transfer | History))
+        use Service::{Heartbeats, History, PreVote, Rest, Transfer, Vote};
+        i32::from(matches!(self, Vote | PreVote | Heartbeats | Transfer | History | Rest))
     }
 }
 
@@ -127,7 +136,7 @@ mod tests {
     #[test]
     fn numbers_name_one_service_each_and_others_none() {
         let known: Vec<u8> = (0..=u8::MAX).filter(|number| Service::of_number(*number).is_some()).collect();
-        assert_eq!(known, (1..=26).filter(|number| *number != 14).collect::<Vec<u8>>());
+        assert_eq!(known, (1..=29).filter(|number| *number != 14).collect::<Vec<u8>>());
         assert!(known.iter().all(|number| Service::of_number(*number).map(|service| service as u8) == Some(*number)));
     }
 

@@ -2,9 +2,9 @@
 
 use crate::authority::Authority;
 use crate::limits::{
-    BULK_STREAM_WINDOW, CONNECTION_WINDOW, CONTROL_STREAM_WINDOW, DATAGRAM_BYTES_MAX, FIRST_PACKET_BYTES_MAX,
-    FIRST_PACKETS_BYTES_MAX, FIRST_PACKETS_MAX, IDLE_TIMEOUT, INITIAL_ROUND_TRIP, KEEP_ALIVE_INTERVAL, PROBE_BYTES_MAX,
-    STREAMS_MAX,
+    BULK_KEEP_ALIVE_INTERVAL, BULK_STREAM_WINDOW, CONNECTION_WINDOW, CONTROL_STREAM_WINDOW, DATAGRAM_BYTES_MAX,
+    FIRST_PACKET_BYTES_MAX, FIRST_PACKETS_BYTES_MAX, FIRST_PACKETS_MAX, IDLE_TIMEOUT, INITIAL_ROUND_TRIP,
+    KEEP_ALIVE_INTERVAL, PROBE_BYTES_MAX, STREAMS_MAX,
 };
 use crate::transport::any_time::AnyTime;
 use crate::transport::congestion::{BulkCongestion, ControlCongestion};
@@ -138,10 +138,12 @@ fn transport(side: Side) -> TransportConfig {
         Side::Dialing(Lane::Bulk) => config.congestion_controller_factory(Arc::new(BulkCongestion::default())),
         _ => config.congestion_controller_factory(Arc::new(ControlCongestion::default())),
     };
-    // One side is enough to keep a connection alive.
-    if let Side::Dialing(_) = side {
-        config.keep_alive_interval(Some(KEEP_ALIVE_INTERVAL));
-    }
+    // One side is enough to keep a connection alive. Any packet postpones the next keep-alive.
+    config.keep_alive_interval(match side {
+        Side::Dialing(Lane::Control) => Some(KEEP_ALIVE_INTERVAL),
+        Side::Dialing(Lane::Bulk) => Some(BULK_KEEP_ALIVE_INTERVAL),
+        Side::Accepting | Side::Asking => None,
+    });
     config
 }
 

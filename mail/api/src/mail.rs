@@ -160,7 +160,7 @@ pub enum SocketMessage {
 pub type Content = BoxStream<'static, io::Result<Vec<u8>>>;
 
 /// A part of a blob that a client asks for (RFC 9110 section 14.1.2).
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum ByteRange {
     /// From this byte on, up to and with the second one if there is one.
     From(u64, Option<u64>),
@@ -242,7 +242,8 @@ pub trait MailAccount: Send + Sync + 'static {
     ) -> BoxFuture<'static, io::Result<Option<Blob>>>;
 
     /// The contents of blobs within one message, in this order. Unlike a download of each, it parses the message once.
-    /// Ends with `NotFound` at a blob that the user cannot read.
+    /// Ends with `NotFound` at a blob that the user cannot read. The next content waits until the one before has ended
+    /// or is dropped.
     fn parts(self: Arc<Self>, account: String, blobs: Vec<String>) -> BoxStream<'static, io::Result<Content>>;
 
     /// The contacts as a vCard file (RFC 6350) of version 3.0 or 4.0.

@@ -17,7 +17,7 @@ use model::{AccountId, Command, GroupId, OperationId, Reply};
 use std::time::Duration;
 
 /// An account and where its mailboxes are.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Account {
     /// Its id.
     pub id: AccountId,

@@ -1,6 +1,7 @@
 //! Puts together what an operator sees of nodes and groups: the directory says what shall be, each node that answers
 //! says what is. Pure.
 
+use super::distance;
 use cluster::{DiskCondition, GroupStatus, NodeReport, Obstacle, Role};
 use mail_api::admin::{DiskState, MoveItem, NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle, ShardItem};
 use model::directory::row::{GroupRow, NodeRow, NodeState};
@@ -59,6 +60,7 @@ impl ClusterView<'_> {
             id: node.0,
             name: row.facts.name.clone(),
             hostname: row.facts.hostname.clone(),
+            zone: None,
             address: row.facts.address.clone(),
             version: row.facts.version.clone(),
             format: row.facts.format,
@@ -73,6 +75,7 @@ impl ClusterView<'_> {
             replicas: groups.len() as u64,
             lag: report.map(|_| lags.flatten().sum()),
             clock_offset_ms: report.map(|report| report.clock_offset_ms),
+            round_trip_ms: distance::round_trip(self.reports, self.here, node).map(distance::millis),
             disk_state: disk.map(|disk| match disk.condition {
                 DiskCondition::Healthy => DiskState::Healthy,
                 DiskCondition::NearlyFull => DiskState::NearlyFull,

@@ -152,7 +152,7 @@ pub fn some_of(names: &[String]) -> String {
     }
 }
 
-fn voters(shard: &ShardItem) -> impl Iterator<Item = &ReplicaItem> {
+pub(super) fn voters(shard: &ShardItem) -> impl Iterator<Item = &ReplicaItem> {
     shard.replicas.iter().filter(|replica| replica.voter)
 }
 
@@ -170,7 +170,7 @@ fn is_running(replica: &ReplicaItem) -> bool {
 }
 
 /// I20.
-fn could_commit(replica: &ReplicaItem) -> bool {
+pub(super) fn could_commit(replica: &ReplicaItem) -> bool {
     is_running(replica) && (replica.obstacle.is_none() || faults::planted(Fault::CanLoseCountsSick))
 }
 

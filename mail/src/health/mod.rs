@@ -8,6 +8,7 @@
 
 mod check;
 mod cluster_view;
+mod distance;
 pub mod fault_tolerance;
 mod finding;
 mod nodes;
@@ -16,6 +17,7 @@ mod quorum;
 mod readiness;
 mod records;
 mod streaks;
+pub mod zones;
 
 pub use check::{bounded, is_disk_hung};
 pub use cluster_view::failure_of;

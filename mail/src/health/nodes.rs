@@ -3,7 +3,7 @@
 use super::Level::{Critical, Notice, Warning};
 use super::cluster_view::{ClusterView, failure_of};
 use super::fault_tolerance::{groups, one_of};
-use super::{Finding, Findings, Kind};
+use super::{Finding, Findings, Kind, distance};
 use crate::limits::admin::CLOCK_OFFSET_WARNED_MS;
 use crate::limits::alerts::DISK_LOW_PERCENT;
 use crate::limits::health::INCIDENT_SHOWN_MS;
@@ -28,10 +28,11 @@ pub(super) fn judge(view: &ClusterView, node: NodeId, now: UnixMillis) -> Findin
         // Offsets are measured against this node's clock, which may be the wrong one.
         let is_measured = view.reports.get(&view.here).is_none_or(|own| clock_error_ms(trust(own)).is_none());
         findings.found.extend(clock(name, trust(report), if is_measured { report.clock_offset_ms } else { 0 }));
+        findings.found.extend(distance::judge(view.reports, node, |node| view.name(node)));
         findings.found.extend(stopped(name, report));
         findings.found.extend(deferred_names(name, report));
     } else {
-        findings.skip(&[Kind::Clock, Kind::Lag, Kind::ReplicaStopped], Some(name));
+        findings.skip(&[Kind::Clock, Kind::Distance, Kind::Lag, Kind::ReplicaStopped], Some(name));
     }
     if let Some(health) = report.and_then(|report| report.health.as_ref()) {
         findings.found.extend(disk_fault(name, &health.disk));

@@ -1,9 +1,9 @@
 //! Polls every node for its report and judges them. Needs no quorum, and waits for no node's disk.
 
 use super::cluster_view::ClusterView;
-use super::{Findings, Kind, Level, fault_tolerance, nodes};
+use super::{Findings, Kind, Level, fault_tolerance, nodes, zones};
 use cluster::Cluster;
-use mail_api::admin::{AdminError, DiskSpace, Health, MoveItem, NodeItem, ShardItem};
+use mail_api::admin::{AdminError, DiskSpace, Health, MoveItem, NodeItem, ShardItem, ZoneItem};
 use model::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,6 +13,8 @@ pub struct ClusterOverview {
     pub nodes: Vec<NodeItem>,
     /// Every group, the directory first.
     pub shards: Vec<ShardItem>,
+    /// By name; empty while no node has a zone.
+    pub zones: Vec<ZoneItem>,
     /// Replicas that are being added, moved or removed.
     pub moves: Vec<MoveItem>,
     /// By the node's name, where known.
@@ -31,8 +33,16 @@ impl ClusterOverview {
         let rows = rows.ok_or_else(|| AdminError::unavailable("the directory cannot be read"))?;
         let view = ClusterView { here: cluster.node(), nodes: &rows.nodes, groups: &rows.groups, reports: &reports };
         let nodes = view.nodes();
+        let in_zone = |node: NodeItem| NodeItem { zone: rows.zones.name(NodeId(node.id)).map(str::to_owned), ..node };
+        let nodes = Vec::from_iter(nodes.into_iter().map(in_zone));
         let shards = view.shards();
         let mut findings = Findings { found: fault_tolerance::findings(&nodes, &shards), unchecked: Vec::new() };
+        let zones = zones::judge(&nodes, &shards);
+        // Where no node may be lost, no more has to be said.
+        if !findings.found.iter().any(|found| matches!(found.kind, Kind::NoQuorum | Kind::Stalled | Kind::NoMargin)) {
+            findings.found.extend(zones::finding(&zones));
+        }
+        findings.found.extend(zones::unknown_leader_zone(&nodes, rows.zones.preferred.as_deref()));
         // Lagging or slow replicas often still commit; it is certain only once a leader refuses.
         if cluster.groups().any(|group| cluster.is_blocked(group)) {
             let stalls = findings.found.iter_mut().filter(|finding| finding.kind == Kind::Stalled);
@@ -49,7 +59,7 @@ impl ClusterOverview {
                 disks.insert(node.name.clone(), DiskSpace { free_bytes: space.free, total_bytes: space.total, full });
             }
         }
-        Ok(ClusterOverview { nodes, shards, moves: view.moves(), disks, findings })
+        Ok(ClusterOverview { nodes, shards, zones, moves: view.moves(), disks, findings })
     }
 
     /// What the cluster can lose.

@@ -2,16 +2,16 @@
 //! changed alone.
 
 use super::metadata_changes::NotedEntries;
+use super::reading;
+use super::reads::AccountNews;
 use super::shared_watch::SharedWatch;
 use super::sharing::merged;
-use super::views;
 use crate::accounts::Account;
 use crate::mailbox::metadata::SPECIAL_USE;
 use crate::mailbox::{Listener, Mailboxes};
 use model::{AccountId, FolderId, ModSeq};
 use protocols::imap::store::{AccountChanges, MailboxInfo, SpecialUse, StoreError};
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
 /// See the module.
 pub struct AccountWatch {
@@ -20,7 +20,7 @@ pub struct AccountWatch {
     /// The list of mailboxes has changed and was not read since.
     has_new_names: bool,
     /// What clients noted about mailboxes, once the session follows that.
-    entries: Arc<NotedEntries>,
+    entries: NotedEntries,
     /// The roles of own mailboxes, which clients see as a metadata entry.
     roles: BTreeMap<FolderId, SpecialUse>,
     shared: Box<SharedWatch>,
@@ -34,7 +34,7 @@ impl AccountWatch {
             all: mailboxes.fanout.listen_to_all(owner.id),
             names,
             has_new_names: true,
-            entries: Arc::default(),
+            entries: NotedEntries::default(),
             roles: BTreeMap::new(),
             shared: Box::default(),
         }
@@ -80,12 +80,9 @@ impl AccountWatch {
         (since, metadata): (Option<ModSeq>, bool),
     ) -> Result<AccountChanges, StoreError> {
         self.has_new_names |= self.names.take_news();
-        let (account, with_names, known) = (owner.id, self.has_new_names, Arc::clone(&self.entries));
-        let look = move |from: &dyn model::Read| {
-            let changes = views::account_changes(from, account, since, with_names)?;
-            Ok((changes, if metadata { known.read_again(from, account)? } else { None }))
-        };
-        let read = mailboxes.read(owner.shard, look).await;
+        let entries_state = metadata.then_some(self.entries.state());
+        let news = AccountNews { since, with_names: self.has_new_names, entries_state };
+        let read = reading::current(mailboxes, owner, news).await;
         self.has_new_names &= read.is_err();
         let (mut changes, entries) = read?;
         let reassigned = changes.mailboxes.as_deref().map(|own| self.update_roles(own)).unwrap_or_default();
@@ -96,7 +93,7 @@ impl AccountWatch {
             if since.is_some() {
                 changes.metadata = self.entries.changes(&entries);
             }
-            self.entries = Arc::new(entries);
+            self.entries = entries;
         }
         if metadata && since.is_some() {
             changes.metadata.extend(reassigned.into_iter().map(|folder| (Some(folder), vec![SPECIAL_USE.to_owned()])));

@@ -1,12 +1,14 @@
 //! COPY and MOVE of a session: all the messages it names or none (RFC 2180 section 4.4.1), or those that are left when it
 //! named them by UID (RFC 9051 section 6.4.9).
 
+use super::reading;
+use super::reads::States;
 use crate::accounts::Account;
 use crate::limits::COPY_TRIES_MAX;
 use crate::mailbox::Mailboxes;
 use crate::mailbox::parts::{self, PartOf, Transfer};
+use model::mailbox::MailboxCommand;
 use model::mailbox::copy_part::CopyPart;
-use model::mailbox::{MailboxCommand, view};
 use model::{Reply, UidSet};
 use protocols::imap::store::{Absent, Copied, StoreError};
 
@@ -48,8 +50,8 @@ async fn copy_part(
         else {
             return done;
         };
-        let (account, folder, asked) = (owner.id, *source, uids.clone());
-        let left = mailboxes.read(owner.shard, move |from| view::states_of(from, account, folder, &asked)).await?;
+        let asked = States { folder: *source, uids: uids.clone(), guest: None };
+        let left = reading::current(mailboxes, owner, asked).await?;
         *uids = left.iter().map(|state| state.uid).collect();
     }
     Err(StoreError::Unavailable)

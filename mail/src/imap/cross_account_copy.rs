@@ -2,6 +2,7 @@
 //! whose users may not set all flags. Messages are appended with the flags that may be set; a MOVE then expunges them
 //! where they were.
 
+use super::reading::{self, RowRead, Rows};
 use crate::accounts::Account;
 use crate::mailbox::Mailboxes;
 use crate::mailbox::append::Appends;
@@ -12,9 +13,11 @@ use model::mailbox::{MailboxCommand, StoreMode, row, view};
 use model::{AccountId, BodyHash, Flags, FolderId, Read, ReadError, Reply, Uid, UidSet};
 use protocols::imap::rights::permitted;
 use protocols::imap::store::{Absent, Copied, FlagNames, Rights, StoreError};
+use serde::{Deserialize, Serialize};
 
 /// A message as it is copied.
-struct Original {
+#[derive(Serialize, Deserialize)]
+pub(super) struct Original {
     uid: Uid,
     hash: BodyHash,
     size_bytes: u64,
@@ -50,9 +53,8 @@ pub async fn copy(
     absent: Absent,
 ) -> Result<(Copied, UidSet), StoreError> {
     let Between { user, source, target, .. } = between;
-    let (account, folder, count) = (source.0.id, source.1, uids.len());
-    let mut originals =
-        mailboxes.read(source.0.shard, move |from| originals(from, (account, folder), user, &uids)).await?;
+    let (folder, count) = (source.1, uids.len());
+    let mut originals = reading::current(mailboxes, source.0, Originals { folder, user, uids }).await?;
     if absent == Absent::Refused && (originals.len() as u64) < count {
         return Err(StoreError::Gone);
     }
@@ -63,7 +65,7 @@ pub async fn copy(
     let bytes = originals.iter().map(|original| original.size_bytes).sum();
     mailboxes.check_room(target.0, Usage { bytes, messages: originals.len() as u64 }).await?;
     let mut copied = Copied::default();
-    match append(mailboxes, target, originals, &mut copied).await {
+    match append(mailboxes, source.0, target, originals, &mut copied).await {
         Ok(()) => Ok((copied, read)),
         Err(error) => {
             let made = copied.pairs.iter().map(|pair| pair.1).collect();
@@ -84,6 +86,23 @@ impl Original {
         let seen = if is_seen { Flags::SEEN } else { Flags::NONE };
         let FlagNames { system, keywords } = permitted(self.flags.clone(), rights);
         FlagNames { system: (system & !Flags::SEEN) | seen, keywords }
+    }
+}
+
+/// See [`originals`].
+#[derive(Serialize, Deserialize)]
+pub(super) struct Originals {
+    folder: FolderId,
+    user: AccountId,
+    uids: UidSet,
+}
+
+impl RowRead for Originals {
+    const KIND: &'static str = "imap.originals";
+    type Answer = Vec<Original>;
+
+    fn read(self, Rows { from, account, .. }: Rows<'_>) -> Result<Self::Answer, ReadError> {
+        originals(from, (account, self.folder), self.user, &self.uids)
     }
 }
 
@@ -118,6 +137,7 @@ fn originals(
 
 async fn append(
     mailboxes: &Mailboxes,
+    source: &Account,
     (owner, folder): (&Account, FolderId),
     originals: Vec<Original>,
     copied: &mut Copied,
@@ -125,15 +145,17 @@ async fn append(
     let (cluster, pieces) = (mailboxes.proposer.cluster.clone(), mailboxes.pieces.clone());
     let mut appends = Appends::new(cluster, pieces, owner.shard, folder);
     let (mut waiting, last) = (Vec::new(), originals.last().map(|original| original.uid));
+    let mut bodies = mailboxes.body_stream(source).verifying();
+    let expected: Vec<_> = originals.iter().map(|original| (original.hash, original.size_bytes)).collect();
+    bodies.announce(expected);
     for Original { uid, hash, size_bytes, internal_date, flags, .. } in originals {
         appends.start(flags, Some(internal_date));
-        let mut left = mailboxes.body(hash, size_bytes).await?;
-        while let Some((piece, rest)) = left.next().await.map_err(|error| {
+        bodies.open(hash, size_bytes).await?;
+        while let Some(piece) = bodies.next().await.map_err(|error| {
             tracing::warn!(%error, "failed to copy a message");
             StoreError::Unavailable
         })? {
             appends.chunk(&piece).await;
-            left = rest;
         }
         appends.end().await;
         waiting.push(uid);

@@ -4,7 +4,7 @@
 //! exists and cannot be had now, rows or bytes, is an error (I2). A lost body fails the command only after the other
 //! messages were sent.
 
-use super::fetch_output::{MessageSink, Piece, Slice};
+use super::fetch_output::{MessageSink, Slice};
 use crate::accounts::Account;
 use crate::limits::{LOOKUP_BODIES, LOOKUP_MESSAGES};
 use crate::mailbox::digests::Part;
@@ -14,21 +14,47 @@ use crate::mailbox::{Mailboxes, blocking_io, unread};
 use cluster::runtime::Instant;
 use model::{AccountId, FolderId, GroupId, ReadError, Uid};
 use protocols::imap::fetch::{self, FetchItem, FetchNeeds, FetchPlan, FetchTarget, MessageFacts, RenderError};
-use protocols::imap::store::{Fetched, Reply, StoreError};
+use protocols::imap::store::{Fetched, StoreError};
 use protocols::mime::is_lost;
+use serde::{Deserialize, Serialize};
 use std::fmt::Display;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::{CancellationToken, DropGuard};
 
-/// A FETCH being rendered.
-pub struct FetchRun {
+/// Why messages were left out.
+#[derive(Clone, Copy, Default, Serialize, Deserialize)]
+pub(super) struct Outcome {
+    missing: bool,
+    unknown_encoding: bool,
+    /// No node has a sound body.
+    has_lost: bool,
+}
+
+impl Outcome {
+    pub fn with(self, other: Outcome) -> Outcome {
+        Outcome {
+            missing: self.missing || other.missing,
+            unknown_encoding: self.unknown_encoding || other.unknown_encoding,
+            has_lost: self.has_lost || other.has_lost,
+        }
+    }
+
+    pub fn answer(self) -> Result<Fetched, StoreError> {
+        let Outcome { missing, unknown_encoding, has_lost } = self;
+        if has_lost { Err(StoreError::Unavailable) } else { Ok(Fetched { missing, unknown_encoding }) }
+    }
+}
+
+/// A FETCH being rendered on this node.
+pub(super) struct Rendering {
     mailboxes: Mailboxes,
     shard: GroupId,
     /// Given away while a thread renders.
     work: Option<Box<Work>>,
-    answer: Result<Fetched, StoreError>,
+    outcome: Outcome,
+    failure: Option<StoreError>,
     stale: bool,
     account: AccountId,
     /// Rendering ends with the run.
@@ -45,70 +71,56 @@ struct Work {
     looked_again: Option<Uid>,
     /// Bytes of its response that went out already.
     sent: u64,
-    fetched: Fetched,
-    /// A message was passed over because no node has a sound body.
-    has_lost: bool,
+    outcome: Outcome,
 }
 
-impl FetchRun {
+impl Rendering {
     /// Prepares to render messages of `folder`, whatever the plan calls it.
-    pub(super) async fn start(
+    pub async fn start(
         mailboxes: &Mailboxes,
         owner: &Account,
         folder: FolderId,
         plan: Arc<FetchPlan>,
         patience: Option<Duration>,
-    ) -> Result<FetchRun, StoreError> {
+    ) -> Result<Rendering, StoreError> {
         let cancelled = CancellationToken::new();
         let cancels = cancelled.clone().drop_guard();
         let lookup = mailboxes.lookup(owner, folder, patience, cancelled).await?;
         let (wanted, stale) = (wanted(plan.items.needs), lookup.stale);
-        let work = Box::new(Work {
-            lookup,
-            plan,
-            wanted,
-            next: 0,
-            looked_again: None,
-            sent: 0,
-            fetched: Fetched::default(),
-            has_lost: false,
-        });
+        let outcome = Outcome::default();
+        let work = Some(Box::new(Work { lookup, plan, wanted, next: 0, looked_again: None, sent: 0, outcome }));
         let (mailboxes, shard, account) = (mailboxes.clone(), owner.shard, owner.id);
-        let answer = Ok(Fetched::default());
-        Ok(FetchRun { mailboxes, shard, work: Some(work), answer, stale, account, _cancels: cancels })
+        Ok(Rendering { mailboxes, shard, work, outcome, failure: None, stale, account, _cancels: cancels })
     }
 
-    /// The next slice for the client, empty when nothing was rendered in one turn; `None` when everything is rendered.
-    ///
-    /// # Errors
-    /// When a response broke off in its middle: nothing that follows would be understood, so the connection has to be
-    /// closed.
-    pub async fn next_slice(&mut self) -> io::Result<Option<Vec<Piece>>> {
+    /// See [`super::FetchRun::next_slice`].
+    pub async fn next_slice(&mut self) -> io::Result<Option<Slice>> {
         let Some(mut work) = self.work.take() else { return Ok(None) };
         let turn = self.mailboxes.turns.take(self.account).await;
-        let (work, slice, rendered) = blocking_io(move || {
+        let (work, mut slice, rendered) = blocking_io(move || {
             let mut slice = if work.has_many_envelopes() { Slice::large() } else { Slice::default() };
             let rendered = work.render(&mut slice, turn.end());
             Ok((work, slice, rendered))
         })
         .await?;
+        self.outcome = self.outcome.with(work.outcome);
         match rendered {
-            Ok(()) if work.is_over() && work.has_lost => self.answer = Err(StoreError::Unavailable),
-            Ok(()) if work.is_over() => self.answer = Ok(work.fetched),
+            Ok(()) if work.is_over() => {}
             Ok(()) => self.work = Some(work),
-            Err(Failure::Store(error)) => self.answer = Err(error),
-            Err(Failure::Absent(uid)) => self.look_again(work, uid).await,
+            Err(Failure::Store(error)) => self.failure = Some(error),
+            Err(Failure::Absent(uid)) => self.look_again(work, uid, &mut slice).await,
             Err(Failure::Torn(error)) => return Err(error),
         }
-        Ok(Some(slice.into_pieces()))
+        Ok(Some(slice))
     }
 
     /// A body is nowhere: either its message was expunged since the rows were read, which newer rows show, or its bytes
     /// cannot be had.
-    async fn look_again(&mut self, mut work: Box<Work>, uid: Uid) {
+    async fn look_again(&mut self, mut work: Box<Work>, uid: Uid, slice: &mut Slice) {
         if self.stale || work.looked_again == Some(uid) {
             tracing::warn!(uid, "no reachable node has a sound copy of a message body");
-            (work.next, work.has_lost) = (work.next + 1, true);
+            (work.next, self.outcome.has_lost) = (work.next + 1, true);
+            slice.end_response();
             self.work = Some(work);
             return;
         }
@@ -119,7 +131,7 @@ impl FetchRun {
                 work.wanted.row = true;
                 self.work = Some(work);
             }
-            Err(error) => self.answer = Err(error),
+            Err(error) => self.failure = Some(error),
         }
     }
 
@@ -133,9 +145,14 @@ impl FetchRun {
         self.stale
     }
 
-    /// The answer for the machine, once there are no more slices.
-    pub fn answer(self) -> Result<Reply, StoreError> {
-        self.answer.map(Reply::Fetched)
+    /// Of the slices so far.
+    pub fn outcome(&self) -> Outcome {
+        self.outcome
+    }
+
+    /// Why rendering has ended early, between two responses.
+    pub fn failure(&self) -> Option<StoreError> {
+        self.failure
     }
 }
 
@@ -192,14 +209,15 @@ impl Work {
                 let message = found.next_if(|message| message.uid == target.state.uid);
                 match self.render_one(target, message, slice)? {
                     Rendered::Whole => {}
-                    Rendered::Missing => self.fetched.missing = true,
-                    Rendered::UnknownEncoding => self.fetched.unknown_encoding = true,
+                    Rendered::Missing => self.outcome.missing = true,
+                    Rendered::UnknownEncoding => self.outcome.unknown_encoding = true,
                     Rendered::Part(sent) => {
                         self.sent = sent;
                         return Ok(());
                     }
                 }
                 (self.next, self.sent) = (self.next + 1, 0);
+                slice.end_response();
                 // For such copies the clock is read once per batch, which keeps it out of the hot loop.
                 let was_copied =
                     self.copies_envelopes() && message.is_some_and(|found| found.envelope_text().is_some());

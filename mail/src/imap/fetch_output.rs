@@ -53,6 +53,10 @@ pub struct Slice {
     gathered: Vec<u8>,
     /// Bytes in it; ranges of bodies count as nothing.
     bytes: usize,
+    /// Bytes in its ranges of bodies.
+    range_bytes: u64,
+    /// For each message that is finished, the offset behind its response.
+    ends: Vec<u64>,
 }
 
 impl Slice {
@@ -69,6 +73,16 @@ impl Slice {
     /// Whether as much again fits.
     pub fn is_half_empty(&self) -> bool {
         !self.is_full() && self.bytes <= FETCH_SLICE_BYTES / 2
+    }
+
+    /// A message is finished, with or without a response.
+    pub fn end_response(&mut self) {
+        self.ends.push(self.bytes as u64 + self.range_bytes);
+    }
+
+    /// The offsets of [`Self::end_response`] in all that the pieces yield.
+    pub fn take_ends(&mut self) -> Vec<u64> {
+        std::mem::take(&mut self.ends)
     }
 
     /// Everything in it, in order.
@@ -140,6 +154,7 @@ impl Sink for MessageSink<'_, '_> {
         let start = range.start + self.sent.saturating_sub(self.at).min(length);
         if start < range.end {
             self.slice.close_bytes();
+            self.slice.range_bytes += range.end - start;
             self.slice.pieces.push(Piece::Body(BodyRange { reader, range: start..range.end }));
         }
         self.at += length;

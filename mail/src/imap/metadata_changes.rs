@@ -6,11 +6,12 @@ use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::objects;
 use model::{AccountId, FolderId, ModSeq, Read, ReadError};
 use protocols::limits::imap::{LIST_METADATA_AT_ONCE, NOTIFY_ENTRIES_MAX};
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// See the module.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Serialize, Deserialize)]
 pub(super) struct NotedEntries {
     state: ModSeq,
     by_folder: BTreeMap<FolderId, BTreeMap<String, u64>>,
@@ -18,10 +19,15 @@ pub(super) struct NotedEntries {
 }
 
 impl NotedEntries {
-    /// How they are now; `None` when nothing has changed.
-    pub fn read_again(&self, from: &dyn Read, account: AccountId) -> Result<Option<NotedEntries>, ReadError> {
+    /// Changes with every change of an entry.
+    pub fn state(&self) -> ModSeq {
+        self.state
+    }
+
+    /// How they are now; `None` when they still have the state `known`.
+    pub fn read_after(known: ModSeq, from: &dyn Read, account: AccountId) -> Result<Option<NotedEntries>, ReadError> {
         let state = journal::kind(from, account, Kind::METADATA)?.state;
-        if state == self.state {
+        if state == known {
             return Ok(None);
         }
         let (mut now, mut after) = (NotedEntries { state, ..NotedEntries::default() }, None::<Vec<u8>>);
@@ -91,11 +97,11 @@ mod tests {
         let mut sample = Sample::by(Rules::Format5);
         note(&mut sample, 0, &[("/private/a", "1")]);
         note(&mut sample, 1, &[("/private/a", "1"), ("/private/b", "1")]);
-        let before = NotedEntries::default().read_again(sample.rows(), sample.account).unwrap().unwrap();
-        assert!(before.read_again(sample.rows(), sample.account).unwrap().is_none());
+        let before = NotedEntries::read_after(0, sample.rows(), sample.account).unwrap().unwrap();
+        assert!(NotedEntries::read_after(before.state(), sample.rows(), sample.account).unwrap().is_none());
         note(&mut sample, 1, &[("/private/a", "2"), ("/private/c", "1")]);
         note(&mut sample, 0, &[("/private/a", "1"), ("/private/d", "1")]);
-        let now = before.read_again(sample.rows(), sample.account).unwrap().unwrap();
+        let now = NotedEntries::read_after(before.state(), sample.rows(), sample.account).unwrap().unwrap();
         let names = |names: &[&str]| names.iter().map(|name| format!("/private/{name}")).collect::<Vec<_>>();
         assert_eq!(before.changes(&now), [(None, names(&["d"])), (Some(FolderId(1)), names(&["a", "b", "c"]))]);
     }

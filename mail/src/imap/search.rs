@@ -3,6 +3,7 @@
 
 use super::search_prefilter::{self, Narrowed};
 use crate::accounts::Account;
+use crate::delegation::Call;
 use crate::limits::LOOKUP_MESSAGES;
 use crate::mailbox::digests::Part;
 use crate::mailbox::lookup::{Found, Lookup, Wanted};
@@ -14,18 +15,42 @@ use model::{FolderId, Read, Uid};
 use protocols::imap::search::{self, SearchNeeds, SearchPlan};
 use protocols::imap::store::{MessageState, StoreError};
 use protocols::mime::{is_lost, search_undecoded};
+use serde::{Deserialize, Serialize};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 use words::Question;
 
+/// A SEARCH as delegated work; see [`run`].
+#[derive(Serialize, Deserialize)]
+pub(super) struct Search {
+    pub owner: Account,
+    pub folder: FolderId,
+    pub plan: Arc<SearchPlan>,
+    pub patience: Option<Duration>,
+}
+
+impl Call for Search {
+    const KIND: &'static str = "imap.search";
+    type Context = Mailboxes;
+    type Answer = (Vec<Uid>, bool);
+
+    fn searches_text(&self) -> bool {
+        !self.plan.program.questions.is_empty()
+    }
+
+    async fn run(self, mailboxes: Mailboxes) -> Result<(Vec<Uid>, bool), StoreError> {
+        run(&mailboxes, &self.owner, self.folder, self.plan, self.patience).await
+    }
+}
+
 /// The UIDs of the candidates in `folder`, whatever the plan calls it, that match, ascending, and whether the rows were
 /// stale. Candidates that are gone do not match; one that exists and cannot be read now is an error, not one that does
 /// not match.
 ///
 /// Dropping the future ends the work: within a piece of a body.
-pub async fn run(
+async fn run(
     mailboxes: &Mailboxes,
     owner: &Account,
     folder: FolderId,

@@ -2,7 +2,7 @@
 //! When it finds few Emails, their places are looked up, and the rows of all other messages are not read either.
 
 use crate::accounts::Account;
-use crate::limits::{SHORTLIST_EMAILS_MAX, SHORTLIST_PLACES_MAX, SHORTLIST_ROWS_PER_EMAIL};
+use crate::limits::{SHORTLIST_EMAILS_MAX, SHORTLIST_PLACES_MAX, SHORTLIST_ROWS_PER_EMAIL, SIFTED_PER_TURN};
 use crate::mailbox::full_text::{self, Answer, FullText};
 use crate::mailbox::lookup::Lookup;
 use crate::mailbox::{Mailboxes, on_blocking_thread, unread};
@@ -11,7 +11,6 @@ use model::mailbox::lookup::locations;
 use model::{ReadError, Uid};
 use protocols::imap::search::{self, SearchPlan, Sifted};
 use protocols::imap::store::{MessageState, StoreError};
-use protocols::limits::imap::SEARCH_BATCH_MESSAGES;
 use std::sync::Arc;
 
 /// Candidates of a search, ascending by UID.
@@ -35,12 +34,19 @@ pub async fn narrow(
             lookup = ask(mailboxes, owner, lookup, (index, plan)).await?;
         }
         if program.answers.any() {
-            let (_turn, plan) = (mailboxes.turns.take(owner.id).await, Arc::clone(plan));
-            return on_blocking_thread(move || {
-                let narrowed = divide(&lookup, &plan).map_err(|error| unread(&lookup.view, &error))?;
-                Ok((lookup, narrowed))
-            })
-            .await;
+            let mut all = Narrowed { matched: Vec::new(), left: Vec::new() };
+            for first in (0..plan.candidates.len()).step_by(SIFTED_PER_TURN) {
+                let (_turn, plan) = (mailboxes.turns.take(owner.id).await, Arc::clone(plan));
+                let narrowed;
+                (lookup, narrowed) = on_blocking_thread(move || {
+                    let narrowed = divide(&lookup, &plan, first).map_err(|error| unread(&lookup.view, &error))?;
+                    Ok((lookup, narrowed))
+                })
+                .await?;
+                all.matched.extend(narrowed.matched);
+                all.left.extend(narrowed.left);
+            }
+            return Ok((lookup, all));
         }
     }
     Ok((lookup, Narrowed { matched: Vec::new(), left: plan.candidates.clone() }))
@@ -79,8 +85,7 @@ async fn ask(
 
 /// The places, ascending, of all messages for which an answer is not "no". `None` when the rows of the candidates cost less.
 fn shortlist(lookup: &Lookup, answers: &[Option<Answer>], batch: usize) -> Result<Option<Vec<Location>>, ReadError> {
-    // More candidates follow a full batch.
-    let most = if batch < SEARCH_BATCH_MESSAGES { batch / SHORTLIST_ROWS_PER_EMAIL } else { SHORTLIST_EMAILS_MAX };
+    let most = (batch / SHORTLIST_ROWS_PER_EMAIL).min(SHORTLIST_EMAILS_MAX);
     let emails: Vec<u64> = answers.iter().flatten().flat_map(Answer::possible).take(most + 1).collect();
     if emails.len() > most {
         return Ok(None);
@@ -96,8 +101,10 @@ fn shortlist(lookup: &Lookup, answers: &[Option<Answer>], batch: usize) -> Resul
     Ok(Some(places))
 }
 
-fn divide(lookup: &Lookup, plan: &SearchPlan) -> Result<Narrowed, ReadError> {
-    let Sifted { open, to_read } = search::sift(&plan.program, &plan.candidates, lookup.folder);
+/// Narrows the candidates of one turn, from `first` on.
+fn divide(lookup: &Lookup, plan: &SearchPlan, first: usize) -> Result<Narrowed, ReadError> {
+    let candidates = plan.candidates.get(first..).and_then(|rest| rest.chunks(SIFTED_PER_TURN).next());
+    let Sifted { open, to_read } = search::sift(&plan.program, candidates.unwrap_or_default(), lookup.folder);
     let uids: Vec<Uid> = open.iter().map(|state| state.uid).collect();
     let mut emails = lookup.emails(&uids)?.into_iter().peekable();
     let mut narrowed = Narrowed { matched: Vec::new(), left: to_read };

@@ -11,20 +11,25 @@ mod selected;
 mod selecting;
 
 use super::account_watch::AccountWatch;
-use super::fetch::FetchRun;
+use super::fetch_run::FetchRun;
+use super::reading::{self, Freshness, RowRead};
+use super::reads::{FolderChanges, FolderNamed, RenameRefusal, Usage, Vanished};
+use super::search::Search;
 use super::sharing::shown_id;
+use super::sort_thread::Sort;
 use super::staleness::Behind;
-use super::{search, sort_thread, views};
+use super::views;
 use crate::accounts::Account;
 use crate::auth::passwords::{AuthError, Passwords};
-use crate::limits::READ_PATIENCE;
-use crate::mailbox::{Mailboxes, on_blocking_thread, unread};
+use crate::delegation::{Call, Target};
+use crate::mailbox::Mailboxes;
 use appending::Appending;
 use changing::Storing;
+use futures::FutureExt as _;
 use model::directory::quota::Quota;
 use model::limits::FOLDERS_PER_ACCOUNT_MAX;
 use model::mailbox::{MailboxCommand, row};
-use model::{AccountId, FolderId, ModSeq, Read, ReadError};
+use model::{AccountId, FolderId, ModSeq, ReadError};
 use protocols::imap::fetch::FetchPlan;
 use protocols::imap::order::OrderPlan;
 use protocols::imap::rights::permitted;
@@ -198,8 +203,7 @@ impl MailboxSession {
             }
             Request::Changes { since, after_store, .. } => self.changes(folder, since, after_store).await,
             Request::Vanished { since, .. } => {
-                let vanished = move |from: &dyn Read, account| views::vanished(from, account, folder, since);
-                self.read_or_stale(vanished).await?.map(Reply::Vanished).ok_or_else(|| self.missing())
+                self.read_or_stale(Vanished { folder, since }).await?.map(Reply::Vanished).ok_or_else(|| self.missing())
             }
             Request::AccountChanges { since, metadata, shared } => self.account_changes(since, metadata, shared).await,
             Request::ForgetAccountChanges => {
@@ -215,7 +219,7 @@ impl MailboxSession {
                 let owner = self.owner()?;
                 self.mailboxes.set_metadata(&owner, self.guest(), mailbox, entries).await.map(|()| Reply::Done)
             }
-            Request::MetadataOf { mailboxes, entries } => self.metadata_of(mailboxes, &entries).await,
+            Request::MetadataOf { mailboxes, entries } => self.metadata_of(mailboxes, entries).await,
             Request::AuthorizeUrl(url) => self.authorize_url(*url).await.map(Reply::UrlAuthorized),
             Request::FetchUrl(url) => self.fetch_url(*url).await.map(Reply::UrlData),
             Request::ResetUrlKeys { mailbox } => self.reset_url_keys(mailbox).await.map(|()| Reply::Done),
@@ -272,7 +276,7 @@ impl MailboxSession {
             AuthError::AppPassword => StoreError::AppPassword,
             _ => StoreError::NotPermitted,
         })?;
-        if self.look_up_or_stale(&owner, |from| row::account(from, owner.id)).await?.is_none() {
+        if self.read_of_or_stale(&owner, Usage).await?.is_none() {
             // Without a quorum this fails: nothing is known here of the account's mail.
             self.mailboxes.proposer.create_account(&owner).await?;
         }
@@ -302,64 +306,61 @@ impl MailboxSession {
         }
     }
 
-    async fn read<T: Send + 'static>(
-        &self,
-        look: impl FnOnce(&dyn Read, AccountId) -> Result<T, ReadError> + Send + 'static,
-    ) -> Result<T, StoreError> {
-        self.read_within(READ_PATIENCE, look).await
-    }
-
-    async fn read_within<T: Send + 'static>(
-        &self,
-        patience: Duration,
-        look: impl FnOnce(&dyn Read, AccountId) -> Result<T, ReadError> + Send + 'static,
-    ) -> Result<T, StoreError> {
+    /// Reads rows of the account on which the latest request works, with everything in them that was acknowledged before.
+    async fn read<R: RowRead>(&self, read: R) -> Result<R::Answer, StoreError> {
         let owner = self.owner()?;
-        self.mailboxes.read_within(owner.shard, patience, move |from| look(from, owner.id)).await
+        reading::current(&self.mailboxes, &owner, read).await
     }
 
-    /// As [`Self::read_within`], for the rows of a folder that had the MODSEQ `stored` behind an entry of the running command. That
+    /// As [`Self::read`], for the rows of a folder that had the MODSEQ `stored` behind an entry of the running command. That
     /// entry is a read barrier for the folder, so local rows that show it save the round trip to the leader.
-    async fn read_after<T: Send + 'static>(
+    async fn read_after<R: RowRead>(
         &self,
         folder: FolderId,
         stored: Option<ModSeq>,
         patience: Duration,
-        look: impl FnOnce(&dyn Read, AccountId) -> Result<T, ReadError> + Send + 'static,
-    ) -> Result<T, StoreError> {
+        read: R,
+    ) -> Result<R::Answer, StoreError> {
         let owner = self.owner()?;
         let local = stored.and_then(|stored| {
             let view = self.mailboxes.proposer.cluster.read_stale(owner.shard).ok()?;
             (row::folder(&view, owner.id, folder).ok()??.highest_modseq >= stored).then_some(view)
         });
         match local {
-            Some(view) => {
-                on_blocking_thread(move || look(&view, owner.id).map_err(|error| unread(&view, &error))).await
+            Some(view) => reading::in_view(&self.mailboxes, view, owner.id, read).await,
+            None => {
+                Ok(reading::read(&self.mailboxes, Target::from(&*owner), Freshness::Current(patience), read).await?.0)
             }
-            None => self.read_within(patience, look).await,
         }
     }
 
     /// As [`Self::read`], but without a quorum the rows are shown as they are here, and the client is told (I10).
-    async fn read_or_stale<T: Send + 'static>(
-        &mut self,
-        look: impl FnOnce(&dyn Read, AccountId) -> Result<T, ReadError> + Send + 'static,
-    ) -> Result<T, StoreError> {
+    async fn read_or_stale<R: RowRead>(&mut self, read: R) -> Result<R::Answer, StoreError> {
         let owner = self.owner()?;
-        let (view, stale) = self.mailboxes.view_or_stale(owner.shard, self.behind.patience()).await?;
-        self.behind.note_rows(stale);
-        on_blocking_thread(move || look(&view, owner.id).map_err(|error| unread(&view, &error))).await
+        self.read_of_or_stale(&owner, read).await
     }
 
-    /// As [`Self::read_or_stale`] for one or two rows, on this thread.
-    async fn look_up_or_stale<T>(
-        &mut self,
-        owner: &Account,
-        look: impl FnOnce(&dyn Read) -> Result<T, ReadError>,
-    ) -> Result<T, StoreError> {
-        let (view, stale) = self.mailboxes.view_or_stale(owner.shard, self.behind.patience()).await?;
+    async fn read_of_or_stale<R: RowRead>(&mut self, owner: &Account, read: R) -> Result<R::Answer, StoreError> {
+        let freshness = Freshness::OrStale(self.behind.patience());
+        let (answer, stale) = reading::read(&self.mailboxes, Target::from(owner), freshness, read).await?;
         self.behind.note_rows(stale);
-        look(&view).map_err(|error| unread(&view, &error))
+        Ok(answer)
+    }
+
+    /// Delegates work whose answer says whether the rows were stale. Without `patience`, only this node's rows can answer.
+    async fn call_or_stale<T: Send + 'static, C: Call<Context = Mailboxes, Answer = (T, bool)>>(
+        &mut self,
+        patience: Option<Duration>,
+        call: C,
+    ) -> Result<T, StoreError> {
+        let target = Target::from(&*self.owner()?);
+        let running = match patience {
+            Some(_) => self.mailboxes.delegator().call(target, call, &self.mailboxes),
+            None => call.run(self.mailboxes.clone()).boxed(),
+        };
+        let (answer, stale) = running.await?;
+        self.behind.note_rows(stale);
+        Ok(answer)
     }
 
     /// What it means that a folder is not in the rows that were read last: old ones may lack it, and a client would forget
@@ -369,9 +370,7 @@ impl MailboxSession {
     }
 
     async fn folder(&self, name: &str) -> Result<FolderId, StoreError> {
-        let owner = self.owner()?;
-        let folder = self.mailboxes.look_up(owner.shard, |from| views::folder_id(from, owner.id, name)).await?;
-        folder.ok_or(StoreError::NonExistent)
+        self.read(FolderNamed(name.to_owned())).await?.ok_or(StoreError::NonExistent)
     }
 
     async fn change(&self, command: impl FnOnce(AccountId) -> MailboxCommand) -> Result<model::Reply, StoreError> {
@@ -386,12 +385,11 @@ impl MailboxSession {
     async fn quotas(&mut self) -> Result<Quotas, StoreError> {
         let owner = self.owner()?;
         let quota = self.mailboxes.quota(&owner)?;
-        let row = self.look_up_or_stale(&owner, |from| row::account(from, owner.id)).await?;
-        let (used, folders) = row.map(|row| (row.usage(), row.folders)).unwrap_or_default();
+        let (bytes, messages, folders) = self.read_or_stale(Usage).await?.unwrap_or_default();
         let limited = |limit: Option<u64>, used| limit.map(|limit| Limited { used, limit });
         Ok(Quotas {
-            storage: limited(quota.bytes, used.bytes),
-            messages: limited(quota.messages, used.messages),
+            storage: limited(quota.bytes, bytes),
+            messages: limited(quota.messages, messages),
             mailboxes: Limited { used: folders, limit: FOLDERS_PER_ACCOUNT_MAX },
         })
     }
@@ -422,28 +420,15 @@ impl MailboxSession {
     }
 
     async fn changes(&mut self, folder: FolderId, since: u64, after_store: bool) -> Answer {
-        let (known, guest) = (self.keywords_known(folder), self.guest());
+        let (keywords_known, guest) = (self.keywords_known(folder), self.guest());
         let uidvalidity = self.uidvalidity_known(folder);
         // What a guest has read is not in the folder's rows.
         let stored = self.selected.as_mut().and_then(|selected| selected.stored.take());
         let stored = stored.filter(|_| after_store && guest.is_none());
         let changes = match self.behind.patience() {
             Some(patience) => {
-                let look = move |from: &dyn Read, account| {
-                    // With a new UIDVALIDITY, the mailbox that the client has selected is gone.
-                    let now = model::mailbox::row::folder(from, account, folder)?.map(|row| row.uidvalidity);
-                    if uidvalidity.is_some() && now != uidvalidity {
-                        return Ok(None);
-                    }
-                    let changes = views::changes(from, account, folder, since, &known)?;
-                    match (guest, changes) {
-                        (Some(guest), Some(changes)) => {
-                            guest.changes(from, (account, folder), since, changes).map(Some)
-                        }
-                        (_, changes) => Ok(changes),
-                    }
-                };
-                self.read_after(folder, stored, patience, look).await
+                let read = FolderChanges { folder, since, uidvalidity, keywords_known, guest };
+                self.read_after(folder, stored, patience, read).await
             }
             None => Err(StoreError::Unavailable),
         };
@@ -454,8 +439,7 @@ impl MailboxSession {
     }
 
     async fn rename(&self, from: String, to: String) -> Answer {
-        let (old, new) = (from.clone(), to.clone());
-        if let Some(refusal) = self.read(move |rows, account| views::rename_refusal(rows, account, &old, &new)).await? {
+        if let Some(refusal) = self.read(RenameRefusal { old: from.clone(), new: to.clone() }).await? {
             return Err(refusal);
         }
         self.done(|account| MailboxCommand::RenameFolder { account, from, to }).await
@@ -484,17 +468,13 @@ impl MailboxSession {
     }
 
     async fn search(&mut self, folder: FolderId, plan: Arc<SearchPlan>) -> Answer {
-        let owner = self.owner()?;
-        let (matched, stale) = search::run(&self.mailboxes, &owner, folder, plan, self.behind.patience()).await?;
-        self.behind.note_rows(stale);
-        Ok(Reply::Matched(matched))
+        let (owner, patience) = (Account::clone(&*self.owner()?), self.behind.patience());
+        self.call_or_stale(patience, Search { owner, folder, plan, patience }).await.map(Reply::Matched)
     }
 
     async fn order(&mut self, folder: FolderId, plan: Arc<OrderPlan>) -> Answer {
-        let owner = self.owner()?;
-        let (ordered, stale) = sort_thread::run(&self.mailboxes, &owner, folder, plan, self.behind.patience()).await?;
-        self.behind.note_rows(stale);
-        Ok(Reply::Ordered(ordered))
+        let (owner, patience) = (Account::clone(&*self.owner()?), self.behind.patience());
+        self.call_or_stale(patience, Sort { owner, folder, plan, patience }).await.map(Reply::Ordered)
     }
 
     /// Renders messages; the slices go to the client in order, then [`FetchRun::answer`] has the answer.

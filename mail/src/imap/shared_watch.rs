@@ -1,15 +1,18 @@
 //! Follows the mailboxes that others share with a user, for NOTIFY (RFC 5465). A change costs a read of what its owner
 //! shares, in which the user's rights are checked again.
 
+use super::reading::{self, Freshness, RowRead, Rows};
 use super::sharing::{owner_and_id, shared_by};
 use super::views;
 use crate::accounts::Account;
+use crate::delegation::Target;
 use crate::mailbox::seen::Guest;
-use crate::mailbox::{Listener, Mailboxes, broken};
+use crate::mailbox::{Listener, Mailboxes};
 use futures::future::select_all;
 use model::mailbox::{row, seen};
-use model::{AccountId, Read};
-use protocols::imap::store::{MailboxInfo, MailboxStatus, StoreError};
+use model::{AccountId, ReadError};
+use protocols::imap::store::{MailboxInfo, MailboxStatus};
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// See the module.
@@ -57,6 +60,7 @@ impl SharedWatch {
         owners: Vec<Account>,
     ) -> bool {
         let (mut before, mut has_new_names) = (std::mem::take(&mut self.owners), false);
+        let (mut due, mut reads) = (Vec::new(), Vec::new());
         for owner in owners {
             let id = owner.id;
             let mut watched = before.remove(&id).unwrap_or_else(|| WatchedOwner::new(mailboxes, id, user));
@@ -64,12 +68,20 @@ impl SharedWatch {
             watched.is_due |= groups != self.groups;
             if watched.is_due
                 && !mailboxes.proposer.cluster.has_lost_quorum(owner.shard)
-                && let Ok((shared, counts)) = read(mailboxes, owner, user, groups.clone()).await
+                && let Ok(namespace) = mailboxes.namespace(id)
             {
+                let (target, namespace) = (Target::from(&owner), namespace.to_owned());
+                due.push(id);
+                reads.push((target, SharedCounts { namespace, owner, user, groups: groups.clone() }));
+            }
+            self.owners.insert(id, watched);
+        }
+        let results = reading::each(mailboxes, Freshness::CURRENT, reads).await;
+        for (id, result) in due.into_iter().zip(results) {
+            if let (Some(watched), Ok(((shared, counts), _))) = (self.owners.get_mut(&id), result) {
                 has_new_names |= shared != watched.mailboxes;
                 (watched.is_due, watched.mailboxes, watched.counts) = (false, shared, counts);
             }
-            self.owners.insert(id, watched);
         }
         self.groups = groups;
         has_new_names || !before.is_empty()
@@ -108,15 +120,22 @@ impl WatchedOwner {
     }
 }
 
-async fn read(
-    mailboxes: &Mailboxes,
+/// The mailboxes that an owner shares with a user, and the counts of those that the user may read.
+#[derive(Serialize, Deserialize)]
+pub(super) struct SharedCounts {
+    namespace: String,
     owner: Account,
     user: AccountId,
     groups: BTreeSet<String>,
-) -> Result<(Vec<MailboxInfo>, Vec<MailboxStatus>), StoreError> {
-    let (namespace, shard) = (mailboxes.namespace(owner.id).map_err(|error| broken(&error))?, owner.shard);
-    let look = move |from: &dyn Read| {
-        let shared = shared_by(from, &(namespace, owner), (user, &groups))?;
+}
+
+impl RowRead for SharedCounts {
+    const KIND: &'static str = "imap.shared-counts";
+    type Answer = (Vec<MailboxInfo>, Vec<MailboxStatus>);
+
+    fn read(self, Rows { from, .. }: Rows<'_>) -> Result<Self::Answer, ReadError> {
+        let SharedCounts { namespace, owner, user, groups } = self;
+        let shared = shared_by(from, &(namespace.as_str(), owner), (user, &groups))?;
         let mut counts = Vec::new();
         for shown in shared.iter().filter(|info| !info.is_unreadable()).filter_map(|info| info.folder) {
             if let Some((account, folder)) = owner_and_id(shown)
@@ -127,6 +146,5 @@ async fn read(
             }
         }
         Ok((shared, counts))
-    };
-    mailboxes.read(shard, look).await
+    }
 }

@@ -1,8 +1,10 @@
 //! Lists the mailboxes that others share with a user, under the names and ids that IMAP gives them.
 
+use super::reading::{self, Freshness, RowRead, Rows};
 use super::views;
 use crate::accounts::Account;
-use crate::mailbox::{Mailboxes, on_blocking_thread, unread};
+use crate::delegation::Target;
+use crate::mailbox::{Mailboxes, unread};
 use crate::quota::read_directory;
 use model::directory::{groups, shared};
 use model::mailbox::row;
@@ -10,6 +12,7 @@ use model::mailbox::sharing::{Rights, acls};
 use model::{AccountId, FolderId, GroupId, Read, ReadError};
 use protocols::imap::mailbox_name::{OTHER_USERS, SHARED, of_other_user};
 use protocols::imap::store::{MailboxInfo, StoreError};
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -55,7 +58,7 @@ impl Mailboxes {
     }
 
     /// The mailboxes of `owners` that `user` may look up. Says whether the answer may be out of date or incomplete,
-    /// which it is without a quorum.
+    /// which it is without a quorum. An owner that cannot be read is listed as [`MailboxInfo::unavailable`].
     pub(super) async fn shared_with(
         &self,
         (user, groups): (AccountId, BTreeSet<String>),
@@ -66,30 +69,50 @@ impl Mailboxes {
         for owner in owners {
             by_shard.entry(owner.shard).or_default().push(owner);
         }
-        let (mut all, mut is_stale) = (Vec::new(), false);
+        let (mut all, mut reads, mut is_stale) = (Vec::new(), Vec::new(), false);
+        let mut stand_ins: Vec<Vec<MailboxInfo>> = Vec::new();
         for (shard, owners) in by_shard {
-            let named = owners.into_iter().map(|owner| Ok((self.namespace(owner.id)?, owner)));
+            let root =
+                |owner: &Account| format!("{}{}", self.namespace(owner.id).unwrap_or(OTHER_USERS), owner.address);
+            let roots: Vec<MailboxInfo> = owners.iter().map(root).map(MailboxInfo::unavailable).collect();
+            let named = owners.into_iter().map(|owner| Ok((self.namespace(owner.id)?.to_owned(), owner)));
             let Ok(owners) = named.collect::<Result<Vec<_>, ReadError>>() else {
                 is_stale = true;
+                all.extend(roots);
                 continue;
             };
-            let Ok((view, stale)) = self.view_or_stale(shard, patience).await else {
-                is_stale = true;
-                continue;
-            };
-            let groups = groups.clone();
-            let found = on_blocking_thread(move || {
-                let found: Result<Vec<_>, _> =
-                    owners.iter().map(|owner| shared_by(&view, owner, (user, &groups))).collect();
-                found.map_err(|error| unread(&view, &error))
-            });
-            match found.await {
-                Ok(found) => all.extend(found.into_iter().flatten()),
-                Err(_) => is_stale = true,
-            }
+            stand_ins.push(roots);
+            reads.push((Target { shard, account: user }, SharedWith { owners, user, groups: groups.clone() }));
+        }
+        let results = reading::each(self, Freshness::OrStale(patience), reads).await;
+        for (result, roots) in results.into_iter().zip(stand_ins) {
+            let (found, stale) = result.unwrap_or((roots, true));
+            all.extend(found);
             is_stale |= stale;
         }
         (all, is_stale)
+    }
+}
+
+/// The mailboxes that owners of one shard share with a user.
+#[derive(Serialize, Deserialize)]
+pub(super) struct SharedWith {
+    /// Each with its namespace.
+    owners: Vec<(String, Account)>,
+    user: AccountId,
+    groups: BTreeSet<String>,
+}
+
+impl RowRead for SharedWith {
+    const KIND: &'static str = "imap.shared";
+    type Answer = Vec<MailboxInfo>;
+
+    fn read(self, Rows { from, .. }: Rows<'_>) -> Result<Self::Answer, ReadError> {
+        let mut all = Vec::new();
+        for (namespace, owner) in self.owners {
+            all.extend(shared_by(from, &(namespace.as_str(), owner), (self.user, &self.groups))?);
+        }
+        Ok(all)
     }
 }
 
@@ -102,9 +125,13 @@ pub(super) fn merged(own: Vec<MailboxInfo>, others: Vec<MailboxInfo>) -> Vec<Mai
     let (foreign, mut all): (Vec<_>, Vec<_>) = own.into_iter().partition(|info| of_other_user(&info.name).is_some());
     let mut subscribed: BTreeSet<String> =
         foreign.into_iter().filter(|info| info.subscribed).map(|info| info.name).collect();
+    let unavailable: Vec<String> =
+        others.iter().filter(|info| info.is_unavailable()).map(|info| format!("{}/", info.name)).collect();
     all.extend(others.into_iter().map(|info| MailboxInfo { subscribed: subscribed.remove(&info.name), ..info }));
-    let gone = |name| MailboxInfo { rights: Rights::NONE, ..views::subscribed_name(name) };
-    all.extend(subscribed.into_iter().map(gone));
+    for name in subscribed {
+        let no_select = unavailable.iter().any(|root| name.starts_with(root.as_str()));
+        all.push(MailboxInfo { no_select, rights: Rights::NONE, ..views::subscribed_name(name) });
+    }
     all
 }
 

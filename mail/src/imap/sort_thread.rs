@@ -3,6 +3,7 @@
 
 use super::search::confirm_gone;
 use crate::accounts::Account;
+use crate::delegation::Call;
 use crate::limits::{LOOKUP_MESSAGES, THREAD_HEADER_BYTES_MAX};
 use crate::mailbox::lookup::{Found, Lookup, ORDER_RECORD, Wanted};
 use crate::mailbox::sort_cache::Known;
@@ -12,16 +13,36 @@ use model::{FolderId, Uid, codec};
 use protocols::imap::order::{OrderPlan, Ordered};
 use protocols::imap::store::StoreError;
 use protocols::mime::{OrderKeys, read_range};
+use serde::{Deserialize, Serialize};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
+/// A SORT or THREAD as delegated work; see [`run`].
+#[derive(Serialize, Deserialize)]
+pub(super) struct Sort {
+    pub owner: Account,
+    pub folder: FolderId,
+    pub plan: Arc<OrderPlan>,
+    pub patience: Option<Duration>,
+}
+
+impl Call for Sort {
+    const KIND: &'static str = "imap.sort";
+    type Context = Mailboxes;
+    type Answer = (Ordered, bool);
+
+    async fn run(self, mailboxes: Mailboxes) -> Result<(Ordered, bool), StoreError> {
+        run(&mailboxes, &self.owner, self.folder, self.plan, self.patience).await
+    }
+}
+
 /// The messages of a plan in order, which are in `folder`, whatever the plan calls it, and whether the rows were stale.
 /// Those that are gone are left out.
 ///
 /// Dropping the future ends the work.
-pub async fn run(
+async fn run(
     mailboxes: &Mailboxes,
     owner: &Account,
     folder: FolderId,

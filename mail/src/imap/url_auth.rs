@@ -1,6 +1,7 @@
 //! URLs by which others read a part of a message (RFC 4467). Each mailbox has a secret key, an object of the account; the token of a URL
 //! is a keyed hash of the URL, so that nothing is kept of URLs themselves.
 
+use super::reading::{self, RowRead, Rows};
 use super::session::MailboxSession;
 use super::{catenate, views};
 use crate::accounts::Account;
@@ -12,8 +13,9 @@ use model::limits::OBJECTS_PER_ENTRY_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectResult};
 use model::mailbox::row::seconds;
-use model::{AccountId, Read, ReadError, hex};
+use model::{ReadError, hex};
 use protocols::imap::store::{Access, AuthorizedUrl, Limit, PartFolder, PartSource, StoreError};
+use serde::{Deserialize, Serialize};
 use sha2::Sha256;
 use subtle::ConstantTimeEq as _;
 
@@ -29,11 +31,36 @@ fn token(key: &[u8], rump: &str) -> String {
     format!("{ALGORITHM}{}", hex::encode(&mac.finalize().into_bytes()))
 }
 
-fn key(from: &dyn Read, account: AccountId, mailbox: &str) -> Result<Option<Key>, ReadError> {
-    let Some(folder) = views::folder_id(from, account, mailbox)? else { return Ok(None) };
-    let id = metadata::id(folder);
-    let row = object::object(from, account, Kind::URL_KEY, &id)?;
-    Ok(Some((id, row.map(|row| row.value.to_vec()))))
+/// The key of the mailbox with this name; `None` without such a mailbox.
+#[derive(Serialize, Deserialize)]
+pub(super) struct UrlKey(String);
+
+impl RowRead for UrlKey {
+    const KIND: &'static str = "imap.url-key";
+    type Answer = Option<Key>;
+
+    fn read(self, Rows { from, account, .. }: Rows<'_>) -> Result<Self::Answer, ReadError> {
+        let Some(folder) = views::folder_id(from, account, &self.0)? else { return Ok(None) };
+        let id = metadata::id(folder);
+        let row = object::object(from, account, Kind::URL_KEY, &id)?;
+        Ok(Some((id, row.map(|row| row.value.to_vec()))))
+    }
+}
+
+/// The ids of as many keys as one entry can remove.
+#[derive(Serialize, Deserialize)]
+pub(super) struct UrlKeyIds {
+    after: Option<Vec<u8>>,
+}
+
+impl RowRead for UrlKeyIds {
+    const KIND: &'static str = "imap.url-key-ids";
+    type Answer = Vec<Vec<u8>>;
+
+    fn read(self, Rows { from, account, .. }: Rows<'_>) -> Result<Self::Answer, ReadError> {
+        let keys = object::objects(from, account, Kind::URL_KEY, self.after.as_deref(), OBJECTS_PER_ENTRY_MAX)?;
+        Ok(keys.into_iter().map(|(id, _)| id).collect())
+    }
 }
 
 impl MailboxSession {
@@ -45,11 +72,8 @@ impl MailboxSession {
         let owner = self.owner()?;
         let is_own = self.identities.proven(&url.user).is_ok_and(|account| account.id == owner.id);
         let mailbox = url.message.mailbox.filter(|_| is_own).ok_or(StoreError::NotPermitted)?;
-        let read = {
-            let (account, mailbox) = (owner.id, mailbox.clone());
-            move |from: &dyn Read| key(from, account, &mailbox)
-        };
-        let (id, known) = self.mailboxes.read(owner.shard, read.clone()).await?.ok_or(StoreError::NonExistent)?;
+        let known = reading::current(&self.mailboxes, &owner, UrlKey(mailbox.clone())).await?;
+        let (id, known) = known.ok_or(StoreError::NonExistent)?;
         let key = match known {
             Some(key) => key,
             None => {
@@ -59,8 +83,8 @@ impl MailboxSession {
                     Some(ObjectResult::Done) => new,
                     // Another session was first.
                     Some(ObjectResult::Exists) => {
-                        let known = self.mailboxes.read(owner.shard, read).await?.and_then(|(_, key)| key);
-                        known.ok_or(StoreError::Unavailable)?
+                        let known = reading::current(&self.mailboxes, &owner, UrlKey(mailbox)).await?;
+                        known.and_then(|(_, key)| key).ok_or(StoreError::Unavailable)?
                     }
                     _ => return Err(StoreError::Limit),
                 }
@@ -76,9 +100,8 @@ impl MailboxSession {
     pub(super) async fn reset_url_keys(&self, mailbox: Option<String>) -> Result<(), StoreError> {
         let owner = self.owner()?;
         let Some(mailbox) = mailbox else { return self.reset_all_url_keys(&owner).await };
-        let account = owner.id;
-        let read = move |from: &dyn Read| key(from, account, &mailbox);
-        let (id, known) = self.mailboxes.read(owner.shard, read).await?.ok_or(StoreError::NonExistent)?;
+        let known = reading::current(&self.mailboxes, &owner, UrlKey(mailbox)).await?;
+        let (id, known) = known.ok_or(StoreError::NonExistent)?;
         if known.is_some() {
             // The next URL makes a new key.
             self.mailboxes.change_object(&owner, Kind::URL_KEY, &id, ObjectAction::Destroy).await?;
@@ -87,16 +110,12 @@ impl MailboxSession {
     }
 
     async fn reset_all_url_keys(&self, owner: &Account) -> Result<(), StoreError> {
-        let (account, mut after) = (owner.id, None::<Vec<u8>>);
+        let mut after = None::<Vec<u8>>;
         loop {
-            let last = after.take();
-            let next = move |from: &dyn Read| {
-                object::objects(from, account, Kind::URL_KEY, last.as_deref(), OBJECTS_PER_ENTRY_MAX)
-            };
-            let keys = self.mailboxes.read(owner.shard, next).await?;
-            let Some((last, _)) = keys.last() else { return Ok(()) };
+            let keys = reading::current(&self.mailboxes, owner, UrlKeyIds { after: after.take() }).await?;
+            let Some(last) = keys.last() else { return Ok(()) };
             after = Some(last.clone());
-            let destroy = |(id, _)| ObjectChange { id, action: ObjectAction::Destroy };
+            let destroy = |id| ObjectChange { id, action: ObjectAction::Destroy };
             self.mailboxes.change_objects(owner, Kind::URL_KEY, keys.into_iter().map(destroy).collect()).await?;
         }
     }
@@ -110,7 +129,7 @@ impl MailboxSession {
         let now = seconds(self.mailboxes.proposer.clock.now());
         let Ok(owner) = self.identities.proven(&url.user) else { return Ok(None) };
         let Some(mailbox) = url.message.mailbox.clone() else { return Ok(None) };
-        let known = self.mailboxes.read(owner.shard, move |from| key(from, owner.id, &mailbox)).await?;
+        let known = reading::current(&self.mailboxes, &owner, UrlKey(mailbox)).await?;
         // Section 6: a mailbox that does not exist takes as long as a wrong token.
         let key = known.and_then(|(_, key)| key).unwrap_or_else(|| ids::random::<32>().to_vec());
         let is_authorized =
@@ -134,23 +153,16 @@ impl MailboxSession {
         let folder = PartFolder::Named { name: message.mailbox.unwrap_or_default(), uidvalidity: message.uidvalidity };
         let (uid, section, partial) = (message.uid, message.section, message.partial);
         let source = PartSource { folder, uid, section, partial, bytes_max: URL_DATA_BYTES_MAX };
-        let mut part = match catenate::find(&self.mailboxes, owner, source).await {
-            Ok(part) => part,
-            Err(StoreError::NonExistent | StoreError::Gone | StoreError::Cannot) => return Ok(None),
-            Err(error) => return Err(error),
-        };
-        let Some(size_bytes) = part.size() else { return Ok(None) };
-        if size_bytes > URL_DATA_BYTES_MAX {
-            return Err(Limit::new(URL_DATA_BYTES_MAX, "bytes of one URL, use PARTIAL").into());
-        }
-        let mut data = Vec::new();
+        let (mut pieces, mut data) = (catenate::read(&self.mailboxes, owner, source), Vec::new());
         loop {
-            match part.next().await.map_err(|_| StoreError::Unavailable)? {
-                Some((piece, rest)) => {
-                    data.extend_from_slice(&piece);
-                    part = rest;
+            match pieces.next().await {
+                Ok(Some(piece)) => data.extend_from_slice(&piece.bytes),
+                Ok(None) => return Ok(Some(data)),
+                Err(StoreError::NonExistent | StoreError::Gone | StoreError::Cannot) => return Ok(None),
+                Err(StoreError::TooBig) => {
+                    return Err(Limit::new(URL_DATA_BYTES_MAX, "bytes of one URL, use PARTIAL").into());
                 }
-                None => return Ok(Some(data)),
+                Err(error) => return Err(error),
             }
         }
     }

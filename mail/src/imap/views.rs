@@ -13,6 +13,7 @@ use model::{AccountId, Flags, FolderId, ModSeq, Read, ReadError, UidSet, key};
 use protocols::imap::store::{
     AccountChanges, Changes, MailboxInfo, MailboxStatus, Rights, Selected, StatusWant, StoreError, Stored,
 };
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -141,6 +142,7 @@ pub fn if_other(keywords: Vec<String>, known: &[String]) -> Option<Arc<Vec<Strin
 }
 
 /// What one entry of a STORE did.
+#[derive(Serialize, Deserialize)]
 pub struct StoreDone {
     /// The messages it addressed.
     pub uids: UidSet,

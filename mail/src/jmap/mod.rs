@@ -1,13 +1,18 @@
 //! The JMAP backend: runs requests of `protocols::jmap` on [`crate::mailbox`], with blobs, submission and push.
 //! Never imports `imap` or `pop3`.
 
+mod batch;
 mod blob;
+mod blob_stream;
+mod contacts_export;
 mod failed_paths;
 mod outbox;
 mod preferences;
 pub mod push;
 mod request;
+mod served;
 mod service;
+mod shared_list;
 mod shared_watch;
 mod sharing;
 mod staging;
@@ -17,6 +22,7 @@ mod submitted;
 mod upload;
 
 pub use outbox::Outbox;
+pub use served::kinds;
 pub use service::{HostKeys, JmapOptions, JmapService};
 pub use state_watch::StateWatch;
 pub use upload::Uploading;

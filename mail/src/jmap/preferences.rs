@@ -1,13 +1,29 @@
 //! What pages store for their owner, such as theme and language: one object of the account, opaque here.
 
 use crate::accounts::Account;
+use crate::delegation::Query;
 use crate::mailbox::Mailboxes;
 use model::mailbox::journal::Kind;
 use model::mailbox::object;
+use model::{AccountId, Read, ReadError};
 use protocols::imap::store::StoreError;
+use serde::{Deserialize, Serialize};
 
 /// The object's id.
 const ID: &[u8] = b"page";
+
+/// What was stored last for an account.
+#[derive(Serialize, Deserialize)]
+pub(super) struct ReadPreferences(AccountId);
+
+impl Query for ReadPreferences {
+    const KIND: &'static str = "jmap.preferences";
+    type Answer = Option<Vec<u8>>;
+
+    fn read(self, rows: &dyn Read) -> Result<Option<Vec<u8>>, ReadError> {
+        Ok(object::object(rows, self.0, Kind::SETTINGS, ID)?.map(|row| row.value.to_vec()))
+    }
+}
 
 impl Mailboxes {
     /// What was stored last; `None` when nothing was.
@@ -15,9 +31,7 @@ impl Mailboxes {
     /// # Errors
     /// As [`Mailboxes::read`].
     pub async fn preferences(&self, owner: &Account) -> Result<Option<Vec<u8>>, StoreError> {
-        let account = owner.id;
-        let row = self.read(owner.shard, move |rows| object::object(rows, account, Kind::SETTINGS, ID)).await?;
-        Ok(row.map(|row| row.value.to_vec()))
+        self.delegator.query(owner, ReadPreferences(owner.id)).await
     }
 
     /// Stores a value in the place of the one before.

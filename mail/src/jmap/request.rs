@@ -10,42 +10,31 @@ use crate::accounts::Account;
 use crate::limits::READ_PATIENCE;
 use crate::mailbox::{Mailboxes, blocking_io, broken};
 use futures::FutureExt;
-use model::Reply;
 use model::mailbox::MailboxCommand;
 use model::mailbox::name::SEPARATOR;
+use model::{AccountId, Reply};
 use protocols::imap::store::StoreError;
-use protocols::jmap::{Done, Exchange, Outcome, Owner, Request, Want, Work};
+use protocols::jmap::{Done, Exchange, Outcome, Owner, Want, Work};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
 
 impl Mailboxes {
-    /// Carries out a request for an account, of a client that has logged in with the named credential. Its calls are independent:
-    /// what one changed stays when a later one fails.
-    ///
-    /// # Errors
-    /// When the account's rows cannot be read: the client cannot know what was carried out.
-    pub async fn exchange(
-        &self,
-        owner: &Account,
-        credential: Option<&str>,
-        outbox: &Outbox,
-        request: Request,
-    ) -> Result<Exchange, StoreError> {
-        self.drive(owner, credential, outbox, Exchange::new(request)).await
-    }
-
-    /// Runs an exchange to its end. Rights in other accounts are read anew for each step.
+    /// Runs an exchange to its end on this node, beginning with the rows of the account `first`. Rights in other
+    /// accounts are read anew for each step.
     pub(super) async fn drive(
         &self,
         user: &Account,
+        first: AccountId,
         credential: Option<&str>,
         outbox: &Outbox,
         mut exchange: Exchange,
     ) -> Result<Exchange, StoreError> {
         let cancelled = CancellationToken::new();
         let _ends_with_this_future = cancelled.clone().drop_guard();
-        self.know(user).await?;
-        let mut account = user.id;
+        if first == user.id {
+            self.know(user).await?;
+        }
+        let mut account = first;
         loop {
             let (owner, mut store) = match self.store_for(user, account, outbox, cancelled.clone()).boxed().await {
                 Err(error) if account != user.id => {

@@ -1,17 +1,17 @@
 //! Follows the states of the accounts that share folders with a user. Changes in hidden folders cause no event.
 
-use super::sharing::{Freshness, find_account};
+use super::shared_list::Freshness;
+use super::sharing::{Access, find_account};
 use crate::accounts::Account;
 use crate::directory::Directory;
-use crate::limits::{READ_AGAIN_WAIT, SHARED_ACCOUNTS_INTERVAL, SHARED_ACCOUNTS_WATCHED_MAX};
+use crate::limits::{READ_AGAIN_WAIT, SHARED_ACCOUNTS_AT_ONCE, SHARED_ACCOUNTS_INTERVAL, SHARED_ACCOUNTS_WATCHED_MAX};
 use crate::mailbox::seen::Guest;
 use crate::mailbox::{Listener, Mailboxes};
 use cluster::runtime::{Instant, timeout_at};
 use futures::FutureExt;
-use futures::future::select_all;
+use futures::future::{BoxFuture, join_all, ready, select_all};
 use model::AccountId;
 use model::mailbox::journal::Kind;
-use model::mailbox::sharing::Rights;
 use protocols::imap::store::StoreError;
 use protocols::jmap::guest::GuestState;
 use std::collections::{BTreeMap, BTreeSet};
@@ -41,7 +41,9 @@ impl SharedWatch {
         let (listeners, due, next_listing) = (BTreeMap::new(), BTreeSet::new(), Instant::now());
         let mut watch = SharedWatch { mailboxes, directory, user, hints, listeners, due, next_listing, known };
         watch.list(Freshness::Local).await;
-        while !is_resumed && watch.read_due().await.is_some() {}
+        if !is_resumed {
+            watch.read_all_due().await;
+        }
         watch
     }
 
@@ -79,25 +81,49 @@ impl SharedWatch {
         self.due.extend(self.listeners.keys().chain(self.known.keys()));
     }
 
+    async fn read_all_due(&mut self) {
+        let due = Vec::from_iter(std::mem::take(&mut self.due));
+        for ids in due.chunks(SHARED_ACCOUNTS_AT_ONCE) {
+            let reads = Vec::from_iter(ids.iter().map(|id| self.read(*id)));
+            let results = join_all(reads).await;
+            for (id, read) in ids.iter().zip(results) {
+                self.note(*id, read);
+            }
+        }
+    }
+
     async fn read_due(&mut self) -> Option<(AccountId, GuestState)> {
         while let Some(id) = self.due.pop_first() {
-            let read = async { self.mailboxes.guest(&find_account(&self.directory, id)?, self.user.id).await };
-            let state = match read.await {
-                Ok(guest) => guest.has_anywhere(Rights::LOOKUP).then_some(guest.state),
-                Err(StoreError::NonExistent) => None,
-                Err(_) => {
-                    self.next_listing = Instant::now() + READ_AGAIN_WAIT;
-                    continue;
-                }
-            };
-            let before = match state {
-                Some(state) => self.known.insert(id, state),
-                None => self.known.remove(&id),
-            };
-            if before != state {
-                return Some((id, state.unwrap_or_default()));
+            let reading = self.read(id);
+            let read = reading.await;
+            if let Some(state) = self.note(id, read) {
+                return Some((id, state));
             }
         }
         None
+    }
+
+    fn read(&self, id: AccountId) -> BoxFuture<'static, Result<Access, StoreError>> {
+        match find_account(&self.directory, id) {
+            Ok(owner) => self.mailboxes.guest_access(owner, self.user.id),
+            Err(error) => ready(Err(error)).boxed(),
+        }
+    }
+
+    /// Returns the state if it has changed.
+    fn note(&mut self, id: AccountId, read: Result<Access, StoreError>) -> Option<GuestState> {
+        let state = match read {
+            Ok(access) => access.may_look_up.then_some(access.state),
+            Err(StoreError::NonExistent) => None,
+            Err(_) => {
+                self.next_listing = Instant::now() + READ_AGAIN_WAIT;
+                return None;
+            }
+        };
+        let before = match state {
+            Some(state) => self.known.insert(id, state),
+            None => self.known.remove(&id),
+        };
+        (before != state).then_some(state.unwrap_or_default())
     }
 }

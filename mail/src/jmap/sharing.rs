@@ -4,23 +4,21 @@
 use super::Outbox;
 use super::store::AccountStore;
 use crate::accounts::Account;
+use crate::delegation::{Call, Target, is_delegate};
 use crate::directory::Directory;
-use crate::limits::{SHARED_ACCOUNTS_TIMEOUT, SHARING_OWNERS_MAX};
 use crate::mailbox::sharing::Other;
 use crate::mailbox::{Mailboxes, broken, on_blocking_thread, seen, unread};
-use crate::quota::read_directory;
 use cluster::ReadView;
-use futures::future::join_all;
-use model::directory::groups;
+use futures::future::BoxFuture;
 use model::mailbox::name::SEPARATOR;
-use model::mailbox::sharing::{Acl, Grant, Grantee, acl, acls, owners};
+use model::mailbox::sharing::{Acl, Grant, Grantee, Rights, acl, acls};
 use model::mailbox::{row, view};
-use model::{AccountId, FolderId, GroupId, Read, ReadError, Reply};
+use model::{AccountId, FolderId, Read, ReadError, Reply};
 use protocols::imap::store::StoreError;
-use protocols::jmap::guest::{Guest, shared_folders};
-use protocols::jmap::session::SharedAccount;
+use protocols::jmap::guest::{Guest, GuestState};
 use protocols::jmap::{Outcome, SeenChange, Share};
-use std::collections::{BTreeMap, BTreeSet};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use tokio_util::sync::CancellationToken;
 
 /// The account with this id, or `NonExistent`.
@@ -29,13 +27,49 @@ pub(super) fn find_account(directory: &Directory, id: AccountId) -> Result<Accou
     Ok(Account { id, shard: row.shard, address: row.address })
 }
 
-/// Which rows a list of shared accounts is made of. The list grants nothing, so old rows will do.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Freshness {
-    /// Those behind a read barrier, if there is a quorum.
-    Barrier,
-    /// Those of this node's replica, if it has one.
-    Local,
+/// Where a user's work on an account goes. It counts against the user's share, so that guests cannot starve an owner.
+pub(super) fn target(directory: &Directory, user: &Account, account: AccountId) -> Target {
+    let other = if account == user.id { None } else { find_account(directory, account).ok() };
+    Target { shard: other.map_or(user.shard, |owner| owner.shard), account: user.id }
+}
+
+/// A delegate's copy of the directory may lack a new account that the client's node already knows.
+pub(super) async fn await_accounts(directory: &Directory, accounts: [AccountId; 2]) -> Result<(), StoreError> {
+    let may_lag = is_delegate() && accounts.into_iter().any(|id| find_account(directory, id).is_err());
+    if may_lag && !directory.catch_up().await {
+        return Err(StoreError::Unavailable);
+    }
+    Ok(())
+}
+
+/// A user's access to another's account as a whole.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Access {
+    pub state: GuestState,
+    /// In any folder. Otherwise the account does not exist for the user.
+    pub may_look_up: bool,
+    /// In any folder.
+    pub may_insert: bool,
+}
+
+/// Reads [`Access`] behind read barriers.
+#[derive(Serialize, Deserialize)]
+pub(super) struct ReadAccess {
+    owner: Account,
+    user: AccountId,
+}
+
+impl Call for ReadAccess {
+    const KIND: &'static str = "jmap.access";
+    type Context = Mailboxes;
+    type Answer = Access;
+
+    async fn run(self, mailboxes: Mailboxes) -> Result<Access, StoreError> {
+        let view = mailboxes.view(self.owner.shard).await?;
+        let (_, guest) = mailboxes.read_guest(view, self.owner.id, self.user).await?;
+        let (may_look_up, may_insert) = (guest.has_anywhere(Rights::LOOKUP), guest.has_anywhere(Rights::INSERT));
+        Ok(Access { state: guest.state, may_look_up, may_insert })
+    }
 }
 
 impl Mailboxes {
@@ -58,8 +92,13 @@ impl Mailboxes {
     }
 
     /// A user's access to another's account, behind read barriers.
-    pub(super) async fn guest(&self, owner: &Account, user: AccountId) -> Result<Guest, StoreError> {
-        Ok(self.read_guest(self.view(owner.shard).await?, owner.id, user).await?.1)
+    pub(super) fn guest_access(
+        &self,
+        owner: Account,
+        user: AccountId,
+    ) -> BoxFuture<'static, Result<Access, StoreError>> {
+        let target = Target { shard: owner.shard, account: user };
+        self.delegator.call(target, ReadAccess { owner, user }, self)
     }
 
     async fn read_guest(
@@ -75,48 +114,6 @@ impl Mailboxes {
         let names_groups = lists.iter().any(|(_, list)| list.names_groups());
         let groups = if names_groups { self.groups_of(user).await? } else { BTreeSet::new() };
         read_view(view, move |from| Guest::read(from, owner, user, &groups)).await
-    }
-
-    /// The accounts that share folders with a user, by id. Those that cannot be read now are left out, so that they do
-    /// not keep users from their own mail.
-    pub(super) async fn shared_accounts(
-        &self,
-        user: &Account,
-        directory: &Directory,
-        freshness: Freshness,
-    ) -> Vec<SharedAccount> {
-        let id = user.id;
-        let hinted = self.read_for_list(user.shard, freshness, move |from| owners(from, id, SHARING_OWNERS_MAX)).await;
-        let groups = read_directory(&self.proposer.cluster).and_then(|rows| groups::groups_of(&rows, id));
-        let groups = groups.unwrap_or_default();
-        let mut candidates = self.owners_for(id, &groups, SHARING_OWNERS_MAX).unwrap_or_default();
-        let hinted = hinted.unwrap_or_default().into_iter();
-        candidates.extend(hinted.filter(|owner| self.may_share(*owner, id).unwrap_or(false)));
-        candidates.remove(&id);
-        let mut by_shard = BTreeMap::<GroupId, Vec<Account>>::new();
-        for owner in candidates.into_iter().filter_map(|owner| find_account(directory, owner).ok()) {
-            by_shard.entry(owner.shard).or_default().push(owner);
-        }
-        let reads = by_shard.into_iter().map(|(shard, owners)| {
-            let groups = groups.clone();
-            self.read_for_list(shard, freshness, move |from| sharing_with(from, owners, id, &groups))
-        });
-        let mut all: Vec<SharedAccount> = join_all(reads).await.into_iter().flatten().flatten().collect();
-        all.sort_by_key(|account| account.id);
-        all
-    }
-
-    async fn read_for_list<T: Send + 'static>(
-        &self,
-        shard: GroupId,
-        freshness: Freshness,
-        read: impl FnOnce(&dyn Read) -> Result<T, ReadError> + Send + 'static,
-    ) -> Result<T, StoreError> {
-        let view = match self.proposer.cluster.read_stale(shard) {
-            Ok(view) if freshness == Freshness::Local => view,
-            _ => self.view_or_stale(shard, Some(SHARED_ACCOUNTS_TIMEOUT)).await?.0,
-        };
-        Ok(read_view(view, read).await?.1)
     }
 
     /// SETACL.
@@ -163,7 +160,7 @@ impl Mailboxes {
     }
 }
 
-async fn read_view<T: Send + 'static>(
+pub(super) async fn read_view<T: Send + 'static>(
     view: ReadView,
     read: impl FnOnce(&dyn Read) -> Result<T, ReadError> + Send + 'static,
 ) -> Result<(ReadView, T), StoreError> {
@@ -172,19 +169,4 @@ async fn read_view<T: Send + 'static>(
         Ok((view, found))
     })
     .await
-}
-
-fn sharing_with(
-    from: &dyn Read,
-    owners: Vec<Account>,
-    user: AccountId,
-    groups: &BTreeSet<String>,
-) -> Result<Vec<SharedAccount>, ReadError> {
-    let mut accounts = Vec::new();
-    for Account { id, address, .. } in owners {
-        let folders = shared_folders(from, id, user, groups)?;
-        let is_read_only = folders.iter().all(|folder| folder.rights.is_read_only());
-        accounts.extend((!folders.is_empty()).then_some(SharedAccount { id, address, is_read_only }));
-    }
-    Ok(accounts)
 }

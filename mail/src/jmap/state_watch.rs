@@ -1,11 +1,14 @@
 //! Follows the states of an account for a client, whichever node changes it.
 
 use crate::accounts::Account;
+use crate::delegation::Query;
 use crate::limits::READ_AGAIN_WAIT;
 use crate::mailbox::{Listener, Mailboxes};
 use futures::FutureExt;
 use futures::future::BoxFuture;
+use model::{AccountId, Read, ReadError};
 use protocols::jmap::push::States;
+use serde::{Deserialize, Serialize};
 
 /// Follows the states of an account.
 pub struct StateWatch {
@@ -14,6 +17,19 @@ pub struct StateWatch {
     listener: Listener,
     /// What the client knows.
     known: Option<States>,
+}
+
+/// The states of an account.
+#[derive(Serialize, Deserialize)]
+pub(super) struct ReadStates(AccountId);
+
+impl Query for ReadStates {
+    const KIND: &'static str = "jmap.states";
+    type Answer = States;
+
+    fn read(self, rows: &dyn Read) -> Result<States, ReadError> {
+        States::read(rows, self.0)
+    }
 }
 
 impl Mailboxes {
@@ -70,8 +86,7 @@ impl StateWatch {
             tracing::debug!(account = self.owner.address, %error, "followed before its shard knows it");
         }
         loop {
-            let id = self.owner.id;
-            if let Ok(states) = self.mailboxes.read(self.owner.shard, move |from| States::read(from, id)).await {
+            if let Ok(states) = self.mailboxes.delegator.query(&self.owner, ReadStates(self.owner.id)).await {
                 return states;
             }
             cluster::runtime::sleep(READ_AGAIN_WAIT).await;

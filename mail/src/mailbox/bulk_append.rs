@@ -1,13 +1,12 @@
 //! Many messages on their way into one folder, as an import has them: one entry of the log takes as many as others on the shard do not
 //! notice, and is stored while the messages of the next arrive. Their order is that of the UIDs.
 
+use super::Mailboxes;
 use super::append::Appends;
-use super::download::Download;
-use super::{Mailboxes, on_blocking_thread};
 use crate::accounts::Account;
 use cluster::runtime::{JoinHandle, spawn};
 use model::mailbox::MailboxCommand;
-use model::{BodyHash, FolderId, Reply, Uid, UidSet};
+use model::{FolderId, Reply, Uid, UidSet};
 use protocols::imap::store::{FlagNames, StoreError};
 
 /// See the module. Messages since the last [`Filling::settle`] may be lost when it is dropped.
@@ -37,23 +36,6 @@ impl Mailboxes {
             uids: UidSet::new(),
             uid: None,
         }
-    }
-
-    /// The bytes of a message, from whichever node has them.
-    ///
-    /// # Errors
-    /// `Unavailable` when no node has a sound copy now.
-    pub async fn body(&self, hash: BodyHash, size_bytes: u64) -> Result<Download, StoreError> {
-        let bodies = self.proposer.cluster.bodies();
-        on_blocking_thread(move || {
-            // An export must not begin a message that it cannot finish.
-            bodies.forget_verification(&hash);
-            bodies.open_whole(&hash, size_bytes).map(Download::whole).map_err(|error| {
-                tracing::warn!(%error, hash = hash.to_hex(), "failed to read a message");
-                StoreError::Unavailable
-            })
-        })
-        .await
     }
 }
 

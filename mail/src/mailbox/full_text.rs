@@ -17,7 +17,8 @@ use words::{Question, Texts};
 
 /// The full-text index, which a node may have or not.
 pub trait FullText: Send + Sync {
-    /// The Emails of an account that answer a question; `None` when the index cannot help now. Blocks.
+    /// The Emails of an account that answer a question; `None` when the index cannot help now. An account that it
+    /// lacks is indexed in the background. Blocks.
     fn find(&self, account: AccountId, question: &Question) -> Option<Matches>;
 }
 

@@ -2,14 +2,16 @@
 
 use super::Mailboxes;
 use crate::accounts::Account;
+use crate::delegation::{Kinds, Query};
 use crate::limits::MARKS_PER_CHANGE_MAX;
 use model::mailbox::email_set::{EmailChange, Patch};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::{MailboxCommand, lookup, view};
 use model::{AccountId, BodyHash, FolderId, Read, ReadError};
+use serde::{Deserialize, Serialize};
 
 /// One message and what its owner thinks of it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mark {
     /// Its body.
     pub body: BodyHash,
@@ -31,8 +33,27 @@ impl Mailboxes {
         }
         let (account, command) = (owner.id, command.clone());
         // The change itself does not depend on it.
-        self.read(owner.shard, move |from| marks(from, account, &command)).await.unwrap_or_default()
+        self.delegator.query(owner, Marks { account, command }).await.unwrap_or_default()
     }
+}
+
+#[derive(Serialize, Deserialize)]
+struct Marks {
+    account: AccountId,
+    command: MailboxCommand,
+}
+
+impl Query for Marks {
+    const KIND: &'static str = "mailbox.marks";
+    type Answer = Vec<Mark>;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        marks(from, self.account, &self.command)
+    }
+}
+
+pub(super) fn add_kinds(kinds: &mut Kinds) {
+    kinds.query::<Marks>();
 }
 
 fn marks(from: &dyn Read, account: AccountId, command: &MailboxCommand) -> Result<Vec<Mark>, ReadError> {

@@ -4,6 +4,7 @@
 use super::Mailboxes;
 use super::seen::Guest;
 use crate::accounts::Account;
+use crate::delegation::{Kinds, Query};
 use crate::limits::ORPHAN_CHECKS_PER_CHANGE;
 use bytes::Bytes;
 use model::limits::{
@@ -22,6 +23,7 @@ use model::{AccountId, FolderId, Read, ReadError, Reply, codec};
 use protocols::imap::store::{Limit, Metadata, StoreError};
 use protocols::limits::imap::METADATA_ENTRIES_MAX;
 use protocols::limits::jmap::TRIES_MAX;
+use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
 /// Stands for the account; no folder has this id.
@@ -43,6 +45,7 @@ struct Noted {
 }
 
 /// The writes of one SETMETADATA.
+#[derive(Serialize, Deserialize)]
 struct Plan {
     /// The folder's new role, if it changes.
     special_use: Option<Option<SpecialUse>>,
@@ -66,7 +69,7 @@ impl Mailboxes {
         mailbox: Option<String>,
     ) -> Result<Metadata, StoreError> {
         let (account, is_account) = (owner.id, mailbox.is_none());
-        let found = self.read(owner.shard, move |from| visible(from, account, guest, mailbox.as_deref()));
+        let found = self.delegator.query(owner, Visible { account, guest, mailbox });
         let mut metadata = found.await?.ok_or(StoreError::NonExistent)?;
         if is_account {
             let domain = model::directory::domain_of(&owner.address);
@@ -94,7 +97,7 @@ impl Mailboxes {
         self.know(owner).await?;
         for _ in 0..TRIES_MAX {
             let (account, name, edits) = (owner.id, mailbox.clone(), edits.clone());
-            let planned = self.read(owner.shard, move |from| plan(from, account, guest, name.as_deref(), edits));
+            let planned = self.delegator.query(owner, Planning { account, guest, name, edits });
             let Plan { special_use, objects } = planned.await??;
             if let Some(name) = mailbox.clone().filter(|_| special_use.is_some()) {
                 let command = MailboxCommand::ConfigureFolder { account, name, special_use, sort_order: None };
@@ -142,6 +145,44 @@ impl Mailboxes {
         };
         Err(limit.into())
     }
+}
+
+#[derive(Serialize, Deserialize)]
+struct Visible {
+    account: AccountId,
+    guest: Option<Guest>,
+    mailbox: Option<String>,
+}
+
+impl Query for Visible {
+    const KIND: &'static str = "mailbox.metadata";
+    type Answer = Option<Metadata>;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        visible(from, self.account, self.guest, self.mailbox.as_deref())
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+struct Planning {
+    account: AccountId,
+    guest: Option<Guest>,
+    name: Option<String>,
+    edits: Edits,
+}
+
+impl Query for Planning {
+    const KIND: &'static str = "mailbox.plan-metadata";
+    type Answer = Result<Plan, StoreError>;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        plan(from, self.account, self.guest, self.name.as_deref(), self.edits)
+    }
+}
+
+pub(super) fn add_kinds(kinds: &mut Kinds) {
+    kinds.query::<Visible>();
+    kinds.query::<Planning>();
 }
 
 fn plan(
@@ -216,7 +257,8 @@ pub fn annotations(from: &dyn Read, account: AccountId, mailbox: Option<&str>) -
     visible(from, account, None, mailbox)
 }
 
-fn visible(
+/// As [`annotations`], for the owner or a guest.
+pub(crate) fn visible(
     from: &dyn Read,
     account: AccountId,
     guest: Option<Guest>,

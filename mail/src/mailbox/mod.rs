@@ -2,6 +2,7 @@
 //! blocking threads; changes whose order matters go through [`OrderedChanges`]. Imports none of the backends.
 
 pub mod append;
+mod body_stream;
 mod bulk_append;
 mod cpu_limiter;
 pub(crate) mod digests;
@@ -30,6 +31,7 @@ pub(crate) mod source;
 pub(crate) mod throttle;
 pub mod write_queue;
 
+pub use body_stream::BodyStream;
 pub use bulk_append::Filling;
 pub use download::Download;
 pub use fanout::Listener;
@@ -39,6 +41,7 @@ pub(crate) use metadata::annotations;
 
 use crate::accounts::{Account, Proposer};
 use crate::body::Pieces;
+use crate::delegation::{Delegator, Kinds, Query, is_delegate};
 use crate::limits::READ_PATIENCE;
 use crate::live::Live;
 use crate::replication::audit::AuditScope;
@@ -55,6 +58,7 @@ use model::mailbox::{MailboxCommand, row};
 use model::{AccountId, FolderId, GroupId, Read, ReadError, Reply};
 use protocols::imap::store::StoreError;
 use protocols::jmap::contacts::QueryCache;
+use serde::{Deserialize, Serialize};
 use signals::Observer;
 use snapshots::Snapshots;
 use sort_cache::Orders;
@@ -69,6 +73,7 @@ use write_queue::OrderedChanges;
 #[derive(Clone)]
 pub struct Mailboxes {
     pub(crate) proposer: Proposer,
+    pub(crate) delegator: Delegator,
     ordered: Arc<dyn OrderedChanges>,
     pub(crate) fanout: Fanout,
     pub(crate) snapshots: Snapshots,
@@ -109,6 +114,7 @@ impl Mailboxes {
             message_bytes_max: crate::limits::MESSAGE_BYTES_MAX.into(),
             redirects_max: protocols::limits::sieve::REDIRECTS_DEFAULT.into(),
             proposer: proposer.clone(),
+            delegator: Delegator::new(proposer.cluster.clone()),
         };
         for shard in proposer.cluster.shards() {
             let hearing = hear(proposer.cluster.clone(), shard, mailboxes.fanout.clone());
@@ -118,8 +124,8 @@ impl Mailboxes {
     }
 
     /// Answers searches by a full-text index where it can.
-    pub fn searched_by(self, index: Arc<dyn FullText>) -> Mailboxes {
-        Mailboxes { full_text: Some(index), ..self }
+    pub fn searched_by(self, index: Option<Arc<dyn FullText>>) -> Mailboxes {
+        Mailboxes { delegator: self.delegator.clone().with_index(index.is_some()), full_text: index, ..self }
     }
 
     /// Limits the messages that clients store and send.
@@ -185,10 +191,15 @@ impl Mailboxes {
 
     /// Makes the account in its shard when nothing has come for it yet.
     pub async fn know(&self, owner: &Account) -> Result<(), StoreError> {
-        if self.look_up(owner.shard, |from| row::account(from, owner.id)).await?.is_none() {
+        if !self.delegator.query(owner, IsKnown { account: owner.id }).await? {
             self.proposer.create_account(owner).await?;
         }
         Ok(())
+    }
+
+    /// What takes work to the node that has its shard.
+    pub fn delegator(&self) -> &Delegator {
+        &self.delegator
     }
 
     /// What proposes the changes.
@@ -278,7 +289,8 @@ impl Mailboxes {
         };
         match fresh {
             Ok(view) => Ok((view, false)),
-            Err(StoreError::Unavailable) => match self.proposer.cluster.read_stale(shard) {
+            // Another replica may be fresh, and only the client's node knows what its session has seen.
+            Err(StoreError::Unavailable) if !is_delegate() => match self.proposer.cluster.read_stale(shard) {
                 Ok(view) => Ok((view, true)),
                 Err(_) => Err(StoreError::Unavailable),
             },
@@ -306,6 +318,35 @@ impl Mailboxes {
     pub fn listen(&self, account: AccountId, folder: FolderId) -> Listener {
         self.fanout.listen(account, folder)
     }
+}
+
+/// Whether a shard has an account.
+#[derive(Serialize, Deserialize)]
+struct IsKnown {
+    account: AccountId,
+}
+
+impl Query for IsKnown {
+    const KIND: &'static str = "mailbox.is-known";
+    const IS_SMALL: bool = true;
+    type Answer = bool;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        Ok(row::account(from, self.account)?.is_some())
+    }
+}
+
+/// The work that all backends share.
+pub(crate) fn add_kinds(kinds: &mut Kinds, cluster: &Cluster) {
+    kinds.query::<IsKnown>();
+    kinds.query::<parts::Cut>();
+    kinds.work::<body_stream::ReadBodies>(cluster);
+    junk_feedback::add_kinds(kinds);
+    metadata::add_kinds(kinds);
+    quota::add_kinds(kinds);
+    seen::add_kinds(kinds);
+    sharing::add_kinds(kinds);
+    signals::add_kinds(kinds);
 }
 
 /// Tells the listeners of a shard's folders what changes in it, wherever in the cluster the change was made.

@@ -7,6 +7,7 @@
 use super::throttle::Pace;
 use super::{Mailboxes, reaper};
 use crate::accounts::{Account, Proposer};
+use crate::delegation::Query;
 use crate::limits::{APPENDED_AT_ONCE_MAX, FILES_PER_ENTRY, FLAGS_PER_ENTRY};
 use crate::replication::format::supports;
 use model::directory::quota::Usage;
@@ -14,6 +15,7 @@ use model::mailbox::copy_part::{CopyPart, PartOrder};
 use model::mailbox::{MailboxCommand, NewMessage, view};
 use model::{AccountId, Feature, FolderId, OperationId, Read, ReadError, Reply, Uid, UidSet};
 use protocols::imap::store::{Copied, Limit, StoreError};
+use serde::{Deserialize, Serialize};
 
 /// What a part may hold.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,8 +69,25 @@ pub async fn divide(
     if !of.may_exceed(&uids) {
         return Ok(vec![uids]);
     }
-    let account = owner.id;
-    mailboxes.read(owner.shard, move |from| cut(from, account, folder, &uids, of.messages_max())).await
+    mailboxes.delegator.query(owner, Cut { account: owner.id, folder, uids, messages_max: of.messages_max() }).await
+}
+
+/// See [`cut`].
+#[derive(Serialize, Deserialize)]
+pub(super) struct Cut {
+    account: AccountId,
+    folder: FolderId,
+    uids: UidSet,
+    messages_max: usize,
+}
+
+impl Query for Cut {
+    const KIND: &'static str = "mailbox.cut";
+    type Answer = Vec<UidSet>;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        cut(from, self.account, self.folder, &self.uids, self.messages_max)
+    }
 }
 
 /// A COPY or MOVE between two folders.

@@ -2,6 +2,7 @@
 
 use super::Mailboxes;
 use crate::accounts::{Account, Proposer};
+use crate::delegation::{Kinds, Query, Target};
 use crate::limits::{PROPOSAL_DEADLINE, QUOTA_GRACE_FACTOR};
 use crate::quota::{read_directory, usage_of};
 use crate::replication::propose::propose_until;
@@ -14,6 +15,7 @@ use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::{MailboxCommand, view};
 use model::{AccountId, Command, FolderId, GroupId, Read, ReadError, Reply, Uid, UidSet};
 use protocols::imap::store::StoreError;
+use serde::{Deserialize, Serialize};
 
 impl Mailboxes {
     /// Refuses a change that adds more messages than the account may store.
@@ -50,15 +52,8 @@ impl Mailboxes {
             Added::Known(Usage { messages: 0, .. }) => Ok(()),
             Added::Known(more) => self.check_room(owner, more).await,
             Added::Copies { source, destination, uids } => {
-                let (account, uids) = (owner.id, uids.clone());
-                let read = move |from: &dyn Read| {
-                    let more = usage_of_messages(from, (account, source), &uids)?;
-                    let role = row::folder(from, account, destination)?.and_then(|row| row.special_use);
-                    let is_deletion = role == Some(SpecialUse::Trash) && source != destination;
-                    let quota = if is_deletion { with_grace(quota) } else { quota };
-                    Ok(quota.has_room(usage_of(from, account)?, more))
-                };
-                if self.read(owner.shard, read).await? { Ok(()) } else { Err(StoreError::OverQuota) }
+                let copies = RoomForCopies { account: owner.id, quota, source, destination, uids: uids.clone() };
+                if self.delegator.query(owner, copies).await? { Ok(()) } else { Err(StoreError::OverQuota) }
             }
         }
     }
@@ -69,7 +64,7 @@ impl Mailboxes {
     /// As [`Self::check_quota`].
     pub(crate) async fn check_room(&self, owner: &Account, more: Usage) -> Result<(), StoreError> {
         let Some(quota) = self.limit(owner)? else { return Ok(()) };
-        let used = self.look_up(owner.shard, |from| usage_of(from, owner.id)).await?;
+        let (used, _) = self.delegator.query(owner, Used { account: owner.id, replaced: None }).await?;
         if quota.has_room(used, more) { Ok(()) } else { Err(StoreError::OverQuota) }
     }
 
@@ -81,9 +76,9 @@ impl Mailboxes {
         size_bytes: u64,
     ) -> Result<(), StoreError> {
         let Some(quota) = self.limit(owner)? else { return Ok(()) };
-        let look = |from: &dyn Read| Ok((usage_of(from, owner.id)?, row::message(from, owner.id, folder, uid)?));
-        let (used, old) = self.look_up(owner.shard, look).await?;
-        let freed = sum(old.map(|row| row.size));
+        let (used, old) =
+            self.delegator.query(owner, Used { account: owner.id, replaced: Some((folder, uid)) }).await?;
+        let freed = sum(old);
         let left = Usage {
             bytes: used.bytes.saturating_sub(freed.bytes),
             messages: used.messages.saturating_sub(freed.messages),
@@ -91,6 +86,19 @@ impl Mailboxes {
         // Bounded even without growth, because the old message stays if the session ends between the two steps.
         let quota = if size_bytes <= freed.bytes { with_grace(quota) } else { quota };
         if quota.has_room(left, sum([size_bytes])) { Ok(()) } else { Err(StoreError::OverQuota) }
+    }
+
+    /// What accounts of one shard store, in their order.
+    ///
+    /// # Errors
+    /// As [`Self::read`].
+    pub async fn usages(
+        &self,
+        shard: GroupId,
+        accounts: Vec<AccountId>,
+    ) -> Result<Vec<(AccountId, Usage)>, StoreError> {
+        let Some(&account) = accounts.first() else { return Ok(Vec::new()) };
+        self.delegator.query(Target { shard, account }, Usages { accounts }).await
     }
 
     /// A handle for a change whose caller has checked the quota.
@@ -152,6 +160,67 @@ impl Mailboxes {
     pub(crate) fn limit(&self, owner: &Account) -> Result<Option<Quota>, StoreError> {
         Ok(Some(self.quota(owner)?).filter(|quota| self.enforces_quota && quota.is_limited()))
     }
+}
+
+/// What an account stores, and the size of a message that is to be replaced.
+#[derive(Serialize, Deserialize)]
+struct Used {
+    account: AccountId,
+    replaced: Option<(FolderId, Uid)>,
+}
+
+impl Query for Used {
+    const KIND: &'static str = "quota.used";
+    const IS_SMALL: bool = true;
+    type Answer = (Usage, Option<u64>);
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        let old = self.replaced.map(|(folder, uid)| row::message(from, self.account, folder, uid)).transpose()?;
+        Ok((usage_of(from, self.account)?, old.flatten().map(|row| row.size)))
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+struct Usages {
+    accounts: Vec<AccountId>,
+}
+
+impl Query for Usages {
+    const KIND: &'static str = "quota.usages";
+    type Answer = Vec<(AccountId, Usage)>;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        self.accounts.into_iter().map(|account| usage_of(from, account).map(|used| (account, used))).collect()
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+struct RoomForCopies {
+    account: AccountId,
+    quota: Quota,
+    source: FolderId,
+    destination: FolderId,
+    uids: UidSet,
+}
+
+impl Query for RoomForCopies {
+    const KIND: &'static str = "quota.copies";
+    type Answer = bool;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        let RoomForCopies { account, quota, source, destination, uids } = self;
+        let more = usage_of_messages(from, (account, source), &uids)?;
+        let role = row::folder(from, account, destination)?.and_then(|row| row.special_use);
+        let is_deletion = role == Some(SpecialUse::Trash) && source != destination;
+        let quota = if is_deletion { with_grace(quota) } else { quota };
+        Ok(quota.has_room(usage_of(from, account)?, more))
+    }
+}
+
+pub(super) fn add_kinds(kinds: &mut Kinds) {
+    kinds.query::<Used>();
+    kinds.query::<Usages>();
+    kinds.query::<RoomForCopies>();
 }
 
 /// What a command adds to an account.

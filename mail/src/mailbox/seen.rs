@@ -2,6 +2,7 @@
 
 use super::{Listener, Mailboxes};
 use crate::accounts::Account;
+use crate::delegation::{Kinds, Query};
 use faults::Fault;
 use model::limits::{OBJECTS_PER_ENTRY_MAX, SEEN_RANGES_MAX};
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
@@ -10,12 +11,14 @@ use model::mailbox::{MailboxCommand, row, view};
 use model::{AccountId, FolderId, Read, ReadError, Reply, UidSet, key};
 use protocols::imap::store::StoreError;
 use protocols::limits::jmap::TRIES_MAX;
+use serde::{Deserialize, Serialize};
 
 /// Who uses a mailbox that is not their own.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Guest(pub AccountId);
 
 /// A change of what a guest has read.
+#[derive(Serialize, Deserialize)]
 pub struct Planned {
     seen: Seen,
     /// `None` when nothing changes.
@@ -44,8 +47,8 @@ impl Mailboxes {
     ) -> Result<Seen, StoreError> {
         for _ in 0..TRIES_MAX {
             let (account, uids) = (owner.id, uids.clone());
-            let look = move |from: &dyn Read| plan(from, (account, folder), guest, (&uids, is_seen));
-            let Planned { seen, action, others } = self.read(owner.shard, look).await??;
+            let marking = Marking { owner: account, folder, guest, uids, is_seen };
+            let Planned { seen, action, others } = self.delegator.query(owner, marking).await??;
             let Some(action) = action else { return Ok(seen) };
             let is_gone = |(id, has_mailbox): &(Vec<u8>, bool)| {
                 !has_mailbox || user_and_folder(id).is_some_and(|(user, _)| !exists(user))
@@ -65,6 +68,28 @@ impl Mailboxes {
         }
         Err(StoreError::Unavailable)
     }
+}
+
+#[derive(Serialize, Deserialize)]
+struct Marking {
+    owner: AccountId,
+    folder: FolderId,
+    guest: Guest,
+    uids: UidSet,
+    is_seen: bool,
+}
+
+impl Query for Marking {
+    const KIND: &'static str = "mailbox.plan-seen";
+    type Answer = Result<Planned, StoreError>;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        plan(from, (self.owner, self.folder), self.guest, (&self.uids, self.is_seen))
+    }
+}
+
+pub(super) fn add_kinds(kinds: &mut Kinds) {
+    kinds.query::<Marking>();
 }
 
 pub fn plan(

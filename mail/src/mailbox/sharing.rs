@@ -4,6 +4,7 @@
 use super::metadata::{id, orphans};
 use super::{Mailboxes, broken};
 use crate::accounts::Account;
+use crate::delegation::{Kinds, Query};
 use crate::limits::PROPOSAL_DEADLINE;
 use crate::quota::read_directory;
 use crate::replication::propose::propose_until;
@@ -13,11 +14,12 @@ use model::directory::registry;
 use model::directory::{DirectoryCommand, groups, tenants};
 use model::limits::ACL_ENTRIES_MAX;
 use model::mailbox::journal::Kind;
-use model::mailbox::object::{self, ObjectAction, ObjectChange};
+use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectRow};
 use model::mailbox::sharing::{Acl, Grantee, is_shared_with};
 use model::{AccountId, Command, FolderId, GroupId, Read, ReadError, codec};
 use protocols::imap::store::StoreError;
 use protocols::limits::jmap::TRIES_MAX;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 /// Identifiers of RFC 4314 section 2 that stand for every account: there are no anonymous users.
@@ -43,6 +45,44 @@ impl Other {
     }
 }
 
+/// The list of a folder, and the ids of lists whose folders are gone.
+#[derive(Serialize, Deserialize)]
+struct StoredAcl {
+    account: AccountId,
+    folder: FolderId,
+}
+
+impl Query for StoredAcl {
+    const KIND: &'static str = "mailbox.stored-acl";
+    type Answer = (Option<ObjectRow>, Vec<Vec<u8>>);
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        let row = object::object(from, self.account, Kind::ACL, &id(self.folder))?;
+        Ok((row, orphans(from, self.account, Kind::ACL)?))
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+struct IsShared {
+    account: AccountId,
+    grantee: Grantee,
+    folder: FolderId,
+}
+
+impl Query for IsShared {
+    const KIND: &'static str = "mailbox.is-shared";
+    type Answer = bool;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        is_shared_with(from, self.account, &self.grantee, self.folder)
+    }
+}
+
+pub(super) fn add_kinds(kinds: &mut Kinds) {
+    kinds.query::<StoredAcl>();
+    kinds.query::<IsShared>();
+}
+
 impl Mailboxes {
     /// Changes the access control list of a mailbox.
     ///
@@ -55,12 +95,7 @@ impl Mailboxes {
         edit: impl Fn(&mut Acl),
     ) -> Result<(), StoreError> {
         for _ in 0..TRIES_MAX {
-            let account = owner.id;
-            let look = move |from: &dyn Read| {
-                let row = object::object(from, account, Kind::ACL, &id(folder))?;
-                Ok((row, orphans(from, account, Kind::ACL)?))
-            };
-            let (row, gone) = self.read(owner.shard, look).await?;
+            let (row, gone) = self.delegator.query(owner, StoredAcl { account: owner.id, folder }).await?;
             let changed = row.as_ref().map(|row| row.changed);
             let mut acl: Acl =
                 row.map_or(Ok(Acl::default()), |row| codec::decode(&row.value)).map_err(|error| broken(&error))?;
@@ -95,7 +130,7 @@ impl Mailboxes {
     ) -> Result<(), StoreError> {
         let is_shared = || {
             let (account, grantee) = (owner.id, other.grantee());
-            self.read(owner.shard, move |from| is_shared_with(from, account, &grantee, folder))
+            self.delegator.query(owner, IsShared { account, grantee, folder })
         };
         if !is_shared().await? {
             self.hint(owner, other, false).await?;

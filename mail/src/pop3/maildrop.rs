@@ -2,21 +2,22 @@
 //! for a client that waits, eight bytes for each message and the ids that imported ones have kept.
 
 use super::imported_ids;
+use super::retrieval::{Content, Found, Retrieve};
 use crate::accounts::Account;
+use crate::delegation::Query;
 use crate::limits::{READ_AHEAD_BYTES, READ_AHEAD_MESSAGES};
-use crate::mailbox::download::Download;
 use crate::mailbox::parts::{self, PartOf};
 use crate::mailbox::throttle::Pace;
-use crate::mailbox::{Mailboxes, on_blocking_thread, unread};
+use crate::mailbox::{BodyStream, Mailboxes};
+use bytes::Bytes;
 use cluster::runtime::{JoinHandle, spawn};
-use cluster::{Bodies, ReadView};
 use faults::Fault;
 use model::mailbox::{MailboxCommand, StoreMode, view};
 use model::{AccountId, Flags, FolderId, Read, ReadError, Reply, Uid, UidSet};
 use protocols::imap::store::StoreError;
 use protocols::pop3::{Maildrop, Message};
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
-use std::io;
 use std::sync::Arc;
 
 /// The inbox of one session.
@@ -25,7 +26,7 @@ pub struct Inbox {
     owner: Account,
     contents: Contents,
     /// Small messages that were read together with the one before them, in order.
-    ahead: VecDeque<(usize, Vec<u8>)>,
+    ahead: VecDeque<(usize, Bytes)>,
     /// Those behind them, which are being read while the client takes these.
     coming: Option<Coming>,
     /// The place behind the message that was read last. A client that goes on there is given more at a time.
@@ -41,7 +42,7 @@ struct Contents {
     kept_ids: Arc<BTreeMap<Uid, String>>,
 }
 
-/// Messages on their way from the disk.
+/// Messages on their way from the disk, or from another node.
 struct Coming {
     first: usize,
     found: JoinHandle<Result<Found, StoreError>>,
@@ -50,16 +51,9 @@ struct Coming {
 /// The octets of a message.
 pub enum Octets {
     /// All of them.
-    Whole(Vec<u8>),
-    /// Too many to be held: they are read as the client takes them.
-    Large(Download),
-}
-
-/// What became of a look for a message.
-enum Found {
-    Messages(Vec<(usize, Octets)>),
-    NoRow,
-    NoBody,
+    Whole(Bytes),
+    /// Too many to be held: they are read as the client takes them. The message is open.
+    Large(Box<BodyStream>),
 }
 
 impl Mailboxes {
@@ -70,28 +64,49 @@ impl Mailboxes {
     /// `Unavailable` without a quorum.
     pub async fn open_inbox(&self, owner: Account) -> Result<Inbox, StoreError> {
         let account = owner.id;
-        let look = move |from: &dyn Read| contents(from, account);
-        let mut found = self.read(owner.shard, look).await?;
+        let mut found = self.delegator.query(&owner, List { account }).await?;
         if found.is_none() {
             self.proposer.create_account(&owner).await?;
-            found = self.read(owner.shard, look).await?;
+            found = self.delegator.query(&owner, List { account }).await?;
         }
-        let contents = found.ok_or(StoreError::NonExistent)?;
+        let Listing { folder, uidvalidity, sizes, kept_ids } = found.ok_or(StoreError::NonExistent)?;
+        let messages = Arc::new(Vec::from_iter(sizes.into_iter().map(|(uid, size_bytes)| Message { uid, size_bytes })));
+        let contents = Contents { folder, uidvalidity, messages, kept_ids: Arc::new(kept_ids) };
         let (mailboxes, ahead) = (self.clone(), VecDeque::new());
         Ok(Inbox { mailboxes, owner, contents, ahead, coming: None, next: usize::MAX, at_once: 1 })
     }
 }
 
-fn contents(from: &dyn Read, account: AccountId) -> Result<Option<Contents>, ReadError> {
-    let Some(inbox) = view::folder_by_name(from, account, "INBOX")? else { return Ok(None) };
-    let mut messages = Vec::with_capacity(usize::try_from(inbox.row.messages).unwrap_or_default());
-    view::messages_of(from, account, inbox.id, &UidSet::range(1, u32::MAX), &mut |uid, row| {
-        messages.push(Message { uid, size_bytes: u32::try_from(row.size).unwrap_or(u32::MAX) });
-        Ok(())
-    })?;
-    let exists = |uid| messages.binary_search_by_key(&uid, |message| message.uid).is_ok();
-    let kept_ids = Arc::new(imported_ids::read(from, account, (inbox.id, inbox.row.uidvalidity), exists)?);
-    Ok(Some(Contents { folder: inbox.id, uidvalidity: inbox.row.uidvalidity, messages: Arc::new(messages), kept_ids }))
+/// [`Contents`] as they travel.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Listing {
+    folder: FolderId,
+    uidvalidity: u32,
+    sizes: Vec<(Uid, u32)>,
+    kept_ids: BTreeMap<Uid, String>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(super) struct List {
+    pub account: AccountId,
+}
+
+impl Query for List {
+    const KIND: &'static str = "pop3.list";
+    type Answer = Option<Listing>;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        let Some(inbox) = view::folder_by_name(from, self.account, "INBOX")? else { return Ok(None) };
+        let (folder, uidvalidity) = (inbox.id, inbox.row.uidvalidity);
+        let mut sizes = Vec::with_capacity(usize::try_from(inbox.row.messages).unwrap_or_default());
+        view::messages_of(from, self.account, folder, &UidSet::range(1, u32::MAX), &mut |uid, row| {
+            sizes.push((uid, u32::try_from(row.size).unwrap_or(u32::MAX)));
+            Ok(())
+        })?;
+        let exists = |uid: Uid| sizes.binary_search_by_key(&uid, |(uid, _)| *uid).is_ok();
+        let kept_ids = imported_ids::read(from, self.account, (folder, uidvalidity), exists)?;
+        Ok(Some(Listing { folder, uidvalidity, sizes, kept_ids }))
+    }
 }
 
 impl Inbox {
@@ -114,21 +129,21 @@ impl Inbox {
             }
         }
         self.at_once = if in_order { (2 * self.at_once).min(READ_AHEAD_MESSAGES) } else { 1 };
-        let behind = match self.coming.take().filter(|coming| coming.first == index) {
-            Some(coming) => coming.found.await.unwrap_or(Err(StoreError::Unavailable))?,
-            None => self.find_behind(index).await?,
+        let early = match self.coming.take().filter(|coming| coming.first == index) {
+            Some(coming) => coming.found.await.ok(),
+            None => None,
         };
-        let found = match behind {
-            Found::NoRow | Found::NoBody => self.find(self.mailboxes.view(self.owner.shard).await?, index).await?,
-            found => found,
+        let found = match early {
+            Some(Ok(found @ Found::Messages(_))) => found,
+            _ => self.find(index).await?,
         };
         match found {
             Found::Messages(messages) => {
                 let first = messages.last().map_or(index, |(last, _)| *last) + 1;
                 if self.at_once == READ_AHEAD_MESSAGES && first < self.contents.messages.len() {
-                    self.coming = Some(Coming { first, found: spawn(self.find_behind(first)) });
+                    self.coming = Some(Coming { first, found: spawn(self.find(first)) });
                 }
-                self.keep(messages)
+                self.keep(messages).await
             }
             Found::NoRow => Err(StoreError::Gone),
             Found::NoBody => {
@@ -139,14 +154,21 @@ impl Inbox {
     }
 
     /// Gives away the first message and keeps the others.
-    fn keep(&mut self, messages: Vec<(usize, Octets)>) -> Result<Octets, StoreError> {
+    async fn keep(&mut self, messages: Vec<(usize, Content)>) -> Result<Octets, StoreError> {
         let mut messages = messages.into_iter();
-        let first = messages.next().map(|(_, octets)| octets);
-        self.ahead.extend(messages.filter_map(|(index, octets)| match octets {
-            Octets::Whole(octets) => Some((index, octets)),
-            Octets::Large(_) => None,
+        let (_, first) = messages.next().ok_or(StoreError::Internal)?;
+        self.ahead.extend(messages.filter_map(|(index, content)| match content {
+            Content::Whole(octets) => Some((index, octets)),
+            Content::Large(..) => None,
         }));
-        first.ok_or(StoreError::Internal)
+        match first {
+            Content::Whole(octets) => Ok(Octets::Whole(octets)),
+            Content::Large(hash, size) => {
+                let mut stream = Box::new(self.mailboxes.body_stream(&self.owner));
+                stream.open(hash, size).await?;
+                Ok(Octets::Large(stream))
+            }
+        }
     }
 
     /// Frees what was read ahead: the client takes its time.
@@ -159,37 +181,21 @@ impl Inbox {
         !self.ahead.is_empty() || self.coming.is_some()
     }
 
-    /// As [`Self::find`], in the rows that are here: what a UID names never changes, so rows that are behind are as good, and no leader is
-    /// asked.
-    fn find_behind(&self, index: usize) -> impl Future<Output = Result<Found, StoreError>> + Send + use<> {
-        let view = self.mailboxes.proposer.cluster.read_stale(self.owner.shard);
-        let found = view.ok().map(|view| self.find(view, index));
-        async move { if let Some(found) = found { found.await } else { Ok(Found::NoRow) } }
-    }
-
     /// Reads the message at `index` and some behind it. The future holds nothing of this inbox.
-    fn find(&self, view: ReadView, index: usize) -> impl Future<Output = Result<Found, StoreError>> + Send + use<> {
-        let (wanted, turns) = (self.together(index), self.mailboxes.turns.clone());
-        let (place, bodies) = ((self.owner.id, self.contents.folder), self.mailboxes.proposer.cluster.bodies());
-        async move {
-            let turn = turns.take(place.0).await;
-            on_blocking_thread(move || {
-                let _turn = turn;
-                find(&view, &bodies, place, &wanted)
-            })
-            .await
-        }
+    fn find(&self, index: usize) -> impl Future<Output = Result<Found, StoreError>> + Send + use<> {
+        let (shard, account, folder) = (self.owner.shard, self.owner.id, self.contents.folder);
+        Retrieve { shard, account, folder, wanted: self.together(index) }.anywhere(self.mailboxes.clone())
     }
 
     /// The message at `index`, and those behind it that are read with it.
-    fn together(&self, index: usize) -> Vec<(usize, Message)> {
+    fn together(&self, index: usize) -> Vec<(usize, Uid)> {
         let mut bytes = 0;
         let from_there = self.contents.messages.iter().copied().enumerate().skip(index).take(self.at_once);
         let fits = |(place, message): &(usize, Message)| {
             bytes += message.size_bytes as usize;
             *place == index || bytes <= READ_AHEAD_BYTES
         };
-        from_there.take_while(fits).collect()
+        from_there.take_while(fits).map(|(place, message)| (place, message.uid)).collect()
     }
 
     /// QUIT: removes messages and marks those that the client has read and left. Done when it is durable (I1).
@@ -249,43 +255,4 @@ impl Inbox {
     async fn change(&self, command: MailboxCommand) -> Result<Reply, StoreError> {
         self.mailboxes.change(&self.owner, command).await
     }
-}
-
-/// Reads messages from `wanted` (ascending) until one is large or cannot be read; the first must be there.
-fn find(
-    view: &ReadView,
-    bodies: &Bodies,
-    (account, folder): (AccountId, FolderId),
-    wanted: &[(usize, Message)],
-) -> Result<Found, StoreError> {
-    let (uids, mut rows): (UidSet, _) = (wanted.iter().map(|(_, message)| message.uid).collect(), Vec::new());
-    let looked = view::messages_of(view, account, folder, &uids, &mut |uid, row| {
-        rows.push((uid, row.hash, row.size));
-        Ok(())
-    });
-    looked.map_err(|error| unread(view, &error))?;
-    let mut found = Vec::with_capacity(wanted.len());
-    for (index, message) in wanted {
-        let row = rows.iter().find(|(uid, ..)| *uid == message.uid);
-        let octets = match row {
-            Some((_, hash, size)) => bodies.open_whole(hash, *size).map(octets),
-            None if found.is_empty() => return Ok(Found::NoRow),
-            None => continue,
-        };
-        match octets {
-            Ok(octets) => found.push((*index, octets)),
-            Err(error) if found.is_empty() && error.kind() == io::ErrorKind::NotFound => return Ok(Found::NoBody),
-            Err(error) if found.is_empty() => {
-                tracing::warn!(uid = message.uid, %error, "failed to read a message body");
-                return Err(StoreError::Unavailable);
-            }
-            // The client is told when it asks for this one.
-            Err(_) => break,
-        }
-    }
-    Ok(Found::Messages(found))
-}
-
-fn octets(body: cluster::BodyReader) -> Octets {
-    body.into_memory().map_or_else(|large| Octets::Large(Download::whole(large)), Octets::Whole)
 }

@@ -1,10 +1,24 @@
 //! Reading through an election: asks again for a while when a group has no leader.
 
-use crate::limits::READ_AGAIN_WAIT;
-use cluster::runtime::{Instant, sleep};
+use crate::limits::{HURRIED_READ_TIMEOUT, READ_AGAIN_WAIT};
+use cluster::runtime::{Instant, sleep, timeout};
 use cluster::{Cluster, ReadError, ReadView};
 use model::GroupId;
 use std::time::Duration;
+
+tokio::task_local! {
+    static IS_HURRIED: bool;
+}
+
+/// Runs `work`. With `has_waited`, its patience was used up on another node: its reads try once, and briefly.
+pub(crate) fn hurrying<F: Future>(has_waited: bool, work: F) -> impl Future<Output = F::Output> {
+    IS_HURRIED.scope(has_waited, work)
+}
+
+/// Whether this task is [`hurrying`].
+pub(crate) fn is_hurried() -> bool {
+    IS_HURRIED.try_with(|is_hurried| *is_hurried).unwrap_or_default()
+}
 
 /// The rows of a group behind a read barrier, asked for again until `patience` ends while no leader answers. Ends early when
 /// the group has no quorum.
@@ -12,6 +26,9 @@ use std::time::Duration;
 /// # Errors
 /// The last one.
 pub async fn read_until(cluster: &Cluster, group: GroupId, patience: Duration) -> Result<ReadView, ReadError> {
+    if is_hurried() {
+        return timeout(HURRIED_READ_TIMEOUT, cluster.read(group)).await.unwrap_or(Err(ReadError::Unavailable));
+    }
     let deadline = Instant::now() + patience;
     loop {
         let error = match cluster.read(group).await {

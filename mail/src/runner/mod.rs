@@ -12,7 +12,7 @@ pub use record::JobStatus;
 use crate::health::{Finding, Kind, Level, Obstacle, Outages};
 use crate::limits::LEADERSHIP_LOOK_INTERVAL;
 use cluster::Cluster;
-use cluster::runtime::{spawn, timeout};
+use cluster::runtime::{next_beat, spawn, timeout_at};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use model::{GroupId, UnixMillis};
@@ -116,7 +116,7 @@ impl Runner {
         let (sender, led) = watch::channel(host.leaderships());
         let polled = host.clone();
         spawn(async move {
-            while timeout(LEADERSHIP_LOOK_INTERVAL, sender.closed()).await.is_err() {
+            while timeout_at(next_beat(LEADERSHIP_LOOK_INTERVAL), sender.closed()).await.is_err() {
                 let current = polled.leaderships();
                 faults::mark_if("leadership regained between two polls", || {
                     let known = sender.borrow();

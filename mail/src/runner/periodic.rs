@@ -4,7 +4,7 @@
 use super::handle::backoff;
 use super::{JobHandle, Outcome, Runner, Scope, changed, is_current};
 use crate::live::Live;
-use cluster::runtime::{Instant, catch_panic, timeout_at};
+use cluster::runtime::{Instant, catch_panic, next_beat, timeout_at};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use model::GroupId;
@@ -25,7 +25,7 @@ pub struct Schedule {
 }
 
 impl Schedule {
-    /// A pause of `interval` before each round. A change of leader does not restart it.
+    /// A pause of `interval` before each round, cut to [`next_beat`]. A change of leader does not restart it.
     pub fn every(interval: Duration) -> Schedule {
         Schedule { interval, ..Schedule::default() }
     }
@@ -61,7 +61,7 @@ async fn run<S: Clone>(mut job: JobHandle, scope: Scope, schedule: Schedule, ini
     let mut led = job.runner.led.clone();
     // The state of each, when it is due if not at the next tick, and its failures in a row.
     let mut instances = BTreeMap::new();
-    let mut tick = Instant::now() + schedule.interval;
+    let mut tick = next_beat(schedule.interval);
     let mut is_last = false;
     loop {
         let is_tick = Instant::now() >= tick;
@@ -90,7 +90,7 @@ async fn run<S: Clone>(mut job: JobHandle, scope: Scope, schedule: Schedule, ini
             *due = wait.map(|wait| Instant::now() + wait);
         }
         if is_tick {
-            tick = Instant::now() + schedule.interval;
+            tick = next_beat(schedule.interval);
         }
         let wake = instances.values().filter_map(|(_, due, _)| *due).fold(tick, Instant::min);
         let is_stopped = job.runner.stop.run_until_cancelled(timeout_at(wake, changed(&mut led))).await.is_none();

@@ -2,16 +2,18 @@
 
 use super::edits::{Edit, Kept};
 use crate::accounts::Account;
+use crate::delegation::{Kinds, Query};
 use crate::ids;
 use crate::mailbox::Mailboxes;
 use cluster::runtime::blocking;
 use model::mailbox::MailboxCommand;
 use model::mailbox::object::ObjectResult;
-use model::{Reply, hex};
+use model::{AccountId, Read, ReadError, Reply, hex};
 use protocols::imap::store::StoreError;
 use protocols::limits::jmap::TRIES_MAX;
 use protocols::managesieve::{Script, ScriptError, Scripts};
 use protocols::sieve::compile_new;
+use serde::{Deserialize, Serialize};
 
 /// See the module.
 pub struct AccountScripts {
@@ -27,7 +29,7 @@ impl AccountScripts {
 
     async fn kept(&self) -> Result<Kept, ScriptError> {
         let account = self.owner.id;
-        self.mailboxes.read(self.owner.shard, move |rows| Kept::read(rows, account)).await.map_err(refused)
+        self.mailboxes.delegator.query(&self.owner, ReadKept { account }).await.map_err(refused)
     }
 
     /// Carries out a change, again in the new state when another session made one meanwhile.
@@ -97,6 +99,24 @@ impl Scripts for AccountScripts {
             Err(_) => Err(ScriptError::Unavailable),
         }
     }
+}
+
+#[derive(Serialize, Deserialize)]
+struct ReadKept {
+    account: AccountId,
+}
+
+impl Query for ReadKept {
+    const KIND: &'static str = "scripts.kept";
+    type Answer = Kept;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        Kept::read(from, self.account)
+    }
+}
+
+pub(crate) fn add_kinds(kinds: &mut Kinds) {
+    kinds.query::<ReadKept>();
 }
 
 fn done(result: ObjectResult) -> Result<(), ScriptError> {

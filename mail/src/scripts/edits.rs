@@ -8,8 +8,10 @@ use model::{AccountId, ModSeq, Read, ReadError};
 use protocols::limits::jmap::SIEVE_SCRIPTS_MAX;
 use protocols::limits::managesieve::SCRIPT_OBJECT_BYTES_MAX;
 use protocols::managesieve::ScriptError;
+use serde::{Deserialize, Serialize};
 
 /// The scripts of an account in one state.
+#[derive(Serialize, Deserialize)]
 pub(super) struct Kept {
     state: ModSeq,
     /// With their ids.

@@ -17,5 +17,6 @@ mod vacation;
 mod wanted;
 
 pub use account::AccountScripts;
+pub(crate) use account::add_kinds;
 pub use decision::{Arrival, Copy, Decision, Filters, Sorted, is_spam};
 pub(crate) use refusal::refusal;

@@ -1,6 +1,7 @@
 //! Parsers of single values, the same for commands, flags, environment and files. Errors say what is expected.
 
 pub use crate::host_port::{HostPort, host_port, hostname};
+pub use model::directory::zones::parse_name as zone;
 
 use super::AlertTo;
 use crate::directory::{local_domain, normalise_new_address};

@@ -16,7 +16,7 @@ use std::collections::BTreeMap;
 use std::mem::take;
 
 /// The settings of [`Kind::Row`], which the model reads. Their keys are their names.
-const OWN_ROWS: [SettingKey; 2] = [registry::FROM_CHECK, registry::UNDELETE_RETENTION];
+const OWN_ROWS: [SettingKey; 3] = [registry::LEADER_ZONE, registry::FROM_CHECK, registry::UNDELETE_RETENTION];
 
 /// The row of values. Settings and fields of later releases are kept.
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -122,6 +122,9 @@ pub fn normalised(setting: &Definition, item: String) -> String {
 }
 
 fn to_row(name: &str, item: String) -> String {
+    if name == registry::LEADER_ZONE.as_str() {
+        return parse::zone(&item).unwrap_or(item);
+    }
     parse::retention(&item)
         .ok()
         .filter(|_| name == registry::UNDELETE_RETENTION.as_str())

@@ -29,6 +29,15 @@ pub static TABLE: &[Definition] = &[
         read: |all, text| parse::domain(text).map(|value| all.default_domain = Some(value)),
     },
     Definition {
+        name: "leader-zone",
+        section: CLUSTER,
+        kind: Kind::Row,
+        value_name: "ZONE",
+        default: None,
+        help: "Zone whose nodes lead all groups while they are healthy [default: leaders are spread over all nodes]",
+        read: |_, text| parse::zone(text).map(drop),
+    },
+    Definition {
         name: mail_api::gate::NETWORKS_SETTING,
         section: TLS,
         kind: Kind::List,

@@ -6,7 +6,7 @@ use crate::limits::spam::samples::{
 };
 use crate::replication::following::follow;
 use crate::runner::{JobHandle, Runner, Scope};
-use cluster::runtime::{Instant, blocking, sleep, timeout};
+use cluster::runtime::{Instant, beat, blocking, timeout};
 use cluster::{Notice, ProposeError};
 use faults::Fault;
 use model::directory::spam::{self as rows, Label, StoredSample, Totals};
@@ -78,7 +78,7 @@ impl SpamFilter {
             let started = Instant::now();
             let refreshed = if self.is_on() { self.refresh_model().await } else { Ok(()) };
             job.report(refreshed.map_err(Into::into));
-            sleep((started.elapsed() * TRAINING_PAUSE_FACTOR).clamp(POLL_INTERVAL, TRAINING_PAUSE_MAX)).await;
+            beat((started.elapsed() * TRAINING_PAUSE_FACTOR).clamp(POLL_INTERVAL, TRAINING_PAUSE_MAX)).await;
         }
     }
 

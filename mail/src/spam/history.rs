@@ -7,16 +7,18 @@ use super::lists::without_tag;
 use super::sender::Sender;
 use crate::accounts::Account;
 use crate::contacts::ContactIndex;
+use crate::delegation::Call;
 use crate::limits::spam::evidence::{HISTORY_TIMEOUT, THREAD_MESSAGES_MAX};
-use crate::replication::reading::read_until;
 use crate::threads::keys_of_relations;
-use cluster::runtime::{blocking, timeout};
+use cluster::runtime::timeout;
 use model::directory::spam::{Label, is_correspondent, marked};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::thread::{ThreadKeys, members};
 use model::mailbox::{lookup, view};
-use model::{AccountId, Read, ReadError, codec, key};
+use model::{AccountId, GroupId, Read, ReadError, codec, key};
+use protocols::imap::store::StoreError;
 use protocols::mime::{Relations, thread_subject};
+use serde::{Deserialize, Serialize};
 use spam::Excerpt;
 use spam::reason::{Cause, Reason};
 use spam::rules::points::{KNOWN_SENDER, MARKED_SPAM};
@@ -34,12 +36,49 @@ pub(super) fn known_sender(rows: &dyn Read, account: AccountId, sender: &Sender)
 
 /// What is looked up in an account's shard.
 pub(crate) struct Question {
-    account: AccountId,
     contacts: ContactIndex,
+    search: Search,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Search {
+    account: AccountId,
     /// `None` for an address of the account itself: spam often claims that, and many users have their own card.
     address: Option<String>,
     /// `None` when the directory has a finding of the same weight.
-    relations: Option<Relations>,
+    thread: Option<ThreadKeys>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(super) enum Finding {
+    Contact,
+    Reply,
+}
+
+impl Finding {
+    fn reason(self) -> Reason {
+        match self {
+            Finding::Contact => Reason::decisive(Cause::Contact),
+            Finding::Reply => Reason::new(Cause::Reply, KNOWN_SENDER),
+        }
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+pub(super) struct SearchShard {
+    shard: GroupId,
+    search: Search,
+}
+
+impl Call for SearchShard {
+    const KIND: &'static str = "spam.history";
+    type Context = SpamFilter;
+    type Answer = Option<Finding>;
+
+    async fn run(self, filter: SpamFilter) -> Result<Self::Answer, StoreError> {
+        let (SearchShard { shard, search }, contacts) = (self, filter.contacts());
+        filter.read_shard(shard, move |rows| search.find(&contacts, rows)).await
+    }
 }
 
 impl SpamFilter {
@@ -58,8 +97,8 @@ impl SpamFilter {
         sender: &Sender,
     ) -> Result<Option<Reason>, Box<dyn Error + Send + Sync>> {
         let Some(question) = self.history_of(account.id, excerpt, sender)? else { return Ok(None) };
-        let rows = read_until(&self.cluster, account.shard, HISTORY_TIMEOUT).await?;
-        Ok(blocking(move || question.answer(&rows)).await??)
+        let found = self.delegator().call(account, SearchShard { shard: account.shard, search: question.search }, self);
+        Ok(found.await.map_err(|error| error.to_string())?.map(Finding::reason))
     }
 
     /// `None` when the sender is not authenticated, or the account has marked it as spam.
@@ -78,21 +117,27 @@ impl SpamFilter {
         let relations = known
             .is_none()
             .then(|| Relations { subject: thread_subject(&excerpt.subject), message_ids: excerpt.references.clone() });
-        Ok(Some(Question { account, contacts: self.contacts(), address, relations }))
+        let search = Search { account, address, thread: relations.as_ref().map(keys_of_relations) };
+        Ok(Some(Question { contacts: self.contacts(), search }))
     }
 }
 
 impl Question {
     /// Blocks.
     pub(crate) fn answer(&self, rows: &dyn Read) -> Result<Option<Reason>, ReadError> {
+        Ok(self.search.find(&self.contacts, rows)?.map(Finding::reason))
+    }
+}
+
+impl Search {
+    fn find(&self, contacts: &ContactIndex, rows: &dyn Read) -> Result<Option<Finding>, ReadError> {
         for address in self.address.iter().cloned().chain(self.address.as_deref().and_then(without_tag)) {
-            if self.contacts.find(rows, self.account, &address)?.is_some() {
-                return Ok(Some(Reason::decisive(Cause::Contact)));
+            if contacts.find(rows, self.account, &address)?.is_some() {
+                return Ok(Some(Finding::Contact));
             }
         }
-        let Some(relations) = &self.relations else { return Ok(None) };
-        let is_reply = continues_own_mail(rows, self.account, &keys_of_relations(relations))?;
-        Ok(is_reply.then(|| Reason::new(Cause::Reply, KNOWN_SENDER)))
+        let Some(thread) = &self.thread else { return Ok(None) };
+        Ok(continues_own_mail(rows, self.account, thread)?.then_some(Finding::Reply))
     }
 }
 

@@ -23,6 +23,7 @@ mod uribl;
 
 pub use samples::{address_hash, label_name, message_key, origin_name, sample};
 
+use crate::delegation::{Delegator, Kinds};
 use crate::directory::Directory;
 use crate::metrics::Metrics;
 use crate::settings::Settings;
@@ -59,6 +60,16 @@ impl SpamFilter {
     ) -> SpamFilter {
         let (has_format, follower, evidence, learning, outgoing) = Default::default();
         SpamFilter { cluster, directory, settings, clock, metrics, has_format, follower, evidence, learning, outgoing }
+    }
+
+    /// Reads mail for the filters of nodes that lack its shard.
+    pub fn add_kinds(&self, kinds: &mut Kinds) {
+        kinds.call::<history::SearchShard>(self);
+        learning::add_kinds(kinds, self);
+    }
+
+    fn delegator(&self) -> Delegator {
+        Delegator::new(self.cluster.clone())
     }
 
     /// Whether `spam-filter` is set and all nodes have the filter: a flag can set it during an upgrade.

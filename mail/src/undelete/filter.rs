@@ -7,10 +7,12 @@ use model::mailbox::name;
 use model::mailbox::retained::{self, Cause, Retained, first_id_at};
 use model::{AccountId, MessageId, OperationId, Read, ReadError};
 use protocols::imap::store::StoreError;
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::ControlFlow;
 
 /// A parsed [`Selection`].
+#[derive(Serialize, Deserialize)]
 pub struct Filter {
     account: AccountId,
     folder: Option<String>,
@@ -22,6 +24,7 @@ pub struct Filter {
 }
 
 /// A page of items.
+#[derive(Serialize, Deserialize)]
 pub struct Found {
     pub items: Vec<(MessageId, Retained)>,
     /// The first item of the next page.

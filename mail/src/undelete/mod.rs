@@ -5,14 +5,17 @@ mod filter;
 mod headers;
 pub mod other_person;
 mod present;
+mod reads;
 mod returned;
 
+pub(crate) use reads::add_kinds;
+
 use crate::accounts::{Account, Proposer, remove_from_shard};
+use crate::delegation::{Call, Delegator, Query, Target};
 use crate::limits::undelete::SETTLE_TIME_MAX;
-use crate::limits::{FILES_PER_ENTRY, READ_PATIENCE};
 use crate::quota::{read_directory, usage_of};
-use crate::replication::reading::read_until;
-use cluster::runtime::{Instant, blocking};
+use cluster::Cluster;
+use cluster::runtime::Instant;
 use filter::{Filter, Found};
 use mail_api::undelete::{DeletedPage, Selection};
 use model::directory::quota::{Quota, Usage};
@@ -21,10 +24,10 @@ use model::mailbox::journal::Kind;
 use model::mailbox::retained::{Cause, Item, Retained};
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::thread::ThreadKeys;
-use model::mailbox::{MailboxCommand, lookup, object, row};
-use model::txn::{first_in, prefix_end};
-use model::{AccountId, FolderId, GroupId, MessageId, Read, ReadError, Reply, Uid, key};
+use model::mailbox::{MailboxCommand, lookup, object};
+use model::{AccountId, FolderId, GroupId, MessageId, Read, ReadError, Reply, Uid};
 use protocols::imap::store::StoreError;
+use reads::{List, Oldest, ReapingStep, Returned, Skip, Threading};
 
 /// The retained mail of an account.
 ///
@@ -48,7 +51,11 @@ impl DeletedMail {
 
     /// A page of messages, the oldest deletion first.
     pub async fn list(&self, selection: &Selection) -> Result<DeletedPage, StoreError> {
-        self.describe(self.next_page(Filter::new(self.account, selection)?).await?).await
+        let filter = Filter::new(self.account, selection)?;
+        if !self.settle().await? {
+            return Ok(DeletedPage { next: Some(filter.start().to_hex()), ..DeletedPage::default() });
+        }
+        self.describe(filter, false).await
     }
 
     /// A page of messages, the latest deletion first, and the number of all. A large folder that is still being reaped
@@ -56,8 +63,7 @@ impl DeletedMail {
     pub async fn list_latest(&self, selection: &Selection) -> Result<DeletedPage, StoreError> {
         let filter = Filter::new(self.account, selection)?;
         self.settle().await?;
-        let (found, count) = self.read(move |rows| filter.latest(rows)).await?;
-        Ok(DeletedPage { count, ..self.describe(found).await? })
+        self.describe(filter, true).await
     }
 
     /// Restores a page into an account of the same shard. `OverQuota` when it has no room for the page.
@@ -84,7 +90,7 @@ impl DeletedMail {
         // Superseded drafts pass to the new account like all that was deleted before the removal.
         let found = self.next_page(if self.is_removed { filter.with_superseded() } else { filter }).await?;
         let (mut found, skipped) = match start.filter(|_| selection.ids.is_none()) {
-            Some(start) => self.read(move |rows| present::skip(rows, (source, account), start, found)).await?,
+            Some(start) => self.query(Skip { source, into: account, start, found }).await?,
             None => (found, 0),
         };
         self.check_quota(&found, into).await?;
@@ -123,8 +129,7 @@ impl DeletedMail {
         if found.items.is_empty() {
             return Ok(DeletedPage { next, ..DeletedPage::default() });
         }
-        let bodies = self.proposer.cluster.bodies();
-        let items = blocking(move || headers::thread_keys(&bodies, &found)).await.map_err(|_| StoreError::Internal)?;
+        let items = self.call(Threading(found)).await?;
         counted(&self.proposer.carry_out(into, self.proposer.operation(), command(items)).await?, next)
     }
 
@@ -140,7 +145,7 @@ impl DeletedMail {
     pub async fn forget_returned(&self, folder: FolderId, first: Uid) -> Result<(), StoreError> {
         let account = self.account;
         while !self.settle().await? {}
-        let ids = self.read(move |rows| returned::find(rows, account, folder, first)).await?;
+        let ids = self.query(Returned { account, folder, first }).await?;
         for ids in ids.chunks(RETAINED_PER_ENTRY_MAX) {
             self.proposer.propose(self.shard, MailboxCommand::PurgeRetained { account, ids: ids.to_vec() }).await?;
         }
@@ -157,14 +162,14 @@ impl DeletedMail {
         if !self.settle().await? {
             return Ok(Found { items: Vec::new(), next: Some(filter.start()) });
         }
-        self.read(move |rows| filter.oldest(rows)).await
+        self.query(Oldest(filter)).await
     }
 
     /// The mail of deleted folders and removed accounts is retained as it is reaped. Helps with that for a while, and
     /// returns whether it is finished.
     async fn settle(&self) -> Result<bool, StoreError> {
         let (account, is_removed, began) = (self.account, self.is_removed, Instant::now());
-        while let Some(command) = self.read(move |rows| reaping_step(rows, account, is_removed)).await? {
+        while let Some(command) = self.query(ReapingStep { account, is_removed }).await? {
             if began.elapsed() > SETTLE_TIME_MAX {
                 return Ok(false);
             }
@@ -197,33 +202,28 @@ impl DeletedMail {
         if has_room.await? { Ok(()) } else { Err(StoreError::OverQuota) }
     }
 
-    async fn describe(&self, found: Found) -> Result<DeletedPage, StoreError> {
-        let (bodies, next) = (self.proposer.cluster.bodies(), found.cursor());
-        let messages = blocking(move || headers::describe(&bodies, &found)).await.map_err(|_| StoreError::Internal)?;
-        Ok(DeletedPage { messages, next, ..DeletedPage::default() })
+    async fn describe(&self, filter: Filter, is_latest_first: bool) -> Result<DeletedPage, StoreError> {
+        let (messages, next, count) = self.call(List { shard: self.shard, filter, is_latest_first }).await?;
+        Ok(DeletedPage { messages, next, count, ..DeletedPage::default() })
     }
 
+    async fn call<C: Call<Context = Cluster>>(&self, call: C) -> Result<C::Answer, StoreError> {
+        let (cluster, target) = (&self.proposer.cluster, Target { shard: self.shard, account: self.account });
+        Delegator::new(cluster.clone()).call(target, call, cluster).await
+    }
+
+    async fn query<Q: Query>(&self, query: Q) -> Result<Q::Answer, StoreError> {
+        let target = Target { shard: self.shard, account: self.account };
+        Delegator::new(self.proposer.cluster.clone()).query(target, query).await
+    }
+
+    /// For a row or two.
     async fn read<T: Send + 'static>(
         &self,
         read: impl FnOnce(&dyn Read) -> Result<T, ReadError> + Send + 'static,
     ) -> Result<T, StoreError> {
-        let rows = read_until(&self.proposer.cluster, self.shard, READ_PATIENCE).await;
-        let rows = rows.map_err(|_| StoreError::Unavailable)?;
-        blocking(move || read(&rows)).await.map_err(|_| StoreError::Internal)?.map_err(|error| {
-            tracing::warn!(shard = %self.shard, %error, "failed to read deleted mail");
-            StoreError::Unavailable
-        })
+        reads::read(&self.proposer.cluster, self.shard, read).await
     }
-}
-
-fn reaping_step(rows: &dyn Read, account: AccountId, is_removed: bool) -> Result<Option<MailboxCommand>, ReadError> {
-    let Some(row) = row::account(rows, account)? else { return Ok(None) };
-    if is_removed && !row.removed {
-        return Ok(Some(MailboxCommand::RemoveAccount { account }));
-    }
-    let garbage = key::garbage_of(account);
-    let is_pending = !first_in(rows, &garbage..&prefix_end(&garbage), 1)?.is_empty();
-    Ok((is_pending || row.removed).then_some(MailboxCommand::ReapPart { account, count: FILES_PER_ENTRY as u32 }))
 }
 
 /// An account has one active script at most, and its own has precedence.

@@ -8,7 +8,7 @@ use crate::txn::{Read, ReadError};
 use std::fmt;
 
 /// What an account stores. A message in two folders counts twice.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Usage {
     /// Bytes of its messages.
     pub bytes: u64,
@@ -17,7 +17,7 @@ pub struct Usage {
 }
 
 /// The most that an account may store; `None`: no limit.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Quota {
     /// Bytes of its messages.
     pub bytes: Option<u64>,

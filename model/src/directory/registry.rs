@@ -75,6 +75,9 @@ registry! {
         KEPT_UNTIL: Family<GroupId> = "spam kept-until ";
         /// See [`super::last_login`].
         LAST_LOGIN: Family<AccountId> = "last-login ";
+        /// See [`super::zones`].
+        LEADER_ZONE: SettingKey = "leader-zone";
+        NODE_ZONE: Family<NodeId> = "node-zone ";
         OUTGOING_HOLD: Family<AccountId> = "outgoing hold ";
         /// By account id, or `@` and a domain.
         QUOTA: Family<str> = "quota ";
@@ -227,6 +230,8 @@ mod tests {
             (SPAM_UNLEARNED.of(AccountId(7)), "spam unlearned 7"),
             (SPAM_UNLEARNED_AFTER, "spam unlearned-after"),
             (LAST_LOGIN.of(AccountId(7)), "last-login 7"),
+            (LEADER_ZONE, "leader-zone"),
+            (NODE_ZONE.of(NodeId(7)), "node-zone 7"),
             (OUTGOING_HOLD.of(AccountId(7)), "outgoing hold 7"),
             (QUOTA.of("x"), "quota x"),
             (QUOTA_DEFAULT, "quota"),

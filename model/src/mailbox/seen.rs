@@ -16,7 +16,7 @@ use faults::Fault;
 use serde::{Deserialize, Serialize};
 
 /// What a user has read in a mailbox of another.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Seen {
     uids: UidSet,
     /// Messages that became read or unread, by MODSEQ ascending. Older changes are merged: a message may have the MODSEQ of a

@@ -11,6 +11,19 @@ use crate::uidset::UidSet;
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
+/// The bytes of the messages of all accounts of a shard. Reads one row for each account.
+pub fn shard_bytes(from: &dyn Read) -> Result<u64, ReadError> {
+    let (mut bytes, mut failed) = (0u64, None);
+    scan_prefix(from, b"A", &mut |_, value| {
+        match row::decode_account(value) {
+            Ok(account) => bytes = bytes.saturating_add(account.usage().bytes),
+            Err(error) => failed = Some(error),
+        }
+        if failed.is_none() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+    })?;
+    failed.map_or(Ok(bytes), Err)
+}
+
 /// A folder with its id.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FolderView {

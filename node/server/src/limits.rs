@@ -72,6 +72,14 @@ pub const INDEX_IDLE_WAIT: Duration = Duration::from_secs(60);
 pub const INDEXING_RETRY_WAIT: Duration = Duration::from_secs(30);
 /// How often a node looks which shards it has replicas of.
 pub const INDEXED_SHARDS_INTERVAL: Duration = Duration::from_secs(5);
+/// How long a shard's indexer is unreachable before the next replica indexes all of it: longer than a reboot.
+pub const INDEX_TAKEOVER_AFTER: Duration = Duration::from_secs(10 * 60);
+/// How long a search makes a node that is not the indexer need the account's index: many people search only weekly.
+pub const INDEX_KEPT_AFTER_SEARCH: Duration = Duration::from_secs(7 * 24 * 3600);
+/// How long an index that is not needed is still kept up to date: a node that has failed often fails again.
+pub const INDEX_KEPT_AFTER_DUTY: Duration = Duration::from_secs(24 * 3600);
+/// How often the index is checked for such accounts, which reads a row for each account.
+pub const INDEX_SWEEP_INTERVAL: Duration = Duration::from_secs(3600);
 /// Accounts of a shard that are listed at a time: some 200 bytes each.
 pub const INDEXED_ACCOUNTS_AT_ONCE: usize = 1_000;
 /// Emails that are indexed from rows of one moment: old rows take space while they are read.

@@ -79,7 +79,7 @@ async fn watch<P: Probed>(services: &Services, service: &P, job: JobHandle) {
     let mut symptoms = 0;
     let mut probed_at = Instant::now();
     loop {
-        sleep(PROBE_TICK).await;
+        cluster::runtime::beat(PROBE_TICK).await;
         // The settings are rows.
         if is_disk_hung(&services.cluster) {
             continue;

@@ -32,7 +32,7 @@ pub fn refuse_huge_pages() {
 /// only when it frees another page: a node that comes to rest would keep the 19 MiB of its last password check for ever.
 pub async fn return_freed_memory() {
     loop {
-        tokio::time::sleep(RETURN_MEMORY_INTERVAL).await;
+        cluster::runtime::beat(RETURN_MEMORY_INTERVAL).await;
         // Large enough for a page of its own, and never touched.
         drop(std::hint::black_box(Vec::<u8>::with_capacity(1024 * 1024)));
     }
@@ -43,6 +43,7 @@ pub async fn return_freed_memory() {
 /// # Errors
 /// When the system gives no threads.
 pub fn build() -> io::Result<Runtime> {
+    cluster::runtime::align_beats();
     Builder::new_multi_thread()
         .worker_threads(processors())
         .max_blocking_threads(BLOCKING_THREADS_MAX)

@@ -8,6 +8,7 @@ use super::time::parse_validity;
 use super::{consent, waiting};
 use clap::Subcommand;
 use mail::health::fault_tolerance::describe;
+use mail::health::zones::removal_warning;
 use mail::limits::admin::CLOCK_OFFSET_WARNED_MS;
 use mail_api::admin::{DiskState, command};
 use node_server::admin::{Client, InvitationItem, MoveItem, NodeItem, ReplicaItem, ShardItem, group_name, ranges};
@@ -80,6 +81,20 @@ pub enum NodeCommand {
         /// Wait until the old node has left the cluster
         #[arg(long)]
         wait: bool,
+    },
+    /// Set the zone of a node: the site or rack that it may fail with
+    #[command(
+        after_help = "A node that is started with --zone returns to that zone at each start.\nExample:\n  mailnode node zone mail2 berlin"
+    )]
+    Zone {
+        /// Node name
+        name: String,
+        /// Zone name
+        #[arg(required_unless_present = "off", value_parser = mail::settings::parse::zone)]
+        zone: Option<String>,
+        /// Make the node a zone of its own
+        #[arg(long, conflicts_with = "zone")]
+        off: bool,
     },
     /// Set a node's new address when it cannot be discovered automatically
     #[command(
@@ -177,7 +192,8 @@ pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Fa
             if how.json { json(&nodes) } else { print(&table(&node_rows(&nodes))) }
         }
         NodeCommand::Drain { name, consent, wait } => {
-            if let Some(reason) = waiting::Drain::poll(client, &name)?.needed {
+            let drain = waiting::Drain::poll(client, &name)?;
+            if let Some(reason) = drain.needed.or(drain.with_drained).or(drain.zones_at_risk) {
                 eprintln!("warning: {reason}");
             }
             consent::ask(
@@ -189,14 +205,25 @@ pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Fa
         }
         NodeCommand::Undrain { name } => done(client, command::NodeUndrain { name }),
         NodeCommand::Remove { name, consent, wait } => {
+            if let Some(reason) = removal_warning(&client.call(command::NodeList)?, &name) {
+                eprintln!("warning: {reason}");
+            }
             consent::ask(consent, &format!("{name} will be permanently removed from the cluster."))?;
             done(client, command::NodeRemove { name: name.clone() })?;
             if wait { waiting::for_removal(client, &name) } else { Ok(Exit::Done) }
         }
         NodeCommand::Replace { old, new, consent, wait } => {
+            if let Some(reason) = removal_warning(&client.call(command::NodeList)?, &old) {
+                eprintln!("warning: {reason}");
+            }
             consent::ask(consent, &format!("{old} will be permanently removed from the cluster."))?;
             done(client, command::NodeReplace { old: old.clone(), new })?;
             if wait { waiting::for_removal(client, &old) } else { Ok(Exit::Done) }
+        }
+        NodeCommand::Zone { name, zone, off } => {
+            let exit = done(client, command::NodeZone { name: name.clone(), zone: zone.filter(|_| !off) })?;
+            eprintln!("note: if {name} is started with --zone, change that too: it applies again at each start");
+            Ok(exit)
         }
         NodeCommand::Address { name, address } => {
             done(client, command::NodeAddress { name: name.clone(), address: address.to_string() })?;
@@ -238,7 +265,7 @@ fn moves_shown(moves: &[MoveItem], dry_run: bool, how: Listing) -> Result<Exit, 
 
 /// A table of nodes, titles first.
 pub(super) fn node_rows(nodes: &[NodeItem]) -> Vec<Vec<String>> {
-    let titles = ["NODE", "STATE", "LEADS", "HOLDS", "LAG", "CLOCK", "RELEASE", "ADDRESS", "DISK"];
+    let titles = ["NODE", "STATE", "LEADS", "HOLDS", "LAG", "CLOCK", "RTT", "RELEASE", "ADDRESS", "DISK"];
     let row = |node: &NodeItem| {
         let state = match (node.reachable, node.here) {
             (false, _) => format!("{}, unreachable", node.standing.word()),
@@ -252,12 +279,18 @@ pub(super) fn node_rows(nodes: &[NodeItem]) -> Vec<Vec<String>> {
             node.replicas.to_string(),
             node.lag.map_or_else(|| "?".to_owned(), |lag| lag.to_string()),
             node.clock_offset_ms.map_or_else(|| "?".to_owned(), clock),
+            round_trip(node),
             node.version.clone(),
             node.address.clone(),
             disk(node),
         ]
     };
-    std::iter::once(titles.map(str::to_owned).to_vec()).chain(nodes.iter().map(row)).collect()
+    let mut rows = Vec::from_iter(std::iter::once(titles.map(str::to_owned).to_vec()).chain(nodes.iter().map(row)));
+    if nodes.iter().any(|node| node.zone.is_some()) {
+        let zones = std::iter::once("ZONE").chain(nodes.iter().map(|node| node.zone.as_deref().unwrap_or("-")));
+        rows.iter_mut().zip(zones).for_each(|(row, zone)| row.push(zone.to_owned()));
+    }
+    rows
 }
 
 fn disk(node: &NodeItem) -> String {
@@ -271,6 +304,14 @@ fn disk(node: &NodeItem) -> String {
         Some(DiskState::Hung) => "hung",
     };
     format!("{free}, {fault}!")
+}
+
+fn round_trip(node: &NodeItem) -> String {
+    match node.round_trip_ms {
+        Some(ms) => format!("{ms} ms"),
+        None if node.here => "-".to_owned(),
+        None => "?".to_owned(),
+    }
 }
 
 fn clock(offset_ms: i64) -> String {
@@ -371,13 +412,14 @@ directory  a       a, b
             address: "192.0.2.2:7025".into(),
             version: "0.1.0".into(),
             clock_offset_ms: Some(-61_000),
+            round_trip_ms: Some(31),
             disk_state: Some(DiskState::Hung),
             disk_free_bytes: Some(5 << 20),
             ..NodeItem::default()
         };
         let rows = table(&node_rows(&[node]));
         let expected =
-            "b     active, unreachable  0      0      ?    -61 s!  0.1.0    192.0.2.2:7025  5 MiB free, hung!\n";
+            "b     active, unreachable  0      0      ?    -61 s!  31 ms  0.1.0    192.0.2.2:7025  5 MiB free, hung!\n";
         assert!(rows.ends_with(expected), "{rows}");
     }
 

@@ -2,6 +2,7 @@
 
 use super::exit::{Exit, Failure};
 use mail::health::fault_tolerance::{causes, health};
+use mail::health::zones::{drained_warning, stop_warning};
 use mail_api::admin::{ErrorKind, command};
 use node_server::admin::{Client, ClientError, NodeItem, RemovedAccount};
 use node_server::limits::CLI_WAIT_INTERVAL;
@@ -28,6 +29,10 @@ pub(super) struct Drain {
     leads: u64,
     /// Why the others could not commit without it.
     pub needed: Option<String>,
+    /// Where writes would stop if the other drained nodes were stopped too.
+    pub with_drained: Option<String>,
+    /// Which zones may not fail while it is stopped.
+    pub zones_at_risk: Option<String>,
     /// With fewer than three voters in a group, each is always needed.
     can_be_spared: bool,
 }
@@ -46,14 +51,16 @@ impl Drain {
             )
         });
         let can_be_spared = shards.iter().all(|shard| shard.replicas.iter().filter(|at| at.voter).count() > 2);
-        Ok(Drain { leads: node.map_or(0, |node| node.leads), needed, can_be_spared })
+        let zones_at_risk = stop_warning(&nodes, &shards, name);
+        let with_drained = drained_warning(&nodes, &shards, name);
+        Ok(Drain { leads: node.map_or(0, |node| node.leads), needed, with_drained, zones_at_risk, can_be_spared })
     }
 }
 
 /// Until a drained node leads nothing, and the others could commit without it.
 pub fn for_drain(client: &mut Client, name: &str) -> Result<Exit, Failure> {
     until_done(|| {
-        let Drain { leads, needed, can_be_spared } = Drain::poll(client, name)?;
+        let Drain { leads, needed, can_be_spared, .. } = Drain::poll(client, name)?;
         Ok(if leads > 0 { Some(format!("{name} leads {leads} groups")) } else { needed.filter(|_| can_be_spared) })
     })
 }

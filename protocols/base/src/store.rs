@@ -2,6 +2,11 @@
 
 use model::directory::quota::Quota;
 use model::mailbox::email::EmailId;
+use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
+
+/// Different texts of limits that are kept for the life of the process; several times as many as the code has.
+const LIMIT_TEXTS_MAX: usize = 256;
 
 /// Whether an Email is as asked; `None` when only its text can say.
 pub type Indexed = Box<dyn Fn(EmailId) -> Option<bool> + Send + Sync>;
@@ -21,8 +26,30 @@ impl Limit {
     }
 }
 
+impl serde::Serialize for Limit {
+    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serde::Serialize::serialize(&(self.max, self.what), serializer)
+    }
+}
+
+/// For refusals of other nodes. Each text is kept once, so that errors stay `Copy`.
+impl<'de> serde::Deserialize<'de> for Limit {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        static TEXTS: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
+        let (max, text): (u64, String) = serde::Deserialize::deserialize(deserializer)?;
+        let mut texts = TEXTS.lock().unwrap_or_else(PoisonError::into_inner);
+        let what: &'static str = match texts.get(text.as_str()).copied() {
+            Some(known) => known,
+            None if texts.len() < LIMIT_TEXTS_MAX => text.leak(),
+            None => return Ok(Limit { max, what: "items" }),
+        };
+        texts.insert(what);
+        Ok(Limit { max, what })
+    }
+}
+
 /// Why the store refused. Each has its response code in IMAP (RFC 5530).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error, serde::Serialize, serde::Deserialize)]
 pub enum StoreError {
     /// No such mailbox.
     #[error("mailbox does not exist")]

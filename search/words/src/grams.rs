@@ -4,6 +4,7 @@
 //! Both sides are bytes that were folded alike, so that nothing here depends on languages or on where words end. Sequences with
 //! ASCII characters that are no letters or digits are left out.
 
+use serde::{Deserialize, Serialize};
 use std::iter;
 
 /// Sequences of ASCII letters and digits; each has its own number.
@@ -14,6 +15,9 @@ const SHARED_BITS: u32 = 16;
 const BORDER: u8 = b' ';
 /// The length of the bitmap.
 const WORDS: usize = Grams::ANYTHING as usize / 64 + 1;
+
+/// Bytes that are classified at once: one for each bit of a mask.
+const BLOCK: usize = 64;
 
 const DIGIT: u32 = 0x3f;
 const NOT_ASCII: u32 = 0x40;
@@ -34,7 +38,7 @@ static CLASSES: [u32; 256] = {
 };
 
 /// A set of sequences, in 14 KiB at most.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Grams {
     bits: Vec<u64>,
     before: [u8; 2],
@@ -61,22 +65,17 @@ impl Grams {
     /// Adds the next piece of a text.
     pub fn push(&mut self, folded: &[u8]) {
         self.bits.resize(WORDS, 0);
-        let [mut first, mut second] = self.before;
-        let (mut high, mut middle) = (CLASSES[usize::from(first)], CLASSES[usize::from(second)]);
-        let bits = self.bits.as_mut_slice();
-        for &third in folded {
-            let low = CLASSES[usize::from(third)];
-            let kinds = (high | middle | low) & !DIGIT;
-            let number = if kinds == NOT_ASCII {
-                shared([first, second, third])
+        let mut block = [0; BLOCK + 2];
+        for piece in folded.chunks(BLOCK) {
+            block[..2].copy_from_slice(&self.before);
+            block[2..piece.len() + 2].copy_from_slice(piece);
+            self.before = [block[piece.len()], block[piece.len() + 1]];
+            if block[..piece.len() + 2].is_ascii() {
+                add_ascii(&block, piece.len(), &mut self.bits);
             } else {
-                ((high & DIGIT) * 36 + (middle & DIGIT)) * 36 + (low & DIGIT)
-            };
-            // No branch on the borders of words, which a processor cannot predict.
-            bits[number as usize / 64] |= u64::from(kinds & SEPARATOR == 0) << (number % 64);
-            (first, second, high, middle) = (second, third, middle, low);
+                add_any(&block[..piece.len() + 2], &mut self.bits);
+            }
         }
-        self.before = [first, second];
     }
 
     /// Ends a text: what is added next is another one.
@@ -106,6 +105,52 @@ impl Grams {
         let has = |at: usize| self.bits.get(at).copied().unwrap_or(0);
         let is_unknown = has(Grams::ANYTHING as usize / 64) >> (Grams::ANYTHING % 64) & 1 == 1;
         is_unknown || string.bits.iter().enumerate().all(|(at, bits)| bits & !has(at) == 0)
+    }
+}
+
+/// Adds the first `count` sequences of ASCII text. The first two loops are vectorised, and the last one skips the half of
+/// the sequences that have a separator.
+fn add_ascii(block: &[u8; BLOCK + 2], count: usize, bits: &mut [u64]) {
+    const NONE: u8 = 0x80;
+    let mut digits = [0_u8; BLOCK + 2];
+    for (digit, byte) in digits.iter_mut().zip(block) {
+        let (number, letter) = (byte.wrapping_sub(b'0'), byte.wrapping_sub(b'a'));
+        let other = if letter < 26 { letter.wrapping_add(10) } else { NONE };
+        *digit = if number < 10 { number } else { other };
+    }
+    let (mut numbers, mut are_plain) = ([0_u16; BLOCK], [0_u8; BLOCK]);
+    for (at, (number, is_plain)) in numbers.iter_mut().zip(&mut are_plain).enumerate() {
+        let (high, middle, low) = (digits[at], digits[at + 1], digits[at + 2]);
+        *number = (u16::from(high & !NONE) * 36 + u16::from(middle & !NONE)) * 36 + u16::from(low & !NONE);
+        *is_plain = u8::from((high | middle | low) & NONE == 0);
+    }
+    // The product gathers the lowest bits of eight bytes in its highest byte.
+    let gather = |bytes: &[u8; 8]| u64::from_le_bytes(*bytes).wrapping_mul(0x0102_0408_1020_4080) >> 56;
+    let mut mask = are_plain.as_chunks::<8>().0.iter().rev().fold(0_u64, |mask, bytes| mask << 8 | gather(bytes));
+    mask &= u64::MAX >> (BLOCK - count);
+    while mask != 0 {
+        let number = numbers[mask.trailing_zeros() as usize];
+        bits[usize::from(number / 64)] |= 1 << (number % 64);
+        mask &= mask - 1;
+    }
+}
+
+/// Adds the sequences of any text.
+fn add_any(text: &[u8], bits: &mut [u64]) {
+    let [first, second, rest @ ..] = text else { return };
+    let (mut first, mut second) = (*first, *second);
+    let (mut high, mut middle) = (CLASSES[usize::from(first)], CLASSES[usize::from(second)]);
+    for &third in rest {
+        let low = CLASSES[usize::from(third)];
+        let kinds = (high | middle | low) & !DIGIT;
+        let number = if kinds == NOT_ASCII {
+            shared([first, second, third])
+        } else {
+            ((high & DIGIT) * 36 + (middle & DIGIT)) * 36 + (low & DIGIT)
+        };
+        // No branch on the borders of words, which a processor cannot predict.
+        bits[number as usize / 64] |= u64::from(kinds & SEPARATOR == 0) << (number % 64);
+        (first, second, high, middle) = (second, third, middle, low);
     }
 }
 
@@ -147,6 +192,13 @@ mod tests {
     }
 
     proptest! {
+        #[test]
+        fn ascii_has_the_sequences_of_any_text(text in "([ -~]{1,9}|[a-z0-9]{1,90}|[é\0]){0,20}") {
+            let mut expected = vec![0; WORDS];
+            add_any(format!("  {text}").as_bytes(), &mut expected);
+            prop_assert_eq!(Grams::of(text.as_bytes()).bits, expected);
+        }
+
         #[test]
         fn a_text_may_contain_each_of_its_parts(text in "\\PC{0,40}", cuts in any::<[prop::sample::Index; 3]>()) {
             let mut cuts = cuts.map(|cut| cut.index(text.len() + 1));

@@ -2,6 +2,7 @@
 
 use crate::lexer::{Kind, Lexer};
 use crate::symbols::next_symbol;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use unicode_normalization::UnicodeNormalization;
 
@@ -9,7 +10,7 @@ use unicode_normalization::UnicodeNormalization;
 const BEGINNING_CHARACTERS_MIN: usize = 2;
 
 /// Words that stand one after the other. Without any it is nowhere.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Phrase {
     /// The words, by ascending place.
     pub words: Vec<PhraseWord>,
@@ -18,7 +19,7 @@ pub struct Phrase {
 }
 
 /// A word of a phrase.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PhraseWord {
     /// Its number, counted from the first word's.
     pub place: usize,

@@ -3,10 +3,11 @@
 use crate::grams::Grams;
 use crate::lexer::{Kind, Lexer, Word};
 use crate::phrase::{Phrase, PhraseWord};
+use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
 /// A text of a message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Field {
     /// Names and addresses of From.
     From,
@@ -61,7 +62,7 @@ impl Texts {
 }
 
 /// Words and where they have to be.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Condition {
     /// `None`: in any field.
     pub field: Option<Field>,
@@ -78,7 +79,7 @@ impl Condition {
 }
 
 /// What the full-text index is asked.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Question {
     /// Which messages have these words.
     Words(Condition),

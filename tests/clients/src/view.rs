@@ -15,6 +15,8 @@ pub struct View {
     pub nodes: Vec<String>,
     /// The directory is 0.
     groups: Vec<Group>,
+    /// Each zone, with the reason if it may not fail.
+    zones: Vec<Result<(), String>>,
 }
 
 #[derive(Clone, Debug)]
@@ -22,6 +24,7 @@ struct Group {
     shard: u64,
     leader: Option<String>,
     term: u64,
+    voters: usize,
     /// Nodes of replicas that vote, answer and are level.
     level: Vec<String>,
 }
@@ -38,12 +41,15 @@ impl View {
         };
         let group = |value: &Value| {
             let replicas = value["replicas"].as_array()?.iter();
+            let voters = replicas.clone().filter(|replica| replica["voter"] == true).count();
             let level = replicas.filter(level).filter_map(|replica| text(&replica["node"])).collect();
             let term = value["term"].as_u64().unwrap_or_default();
-            Some(Group { shard: value["shard"].as_u64()?, leader: text(&value["leader"]), term, level })
+            Some(Group { shard: value["shard"].as_u64()?, leader: text(&value["leader"]), term, voters, level })
         };
         let groups = status["shards"].as_array()?.iter().map(group).collect::<Option<_>>()?;
-        Some(View { nodes, groups })
+        let zone = |zone: &Value| if zone["may_fail"] == true { Ok(()) } else { Err(zone.to_string()) };
+        let zones = status["zones"].as_array().into_iter().flatten().map(zone).collect();
+        Some(View { nodes, groups, zones })
     }
 
     /// Whether so many nodes belong, and every group has a leader and as many level replicas as they can give it.
@@ -56,6 +62,31 @@ impl View {
         }
         let missing = |group: &&Group| group.leader.is_none() || group.level.len() < nodes.min(REPLICAS);
         match self.groups.iter().find(missing) {
+            Some(group) => Err(format!("{group:?}")),
+            None if self.groups.is_empty() => Err("no groups".to_owned()),
+            None => Ok(()),
+        }
+    }
+
+    /// Whether there are zones, and each of them may fail.
+    ///
+    /// # Errors
+    /// The first that may not.
+    pub fn may_lose_any_zone(&self) -> Result<(), String> {
+        if self.zones.is_empty() { Err("no zones".to_owned()) } else { self.zones.iter().cloned().collect() }
+    }
+
+    /// Whether every group has its leader and a level majority of its voters on other nodes than these.
+    ///
+    /// # Errors
+    /// The first group that has not.
+    pub fn works_without(&self, gone: &[&str]) -> Result<(), String> {
+        let remains = |node: &&String| !gone.contains(&node.as_str());
+        let is_stopped = |group: &&Group| {
+            let able = group.level.iter().filter(remains).count();
+            group.leader.as_ref().filter(remains).is_none() || able <= group.voters / 2
+        };
+        match self.groups.iter().find(is_stopped) {
             Some(group) => Err(format!("{group:?}")),
             None if self.groups.is_empty() => Err("no groups".to_owned()),
             None => Ok(()),
@@ -89,6 +120,23 @@ mod tests {
             "nodes": [{"name": "b"}, {"name": "a"}],
             "shards": [{"shard": 4, "leader": "a", "replicas": [replica("a", true, 0), replica("b", voter, lag)]}],
         })
+    }
+
+    #[test]
+    fn a_group_needs_its_leader_and_a_majority_among_the_remaining_nodes() {
+        let works = |voter, gone: &str| View::read(&status(voter, 0)).unwrap().works_without(&[gone]).is_ok();
+        assert_eq!([works(true, "c"), works(true, "b")], [true, false]);
+        assert_eq!([works(false, "b"), works(false, "a")], [true, false]);
+    }
+
+    #[test]
+    fn any_zone_may_fail_only_if_there_are_zones_and_each_may() {
+        let may = |each: &[bool]| {
+            let mut status = status(true, 0);
+            status["zones"] = each.iter().map(|may_fail| json!({"may_fail": may_fail})).collect();
+            View::read(&status).unwrap().may_lose_any_zone().is_ok()
+        };
+        assert_eq!([may(&[true, true]), may(&[true, false]), may(&[])], [true, false, false]);
     }
 
     #[test]

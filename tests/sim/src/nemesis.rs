@@ -23,6 +23,23 @@ pub async fn run(world: Arc<World>, mut random: Random, length: Duration) {
     }
 }
 
+/// Kills or cuts off a whole zone once, within `length`.
+pub async fn fail_zone(world: Arc<World>, mut random: Random, length: Duration) {
+    sleep(length * random.below(50) as u32 / 100).await;
+    let Some(zone) = random.pick(&world.zones()).cloned() else { return };
+    let (inside, dies) = (world.machines_in(&zone), random.chance(50));
+    let outside = Vec::from_iter(world.machines().into_iter().filter(|machine| !inside.contains(machine)));
+    for machine in inside {
+        if dies {
+            world.crash(machine);
+            back_after(&world, machine, length / 3);
+        } else {
+            isolate(&world, machine, &outside);
+        }
+    }
+    world.happened("loss of a zone");
+}
+
 /// Leaves cuts and sick nodes as they are, and ends the delays under which no time is promised.
 pub fn steady(world: &World) {
     world.links.set_weather(CALM);

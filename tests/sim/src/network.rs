@@ -28,6 +28,9 @@ pub type Machine = u8;
 
 /// As the transport has it: a silent connection is given up.
 const SILENCE: Duration = Duration::from_secs(4);
+/// The way to or from a distant machine, in microseconds: a round trip of 300 ms, with jitter.
+const DISTANT_MIN_US: u64 = 135_000;
+const DISTANT_MAX_US: u64 = 165_000;
 
 /// How links are just now.
 #[derive(Clone, Copy, Debug)]
@@ -62,6 +65,10 @@ struct State {
     /// Connections a machine without power had made, from and to: the other ends have not noticed yet.
     left: Vec<(Machine, Machine, Arc<Connection>)>,
     heals: u64,
+    /// Machines that are far from all others.
+    distant: BTreeSet<Machine>,
+    /// Calls that have transferred a leadership.
+    transfers: u64,
 }
 
 /// A machine whose cluster port is open.
@@ -110,6 +117,8 @@ impl Links {
             lanes: BTreeMap::new(),
             left: Vec::new(),
             heals: 0,
+            distant: BTreeSet::new(),
+            transfers: 0,
         };
         Arc::new(Links { state: Mutex::new(state), changed: Notify::new() })
     }
@@ -129,6 +138,16 @@ impl Links {
     /// From now on links are like this.
     pub fn set_weather(&self, weather: Weather) {
         self.state.lock().weather = weather;
+    }
+
+    /// From now on these machines are far from all others.
+    pub fn set_distant(&self, machines: BTreeSet<Machine>) {
+        self.state.lock().distant = machines;
+    }
+
+    /// How many calls have transferred a leadership so far.
+    pub fn transfers(&self) -> u64 {
+        self.state.lock().transfers
     }
 
     /// Cuts one direction.
@@ -245,8 +264,13 @@ impl Links {
     }
 
     /// When something that is sent now arrives.
-    pub fn arrival(&self) -> Instant {
-        Instant::now() + self.delay()
+    pub fn arrival(&self, from: Machine, to: Machine) -> Instant {
+        let arrival = Instant::now() + self.delay();
+        let mut state = self.state.lock();
+        match state.distant.contains(&from) || state.distant.contains(&to) {
+            true => arrival + Duration::from_micros(state.random.range(DISTANT_MIN_US, DISTANT_MAX_US)),
+            false => arrival,
+        }
     }
 
     fn delay(&self) -> Duration {

@@ -4,7 +4,7 @@ use super::book::Mail;
 use super::changes::{Changes, remove_stranded};
 use super::checks::{
     accounts, acknowledged, alerts, bodies, certificates, dkim_keys, filed, incidents, index, liveness, outside,
-    replicas, reports, snoozes, status, submissions,
+    replicas, reports, snoozes, status, submissions, zones,
 };
 use super::client::{Client, hash_of};
 use super::executor::{Executor, Stuck};
@@ -15,10 +15,11 @@ use super::settings::Settings;
 use super::world::{SHARDS, World, shard_of};
 use super::{administration, damage, nemesis, scenarios, sickness, upgrade};
 use crate::administration::users;
-use crate::audits::{backup, same_mail, send_as, sequential, spam_hold, undelete};
+use crate::audits::{backup, delegation, same_mail, send_as, sequential, spam_hold, undelete};
 use crate::world::administration::Administration;
 use crate::world::application;
 use crate::world::bucket::Bucket;
+use crate::world::zones::LAYOUTS;
 use cluster::Join;
 use cluster::runtime::{Instant, sleep, spawn};
 use mail::accounts::Account;
@@ -97,6 +98,11 @@ fn simulate(seed: u64, settings: Settings) -> Outcome {
         let world = World::new(random);
         if has_admin {
             world.administration.get_or_init(Administration::new);
+        }
+        let mut zoned = Random::new(seed ^ 0x007a_6f6e_6573);
+        let has_zones = settings.machines >= 5 && upgrade.is_none() && zoned.chance(settings.zones_percent);
+        if let Some(layout) = zoned.pick(&LAYOUTS).copied().filter(|_| has_zones) {
+            world.layout.get_or_init(|| layout);
         }
         let mut bucket = Random::new(seed ^ 0x6261_636b_7570);
         if bucket.chance(settings.backup_percent) {
@@ -205,6 +211,7 @@ async fn live(
         number += 1;
         begin(&running, undelete::run(Client::new(world, number), steps / 3));
     }
+    begin(&running, delegation::run(world.clone(), steps / 2));
     if has_sessions {
         let (users, sender) = sessions::clients(world, number + 1);
         users.into_iter().for_each(|user| begin(&running, user.run(steps)));
@@ -237,6 +244,9 @@ async fn live(
     if exchanges {
         let count = 1 + u8::from(plan.chance(30));
         changes.exchange(world, plan.fork(), settings.machines + 1, count);
+    }
+    if world.layout.get().is_some() {
+        spawn(nemesis::fail_zone(world.clone(), plan.fork(), settings.length * times));
     }
     if let Some(disks) = disks {
         spawn(nemesis::spoil_disks(world.clone(), disks, settings.length * times));
@@ -274,6 +284,13 @@ async fn live(
     // Damaged bodies are only repaired at the end, and an administrator's directory lacks the scenarios' accounts.
     if let Some(random) = sick.filter(|_| administration.is_none() && damage.is_none()) {
         scenarios::run(world, random, has_sessions).await;
+    }
+    if world.layout.get().is_some() && damage.is_none() {
+        zones::check(world).await;
+        // An administrator's settings are checked against what it has set.
+        if administration.is_none() {
+            zones::check_leaders(world, &mut plan).await;
+        }
     }
     if has_sessions {
         sessions::read_everywhere(world).await;

@@ -38,6 +38,8 @@ pub struct Settings {
     pub sickness_percent: u64,
     /// How many seeds in a hundred, with three machines, run only the scenario of diverged histories.
     pub divergence_percent: u64,
+    /// How many seeds in a hundred, with five or more machines and no upgrade, have zones.
+    pub zones_percent: u64,
 }
 
 impl Default for Settings {
@@ -58,6 +60,7 @@ impl Default for Settings {
             upgrade_percent: 30,
             sickness_percent: 35,
             divergence_percent: 8,
+            zones_percent: 60,
         }
     }
 }
@@ -80,6 +83,7 @@ impl Settings {
             "--upgrade" => self.upgrade_percent = percent()?,
             "--sickness" => self.sickness_percent = percent()?,
             "--divergence" => self.divergence_percent = percent()?,
+            "--zones" => self.zones_percent = percent()?,
             _ => return None,
         }
         Some(())

@@ -104,6 +104,16 @@ fn a_seed_with_sick_nodes_has_one_trace_and_breaks_no_promise() {
 }
 
 #[test]
+fn five_machines_lose_whichever_zone_status_names() {
+    let few_clients = Settings { sessions_percent: 0, jmap_percent: 0, admin_percent: 0, ..without_sick_nodes() };
+    let settings = Settings { upgrade_percent: 0, damage_percent: 0, changes_percent: 0, ..few_clients };
+    // It has 3 + 1 + 1 machines.
+    let outcome = run(0, Settings { machines: 5, zones_percent: 100, ..settings });
+    assert_eq!(outcome.violations, Vec::<String>::new());
+    assert!(outcome.faults.contains_key("loss of an expendable zone"));
+}
+
+#[test]
 fn seeds_break_no_promise() {
     // Two threads: the machines that check this have two cores, and a seed has one.
     let half = |remainder: u64| {

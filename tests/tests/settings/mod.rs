@@ -2,6 +2,7 @@
 
 mod commands;
 mod in_force;
+mod zones;
 
 use serde_json::Value;
 use tests::node::Node;

@@ -42,7 +42,7 @@ fn deliver(through: SocketAddr, to: &str, message: &[u8]) -> Reply {
 }
 
 /// The terms of all groups once leaders have spread and none moves any more.
-fn settled_terms(cluster: &Cluster) -> Vec<(u64, u64)> {
+pub fn settled_terms(cluster: &Cluster) -> Vec<(u64, u64)> {
     let mut last = (Vec::new(), 0);
     cluster.wait_for("leaders stay where they are", PATIENCE, || {
         let terms = cluster.view(0)?.terms();

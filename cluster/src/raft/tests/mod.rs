@@ -4,5 +4,6 @@ mod body_push;
 pub mod harness;
 mod lease;
 mod replication;
+mod rest;
 mod snapshot_install;
 mod storage_suite;

@@ -188,6 +188,17 @@ async fn large_requests_arrive_whole_and_larger_ones_are_not_sent() {
 }
 
 #[tokio::test]
+async fn a_call_that_was_answered_sends_nothing_more() {
+    const CALLS: u64 = 20;
+    let [one, two] = nodes().await;
+    for _ in 0..CALLS {
+        one.call(&two, Service::Vote, b"?").await.unwrap();
+    }
+    let stats = one.transport.quic().connection(two.id, Lane::Control, later()).await.unwrap().stats();
+    assert!(stats.frame_tx.stop_sending + stats.frame_rx.stop_sending < CALLS / 2, "{stats:?}");
+}
+
+#[tokio::test]
 async fn streams_carry_frames_both_ways_on_both_lanes() {
     let [one, two] = nodes().await;
     for service in [Service::Append, Service::Bodies] {

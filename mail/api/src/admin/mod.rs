@@ -81,7 +81,7 @@ pub use reports::{ReceivedReports, ReportItem, ReportSourceItem, UnreadableRepor
 pub use retention::FolderRetention;
 pub use roster::{
     DiskState, InvitationItem, MoveItem, NodeItem, NodeStanding, RemovedAccount, ReplicaItem, ReplicaObstacle,
-    ShardItem, TokenItem, group_name,
+    ShardItem, TokenItem, ZoneItem, group_name,
 };
 pub use routing::{RouteExplanation, RouteItem, RouteKind, RouteStep, RouteStepKind, RouteTable, masked_rule};
 pub use search::{

@@ -177,6 +177,10 @@ pub enum AttentionKind {
     ErasedEarly,
     /// A setting lets no mail in; `subject` is `route`, or `quota` and its scope.
     StoppedMail,
+    /// Round trips from the node `subject` take up to `count` milliseconds, which is over the limit.
+    Distance,
+    /// The loss of any one of `count` zones would stop writes.
+    Zone,
     /// Only the detail says what it is.
     #[serde(other)]
     Other,
@@ -216,6 +220,9 @@ pub struct ClusterMap {
     pub nodes: Vec<ClusterNode>,
     /// The directory first.
     pub shards: Vec<ShardItem>,
+    /// By name; empty while no node has a zone.
+    #[serde(default)]
+    pub zones: Vec<super::ZoneItem>,
     /// Replicas that are being added, moved or removed.
     pub moves: Vec<MoveItem>,
     /// The format in use. It rises once every node supports a higher one.

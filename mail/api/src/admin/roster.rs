@@ -98,6 +98,9 @@ pub struct NodeItem {
     pub name: String,
     /// The name it says in greetings.
     pub hostname: String,
+    /// Without one, it is a zone of its own.
+    #[serde(default)]
+    pub zone: Option<String>,
     /// Where the others reach it, `host:port` (UDP).
     pub address: String,
     /// Its release.
@@ -119,12 +122,28 @@ pub struct NodeItem {
     pub lag: Option<u64>,
     /// Its clock less the asked node's, milliseconds.
     pub clock_offset_ms: Option<i64>,
+    /// The round trip between it and the asked node, in milliseconds, rounded up. Unknown for the asked node itself.
+    #[serde(default)]
+    pub round_trip_ms: Option<u64>,
     /// Unknown when it is unreachable or runs an earlier release.
     #[serde(default)]
     pub disk_state: Option<DiskState>,
     /// Free bytes on the disk of its data directory, when known.
     #[serde(default)]
     pub disk_free_bytes: Option<u64>,
+}
+
+/// Nodes that may fail together.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct ZoneItem {
+    /// Its name, or that of a node without a zone.
+    pub name: String,
+    /// The names of its nodes.
+    pub nodes: Vec<String>,
+    /// Whether every group could commit without them now.
+    pub may_fail: bool,
+    /// In English: why not.
+    pub reason: Option<String>,
 }
 
 /// The state of a node's disk.

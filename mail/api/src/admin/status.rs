@@ -86,6 +86,9 @@ pub struct StatusReport {
     /// Every group with its leader and replicas, the directory first.
     #[serde(default)]
     pub shards: Vec<ShardItem>,
+    /// Every zone, and whether it may fail; empty while no node has one.
+    #[serde(default)]
+    pub zones: Vec<super::ZoneItem>,
     /// The background jobs of this node, by name.
     #[serde(default)]
     pub jobs: Vec<super::JobItem>,

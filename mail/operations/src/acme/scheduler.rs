@@ -4,7 +4,7 @@ use super::rows::{Backoff, Registration, StoreError};
 use super::snapshot::{Common, Role, Snapshot};
 use super::timing::{Work, attempt_interval_ms};
 use super::{Acme, CaError};
-use cluster::runtime::{sleep, timeout};
+use cluster::runtime::{next_beat, sleep, timeout_at};
 use mail::limits::acme::{ATTEMPTS_MAX, NEW_HOST_DELAY_MS, SCHEDULE_INTERVAL};
 use mail::runner::{JobHandle, Runner, Scope};
 use model::UnixMillis;
@@ -59,7 +59,7 @@ impl Acme {
                     job.spawn(move |_| acme.clone().attempt_once(own.clone(), role, hosts.clone(), done.clone()));
                 schedule.running.insert(name, attempt);
             }
-            let first = timeout(SCHEDULE_INTERVAL, finished.recv()).await.ok().flatten();
+            let first = timeout_at(next_beat(SCHEDULE_INTERVAL), finished.recv()).await.ok().flatten();
             for name in first.into_iter().chain(std::iter::from_fn(|| finished.try_recv().ok())) {
                 schedule.running.remove(&name);
             }

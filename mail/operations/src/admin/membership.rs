@@ -10,8 +10,9 @@ use mail::time::rfc3339;
 use mail_api::admin::{AdminError, ErrorKind, InvitationItem, MoveItem, TokenItem};
 use mail_api::execute;
 use model::directory::members::MemberCommand;
-use model::directory::row::{NodeRow, NodeState, TokenId, TokenRow};
-use model::directory::{DirectoryCommand, view};
+use model::directory::row::{GroupRow, NodeRow, NodeState, TokenId, TokenRow};
+use model::directory::zones::{self, Zones};
+use model::directory::{DirectoryCommand, registry, view};
 use model::{Feature, GroupId, NodeId, Refusal, Reply, hex};
 use std::time::Duration;
 
@@ -21,6 +22,7 @@ execute! { admin: Admin;
     TokenRevoke { id } => revoke_token(admin, &id).await,
     NodeList => Ok(ClusterOverview::poll(&admin.services.cluster).await?.nodes),
     NodeAddress { name, address } => find_at(admin, &name, &address).await,
+    NodeZone { name, zone } => set_zone(admin, &name, zone.as_deref()).await,
     NodeDrain { name } => drain(admin, &name).await,
     NodeUndrain { name } => set_state(admin, &name, NodeState::Active).await,
     NodeRemove { name } => set_state(admin, &name, NodeState::Leaving).await,
@@ -101,6 +103,16 @@ async fn find_at(admin: &Admin, name: &str, address: &str) -> Result<(), AdminEr
     Ok(())
 }
 
+async fn set_zone(admin: &Admin, name: &str, zone: Option<&str>) -> Result<(), AdminError> {
+    let (node, _) = find(admin, name)?;
+    let zone = zone.map(zones::parse_name).transpose();
+    let zone = zone.map_err(|expected| AdminError::refused(format!("invalid zone: {expected}")))?;
+    admin.needs_format(Feature::Zones, "setting zones").await?;
+    let command = DirectoryCommand::SetSetting { name: registry::NODE_ZONE.of(node), value: zone.map(Into::into) };
+    admin.change_directory(command).await?;
+    Ok(())
+}
+
 /// Draining the last node that serves would be stopping it.
 async fn drain(admin: &Admin, name: &str) -> Result<(), AdminError> {
     let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
@@ -137,6 +149,7 @@ async fn replace(admin: &Admin, old: &str, new: &str) -> Result<(), AdminError> 
         return Err(AdminError::refused(format!("{new}: must be active to receive replicas")));
     }
     super::salvage::check_removable(admin, from, old).await?;
+    check_room(admin, None, from, (to, new)).await?;
     let groups = admin.services.directory.with_rows(view::groups).map_err(unreadable)?;
     for group in groups.into_keys() {
         // The planner moves replicas meanwhile, above all to a node that has just joined.
@@ -146,13 +159,44 @@ async fn replace(admin: &Admin, old: &str, new: &str) -> Result<(), AdminError> 
 }
 
 async fn move_shard(admin: &Admin, shard: u32, from: &str, to: &str) -> Result<(), AdminError> {
-    let ((from, _), (to, _)) = (find(admin, from)?, find(admin, to)?);
+    let (name, (from, _), (to, _)) = (to, find(admin, from)?, find(admin, to)?);
+    check_room(admin, Some(GroupId(shard)), from, (to, name)).await?;
     let reason = match place(admin, GroupId(shard), from, to).await? {
         Placed::Moving => return Ok(()),
         Placed::NotOnSource => "the source node has no replica of this shard",
         Placed::OnDestination => "the destination node already has a replica of this shard",
+        Placed::FewerZones => "the shard would be in fewer zones",
     };
     Err(AdminError::refused(reason).about(GroupId(shard)).see("mailnode shard list"))
+}
+
+/// Refuses to fill the disk of `to` with the shards that would move there from `from`: `only` that one, or all.
+async fn check_room(
+    admin: &Admin,
+    only: Option<GroupId>,
+    from: NodeId,
+    (to, name): (NodeId, &str),
+) -> Result<(), AdminError> {
+    let zones = admin.services.directory.with_rows(Zones::read).map_err(unreadable)?;
+    let mut groups = admin.services.directory.with_rows(view::groups).map_err(unreadable)?;
+    groups.retain(|group, row| {
+        let can_move = row.replica_on(from).is_some() && row.replica_on(to).is_none();
+        can_move
+            && !group.is_directory()
+            && only.is_none_or(|only| only == *group)
+            && !loses_zone(&zones, row, from, to)
+    });
+    let shards = Vec::from_iter(groups.into_keys());
+    if admin.services.cluster.lacks_room(to, &shards).await {
+        let error =
+            AdminError::refused(format!("{name}: not enough free disk space for the mail that it would receive"));
+        return Err(error.remedy("add disk space or choose another node"));
+    }
+    Ok(())
+}
+
+fn loses_zone(zones: &Zones, row: &GroupRow, from: NodeId, to: NodeId) -> bool {
+    zones.count(row.nodes().map(|node| if node == from { to } else { node })) < zones.count(row.nodes())
 }
 
 /// What the cluster moves next so that nodes hold alike, begun now or only told. It does so by itself after a while.
@@ -175,6 +219,7 @@ enum Placed {
     Moving,
     NotOnSource,
     OnDestination,
+    FewerZones,
 }
 
 /// Plans are made on rows that may be old; one that is refused for that is made again.
@@ -190,6 +235,10 @@ async fn place(admin: &Admin, group: GroupId, from: NodeId, to: NodeId) -> Resul
         }
         if row.replica_on(to).is_some() {
             return Ok(Placed::OnDestination);
+        }
+        let zones = admin.services.directory.with_rows(Zones::read).map_err(unreadable)?;
+        if loses_zone(&zones, &row, from, to) {
+            return Ok(Placed::FewerZones);
         }
         let command = MemberCommand::Place { group, revision: row.revision, add: Some(to), remove: Some(from) };
         match admin.try_to_change_directory(DirectoryCommand::Members(command)).await? {

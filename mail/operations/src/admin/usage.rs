@@ -32,11 +32,8 @@ pub(super) async fn of(admin: &Admin, accounts: Vec<(GroupId, AccountId)>) -> BT
 }
 
 async fn in_shard(admin: &Admin, shard: GroupId, accounts: Vec<AccountId>) -> Option<Vec<(AccountId, Usage)>> {
-    let cluster = &admin.services.cluster;
-    let local = cluster.read_stale(shard).ok();
-    let rows = match local {
-        Some(rows) => rows,
-        None => timeout(ANSWER_TIMEOUT, cluster.read(shard)).await.ok()?.ok()?,
+    let Ok(rows) = admin.services.cluster.read_stale(shard) else {
+        return timeout(ANSWER_TIMEOUT, admin.services.mailboxes.usages(shard, accounts)).await.ok()?.ok();
     };
     let read = move || -> Result<Vec<(AccountId, Usage)>, ReadError> {
         accounts.into_iter().map(|account| usage_of(&rows, account).map(|used| (account, used))).collect()

@@ -5,7 +5,7 @@ use super::Alerts;
 use super::monitor::{Debounce, Observation};
 use super::state::{Kind, Problem, State};
 use cluster::DiskCondition;
-use cluster::runtime::{Instant, sleep};
+use cluster::runtime::{Instant, beat};
 use futures::FutureExt;
 use mail::health::{bounded, lost_quorum};
 use mail::limits::alerts::{OBSERVATIONS_PER_DELAY, TICK};
@@ -19,7 +19,7 @@ impl Alerts {
         let (mut saved, mut debounce, mut attempted) = (state.clone(), Debounce::default(), Instant::now());
         let mut is_paused = false;
         loop {
-            sleep(TICK).await;
+            beat(TICK).await;
             // A hung disk must not hold up the alert about itself.
             if !mail::health::is_disk_hung(&self.cluster) {
                 is_paused = self.is_paused();

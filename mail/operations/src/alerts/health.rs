@@ -31,6 +31,7 @@ impl Sensor for HealthSensor {
             Kind::Lag,
             Kind::DiskFault,
             Kind::Clock,
+            Kind::Distance,
             Kind::OldData,
             Kind::Rollback,
             Kind::Divergence,
@@ -56,7 +57,7 @@ impl Sensor for HealthSensor {
 /// Each result must be among the sensor's kinds, or its alerts never end.
 fn alert_kind(found: Found) -> Option<Kind> {
     Some(match found {
-        Found::NoQuorum | Found::Stalled | Found::NoMargin => Kind::NoMargin,
+        Found::NoQuorum | Found::Stalled | Found::NoMargin | Found::Zone => Kind::NoMargin,
         Found::Relay | Found::RelayDown => Kind::Relay,
         Found::NodeDown => Kind::NodeDown,
         Found::Disk => Kind::Disk,
@@ -70,6 +71,7 @@ fn alert_kind(found: Found) -> Option<Kind> {
         Found::Lag => Kind::Lag,
         Found::DiskFault => Kind::DiskFault,
         Found::Clock => Kind::Clock,
+        Found::Distance => Kind::Distance,
         Found::OldData => Kind::OldData,
         Found::Rollback => Kind::Rollback,
         Found::Divergence => Kind::Divergence,

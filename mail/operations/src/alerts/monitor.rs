@@ -2,7 +2,7 @@
 
 use super::Alerts;
 use super::state::{Kind, Problem, State};
-use cluster::runtime::{Instant, sleep};
+use cluster::runtime::{Instant, beat};
 use futures::future::BoxFuture;
 use mail::limits::alerts::{OBSERVATIONS_PER_DELAY, OPEN_PER_KIND_MAX, TICK};
 use mail::runner::{JobHandle, Runner, Scope};
@@ -122,7 +122,7 @@ impl Alerts {
         let mut debounce = Debounce::default();
         loop {
             let delay = self.host.options().delay;
-            sleep(TICK.min(delay / 2)).await;
+            beat(TICK.min(delay / 2)).await;
             if self.term().is_none() {
                 debounce = Debounce::default();
             } else if observed.elapsed() >= sensor.interval(delay) {

@@ -46,6 +46,7 @@ pub enum Kind {
     DnsList,
     ErasedEarly,
     StoppedMail,
+    Distance,
     WritesBlocked,
     Test,
 }
@@ -123,6 +124,7 @@ impl Kind {
             Kind::DnsList => "dns-list",
             Kind::ErasedEarly => "erased-early",
             Kind::StoppedMail => "stopped-mail",
+            Kind::Distance => "distance",
             Kind::WritesBlocked => "writes-blocked",
             Kind::Test => "test",
         }

@@ -3,13 +3,14 @@
 //! read for each request, so a right that was taken away ends with the next one.
 
 use super::super::sharing::owner_and_id;
-use super::super::views;
 use super::{MailboxSession, unreadable};
 use crate::accounts::Account;
+use crate::delegation::Target;
+use crate::imap::reading::{self, Freshness};
+use crate::imap::reads::{Acls, IsDeleted, Which};
 use crate::mailbox::metadata::is_shared;
-use model::mailbox::sharing::{self, Acl};
-use model::mailbox::{name, row};
-use model::{AccountId, FolderId, Read, ReadError};
+use model::mailbox::sharing::Acl;
+use model::{AccountId, FolderId};
 use protocols::imap::mailbox_name::of_other_user;
 use protocols::imap::store::{AclAction, PartFolder, Request, Rights, StoreError};
 use std::collections::BTreeSet;
@@ -180,17 +181,52 @@ impl MailboxSession {
     pub(super) async fn place(&self, name: &str, needs: Needs) -> Result<Place, StoreError> {
         let Some((address, own_name)) = of_other_user(name) else { return self.own(name) };
         let owner = self.other_user(name, address)?;
-        let look = |from: &dyn Read, account| views::folder_id(from, account, own_name);
-        let rights = self.rights(&owner, look).await?;
+        let rights = self.rights(&owner, Which::Named(own_name.to_owned())).await?;
         needs.check(rights)?;
         Ok(Place { owner, name: own_name.to_owned(), folder: FolderId(0), rights })
+    }
+
+    /// As [`Self::place`] for several names, with one read per owner. The inner errors are refusals of single names.
+    pub(super) async fn places(
+        &self,
+        names: &[String],
+        needs: Needs,
+    ) -> Result<Vec<Result<Place, StoreError>>, StoreError> {
+        let (user, mut places, mut wanted) = (self.user()?.id, Vec::new(), Vec::new());
+        for name in names {
+            let place = match of_other_user(name) {
+                None => self.own(name),
+                Some((address, own_name)) => match self.other_user(name, address) {
+                    Ok(owner) if self.mailboxes.may_share(owner.id, user).map_err(unreadable)? => {
+                        Ok(Place { owner, name: own_name.to_owned(), folder: FolderId(0), rights: Rights::NONE })
+                    }
+                    Ok(_) | Err(StoreError::NonExistent) => Err(StoreError::NonExistent),
+                    Err(error) => return Err(error),
+                },
+            };
+            let shared = place.as_ref().ok().filter(|place| place.owner.id != user);
+            wanted.push(shared.map(|place| (Target::from(&*place.owner), Which::Named(place.name.clone()))));
+            places.push(place);
+        }
+        let combine = |_: AccountId, which: Vec<Which>| Acls(which);
+        let (lists, _) = reading::by_account(&self.mailboxes, Freshness::CURRENT, wanted, combine).await?;
+        let names_groups = lists.iter().flatten().any(Acl::names_groups);
+        let groups = if names_groups { self.mailboxes.groups_of(user).await? } else { BTreeSet::new() };
+        let mut checked = Vec::with_capacity(places.len());
+        for (place, list) in places.into_iter().zip(lists) {
+            checked.push(place.and_then(|place| {
+                let rights = list.map_or(place.rights, |list| list.rights_of(user, &groups));
+                needs.check(rights).map(|()| Place { rights, ..place })
+            }));
+        }
+        Ok(checked)
     }
 
     /// The account in which a mailbox may be made: the right to do so is that of the nearest mailbox above it.
     async fn place_above(&self, name: &str) -> Result<Place, StoreError> {
         let Some((address, own_name)) = of_other_user(name) else { return self.own(name) };
         let owner = self.other_user(name, address)?;
-        let rights = self.rights(&owner, |from, account| nearest(from, account, own_name)).await?;
+        let rights = self.rights(&owner, Which::Above(own_name.to_owned())).await?;
         Needs::all(Rights::CREATE).check(rights)?;
         Ok(Place { owner, name: own_name.to_owned(), folder: FolderId(0), rights })
     }
@@ -199,12 +235,9 @@ impl MailboxSession {
     pub(super) async fn place_of(&self, shown: FolderId, needs: Needs) -> Result<Place, StoreError> {
         let Some((account, folder)) = owner_and_id(shown) else { return Ok(Place { folder: shown, ..self.own("")? }) };
         let owner = self.identities.by_id(account).map_err(unreadable)?.ok_or(StoreError::NonExistent)?;
-        let rights = self.rights(&owner, |_, _| Ok(Some(folder))).await?;
+        let rights = self.rights(&owner, Which::Id(folder)).await?;
         if !rights.contains(Rights::READ) {
-            let look = |from: &dyn Read| {
-                Ok(row::folder(from, account, folder)?.is_none() || views::is_gone(from, account, folder)?)
-            };
-            let is_deleted = self.mailboxes.look_up(owner.shard, look).await?;
+            let is_deleted = reading::current(&self.mailboxes, &owner, IsDeleted(folder)).await?;
             return Err(if is_deleted { StoreError::NonExistent } else { StoreError::AccessRevoked });
         }
         needs.check(rights)?;
@@ -220,32 +253,17 @@ impl MailboxSession {
     }
 
     /// The user's rights in a mailbox of another, behind a read barrier.
-    async fn rights(
-        &self,
-        owner: &Account,
-        find: impl FnOnce(&dyn Read, AccountId) -> Result<Option<FolderId>, ReadError>,
-    ) -> Result<Rights, StoreError> {
+    async fn rights(&self, owner: &Account, which: Which) -> Result<Rights, StoreError> {
         let user = self.user()?;
         if !self.mailboxes.may_share(owner.id, user.id).map_err(unreadable)? {
             return Ok(Rights::NONE);
         }
-        let look = |from: &dyn Read| match find(from, owner.id)? {
-            Some(folder) => sharing::acl(from, owner.id, folder),
-            None => Ok(Acl::default()),
-        };
-        let list = self.mailboxes.look_up(owner.shard, look).await?;
+        let list = self.acl_of(owner, which).await?;
         let groups = if list.names_groups() { self.mailboxes.groups_of(user.id).await? } else { BTreeSet::new() };
         Ok(list.rights_of(user.id, &groups))
     }
-}
 
-/// The nearest mailbox above a name.
-pub(super) fn nearest(from: &dyn Read, account: AccountId, below: &str) -> Result<Option<FolderId>, ReadError> {
-    let parents: Vec<&str> = name::parents(below).collect();
-    for parent in parents.into_iter().rev() {
-        if let Some(folder) = views::folder_id(from, account, parent)? {
-            return Ok(Some(folder));
-        }
+    pub(super) async fn acl_of(&self, owner: &Account, which: Which) -> Result<Acl, StoreError> {
+        reading::current(&self.mailboxes, owner, Acls(vec![which])).await?.pop().ok_or(StoreError::Internal)
     }
-    Ok(None)
 }

@@ -1,12 +1,12 @@
 //! Reads and changes access control lists for their administrators (RFC 4314 section 3). Owners have all rights, which
 //! nobody can change.
 
-use super::access::nearest;
 use super::{Answer, MailboxSession, unreadable};
+use crate::imap::reads::{Inheritance, Which};
 use crate::mailbox::sharing::{EVERYBODY, GROUP, Other};
 use model::directory::{groups, tenants};
 use model::mailbox::name;
-use model::mailbox::sharing::{Acl, Grant, Grantee, acl};
+use model::mailbox::sharing::{Acl, Grant, Grantee};
 use model::{FolderId, GroupId, Read};
 use protocols::imap::store::{AclAction, Reply, Rights, StoreError, StoreMode};
 
@@ -51,7 +51,7 @@ impl MailboxSession {
     /// Identifiers with their rights. Accounts that were removed are left out.
     async fn entries(&self, folder: FolderId) -> Result<Vec<(String, Rights)>, StoreError> {
         let owner = self.owner()?;
-        let list = self.mailboxes.look_up(owner.shard, |from| acl(from, owner.id, folder)).await?;
+        let list = self.acl_of(&owner, Which::Id(folder)).await?;
         let mut entries = vec![(owner.address.clone(), Rights::ALL)];
         for (grantee, Grant { allowed, denied }) in list.0 {
             let identifier = match grantee {
@@ -81,7 +81,7 @@ impl MailboxSession {
         let account = self.identities.by_address(name).map_err(unreadable)?.ok_or(StoreError::Cannot)?;
         let owner = self.owner()?;
         if !self.mailboxes.may_share(owner.id, account.id).map_err(unreadable)? {
-            let list = self.mailboxes.look_up(owner.shard, |from| acl(from, owner.id, folder)).await?;
+            let list = self.acl_of(&owner, Which::Id(folder)).await?;
             if !list.0.contains_key(&Grantee::Account(account.id)) {
                 return Err(StoreError::Cannot);
             }
@@ -103,19 +103,7 @@ impl MailboxSession {
         if !new.contains(name::SEPARATOR) {
             return Ok(Default::default());
         }
-        let owner = self.owner()?;
-        let look = |from: &dyn Read| {
-            let Some(above) = nearest(from, owner.id, new)? else { return Ok(Default::default()) };
-            let list = acl(from, owner.id, above)?;
-            let mut missing = Vec::new();
-            for name in name::parents(new).chain([new]) {
-                if super::views::folder_id(from, owner.id, name)?.is_none() {
-                    missing.push(name.to_owned());
-                }
-            }
-            Ok((list, missing))
-        };
-        self.mailboxes.look_up(owner.shard, look).await
+        self.read(Inheritance(new.to_owned())).await
     }
 
     /// Gives new mailboxes the list that they inherit.

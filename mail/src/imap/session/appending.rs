@@ -88,21 +88,12 @@ impl MailboxSession {
     }
 
     pub(super) async fn append_part(&mut self, source: PartSource) -> Answer {
-        let bytes_max = source.bytes_max;
-        let mut part = catenate::find(&self.mailboxes, &*self.owner()?, source).await?;
-        let size_bytes = part.size().ok_or(StoreError::Internal)?;
-        if size_bytes > bytes_max {
-            return Err(StoreError::TooBig);
+        let (mut pieces, mut size_bytes) = (catenate::read(&self.mailboxes, &*self.owner()?, source), 0);
+        while let Some(piece) = pieces.next().await? {
+            size_bytes += piece.bytes.len() as u64;
+            self.append_chunk(&piece.bytes).await;
         }
-        loop {
-            let next = part.next().await.map_err(|error| {
-                tracing::warn!(%error, "failed to read a message part");
-                StoreError::Unavailable
-            })?;
-            let Some((piece, rest)) = next else { return Ok(Reply::PartAppended { size_bytes }) };
-            self.append_chunk(&piece).await;
-            part = rest;
-        }
+        Ok(Reply::PartAppended { size_bytes })
     }
 
     /// Takes bytes of the message begun with [`Request::AppendStart`]; waits while they are written.

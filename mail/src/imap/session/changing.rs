@@ -4,12 +4,14 @@ use super::super::copying;
 use super::access::Needs;
 use super::{Answer, MailboxSession, views};
 use crate::imap::cross_account_copy::{self, Between};
+use crate::imap::reading;
+use crate::imap::reads::{FolderNamed, Keywords, SeenBy, StoredStates};
 use crate::limits::READ_PATIENCE;
 use crate::mailbox::parts::{self, PartOf, Transfer};
 use crate::mailbox::throttle::Pace;
-use model::mailbox::seen::{Seen, seen};
-use model::mailbox::{MailboxCommand, row};
-use model::{FolderId, ModSeq, Read, UidSet};
+use model::mailbox::MailboxCommand;
+use model::mailbox::seen::Seen;
+use model::{FolderId, ModSeq, UidSet};
 use protocols::imap::rights::store_steps;
 use protocols::imap::store::{Absent, FlagNames, Reply, Rights, StoreError, StoreMode, Stored};
 
@@ -30,14 +32,14 @@ impl MailboxSession {
     pub(super) async fn copy(&self, source: FolderId, uids: UidSet, absent: Absent, to: &str, remove: bool) -> Answer {
         let (owner, place) = (self.owner()?, self.place(to, Needs::all(Rights::INSERT)).await?);
         let target = &place.owner;
-        let look = |from: &dyn Read| views::folder_id(from, target.id, &place.name);
-        let destination = self.mailboxes.look_up(target.shard, look).await?.ok_or(StoreError::NonExistent)?;
+        let destination = reading::current(&self.mailboxes, target, FolderNamed(place.name.clone())).await?;
+        let destination = destination.ok_or(StoreError::NonExistent)?;
         let user = self.user()?.id;
         // One account can do it in one step, if all flags go along.
         let is_one_step = target.id == owner.id && place.rights.contains(SHARED_FLAGS);
         let (copied, read) = if is_one_step {
             let read = match self.guest() {
-                Some(guest) => self.read(move |from, account| seen(from, account, source, guest.0)).await?,
+                Some(guest) => self.read(SeenBy { folder: source, guest }).await?,
                 None => Seen::default(),
             };
             let transfer = Transfer { source, destination, remove };
@@ -108,8 +110,7 @@ impl MailboxSession {
     }
 
     async fn keywords_of(&self, folder: FolderId) -> Result<Vec<String>, StoreError> {
-        let row = self.read(move |from, account| row::folder(from, account, folder)).await?;
-        row.map(|row| row.keywords).ok_or(StoreError::NonExistent)
+        self.read(Keywords(folder)).await?.ok_or(StoreError::NonExistent)
     }
 
     async fn store_step(&mut self, folder: FolderId, step: Storing) -> Result<Stored, StoreError> {
@@ -138,10 +139,7 @@ impl MailboxSession {
         let modseq = done.last().map(|done| done.modseq);
         let mut stored = match views::stored_as_replied(&done) {
             Some(stored) => stored,
-            None => {
-                let look = move |from: &dyn Read, account| views::stored(from, account, folder, &done);
-                self.read_after(folder, modseq, READ_PATIENCE, look).await?
-            }
+            None => self.read_after(folder, modseq, READ_PATIENCE, StoredStates { folder, done }).await?,
         };
         self.selected.iter_mut().for_each(|selected| selected.stored = modseq);
         stored.keywords = views::if_other(table, &self.keywords_known(folder));

@@ -4,10 +4,10 @@ use super::changing::Storing;
 use super::limits::named;
 use super::{Answer, MailboxSession};
 use crate::accounts::Account;
+use crate::imap::reads::{SeenBy, States};
 use crate::mailbox::seen::Guest;
 use model::limits::SEEN_RANGES_MAX;
-use model::mailbox::seen::{Seen, seen};
-use model::mailbox::view;
+use model::mailbox::seen::Seen;
 use model::{AccountId, Flags, FolderId, Uid, UidSet};
 use protocols::imap::store::{Limit, Reply, Rights, StoreError, StoreMode, Stored};
 
@@ -23,13 +23,7 @@ impl MailboxSession {
         rights: Rights,
         asked: Storing,
     ) -> Answer {
-        let uids = asked.uids.clone();
-        let look = move |from: &dyn model::Read, account| {
-            let mut states = view::states_of(from, account, folder, &uids)?;
-            seen(from, account, folder, guest.0)?.mark(&mut states);
-            Ok(states)
-        };
-        let mut states = self.read(look).await?;
+        let mut states = self.read(States { folder, uids: asked.uids.clone(), guest: Some(guest) }).await?;
         let since = asked.unchanged_since.unwrap_or(u64::MAX);
         let modified: Vec<Uid> = states.iter().filter(|state| state.modseq > since).map(|state| state.uid).collect();
         states.retain(|state| state.modseq <= since);
@@ -43,7 +37,7 @@ impl MailboxSession {
         let uids: UidSet = stored.states.iter().map(|state| state.uid).collect();
         let seen = match is_seen {
             Some(is_seen) => self.mark_for_guest(guest, (&*self.owner()?, folder), (&uids, is_seen)).await?,
-            None => self.read(move |from, account| seen(from, account, folder, guest.0)).await?,
+            None => self.read(SeenBy { folder, guest }).await?,
         };
         seen.mark(&mut stored.states);
         stored.modified.extend(modified);

@@ -1,24 +1,21 @@
 //! LIST and STATUS of a session: the user's mailboxes, and those that others share with the user.
 
-use super::access::{Needs, SEE_METADATA};
-use super::{Answer, MailboxSession, unreadable, views};
+use super::access::{Needs, Place, SEE_METADATA};
+use super::{Answer, MailboxSession, unreadable};
 use crate::accounts::Account;
-use crate::imap::sharing::merged;
+use crate::delegation::Target;
+use crate::imap::reading::{self, Freshness};
+use crate::imap::reads::{Annotations, Listing, Owners, Statuses};
+use crate::imap::sharing::{merged, shown_id};
 use crate::limits::SHARING_OWNERS_MAX;
-use crate::mailbox::metadata::annotations;
 use crate::mailbox::seen::Guest;
-use model::mailbox::sharing::owners;
-use model::{AccountId, Read};
-use protocols::imap::mailbox_name::of_other_user;
-use protocols::imap::store::{MailboxInfo, MailboxStatus, Metadata, Reply, Rights, StatusWant, StoreError};
+use model::AccountId;
+use protocols::imap::store::{MailboxInfo, MailboxStatus, Reply, Rights, StatusWant, StoreError};
 use std::collections::BTreeSet;
 
 impl MailboxSession {
     pub(super) async fn list(&mut self) -> Answer {
-        let look = |from: &dyn Read, account| {
-            Ok((views::mailboxes(from, account)?, owners(from, account, SHARING_OWNERS_MAX)?))
-        };
-        let (own, owners) = self.read_or_stale(look).await?;
+        let (own, owners) = self.read_or_stale(Listing).await?;
         let others = self.shared(owners).await?;
         Ok(Reply::Mailboxes(merged(own, others)))
     }
@@ -57,7 +54,7 @@ impl MailboxSession {
     /// Brings the watch up to date with what others share.
     pub(super) async fn watch_shared(&mut self) -> Result<(), StoreError> {
         let user = self.user()?.id;
-        let hinted = self.read(|from, account| owners(from, account, SHARING_OWNERS_MAX)).await?;
+        let hinted = self.read(Owners).await?;
         let groups = self.mailboxes.groups_of(user).await?;
         let sharers = self.sharers(hinted, &groups)?;
         if let Some(watch) = &mut self.watch {
@@ -68,73 +65,52 @@ impl MailboxSession {
 
     /// Counts of mailboxes, `None` where there is none or the user may not have them.
     pub(super) async fn statuses(&mut self, names: Vec<String>, want: StatusWant) -> Answer {
-        if !names.iter().any(|name| of_other_user(name).is_some()) {
-            return self.own_statuses(names, want).await.map(Reply::Statuses);
+        let (user, places) = (self.user()?.id, self.places(&names, Needs::all(Rights::READ)).await?);
+        if let [Err(refusal)] = places.as_slice() {
+            return Err(*refusal);
         }
-        let (is_single, mut all) = (names.len() == 1, Vec::with_capacity(names.len()));
-        for name in names {
-            let place = match self.place(&name, Needs::all(Rights::READ)).await {
-                Ok(place) => place,
-                Err(StoreError::NotPermitted | StoreError::NonExistent) if !is_single => {
-                    all.push(None);
-                    continue;
-                }
-                Err(error) => return Err(error),
-            };
-            self.owner = Some(place.owner);
-            let statuses = self.own_statuses(vec![place.name], want).await?;
-            all.extend(statuses.into_iter().map(|status| status.map(|status| self.shown_status(status))));
+        if let Some(last) = places.iter().flatten().next_back() {
+            self.owner = Some(last.owner.clone());
+        }
+        let combine = move |owner: AccountId, names: Vec<String>| Statuses { names, want, guest: guest(user, owner) };
+        let freshness = Freshness::OrStale(self.behind.patience());
+        let (found, stale) = reading::by_account(&self.mailboxes, freshness, admitted(&places), combine).await?;
+        if found.iter().any(Option::is_some) {
+            self.behind.note_rows(stale);
+        }
+        if stale && found.contains(&Some(None)) {
+            return Err(StoreError::Unavailable);
+        }
+        let mut all = Vec::with_capacity(found.len());
+        for (place, status) in places.into_iter().zip(found) {
+            let other = place.ok().map(|place| place.owner.id).filter(|owner| *owner != user);
+            all.push(status.flatten().map(|status| MailboxStatus {
+                folder: other.map_or(status.folder, |owner| shown_id(owner, status.folder)),
+                ..status
+            }));
         }
         Ok(Reply::Statuses(all))
     }
 
     /// Some entries of several mailboxes, `None` where there is none or the user may not have them.
-    pub(super) async fn metadata_of(&self, names: Vec<String>, entries: &[String]) -> Answer {
-        let own = names.clone();
-        let look =
-            move |from: &dyn Read, account| own.iter().map(|name| annotations(from, account, Some(name))).collect();
-        let mut all: Vec<Option<Metadata>> = self.read(look).await?;
-        for (name, found) in names.iter().zip(&mut all) {
-            if of_other_user(name).is_some() {
-                *found = match self.metadata_as_guest(name).await {
-                    Err(StoreError::NotPermitted | StoreError::NonExistent) => None,
-                    read => Some(read?),
-                };
-            }
-            if let Some(metadata) = found {
-                metadata.retain(|entry, _| entries.contains(entry));
-            }
-        }
-        Ok(Reply::MetadataOf(all))
-    }
-
-    async fn metadata_as_guest(&self, name: &str) -> Result<Metadata, StoreError> {
-        let place = self.place(name, SEE_METADATA).await?;
-        self.mailboxes.metadata(&place.owner, Some(Guest(self.user()?.id)), Some(place.name)).await
-    }
-
-    fn shown_status(&self, status: MailboxStatus) -> MailboxStatus {
-        MailboxStatus { folder: self.shown(status.folder), ..status }
-    }
-
-    async fn own_statuses(
-        &mut self,
-        names: Vec<String>,
-        want: StatusWant,
-    ) -> Result<Vec<Option<MailboxStatus>>, StoreError> {
-        let guest = self.guest();
-        let look = move |from: &dyn Read, account| {
-            let statuses = views::statuses(from, account, &names, want)?.into_iter();
-            let seen = |status| match guest {
-                Some(guest) => guest.status(from, account, status),
-                None => Ok(status),
-            };
-            statuses.map(|status| status.map(seen).transpose()).collect::<Result<Vec<_>, _>>()
+    pub(super) async fn metadata_of(&self, names: Vec<String>, entries: Vec<String>) -> Answer {
+        let (user, places) = (self.user()?.id, self.places(&names, SEE_METADATA).await?);
+        let combine = move |owner: AccountId, names: Vec<String>| Annotations {
+            names,
+            entries: entries.clone(),
+            guest: guest(user, owner),
         };
-        let statuses = self.read_or_stale(look).await?;
-        if statuses.contains(&None) && self.behind.has_old_rows() {
-            return Err(StoreError::Unavailable);
-        }
-        Ok(statuses)
+        let (found, _) = reading::by_account(&self.mailboxes, Freshness::CURRENT, admitted(&places), combine).await?;
+        Ok(Reply::MetadataOf(found.into_iter().map(Option::flatten).collect()))
     }
+}
+
+fn guest(user: AccountId, owner: AccountId) -> Option<Guest> {
+    (user != owner).then_some(Guest(user))
+}
+
+/// The owner and the owner's name of each mailbox that was not refused.
+fn admitted(places: &[Result<Place, StoreError>]) -> Vec<Option<(Target, String)>> {
+    let named = |place: &Place| (Target::from(&*place.owner), place.name.clone());
+    places.iter().map(|place| place.as_ref().ok().map(named)).collect()
 }

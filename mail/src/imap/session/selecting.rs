@@ -3,7 +3,8 @@
 use super::selected::Selected;
 use super::{Answer, MailboxSession, views};
 use crate::accounts::Account;
-use model::{FolderId, Read};
+use crate::imap::reads::{FolderNamed, Select};
+use model::FolderId;
 use protocols::imap::store::{Reply, Rights, StoreError};
 
 impl MailboxSession {
@@ -39,10 +40,9 @@ impl MailboxSession {
 
     /// The folder that has this name unless it has just passed to another one. Local rows save a round trip to the leader.
     async fn likely_folder(&mut self, owner: &Account, name: &str) -> Result<FolderId, StoreError> {
-        let look = |from: &dyn Read| views::folder_id(from, owner.id, name);
         match self.local_folder(owner, name) {
             Some(folder) => Ok(folder),
-            None => self.look_up_or_stale(owner, look).await?.ok_or_else(|| self.missing()),
+            None => self.read_of_or_stale(owner, FolderNamed(name.to_owned())).await?.ok_or_else(|| self.missing()),
         }
     }
 
@@ -57,14 +57,16 @@ impl MailboxSession {
         name: String,
         since: Option<(u32, u64)>,
     ) -> Result<Option<protocols::imap::store::Selected>, StoreError> {
-        let (snapshots, guest) = (self.mailboxes.snapshots.clone(), self.guest());
-        let select = move |from: &dyn Read, account| {
-            let selected = views::select(from, &snapshots, account, &name, since)?;
-            match (guest, selected) {
-                (Some(guest), Some(selected)) => guest.selected(from, account, selected).map(Some),
-                (_, selected) => Ok(selected),
+        let (owner, guest) = (self.owner()?, self.guest());
+        let mut found = self.read_or_stale(Select { name, since, guest }).await?;
+        if let Some(selected) = found.as_mut().filter(|_| guest.is_none()) {
+            // Sessions also share a snapshot that came from another node.
+            let (snapshots, folder, modseq) = (&self.mailboxes.snapshots, selected.folder, selected.highest_modseq);
+            match snapshots.get(owner.id, folder, modseq) {
+                Some(shared) => selected.messages = shared,
+                None => snapshots.put(owner.id, folder, modseq, &selected.messages),
             }
-        };
-        self.read_or_stale(select).await
+        }
+        Ok(found)
     }
 }

@@ -2,36 +2,27 @@
 
 use super::UserMail;
 use super::answers::{IntoAnswer, JSON, problem, unavailable};
+use crate::delegation::Answers;
+use crate::jmap::contacts_export::ExportContacts;
 use crate::limits::CONTACTS_FILE_BYTES_MAX;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_api::mail::{Answer, Content};
+use model::AccountId;
 use model::limits::OBJECTS_PER_KIND_MAX;
 use protocols::imap::store::StoreError;
 use protocols::jmap::RequestError;
-use protocols::jmap::contacts::export;
 use protocols::jmap::contacts::import::{Import, Report};
 use serde_json::json;
 use std::io;
-use std::sync::Arc;
 
 impl UserMail {
-    /// Some cards at a time, so that pictures do not fill the memory.
-    pub(super) async fn export_contacts(self: Arc<Self>, is_version_4: bool) -> io::Result<Content> {
-        let part = move |mail: Arc<Self>, after: Option<Vec<u8>>| async move {
-            let account = mail.owner.id;
-            let read = mail
-                .backend
-                .mailboxes
-                .read(mail.owner.shard, move |rows| export::part(rows, account, after.as_deref(), is_version_4));
-            let Some(part) = read.await.map_err(io::Error::other)? else { return Ok(None) };
-            if part.missing > 0 {
-                tracing::warn!(account = account.0, cards = part.missing, "failed to export contacts as vCard");
-            }
-            Ok::<_, io::Error>(Some((part.text.into_bytes(), (mail, Some(part.last)))))
-        };
+    pub(super) async fn export_contacts(&self, is_version_4: bool) -> io::Result<Content> {
+        let (mailboxes, account) = (&self.backend.mailboxes, self.owner.id);
+        let work = ExportContacts { owner: self.owner.clone(), is_version_4, after: None };
+        let parts = mailboxes.delegator.stream(&self.owner, work, mailboxes);
         // Without a quorum the client gets an error, and no file that ends at once.
-        let Some((first, state)) = part(self, None).await? else { return Ok(stream::empty().boxed()) };
-        let rest = stream::try_unfold(state, move |(mail, after)| part(mail, after));
+        let Some((first, parts)) = next_cards(parts, account).await? else { return Ok(stream::empty().boxed()) };
+        let rest = stream::try_unfold(parts, move |parts| next_cards(parts, account));
         Ok(stream::iter([Ok(first)]).chain(rest).boxed())
     }
 
@@ -78,6 +69,17 @@ impl UserMail {
             import.done(&response).ok_or(StoreError::Unavailable)?;
         }
     }
+}
+
+async fn next_cards(
+    mut parts: Answers<ExportContacts>,
+    account: AccountId,
+) -> io::Result<Option<(Vec<u8>, Answers<ExportContacts>)>> {
+    let Some(part) = parts.next().await.map_err(io::Error::other)? else { return Ok(None) };
+    if part.missing > 0 {
+        tracing::warn!(account = account.0, cards = part.missing, "failed to export contacts as vCard");
+    }
+    Ok(Some((part.text.into_bytes(), parts)))
 }
 
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, StoreError> {

@@ -4,8 +4,8 @@
 mod account_settings;
 mod answers;
 mod contacts;
+mod downloads;
 mod events;
-mod parts;
 mod passkeys;
 mod revocation;
 mod shared;
@@ -77,6 +77,13 @@ struct Backend {
     uploads: Uploads,
     keys: Box<dyn HostKeys>,
     lenient_using: Live<bool>,
+}
+
+impl Backend {
+    /// What delegated work needs when it runs here.
+    fn context(&self) -> (Mailboxes, Outbox) {
+        (self.mailboxes.clone(), self.outbox.clone())
+    }
 }
 
 impl JmapService {

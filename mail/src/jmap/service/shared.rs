@@ -4,15 +4,15 @@ use super::answers::{problem, unavailable};
 use super::{Backend, UserMail};
 use crate::accounts::Account;
 use crate::jmap::Uploading;
-use crate::jmap::sharing::find_account;
+use crate::jmap::blob::HasBlob;
+use crate::jmap::sharing::{find_account, target};
 use crate::limits::SHARED_DOWNLOAD_CHECK_INTERVAL;
 use cluster::runtime::Instant;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_api::mail::{Answer, Content};
 use model::AccountId;
-use model::mailbox::sharing::Rights;
 use protocols::imap::store::StoreError;
-use protocols::jmap::ids::{self, BlobId};
+use protocols::jmap::ids;
 use protocols::jmap::{Exchange, NewEmail};
 use serde_json::{Value, json};
 use std::io;
@@ -27,11 +27,11 @@ impl UserMail {
         }
         let found = async {
             let owner = find_account(&self.backend.outbox.directory, id.ok_or(StoreError::NonExistent)?)?;
-            Ok::<_, StoreError>((self.backend.mailboxes.guest(&owner, self.owner.id).await?, owner))
+            Ok::<_, StoreError>((self.backend.mailboxes.guest_access(owner.clone(), self.owner.id).await?, owner))
         };
         Err(match found.await {
-            Ok((guest, owner)) if guest.has_anywhere(Rights::INSERT) => return Ok(owner),
-            Ok((guest, _)) if guest.has_anywhere(Rights::LOOKUP) => {
+            Ok((access, owner)) if access.may_insert => return Ok(owner),
+            Ok((access, _)) if access.may_look_up => {
                 problem(403, "about:blank", "you may not add messages to this account")
             }
             Ok(_) | Err(StoreError::NonExistent) => problem(404, "about:blank", "account not found or not accessible"),
@@ -47,8 +47,8 @@ impl UserMail {
         message: Uploading,
     ) -> Result<Value, StoreError> {
         let exchange = Exchange::importing(account, email, message.stage().await?);
-        let response =
-            self.backend.mailboxes.drive(&self.owner, None, &self.backend.outbox, exchange).await?.response("");
+        let Backend { mailboxes, outbox, .. } = &*self.backend;
+        let response = mailboxes.drive(&self.owner, self.owner.id, None, outbox, exchange).await?.response("");
         let result = &response["methodResponses"][0][1];
         match (result["created"].get("message"), result["notCreated"].get("message")) {
             (Some(created), _) => Ok(json!({ "id": created["id"] })),
@@ -63,25 +63,34 @@ impl Backend {
     pub(super) fn while_shared(
         self: &Arc<Self>,
         user: &Account,
-        blob: (AccountId, BlobId),
+        account: AccountId,
+        blob: String,
         content: Content,
     ) -> Content {
-        if blob.0 == user.id {
+        if account == user.id {
             return content;
         }
-        let start = (content, Instant::now(), (self.clone(), user.clone(), blob));
+        let start = (content, Instant::now(), (self.clone(), HasBlob { user: user.clone(), account, blob }));
         let pieces = stream::try_unfold(start, |(mut content, mut checked_at, context)| async move {
             let Some(piece) = content.try_next().await? else { return Ok(None) };
             if checked_at + SHARED_DOWNLOAD_CHECK_INTERVAL <= Instant::now() {
-                let (backend, user, blob) = &context;
-                let found = backend.mailboxes.download(user, &backend.outbox, blob.clone()).await;
-                if found.map_err(io::Error::other)?.is_none() {
-                    return Err(io::Error::new(io::ErrorKind::PermissionDenied, "the message is no longer shared"));
-                }
+                let (backend, call) = &context;
+                backend.check_shared(call.clone()).await?;
                 checked_at = Instant::now();
             }
-            Ok(Some((piece, (content, checked_at, context))))
+            Ok::<_, io::Error>(Some((piece, (content, checked_at, context))))
         });
         pieces.boxed()
+    }
+
+    async fn check_shared(&self, call: HasBlob) -> io::Result<()> {
+        let target = target(&self.outbox.directory, &call.user, call.account);
+        let checking = self.mailboxes.delegator.call(target, call, &self.context());
+        checking.await.map_err(|error| match error {
+            StoreError::NonExistent => {
+                io::Error::new(io::ErrorKind::PermissionDenied, "the message is no longer shared")
+            }
+            error => io::Error::other(error),
+        })
     }
 }

@@ -3,10 +3,9 @@
 
 use super::{AuthError, JmapService};
 use crate::auth::passwords::Grant;
-use futures::{StreamExt, stream};
 use mail_api::mail::Content;
 use model::AccountId;
-use protocols::jmap::ids::{self, BlobId};
+use protocols::jmap::ids;
 use std::io;
 
 /// Names an account and a credential in a signed address, behind the account of the message if that is another.
@@ -21,8 +20,8 @@ impl JmapService {
         // A node of an earlier release names no credential.
         let (account, credential) = holder.split_once('.').map_or((holder, None), |(id, name)| (id, Some(name)));
         let (shared, account) = account.split_once('~').unwrap_or((account, account));
-        let found = ids::parse_account(account).zip(ids::parse_account(shared).zip(BlobId::parse(blob)));
-        let Some((id, blob)) = found else { return Ok(None) };
+        let found = ids::parse_account(account).zip(ids::parse_account(shared));
+        let Some((id, account)) = found else { return Ok(None) };
         let owner = match credential {
             Some(name) => self.backend.passwords.by_credential_name(id, name).await,
             None => self.backend.passwords.enabled(id),
@@ -32,13 +31,7 @@ impl JmapService {
             Err(AuthError::Unavailable) => return Err(io::ErrorKind::NotConnected.into()),
             Err(_) => return Ok(None),
         };
-        let download = self
-            .backend
-            .mailboxes
-            .download(&owner, &self.backend.outbox, blob.clone())
-            .await
-            .map_err(io::Error::other)?;
-        let content = download.map(|download| stream::try_unfold(download, crate::mailbox::Download::next).boxed());
-        Ok(content.map(|content| self.backend.while_shared(&owner, blob, content)))
+        let found = self.backend.download(&owner, account, blob.to_owned(), None).await?;
+        Ok(found.map(|found| found.content))
     }
 }

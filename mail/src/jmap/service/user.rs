@@ -6,10 +6,10 @@ use crate::accounts::Account;
 use crate::auth::passwords::Grant;
 use crate::ids::SessionId;
 use crate::jmap::Uploading;
-use crate::jmap::sharing::Freshness;
+use crate::jmap::shared_list::Freshness;
 use futures::future::{BoxFuture, join};
 use futures::stream::BoxStream;
-use futures::{FutureExt, StreamExt, stream};
+use futures::{FutureExt, StreamExt};
 use mail_api::account::{AccountCommand, AccountError, AccountReply};
 use mail_api::mail::{Answer, Blob, ByteRange, Content, MailAccount, SocketMessage, StateChange};
 use model::OperationId;
@@ -178,27 +178,9 @@ impl MailAccount for UserMail {
         range: Option<ByteRange>,
     ) -> BoxFuture<'static, io::Result<Option<Blob>>> {
         async move {
-            let Some(blob) = ids::parse_account(&account).zip(BlobId::parse(&blob)) else {
-                return Ok(None);
-            };
-            let found = self
-                .backend
-                .mailboxes
-                .download(&self.owner, &self.backend.outbox, blob.clone())
-                .await
-                .map_err(io::Error::other)?;
-            let Some(download) = found else { return Ok(None) };
-            let pieces = |download| {
-                let content = stream::try_unfold(download, crate::mailbox::Download::next).boxed();
-                self.until_revoked(self.backend.while_shared(&self.owner, blob, content))
-            };
-            let Some(range) = range else {
-                return Ok(Some(Blob { size: download.size(), range: None, content: pieces(download) }));
-            };
-            let (size, download) = download.measure().await?;
-            let range = range.within(size);
-            let content = pieces(download.part(range.clone()));
-            Ok(Some(Blob { size: Some(size), range: Some(range), content }))
+            let Some(account) = ids::parse_account(&account) else { return Ok(None) };
+            let found = self.backend.download(&self.owner, account, blob, range).await?;
+            Ok(found.map(|found| Blob { content: self.until_revoked(found.content), ..found }))
         }
         .boxed()
     }
@@ -208,7 +190,7 @@ impl MailAccount for UserMail {
     }
 
     fn contacts(self: Arc<Self>, is_version_4: bool) -> BoxFuture<'static, io::Result<Content>> {
-        async move { Ok(self.until_revoked(self.clone().export_contacts(is_version_4).await?)) }.boxed()
+        async move { Ok(self.until_revoked(self.export_contacts(is_version_4).await?)) }.boxed()
     }
 
     fn import_contacts(self: Arc<Self>, file: Content) -> BoxFuture<'static, Answer> {

@@ -10,15 +10,18 @@ pub use state::Signal;
 
 use super::Mailboxes;
 use crate::accounts::Account;
+use crate::delegation::{Kinds, Query};
 use command::{Upload, may_signal};
 use model::mailbox::MailboxCommand;
 use model::mailbox::email_set::EmailResult;
-use model::{AccountId, BodyHash, FolderId, Read, Reply};
+use model::mailbox::row::{self, FolderRow};
+use model::{AccountId, BodyHash, FolderId, Read, ReadError, Reply};
 use protocols::imap::store::StoreError;
+use serde::{Deserialize, Serialize};
 use state::Role;
 
 /// A signal about one message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Observation {
     /// The message's body.
     pub body: BodyHash,
@@ -87,16 +90,53 @@ impl Mailboxes {
             return Vec::new();
         }
         let (account, command) = (owner.id, command.clone());
-        self.read(owner.shard, move |from| AccountRows { from, account }.observe(&command)).await.unwrap_or_default()
+        self.delegator.query(owner, Expected { account, command }).await.unwrap_or_default()
     }
 
     async fn folder_role(&self, owner: &Account, folder: FolderId) -> Option<Role> {
-        let row = |from: &dyn Read| model::mailbox::row::folder(from, owner.id, folder);
-        let local = self.proposer.cluster.read_stale(owner.shard).ok().and_then(|rows| row(&rows).ok().flatten());
-        let found = match local {
-            None => self.look_up(owner.shard, row).await.ok().flatten(),
+        let account = owner.id;
+        let local = self.proposer.cluster.read_stale(owner.shard).ok();
+        let found = match local.and_then(|rows| row::folder(&rows, account, folder).ok().flatten()) {
+            None => self.delegator.query(owner, Folder { account, folder }).await.ok().flatten(),
             local => local,
         };
         found.as_ref().map(Role::of)
     }
+}
+
+/// The signals of a command that is about to be applied.
+#[derive(Serialize, Deserialize)]
+struct Expected {
+    account: AccountId,
+    command: MailboxCommand,
+}
+
+impl Query for Expected {
+    const KIND: &'static str = "mailbox.signals";
+    type Answer = Vec<Option<Observation>>;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        AccountRows { from, account: self.account }.observe(&self.command)
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+struct Folder {
+    account: AccountId,
+    folder: FolderId,
+}
+
+impl Query for Folder {
+    const KIND: &'static str = "mailbox.folder";
+    const IS_SMALL: bool = true;
+    type Answer = Option<FolderRow>;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        row::folder(from, self.account, self.folder)
+    }
+}
+
+pub(super) fn add_kinds(kinds: &mut Kinds) {
+    kinds.query::<Expected>();
+    kinds.query::<Folder>();
 }

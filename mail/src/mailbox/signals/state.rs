@@ -5,7 +5,7 @@ use model::Flags;
 use model::mailbox::row::{FolderRow, SpecialUse};
 
 /// What a user's action says about a message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Signal {
     /// Moved into Junk or marked as junk.
     Junk,

@@ -4,7 +4,7 @@ use super::SyncOptions;
 use crate::limits::sync::{DEFAULT_INTERVAL, POLL_INTERVAL, RETRY_WAIT_MAX, RETRY_WAIT_MIN};
 use crate::runner::JobHandle;
 use crate::sources::Sources;
-use cluster::runtime::{Instant, sleep};
+use cluster::runtime::{Instant, beat, sleep};
 use mail_api::admin::{Source, SyncState};
 use std::time::Duration;
 use tokio_util::sync::DropGuard;
@@ -25,7 +25,7 @@ impl Sources {
                     running.push((source.clone(), task));
                 }
             }
-            sleep(POLL_INTERVAL).await;
+            beat(POLL_INTERVAL).await;
         }
     }
 
@@ -49,7 +49,7 @@ impl Sources {
     async fn wait_until_due(&self, name: &str, interval: Duration) {
         let began = Instant::now();
         while began.elapsed() < interval {
-            sleep(POLL_INTERVAL).await;
+            beat(POLL_INTERVAL).await;
             if self
                 .sync_status(name)
                 .is_ok_and(|status| matches!(status.state, SyncState::Never | SyncState::Unavailable))

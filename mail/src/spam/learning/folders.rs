@@ -3,15 +3,16 @@
 
 use super::selection::{Candidate, select};
 use super::sent::newest_sent;
-use super::stored::Stored;
+use super::stored::{ReadStored, Stored};
 use super::{Counts, Folders, LearnError};
 use crate::accounts::Account;
+use crate::delegation::Query;
 use crate::limits::spam::learning::{BATCH_MAX, IMPORTED_PER_LABEL_MAX};
 use crate::mailbox::signals::state::{JUNK, NOT_JUNK};
 use crate::spam::SpamFilter;
-use cluster::runtime::blocking;
 use model::directory::spam::{Label, Origin, Sample};
-use model::{AccountId, Flags, FolderId};
+use model::{AccountId, BodyHash, Flags, FolderId, Read, ReadError};
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
 impl SpamFilter {
@@ -24,14 +25,9 @@ impl SpamFilter {
             return Err(LearnError::Off);
         }
         let account = owner.id;
-        let listed = self.read_shard(owner.shard, move |from| {
-            let Folders { good, junk, sent } = Folders::read(from, account)?;
-            let total: u64 = good.iter().chain(&junk).map(|folder| folder.row.messages).sum();
-            let spam = select(from, account, &junk, IMPORTED_PER_LABEL_MAX)?;
-            let ham = select(from, account, &good, IMPORTED_PER_LABEL_MAX)?;
-            Ok((total, spam, ham, newest_sent(from, account, &sent)?))
-        });
-        let (total, spam, ham, sent) = listed.await.map_err(|_| LearnError::Unavailable)?;
+        let select = Select { account, spam_max: IMPORTED_PER_LABEL_MAX, ham_max: IMPORTED_PER_LABEL_MAX };
+        let listed = self.delegator().query(owner, select);
+        let Selected { total, spam, ham, sent } = listed.await.map_err(|_| LearnError::Unavailable)?;
         let mut counts = Counts { older: total.saturating_sub((spam.len() + ham.len()) as u64), ..Counts::default() };
         counts.correspondents = self.learn_sent(account, &sent).await?;
         let mut spam = self.read_candidates(account, Label::Spam, spam, &mut counts).await?;
@@ -61,25 +57,51 @@ impl SpamFilter {
     ) -> Result<Vec<(FolderId, Sample)>, LearnError> {
         let mut samples = Vec::new();
         for batch in candidates.chunks(BATCH_MAX) {
-            let (filter, batch) = (self.clone(), batch.to_vec());
-            let (read, left_out) = blocking(move || filter.read_batch(account, label, batch)).await?;
-            samples.extend(read);
-            *counts += left_out;
+            let messages = Vec::from_iter(batch.iter().map(|it| ((it.row.hash, it.row.size), label, Origin::Import)));
+            let read = self.near_mail_of(account, ReadStored { account, messages }).await?;
+            for (candidate, stored) in batch.iter().zip(read) {
+                match stored {
+                    None => counts.unreadable += 1,
+                    Some(stored) if stored.is_own || candidate.flags.contains(Flags::DRAFT) => counts.own += 1,
+                    Some(stored) if !is_confirmed(candidate, &stored, label) => counts.unconfirmed += 1,
+                    Some(stored) => samples.push((candidate.folder, stored.sample)),
+                }
+            }
         }
         Ok(samples)
     }
+}
 
-    fn read_batch(&self, account: AccountId, label: Label, batch: Vec<Candidate>) -> (Vec<(FolderId, Sample)>, Counts) {
-        let (mut samples, mut counts) = (Vec::new(), Counts::default());
-        for candidate in batch {
-            match self.read_stored(account, (candidate.row.hash, candidate.row.size), label, Origin::Import) {
-                None => counts.unreadable += 1,
-                Some(stored) if stored.is_own || candidate.flags.contains(Flags::DRAFT) => counts.own += 1,
-                Some(stored) if !is_confirmed(&candidate, &stored, label) => counts.unconfirmed += 1,
-                Some(stored) => samples.push((candidate.folder, stored.sample)),
-            }
-        }
-        (samples, counts)
+#[derive(Serialize, Deserialize)]
+pub(super) struct Selected {
+    /// Messages in the folders that were chosen from.
+    pub total: u64,
+    pub spam: Vec<Candidate>,
+    pub ham: Vec<Candidate>,
+    /// See [`newest_sent`].
+    pub sent: Vec<(BodyHash, u64)>,
+}
+
+/// Chooses the messages of an account to learn from.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Select {
+    pub account: AccountId,
+    pub spam_max: usize,
+    pub ham_max: usize,
+}
+
+impl Query for Select {
+    const KIND: &'static str = "spam.select";
+    type Answer = Selected;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        let Folders { good, junk, sent } = Folders::read(from, self.account)?;
+        Ok(Selected {
+            total: good.iter().chain(&junk).map(|folder| folder.row.messages).sum(),
+            spam: select(from, self.account, &junk, self.spam_max)?,
+            ham: select(from, self.account, &good, self.ham_max)?,
+            sent: newest_sent(from, self.account, &sent)?,
+        })
     }
 }
 

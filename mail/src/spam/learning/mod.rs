@@ -16,9 +16,18 @@ pub(crate) use purpose::Folders;
 pub(crate) use selection::Candidate;
 pub(crate) use stored::newest;
 
+use crate::delegation::Kinds;
+use crate::spam::SpamFilter;
 use cluster::ProposeError;
 use cluster::runtime::JoinError;
 use std::ops::AddAssign;
+
+pub(super) fn add_kinds(kinds: &mut Kinds, filter: &SpamFilter) {
+    kinds.query::<folders::Select>();
+    kinds.query::<worker::Reversals>();
+    kinds.call::<stored::ReadStored>(filter);
+    kinds.call::<sent::ReadRecipients>(filter);
+}
 
 /// What became of the messages that an operator named. Each is counted once, in the fields up to `unreadable`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

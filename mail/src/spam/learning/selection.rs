@@ -11,7 +11,7 @@ use model::mailbox::view::FolderView;
 use model::{AccountId, Flags, FolderId, Read, ReadError};
 
 /// A message in a folder.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, serde::Serialize, serde::Deserialize)]
 pub(crate) struct Candidate {
     pub row: MessageRow,
     /// As in [`crate::mailbox::signals::state::State`].

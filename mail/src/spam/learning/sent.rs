@@ -2,9 +2,11 @@
 
 use super::{LearnError, newest};
 use crate::body::beginning;
+use crate::delegation::Call;
 use crate::limits::spam::learning::{
     BATCH_MAX, HEAD_BYTES_MAX, SENT_BYTES_MAX, SENT_MESSAGES_MAX, SENT_RECIPIENTS_MAX,
 };
+use crate::mailbox::on_blocking_thread;
 use crate::spam::sender::normalised;
 use crate::spam::{SpamFilter, address_hash};
 use cluster::runtime::blocking;
@@ -12,8 +14,10 @@ use model::directory::spam::{AddressHash, is_correspondent};
 use model::limits::{SENDER_BUCKETS, SENDERS_PER_BUCKET_MAX};
 use model::mailbox::view::FolderView;
 use model::{AccountId, BodyHash, Flags, Read, ReadError};
+use protocols::imap::store::StoreError;
 use protocols::mime::{addresses, fields};
 use protocols::smtp::received::{RECIPIENT_FIELDS, is_from_owner};
+use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -38,14 +42,31 @@ pub(super) fn newest_sent(
     Ok(rows.into_iter().map(|row| (row.hash, row.size)).collect())
 }
 
+#[derive(Serialize, Deserialize)]
+pub(super) struct ReadRecipients {
+    account: AccountId,
+    bodies: Vec<(BodyHash, u64)>,
+}
+
+impl Call for ReadRecipients {
+    const KIND: &'static str = "spam.recipients";
+    type Context = SpamFilter;
+    type Answer = Vec<AddressHash>;
+
+    async fn run(self, filter: SpamFilter) -> Result<Self::Answer, StoreError> {
+        let ReadRecipients { account, bodies } = self;
+        let read = move || Vec::from_iter(bodies.into_iter().flat_map(|body| filter.read_recipients(account, body)));
+        on_blocking_thread(move || Ok(read())).await
+    }
+}
+
 impl SpamFilter {
     /// Takes messages with the newest first. Returns how many correspondents are new.
     pub(super) async fn learn_sent(&self, account: AccountId, sent: &[(BodyHash, u64)]) -> Result<u64, LearnError> {
         let mut latest = Latest::default();
         for batch in sent.chunks(BATCH_MAX) {
-            let (filter, batch) = (self.clone(), batch.to_vec());
-            let read = move || Vec::from_iter(batch.into_iter().flat_map(|body| filter.read_recipients(account, body)));
-            blocking(read).await?.into_iter().for_each(|address| latest.add(address));
+            let read = self.near_mail_of(account, ReadRecipients { account, bodies: batch.to_vec() }).await?;
+            read.into_iter().for_each(|address| latest.add(address));
         }
         let directory = self.directory.clone();
         let changes = blocking(move || directory.with_rows(|rows| latest.changes(rows, account))).await?;

@@ -1,6 +1,8 @@
 //! Reads the messages in an account's folders as samples.
 
+use super::LearnError;
 use crate::body::beginning;
+use crate::delegation::{self, Call};
 use crate::dkim::Source;
 use crate::limits::READ_PATIENCE;
 use crate::limits::spam::learning::HEAD_BYTES_MAX;
@@ -18,10 +20,12 @@ use model::{AccountId, BodyHash, Flags, GroupId, Read, ReadError, UidSet};
 use protocols::imap::store::StoreError;
 use protocols::mime::fields;
 use protocols::smtp::received::is_from_owner;
+use serde::{Deserialize, Serialize};
 use spam::{Excerpt, Verdict};
 use std::io;
 
 /// A message of an account.
+#[derive(Serialize, Deserialize)]
 pub(super) struct Stored {
     pub sample: Sample,
     /// The account or this server wrote it.
@@ -32,7 +36,43 @@ pub(super) struct Stored {
     pub was_judged_spam: bool,
 }
 
+/// For each message, by hash and size, its sample if its body can be read.
+#[derive(Serialize, Deserialize)]
+pub(super) struct ReadStored {
+    pub account: AccountId,
+    pub messages: Vec<((BodyHash, u64), Label, Origin)>,
+}
+
+impl Call for ReadStored {
+    const KIND: &'static str = "spam.samples";
+    type Context = SpamFilter;
+    type Answer = Vec<Option<Stored>>;
+
+    async fn run(self, filter: SpamFilter) -> Result<Self::Answer, StoreError> {
+        let ReadStored { account, messages } = self;
+        on_blocking_thread(move || {
+            let read =
+                messages.into_iter().map(|(body, label, origin)| filter.read_stored(account, body, label, origin));
+            Ok(Vec::from_iter(read))
+        })
+        .await
+    }
+}
+
 impl SpamFilter {
+    /// Runs `call` on a node that has the bodies of an account.
+    pub(super) async fn near_mail_of<C: Call<Context = SpamFilter>>(
+        &self,
+        account: AccountId,
+        call: C,
+    ) -> Result<C::Answer, LearnError> {
+        let answer = match self.directory.account_by_id(account).ok().flatten().map(|row| row.shard) {
+            Some(shard) => self.delegator().call(delegation::Target { shard, account }, call, self).await,
+            None => call.run(self.clone()).await,
+        };
+        answer.map_err(|_| LearnError::Unavailable)
+    }
+
     /// Reads a shard's rows behind a read barrier, on a blocking thread.
     pub(crate) async fn read_shard<T: Send + 'static>(
         &self,
@@ -44,7 +84,7 @@ impl SpamFilter {
     }
 
     /// `None` when the body cannot be read, as after it was erased. Blocks.
-    pub(super) fn read_stored(
+    fn read_stored(
         &self,
         account: AccountId,
         (hash, size): (BodyHash, u64),

@@ -1,10 +1,9 @@
 //! Learns from an account's existing mail when no operator has asked for it: its correspondents, and good mail as far as
 //! there is free room. It evicts and replaces no sample. Junk is left out: it has the mistakes of the former filter.
 
-use super::folders::take_last;
-use super::selection::select;
-use super::sent::newest_sent;
-use super::{Counts, Folders, LearnError};
+use super::folders::{Select, Selected, take_last};
+use super::{Counts, LearnError};
+use crate::delegation::Target;
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::spam::learning::{BATCH_PAUSE, UNASKED_HAM_MAX, UNASKED_SHARE_MAX, UNASKED_SHARE_MIN};
@@ -46,11 +45,9 @@ impl SpamFilter {
             })
         });
         let Some((shard, budget)) = read.await?.map_err(|_| LearnError::Unavailable)? else { return Ok(()) };
-        let listed = self.read_shard(shard, move |from| {
-            let Folders { good, sent, .. } = Folders::read(from, account)?;
-            Ok((select(from, account, &good, budget)?, newest_sent(from, account, &sent)?))
-        });
-        let (mut good, sent) = listed.await.map_err(|_| LearnError::Unavailable)?;
+        let listed =
+            self.delegator().query(Target { shard, account }, Select { account, spam_max: 0, ham_max: budget });
+        let Selected { ham: mut good, sent, .. } = listed.await.map_err(|_| LearnError::Unavailable)?;
         let correspondents = self.learn_sent(account, &sent).await?;
         // Nobody has vouched for this inbox, and its unread mail may be spam.
         good.retain(|it| it.row.internal_date < arrived_before && (it.is_kept() || !it.is_in_inbox));

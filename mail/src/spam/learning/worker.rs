@@ -1,13 +1,33 @@
 //! Turns the backlog into samples, one batch at a time.
 
 use super::backlog::Batch;
+use super::stored::{ReadStored, Stored};
+use crate::delegation::{Query, Target};
 use crate::limits::spam::learning::{BACKLOG_DRAIN_TIMEOUT, BATCH_PAUSE, STORE_ATTEMPTS, STORE_RETRY_WAIT};
 use crate::mailbox::signals::{AccountRows, Observation, Observer, Signal};
 use crate::runner::JobHandle;
 use crate::spam::SpamFilter;
 use cluster::runtime::{blocking, sleep, timeout};
-use model::AccountId;
 use model::directory::spam::{Label, Origin, Sample, learned, pools};
+use model::{AccountId, Read, ReadError};
+use serde::{Deserialize, Serialize};
+
+/// The corrections among `learned` that the user has taken back since.
+#[derive(Serialize, Deserialize)]
+pub(super) struct Reversals {
+    pub account: AccountId,
+    pub learned: Vec<Observation>,
+}
+
+impl Query for Reversals {
+    const KIND: &'static str = "spam.reversals";
+    type Answer = Vec<Observation>;
+
+    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
+        let rows = AccountRows { from, account: self.account };
+        self.learned.into_iter().filter_map(|earlier| rows.reversal(earlier).transpose()).collect()
+    }
+}
 
 impl Observer for SpamFilter {
     fn is_observing(&self) -> bool {
@@ -58,8 +78,7 @@ impl SpamFilter {
             if observations.iter().any(|observation| observation.signal.only_reverses()) {
                 self.directory.catch_up().await;
             }
-            let filter = self.clone();
-            samples.extend(blocking(move || filter.samples_of(account, observations)).await.unwrap_or_default());
+            samples.extend(self.samples_of(account, observations).await);
         }
         let runs: Vec<_> = samples.chunk_by(|a, b| (a.label, a.origin) == (b.label, b.origin)).collect();
         for run in runs {
@@ -93,20 +112,18 @@ impl SpamFilter {
     /// Another node may have learned a later action first. The mailbox shows which came last.
     async fn queue_reversals(&self, account: AccountId, learned: Vec<Observation>) {
         let Ok(Some(row)) = self.directory.account_by_id(account) else { return };
-        let reversals = self.read_shard(row.shard, move |from| {
-            let rows = AccountRows { from, account };
-            learned.into_iter().filter_map(|earlier| rows.reversal(earlier).transpose()).collect()
-        });
+        let reversals = self.delegator().query(Target { shard: row.shard, account }, Reversals { account, learned });
         self.learning.push(account, reversals.await.unwrap_or_default());
     }
 
-    /// Blocks.
-    fn samples_of(&self, account: AccountId, observations: Vec<Observation>) -> Vec<Sample> {
-        if observations.iter().all(|observation| observation.signal.only_reverses()) && !self.has_spam_samples(account)
-        {
-            return Vec::new();
+    async fn samples_of(&self, account: AccountId, observations: Vec<Observation>) -> Vec<Sample> {
+        if observations.iter().all(|observation| observation.signal.only_reverses()) {
+            let filter = self.clone();
+            if !blocking(move || filter.has_spam_samples(account)).await.unwrap_or_default() {
+                return Vec::new();
+            }
         }
-        let mut samples = Vec::new();
+        let (mut signals, mut messages) = (Vec::new(), Vec::new());
         for Observation { body, size, signal } in observations {
             let (label, origin) = match signal {
                 Signal::Junk => (Label::Spam, Origin::Correction),
@@ -115,7 +132,22 @@ impl SpamFilter {
                 Signal::Kept => (Label::Ham, Origin::Kept),
                 Signal::Sent => continue,
             };
-            if let Some(stored) = self.read_stored(account, (body, size), label, origin)
+            signals.push(signal);
+            messages.push(((body, size), label, origin));
+        }
+        if messages.is_empty() {
+            return Vec::new();
+        }
+        let stored = self.near_mail_of(account, ReadStored { account, messages }).await.unwrap_or_default();
+        let filter = self.clone();
+        blocking(move || filter.worth_learning(signals.into_iter().zip(stored))).await.unwrap_or_default()
+    }
+
+    /// Blocks.
+    fn worth_learning(&self, messages: impl Iterator<Item = (Signal, Option<Stored>)>) -> Vec<Sample> {
+        let mut samples = Vec::new();
+        for (signal, stored) in messages {
+            if let Some(stored) = stored
                 && !stored.is_own
                 // A script may file spam in the inbox, where POP3 marks everything as read.
                 && !(signal == Signal::Kept && stored.was_judged_spam)

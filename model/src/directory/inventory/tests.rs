@@ -49,6 +49,8 @@ const SETTINGS: &[(&str, Owner)] = {
         ("from-check", Cluster),
         ("group-member ", Account(Holding::Group)),
         ("last-login ", Account(Holding::State)),
+        ("leader-zone", Cluster),
+        ("node-zone ", Cluster),
         ("outgoing hold ", Account(Holding::SendingHold)),
         ("quota", Cluster),
         ("quota ", Account(Holding::Quota)),

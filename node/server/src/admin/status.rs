@@ -5,7 +5,7 @@ use super::service::NodeAdmin;
 use super::{AdminError, StatusReport};
 use cluster::Role;
 use mail::health::fault_tolerance::outlook;
-use mail::health::{Finding, Kind, Obstacle, bounded};
+use mail::health::{Finding, Kind, Obstacle, bounded, zones};
 use mail::runner::JobStatus;
 use mail::time::rfc3339;
 use mail_api::admin::{Attention, JobItem};
@@ -30,13 +30,14 @@ pub(super) async fn report(node: &NodeAdmin, admin: &Admin) -> Result<StatusRepo
     let scrub = services.cluster.scrub_progress();
     let obstacle = obstacle(services);
     let mut report = StatusReport {
-        outlook: outlook(&cluster.nodes, &cluster.shards),
+        outlook: [outlook(&cluster.nodes, &cluster.shards), zones::outlook(&cluster.zones)].concat(),
         health: Some(cluster.health()),
         attention: cluster.findings.found.iter().map(Attention::from).collect(),
         incomplete,
         jobs: services.runner.jobs().into_iter().map(job_item).collect(),
         nodes: cluster.nodes,
         shards: cluster.shards,
+        zones: cluster.zones,
         name: services.config.name.clone(),
         hostname: services.config.hostname.clone(),
         version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -90,7 +91,7 @@ pub(super) fn not_accepting(obstacle: Obstacle) -> String {
 fn add_line(report: &mut StatusReport, finding: &Finding) {
     match finding.kind {
         // The outlook and the backup have lines of their own.
-        Kind::NoQuorum | Kind::Stalled | Kind::NoMargin | Kind::NoBackup => {}
+        Kind::NoQuorum | Kind::Stalled | Kind::NoMargin | Kind::Zone | Kind::NoBackup => {}
         Kind::NodeDown => report.outlook.push(finding.text.clone()),
         Kind::Lag | Kind::Clock | Kind::Draining | Kind::Leaving | Kind::Learners | Kind::Upgrade => {
             report.outlook.push(finding.detail());

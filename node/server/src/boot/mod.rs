@@ -249,6 +249,7 @@ async fn start_cluster(config: &Config, store: &Store, sockets: &mut Sockets) ->
         store: store.clone(),
         node_name: config.name.clone(),
         hostname: config.hostname.clone(),
+        zone: config.zone.clone(),
         release: env!("CARGO_PKG_VERSION").to_owned(),
         bind: config.cluster_bind(),
         socket: sockets.cluster.take(),
@@ -346,6 +347,8 @@ struct Running {
     unavailable: Vec<UnavailableListener>,
     /// Serves to the very end, so that `status` and `/healthz` answer while sessions say goodbye.
     last: CancellationToken,
+    /// The work of other nodes is served while this lives.
+    _kinds: [mail::delegation::Kinds; 2],
 }
 
 /// Where the node is to be reached.
@@ -377,6 +380,9 @@ async fn serve(
     let callout = Callout::new(services.directory.clone(), outbound.outside.clone());
     let protocols::Started { specs, delivery, mailboxes, search } =
         protocols::start(services, &sockets, callout).await?;
+    let mut kinds = mail::served::kinds(&mailboxes);
+    services.spam.add_kinds(&mut kinds);
+    Transfers::add_kinds(&mut kinds);
     let network = Network::start(specs, options).await?;
     if let Err(error) = trace::start(&services.config.data) {
         tracing::warn!(%error, "message tracing is unavailable");
@@ -388,6 +394,7 @@ async fn serve(
     let alerts = crate::alerts::new(services, delivery.clone(), protocols::resolver(&services.config)?);
     let (directory, hostname) = (services.directory.clone(), services.config.hostname.clone());
     let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending: services.sending.clone() };
+    let kinds = [kinds, mail::jmap::kinds(&mailboxes, &outbox)];
     let policies = outbound.policies.clone();
     broadcast::hear(services, policies.clone());
     let own_policy = OwnPolicy {
@@ -440,7 +447,8 @@ async fn serve(
     }
     mta_sts_sync::start(services, policies);
     jobs::start_local(services, files)?;
-    Ok(Running { network, queue, admin: commands, restart, listeners, unavailable: sockets.unavailable, last })
+    let unavailable = sockets.unavailable;
+    Ok(Running { network, queue, admin: commands, restart, listeners, unavailable, last, _kinds: kinds })
 }
 
 /// Sessions by the limit of open files, which [`raise_file_limit`] has raised.

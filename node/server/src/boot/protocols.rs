@@ -19,7 +19,7 @@ use mail::accounts::Proposer;
 use mail::body::Pieces;
 use mail::delivery::Delivery;
 use mail::inbound::{Authenticator, DnsList, Inbound, Screening, Thresholds};
-use mail::mailbox::{Mailboxes, Trainer};
+use mail::mailbox::{FullText, Mailboxes, Trainer};
 use mail::queue::Callout;
 use mail::scripts::Filters;
 use mail::settings::Values;
@@ -168,7 +168,7 @@ async fn imap(
     let mailboxes = Mailboxes::start(proposer, Arc::new(actors), pieces, processors())
         .limited_to(services.settings.live(|values| values.message_bytes_max))
         .with_redirects_max(services.settings.live(|values| values.sieve_redirects))
-        .searched_by(Arc::new(search))
+        .searched_by(services.config.search_index.then(|| Arc::new(search) as Arc<dyn FullText>))
         .observed_by(Arc::new(services.spam.clone()))
         .teaching(trainer.map(|trainer| trainer as Arc<dyn Trainer>));
     Ok(Imap {

@@ -31,6 +31,7 @@ const KEYS: &[&str] = &[
     "token",
     "token-file",
     "advertise",
+    "zone",
     "cluster-marker",
     "pam-socket",
     "proxy-protocol-from",
@@ -167,6 +168,7 @@ fn set(settings: &mut Settings, name: &str, at: usize, value: &Spanned<DeValue<'
         "token-file" => settings.token_file = Some(one(name, value, path)?),
         "cluster-marker" => settings.cluster_marker = Some(one(name, value, path)?),
         "pam-socket" => settings.pam_socket = Some(one(name, value, path)?),
+        "zone" => settings.zone = Some(one(name, value, parse::zone)?),
         "advertise" => settings.advertise = Some(one(name, value, parse::host_port)?),
         "proxy-protocol-from" => settings.proxy_protocol_from = Some(many(name, value, parse::network)?),
         "forwarded-from" => settings.forwarded_from = Some(many(name, value, parse::network)?),
@@ -370,6 +372,7 @@ mod tests {
             queue-retry-first = 60
             queue-expiry = "3d"
             queue-delay-notice = "never"
+            zone = "berlin"
             catch-up-rate = 20
             scrub-interval = "7d"
             block-cache = 256

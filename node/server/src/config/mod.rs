@@ -87,6 +87,8 @@ pub struct Config {
     pub acme_webroot: Option<PathBuf>,
     /// What this node gives per second to others that catch up; `None` is the cluster's own.
     pub catch_up_bytes_per_second: Option<u64>,
+    /// Replaces the node's zone; `None` keeps it.
+    pub zone: Option<String>,
     /// The time from the start of one scrub to the next; `None` for never.
     pub scrub_interval: Option<Duration>,
     /// The user to run as when started by root; `None` is [`crate::boot::privileges::DEFAULT_USER`] where there is one.
@@ -200,6 +202,7 @@ impl Config {
             certificate,
             acme: settings.acme_flags.of_node(settings.acme)?,
             acme_webroot: settings.acme_webroot,
+            zone: settings.zone,
             catch_up_bytes_per_second: settings.catch_up_rate.map(|megabytes| megabytes.saturating_mul(1_000_000)),
             scrub_interval: settings
                 .scrub_interval

@@ -111,6 +111,11 @@ pub struct Settings {
     #[arg(help_heading = CLUSTER)]
     #[arg(long, value_name = "HOST:PORT", env = "MAILNODE_ADVERTISE", hide_env = true, value_parser = parse::host_port)]
     pub advertise: Option<HostPort>,
+    /// Site or rack whose nodes may fail together; at each start it replaces what `node zone` has set [default: keep
+    /// the current zone]
+    #[arg(help_heading = CLUSTER)]
+    #[arg(long, value_name = "NAME", env = "MAILNODE_ZONE", hide_env = true, value_parser = parse::zone)]
+    pub zone: Option<String>,
     /// File outside the data directory that records cluster membership; if it exists, an empty data directory is an
     /// error instead of a new cluster
     #[arg(help_heading = CLUSTER)]
@@ -186,6 +191,7 @@ impl Settings {
             cluster_marker: self.cluster_marker.or(base.cluster_marker),
             pam_socket: self.pam_socket.or(base.pam_socket),
             advertise: self.advertise.or(base.advertise),
+            zone: self.zone.or(base.zone),
             proxy_protocol_from: self.proxy_protocol_from.or(base.proxy_protocol_from),
             forwarded_from: self.forwarded_from.or(base.forwarded_from),
             push_networks: self.push_networks.or(base.push_networks),

@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
-/// How often the spool is listed: a delay that nobody notices, for the cost of reading an empty directory.
+/// How often the spool is checked for new files: a delay that nobody notices.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// How often an empty spool is listed although the kernel reports no new file, as on a network file system.
+pub const EMPTY_LISTING_INTERVAL: Duration = Duration::from_secs(2);
 /// The wait after a message was deferred. It doubles, so that a filter that is down is not flooded.
 pub const RETRY_FIRST: Duration = Duration::from_secs(1);
 /// The longest such wait: mail leaves soon after a quorum is back.

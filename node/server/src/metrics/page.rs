@@ -231,6 +231,12 @@ impl Page {
             cluster.proposals_unknown,
         );
         out.counter("mailnode_read_barriers_total", "Reads that passed a read barrier.", cluster.reads);
+        let help = "Work sent to a node that has the shard; each attempt counts.";
+        out.counter("mailnode_delegated_total", help, cluster.delegated);
+        let help = "Work accepted from other nodes.";
+        out.counter("mailnode_delegations_served_total", help, cluster.delegations_served);
+        let help = "Work that ran without a ready local replica, because no other node took it.";
+        out.counter("mailnode_delegation_fallbacks_total", help, cluster.delegation_fallbacks);
         let help = "Snapshots taken for log compaction.";
         out.counter("mailnode_snapshots_total", help, cluster.snapshots);
         let help = "Attempts to rebuild a failed replica.";

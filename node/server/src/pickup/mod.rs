@@ -12,10 +12,13 @@ pub use fate::submit;
 pub use submission::Unsent;
 
 use crate::context::Services;
-use crate::limits::pickup::{DOUBTFUL_LOOK_INTERVAL, POLL_INTERVAL, RETRY_FIRST, RETRY_LONGEST};
+use crate::limits::pickup::{
+    DOUBTFUL_LOOK_INTERVAL, EMPTY_LISTING_INTERVAL, POLL_INTERVAL, RETRY_FIRST, RETRY_LONGEST,
+};
 use crate::servers::smtp::SmtpServices;
-use crate::spool::{Progress, Spool, Spooled};
+use crate::spool::{Arrivals, Progress, Spool, Spooled};
 use crate::watchers::node_state::is_leaving;
+use cluster::DirectoryState;
 use cluster::runtime::blocking;
 use deferral::Stopwatch;
 use futures::FutureExt as _;
@@ -39,6 +42,9 @@ struct Pickup {
     /// The setting `sendmail-user`.
     allowed: Live<Vec<String>>,
     spool: Option<Spool>,
+    arrivals: Option<Arc<Arrivals>>,
+    /// When the spool was watched and found empty, and the state of the directory before that.
+    found_empty: Option<(Instant, Option<DirectoryState>)>,
     /// The files that an attempt has left in the spool, by name.
     waiting: HashMap<String, Waiting>,
 }
@@ -61,7 +67,8 @@ struct Waiting {
 pub fn start(services: &Services, smtp: Live<Arc<SmtpServices>>) {
     let allowed = services.settings.live(|values| values.sendmail_users.clone());
     let (data, directory, node) = (services.config.data.clone(), services.directory.clone(), services.cluster.node());
-    let pickup = Pickup { data, directory, node, smtp, allowed, spool: None, waiting: HashMap::new() };
+    let (arrivals, waiting) = (Arrivals::new().map(Arc::new), HashMap::new());
+    let pickup = Pickup { data, directory, node, smtp, allowed, spool: None, arrivals, found_empty: None, waiting };
     let schedule = Schedule::every(POLL_INTERVAL).promptly().backing_off(RETRY_LONGEST);
     services.runner.repeat("sendmail-pickup", Scope::Node, schedule, pickup, |pickup, _| pickup.round().boxed());
     let (data, schedule) = (services.config.data.clone(), Schedule::every(DOUBTFUL_LOOK_INTERVAL));
@@ -85,7 +92,12 @@ async fn report_doubtful(data: PathBuf) -> Outcome {
 
 impl Pickup {
     async fn round(&mut self) -> Outcome {
-        let (known, data) = (self.spool.clone(), self.data.clone());
+        let state = self.directory.state();
+        if self.is_still_empty(state) {
+            return Ok(());
+        }
+        self.found_empty = None;
+        let (known, data, arrivals) = (self.spool.clone(), self.data.clone(), self.arrivals.clone());
         let (directory, node) = (self.directory.clone(), self.node);
         let trusted_now = self.smtp.get().inbound.clock.trusted_now();
         let list = move || {
@@ -100,9 +112,11 @@ impl Pickup {
                 Some(false) => spool.reopen(),
                 None => {}
             }
-            Ok::<_, io::Error>((spool.pending(trusted_now)?, spool))
+            let is_watched = arrivals.is_some_and(|arrivals| arrivals.watch(&spool));
+            Ok::<_, io::Error>((spool.pending(trusted_now)?, spool, is_watched))
         };
-        let (names, spool) = blocking(list).await.map_err(io::Error::from)??;
+        let (names, spool, is_watched) = blocking(list).await.map_err(io::Error::from)??;
+        self.found_empty = (is_watched && names.is_empty()).then(|| (Instant::now(), state));
         self.spool = Some(spool.clone());
         let mut before = std::mem::take(&mut self.waiting);
         // Once a message of a user is over the limit, the later ones wait too, or they would starve it.
@@ -130,6 +144,12 @@ impl Pickup {
             self.waiting.insert(file.name.clone(), file);
         }
         Ok(())
+    }
+
+    /// A change of the directory may close or reopen the spool.
+    fn is_still_empty(&self, state: Option<DirectoryState>) -> bool {
+        let has_news = self.arrivals.as_ref().is_none_or(|arrivals| arrivals.take());
+        !has_news && self.found_empty.is_some_and(|(at, then)| then == state && at.elapsed() < EMPTY_LISTING_INTERVAL)
     }
 
     /// The error says why the file stays.

@@ -1,13 +1,18 @@
 //! The indexing thread: takes what changed, brings the index up to date account by account, and commits now and then.
+//!
+//! An account in the index is followed until it is removed, needed or not. Otherwise its words would outlive its mail, and
+//! a replica that was rolled back could reach the indexed state again with other mail.
 
 use super::burst::Pause;
 use super::news::Changed;
 use super::{Backlog, Shared};
 use crate::limits::{
-    INDEX_COMMIT_INTERVAL, INDEX_GATHER, INDEX_IDLE_WAIT, INDEXED_ACCOUNTS_AT_ONCE, INDEXING_RETRY_WAIT,
+    INDEX_COMMIT_INTERVAL, INDEX_GATHER, INDEX_IDLE_WAIT, INDEX_SWEEP_INTERVAL, INDEXED_ACCOUNTS_AT_ONCE,
+    INDEXING_RETRY_WAIT,
 };
 use cluster::Cluster;
 use mail::runner::JobHandle;
+use model::directory::view;
 use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
 use model::{AccountId, GroupId};
@@ -34,6 +39,7 @@ pub struct Feeder {
     /// Their Emails that could not be read once.
     pub(super) unreadable: HashMap<AccountId, BTreeSet<EmailId>>,
     retried: Instant,
+    swept: Instant,
 }
 
 /// Why an account is not up to date.
@@ -74,6 +80,7 @@ impl Feeder {
             failed,
             unreadable: HashMap::new(),
             retried: now,
+            swept: now,
         })
     }
 
@@ -125,14 +132,32 @@ impl Feeder {
     }
 
     fn catch_up(&mut self, changed: Changed) -> Result<(), Trouble> {
+        self.catch_up_searched()?;
         for (account, shard) in changed.accounts {
             self.catch_up_account(account, shard)?;
+            self.catch_up_searched()?;
         }
         let is_any = !changed.shards.is_empty();
         for shard in changed.shards {
             self.catch_up_shard(shard)?;
         }
-        if is_any { self.remove_absent() } else { Ok(()) }
+        if is_any || self.swept.elapsed() >= INDEX_SWEEP_INTERVAL { self.sweep() } else { Ok(()) }
+    }
+
+    /// Accounts that somebody has searched go before the rest of a backlog. The next search repeats one that is skipped.
+    fn catch_up_searched(&mut self) -> Result<(), Trouble> {
+        for account in self.shared.news.take_searched() {
+            let directory = self.cluster.read_stale(GroupId::DIRECTORY).ok();
+            let shard = directory.and_then(|rows| view::account(&rows, account).ok().flatten()).map(|row| row.shard);
+            if let Some(shard) = shard.filter(|shard| self.has_replica(*shard)) {
+                self.catch_up_account(account, shard)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn has_replica(&self, shard: GroupId) -> bool {
+        self.cluster.groups().any(|group| group == shard)
     }
 
     fn catch_up_shard(&mut self, shard: GroupId) -> Result<(), Trouble> {
@@ -151,12 +176,18 @@ impl Feeder {
                 });
                 if !is_done {
                     self.catch_up_account(account, shard)?;
+                    self.catch_up_searched()?;
                 }
             }
         }
     }
 
     fn catch_up_account(&mut self, account: AccountId, shard: GroupId) -> Result<(), Trouble> {
+        let is_needed = self.shared.duties.lock().needs(account, shard);
+        if !is_needed && self.progress(account)?.is_none() {
+            self.unreadable.remove(&account);
+            return Ok(());
+        }
         match self.index_account(account, shard) {
             Err(Trouble::Account(reason)) => {
                 tracing::info!(account = account.0, reason, "failed to index an account, will retry");
@@ -170,16 +201,21 @@ impl Feeder {
         }
     }
 
-    /// Removes accounts that do not exist any more or moved to other nodes while nobody looked.
-    fn remove_absent(&mut self) -> Result<(), Trouble> {
+    /// Removes accounts that do not exist any more, have moved to other nodes, or have not been needed for long.
+    fn sweep(&mut self) -> Result<(), Trouble> {
+        self.swept = Instant::now();
         let Ok(directory) = self.cluster.read_stale(GroupId::DIRECTORY) else { return Ok(()) };
         let here: BTreeSet<GroupId> = self.cluster.groups().collect();
+        let mut indexed = Vec::new();
         for account in self.reader.accounts()? {
-            let row = model::directory::view::account(&directory, account);
-            let row = row.map_err(|error| Trouble::Account(error.to_string()))?;
-            if !row.is_some_and(|row| here.contains(&row.shard)) {
-                self.remove(account)?;
+            match view::account(&directory, account)?.filter(|row| here.contains(&row.shard)) {
+                Some(row) => indexed.push((account, row.shard)),
+                None => self.remove(account)?,
             }
+        }
+        let expired = self.shared.duties.lock().expire(&indexed, Instant::now());
+        for account in expired {
+            self.remove(account)?;
         }
         Ok(())
     }

@@ -1,14 +1,16 @@
-//! Keeps the full-text index of this node: a thread of low priority follows the accounts whose shards have a replica here, and
+//! Keeps the full-text index of this node: a thread of low priority follows the accounts that `duties` names, and
 //! `mail` asks what it has found. Derived data: when the index is missing, searches read messages (I13).
 
 mod account;
 mod burst;
+mod duties;
 mod feeder;
 mod news;
 mod watch;
 
 use crate::context::Services;
 use cluster::Cluster;
+use duties::Duties;
 use feeder::Feeder;
 use mail::mailbox::{FullText, Matches};
 use mail::optional::Step;
@@ -20,6 +22,7 @@ use search::{Question, Reader};
 use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Instant;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 
@@ -37,6 +40,7 @@ pub struct SearchIndex {
 struct Shared {
     reader: RwLock<Option<Reader>>,
     news: News,
+    duties: Mutex<Duties>,
     backlog: Mutex<Backlog>,
 }
 
@@ -86,10 +90,14 @@ impl SearchIndex {
 
 impl FullText for SearchIndex {
     fn find(&self, account: AccountId, question: &Question) -> Option<Matches> {
-        let reader = self.shared.reader.read().clone()?;
-        match reader.find(account, question) {
-            Ok(found) => {
-                let found = found?;
+        self.shared.duties.lock().record_search(account, Instant::now());
+        let reader = self.shared.reader.read().clone();
+        match reader.map_or(Ok(None), |reader| reader.find(account, question)) {
+            Ok(None) => {
+                self.shared.news.search(account);
+                None
+            }
+            Ok(Some(found)) => {
                 Some(Matches { covered: found.progress.covered, emails: found.emails, unread: found.unread })
             }
             Err(error) => {

@@ -21,6 +21,8 @@ pub struct Changed {
     pub shards: BTreeSet<GroupId>,
     /// The index gave an error when it was searched.
     pub is_damaged: bool,
+    /// Accounts that a search did not find in the index. They stay until [`News::take_searched`].
+    searched: BTreeSet<AccountId>,
     is_over: bool,
 }
 
@@ -36,6 +38,18 @@ impl News {
     pub fn shard(&self, shard: GroupId) {
         self.changed.lock().shards.insert(shard);
         self.came.notify_all();
+    }
+
+    /// A search did not find an account in the index.
+    pub fn search(&self, account: AccountId) {
+        if self.changed.lock().searched.insert(account) {
+            self.came.notify_all();
+        }
+    }
+
+    /// Takes those accounts, without waiting.
+    pub fn take_searched(&self) -> BTreeSet<AccountId> {
+        std::mem::take(&mut self.changed.lock().searched)
     }
 
     /// The index cannot be read.
@@ -59,11 +73,12 @@ impl News {
     pub fn take(&self, timeout: Duration) -> Changed {
         let mut changed = self.changed.lock();
         let is_quiet = |changed: &mut Changed| {
-            changed.accounts.is_empty() && changed.shards.is_empty() && !changed.is_damaged && !changed.is_over
+            let is_empty = changed.accounts.is_empty() && changed.shards.is_empty() && changed.searched.is_empty();
+            is_empty && !changed.is_damaged && !changed.is_over
         };
         self.came.wait_while_for(&mut changed, is_quiet, timeout);
-        let is_over = changed.is_over;
-        std::mem::replace(&mut *changed, Changed { is_over, ..Changed::default() })
+        let (is_over, searched) = (changed.is_over, std::mem::take(&mut changed.searched));
+        std::mem::replace(&mut *changed, Changed { is_over, searched, ..Changed::default() })
     }
 
     /// Waits, but not when the node stops.
@@ -87,6 +102,9 @@ mod tests {
         let changed = news.take(Duration::MAX);
         assert_eq!((changed.accounts.len(), changed.shards.len()), (1, 1));
         assert!(news.take(Duration::ZERO).accounts.is_empty());
+        news.search(AccountId(4));
+        news.take(Duration::MAX);
+        assert_eq!([news.take_searched().len(), news.take_searched().len()], [1, 0]);
         news.end();
         news.take(Duration::MAX);
         news.rest(Duration::from_secs(3600));

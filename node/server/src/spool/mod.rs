@@ -11,6 +11,7 @@
 //! | `refused-RANDOM[.SINCE]` | not what `sendmail` writes | deleted after two weeks |
 //! | `state` | with mode 500, the node leaves or was removed, and `sendmail` fails | reset by a node that stays |
 
+mod arrivals;
 mod draft;
 mod entry;
 mod envelope;
@@ -22,6 +23,7 @@ mod state;
 #[cfg(test)]
 mod tests;
 
+pub use arrivals::Arrivals;
 pub use draft::Draft;
 pub use envelope::Envelope;
 pub use handle::Handle;

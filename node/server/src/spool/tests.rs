@@ -39,6 +39,20 @@ fn count(directory: &Path) -> usize {
 }
 
 #[test]
+fn a_new_message_is_noticed_without_a_listing() {
+    let (_parent, spool, _) = shared();
+    let arrivals = Arrivals::new().unwrap();
+    assert!(arrivals.watch(&spool));
+    let mut draft = spool.draft(&to_root()).unwrap();
+    draft.write(MESSAGE.as_bytes()).unwrap();
+    arrivals.take();
+    spool.reopen();
+    assert!(spool.pending(None).unwrap().is_empty() && !arrivals.take());
+    draft.commit().unwrap();
+    assert_eq!((arrivals.take(), arrivals.take()), (true, false));
+}
+
+#[test]
 fn a_message_is_read_as_a_copy_that_its_owner_cannot_change() {
     let (parent, spool, directory) = shared();
     let name = send(&Spool::of(&parent.path().join("./data/")), MESSAGE);

@@ -44,7 +44,10 @@ pub async fn watch_quorums(services: Services, job: JobHandle) {
         job.report(Ok(()));
         services.cluster.quorums_changed(&known).await;
         known = services.cluster.lost_quorums();
+        // A node that has left has given up its directory, and its peers reject it until it ends.
+        let has_left = cluster.is_reported_removed() && is_leaving(&services.directory, cluster.node()) != Some(false);
         match lost_quorum(&services.cluster, &services.directory) {
+            Some(_) if has_left => tracing::info!("the other nodes report that this one has left the cluster"),
             Some(loss) => tracing::error!("{loss}"),
             None => tracing::info!("quorum restored on all groups"),
         }

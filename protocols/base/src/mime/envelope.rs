@@ -35,7 +35,7 @@ pub struct Envelope {
 }
 
 /// The address fields an envelope holds.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AddressField {
     /// From
     From,

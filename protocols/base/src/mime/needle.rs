@@ -5,6 +5,7 @@
 
 use encoding_rs::Encoding;
 use memchr::memmem::Finder;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use unicode_normalization::char::{compose, decompose_compatible};
 
 use super::encoded_word::decode_text;
@@ -59,6 +60,19 @@ impl Needle {
     /// Whether the string is empty, so that it is in every text, even in none.
     pub fn is_empty(&self) -> bool {
         self.finder.needle().is_empty() && !self.is_too_long
+    }
+}
+
+impl Serialize for Needle {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        (self.finder.needle(), self.is_too_long).serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for Needle {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let (folded, is_too_long) = <(Vec<u8>, bool)>::deserialize(deserializer)?;
+        Ok(Self { finder: Finder::new(&folded).into_owned(), is_too_long })
     }
 }
 

@@ -4,6 +4,8 @@
 use std::io;
 use std::ops::ControlFlow;
 
+use serde::{Deserialize, Serialize};
+
 use super::address::Address;
 use super::encoded_word::decode_text;
 use super::envelope::{AddressField, Envelope};
@@ -44,7 +46,7 @@ impl Part {
 }
 
 /// Where a string is looked for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum TextScope {
     /// BODY: the decoded text parts and the headers of embedded messages.
     Body,

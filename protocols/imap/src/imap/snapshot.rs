@@ -8,6 +8,7 @@ use super::context::Contexts;
 use super::parser::command::Addressing;
 use super::parser::sequence::{SequenceEnd, SequenceSet};
 use super::types::{Changes, Flags, FolderId, MessageState, ModSeq, Rights, Selected, Uid, UidSet};
+use crate::limits::imap::{FETCH_BATCH_MESSAGES, SHARED_FETCH_BATCH_MESSAGES};
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
 
 /// Without any of these rights a mailbox is read-only (RFC 4314 section 5.2).
@@ -98,6 +99,11 @@ impl Snapshot {
     pub fn is_announced_read_only(&self) -> bool {
         let own = if self.has_own_seen { Rights::SEEN } else { Rights::NONE };
         self.is_read_only() || !self.rights.intersects(CHANGES & !own)
+    }
+
+    /// How many messages one fetch call to the store may name.
+    pub fn fetch_batch_messages(&self) -> usize {
+        if self.has_own_seen { SHARED_FETCH_BATCH_MESSAGES } else { FETCH_BATCH_MESSAGES }
     }
 
     /// Sorted by UID; position + 1 is the sequence number.

@@ -5,6 +5,8 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 use super::fetch::{FetchPlan, Section};
 use super::order::{OrderPlan, Ordered};
 pub use super::parser::url_auth::{Access, AuthorizedUrl};
@@ -250,7 +252,7 @@ pub enum AclAction {
 }
 
 /// A part of a message that is copied into another one.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PartSource {
     /// Where the message is.
     pub folder: PartFolder,
@@ -265,7 +267,7 @@ pub struct PartSource {
 }
 
 /// The folder of a message that is copied in part.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PartFolder {
     /// The selected one.
     Id(FolderId),
@@ -288,7 +290,7 @@ pub enum Absent {
 }
 
 /// Which status items need work beyond the folder's own record.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StatusWant {
     /// `UNSEEN`.
     pub unseen: bool,
@@ -361,7 +363,7 @@ pub enum Reply {
 }
 
 /// One line of [`Reply::Mailboxes`].
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MailboxInfo {
     /// Decoded, `/` between levels.
     pub name: String,
@@ -378,6 +380,16 @@ pub struct MailboxInfo {
 }
 
 impl MailboxInfo {
+    /// Stands for a name of another account that cannot be read now, and for all below it.
+    pub fn unavailable(name: String) -> Self {
+        Self { name, folder: None, subscribed: false, no_select: true, special_use: None, rights: Rights::NONE }
+    }
+
+    /// Whether it is [`Self::unavailable`].
+    pub fn is_unavailable(&self) -> bool {
+        self.folder.is_none() && self.no_select && self.rights == Rights::NONE
+    }
+
     /// Whether it is a mailbox that the user may list but not read.
     pub fn is_unreadable(&self) -> bool {
         self.folder.is_some() && !self.rights.contains(Rights::READ)
@@ -408,7 +420,7 @@ pub struct Limited {
 }
 
 /// Answer to [`Request::AccountChanges`].
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct AccountChanges {
     /// Changes up to here are in it; 0 when the store cannot tell, and then `counts` has all mailboxes.
     pub modseq: ModSeq,
@@ -423,7 +435,7 @@ pub struct AccountChanges {
 }
 
 /// Counts of one mailbox.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MailboxStatus {
     /// The folder.
     pub folder: FolderId,
@@ -446,7 +458,7 @@ pub struct MailboxStatus {
 }
 
 /// Answer to [`Request::Store`].
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Stored {
     /// States after the command of every message that was addressed, exists and was not refused; sorted by UID. A
     /// message whose flags did not change keeps its modseq.

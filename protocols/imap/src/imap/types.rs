@@ -2,13 +2,15 @@
 
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 pub use model::mailbox::StoreMode;
 pub use model::mailbox::row::{MessageState, SpecialUse};
 pub use model::mailbox::sharing::Rights;
 pub use model::{Flags, FolderId, ModSeq, Uid, UidSet};
 
 /// Flags as the client named them: the folder may not have the keywords yet.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FlagNames {
     /// Only bits of [`Flags::SYSTEM`].
     pub system: Flags,
@@ -17,7 +19,7 @@ pub struct FlagNames {
 }
 
 /// Answer to `Request::Select`.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Selected {
     /// The folder.
     pub folder: FolderId,
@@ -44,7 +46,7 @@ pub struct Selected {
 }
 
 /// Answer to `Request::Changes`.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Changes {
     /// States with a modseq greater than asked, new messages too; sorted by UID.
     pub changed: Vec<MessageState>,

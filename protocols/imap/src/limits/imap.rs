@@ -77,10 +77,13 @@ pub const ID_STRINGS_MAX: usize = 60;
 pub const MESSAGES_ADVISED_MAX: usize = 100_000;
 /// The least messages of a batch of UIDBATCHES (RFC 10022): smaller ones would give sequence numbers back to clients that have renounced them.
 pub const UID_BATCH_MESSAGES_MIN: u32 = 500;
-/// Messages of one fetch call to the store: enough to hide its cost, few enough to stay small.
-pub const FETCH_BATCH_MESSAGES: usize = 1024;
-/// Candidates of one search call to the store.
-pub const SEARCH_BATCH_MESSAGES: usize = 4096;
+/// Messages of one fetch call to the store, 48 bytes each: a call may cost a round trip to another node.
+pub const FETCH_BATCH_MESSAGES: usize = 8192;
+/// The same in a mailbox of another user. Rights are checked for each call, so this many may follow a revocation.
+pub const SHARED_FETCH_BATCH_MESSAGES: usize = 1024;
+/// Candidates of one search call to the store, 32 bytes each: a call may cost a round trip to another node, which asks
+/// its full-text index each time.
+pub const SEARCH_BATCH_MESSAGES: usize = 65_536;
 /// Tests of one key on one message before other sessions have their turn: some ten milliseconds.
 pub const SEARCH_SLICE_STEPS: usize = 500_000;
 /// Message ids by which one THREAD joins messages: 16 MB while messages are read, some ten times that while the threads are built. Beyond them

@@ -8,10 +8,11 @@ use crate::limits::jmap::{
 use model::limits::FOLDER_LEVEL_CHARACTERS_MAX;
 use protocols_base::limits::scripts::{SCRIPT_BYTES_MAX, SCRIPT_NAME_BYTES_MAX};
 use protocols_sieve::sieve::extensions;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 /// What a client may use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Capability {
     /// RFC 8620.
     Core,

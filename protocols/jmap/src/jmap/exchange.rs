@@ -168,18 +168,20 @@ impl From<Plan> for Step {
 
 /// See the module.
 pub struct Exchange {
-    using: Vec<Capability>,
-    is_lenient: bool,
-    calls: VecDeque<Call>,
-    responses: Vec<Response>,
-    created: Created,
+    pub(super) using: Vec<Capability>,
+    pub(super) is_lenient: bool,
+    pub(super) calls: VecDeque<Call>,
+    pub(super) responses: Vec<Response>,
+    /// How many of the responses are those of earlier batches.
+    pub(super) inherited: usize,
+    pub(super) created: Created,
     wants_created: bool,
     waiting: Option<(Call, Next)>,
     /// From the [`Step::Enter`] of the waiting call.
     entering: Option<(AccountId, &'static str)>,
     results: Option<Done>,
     /// Bytes that references may still copy.
-    references_left: usize,
+    pub(super) references_left: usize,
 }
 
 impl Exchange {
@@ -190,6 +192,7 @@ impl Exchange {
             is_lenient: request.is_lenient,
             calls: request.calls.into(),
             responses: Vec::new(),
+            inherited: 0,
             wants_created: request.created.is_some(),
             created: request.created.unwrap_or_default(),
             waiting: None,
@@ -354,6 +357,11 @@ fn copy_contacts(from: &dyn Store, arguments: Map<String, Value>, _: &Created) -
     let text = |name: &str| arguments.get(name).and_then(Value::as_str).unwrap_or_default();
     let target = copy_target(from, text("fromAccountId"), text("accountId"))?;
     Ok(Step::in_account(target, |_, _| Err(not_shared("accountNotSupportedByMethod"))))
+}
+
+/// Whether a method may change an account.
+pub(super) fn is_change(name: &str) -> bool {
+    matches!(find(name), Some((_, Method::Change(_))))
 }
 
 fn find(name: &str) -> Option<(Capability, Method)> {

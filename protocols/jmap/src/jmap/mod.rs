@@ -7,6 +7,7 @@
 //! Methods read an account through [`Store`], one consistent state at a time. They know no network, task or clock.
 
 mod arguments;
+mod batch;
 pub mod blob;
 mod blob_methods;
 mod capability;
@@ -40,6 +41,7 @@ mod thread;
 mod vacation;
 pub mod websocket;
 
+pub use batch::{Batch, Effect, Needs, Progress};
 pub use blob_methods::upload_quota_text;
 pub use capability::Capability;
 pub use email::create::NewEmail;

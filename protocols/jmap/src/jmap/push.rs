@@ -5,13 +5,15 @@ use super::quota::Usage;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::lookup;
 use model::{AccountId, Read, ReadError};
+use serde::{Deserialize, Serialize};
 use serde_json::json;
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::fmt;
 
 /// The state of each type.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct States(BTreeMap<&'static str, u64>);
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct States(BTreeMap<Cow<'static, str>, u64>);
 
 impl States {
     /// Reads them; empty while the account is not indexed.
@@ -31,19 +33,23 @@ impl States {
             states.insert(name, journal::kind(from, account, kind)?.state);
         }
         states.insert("Quota", Usage::read(from, account)?.state());
-        Ok(States(states))
+        Ok(States::of(states))
+    }
+
+    fn of(states: impl IntoIterator<Item = (&'static str, u64)>) -> States {
+        States(states.into_iter().map(|(name, state)| (Cow::Borrowed(name), state)).collect())
     }
 
     /// Those that differ from earlier ones, as clients see them.
     pub fn since(&self, earlier: &States) -> BTreeMap<String, String> {
         let changed = self.0.iter().filter(|(name, state)| earlier.0.get(*name) != Some(state));
-        changed.map(|(name, state)| ((*name).to_owned(), state.to_string())).collect()
+        changed.map(|(name, state)| (name.to_string(), state.to_string())).collect()
     }
 
     /// Reads what `Display` writes; a client that missed events names the last one.
     pub fn parse(&self, text: &str) -> Option<States> {
         let states = text.split('.').map(|state| state.parse().ok()).collect::<Option<Vec<u64>>>()?;
-        (states.len() == self.0.len()).then(|| States(self.0.keys().copied().zip(states).collect()))
+        (states.len() == self.0.len()).then(|| States(self.0.keys().cloned().zip(states).collect()))
     }
 }
 
@@ -67,7 +73,7 @@ mod tests {
 
     #[test]
     fn what_changed_since_an_event_is_known() {
-        let (old, new) = (States(BTreeMap::from([("A", 1), ("B", 2)])), States(BTreeMap::from([("A", 1), ("B", 3)])));
+        let (old, new) = (States::of([("A", 1), ("B", 2)]), States::of([("A", 1), ("B", 3)]));
         assert_eq!(new.since(&old), BTreeMap::from([("B".to_owned(), "3".to_owned())]));
         assert_eq!(new.parse(&old.to_string()), Some(old));
         assert_eq!((new.parse("1"), new.parse("1.x")), (None, None));

@@ -4,12 +4,12 @@ use super::error::MethodError;
 use super::exchange::Created;
 use super::patch::unescape;
 use crate::limits::jmap::{OBJECTS_IN_SET_MAX, REFERENCED_BYTES_MAX};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 
 /// A response to a call of the same request.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Response {
     /// `error` or the name of the method.
     pub name: String,

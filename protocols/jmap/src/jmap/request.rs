@@ -3,12 +3,12 @@
 use super::capability::Capability;
 use super::error::RequestError;
 use crate::limits::jmap::{CALLS_IN_REQUEST_MAX, REQUEST_BYTES_MAX};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
 /// A method call.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Call {
     /// Its name, such as `Email/get`.
     pub method: String,

@@ -4,11 +4,12 @@ use super::capability::{Capability, offered, permitted};
 use super::guest::fingerprint;
 use super::ids;
 use model::AccountId;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 /// An account that shares folders with the user.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SharedAccount {
     /// The owner's.
     pub id: AccountId,

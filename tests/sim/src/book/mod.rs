@@ -14,7 +14,7 @@ use jmap::{Emails, Submissions};
 use messages::{Filed, Letters, Marks};
 use model::mailbox::Rules;
 use model::{AccountId, BodyHash, GroupId};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// See the module.
 #[derive(Default)]
@@ -45,6 +45,8 @@ pub struct Book {
     pub states: BTreeMap<(GroupId, u64), (u64, u8)>,
     /// The latest rules that a node has picked for a command.
     pub rules: Option<Rules>,
+    /// Delegated work that is not repeatable and has begun.
+    pub begun_once: BTreeSet<u64>,
     /// Operations that were answered.
     pub done: u64,
     /// Tries whose outcome was unknown.

@@ -84,7 +84,8 @@ pub async fn members(world: &Arc<World>) {
 pub fn is_whole(world: &World) -> bool {
     let clusters: Vec<_> = world.machines().into_iter().filter_map(|machine| world.cluster(machine)).collect();
     let nodes: BTreeSet<_> = clusters.iter().map(|cluster| cluster.node()).collect();
-    let voters = |group: GroupId| if group.is_directory() && nodes.len() >= 5 { 5 } else { nodes.len().min(3) };
+    let has_five = nodes.len() >= 5 && !world.has_dominant_zone();
+    let voters = |group: GroupId| if group.is_directory() && has_five { 5 } else { nodes.len().min(3) };
     let is_as_it_shall_be = |group: &GroupStatus| {
         group.role == Role::Leader
             && group.replicas.iter().filter(|replica| replica.voter && nodes.contains(&replica.node)).count()

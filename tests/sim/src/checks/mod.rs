@@ -31,3 +31,4 @@ pub mod told_flags;
 pub mod told_marks;
 pub mod uids;
 pub mod vanishing;
+pub(crate) mod zones;

@@ -104,6 +104,7 @@ impl Links {
         first: Bytes,
         deadline: Instant,
     ) -> Result<Duplex, CallError> {
+        self.state.lock().transfers += u64::from(service == Service::Transfer);
         let connection = self.connection(from, to, service.lane(), deadline).await?;
         let there = Pipe::new(self.clone(), from, to, connection.clone());
         let back = Pipe::new(self.clone(), to, from, connection);

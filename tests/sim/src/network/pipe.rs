@@ -49,7 +49,7 @@ impl Pipe {
     }
 
     fn push(&self, item: Item) {
-        let arrival = self.links.arrival();
+        let arrival = self.links.arrival(self.from, self.to);
         {
             let mut state = self.state.lock();
             let last = state.arriving.back().map(|(at, _)| *at);

@@ -7,6 +7,7 @@ pub mod divergence;
 mod old_data;
 mod retry;
 mod stage;
+mod timing;
 
 use crate::checks::liveness;
 use crate::random::Random;
@@ -30,6 +31,12 @@ pub async fn run(world: &Arc<World>, random: Random, has_sessions: bool) {
             4..6 => old_data::run(&mut stage).await,
             6 => behind::run(&mut stage).await,
             _ => retry::run(&mut stage).await,
+        }
+        stage.recover().await;
+        match stage.random.below(4) {
+            0 => timing::rest(&mut stage).await,
+            1 => timing::distance(&mut stage).await,
+            _ => return,
         }
         stage.recover().await;
     };

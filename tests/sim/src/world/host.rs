@@ -10,6 +10,7 @@ use cluster::runtime::simulation::Simulation;
 use cluster::runtime::{sleep, spawn};
 use cluster::{Clock, Cluster, Join, LogBounds, StartOptions};
 use futures::FutureExt;
+use mail::delegation::Kinds;
 use mail::inbound::Inbound;
 use mail::mailbox::Mailboxes;
 use mail_operations::backup::Backup;
@@ -37,6 +38,8 @@ pub struct Host {
     pub machine: Machine,
     /// The format that its node announces from the next start on.
     pub format: u32,
+    /// The zone that its node is started with.
+    pub zone: Option<String>,
     /// Its node's limit for lagging replicas from the next start on.
     pub catch_up_bytes_per_second: Option<u64>,
     /// Delays all blocking work of its node.
@@ -75,6 +78,8 @@ pub struct Life {
     pub cluster: Arc<Mutex<Started>>,
     /// What its mail sessions use, once the node has started.
     pub mailboxes: Arc<Mutex<Option<Mailboxes>>>,
+    /// The work that it runs for other machines.
+    pub kinds: Arc<Mutex<Vec<Kinds>>>,
     /// What its SMTP sessions use, once the node has started.
     pub inbound: Arc<Mutex<Option<Arc<Inbound>>>>,
     /// Its part of the backup.
@@ -143,6 +148,7 @@ impl Host {
         Host {
             machine,
             format,
+            zone: None,
             catch_up_bytes_per_second: None,
             read_latency: Latency::default(),
             flawed: FlawedDisk::new(Arc::new(disk.clone())),
@@ -261,6 +267,7 @@ impl Host {
             shards,
             catch_up_bytes_per_second: self.catch_up_bytes_per_second,
             format: self.format,
+            zone: self.zone.clone(),
             log_bounds: self.log_bounds,
             // Every other machine is always busy.
             busy_proposals: if self.machine.is_multiple_of(2) { 0 } else { cluster::limits::BUSY_PROPOSALS },
@@ -274,6 +281,7 @@ impl Host {
             disk: self.flawed.clone(),
             cluster: started.clone(),
             mailboxes: Arc::default(),
+            kinds: Arc::default(),
             inbound: Arc::default(),
             backup: Arc::default(),
             jobs: Arc::default(),

@@ -6,6 +6,7 @@ pub mod alerts;
 pub mod application;
 pub mod bucket;
 pub mod ca;
+pub mod delegation;
 pub mod host;
 pub mod inbound;
 pub mod internet;
@@ -13,6 +14,7 @@ mod latency;
 pub mod login_source;
 pub mod queue;
 pub mod reports;
+pub mod zones;
 
 use super::book::Book;
 use super::executor;
@@ -53,6 +55,8 @@ pub struct World {
     pub administration: OnceLock<Arc<Administration>>,
     /// Set before the first machine starts, in seeds that have a backup.
     pub bucket: OnceLock<Arc<bucket::Bucket>>,
+    /// Set before the first machine starts, in seeds that have zones: one of [`zones::LAYOUTS`].
+    pub layout: OnceLock<&'static str>,
     /// For whoever draws something.
     pub random: Mutex<Random>,
     /// When the last fault was over; no more come.
@@ -75,6 +79,7 @@ impl World {
             elsewhere: Mutex::default(),
             administration: OnceLock::new(),
             bucket: OnceLock::new(),
+            layout: OnceLock::new(),
             log_bounds: log_bounds(&mut random),
             random: Mutex::new(random),
             healed: Mutex::default(),
@@ -105,7 +110,8 @@ impl World {
 
     /// As [`Self::add`], for a node that announces `format`.
     pub fn add_at_format(&self, machine: Machine, join: Option<Join>, format: u32) {
-        let host = Host::new(machine, join, format, self.log_bounds, &mut self.random.lock());
+        let mut host = Host::new(machine, join, format, self.log_bounds, &mut self.random.lock());
+        host.zone = self.zone_of(machine);
         self.hosts.lock().insert(machine, host);
         self.links.machine_comes();
         self.start(machine);
@@ -168,7 +174,10 @@ impl World {
                 let stop = CancellationToken::new();
                 let runner = Runner::new(cluster.clone(), stop.clone());
                 queue::run(&world, machine, &cluster, &clock, spam, &runner);
+                let counting = delegation::kinds(&world, cluster.clone());
                 let mailboxes = application::start(cluster, clock);
+                let jmap = mail::jmap::kinds(&mailboxes, &application::outbox(mailboxes.proposer()));
+                *life.kinds.lock() = vec![counting, mail::served::kinds(&mailboxes), jmap];
                 let backup = bucket::start(world.bucket.get().cloned(), mailboxes.proposer(), &runner);
                 *life.backup.lock() = Some(backup.clone());
                 *life.jobs.lock() = Some(stop.clone().drop_guard());
@@ -212,6 +221,7 @@ impl World {
         let stop = async move {
             let running = life.cluster.lock().clone();
             life.mailboxes.lock().take();
+            life.kinds.lock().clear();
             life.inbound.lock().take();
             life.admin.lock().take();
             life.backup.lock().take();

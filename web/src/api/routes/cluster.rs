@@ -13,6 +13,10 @@ inputs! {
         /// `host:port` of its cluster port.
         address: String,
     }
+    struct NodeZone {
+        /// Without one, the node is a zone of its own.
+        zone: Option<String>,
+    }
     /// Names of nodes.
     struct ReplicaMove { from: String, to: String }
     struct Repair {
@@ -60,6 +64,9 @@ fn nodes() -> Vec<Route> {
         }),
         put("/nodes/{name}/address", "setNodeAddress", "Find a moved node", async |call, NodeAddress { address }| {
             call.done(command::NodeAddress { name: call.path("name"), address }).await
+        }),
+        put("/nodes/{name}/zone", "setNodeZone", "Set a node's zone", async |call, NodeZone { zone }| {
+            call.done(command::NodeZone { name: call.path("name"), zone }).await
         }),
         get("/join-tokens", "listJoinTokens", "List join tokens", async |call, _: Nothing| {
             call.run(command::TokenList).await.map(Items::all)

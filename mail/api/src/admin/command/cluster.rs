@@ -32,6 +32,12 @@ commands! { Cluster:
         rights: admins(), effect: Changes(Quorum, Atomic), risk: Harmless, redact: nothing,
     }
 
+    /// Sets the zone of a node, or with `None` makes it a zone of its own.
+    "node-zone" NodeZone { name: String, zone: Option<String> } -> "done" () {
+        text: format!("node zone {name} {}", zone.as_deref().unwrap_or("--off")),
+        rights: admins(), effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
+    }
+
     /// Takes leadership and sessions from a node, so that it can be stopped unnoticed.
     "node-drain" NodeDrain { name: String } -> "done" () {
         text: format!("node drain {name}"),

@@ -73,6 +73,7 @@ pub async fn cluster_map(admin: &Admin) -> Result<ClusterMap, AdminError> {
         attention: cluster.findings.found.iter().map(Attention::from).collect(),
         nodes: cluster.nodes.iter().map(node).collect(),
         shards: cluster.shards,
+        zones: cluster.zones,
         moves: cluster.moves,
         active_format: rows.map_or(1, |rows| rows.active_format),
     })

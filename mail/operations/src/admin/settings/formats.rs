@@ -3,7 +3,7 @@
 use mail::directory::routing::Rule;
 use mail_api::admin::SettingChange;
 
-const SINCE_FORMAT_19: [&str; 9] = [
+const SINCE_FORMAT_19: [&str; 10] = [
     "gateway-network",
     "junk-digest",
     "folder-retention",
@@ -13,6 +13,7 @@ const SINCE_FORMAT_19: [&str; 9] = [
     "default-domain",
     "master-user",
     "daily-summary",
+    "leader-zone",
 ];
 
 /// The first such change, in words. Removing is always possible.

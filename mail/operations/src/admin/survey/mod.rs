@@ -74,7 +74,7 @@ impl Admin {
 pub(crate) fn with_nodes(mut findings: Findings, nodes: Result<Findings, AdminError>) -> Findings {
     use Kind::*;
     let replicas = [NoMargin, NodeDown, Lag, ReplicaStopped, OldData, Rollback, Divergence, SetAside, Damage];
-    let machines = [Disk, DiskFault, Clock, Certificate, Milter, RelayDown, DnsList, Job];
+    let machines = [Disk, DiskFault, Clock, Distance, Certificate, Milter, RelayDown, DnsList, Job];
     let nodes = findings.checked(&[&replicas[..], &machines].concat(), nodes);
     findings.merge(nodes.unwrap_or_default());
     findings

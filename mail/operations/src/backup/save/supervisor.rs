@@ -8,7 +8,7 @@ use crate::backup::format::{Key, Repository, Work};
 use crate::backup::progress::Progress;
 use crate::backup::service::Backup;
 use cluster::DirectoryState;
-use cluster::runtime::{Instant, blocking_with, sleep, spawn};
+use cluster::runtime::{Instant, beat, blocking_with, spawn};
 use mail::backup_settings::{Settings, State};
 use mail::limits::backup::{RETAINED_LOG_BYTES_MAX, STALE_MS, SUPERVISE_INTERVAL};
 use mail::peer_messages::Broadcast;
@@ -46,7 +46,7 @@ pub async fn supervise(backup: Backup, runner: Runner, job: JobHandle) {
         Supervisor { backup, runner, read_in: None, running: None, next_tick: Instant::now(), broadcast };
     loop {
         job.report(supervisor.step().await.map_err(Into::into));
-        sleep(SUPERVISE_INTERVAL).await;
+        beat(SUPERVISE_INTERVAL).await;
     }
 }
 

@@ -9,6 +9,7 @@
 //! ```
 
 mod client;
+mod listing;
 mod personal;
 mod rows;
 mod server;

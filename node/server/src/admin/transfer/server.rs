@@ -1,19 +1,21 @@
 //! The node's side of a transfer: one request after the other, until the client closes the connection.
 
 use super::super::{AdminError, frame};
+use super::listing::{Listing, Of};
 use super::{END, GIVEN_UP, personal, rows};
 use crate::admin::protocol::{Response, VERSION};
 use crate::limits::{TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
 use mail::accounts::Account;
+use mail::delegation::Kinds;
 use mail::directory::Directory;
 use mail::jmap::Outbox;
-use mail::mailbox::{Filling, Mailboxes};
+use mail::mailbox::{BodyStream, Filling, Mailboxes};
 use mail::scripts::AccountScripts;
 use mail_api::admin::{Adopt, Command, FolderUse, Labels, TransferReply, TransferRequest, command};
 use mail_operations::admin::unreadable;
 use model::mailbox::kept_uids::Adoption;
 use model::mailbox::{MailboxCommand, StoreMode};
-use model::{BodyHash, Flags, FolderId, Read, Uid, UidSet};
+use model::{BodyHash, Flags, FolderId, Uid, UidSet};
 use protocols::imap::store::{FlagNames, StoreError};
 use std::io;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
@@ -33,6 +35,11 @@ pub struct Transfers {
 }
 
 impl Transfers {
+    /// Lists mailboxes for the transfers of other nodes.
+    pub fn add_kinds(kinds: &mut Kinds) {
+        kinds.query::<Listing>();
+    }
+
     /// Serves a connection for one mailbox, from the reply to [`command::Transfer`] on.
     ///
     /// # Errors
@@ -45,8 +52,9 @@ impl Transfers {
         tracing::info!(account = owner.address, "mailbox import or export started by an operator");
         let (from, to) = stream.into_split();
         let from = BufReader::with_capacity(TRANSFER_PIECE_BYTES_MAX, from);
-        let mailboxes = self.mailboxes.clone();
-        let session = Session { mailboxes, owner, from, to, is_import: false, filling: None, stored: 0, failed: None };
+        let (mailboxes, bodies) = (self.mailboxes.clone(), self.mailboxes.body_stream(&owner).verifying());
+        let session =
+            Session { mailboxes, owner, bodies, from, to, is_import: false, filling: None, stored: 0, failed: None };
         tokio::select! {
             () = stop.cancelled() => Ok(()),
             served = session.run(&self.outbox) => served,
@@ -70,6 +78,8 @@ type Dated = (Option<i64>, Option<Uid>);
 struct Session {
     mailboxes: Mailboxes,
     owner: Account,
+    /// Verifies first: an export must not begin a message that it cannot finish.
+    bodies: BodyStream,
     from: BufReader<tokio::net::unix::OwnedReadHalf>,
     to: OwnedWriteHalf,
     /// Whether the client has sent a message.
@@ -138,18 +148,9 @@ impl Session {
     async fn answer(&mut self, request: TransferRequest) -> Result<TransferReply, StoreError> {
         let account = self.owner.id;
         match request {
-            TransferRequest::Folders => self
-                .mailboxes
-                .read(self.owner.shard, move |from| rows::folders(from, account))
-                .await
-                .map(TransferReply::Folders),
-            TransferRequest::Messages { folder, after } => {
-                let page = move |from: &dyn Read| rows::messages(from, account, FolderId(folder), after);
-                self.mailboxes.read(self.owner.shard, page).await
-            }
-            TransferRequest::Contacts { after } => {
-                self.mailboxes.read(self.owner.shard, move |from| personal::contacts(from, account, after)).await
-            }
+            TransferRequest::Folders => self.list(Of::Folders).await,
+            TransferRequest::Messages { folder, after } => self.list_messages(FolderId(folder), after).await,
+            TransferRequest::Contacts { after } => self.list(Of::Contacts { after }).await,
             TransferRequest::Create { name, special_use } => self.create(name, special_use).await,
             TransferRequest::Subscribe { name } => {
                 self.change(MailboxCommand::Subscribe { account, name, on: true }).await
@@ -190,6 +191,24 @@ impl Session {
             | TransferRequest::AddScript { .. }
             | TransferRequest::ActivateScript { .. } => Err(StoreError::Internal),
         }
+    }
+
+    async fn list(&self, of: Of) -> Result<TransferReply, StoreError> {
+        self.mailboxes.delegator().query(&self.owner, Listing(self.owner.id, of)).await
+    }
+
+    /// An export reads a folder's messages in the order of this listing, so those on another node are requested ahead.
+    async fn list_messages(&mut self, folder: FolderId, after: u32) -> Result<TransferReply, StoreError> {
+        let page = self.list(Of::Messages { folder, after }).await?;
+        if after == 0 {
+            self.bodies.reset();
+        }
+        if let TransferReply::Messages { items, .. } = &page
+            && !self.mailboxes.delegator().runs_here(self.owner.shard)
+        {
+            self.bodies.announce(items.iter().filter_map(|item| Some((body_hash(&item.hash)?, item.size))));
+        }
+        Ok(page)
     }
 
     async fn change(&self, command: MailboxCommand) -> Result<TransferReply, StoreError> {
@@ -253,29 +272,31 @@ impl Session {
     }
 
     async fn read_body(&mut self, hash: &str, size: u64) -> io::Result<()> {
-        let hash = data_encoding::HEXLOWER.decode(hash.as_bytes()).ok().and_then(|hash| hash.try_into().ok());
-        let opened = match hash {
-            Some(hash) => self.mailboxes.body(BodyHash(hash), size).await,
+        let opened = match body_hash(hash) {
+            Some(hash) => self.bodies.open(hash, size).await,
             None => Err(StoreError::Internal),
         };
-        let mut body = match opened {
-            Ok(body) => body,
+        match opened {
+            Ok(()) => {}
             Err(StoreError::Unavailable) => {
                 let reason = "the message is damaged, or no reachable node has it; see: mailnode verify";
                 return self.reply(Err(AdminError::unavailable(reason))).await;
             }
             Err(error) => return self.reply(Err(in_words(error))).await,
-        };
+        }
         self.reply(Ok(TransferReply::Done)).await?;
-        while let Some((bytes, rest)) = body.next().await? {
+        while let Some(bytes) = self.bodies.next().await? {
             for piece in bytes.chunks(TRANSFER_PIECE_BYTES_MAX) {
                 self.to.write_u32(piece.len() as u32).await?;
                 self.to.write_all(piece).await?;
             }
-            body = rest;
         }
         self.to.write_u32(END).await
     }
+}
+
+fn body_hash(hex: &str) -> Option<BodyHash> {
+    data_encoding::HEXLOWER.decode(hex.as_bytes()).ok()?.try_into().ok().map(BodyHash)
 }
 
 fn names(labels: Labels) -> FlagNames {

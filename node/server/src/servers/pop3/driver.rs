@@ -220,7 +220,7 @@ impl Driver {
                 self.machine.send_message(&octets);
             }
             Ok(Octets::Large(mut left)) => {
-                while let Some((octets, rest)) = left.next().await? {
+                while let Some(octets) = left.next().await? {
                     let is_more_wanted = self.machine.send_message(&octets);
                     while let Some(Event::Write(bytes)) = self.machine.poll() {
                         self.transport.write(bytes).await?;
@@ -228,7 +228,6 @@ impl Driver {
                     if !is_more_wanted {
                         break;
                     }
-                    left = rest;
                 }
             }
             Err(error) => {

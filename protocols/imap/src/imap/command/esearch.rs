@@ -40,6 +40,13 @@ pub(super) fn start(core: &mut Core, tag: &str, sources: Vec<MailboxFilter>, arg
     let tag = tag.to_owned();
     call(Request::List, move |core, reply| match reply {
         Ok(Reply::Mailboxes(mut mailboxes)) => {
+            let mut unavailable = mailboxes.iter().filter(|info| info.is_unavailable());
+            let is_named = |info: &MailboxInfo| sources.iter().any(|source| source.reaches_unavailable(info));
+            // The selected mailbox may be one of those that could not be listed.
+            let lacks_selected = selected.is_some() && !mailboxes.iter().any(|info| info.folder == selected);
+            if unavailable.any(|info| lacks_selected || is_named(info)) {
+                return Finish::refused(StoreError::Unavailable).into();
+            }
             mailboxes.retain(|info| {
                 let is_meant = info.folder == selected || sources.iter().any(|source| source.has(info));
                 info.folder.is_some() && !info.no_select && is_meant

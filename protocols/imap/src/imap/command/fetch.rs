@@ -12,7 +12,7 @@ use crate::imap::parser::fetch::FetchArguments;
 use crate::imap::snapshot::{Selection, Snapshot};
 use crate::imap::store::{FlagNames, Flags, Reply, Request, StoreError, StoreMode};
 use crate::imap::types::UidSet;
-use crate::limits::imap::{FETCH_BATCH_MESSAGES, OUTPUT_BYTES_PAUSE};
+use crate::limits::imap::OUTPUT_BYTES_PAUSE;
 
 pub(super) fn start(core: &mut Core, arguments: FetchArguments, addressing: Addressing) -> Step {
     if arguments.vanished && (!core.features.qresync || addressing != Addressing::Uid) {
@@ -156,9 +156,11 @@ impl Fetching {
 
     fn next_batch(mut self, core: &mut Core) -> Step {
         let Some(snapshot) = &core.selected else { return Finish::internal().into() };
-        let mut messages = Vec::new();
-        while messages.is_empty() && !self.selection.is_empty() {
-            messages = self.take_targets(snapshot);
+        let (mut messages, batch) = (Vec::new(), snapshot.fetch_batch_messages());
+        // CHANGEDSINCE may leave few of the messages that are taken.
+        while messages.len() < batch / 2 && !self.selection.is_empty() {
+            let room = batch - messages.len();
+            messages.extend(self.take_targets(snapshot, room));
         }
         if messages.is_empty() {
             let finish = self.finish();
@@ -172,8 +174,8 @@ impl Fetching {
         Step::Call(Request::Fetch(Arc::new(plan)), Box::new(self))
     }
 
-    fn take_targets(&mut self, snapshot: &Snapshot) -> Vec<FetchTarget> {
-        let positions = self.selection.take_front(FETCH_BATCH_MESSAGES);
+    fn take_targets(&mut self, snapshot: &Snapshot, count: usize) -> Vec<FetchTarget> {
+        let positions = self.selection.take_front(count);
         let targets = positions.into_iter().filter_map(|position| {
             let state = *snapshot.messages().get(position)?;
             let flags_changed = self.marked.contains(state.uid);

@@ -9,7 +9,6 @@ use crate::imap::fetch::{FetchItem, FetchItems, FetchPlan, FetchTarget};
 use crate::imap::snapshot::Selection;
 use crate::imap::store::{Reply, Request, StoreError};
 use crate::imap::types::UidSet;
-use crate::limits::imap::FETCH_BATCH_MESSAGES;
 
 /// Shows items of messages, then goes on. No message becomes `\Seen` by it. What cannot be had now is left out: the client fetches
 /// it when it needs it.
@@ -29,7 +28,7 @@ struct Showing {
 impl Running for Showing {
     fn resume(mut self: Box<Self>, core: &mut Core) -> Step {
         let Some(snapshot) = &core.selected else { return (self.then)(core) };
-        let targets = self.left.take_front(FETCH_BATCH_MESSAGES).into_iter().filter_map(|position| {
+        let targets = self.left.take_front(snapshot.fetch_batch_messages()).into_iter().filter_map(|position| {
             let (state, sequence) = (*snapshot.messages().get(position)?, u32::try_from(position + 1).ok()?);
             Some(FetchTarget { sequence, state, flags_changed: false })
         });

@@ -39,8 +39,11 @@ impl Scan {
         let (mut candidates, mut tested) = (Vec::new(), 0);
         let slice = SEARCH_SLICE_STEPS / self.program.keys.max(1);
         while candidates.len() < SEARCH_BATCH_MESSAGES {
-            if tested > slice && candidates.is_empty() {
-                return Scanned::Yield;
+            if tested > slice {
+                if candidates.is_empty() {
+                    return Scanned::Yield;
+                }
+                break;
             }
             let positions = self.left.take_front(STRIDE.min(SEARCH_BATCH_MESSAGES - candidates.len()));
             if positions.is_empty() {

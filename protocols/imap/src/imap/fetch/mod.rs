@@ -7,6 +7,8 @@ mod section;
 use std::ops::Range;
 use std::sync::Arc;
 
+use serde::{Deserialize, Serialize};
+
 pub use render::{RenderError, render};
 pub use section::{SectionContent, section_content};
 
@@ -14,7 +16,7 @@ use super::types::{FolderId, MessageState};
 use protocols_base::mime::{Envelope, SentDate, Structure};
 
 /// One data item (RFC 9051 section 6.4.5).
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FetchItem {
     /// `UID`.
     Uid,
@@ -49,7 +51,7 @@ pub enum FetchItem {
         /// Do not set `\Seen`.
         peek: bool,
         /// The obsolete name under which the client asked.
-        alias: Option<&'static str>,
+        alias: Option<Alias>,
     },
     /// `BINARY[...]` (RFC 3516).
     Binary {
@@ -67,8 +69,19 @@ pub enum FetchItem {
     },
 }
 
+/// An obsolete name of a section (RFC 3501 section 6.4.5).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Alias {
+    /// `RFC822`.
+    Whole,
+    /// `RFC822.HEADER`.
+    Header,
+    /// `RFC822.TEXT`.
+    Text,
+}
+
 /// The inside of `BODY[...]`.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Section {
     /// Part numbers; empty: the message itself.
     pub path: Vec<u32>,
@@ -77,7 +90,7 @@ pub struct Section {
 }
 
 /// What of a part is wanted.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SectionText {
     /// `BODY[]`, `BODY[1.2]`.
     Whole,
@@ -97,7 +110,7 @@ pub enum SectionText {
 }
 
 /// What a driver has to look up before it can render a plan.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FetchNeeds {
     /// Internal date, size, EMAILID, save date: the message's own record.
     pub record: bool,
@@ -112,7 +125,7 @@ pub struct FetchNeeds {
 }
 
 /// One message of a plan.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FetchTarget {
     /// Message sequence number to print.
     pub sequence: u32,
@@ -134,7 +147,7 @@ pub struct FetchPlan {
 }
 
 /// A compiled item list.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FetchItems {
     /// In the order of printing.
     pub items: Vec<FetchItem>,
@@ -149,7 +162,7 @@ pub struct FetchItems {
 }
 
 /// What responses have unasked.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Implied {
     /// `UID` with changed flags.
     pub uid: bool,

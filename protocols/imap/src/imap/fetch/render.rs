@@ -6,7 +6,7 @@ use std::io;
 use std::ops::Range;
 
 use super::section::{SectionContent, section_content};
-use super::{FetchItem, FetchItems, FetchTarget, MessageFacts, Section, SectionText, Sink, replace_nul};
+use super::{Alias, FetchItem, FetchItems, FetchTarget, MessageFacts, Section, SectionText, Sink, replace_nul};
 use crate::imap::date::write_date_time;
 use crate::imap::encode::{self, StateItems};
 use protocols_base::mime::{self, ReadAt, Structure, TransferEncoding, find_part};
@@ -184,10 +184,12 @@ impl<'a> Renderer<'a> {
         &mut self,
         section: &Section,
         partial: Option<(u64, u64)>,
-        alias: Option<&'static str>,
+        alias: Option<Alias>,
     ) -> Result<(), RenderError> {
         match alias {
-            Some(alias) => self.label(alias),
+            Some(Alias::Whole) => self.label("RFC822"),
+            Some(Alias::Header) => self.label("RFC822.HEADER"),
+            Some(Alias::Text) => self.label("RFC822.TEXT"),
             None => self.section_label(section),
         }
         self.offset_label(partial);

@@ -9,11 +9,12 @@ pub use thread::{Algorithm, ThreadPart};
 
 use super::types::{FolderId, Uid};
 use protocols_base::mime::OrderKeys;
+use serde::{Deserialize, Serialize};
 use sort::Sorter;
 use thread::Threader;
 
 /// What the client wants.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Order {
     /// `SORT`: the first criterion counts most.
     Sort(Vec<Criterion>),
@@ -22,7 +23,7 @@ pub enum Order {
 }
 
 /// Messages to be put in order.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct OrderPlan {
     /// Where they are.
     pub folder: FolderId,
@@ -33,7 +34,7 @@ pub struct OrderPlan {
 }
 
 /// Messages in order.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Ordered {
     /// Of [`Order::Sort`].
     Sorted(Vec<Uid>),

@@ -2,11 +2,12 @@
 
 use crate::imap::types::Uid;
 use protocols_base::mime::OrderKeys;
+use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 use std::iter::repeat_n;
 
 /// What a criterion compares.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SortKey {
     /// `ARRIVAL`
     Arrival,
@@ -31,7 +32,7 @@ pub enum SortKey {
 }
 
 /// One criterion.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Criterion {
     /// What is compared.
     pub key: SortKey,

@@ -3,7 +3,7 @@
 use super::cursor::{Cursor, Parsed, exceeded, syntax};
 use super::partial::PartialRange;
 use super::sequence::{SequenceSet, sequence_set};
-use crate::imap::fetch::{FetchItem, Section, SectionText};
+use crate::imap::fetch::{Alias, FetchItem, Section, SectionText};
 use crate::imap::types::ModSeq;
 use crate::limits::imap::{FETCH_ITEMS_MAX, HEADER_NAMES_MAX, SECTION_DEPTH_MAX};
 
@@ -118,9 +118,9 @@ fn item(cursor: &mut Cursor<'_>) -> Parsed<FetchItem> {
         b"THREADID" => FetchItem::ThreadId,
         b"ENVELOPE" => FetchItem::Envelope,
         b"BODYSTRUCTURE" => FetchItem::BodyStructure,
-        b"RFC822" => alias("RFC822", SectionText::Whole, false),
-        b"RFC822.HEADER" => alias("RFC822.HEADER", SectionText::Header, true),
-        b"RFC822.TEXT" => alias("RFC822.TEXT", SectionText::Text, false),
+        b"RFC822" => alias(Alias::Whole, SectionText::Whole, false),
+        b"RFC822.HEADER" => alias(Alias::Header, SectionText::Header, true),
+        b"RFC822.TEXT" => alias(Alias::Text, SectionText::Text, false),
         b"PREVIEW" => {
             preview_modifiers(cursor)?;
             FetchItem::Preview
@@ -149,7 +149,7 @@ fn preview_modifiers(cursor: &mut Cursor<'_>) -> Parsed<()> {
     cursor.expect(b')', "Unknown PREVIEW modifier")
 }
 
-fn alias(name: &'static str, text: SectionText, peek: bool) -> FetchItem {
+fn alias(name: Alias, text: SectionText, peek: bool) -> FetchItem {
     let section = Section { path: Vec::new(), text };
     FetchItem::Section { section, partial: None, peek, alias: Some(name) }
 }

@@ -37,6 +37,17 @@ impl MailboxFilter {
         }
     }
 
+    /// Whether it may name a mailbox that `info` stands for because its owner cannot be read now.
+    pub fn reaches_unavailable(&self, info: &MailboxInfo) -> bool {
+        let names_one_below = match self {
+            Self::Selected | Self::SelectedDelayed | Self::Personal | Self::Subscribed => false,
+            Self::Subtree(names) | Self::SubtreeOne(names) | Self::Mailboxes(names) => {
+                names.iter().any(|name| is_below(name, &info.name))
+            }
+        };
+        info.is_unavailable() && self.reaches_shared() && (names_one_below || self.has(info))
+    }
+
     /// Whether it names a mailbox, or one that was or will be. The selected one is not named by its name.
     pub fn has(&self, info: &MailboxInfo) -> bool {
         let name = info.name.as_str();

@@ -10,6 +10,7 @@ use super::sequence::{SequenceEnd, SequenceSet, sequence_set};
 use crate::imap::fetch::FetchItem;
 use crate::imap::types::{Flags, ModSeq};
 use crate::limits::imap::SEARCH_DEPTH_MAX;
+use serde::{Deserialize, Serialize};
 use words::{Field, Phrase};
 
 /// Arguments of SEARCH.
@@ -56,7 +57,7 @@ pub struct SearchReturn {
 }
 
 /// Which of the three dates a key compares.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DateKind {
     /// INTERNALDATE.
     Internal,
@@ -67,7 +68,7 @@ pub enum DateKind {
 }
 
 /// How a date compares with the given day.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DateOrder {
     /// `BEFORE`
     Before,

@@ -2,6 +2,7 @@
 //! Opens no file and knows no clock: both are arguments.
 
 mod compile;
+mod packed;
 mod test;
 
 use std::fmt;
@@ -16,10 +17,11 @@ use super::types::{Flags, FolderId, MessageState, ModSeq};
 use model::mailbox::email::{EmailId, Location};
 use protocols_base::mime::{AddressField, Needle, TextScope};
 use protocols_base::store::Indexed;
+use serde::{Deserialize, Serialize};
 use words::Question;
 
 /// What a driver has to look up before it can test a candidate.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SearchNeeds {
     /// Internal date, size, EMAILID, save date: the message's own record.
     pub record: bool,
@@ -45,7 +47,7 @@ pub struct SearchPlan {
 }
 
 /// A compiled search program.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct SearchProgram {
     /// What its keys cost.
     pub needs: SearchNeeds,
@@ -55,7 +57,8 @@ pub struct SearchProgram {
     pub keys: usize,
     /// What the full-text index of the store, if it has one, may answer about messages.
     pub questions: Vec<Question>,
-    /// Its answers.
+    /// Its answers. Another node asks its own index.
+    #[serde(skip)]
     pub answers: Answers,
     pub(super) key: Key,
     /// What BODY and TEXT look for, together in one pass.
@@ -117,7 +120,7 @@ impl fmt::Debug for Answers {
 }
 
 /// A key whose names and numbers are resolved against one snapshot.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) enum Key {
     Constant(bool),
     /// The cheaper ones first.

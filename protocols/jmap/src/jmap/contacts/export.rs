@@ -6,8 +6,10 @@ use crate::vcard;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::objects;
 use model::{AccountId, Read, ReadError};
+use serde::{Deserialize, Serialize};
 
 /// A part of the file.
+#[derive(Serialize, Deserialize)]
 pub struct Part {
     /// Some cards.
     pub text: String,

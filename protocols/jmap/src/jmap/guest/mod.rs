@@ -10,6 +10,7 @@ use model::mailbox::row::{self, FolderRow, FolderSettings};
 use model::mailbox::seen::{Seen, seen};
 use model::mailbox::sharing::{Rights, acls};
 use model::{AccountId, Flags, FolderId, ModSeq, Read, ReadError, key};
+use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -43,7 +44,7 @@ pub fn shared_folders(
 }
 
 /// The state of a shared account's mailboxes, Emails and threads.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GuestState {
     /// Of the latest change in a readable folder.
     pub modseq: ModSeq,

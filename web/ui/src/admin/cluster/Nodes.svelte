@@ -33,6 +33,7 @@
     <td>
       <strong>{name}</strong>
       <Badge tone={node.outdated ? "warning" : "plain"}>{node.version}</Badge>
+      {#if node.zone}<Badge tone="info">{node.zone}</Badge>{/if}
       <p class="muted small">{node.address}</p>
     </td>
     <td><Badge tone={NODE_TONES[nodeState(node)]}>{t(nodeState(node))}</Badge></td>

@@ -12,9 +12,10 @@
   import { t } from "./text";
   import Upgrade from "./Upgrade.svelte";
   import Verification from "./Verification.svelte";
+  import Zones from "./Zones.svelte";
 
   /** The picture shows these itself. */
-  const DRAWN = ["no-quorum", "node-down", "draining", "leaving", "no-margin", "learners", "other"];
+  const DRAWN = ["no-quorum", "node-down", "draining", "leaving", "no-margin", "learners", "zone", "other"];
   const collator = new Intl.Collator("en", { numeric: true });
   const map = resource(
     async () => {
@@ -56,6 +57,7 @@
           <div class="nodes"><Ring {cluster} /><Nodes {cluster} {mayChange} /></div>
           <Operations {cluster} />
         </Card>
+        {#if cluster.zones?.length}<Zones zones={cluster.zones} />{/if}
         <Shards {cluster} {mayChange} />
         {#if hasQuorum}<Verification />{/if}
         {#if isAdding}<AddNode {cluster} close={() => (isAdding = false)} />{/if}

@@ -4,6 +4,18 @@ export const t = texts({
   title: ["Cluster", "Cluster"],
   nodes: ["Nodes", "Knoten"],
   node: ["Node", "Knoten"],
+  zones: ["Zones", "Zonen"],
+  zone: ["Zone", "Zone"],
+  mayFail: ["May fail", "Darf ausfallen"],
+  mayNotFail: ["Needed for writes", "Zum Schreiben nötig"],
+  zonesAtRisk: [
+    "While {name} is stopped, losing another zone can block writes.",
+    "Solange {name} angehalten ist, kann der Ausfall einer anderen Zone das Schreiben blockieren.",
+  ],
+  removeLastOfZone: [
+    "Only two zones remain, so losing one of them can block writes.",
+    "Es bleiben nur zwei Zonen; der Ausfall einer davon kann dann das Schreiben blockieren.",
+  ],
   state: ["State", "Zustand"],
   leads: ["Leads", "Führt"],
   leadsOf: ["{leads} of {groups}", "{leads} von {groups}"],

@@ -189,6 +189,10 @@ const DESCRIPTIONS: Record<string, [english: Description, german: Description]> 
     ["Default domain", "Completes addresses and logins without a domain. By default, the oldest domain."],
     ["Standarddomain", "Ergänzt Adressen und Anmeldenamen ohne Domain. Sonst die älteste Domain."],
   ],
+  "leader-zone": [
+    ["Zone of the leaders", "Its nodes lead all groups while they are healthy. By default, all nodes lead."],
+    ["Zone der Leader", "Ihre Knoten führen alle Gruppen, solange sie gesund sind. Sonst führen alle."],
+  ],
   "master-user": [
     ["Master users", "Administrators who may log in as other users."],
     ["Master-Benutzer", "Administratoren, die sich als andere Benutzer anmelden dürfen."],

@@ -8,11 +8,12 @@ mod tree;
 use crate::imap::types::Uid;
 use crate::limits::imap::THREAD_REFERENCES_MAX;
 use protocols_base::mime::OrderKeys;
+use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use tree::Forest;
 
 /// How messages become threads.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Algorithm {
     /// `ORDEREDSUBJECT`
     OrderedSubject,
@@ -23,7 +24,7 @@ pub enum Algorithm {
 }
 
 /// A piece of the threads as they are written: `(2)(3 6 (4)(44))`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ThreadPart {
     /// `(`
     Open,

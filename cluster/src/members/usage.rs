@@ -1,0 +1,74 @@
+//! Measures disks and shards for the placement controller.
+
+use crate::context::NodeContext;
+use crate::disk_health::DiskCondition;
+use crate::limits::{STATUS_TIMEOUT, USAGE_FRESH_FOR};
+use crate::replicas::{DirectoryRows, SHARD_REPLICAS, Usage};
+use crate::runtime::{Instant, blocking, timeout_at};
+use crate::transport::Service;
+use bytes::Bytes;
+use futures::future::join_all;
+use model::mailbox::view;
+use model::{Feature, NodeId, codec};
+use std::collections::BTreeMap;
+
+/// The recent measurements of nodes.
+#[derive(Default)]
+pub struct Measurements(BTreeMap<NodeId, (Instant, Usage)>);
+
+impl Measurements {
+    /// Asks those of `reachable` that have no recent one. `None` when every node holds every shard anyway, or when some
+    /// node may run a release that cannot measure.
+    pub async fn refresh(
+        &mut self,
+        context: &NodeContext,
+        rows: &DirectoryRows,
+        reachable: Vec<NodeId>,
+    ) -> Option<BTreeMap<NodeId, Usage>> {
+        if rows.members().count() <= SHARD_REPLICAS || !Feature::Zones.is_in(rows.active_format) {
+            return None;
+        }
+        self.0.retain(|_, (at, _)| at.elapsed() < USAGE_FRESH_FOR);
+        let due = Vec::from_iter(reachable.into_iter().filter(|node| !self.0.contains_key(node)));
+        let asked = join_all(due.into_iter().map(|node| async move { Some((node, request(context, node).await?)) }));
+        let answers = asked.await;
+        self.0.extend(answers.into_iter().flatten().map(|(node, usage)| (node, (Instant::now(), usage))));
+        Some(self.0.iter().map(|(node, (_, usage))| (*node, usage.clone())).collect())
+    }
+}
+
+async fn request(context: &NodeContext, node: NodeId) -> Option<Usage> {
+    let deadline = Instant::now() + STATUS_TIMEOUT;
+    let answer = if node == context.node {
+        timeout_at(deadline, answer_usage(context)).await.ok()?.ok()?
+    } else {
+        context.transport.call(node, Service::Usage, Bytes::new(), deadline).await.ok()?
+    };
+    codec::decode(&answer).ok()
+}
+
+/// Handles [`Service::Usage`]. A node that refuses is given no shard.
+pub async fn answer_usage(context: &NodeContext) -> Result<Bytes, String> {
+    // Until then it passes for a zone of its own, and could get a second replica of a shard into its real zone.
+    if context.unregistered_zone.lock().is_some() {
+        return Err("the zone of this node is not registered yet".into());
+    }
+    if context.disk().condition > DiskCondition::Full {
+        return Err("the disk of this node does not work".into());
+    }
+    let groups = context.replicas.groups();
+    let shards = groups.iter().filter(|group| !group.context().group.is_directory());
+    let states = Vec::from_iter(shards.map(|group| (group.context().group, group.context().state.clone())));
+    let disk = context.store.disk();
+    let measured = blocking(move || {
+        // A replica that is being rebuilt is unreadable; the others know the size.
+        let sizes = states.iter().filter_map(|(group, state)| {
+            let rows = state.read().ok()?;
+            Some((*group, view::shard_bytes(&rows).ok()?))
+        });
+        let shards = sizes.collect();
+        disk.space().map(|space| Usage { total_bytes: space.total, free_bytes: space.free, shards })
+    });
+    let usage = measured.await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
+    Ok(codec::encode(&usage).into())
+}

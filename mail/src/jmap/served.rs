@@ -1,0 +1,29 @@
+//! The kinds of JMAP work that a node runs for other nodes.
+
+use super::Outbox;
+use super::batch::RunBatch;
+use super::blob::HasBlob;
+use super::blob_stream::ReadBlobs;
+use super::contacts_export::ExportContacts;
+use super::preferences::ReadPreferences;
+use super::shared_list::{ListHints, ListSharers};
+use super::sharing::ReadAccess;
+use super::state_watch::ReadStates;
+use crate::delegation::Kinds;
+use crate::mailbox::Mailboxes;
+
+/// Serves them until the result is dropped. A node without an HTTPS listener serves them too.
+pub fn kinds(mailboxes: &Mailboxes, outbox: &Outbox) -> Kinds {
+    let context = (mailboxes.clone(), outbox.clone());
+    let mut kinds = Kinds::new(mailboxes.delegator());
+    kinds.call::<RunBatch>(&context);
+    kinds.call::<HasBlob>(&context);
+    kinds.work::<ReadBlobs>(&context);
+    kinds.work::<ExportContacts>(mailboxes);
+    kinds.call::<ListHints>(mailboxes);
+    kinds.call::<ListSharers>(mailboxes);
+    kinds.call::<ReadAccess>(mailboxes);
+    kinds.query::<ReadPreferences>();
+    kinds.query::<ReadStates>();
+    kinds
+}

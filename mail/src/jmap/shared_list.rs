@@ -1,0 +1,132 @@
+//! Lists the accounts that share folders with a user: first the hints in the user's shard, then the ACLs in the shards
+//! of all candidates at once.
+
+use super::sharing::{find_account, read_view};
+use crate::accounts::Account;
+use crate::delegation::{Call, Target};
+use crate::directory::Directory;
+use crate::limits::{SHARED_ACCOUNTS_TIMEOUT, SHARING_OWNERS_MAX};
+use crate::mailbox::Mailboxes;
+use crate::quota::read_directory;
+use futures::future::join_all;
+use model::directory::groups;
+use model::mailbox::sharing::owners;
+use model::{AccountId, GroupId, Read, ReadError};
+use protocols::imap::store::StoreError;
+use protocols::jmap::guest::shared_folders;
+use protocols::jmap::session::SharedAccount;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Which rows a list of shared accounts is made of. The list grants nothing, so old rows will do, also on a delegate.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Freshness {
+    /// Those behind a read barrier, if there is a quorum.
+    Barrier,
+    /// Those of the replica that answers.
+    Local,
+}
+
+/// The accounts that have shared something with a user by name.
+#[derive(Serialize, Deserialize)]
+pub(super) struct ListHints {
+    user: Account,
+    freshness: Freshness,
+}
+
+/// Those of the candidates in one shard that share a folder with a user.
+#[derive(Serialize, Deserialize)]
+pub(super) struct ListSharers {
+    shard: GroupId,
+    candidates: Vec<Account>,
+    user: AccountId,
+    groups: BTreeSet<String>,
+    freshness: Freshness,
+}
+
+impl Mailboxes {
+    /// The accounts that share folders with a user, by id. Candidates that cannot be read now are kept, since a client
+    /// takes a missing account for revoked.
+    pub(super) async fn shared_accounts(
+        &self,
+        user: &Account,
+        directory: &Directory,
+        freshness: Freshness,
+    ) -> Vec<SharedAccount> {
+        let id = user.id;
+        let hinted = self.delegator.call(user, ListHints { user: user.clone(), freshness }, self).await;
+        let groups = read_directory(&self.proposer.cluster).and_then(|rows| groups::groups_of(&rows, id));
+        let groups = groups.unwrap_or_default();
+        let mut candidates = self.owners_for(id, &groups, SHARING_OWNERS_MAX).unwrap_or_default();
+        let hinted = hinted.unwrap_or_default().into_iter();
+        candidates.extend(hinted.filter(|owner| self.may_share(*owner, id).unwrap_or(false)));
+        candidates.remove(&id);
+        let mut by_shard = BTreeMap::<GroupId, Vec<Account>>::new();
+        for owner in candidates.into_iter().filter_map(|owner| find_account(directory, owner).ok()) {
+            by_shard.entry(owner.shard).or_default().push(owner);
+        }
+        let unverified =
+            |owner: &Account| SharedAccount { id: owner.id, address: owner.address.clone(), is_read_only: false };
+        let stand_ins: Vec<Vec<SharedAccount>> =
+            by_shard.values().map(|owners| owners.iter().map(unverified).collect()).collect();
+        let reads = by_shard.into_iter().map(|(shard, candidates)| {
+            let call = ListSharers { shard, candidates, user: id, groups: groups.clone(), freshness };
+            self.delegator.call(Target { shard, account: id }, call, self)
+        });
+        let results = join_all(reads).await;
+        let mut all: Vec<SharedAccount> =
+            results.into_iter().zip(stand_ins).flat_map(|(found, kept)| found.unwrap_or(kept)).collect();
+        all.sort_by_key(|account| account.id);
+        all
+    }
+
+    async fn read_for_list<T: Send + 'static>(
+        &self,
+        shard: GroupId,
+        freshness: Freshness,
+        read: impl FnOnce(&dyn Read) -> Result<T, ReadError> + Send + 'static,
+    ) -> Result<T, StoreError> {
+        let view = match self.proposer.cluster.read_stale(shard) {
+            Ok(view) if freshness == Freshness::Local => view,
+            _ => self.view_or_stale(shard, Some(SHARED_ACCOUNTS_TIMEOUT)).await?.0,
+        };
+        Ok(read_view(view, read).await?.1)
+    }
+}
+
+impl Call for ListHints {
+    const KIND: &'static str = "jmap.sharing-hints";
+    type Context = Mailboxes;
+    type Answer = Vec<AccountId>;
+
+    async fn run(self, mailboxes: Mailboxes) -> Result<Vec<AccountId>, StoreError> {
+        let ListHints { user: Account { id, shard, .. }, freshness } = self;
+        mailboxes.read_for_list(shard, freshness, move |from| owners(from, id, SHARING_OWNERS_MAX)).await
+    }
+}
+
+impl Call for ListSharers {
+    const KIND: &'static str = "jmap.sharers";
+    type Context = Mailboxes;
+    type Answer = Vec<SharedAccount>;
+
+    async fn run(self, mailboxes: Mailboxes) -> Result<Vec<SharedAccount>, StoreError> {
+        let ListSharers { shard, candidates, user, groups, freshness } = self;
+        mailboxes.read_for_list(shard, freshness, move |from| sharing_with(from, candidates, user, &groups)).await
+    }
+}
+
+fn sharing_with(
+    from: &dyn Read,
+    owners: Vec<Account>,
+    user: AccountId,
+    groups: &BTreeSet<String>,
+) -> Result<Vec<SharedAccount>, ReadError> {
+    let mut accounts = Vec::new();
+    for Account { id, address, .. } in owners {
+        let folders = shared_folders(from, id, user, groups)?;
+        let is_read_only = folders.iter().all(|folder| folder.rights.is_read_only());
+        accounts.extend((!folders.is_empty()).then_some(SharedAccount { id, address, is_read_only }));
+    }
+    Ok(accounts)
+}

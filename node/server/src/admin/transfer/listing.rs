@@ -1,0 +1,31 @@
+//! The listings of a transfer, as work for a node that has the account's shard.
+
+use super::{personal, rows};
+use mail::delegation::Query;
+use mail_api::admin::TransferReply;
+use model::{AccountId, FolderId, Read, ReadError};
+use serde::{Deserialize, Serialize};
+
+#[derive(Serialize, Deserialize)]
+pub(super) struct Listing(pub AccountId, pub Of);
+
+#[derive(Serialize, Deserialize)]
+pub(super) enum Of {
+    Folders,
+    Messages { folder: FolderId, after: u32 },
+    Contacts { after: Option<Vec<u8>> },
+}
+
+impl Query for Listing {
+    const KIND: &'static str = "transfer.list";
+    type Answer = TransferReply;
+
+    fn read(self, from: &dyn Read) -> Result<TransferReply, ReadError> {
+        let Listing(account, of) = self;
+        match of {
+            Of::Folders => rows::folders(from, account).map(TransferReply::Folders),
+            Of::Messages { folder, after } => rows::messages(from, account, folder, after),
+            Of::Contacts { after } => personal::contacts(from, account, after),
+        }
+    }
+}
