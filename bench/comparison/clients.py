@@ -112,11 +112,15 @@ class Jmap:
         return json.load(response)
 
     def call(self, method: str, **arguments: object) -> Any:
-        calls = [[method, {"accountId": self.account, **arguments}, "0"]]
-        body = json.dumps({"using": ["urn:ietf:params:jmap:core", JMAP_MAIL], "methodCalls": calls})
-        name, result, _ = self.request("POST", "/jmap/api", body)["methodResponses"][0]
-        if name != method:
-            raise RuntimeError(f"JMAP {method}: {result}")
+        return self.calls((method, arguments))
+
+    def calls(self, *calls: tuple[str, dict[str, object]]) -> Any:
+        """One request, whose call ids count from 0. Returns the last result."""
+        sent = [[name, {"accountId": self.account, **given}, str(at)] for at, (name, given) in enumerate(calls)]
+        body = json.dumps({"using": ["urn:ietf:params:jmap:core", JMAP_MAIL], "methodCalls": sent})
+        for (method, _), (name, result, _) in zip(calls, self.request("POST", "/jmap/api", body)["methodResponses"]):
+            if name != method:
+                raise RuntimeError(f"JMAP {method}: {result}")
         return result
 
     def search(self, key: str, term: str) -> list[str]:

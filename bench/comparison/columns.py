@@ -44,9 +44,18 @@ def new_parser(name: str, description: str) -> argparse.ArgumentParser:
     parser.add_argument("binary", type=executable, help="mailnode, for the columns new1 and new3 (one and three nodes)")
     parser.add_argument("--old", type=executable, help="another mailnode, for the columns old1 and old3")
     parser.add_argument("--columns", nargs="+", choices=COLUMNS, metavar="NAME", help="of " + ", ".join(COLUMNS))
+    add_corpus(parser)
+    return parser
+
+
+def add_corpus(parser: argparse.ArgumentParser) -> None:
     corpus_help = f"{CORPUS_HELP}; or set MAILNODE_CORPUS"
     parser.add_argument("--corpus", type=Path, default=os.environ.get("MAILNODE_CORPUS"), help=corpus_help)
-    return parser
+
+
+def check_corpus(parser: argparse.ArgumentParser, corpus: Path | None) -> None:
+    if not corpus or not any(corpus.rglob("*.txt")):
+        parser.error(f"set --corpus or MAILNODE_CORPUS to {CORPUS_HELP}")
 
 
 def parse(parser: argparse.ArgumentParser, default_columns: Sequence[str]) -> argparse.Namespace:
@@ -55,8 +64,7 @@ def parse(parser: argparse.ArgumentParser, default_columns: Sequence[str]) -> ar
     if set(options.columns or ()) - set(possible):
         parser.error("the columns old1 and old3 need --old")
     options.columns = [name for name in possible if name in (options.columns or default_columns)]
-    if not options.corpus or not any(options.corpus.rglob("*.txt")):
-        parser.error(f"set --corpus or MAILNODE_CORPUS to {CORPUS_HELP}")
+    check_corpus(parser, options.corpus)
     if set(options.columns) & set(PEERS):
         packages = PEER_PACKAGES | (XAPIAN_PACKAGES if "xapian" in options.columns else {})
         if missing := [package for package, file in packages.items() if not Path(file).exists()]:
@@ -67,7 +75,7 @@ def parse(parser: argparse.ArgumentParser, default_columns: Sequence[str]) -> ar
 
 
 @contextmanager
-def running(options: argparse.Namespace, users: int) -> Iterator[list[Server]]:
+def running(options: argparse.Namespace, users: int, has_defaults: bool = False) -> Iterator[list[Server]]:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     with tempfile.TemporaryDirectory(prefix="bench") as directory, ExitStack() as cleanup:
         # Postfix and Dovecot drop their privileges.
@@ -75,7 +83,7 @@ def running(options: argparse.Namespace, users: int) -> Iterator[list[Server]]:
         binaries = {"old": options.old, "new": options.binary, "scan": options.binary, "filter": options.binary}
         peers = [Peer(Path(directory, name)) for name in options.columns if name in PEERS]
         names = [name for name in options.columns if name not in PEERS]
-        clusters = [Cluster(Path(directory, name), binaries[name[:-1]], int(name[-1])) for name in names]
+        clusters = [Cluster(Path(directory, name), binaries[name[:-1]], int(name[-1]), has_defaults) for name in names]
         # One at a time, so that no other server takes the ports chosen for a peer.
         for peer in peers:
             peer.start(users, cleanup)

@@ -18,7 +18,10 @@ from table import Table, progress
 USERS = 20
 # With its header, such a message has 4 KB.
 SMALL_TEXT_BYTES = 3700
+RATE = "visible per second"
 UNTIL_REST = "CPU per message until rest, ms"
+WITH_SEARCH = "the same with a search of each account, ms"
+WHOLE_RUN = "mean of the whole run with idle time, ms"
 
 
 def wait_until_visible(inbox: Imap, count: int) -> None:
@@ -42,7 +45,7 @@ class Deliveries:
         for user, inbox in enumerate(self.inboxes):
             wait_until_visible(inbox, self.server.delivered[user])
         figures = {
-            "visible per second": self.count / (time.perf_counter() - start),
+            RATE: self.count / (time.perf_counter() - start),
             "CPU per message until visible, ms": self.cpu_ms_since(cpu_s),
         }
         self.server.rest()
@@ -60,8 +63,8 @@ class Deliveries:
         search_ms, whole_ms = (self.cpu_ms_since(since) / len(self.rounds) for since in (cpu_s, self.first_cpu_s))
         index_kb = self.server.index_bytes() / self.server.delivered.total() / 1000
         for figures in self.rounds:
-            figures["the same with a search of each account, ms"] = figures[UNTIL_REST] + search_ms
-            figures["mean of the whole run with idle time, ms"] = whole_ms
+            figures[WITH_SEARCH] = figures[UNTIL_REST] + search_ms
+            figures[WHOLE_RUN] = whole_ms
             figures["index per message and node, kB"] = index_kb
 
     def cpu_ms_since(self, cpu_s: float) -> float:

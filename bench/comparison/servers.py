@@ -18,6 +18,7 @@ from mix import Message, address
 
 PEER = Path(__file__).resolve().parent.parent / "peer.sh"
 SMTP_SESSIONS = 20
+REPLICAS = 3
 # Longer than a node's pauses before indexing and before the commit, which starts the merges (INDEX_COMMIT_INTERVAL).
 REST_S = 4.5
 REST_SAMPLE_S = 0.5
@@ -141,35 +142,50 @@ class Peer(Server):
 class Cluster(Server):
     index_pattern = "*/search/**/*"
 
-    def __init__(self, directory: Path, binary: Path, size: int) -> None:
+    def __init__(self, directory: Path, binary: Path, size: int, has_defaults: bool = False) -> None:
+        """`has_defaults` leaves the spam filter as a new cluster has it: on, and untrained."""
         super().__init__(directory)
-        self.binary, self.size = binary, size
+        self.binary, self.size, self.has_defaults = binary, size, has_defaults
         self.has_filter = self.name.startswith("filter")
+        self.processes: dict[int, subprocess.Popen[bytes]] = {}
 
     def start(self, users: int, cleanup: ExitStack) -> None:
         self.directory.mkdir()
         for node in range(self.size):
             self.start_node(node, cleanup)
+        wait_for(f"{self.name} to balance its shards", self.is_balanced, 0.5)
         accounts = "".join(f"{address(user)},{PASSWORD}\n" for user in range(users))
         self.cli("account", "import", "-", text=f"address,password\n{accounts}")
-        wait_for(f"{self.name} to balance its shards", self.is_balanced, 0.5)
+        if self.has_defaults:
+            self.cli("settings", "set", "junk-score", str(JUNK_SCORE))
+
+    def network_flags(self, node: int) -> list[str]:
+        return []
+
+    def join_address(self) -> str:
+        return f"127.0.0.1:{self.ports['cluster'][0]}"
 
     def start_node(self, node: int, cleanup: ExitStack) -> None:
+        """Also starts a killed node again, with new ports for its clients."""
         flags = f"--name n{node} --hostname n{node}.bench.test --domain bench.test --bind 127.0.0.1 --ephemeral-ports"
         dns, relay = closed_address(socket.SOCK_DGRAM, cleanup), closed_address(socket.SOCK_STREAM, cleanup)
-        command = self.command(node, *flags.split(), "--dns", dns, "--relay", relay)
+        command = self.command(node, *flags.split(), "--dns", dns, "--relay", relay, *self.network_flags(node))
         if self.name == "scan1":
             command += ["--search-index", "false"]
-        if node:
+        if node and node not in self.processes:
             token = json.loads(self.cli("token", "create", "--json"))["token"]
-            command += ["--join", f"127.0.0.1:{self.ports['cluster'][0]}", "--token", token]
+            command += ["--join", self.join_address(), "--token", token]
         # A release without the filter ignores the variable, but would reject the flag.
         environment = {**os.environ, "MAILNODE_SPAM_FILTER": str(self.has_filter).lower()}
+        if self.has_defaults:
+            del environment["MAILNODE_SPAM_FILTER"]
         log, listeners = self.directory / f"n{node}.log", self.directory / f"n{node}/listeners.json"
-        with log.open("w") as output:
+        listeners.unlink(missing_ok=True)
+        with log.open("a") as output:
             process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
         cleanup.callback(process.wait)
         cleanup.callback(process.kill)
+        self.processes[node] = process
         self.pids.append(process.pid)
 
         def is_ready() -> bool:
@@ -180,7 +196,15 @@ class Cluster(Server):
 
         wait_for(f"{self.name} to start", is_ready)
         for listener in json.loads(listeners.read_text())["listeners"]:
-            self.ports[listener["name"]].append(int(listener["address"].rpartition(":")[2]))
+            self.ports[listener["name"]][node : node + 1] = [int(listener["address"].rpartition(":")[2])]
+
+    def kill(self, node: int) -> None:
+        self.processes[node].kill()
+        self.processes[node].wait()
+        self.pids.remove(self.processes[node].pid)
+
+    def living(self) -> list[int]:
+        return [node for node, process in self.processes.items() if process.pid in self.pids]
 
     def train(self, corpus: Path) -> None:
         self.cli("settings", "set", "junk-score", str(JUNK_SCORE))
@@ -206,7 +230,9 @@ class Cluster(Server):
         shards = json.loads(self.cli("status", "--json"))["shards"]
         voters = {sum(replica["voter"] and replica["lag"] == 0 for replica in shard["replicas"]) for shard in shards}
         leaders = Counter(str(shard["leader"]) for shard in shards)
-        return voters == {self.size} and max(leaders.values()) <= len(shards) // self.size + 1
+        # With more nodes than replicas, a node can lead only some of the shards.
+        is_even = self.size > REPLICAS or max(leaders.values()) <= len(shards) // self.size + 1
+        return min(voters) >= min(self.size, REPLICAS) and is_even
 
     def has_backlog(self) -> bool:
-        return any("search index:" in self.cli("status", node=node) for node in range(self.size))
+        return any("search index:" in self.cli("status", node=node) for node in self.living())

@@ -29,11 +29,14 @@ class Table:
         for name, value in figures.items():
             self.rows[name][column].append(value)
 
+    def ratios(self, name: str, column: str, other: str) -> list[float]:
+        return [ours / theirs for ours, theirs in zip(self.rows[name][column], self.rows[name][other]) if theirs]
+
     def print(self) -> None:
         pairs = [pair for pair in RATIOS if set(pair) <= set(self.columns)]
         lines = [["", *self.columns, *map("/".join, pairs)]]
         for name, row in self.rows.items():
-            ratios = [[ours / theirs for ours, theirs in zip(row[new], row[other]) if theirs] for new, other in pairs]
+            ratios = [self.ratios(name, *pair) for pair in pairs]
             lines.append([name, *(cell(row[column]) for column in self.columns), *map(cell, ratios)])
         widths = [max(map(len, cells)) for cells in zip(*lines)]
         lines.insert(1, ["-" * width for width in widths])

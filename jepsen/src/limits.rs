@@ -21,6 +21,8 @@ pub const DRAIN_PATIENCE: Duration = Duration::from_secs(420);
 /// A removed node's replicas must have moved within this, else the fault is given up (and the run says so). Before
 /// that, the others repair every body that the fault `damage` has hit, which takes minutes on a busy machine.
 pub const REMOVAL_PATIENCE: Duration = Duration::from_secs(600);
+/// After a zone has failed, the others lead every group within this: many elections, on a machine that also compiles.
+pub const ZONE_FAILOVER_PATIENCE: Duration = Duration::from_secs(60);
 /// Between two looks at a condition.
 pub const LOOK_INTERVAL: Duration = Duration::from_millis(50);
 /// Between two progress lines.

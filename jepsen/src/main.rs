@@ -18,6 +18,7 @@ use anyhow::{Context, Result};
 use clap::{Parser, Subcommand};
 use client::sink::Sink;
 use exit::Exit;
+use nemesis::zone::ZONES_MIN;
 use rustix::thread::{CapabilitySet, capabilities};
 use std::env;
 use std::path::{Path, PathBuf};
@@ -74,6 +75,9 @@ struct RunArguments {
     /// How many nodes
     #[arg(long, default_value_t = 3)]
     nodes: usize,
+    /// How many zones the nodes are in, in rotation; the faults of the group `zone` need three or more
+    #[arg(long, default_value_t = 0)]
+    zones: usize,
     /// Clients per workload
     #[arg(long, default_value_t = 3)]
     clients: usize,
@@ -119,6 +123,12 @@ fn go(arguments: &RunArguments) -> Result<Exit> {
     let without = nemesis::chosen(&arguments.without)?;
     let mut kinds = nemesis::chosen(&arguments.nemesis)?;
     kinds.retain(|kind| !without.contains(kind));
+    anyhow::ensure!(arguments.zones <= arguments.nodes, "there are more --zones than --nodes");
+    if arguments.zones < ZONES_MIN {
+        let is_named = arguments.nemesis.iter().any(|name| nemesis::needs_zones(name));
+        anyhow::ensure!(!is_named, "a zone can fail only with --zones {ZONES_MIN} or more");
+        kinds.retain(|kind| !nemesis::needs_zones(kind));
+    }
     let all = arguments.workload.iter().any(|name| name == "all");
     let workloads = if all { workload::ALL.map(str::to_owned).into() } else { arguments.workload.clone() };
     // A mistyped name is an error also where the run is skipped.
@@ -133,6 +143,7 @@ fn go(arguments: &RunArguments) -> Result<Exit> {
         world: Options {
             binary: binary()?,
             nodes: arguments.nodes.max(1),
+            zones: arguments.zones,
             disks: kinds.iter().any(|kind| nemesis::needs_disks(kind)),
             clocks: kinds.iter().any(|kind| kind.starts_with("clock")),
             store: arguments.store.clone(),

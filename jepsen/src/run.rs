@@ -7,7 +7,7 @@ use crate::client::{Access, PASSWORD};
 use crate::history::{Entry, Kind, Recorder, Value, write};
 use crate::judge;
 use crate::limits::{CLIENT_SILENCE, LOOK_INTERVAL, PROGRESS_INTERVAL};
-use crate::nemesis::{self, schedule};
+use crate::nemesis::{self, schedule, zone};
 use crate::report::Report;
 use crate::workload::{self, Worker, Workload, pause};
 use crate::world::{Options, World};
@@ -159,16 +159,17 @@ impl Run<'_> {
     fn misfortune(&mut self, planned: &schedule::Planned, random: &mut Rng, watched: &str) -> Result<()> {
         let mut going = Vec::new();
         for kind in &planned.kinds {
+            let ready = if nemesis::needs_zones(kind) { zone::wait_for_tolerance(&self.world) } else { Ok(()) };
             let from = self.recorder.now();
-            match nemesis::begin(kind, &mut self.world, random, watched) {
+            match ready.and_then(|()| nemesis::begin(kind, &mut self.world, random, watched)) {
                 Ok(fault) => {
                     self.note(kind, Value::Text(format!("begin: {}", fault.what())));
                     going.push((*kind, from, fault));
                 }
                 Err(error) => {
                     println!("{kind} cannot begin: {error:#}");
-                    // Maintenance of a whole cluster must succeed.
-                    if matches!(*kind, "members" | "drain") {
+                    // Maintenance of a whole cluster must succeed, and it must survive the loss of a zone.
+                    if matches!(*kind, "members" | "drain") || nemesis::needs_zones(kind) {
                         self.wrong.push(format!("{kind}: {error:#}"));
                     }
                     self.note(kind, Value::Text(format!("cannot begin: {error:#}")));

@@ -44,6 +44,8 @@ fn bad_input_is_an_error_with_or_without_root() {
     for (arguments, history, message) in [
         ("run --minuts 1", "", "--minuts"),
         ("run --nemesis sloth", "", "no nemesis sloth"),
+        ("run --nemesis zone --zones 2", "", "only with --zones 3"),
+        ("run --zones 4", "", "more --zones than --nodes"),
         ("run --workload sett", "", "no workload sett"),
         ("check missing.edn", "", "missing.edn"),
         ("check history.edn", "{:cut", "line 1"),

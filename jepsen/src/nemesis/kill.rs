@@ -10,7 +10,8 @@ struct Killed {
     ran: u64,
 }
 
-fn kill(world: &mut World, nodes: Vec<usize>) -> Box<dyn Fault> {
+/// These nodes.
+pub fn kill(world: &mut World, nodes: Vec<usize>) -> Box<dyn Fault> {
     let ran = nodes.iter().filter(|node| world.kill(**node)).count() as u64;
     Box::new(Killed { nodes, ran })
 }

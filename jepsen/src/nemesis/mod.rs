@@ -13,6 +13,7 @@ mod rollback;
 pub mod schedule;
 mod slow;
 mod stall;
+pub mod zone;
 
 use crate::world::World;
 use anyhow::{Result, bail};
@@ -32,7 +33,7 @@ pub trait Fault {
 }
 
 /// All kinds, with what they are.
-pub const KINDS: [(&str, &str); 26] = [
+pub const KINDS: [(&str, &str); 28] = [
     ("kill-one", "kill -9 of a random node"),
     ("kill-leader", "kill -9 of the node that leads the watched account's shard"),
     ("kill-majority", "kill -9 of a majority at once"),
@@ -44,6 +45,8 @@ pub const KINDS: [(&str, &str); 26] = [
     ("partition-ring", "every node sees a majority, no two see the same (three nodes: a bridge)"),
     ("partition-one-way", "one node is heard by nobody and hears all, or the other way round"),
     ("partition-flapping", "a node is cut off and mended again and again"),
+    ("zone-kill", "kill -9 of all nodes of a zone at once; needs --zones"),
+    ("zone-partition", "the nodes of a zone reach only each other; needs --zones"),
     ("slow", "packets 40 to 120 ms late, out of order"),
     ("loss", "a fifth of the packets lost at every node"),
     ("clock", "the wall clock of a node jumps by up to five minutes, back and forth"),
@@ -84,7 +87,13 @@ pub fn chosen(names: &[String]) -> Result<Vec<&'static str>> {
 
 /// Kinds that change which nodes run: never two at a time, nor beside others that count on a node.
 pub fn is_about_processes(kind: &str) -> bool {
-    kind.starts_with("kill") || needs_disks(kind) || matches!(kind, "drain" | "rolling" | "members" | "behind")
+    let restarts = matches!(kind, "drain" | "rolling" | "members" | "behind" | "zone-kill");
+    kind.starts_with("kill") || needs_disks(kind) || restarts
+}
+
+/// Kinds that strike a whole zone, and the name of their group.
+pub fn needs_zones(kind: &str) -> bool {
+    kind.starts_with("zone")
 }
 
 /// Kinds for which each node needs a file system of its own.
@@ -106,6 +115,8 @@ pub fn begin(kind: &str, world: &mut World, random: &mut Rng, watched: &str) -> 
         "partition-ring" => partition::ring(world, random)?,
         "partition-one-way" => partition::one_way(world, random)?,
         "partition-flapping" => partition::flapping(world, random),
+        "zone-kill" => zone::kill(world, random)?,
+        "zone-partition" => zone::cut_off(world, random)?,
         "slow" => slow::late(world)?,
         "loss" => slow::lost(world)?,
         "clock" => clock::jump(world, random, clock::NEAR_SECONDS)?,
@@ -152,6 +163,7 @@ mod tests {
         let chosen = |name: &str| chosen(&[name.to_owned()]);
         assert_eq!(chosen("all").unwrap().len(), KINDS.len());
         assert_eq!(chosen("kill").unwrap().len(), 4);
+        assert_eq!(chosen("zone").unwrap(), ["zone-kill", "zone-partition"]);
         assert_eq!(chosen("slow").unwrap(), ["slow"]);
         assert!(chosen("none").unwrap().is_empty());
         assert!(chosen("sloth").is_err());

@@ -31,7 +31,8 @@ fn others(world: &World, nodes: &[usize]) -> Vec<usize> {
     (0..world.size()).filter(|node| !nodes.contains(node)).collect()
 }
 
-fn cut_off(world: &World, nodes: &[usize]) -> Result<Box<dyn Fault>> {
+/// These nodes and the rest.
+pub fn cut_off(world: &World, nodes: &[usize]) -> Result<Box<dyn Fault>> {
     between(world, nodes, &others(world, nodes))?;
     Ok(Box::new(Cut { what: format!("cut off {}", named(nodes)) }))
 }

@@ -1,7 +1,7 @@
 //! When which faults come: a function of the seed, the length of the run and the kinds, so that a run can be repeated.
 //! Kinds come in rounds, each once per round in a new order; later rounds combine two where that makes sense.
 
-use super::is_about_processes;
+use super::{is_about_processes, needs_zones};
 use crate::limits::LONG_FAULT;
 use fastrand::Rng;
 use std::time::Duration;
@@ -56,8 +56,9 @@ fn partner(first: &str, kinds: &[&'static str], random: &mut Rng) -> Option<&'st
         let both_move = both_move || first.starts_with("pause") && is_about_processes(kind);
         let slow = ["slow", "loss"];
         let both_slow = slow.contains(&first) && slow.contains(*kind);
-        // Membership needs a majority that hears each other, and old data a peer that notices it.
-        let delicate = |kind: &str| matches!(kind, "members" | "drain" | "rolling" | "rollback");
+        // Membership needs a majority that hears each other, and old data a peer that notices it. A zone may fail
+        // only while the others are well.
+        let delicate = |kind: &str| matches!(kind, "members" | "drain" | "rolling" | "rollback") || needs_zones(kind);
         // The harness would block on the frozen disk.
         let blocks = freezes(first) && **kind == "damage" || first == "damage" && freezes(kind);
         family(kind) != family(first) && !both_move && !both_slow && !blocks && !delicate(first) && !delicate(kind)
@@ -101,6 +102,7 @@ mod tests {
         assert!(pairs.len() > 50);
         for pair in pairs {
             assert!(!(is_about_processes(pair[0]) && is_about_processes(pair[1])), "{pair:?}");
+            assert!(!pair.iter().any(|kind| needs_zones(kind)), "{pair:?}");
             assert!(!pair.contains(&"members") && pair[0] != pair[1], "{pair:?}");
         }
     }

@@ -38,6 +38,8 @@ pub struct Options {
     pub binary: PathBuf,
     /// How many nodes.
     pub nodes: usize,
+    /// How many zones they are in, in rotation; 0 gives them none.
+    pub zones: usize,
     /// Whether each has a small disk of its own.
     pub disks: bool,
     /// Whether clocks can be set.
@@ -159,6 +161,7 @@ impl World {
         let invitation = if node == 0 && self.member(node)?.lives == 0 { None } else { Some(self.invitation()?) };
         let address = self.network.address(node);
         let sink = format!("{}:{SINK_PORT}", self.network.sink());
+        let zone = self.zone(node).map(|zone| format!("--zone z{}", zone + 1)).unwrap_or_default();
         let member = self.members.get_mut(node).context("a node")?;
         member.lives += 1;
         let generation = if member.lives == 1 { String::new() } else { format!("x{}", member.lives) };
@@ -166,7 +169,7 @@ impl World {
         let flags = format!(
             "--name {0} --hostname {0}.example.org --domain example.org --bind {address} --bind 127.0.0.1 \
              --port-offset 0 --advertise {address}:{CLUSTER_PORT} --relay {sink} --dns 127.0.0.1:9 \
-             --queue-retry-first 1",
+             --queue-retry-first 1 {zone}",
             member.name
         );
         member.place.flags = flags.split_whitespace().map(str::to_owned).collect();
@@ -199,6 +202,16 @@ impl World {
     /// How many nodes there are.
     pub fn size(&self) -> usize {
         self.members.len()
+    }
+
+    /// How many zones there are.
+    pub fn zones(&self) -> usize {
+        self.options.zones
+    }
+
+    /// The zone of a node, counted from 0.
+    pub fn zone(&self, node: usize) -> Option<usize> {
+        node.checked_rem(self.options.zones)
     }
 
     /// Where clients go.
