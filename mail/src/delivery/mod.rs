@@ -25,6 +25,7 @@ mod plan;
 mod quota_warning;
 mod readers;
 mod reconsider;
+mod remote_claim;
 mod remote_copy;
 mod rescued;
 mod retries;

@@ -4,30 +4,44 @@ use super::Delivery;
 use super::filtering::unread;
 use super::onward::Scripts;
 use super::own_copy::Original;
-use super::remote_copy::{Way, recent_ids};
+use super::remote_claim::Way;
 use super::script_copies::Content;
+use super::sending::caused_by;
 use super::top::Top;
 use crate::accounts::Account;
 use crate::directory::Directory;
-use crate::limits::TRACE_FIELDS_BYTES_MAX;
+use crate::limits::{SETTLED_AGE_MS_MAX, TRACE_FIELDS_BYTES_MAX};
 use crate::mailbox::source::MessageSource;
 use crate::recipients::Resolved;
 use crate::spam::digest::PassesOn;
 use cluster::runtime::blocking;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
-use model::BodyRef;
 use model::directory::view::Target;
 use model::mailbox::row::{MessageRow, seconds};
+use model::{AccountId, BodyRef, MessageId, UnixMillis};
 use protocols::address::Address;
 use protocols::imap::store::StoreError;
 use protocols::mime::{fields, read_range};
 use protocols::sieve::Edited;
 use protocols::smtp::received::by_script;
 use protocols::smtp::{Body, Mail, Reply};
+use serde::Serialize;
 use spam::{Cause, Reason, Verdict};
 use std::io;
 use std::sync::Arc;
+
+/// A copy has one id for this long: shards forget an id by its time, and Junk can be older than that.
+const ID_PERIOD_MS: u64 = 24 * 3600 * 1000;
+
+/// The id for now, and all that shards still remember, including that one.
+fn recent_ids(now: UnixMillis, account: AccountId, what: impl Serialize) -> (MessageId, Vec<MessageId>) {
+    let id_of = |periods_ago: u64| {
+        let time = (now / ID_PERIOD_MS).saturating_sub(periods_ago) * ID_PERIOD_MS;
+        caused_by(MessageId::new(time, [0; 10]), account, &what)
+    };
+    (id_of(0), (0..=SETTLED_AGE_MS_MAX / ID_PERIOD_MS).map(id_of).collect())
+}
 
 impl PassesOn for Delivery {
     fn route<'a>(&'a self, owner: &'a Account) -> BoxFuture<'a, Result<u64, StoreError>> {
@@ -104,18 +118,30 @@ impl Delivery {
         }
         let has_remote = !remote.is_empty();
         for (address, to) in remote {
-            let (id, mut ids) = Way::Rescued.ids(now, original.content, &address);
-            ids.extend(Way::Released.ids(now, original.content, &address).1);
-            if !self.is_any_queued(ids).await? {
+            let wanted = Way::Rescue(crate::ids::operation(now));
+            let Some(claim) = self.claim(original.content, &address, wanted).await? else { continue };
+            if let Way::Rescue(id) = claim.way()
+                && !self.is_queued(id).await?
+            {
                 let message = self.stage(id, mail.clone(), vec![to], content.clone()).await?;
                 self.queue_once(id, &[&message]).await.map_err(|unconfirmed| unconfirmed.reply)?;
                 tracing::info!(%id, account = owner.address, "rescued message forwarded");
             }
+            self.note_sent(vec![claim]).await;
         }
         if has_remote && let Err(reply) = self.remove_held_copies(original).await {
             tracing::warn!(%id, %reply, "failed to remove the held copy of a rescued message");
         }
         Ok(true)
+    }
+
+    async fn is_any_queued(&self, ids: Vec<MessageId>) -> Result<bool, Reply> {
+        for id in ids {
+            if self.is_queued(id).await? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// Leaves out the accounts that have the message, as those do that got it when it arrived.

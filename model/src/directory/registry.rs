@@ -69,6 +69,8 @@ registry! {
         GROUP_MEMBER: Family<Nested> = "group-member ";
         /// By domain: the latest lists of held spam that its postmaster was sent. It ends when none is held.
         HELD_SPAM_LISTED: Family<str> = "spam held-listed ";
+        /// By a hash of withheld spam and a remote address: who sends it there.
+        SPAM_SENT: Family<str> = "spam sent ";
         /// The time since which Junk expires; absent while it does not.
         JUNK_SINCE: SettingKey = "spam junk-since";
         /// The time up to which a shard's kept mail was sampled.
@@ -227,6 +229,7 @@ mod tests {
             (HELD_SPAM_LISTED.of("x"), "spam held-listed x"),
             (JUNK_SINCE, "spam junk-since"),
             (KEPT_UNTIL.of(GroupId(7)), "spam kept-until 7"),
+            (SPAM_SENT.of("x"), "spam sent x"),
             (SPAM_UNLEARNED.of(AccountId(7)), "spam unlearned 7"),
             (SPAM_UNLEARNED_AFTER, "spam unlearned-after"),
             (LAST_LOGIN.of(AccountId(7)), "last-login 7"),

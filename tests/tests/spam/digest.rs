@@ -99,6 +99,33 @@ fn the_digest_and_rescued_mail_follow_a_forwarding_or_a_redirect_without_a_copy(
 }
 
 #[test]
+fn a_link_and_a_release_at_the_same_time_send_a_remote_address_one_copy() {
+    let site = Site::start(&[]);
+    site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
+    site.run(&["account", "forward", ANN, BOB, "ann@example.net", "--no-copy"]);
+    site.run(&["alias", "add", "list@example.org", "ann@example.net", "other@example.net"]);
+    let wanted = message(AUTHOR, "wanted", "the wallet");
+    site.send(PUBLIC, AUTHOR, &[ANN], &wanted);
+    let digest = || maildrop(&site, BOB).into_iter().find(|text| text.contains(&format!("spam rescue {ANN}")));
+    site.run(&["settings", "set", "junk-retention", "20s"]);
+    wait_until("the digest has arrived", PATIENCE, || digest().is_some());
+    site.run(&["settings", "set", "junk-retention", "30d"]);
+    let digest = digest().unwrap();
+    let link = digest.lines().find(|line| line.starts_with("https://")).unwrap();
+    site.send(PUBLIC, AUTHOR, &["list@example.org"], &wanted);
+    assert_eq!(site.relayed_except(1), ["ann@example.net"]);
+
+    let held = site.json(&["queue", "list"])[0]["id"].as_str().unwrap().to_owned();
+    let node = &site.node;
+    std::thread::scope(|scope| {
+        for command in [vec!["queue", "release", &held], vec!["spam", "rescue", ANN, link]] {
+            scope.spawn(move || wait_until(command[1], PATIENCE, || node.cli(&command).status.success()));
+        }
+    });
+    assert_eq!(site.relayed_except(0), ["ann@example.net", "ann@example.net", "other@example.net"]);
+}
+
+#[test]
 fn a_target_with_its_own_copy_gets_no_second_and_unrescued_mail_expires_after_a_forwarded_digest() {
     let site = Site::start(&[]);
     site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");

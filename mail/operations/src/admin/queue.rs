@@ -169,7 +169,7 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
         Reply::Refused(Refusal::NotFound) => refused("no such message or pending recipient"),
         reply => {
             accepted(reply)?;
-            admin.services.delivery.note_release(released).await;
+            Box::pin(admin.services.delivery.note_sent(released)).await;
             if let Some(removal) = removal {
                 removal.store(cluster, admin.services.clock.now()).await;
             }

@@ -71,6 +71,7 @@ const SETTINGS: &[(&str, Owner)] = {
         ("spam held-listed ", Cluster),
         ("spam junk-since", Cluster),
         ("spam kept-until ", Cluster),
+        ("spam sent ", Cluster),
         ("spam unlearned ", Account(Holding::State)),
         ("spam unlearned-after", Cluster),
         ("tenant ", Domain(DomainHolding::Tenancy)),
