@@ -20,6 +20,8 @@ NODES, USER = 5, 0
 REPLICAS, WITHOUT = ["leader", "follower 1", "follower 2"], "without"
 FACTOR, ROUND_TRIPS = 1.5, 3
 LISTED, ENVELOPES = 50, 200
+# New mail moves replicas and leaders only once it is measured (USAGE_FRESH_FOR and PLACEMENT_INTERVAL_IDLE).
+MEASURED_S = 35
 ROW = ["threadId", "mailboxIds", "keywords", "from", "subject", "receivedAt", "size", "preview", "hasAttachment"]
 NEWEST_FIRST = [{"property": "receivedAt", "isAscending": False}]
 
@@ -86,7 +88,8 @@ class Measurement:
         self.table, self.bars = Table(list(readers)), Bars()
 
     def pair(self, name: str, row: str, turn: int) -> None:
-        answers = []
+        # Whoever asks a replica first fills its caches for the next, and one replica serves two of the columns.
+        answers = [READS[name](self.readers[column], turn) for column in REPLICAS]
         for column in reversed(self.readers) if turn % 2 else self.readers:
             reader, links = self.readers[column], self.cluster.links
             received, start = links.received_bytes(reader.node), time.perf_counter()
@@ -122,8 +125,10 @@ def main() -> int:
     mix = Mix(options.corpus, 1)
     with linked.running(options, NODES, 1) as [cluster], ExitStack() as cleanup:
         cluster.fill(cluster.places()[USER].leader, USER, mix.take(options.messages))
-        cluster.settle()
+        measured_at = time.monotonic() + MEASURED_S
         cluster.rest()
+        time.sleep(max(measured_at - time.monotonic(), 0))
+        cluster.settle()
         place, words = cluster.places()[USER], mix.vocabulary().rare
         near = [place.leader, *place.followers]
         far = min(set(range(NODES)) - set(near), key=lambda node: len(bodies(cluster, node)))
@@ -136,9 +141,10 @@ def main() -> int:
                     measurement.read(name, round_trip_ms, range(number * options.pairs, (number + 1) * options.pairs))
         finally:
             measurement.table.print()
+        code = measurement.bars.report()
         if cluster.places()[USER] != place:
             raise RuntimeError("the shard or its leader moved during the measurement")
-        return measurement.bars.report()
+        return code
 
 
 if __name__ == "__main__":

@@ -63,7 +63,7 @@ def load(cluster: LinkedCluster, seconds: int) -> tuple[int, int]:
             with cluster.smtp_at(sent % NODES) as smtp:
                 smtp.socket.settimeout(DELIVERY_S_MAX)
                 smtp.deliver(small(sent % USERS))
-        except (RuntimeError, TimeoutError):
+        except (RuntimeError, OSError):
             failed += 1
         sent += 1
         time.sleep(DELIVERY_INTERVAL_S)

@@ -15,6 +15,8 @@ from servers import wait_for
 from table import Table, progress
 
 NODES = 3
+# The others have given up on a dead node by then, whether it led the shard or not.
+NOTICED_S = 3
 
 
 def indexed(cluster: LinkedCluster) -> list[int]:
@@ -53,7 +55,8 @@ def fail_over(cluster: LinkedCluster, user: int, messages: list[Message], word: 
         inbox.select()
         search("before")
         cluster.kill(victim)
-        # `rest` measures the election.
+        # `rest` measures the failover itself.
+        time.sleep(NOTICED_S)
         wait_for("a new leader", lambda: can_read(inbox), 0.05)
         search("first after the failover")
         search("right after that")
@@ -61,7 +64,6 @@ def fail_over(cluster: LinkedCluster, user: int, messages: list[Message], word: 
         search("at rest")
     if any(answer != answers[0] for answer in answers):
         raise RuntimeError(f"searches for {word} find {[len(answer) for answer in answers]} messages")
-    cluster.restart(victim)
     return figures
 
 
@@ -76,6 +78,9 @@ def main() -> None:
     with linked.running(options, NODES, options.pairs) as [cluster]:
         table = Table([cluster.name])
         for user in range(options.pairs):
+            for node in set(range(NODES)) - set(cluster.living()):
+                cluster.restart(node)
+                cluster.settle()
             figures = fail_over(cluster, user, mix.take(options.messages), words[user % len(words)])
             progress(f"pair {user + 1}", figures)
             table.add(cluster.name, figures)

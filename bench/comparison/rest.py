@@ -25,6 +25,9 @@ FAILOVER_RATIO_MAX = 1.15
 # After the last `status`, so that groups have gone quiet.
 QUIET_S = 3
 RETRY_S = 0.02
+# The jobs of a new cluster have ended by then, such as its looks for accounts to index (INDEX_LOOKS).
+STARTUP_S = 25
+DAY_S = 86_400
 
 
 def counters(cluster: LinkedCluster) -> tuple[float, ...]:
@@ -39,6 +42,8 @@ def idle(clusters: list[LinkedCluster], seconds: int, table: Table) -> None:
         elapsed_s, *used = (now - then for now, then in zip(counters(cluster), earlier))
         cpu_s, sent, packets = (amount / elapsed_s / NODES for amount in used)
         figures = {CPU: cpu_s * 100, TRAFFIC: sent / 1000, "idle node, packets sent per second": packets}
+        figures["idle node, CPU minutes per day"] = cpu_s * DAY_S / 60
+        figures["idle node, GB sent per day"] = sent * DAY_S / 1e9
         progress(cluster.name, figures)
         table.add(cluster.name, figures)
 
@@ -97,7 +102,7 @@ def main() -> int:
         table = Table([cluster.name for cluster in clusters])
         concurrently(lambda cluster: cluster.deliver([small(user) for user in range(USERS)]), clusters)
         concurrently(LinkedCluster.rest, clusters)
-        time.sleep(QUIET_S)
+        time.sleep(STARTUP_S)
         for _ in range(options.pairs):
             idle(clusters, options.seconds, table)
         for pair in range(options.pairs):
