@@ -9,6 +9,7 @@ use crate::delegation_table::DelegationTable;
 use crate::disk_health::DiskReport;
 use crate::error::{ProposeError, ReadError};
 use crate::group::Group;
+use crate::leaderless::{LeaderlessTimes, leaderless};
 use crate::limits::{ENTRY_BYTES_MAX, PROPOSE_TIMEOUT};
 use crate::metrics::Counters;
 use crate::notices::Notices;
@@ -20,7 +21,7 @@ use crate::routing::{ReadView, Router};
 use crate::runtime::{self, Instant, random_bytes, timeout_at};
 use crate::scrub_state::ScrubState;
 use crate::shard_cache::ShardCache;
-use crate::status::ClusterStatus;
+use crate::status::{ClusterStatus, GroupStatus};
 use crate::transport::Transport;
 use faults::Fault;
 use model::directory::DirectoryCommand;
@@ -51,6 +52,8 @@ pub(crate) struct NodeContext {
     pub router: Arc<Router>,
     pub directory: Directory,
     pub quorums: QuorumMonitor,
+    /// For how long groups have been without a leader.
+    pub leaderless_times: LeaderlessTimes,
     pub counters: Arc<Counters>,
     pub shard_cache: ShardCache,
     /// How many shards the cluster has.
@@ -145,6 +148,11 @@ impl NodeContext {
     pub fn is_blocked(&self, group: GroupId) -> bool {
         let reporters = self.router.vitals.blocked_on(group);
         !reporters.is_empty() && self.router.leader_of(group).is_none_or(|leader| reporters.contains(&leader))
+    }
+
+    /// Those of the local replicas that need a leader and know none. Reads memory only.
+    pub fn leaderless(&self, statuses: &[GroupStatus]) -> Vec<GroupId> {
+        leaderless(self.node, statuses, &self.directory.last_rows().unwrap_or_default().groups)
     }
 
     /// See [`crate::Cluster::disk`].

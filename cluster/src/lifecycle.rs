@@ -13,6 +13,7 @@ use crate::error::StartError;
 use crate::files::Files;
 use crate::handle::Cluster;
 use crate::identity::Identity;
+use crate::leaderless::LeaderlessTimes;
 use crate::limits::{DIRECTORY_WAIT, DRAIN_TIMEOUT, PROPOSED_BYTES_MAX, RECOVERY_TIMEOUT};
 use crate::members;
 use crate::notices::Notices;
@@ -89,6 +90,7 @@ impl Cluster {
             clock,
             directory: Directory::new(replicas.clone()),
             quorums: QuorumMonitor::default(),
+            leaderless_times: LeaderlessTimes::default(),
             replicas,
             router,
             counters: shared.counters.clone(),
@@ -127,6 +129,7 @@ impl Cluster {
         clock_monitor::start(context).await;
         abandoned_sync::start(context).await;
         start_groups(progress, &context.replicas, shared).await?;
+        context.leaderless_times.start(context.replicas.groups().iter().map(|group| group.context().group));
         let (replicas, notify) = (context.replicas.clone(), shared.compaction_notify.clone());
         let compaction = compaction::run(replicas, notify, context.stopping.clone());
         runtime::spawn(context.tasks.track_future(compaction));

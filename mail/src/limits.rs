@@ -106,6 +106,13 @@ pub const STALE_READ_AGAIN: Duration = Duration::from_secs(1);
 pub const DELEGATE_VAIN_WAIT_MIN: Duration = Duration::from_secs(2);
 /// How long each further node then waits for its read barrier: enough for a round trip to a distant leader.
 pub const HURRIED_READ_TIMEOUT: Duration = Duration::from_millis(500);
+/// How long a response that has begun waits for its shard. A new leader may first have to copy the largest message to a
+/// follower; clients and HTTPS connections stand about this much silence.
+pub const RESUME_PATIENCE: Duration = Duration::from_secs(120);
+/// The pause between its read barriers.
+pub const RESUME_WAIT: Duration = Duration::from_millis(250);
+/// Its attempts without progress, each behind a barrier that has passed: by then its message is at fault, not a leader.
+pub const RESUME_ATTEMPTS_MAX: u32 = 3;
 /// The pause before a read is tried again.
 pub const READ_AGAIN_WAIT: Duration = Duration::from_millis(50);
 /// How often a node looks which groups it leads: news of an election, for work that is not in a hurry. 33 reads of a
@@ -189,6 +196,8 @@ pub const NEW_FOLDER_GUESTS_TIMEOUT: Duration = Duration::from_secs(5);
 pub const SHARED_ACCOUNTS_TIMEOUT: Duration = Duration::from_millis(500);
 /// How often an event stream looks for accounts that are shared through groups, of which nothing notifies it.
 pub const SHARED_ACCOUNTS_INTERVAL: Duration = Duration::from_secs(60);
+/// How soon NOTIFY, or an event stream for its shared accounts, reads again after a failure: the time of an election.
+pub const WATCH_RETRY_WAIT: Duration = Duration::from_secs(2);
 /// Shared accounts that one event stream follows. Each adds 30 bytes to the event id, which returns in a header.
 pub const SHARED_ACCOUNTS_WATCHED_MAX: usize = 100;
 /// Of those, how many a new event stream reads at once: half of what a delegate serves for one account.

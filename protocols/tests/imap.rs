@@ -6,8 +6,8 @@
 //! the user these rights, `! later SECONDS` moves the store's clock, `! stranger` connects from afar, `! jmap URL`
 //! connects to a server with JMAP, `! fail` makes the next request fail, `! alone` takes the store's quorum away and `!
 //! together` gives it back, `! shutdown`, `! timeout` and `! silence` are events. A file that begins with `! login`
-//! starts logged in, one with `! sha1` on a server that offers SCRAM-SHA-1. With
-//! UPDATE_TRANSCRIPTS=1 the answers are written anew, to be reviewed.
+//! starts logged in, one with `! sha1` on a server that offers SCRAM-SHA-1. `! unavailable NAME` stands for an owner
+//! that cannot be read. With UPDATE_TRANSCRIPTS=1 the answers are written anew, to be reviewed.
 
 use std::cell::RefCell;
 use std::fmt::Write as _;
@@ -16,7 +16,7 @@ use std::rc::Rc;
 
 use crate::imap_store::account::Account;
 use crate::imap_store::connection::{Connection, config, plain};
-use protocols::imap::store::StoreError;
+use protocols::imap::store::{Rights, StoreError};
 use protocols::imap::{Config, rights};
 
 /// The transcript with the answers this run gave.
@@ -123,6 +123,11 @@ impl Run {
                 let (mailbox, letters) = rest.rsplit_once(' ').expect("mailbox and rights");
                 let rights = rights::parse(letters).expect("rights");
                 self.account.borrow_mut().limited.insert(mailbox.to_owned(), rights);
+            }
+            "unavailable" => {
+                let mut account = self.account.borrow_mut();
+                account.names.insert(rest.to_owned());
+                account.limited.insert(rest.to_owned(), Rights::NONE);
             }
             "vanish" => self.account.borrow_mut().vanishing = Some(rest.to_owned()),
             "later" => self.account.borrow_mut().now += rest.parse::<i64>().expect("seconds"),
@@ -248,5 +253,5 @@ transcripts! {
     extended_syntax fetch filters fresh http identify idle invalid internationalisation jmap_access keywords language lenient lifecycle list list_extended list_metadata list_status metadata
     login logout message_limit moving multisearch names news nil no_quorum no_select notify notify_flags notify_metadata nul object_id pipelining preview privacy qresync quota replace save_date scram_sha1
     partial search search_fuzzy search_header search_keys searchres sections select sent_dates sort special_use store store_overtaken subscribe
-    thread timeout transport uid_commands uid_only uidvalidity unauthenticate url_auth utf8
+    thread timeout transport uid_commands uid_only uidvalidity unauthenticate unavailable_owner url_auth utf8
 }

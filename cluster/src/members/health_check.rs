@@ -11,7 +11,7 @@ use crate::limits::{
 use crate::members::sick_leader;
 use crate::members::status_poll::{HealthRequest, request_health};
 use crate::runtime::{Instant, ticks};
-use crate::status::Role;
+use crate::status::{GroupStatus, Role};
 use model::{Feature, GroupId, NodeId};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::io;
@@ -53,7 +53,10 @@ pub async fn run(context: Arc<NodeContext>) {
         ticks.tick().await;
         let groups = context.replicas.groups();
         let peers: BTreeSet<NodeId> = context.transport.peers().into_iter().map(|peer| peer.node).collect();
-        tracks = groups.iter().filter_map(|group| advance(&context, group, &mut tracks)).collect();
+        let statuses = Vec::from_iter(groups.iter().map(|group| group.status()));
+        context.leaderless_times.sample(&context.leaderless(&statuses));
+        let sampled = groups.iter().zip(&statuses);
+        tracks = sampled.filter_map(|(group, status)| advance(&context, group, status, &mut tracks)).collect();
         let earlier = tracks.iter().filter_map(|((group, _), track)| Some((*group, *track.positions.back()?)));
         context.router.vitals.observe(Observed {
             disk: disk.sample(&context.store),
@@ -78,9 +81,13 @@ pub async fn run(context: Arc<NodeContext>) {
 }
 
 /// Takes a running replica's track out of `tracks` and adds a sample.
-fn advance(context: &NodeContext, group: &Group, tracks: &mut Tracks) -> Option<((GroupId, u64), Track)> {
+fn advance(
+    context: &NodeContext,
+    group: &Group,
+    status: &GroupStatus,
+    tracks: &mut Tracks,
+) -> Option<((GroupId, u64), Track)> {
     let replica = group.replica()?;
-    let status = group.status();
     let key = (status.group, group.context().replica);
     let mut track = tracks.remove(&key).unwrap_or_default();
     // Only a leader's log never shrinks within a term.

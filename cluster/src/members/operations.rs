@@ -3,11 +3,12 @@
 
 use crate::error::{ProposeError, ReadError};
 use crate::handle::Cluster;
+use crate::leaderless::Leaders;
 use crate::limits::{DIAL_BACKOFF_MIN, FIND_NODE_TIMEOUT};
 use crate::members::token::Token;
 use crate::members::usage::Measurements;
 use crate::members::{placement_controller, status_poll};
-use crate::replicas::{DirectoryRows, Step, lacks_room};
+use crate::replicas::{DirectoryRows, PlacementInput, Step, lacks_room, waiting_for_room};
 use crate::report::{NodeHealth, NodeReport};
 use crate::runtime::{Instant, random_bytes, sleep};
 use crate::transport::{CallError, Service, resolve};
@@ -16,7 +17,7 @@ use model::directory::members::MemberCommand;
 use model::directory::row::{NodeRow, TokenId, TokenRow};
 use model::directory::view;
 use model::{Feature, GroupId, NodeId, Refusal, Reply};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -103,6 +104,23 @@ impl Cluster {
         usage.is_some_and(|usage| lacks_room(&rows.groups, &usage, node, shards))
     }
 
+    /// For each leaving node, its shards that fit on none of the `reachable` nodes. Measures all of those.
+    pub async fn waiting_for_room(&self, reachable: Vec<NodeId>) -> BTreeMap<NodeId, Vec<GroupId>> {
+        let Some(rows) = self.context().directory.recent_rows().await else { return BTreeMap::new() };
+        let mut measurements = Measurements::default();
+        let Some(usage) = measurements.refresh(self.context(), &rows, reachable).await else { return BTreeMap::new() };
+        let measured = BTreeSet::from_iter(usage.keys().copied());
+        waiting_for_room(PlacementInput {
+            nodes: &rows.nodes,
+            groups: &rows.groups,
+            settled: &BTreeSet::new(),
+            reachable: &measured,
+            holding: &measured,
+            zones: &rows.zones,
+            usage: Some(&usage),
+        })
+    }
+
     /// The status of every node that responds, this one included.
     pub async fn overview(&self) -> BTreeMap<NodeId, NodeReport> {
         status_poll::overview(self.context()).await
@@ -111,6 +129,12 @@ impl Cluster {
     /// The health of this node. Reads memory only.
     pub fn health(&self) -> NodeHealth {
         status_poll::local_health(self.context())
+    }
+
+    /// Whether the replicas that this node serves from have leaders. Reads memory only.
+    pub fn leaders(&self) -> Leaders {
+        let context = self.context();
+        context.leaderless_times.judge(&context.leaderless(&context.status().groups))
     }
 
     /// Nodes and placement in the local copy of the directory; as last read while the disk does not respond.

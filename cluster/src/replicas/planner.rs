@@ -70,6 +70,20 @@ pub fn plan(input: PlacementInput<'_>, room: usize) -> Vec<Step> {
     steps
 }
 
+/// For each leaving node, the shards that [`plan`] leaves on it because they fit on no node that could take them.
+pub fn waiting_for_room(input: PlacementInput<'_>) -> BTreeMap<NodeId, Vec<GroupId>> {
+    let planner = Planner::new(input);
+    let mut waiting = BTreeMap::<NodeId, Vec<GroupId>>::new();
+    for (group, row) in input.groups.iter().filter(|(group, _)| !group.is_directory()) {
+        if planner.candidates(row).next().is_some() && planner.shard(*group, row).is_none() {
+            for node in row.nodes().filter(|node| planner.leaves(*node)) {
+                waiting.entry(node).or_default().push(*group);
+            }
+        }
+    }
+    waiting
+}
+
 /// The nodes that a group adds and removes.
 type Change = (Option<NodeId>, Option<NodeId>);
 

@@ -67,6 +67,10 @@ impl TestCluster {
     }
 
     fn plan_while(&self, is_settled: impl Fn(GroupId) -> bool, room: usize) -> Vec<Step> {
+        self.with_input(is_settled, |input| plan(input, room))
+    }
+
+    fn with_input<T>(&self, is_settled: impl Fn(GroupId) -> bool, decide: impl FnOnce(PlacementInput<'_>) -> T) -> T {
         let settled = self.groups.keys().copied().filter(|group| is_settled(*group)).collect();
         let members = self.nodes.iter().filter(|(_, row)| row.is_member()).map(|(node, _)| *node);
         let reachable = members.filter(|node| !self.unreachable.contains(node)).collect();
@@ -75,7 +79,7 @@ impl TestCluster {
         let usage = BTreeMap::from_iter(self.disks.keys().map(|node| (*node, self.usage(*node))));
         let usage = (!usage.is_empty()).then_some(&usage);
         let (settled, reachable, holding) = (&settled, &reachable, &holding);
-        plan(PlacementInput { nodes, groups, settled, reachable, holding, zones, usage }, room)
+        decide(PlacementInput { nodes, groups, settled, reachable, holding, zones, usage })
     }
 
     fn usage(&self, node: NodeId) -> Usage {
@@ -334,6 +338,10 @@ fn no_disk_is_filled_and_no_replica_is_dropped_for_lack_of_space() {
     cluster.settle();
     assert!(GroupId::shards().all(|group| cluster.replicas_of(group).len() == SHARD_REPLICAS));
     assert_eq!((cluster.counts()[3], cluster.nodes[&NodeId(3)].state), (9, NodeState::Leaving));
+    let left = Vec::from_iter(GroupId::shards().filter(|group| cluster.replicas_of(*group).contains(&NodeId(3))));
+    assert_eq!(cluster.with_input(|_| true, waiting_for_room), BTreeMap::from([(NodeId(3), left)]));
+    cluster.disks.insert(small, 1_000 * GIB);
+    assert!(cluster.with_input(|_| true, waiting_for_room).is_empty());
 }
 
 proptest! {

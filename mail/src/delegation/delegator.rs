@@ -1,5 +1,6 @@
 //! Runs work where its shard is, and moves it on when that node fails.
 
+use super::resume::{Shard, is_passing, resuming};
 use super::route::Stop;
 use super::work::{Once, Reading, Sent};
 use super::{Answers, Call, Out, Query, Target, Work, is_delegate};
@@ -7,7 +8,7 @@ use crate::limits::DELEGATE_VAIN_WAIT_MIN;
 use crate::replication::reading::{hurrying, is_hurried};
 use bytes::Bytes;
 use cluster::runtime::Instant;
-use cluster::{Cluster, DelegationError};
+use cluster::{Cluster, DelegationError, ReadError};
 use faults::Fault;
 use futures::FutureExt;
 use futures::future::BoxFuture;
@@ -19,6 +20,13 @@ use protocols::imap::store::StoreError;
 pub struct Delegator {
     pub(super) cluster: Cluster,
     pub(super) has_index: bool,
+}
+
+/// A target, and the context in which work on it would run here.
+struct Targeted<C> {
+    delegator: Delegator,
+    target: Target,
+    context: C,
 }
 
 /// Why a node has not finished work.
@@ -45,9 +53,27 @@ impl Delegator {
         is_delegate() || self.cluster.is_ready_for(shard)
     }
 
-    /// The answers of `work`, which begins when the first is asked for. `context` is used if it runs here.
-    pub fn stream<W: Work>(&self, target: impl Into<Target>, work: W, context: &W::Context) -> Answers<W> {
-        let (delegator, target, context) = (self.clone(), target.into(), context.clone());
+    /// The answers of `work`, which begins when the first is asked for. `context` is used if it runs here. Once it has
+    /// made progress, it waits up to [`crate::limits::RESUME_PATIENCE`] for a shard that cannot be read.
+    pub fn stream<W: Work + Clone>(&self, target: impl Into<Target>, work: W, context: &W::Context) -> Answers<W> {
+        resuming(Targeted { delegator: self.clone(), target: target.into(), context: context.clone() }, work, false)
+    }
+
+    /// As [`Self::call`] for a response that has begun and cannot go on without the answer: it waits as a stream does.
+    pub fn call_within_response<C: Call + Clone>(
+        &self,
+        target: Target,
+        call: C,
+        context: &C::Context,
+    ) -> BoxFuture<'static, Result<C::Answer, StoreError>> {
+        let shard = Targeted { delegator: self.clone(), target, context: context.clone() };
+        let mut answers = resuming(shard, Once(call), true);
+        async move { answers.next().await?.ok_or(StoreError::Internal) }.boxed()
+    }
+
+    /// Tries the other nodes, and then this one.
+    fn attempt<W: Work>(&self, target: Target, work: W, context: &W::Context) -> Answers<W> {
+        let (delegator, context) = (self.clone(), context.clone());
         Answers::<W>::of(|out| async move {
             let mut has_waited = is_hurried();
             match delegator.elsewhere(target, work, &out, &mut has_waited).await? {
@@ -68,7 +94,7 @@ impl Delegator {
         if !call.searches_text() && self.runs_here(target.shard) {
             return call.run(context.clone()).boxed();
         }
-        let mut answers = self.stream(target, Once(call), context);
+        let mut answers = self.attempt(target, Once(call), context);
         async move { answers.next().await?.ok_or(StoreError::Internal) }.boxed()
     }
 
@@ -126,7 +152,8 @@ impl Delegator {
         Ok(Some(work))
     }
 
-    /// Passes on the answers of one node, and leaves in `work` what remains after them.
+    /// Passes on the answers of one node, and leaves in `work` what remains after them. Only progress counts as an
+    /// answer, or work that every node begins and none can continue would go round for ever.
     async fn offer<W: Work>(
         &self,
         (stop, has_waited): (Stop, bool),
@@ -152,14 +179,19 @@ impl Delegator {
             if !faults::planted(Fault::DelegationRestarts) {
                 work.advance(&answer);
             }
-            *has_answered = true;
+            *has_answered |= W::is_progress(&answer);
             out.send(answer).await;
         }
         Ok(())
     }
 }
 
-/// Whether another replica may do better.
-fn is_passing(error: StoreError) -> bool {
-    matches!(error, StoreError::Unavailable | StoreError::NoQuorum)
+impl<W: Work> Shard<W> for Targeted<W::Context> {
+    fn attempt(&self, work: W) -> Answers<W> {
+        self.delegator.attempt(self.target, work, &self.context)
+    }
+
+    fn barrier(&self) -> BoxFuture<'_, Result<(), ReadError>> {
+        async move { self.delegator.cluster.read(self.target.shard).await.map(drop) }.boxed()
+    }
 }

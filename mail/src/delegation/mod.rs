@@ -7,6 +7,7 @@
 mod answers;
 mod delegator;
 mod kinds;
+mod resume;
 mod route;
 mod work;
 

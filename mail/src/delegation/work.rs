@@ -46,7 +46,12 @@ pub trait Work: Serialize + DeserializeOwned + Send + Sync + 'static {
         true
     }
 
-    /// Becomes the work that remains after an answer of another node, which may be nothing.
+    /// Whether less remains after an answer than before it.
+    fn is_progress(_answer: &Self::Answer) -> bool {
+        true
+    }
+
+    /// Becomes the work that remains after an answer, which may be nothing.
     fn advance(&mut self, answer: &Self::Answer);
 
     /// Takes its own read barrier. After `Unavailable` or `NoQuorum`, repeatable work continues on another replica.
@@ -100,7 +105,7 @@ pub(super) enum Sent<A> {
 }
 
 /// A [`Call`] as [`Work`].
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct Once<C>(pub C);
 
 impl<C: Call> Work for Once<C> {

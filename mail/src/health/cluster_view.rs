@@ -56,6 +56,7 @@ impl ClusterView<'_> {
         let groups = report.map_or(&[][..], |report| &report.status.groups);
         let lags = groups.iter().map(|group| self.lag(group.group, node));
         let disk = report.and_then(|report| report.health.as_ref()).map(|health| &health.disk);
+        let placed = || self.groups.values().filter(|row| row.replica_on(node).is_some()).count();
         NodeItem {
             id: node.0,
             name: row.facts.name.clone(),
@@ -72,7 +73,7 @@ impl ClusterView<'_> {
             here: node == self.here,
             reachable: report.is_some(),
             leads: groups.iter().filter(|group| group.role == Role::Leader).count() as u64,
-            replicas: groups.len() as u64,
+            replicas: report.map_or_else(placed, |_| groups.len()) as u64,
             lag: report.map(|_| lags.flatten().sum()),
             clock_offset_ms: report.map(|report| report.clock_offset_ms),
             round_trip_ms: distance::round_trip(self.reports, self.here, node).map(distance::millis),
@@ -274,6 +275,7 @@ mod tests {
         let (nodes, shards) = picture(&BTreeMap::from([report(2, Role::Follower, 5, Some(1), 97)]));
         assert_eq!((shards[0].leader.as_deref(), shards[0].replicas[0].lag), (None, None));
         assert_eq!(nodes.iter().map(|node| node.reachable).collect::<Vec<_>>(), [false, true, false]);
+        assert_eq!(nodes.iter().map(|node| node.replicas).collect::<Vec<_>>(), [1, 1, 1]);
         let (_, shards) = picture(&BTreeMap::new());
         assert_eq!(shards[0].replicas.iter().filter(|at| at.voter && !at.reachable).count(), 3);
     }

@@ -16,6 +16,7 @@ mod overview;
 mod quorum;
 mod readiness;
 mod records;
+mod removal;
 mod streaks;
 pub mod zones;
 
@@ -28,4 +29,5 @@ pub use overview::ClusterOverview;
 pub use quorum::lost_quorum;
 pub use readiness::Obstacle;
 pub use records::RecordFaults;
+pub use removal::stuck_removals;
 pub use streaks::{Service, Streaks};

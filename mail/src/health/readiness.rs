@@ -1,7 +1,7 @@
 //! Whether this node accepts mail, from its memory alone.
 
 use super::{Finding, Outages};
-use cluster::{Cluster, DiskCondition};
+use cluster::{Cluster, DiskCondition, Leaders};
 
 /// Why a node accepts no mail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -21,9 +21,12 @@ pub enum Obstacle {
     /// Some of its replicas are fenced, or its directory lacks a node that has joined.
     #[error("it has old or diverged data")]
     OldData,
-    /// An election, or a replica that has stopped.
+    /// Elections fail, or a replica has stopped.
     #[error("a group has no leader")]
     NoLeader,
+    /// A leader has just failed or is moving.
+    #[error("a group is electing a leader")]
+    Electing,
     /// A leader refuses to append, because its quorum lags or hangs.
     #[error("a group cannot commit")]
     Stalled,
@@ -35,7 +38,7 @@ pub enum Obstacle {
 impl Obstacle {
     /// The obstacle of a node that is neither stopping nor draining.
     pub fn find(cluster: &Cluster, outages: &Outages) -> Option<Obstacle> {
-        let health = cluster.health();
+        let (health, leaders) = (cluster.health(), cluster.leaders());
         let is_disk_usable = match health.disk.condition {
             DiskCondition::Healthy => true,
             // It still leads only if no node is better, and a balancer must not drop them all.
@@ -48,8 +51,10 @@ impl Obstacle {
             Some(Obstacle::NoQuorum)
         } else if !health.history.fenced.is_empty() || cluster.has_unknown_peers() {
             Some(Obstacle::OldData)
-        } else if !cluster.status().is_available() {
+        } else if leaders == Leaders::Missing {
             Some(Obstacle::NoLeader)
+        } else if leaders == Leaders::Electing {
+            Some(Obstacle::Electing)
         } else if cluster.groups().any(|group| cluster.is_blocked(group)) {
             Some(Obstacle::Stalled)
         } else {
@@ -57,9 +62,9 @@ impl Obstacle {
         }
     }
 
-    /// Whether `/readyz` fails. A shared milter or one stalled shard affects all nodes at once, and must not take IMAP
-    /// and the console off the load balancer.
+    /// Whether `/readyz` fails. An election, a shared milter or one stalled shard affects all nodes at once, and must
+    /// not take IMAP and the console off the load balancer.
     pub fn fails_readiness(self) -> bool {
-        !matches!(self, Obstacle::Stalled | Obstacle::Milter)
+        !matches!(self, Obstacle::Electing | Obstacle::Stalled | Obstacle::Milter)
     }
 }

@@ -15,9 +15,11 @@ pub fn judge(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<ZoneItem> {
     if nodes.iter().all(|node| node.zone.is_none()) {
         return Vec::new();
     }
-    let item = |((name, _), nodes): ((&str, bool), Vec<String>)| {
+    let is_zone = |name: &str| nodes.iter().any(|node| node.zone.as_deref() == Some(name));
+    let item = |((name, is_node), nodes): ((&str, bool), Vec<String>)| {
+        let name = if is_node && is_zone(name) { format!("{name} (no zone)") } else { name.to_owned() };
         let reason = obstacle(&nodes, shards);
-        ZoneItem { name: name.to_owned(), nodes, may_fail: reason.is_none(), reason }
+        ZoneItem { name, nodes, may_fail: reason.is_none(), reason }
     };
     members(nodes.iter()).into_iter().map(item).collect()
 }
@@ -166,6 +168,11 @@ mod tests {
         shards[1].replicas[0].reachable = false;
         let reason = "that would stop writes on shard 1, because 2 is unreachable";
         assert_eq!(said("aabbc", &shards), ["b", "c"].map(|zone| format!("cannot lose zone {zone}: {reason}")));
+    }
+
+    #[test]
+    fn a_node_without_a_zone_is_told_from_a_zone_of_its_name() {
+        assert_eq!(said("-1b", &shards(&["123"])), ["can lose any 1 zone: 1, 1 (no zone) or b"]);
     }
 
     #[test]

@@ -4,14 +4,16 @@
 use super::metadata_changes::NotedEntries;
 use super::reading;
 use super::reads::AccountNews;
-use super::shared_watch::SharedWatch;
+use super::shared_watch::{SharedWatch, Sharers};
 use super::sharing::merged;
 use crate::accounts::Account;
+use crate::limits::WATCH_RETRY_WAIT;
 use crate::mailbox::metadata::SPECIAL_USE;
 use crate::mailbox::{Listener, Mailboxes};
-use model::{AccountId, FolderId, ModSeq};
+use cluster::runtime::{Instant, sleep_until};
+use model::{FolderId, ModSeq};
 use protocols::imap::store::{AccountChanges, MailboxInfo, SpecialUse, StoreError};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// See the module.
 pub struct AccountWatch {
@@ -24,6 +26,8 @@ pub struct AccountWatch {
     /// The roles of own mailboxes, which clients see as a metadata entry.
     roles: BTreeMap<FolderId, SpecialUse>,
     shared: Box<SharedWatch>,
+    /// When to read again what could not be read. The end of an outage is no change, so no listener hears of it.
+    retry_at: Option<Instant>,
 }
 
 impl AccountWatch {
@@ -37,17 +41,27 @@ impl AccountWatch {
             entries: NotedEntries::default(),
             roles: BTreeMap::new(),
             shared: Box::default(),
+            retry_at: None,
         }
     }
 
     /// Waits for a change. Cancel-safe.
     pub async fn news(&mut self) {
+        let retry_at = self.retry_at;
+        let retry = async move {
+            match retry_at {
+                // Boxed: it is rare, and every idle session would hold room for it.
+                Some(at) => Box::pin(sleep_until(at)).await,
+                None => std::future::pending().await,
+            }
+        };
         // Of one change of the list both hear, one after the other.
         tokio::select! {
             biased;
             () = self.names.news() => self.has_new_names = true,
             () = self.all.news() => {}
             () = self.shared.news() => {}
+            () = retry => self.retry_at = None,
         }
     }
 
@@ -58,27 +72,28 @@ impl AccountWatch {
         self.all.take_news() | self.shared.take_news() | names
     }
 
-    /// Reads what `owners` share with the user, for the next [`Self::changes`].
-    pub async fn refresh_shared(
-        &mut self,
-        mailboxes: &Mailboxes,
-        user: AccountId,
-        groups: BTreeSet<String>,
-        owners: Vec<Account>,
-    ) {
-        self.has_new_names |= self.shared.refresh(mailboxes, user, groups, owners).await;
+    /// To be called after each attempt to read changes. Returns whether it has missed any; [`Self::news`] then returns
+    /// again soon.
+    pub fn plan_retry(&mut self, has_failed: bool) -> bool {
+        let is_behind = has_failed || self.shared.is_partial();
+        self.retry_at = is_behind.then(|| Instant::now() + WATCH_RETRY_WAIT);
+        is_behind
     }
 
-    /// What changed since `since`; `metadata`: what clients noted about mailboxes too.
+    /// What changed since `since`, also in the mailboxes of `sharers`. With `metadata`, that counts too.
     ///
     /// # Errors
     /// As [`Mailboxes::read`]; what changed is found again then.
-    pub async fn changes(
+    pub(super) async fn changes(
         &mut self,
         mailboxes: &Mailboxes,
         owner: &Account,
         (since, metadata): (Option<ModSeq>, bool),
+        sharers: Option<Sharers>,
     ) -> Result<AccountChanges, StoreError> {
+        if let Some(sharers) = sharers {
+            self.has_new_names |= self.shared.refresh(mailboxes, owner.id, sharers).await;
+        }
         self.has_new_names |= self.names.take_news();
         let entries_state = metadata.then_some(self.entries.state());
         let news = AccountNews { since, with_names: self.has_new_names, entries_state };

@@ -16,7 +16,7 @@ use std::io;
 use tokio_util::sync::CancellationToken;
 
 /// What remains to be read of a part.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct ReadPart {
     owner: Account,
     source: PartSource,

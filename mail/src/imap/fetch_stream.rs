@@ -20,7 +20,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// What remains of a FETCH.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct Fetch {
     owner: Account,
     folder: FolderId,
@@ -64,6 +64,10 @@ impl Work for Fetch {
     const KIND: &'static str = "imap.fetch";
     type Context = Mailboxes;
     type Answer = Chunk;
+
+    fn is_progress(chunk: &Chunk) -> bool {
+        chunk.finished > 0 || !chunk.bytes.is_empty()
+    }
 
     fn advance(&mut self, chunk: &Chunk) {
         if chunk.finished > 0 {
@@ -219,6 +223,8 @@ mod tests {
         let mut fetch = fetch();
         let begun = chunks(&fetch, RESPONSES, 6).unwrap();
         fetch.advance(&begun[0]);
+        let repeated = chunks(&fetch, RESPONSES, 6).unwrap();
+        assert_eq!([&repeated[0], &repeated[1]].map(Fetch::is_progress), [false, true]);
         for first in ["First response.", "first ", "fir", ""] {
             for size in [1, 4, 100] {
                 let resumed = chunks(&fetch, [first, "", "first response.", "x"], size);

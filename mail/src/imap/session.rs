@@ -26,6 +26,7 @@ use crate::mailbox::Mailboxes;
 use appending::Appending;
 use changing::Storing;
 use futures::FutureExt as _;
+use futures::future::join;
 use model::directory::quota::Quota;
 use model::limits::FOLDERS_PER_ACCOUNT_MAX;
 use model::mailbox::{MailboxCommand, row};
@@ -403,14 +404,21 @@ impl MailboxSession {
 
     async fn account_changes(&mut self, since: Option<u64>, metadata: bool, shared: bool) -> Answer {
         let owner = self.owner()?;
-        if since.is_none() || self.watch.is_none() {
-            self.watch = Some(AccountWatch::new(&self.mailboxes, &owner));
+        let mut new = (since.is_none() || self.watch.is_none()).then(|| AccountWatch::new(&self.mailboxes, &owner));
+        let sharers = if shared { self.watched_sharers().await.map(Some) } else { Ok(None) };
+        let watch = new.as_mut().or(self.watch.as_mut()).ok_or(StoreError::Internal)?;
+        let changes = match sharers {
+            Ok(sharers) => watch.changes(&self.mailboxes, &owner, (since, metadata), sharers).await,
+            Err(error) => Err(error),
+        };
+        let is_behind = watch.plan_retry(changes.is_err());
+        if is_behind && since.is_none() {
+            // NOTIFY begins with all mailboxes or not at all. The previous one stays in force, with all that it knows.
+            return Err(changes.err().unwrap_or(StoreError::Unavailable));
         }
-        if shared {
-            self.watch_shared().await?;
+        if new.is_some() {
+            self.watch = new;
         }
-        let watch = self.watch.as_mut().ok_or(StoreError::Internal)?;
-        let changes = watch.changes(&self.mailboxes, &owner, (since, metadata)).await;
         changes.map(|changes| Reply::AccountChanges(Box::new(changes)))
     }
 
@@ -482,11 +490,12 @@ impl MailboxSession {
     /// # Errors
     /// When nobody has logged in or the shard cannot be read.
     pub async fn fetch(&mut self, plan: Arc<FetchPlan>) -> Result<FetchRun, StoreError> {
-        let admitted = self.admit(&mut Request::Fetch(plan.clone())).await;
-        let (folder, _) = admitted.map_err(|error| self.explained(error))?;
-        let owner = self.owner()?;
-        let started = FetchRun::start(&self.mailboxes, &owner, folder, plan, self.behind.patience()).await;
-        let run = started.map_err(|error| self.explained(error))?;
+        let (owner, folder) = self.owner_of(plan.folder)?;
+        let (mailboxes, mut request) = (self.mailboxes.clone(), Request::Fetch(plan.clone()));
+        // A guest's rights are read meanwhile, which saves a round trip. Without them, the run is dropped unseen.
+        let starting = FetchRun::start(&mailboxes, &owner, folder, plan, self.behind.patience());
+        let (admitted, started) = join(Box::pin(self.admit(&mut request)), starting).await;
+        let run = admitted.and(started).map_err(|error| self.explained(error))?;
         self.behind.note_rows(run.is_stale());
         self.note_quorum();
         Ok(run)

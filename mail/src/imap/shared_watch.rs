@@ -20,6 +20,15 @@ use std::collections::{BTreeMap, BTreeSet};
 pub(super) struct SharedWatch {
     groups: BTreeSet<String>,
     owners: BTreeMap<AccountId, WatchedOwner>,
+    /// For the owners that the last refresh could not read.
+    stand_ins: Vec<MailboxInfo>,
+}
+
+/// The accounts that may share mailboxes with a user.
+pub(super) struct Sharers {
+    /// The user's.
+    pub groups: BTreeSet<String>,
+    pub owners: Vec<Account>,
 }
 
 struct WatchedOwner {
@@ -50,18 +59,13 @@ impl SharedWatch {
         self.owners.values_mut().fold(false, |any, owner| any | owner.take_news())
     }
 
-    /// Reads what has changed, and returns whether names or rights have. An owner whose shard cannot be read is retried
-    /// by the next call.
-    pub async fn refresh(
-        &mut self,
-        mailboxes: &Mailboxes,
-        user: AccountId,
-        groups: BTreeSet<String>,
-        owners: Vec<Account>,
-    ) -> bool {
+    /// Reads what has changed, and returns whether names or rights have. An owner whose shard cannot be read keeps
+    /// its mailboxes, and is retried by the next call.
+    pub async fn refresh(&mut self, mailboxes: &Mailboxes, user: AccountId, sharers: Sharers) -> bool {
+        let Sharers { groups, owners } = sharers;
         let (mut before, mut has_new_names) = (std::mem::take(&mut self.owners), false);
         let (mut due, mut reads) = (Vec::new(), Vec::new());
-        for owner in owners {
+        for owner in &owners {
             let id = owner.id;
             let mut watched = before.remove(&id).unwrap_or_else(|| WatchedOwner::new(mailboxes, id, user));
             watched.take_news();
@@ -70,9 +74,9 @@ impl SharedWatch {
                 && !mailboxes.proposer.cluster.has_lost_quorum(owner.shard)
                 && let Ok(namespace) = mailboxes.namespace(id)
             {
-                let (target, namespace) = (Target::from(&owner), namespace.to_owned());
+                let (target, namespace) = (Target::from(owner), namespace.to_owned());
                 due.push(id);
-                reads.push((target, SharedCounts { namespace, owner, user, groups: groups.clone() }));
+                reads.push((target, SharedCounts { namespace, owner: owner.clone(), user, groups: groups.clone() }));
             }
             self.owners.insert(id, watched);
         }
@@ -83,12 +87,19 @@ impl SharedWatch {
                 (watched.is_due, watched.mailboxes, watched.counts) = (false, shared, counts);
             }
         }
+        let is_unread = |owner: &&Account| self.owners.get(&owner.id).is_some_and(|watched| watched.is_due);
+        self.stand_ins = owners.iter().filter(is_unread).map(|owner| mailboxes.stand_in(owner)).collect();
         self.groups = groups;
         has_new_names || !before.is_empty()
     }
 
+    /// Whether the last refresh could not read some owner.
+    pub fn is_partial(&self) -> bool {
+        !self.stand_ins.is_empty()
+    }
+
     pub fn mailboxes(&self) -> Vec<MailboxInfo> {
-        self.owners.values().flat_map(|owner| owner.mailboxes.clone()).collect()
+        self.owners.values().flat_map(|owner| &owner.mailboxes).chain(&self.stand_ins).cloned().collect()
     }
 
     /// Counts of the readable mailboxes that may have changed.

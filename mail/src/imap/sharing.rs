@@ -10,7 +10,7 @@ use model::directory::{groups, shared};
 use model::mailbox::row;
 use model::mailbox::sharing::{Rights, acls};
 use model::{AccountId, FolderId, GroupId, Read, ReadError};
-use protocols::imap::mailbox_name::{OTHER_USERS, SHARED, of_other_user};
+use protocols::imap::mailbox_name::{OTHER_USERS, SHARED, is_below, of_other_user};
 use protocols::imap::store::{MailboxInfo, StoreError};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -57,13 +57,19 @@ impl Mailboxes {
         Ok(if shared::is_shared(&directory, owner)? { SHARED } else { OTHER_USERS })
     }
 
+    /// Stands for all mailboxes of an owner that cannot be read.
+    pub(super) fn stand_in(&self, owner: &Account) -> MailboxInfo {
+        MailboxInfo::unavailable(format!("{}{}", self.namespace(owner.id).unwrap_or(OTHER_USERS), owner.address))
+    }
+
     /// The mailboxes of `owners` that `user` may look up. Says whether the answer may be out of date or incomplete,
-    /// which it is without a quorum. An owner that cannot be read is listed as [`MailboxInfo::unavailable`].
+    /// which it is without a quorum. Only current rows can say that an owner shares nothing; otherwise it is listed as
+    /// its [`Self::stand_in`].
     pub(super) async fn shared_with(
         &self,
         (user, groups): (AccountId, BTreeSet<String>),
         owners: Vec<Account>,
-        patience: Option<Duration>,
+        patience: Duration,
     ) -> (Vec<MailboxInfo>, bool) {
         let mut by_shard: BTreeMap<GroupId, Vec<Account>> = BTreeMap::new();
         for owner in owners {
@@ -72,9 +78,7 @@ impl Mailboxes {
         let (mut all, mut reads, mut is_stale) = (Vec::new(), Vec::new(), false);
         let mut stand_ins: Vec<Vec<MailboxInfo>> = Vec::new();
         for (shard, owners) in by_shard {
-            let root =
-                |owner: &Account| format!("{}{}", self.namespace(owner.id).unwrap_or(OTHER_USERS), owner.address);
-            let roots: Vec<MailboxInfo> = owners.iter().map(root).map(MailboxInfo::unavailable).collect();
+            let roots: Vec<MailboxInfo> = owners.iter().map(|owner| self.stand_in(owner)).collect();
             let named = owners.into_iter().map(|owner| Ok((self.namespace(owner.id)?.to_owned(), owner)));
             let Ok(owners) = named.collect::<Result<Vec<_>, ReadError>>() else {
                 is_stale = true;
@@ -84,9 +88,11 @@ impl Mailboxes {
             stand_ins.push(roots);
             reads.push((Target { shard, account: user }, SharedWith { owners, user, groups: groups.clone() }));
         }
-        let results = reading::each(self, Freshness::OrStale(patience), reads).await;
+        let results = reading::each(self, Freshness::OrStale(Some(patience)), reads).await;
         for (result, roots) in results.into_iter().zip(stand_ins) {
-            let (found, stale) = result.unwrap_or((roots, true));
+            let (found, stale) = result.unwrap_or((Vec::new(), true));
+            let is_unknown = |root: &MailboxInfo| stale && !found.iter().any(|info| is_below(&info.name, &root.name));
+            all.extend(roots.into_iter().filter(is_unknown));
             all.extend(found);
             is_stale |= stale;
         }

@@ -35,6 +35,11 @@ impl Behind {
         self.note(stale);
     }
 
+    /// Rows of other accounts were out of date or missing. The user's own shard is still asked as before.
+    pub fn note_stale_sharers(&mut self) {
+        self.rows = true;
+    }
+
     /// News of the selected folder were asked for, in vain or not.
     pub fn note_snapshot(&mut self, stale: bool) {
         self.snapshot = stale;
@@ -102,6 +107,14 @@ mod tests {
         assert_eq!(behind.patience(), Some(Duration::ZERO));
         behind.quorum_is_back();
         assert!(behind.patience() == Some(STALE_READ_PATIENCE) && !behind.awaits_quorum());
+    }
+
+    #[test]
+    fn unreadable_sharers_are_reported_and_leave_the_own_shard_usable() {
+        let mut behind = Behind::default();
+        behind.note_stale_sharers();
+        assert!(behind.take_notice());
+        assert_eq!(behind.patience(), Some(STALE_READ_PATIENCE));
     }
 
     #[test]

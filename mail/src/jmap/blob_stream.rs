@@ -15,7 +15,7 @@ use std::collections::VecDeque;
 use std::ops::Range;
 
 /// Reads blobs of one account in order. Ends with `NonExistent` at one that the user may not read.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct ReadBlobs {
     user: Account,
     account: AccountId,

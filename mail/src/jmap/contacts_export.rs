@@ -8,7 +8,7 @@ use protocols::jmap::contacts::export::{self, Part};
 use serde::{Deserialize, Serialize};
 
 /// See the module.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct ExportContacts {
     pub owner: Account,
     pub is_version_4: bool,

@@ -6,10 +6,11 @@ use crate::accounts::Account;
 use crate::delegation::{Call, Target};
 use crate::directory::Directory;
 use crate::limits::{SHARED_ACCOUNTS_TIMEOUT, SHARING_OWNERS_MAX};
-use crate::mailbox::Mailboxes;
+use crate::mailbox::{Mailboxes, broken};
 use crate::quota::read_directory;
 use futures::future::join_all;
 use model::directory::groups;
+use model::mailbox::row;
 use model::mailbox::sharing::owners;
 use model::{AccountId, GroupId, Read, ReadError};
 use protocols::imap::store::StoreError;
@@ -45,28 +46,33 @@ pub(super) struct ListSharers {
 }
 
 impl Mailboxes {
-    /// The accounts that share folders with a user, by id. Candidates that cannot be read now are kept, since a client
-    /// takes a missing account for revoked.
+    /// The accounts that share folders with a user, by id. A client takes a missing account for revoked, so candidates
+    /// that cannot be read now are kept, and it is an error if the candidates are unknown.
     pub(super) async fn shared_accounts(
         &self,
         user: &Account,
         directory: &Directory,
         freshness: Freshness,
-    ) -> Vec<SharedAccount> {
+    ) -> Result<Vec<SharedAccount>, StoreError> {
         let id = user.id;
-        let hinted = self.delegator.call(user, ListHints { user: user.clone(), freshness }, self).await;
+        let hinted = self.delegator.call(user, ListHints { user: user.clone(), freshness }, self).await?;
         let groups = read_directory(&self.proposer.cluster).and_then(|rows| groups::groups_of(&rows, id));
-        let groups = groups.unwrap_or_default();
-        let mut candidates = self.owners_for(id, &groups, SHARING_OWNERS_MAX).unwrap_or_default();
-        let hinted = hinted.unwrap_or_default().into_iter();
-        candidates.extend(hinted.filter(|owner| self.may_share(*owner, id).unwrap_or(false)));
+        let groups = groups.map_err(|error| broken(&error))?;
+        let mut candidates = self.owners_for(id, &groups, SHARING_OWNERS_MAX).map_err(|error| broken(&error))?;
+        for owner in hinted {
+            if self.may_share(owner, id).map_err(|error| broken(&error))? {
+                candidates.insert(owner);
+            }
+        }
         candidates.remove(&id);
         let mut by_shard = BTreeMap::<GroupId, Vec<Account>>::new();
-        for owner in candidates.into_iter().filter_map(|owner| find_account(directory, owner).ok()) {
-            by_shard.entry(owner.shard).or_default().push(owner);
+        for owner in candidates {
+            match find_account(directory, owner) {
+                Ok(owner) => by_shard.entry(owner.shard).or_default().push(owner),
+                Err(StoreError::NonExistent) => {}
+                Err(error) => return Err(error),
+            }
         }
-        let unverified =
-            |owner: &Account| SharedAccount { id: owner.id, address: owner.address.clone(), is_read_only: false };
         let stand_ins: Vec<Vec<SharedAccount>> =
             by_shard.values().map(|owners| owners.iter().map(unverified).collect()).collect();
         let reads = by_shard.into_iter().map(|(shard, candidates)| {
@@ -77,20 +83,21 @@ impl Mailboxes {
         let mut all: Vec<SharedAccount> =
             results.into_iter().zip(stand_ins).flat_map(|(found, kept)| found.unwrap_or(kept)).collect();
         all.sort_by_key(|account| account.id);
-        all
+        Ok(all)
     }
 
+    /// `read` is told whether the rows are stale because no leader has answered.
     async fn read_for_list<T: Send + 'static>(
         &self,
         shard: GroupId,
         freshness: Freshness,
-        read: impl FnOnce(&dyn Read) -> Result<T, ReadError> + Send + 'static,
+        read: impl FnOnce(&dyn Read, bool) -> Result<T, ReadError> + Send + 'static,
     ) -> Result<T, StoreError> {
-        let view = match self.proposer.cluster.read_stale(shard) {
-            Ok(view) if freshness == Freshness::Local => view,
-            _ => self.view_or_stale(shard, Some(SHARED_ACCOUNTS_TIMEOUT)).await?.0,
+        let (view, is_stale) = match self.proposer.cluster.read_stale(shard) {
+            Ok(view) if freshness == Freshness::Local => (view, false),
+            _ => self.view_or_stale(shard, Some(SHARED_ACCOUNTS_TIMEOUT)).await?,
         };
-        Ok(read_view(view, read).await?.1)
+        Ok(read_view(view, move |from| read(from, is_stale)).await?.1)
     }
 }
 
@@ -101,7 +108,14 @@ impl Call for ListHints {
 
     async fn run(self, mailboxes: Mailboxes) -> Result<Vec<AccountId>, StoreError> {
         let ListHints { user: Account { id, shard, .. }, freshness } = self;
-        mailboxes.read_for_list(shard, freshness, move |from| owners(from, id, SHARING_OWNERS_MAX)).await
+        let reading = mailboxes.read_for_list(shard, freshness, move |from, is_stale| {
+            // A replica that is still being filled knows nothing of the user.
+            if is_stale && row::account(from, id)?.is_none() {
+                return Ok(None);
+            }
+            owners(from, id, SHARING_OWNERS_MAX).map(Some)
+        });
+        reading.await?.ok_or(StoreError::Unavailable)
     }
 }
 
@@ -112,21 +126,34 @@ impl Call for ListSharers {
 
     async fn run(self, mailboxes: Mailboxes) -> Result<Vec<SharedAccount>, StoreError> {
         let ListSharers { shard, candidates, user, groups, freshness } = self;
-        mailboxes.read_for_list(shard, freshness, move |from| sharing_with(from, candidates, user, &groups)).await
+        let reading = mailboxes.read_for_list(shard, freshness, move |from, is_stale| {
+            sharing_with(from, is_stale, candidates, user, &groups)
+        });
+        reading.await
     }
 }
 
+fn unverified(owner: &Account) -> SharedAccount {
+    SharedAccount { id: owner.id, address: owner.address.clone(), is_read_only: false }
+}
+
+/// Stale rows cannot say that an owner shares nothing.
 fn sharing_with(
     from: &dyn Read,
+    is_stale: bool,
     owners: Vec<Account>,
     user: AccountId,
     groups: &BTreeSet<String>,
 ) -> Result<Vec<SharedAccount>, ReadError> {
     let mut accounts = Vec::new();
-    for Account { id, address, .. } in owners {
-        let folders = shared_folders(from, id, user, groups)?;
-        let is_read_only = folders.iter().all(|folder| folder.rights.is_read_only());
-        accounts.extend((!folders.is_empty()).then_some(SharedAccount { id, address, is_read_only }));
+    for owner in owners {
+        let folders = shared_folders(from, owner.id, user, groups)?;
+        if !folders.is_empty() {
+            let is_read_only = folders.iter().all(|folder| folder.rights.is_read_only());
+            accounts.push(SharedAccount { id: owner.id, address: owner.address, is_read_only });
+        } else if is_stale {
+            accounts.push(unverified(&owner));
+        }
     }
     Ok(accounts)
 }

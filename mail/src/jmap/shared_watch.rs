@@ -4,7 +4,7 @@ use super::shared_list::Freshness;
 use super::sharing::{Access, find_account};
 use crate::accounts::Account;
 use crate::directory::Directory;
-use crate::limits::{READ_AGAIN_WAIT, SHARED_ACCOUNTS_AT_ONCE, SHARED_ACCOUNTS_INTERVAL, SHARED_ACCOUNTS_WATCHED_MAX};
+use crate::limits::{SHARED_ACCOUNTS_AT_ONCE, SHARED_ACCOUNTS_INTERVAL, SHARED_ACCOUNTS_WATCHED_MAX, WATCH_RETRY_WAIT};
 use crate::mailbox::seen::Guest;
 use crate::mailbox::{Listener, Mailboxes};
 use cluster::runtime::{Instant, timeout_at};
@@ -72,7 +72,10 @@ impl SharedWatch {
 
     async fn list(&mut self, freshness: Freshness) {
         self.next_listing = Instant::now() + SHARED_ACCOUNTS_INTERVAL;
-        let accounts = self.mailboxes.shared_accounts(&self.user, &self.directory, freshness).await;
+        let Ok(accounts) = self.mailboxes.shared_accounts(&self.user, &self.directory, freshness).await else {
+            self.next_listing = Instant::now() + WATCH_RETRY_WAIT;
+            return;
+        };
         self.listeners.clear();
         for account in accounts.into_iter().take(SHARED_ACCOUNTS_WATCHED_MAX) {
             let seen = self.mailboxes.listen_for_guest(account.id, Guest(self.user.id));
@@ -116,7 +119,7 @@ impl SharedWatch {
             Ok(access) => access.may_look_up.then_some(access.state),
             Err(StoreError::NonExistent) => None,
             Err(_) => {
-                self.next_listing = Instant::now() + READ_AGAIN_WAIT;
+                self.next_listing = Instant::now() + WATCH_RETRY_WAIT;
                 return None;
             }
         };

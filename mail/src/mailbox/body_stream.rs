@@ -110,7 +110,7 @@ impl BodyStream {
 }
 
 /// Ends with an error at the first body that cannot be read.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub(super) struct ReadBodies {
     bodies: VecDeque<Body>,
     /// In the first of them.

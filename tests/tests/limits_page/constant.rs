@@ -5,7 +5,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 pub struct Constant {
-    /// Seconds for a duration.
+    /// Seconds for a duration. One that is written in milliseconds counts as a plain number of them.
     pub value: u64,
     pub is_duration: bool,
 }
@@ -16,13 +16,14 @@ impl Constant {
         let (module, name) = path.rsplit_once("::").unwrap();
         let source = fs::read_to_string(file(root, module)).unwrap_or_else(|error| panic!("{path}: {error}"));
         let text = expression(&source, name).unwrap_or_else(|| panic!("{path} does not exist"));
-        let seconds = text.strip_prefix("Duration::from_secs(").and_then(|text| text.strip_suffix(')'));
+        let argument = |call: &str| text.strip_prefix(call).and_then(|text| text.strip_suffix(')'));
+        let (seconds, millis) = (argument("Duration::from_secs("), argument("Duration::from_millis("));
         let operand = |word: &str| match word.replace('_', "").parse() {
             Ok(number) => number,
             Err(_) if word.contains("::") => Constant::read(root, word).value,
             Err(_) => Constant::read(root, &format!("{module}::{word}")).value,
         };
-        Constant { value: evaluate(seconds.unwrap_or(text), &operand), is_duration: seconds.is_some() }
+        Constant { value: evaluate(seconds.or(millis).unwrap_or(text), &operand), is_duration: seconds.is_some() }
     }
 }
 

@@ -61,7 +61,8 @@ fn commands_take_few_round_trips_and_answer_as_on_the_leader() {
     bob.ok(&format!("SELECT {shared}")).unwrap();
     bob.ok("COPY 1:* INBOX").unwrap();
     on_leader.ok(&format!("SETACL INBOX {BOB} l")).unwrap();
-    assert!(bob.command("FETCH 1 BODY.PEEK[]").unwrap().status.starts_with("NO"));
+    let revoked = bob.command("FETCH 1 BODY.PEEK[]").unwrap();
+    assert!(revoked.status.starts_with("NO [NOPERM]") && !revoked.text().contains("quince"), "{}", revoked.status);
     let mut bob = cluster.imap(node, BOB).unwrap();
     assert_eq!(bob.ok("SELECT INBOX").unwrap().exists(), Some(MESSAGES as u64));
     assert!(bob.ok("FETCH 7 BODY.PEEK[TEXT]").unwrap().text().contains("a quince7"));

@@ -6,6 +6,7 @@ mod a_node_returns_elsewhere;
 mod a_removed_node;
 mod a_script_is_new;
 mod a_sender_retries;
+mod a_sharer_is_unreachable;
 mod a_snapshot_is_restored;
 mod a_zone_fails;
 mod accounts_are_disabled;

@@ -233,15 +233,24 @@ impl MailboxSession {
 
     /// The mailbox with an id that this session was given.
     pub(super) async fn place_of(&self, shown: FolderId, needs: Needs) -> Result<Place, StoreError> {
-        let Some((account, folder)) = owner_and_id(shown) else { return Ok(Place { folder: shown, ..self.own("")? }) };
-        let owner = self.identities.by_id(account).map_err(unreadable)?.ok_or(StoreError::NonExistent)?;
+        if owner_and_id(shown).is_none() {
+            return Ok(Place { folder: shown, ..self.own("")? });
+        }
+        let (owner, folder) = self.owner_of(shown)?;
         let rights = self.rights(&owner, Which::Id(folder)).await?;
         if !rights.contains(Rights::READ) {
             let is_deleted = reading::current(&self.mailboxes, &owner, IsDeleted(folder)).await?;
             return Err(if is_deleted { StoreError::NonExistent } else { StoreError::AccessRevoked });
         }
         needs.check(rights)?;
-        Ok(Place { owner: Arc::new(owner), name: String::new(), folder, rights })
+        Ok(Place { owner, name: String::new(), folder, rights })
+    }
+
+    /// The owner of the mailbox with an id that this session was given, and its id in that account. Checks no rights.
+    pub(super) fn owner_of(&self, shown: FolderId) -> Result<(Arc<Account>, FolderId), StoreError> {
+        let Some((account, folder)) = owner_and_id(shown) else { return Ok((self.user()?, shown)) };
+        let owner = self.identities.by_id(account).map_err(unreadable)?.ok_or(StoreError::NonExistent)?;
+        Ok((Arc::new(owner), folder))
     }
 
     /// The owner of a mailbox, which has one name: in the namespace of its owner.

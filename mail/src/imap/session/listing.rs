@@ -6,6 +6,7 @@ use crate::accounts::Account;
 use crate::delegation::Target;
 use crate::imap::reading::{self, Freshness};
 use crate::imap::reads::{Annotations, Listing, Owners, Statuses};
+use crate::imap::shared_watch::Sharers;
 use crate::imap::sharing::{merged, shown_id};
 use crate::limits::SHARING_OWNERS_MAX;
 use crate::mailbox::seen::Guest;
@@ -27,9 +28,11 @@ impl MailboxSession {
         if owners.is_empty() {
             return Ok(Vec::new());
         }
-        let (others, stale) = self.mailboxes.shared_with((user.id, groups), owners, self.behind.patience()).await;
+        // Their shards may have a leader when the user's has none.
+        let patience = self.behind.patience().unwrap_or_default();
+        let (others, stale) = self.mailboxes.shared_with((user.id, groups), owners, patience).await;
         if stale || has_old_groups {
-            self.behind.note_rows(true);
+            self.behind.note_stale_sharers();
         }
         Ok(others)
     }
@@ -51,16 +54,13 @@ impl MailboxSession {
         Ok(owners)
     }
 
-    /// Brings the watch up to date with what others share.
-    pub(super) async fn watch_shared(&mut self) -> Result<(), StoreError> {
+    /// Whose mailboxes NOTIFY follows besides the user's.
+    pub(super) async fn watched_sharers(&self) -> Result<Sharers, StoreError> {
         let user = self.user()?.id;
         let hinted = self.read(Owners).await?;
         let groups = self.mailboxes.groups_of(user).await?;
-        let sharers = self.sharers(hinted, &groups)?;
-        if let Some(watch) = &mut self.watch {
-            watch.refresh_shared(&self.mailboxes, user, groups, sharers).await;
-        }
-        Ok(())
+        let owners = self.sharers(hinted, &groups)?;
+        Ok(Sharers { groups, owners })
     }
 
     /// Counts of mailboxes, `None` where there is none or the user may not have them.

@@ -85,7 +85,7 @@ impl Backend {
 
     async fn check_shared(&self, call: HasBlob) -> io::Result<()> {
         let target = target(&self.outbox.directory, &call.user, call.account);
-        let checking = self.mailboxes.delegator.call(target, call, &self.context());
+        let checking = self.mailboxes.delegator.call_within_response(target, call, &self.context());
         checking.await.map_err(|error| match error {
             StoreError::NonExistent => {
                 io::Error::new(io::ErrorKind::PermissionDenied, "the message is no longer shared")

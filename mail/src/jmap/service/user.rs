@@ -39,7 +39,8 @@ impl UserMail {
         let exchange = mailboxes.exchange(&self.owner, Some(&credential), outbox, request);
         let (exchange, shared) =
             join(exchange, mailboxes.shared_accounts(&self.owner, &outbox.directory, Freshness::Local).boxed()).await;
-        let push_key = self.backend.keys.push_key();
+        // The calls have run. A wrong state only makes the client ask for the session again.
+        let (shared, push_key) = (shared.unwrap_or_default(), self.backend.keys.push_key());
         Ok(exchange?.response(&session::state(self.owner.id, &shared, push_key.as_deref(), self.limits())))
     }
 
@@ -88,7 +89,10 @@ impl MailAccount for UserMail {
     fn session<'a>(&'a self, server: &'a str) -> BoxFuture<'a, Answer> {
         async move {
             let Backend { mailboxes, outbox, .. } = &*self.backend;
-            let shared = mailboxes.shared_accounts(&self.owner, &outbox.directory, Freshness::Barrier).await;
+            let shared = match mailboxes.shared_accounts(&self.owner, &outbox.directory, Freshness::Barrier).await {
+                Ok(shared) => shared,
+                Err(error) => return unavailable(error),
+            };
             let (push_key, limits) = (self.backend.keys.push_key(), self.limits());
             let session =
                 session::resource(server, self.owner.id, &self.owner.address, &shared, push_key.as_deref(), limits);

@@ -14,7 +14,7 @@ use std::time::Duration;
 const STEP: Duration = Duration::from_millis(150);
 
 /// Answers with each of its numbers.
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 pub struct Count {
     /// Those that remain.
     pub numbers: Range<u32>,

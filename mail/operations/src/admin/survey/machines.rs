@@ -4,7 +4,7 @@ use crate::admin::Admin;
 use bytes::Bytes;
 use cluster::Cluster;
 use futures::future::join_all;
-use mail::health::{ClusterOverview, Finding, Findings, Kind, Level, free_space};
+use mail::health::{ClusterOverview, Finding, Findings, Kind, Level, free_space, stuck_removals};
 use mail::limits::console::ANSWER_TIMEOUT;
 use mail::peer_messages::Query;
 use mail_api::admin::{AdminError, NodeItem, Severity};
@@ -34,7 +34,8 @@ impl Admin {
         let cluster = &self.services.cluster;
         let mut overview = ClusterOverview::poll(cluster).await?;
         let asked = Vec::from_iter(overview.nodes.iter().filter(|node| !node.here).map(|node| ask(cluster, node)));
-        for findings in join_all(asked).await {
+        let (answers, removals) = futures::join!(join_all(asked), stuck_removals(cluster, &overview));
+        for findings in answers.into_iter().chain([removals]) {
             overview.findings.merge(findings);
         }
         Ok(overview)

@@ -58,6 +58,26 @@ async fn another_user_sees_what_is_shared_until_it_is_not() {
     node.shut_down().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn old_rows_cannot_say_that_an_owner_shares_nothing() {
+    let node = Node::start().await;
+    let mut bob = node.login_as(OTHER_USER).await;
+    // The directory knows of a share that the owner's rows here lack.
+    node.set(registry::SHARED_WITH_ANYONE.of(node.owner.id), Some("yes")).await;
+    bob.ok(&format!("SUBSCRIBE {}", anns("Team"))).await;
+    bob.ok("LIST \"\" *").await;
+    node.lose_the_others().await;
+    let (listed, result) = bob.command("LIST \"\" *").await;
+    assert!(result.starts_with("NO [UNAVAILABLE]"), "{result}");
+    assert!(listed.iter().any(|line| line.ends_with("\"INBOX\"")), "{listed:?}");
+    assert!(listed.contains(&format!("* LIST (\\Noselect \\HasNoChildren) \"/\" {}", anns("Team"))), "{listed:?}");
+    refused(&mut bob, "ESEARCH IN (subscribed) ALL", "[UNAVAILABLE]").await;
+    refused(&mut bob, &format!("STATUS {} (MESSAGES)", anns("Team")), "[UNAVAILABLE]").await;
+    assert!(bob.ok("LSUB \"\" *").await.iter().any(|line| line.ends_with(&anns("Team"))));
+    bob.ok("LIST \"\" %").await;
+    node.shut_down().await;
+}
+
 /// Commands with the rights that each needs, beside `r`. `SHARED` is a mailbox with two messages, the second of which
 /// has `\Deleted`, `SPARE` one where everything is allowed, and `NEW` a name that nobody has.
 const COMMANDS: [(&str, &str); 24] = [

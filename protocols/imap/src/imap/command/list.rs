@@ -83,6 +83,8 @@ struct Choosing {
     next: String,
     patterns: Vec<Pattern>,
     arguments: ListArguments,
+    /// Whether the patterns reach mailboxes whose owner cannot be read.
+    is_partial: bool,
 }
 
 impl Choosing {
@@ -95,7 +97,7 @@ impl Choosing {
             Some(Pattern::new(arguments.reference.as_deref()?, pattern))
         };
         let patterns = arguments.patterns.iter().filter_map(pattern).collect();
-        Self { tree, next: String::new(), patterns, arguments }
+        Self { tree, next: String::new(), patterns, arguments, is_partial: false }
     }
 
     /// The lines to tell, INBOX first, then by name.
@@ -122,12 +124,15 @@ impl Running for Choosing {
             }
             steps += self.patterns.iter().map(|pattern| pattern.steps(name)).sum::<usize>();
             line.matches = self.patterns.iter().any(|pattern| pattern.matches(name));
+            if line.info.as_ref().is_some_and(MailboxInfo::is_unavailable) && fits(line, self.arguments.select) {
+                self.is_partial |= line.matches || self.patterns.iter().any(|pattern| pattern.reaches_below(name));
+            }
         }
         let lines = self.lines();
         if self.arguments.returning.status.is_empty() {
-            return Box::new(Telling::new(lines, self.arguments, Vec::new())).resume(core);
+            return Box::new(Telling::new(lines, self.arguments, Vec::new(), self.is_partial)).resume(core);
         }
-        with_status(lines, self.arguments)
+        with_status(lines, self.arguments, self.is_partial)
     }
 }
 
@@ -163,14 +168,14 @@ fn mark_parents(
 
 /// RFC 5819 section 2: STATUS is for mailboxes that match the selection options, not for those listed only for their
 /// children.
-fn with_status(mut lines: Vec<Line>, arguments: ListArguments) -> Step {
+fn with_status(mut lines: Vec<Line>, arguments: ListArguments, is_partial: bool) -> Step {
     let names: Vec<String> =
         lines.iter().filter(|line| is_selectable(line, arguments.select)).map(|line| line.name.clone()).collect();
     let want = status::want(&arguments.returning.status);
     call(Request::Status { names: names.clone(), want }, move |core, reply| match reply {
         Ok(Reply::Statuses(statuses)) => {
             let statuses = counted(&mut lines, names.into_iter().zip(statuses));
-            Box::new(Telling::new(lines, arguments, statuses)).resume(core)
+            Box::new(Telling::new(lines, arguments, statuses, is_partial)).resume(core)
         }
         Ok(_) => Finish::internal().into(),
         Err(error) => Finish::refused(error).into(),
@@ -209,11 +214,22 @@ struct Telling {
     statuses: VecDeque<(String, MailboxStatus)>,
     /// The same, for the next lines. `None`: the mailbox was deleted since it was listed.
     metadata: VecDeque<(String, Option<Metadata>)>,
+    is_partial: bool,
 }
 
 impl Telling {
-    fn new(lines: Vec<Line>, arguments: ListArguments, statuses: Vec<(String, MailboxStatus)>) -> Self {
-        Telling { lines, next: 0, arguments, statuses: statuses.into(), metadata: VecDeque::new() }
+    fn new(
+        lines: Vec<Line>,
+        arguments: ListArguments,
+        statuses: Vec<(String, MailboxStatus)>,
+        is_partial: bool,
+    ) -> Self {
+        Telling { lines, next: 0, arguments, statuses: statuses.into(), metadata: VecDeque::new(), is_partial }
+    }
+
+    /// After an OK, clients delete their copies of the mailboxes that were not listed.
+    fn finish(&self) -> Finish {
+        if self.is_partial { Finish::refused(StoreError::Unavailable) } else { Finish::ok("LIST completed") }
     }
 
     /// What is to be read before the next line: metadata of some mailboxes.
@@ -253,7 +269,7 @@ impl Running for Telling {
                 let entries = self.arguments.returning.metadata.clone();
                 return Step::Call(Request::MetadataOf { mailboxes, entries }, self);
             }
-            let Some(line) = self.lines.get(self.next) else { return Finish::ok("LIST completed").into() };
+            let Some(line) = self.lines.get(self.next) else { return self.finish().into() };
             let name = line.name.clone();
             write(core, "LIST", line, &attributes(line, &self.arguments), self.arguments.select);
             self.next += 1;

@@ -43,9 +43,16 @@ impl Pattern {
     /// Whether `name` matches: `*` stands for anything, `%` for anything without a delimiter.
     pub fn matches(&self, name: &str) -> bool {
         // What nearly all clients ask for.
-        if self.symbols == b"*" {
-            return true;
-        }
+        self.symbols == b"*" || self.consumes(name, false)
+    }
+
+    /// Whether a name below `parent` could match.
+    pub fn reaches_below(&self, parent: &str) -> bool {
+        self.consumes(&format!("{parent}{DELIMITER}"), true)
+    }
+
+    /// Whether the symbols match `name`. With `is_prefix`, the first few of them are enough.
+    fn consumes(&self, name: &str, is_prefix: bool) -> bool {
         let name = name.as_bytes();
         // reachable[i]: the symbols so far can match name[..i].
         let mut reachable = vec![false; name.len() + 1];
@@ -58,6 +65,9 @@ impl Pattern {
                 return false;
             }
             std::mem::swap(&mut reachable, &mut next);
+            if is_prefix && reachable.last() == Some(&true) {
+                return true;
+            }
         }
         reachable.last().copied().unwrap_or(false)
     }
@@ -103,6 +113,12 @@ mod tests {
         #[test]
         fn the_definition_is_kept(pattern in "[ab/%*]{0,8}", name in "[ab/]{0,8}") {
             prop_assert_eq!(Pattern::new("", &pattern).matches(&name), slow(pattern.as_bytes(), name.as_bytes()));
+        }
+
+        #[test]
+        fn a_match_is_reached_from_above(pattern in "[ab/%*]{0,6}", parent in "[ab/]{0,3}", rest in "[ab/]{0,3}") {
+            let (pattern, name) = (Pattern::new("", &pattern), [parent.as_str(), rest.as_str()].join("/"));
+            prop_assert!(!pattern.matches(&name) || pattern.reaches_below(&parent));
         }
     }
 

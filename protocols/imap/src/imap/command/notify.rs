@@ -186,10 +186,15 @@ pub(super) fn note_own_entries(core: &mut Core, mailbox: Option<&str>, entries: 
 fn names(watch: &mut Watch, mailboxes: Vec<MailboxInfo>) -> Vec<Line> {
     let changes = watch.list(&mailboxes);
     let own = std::mem::take(&mut watch.own_names);
+    let unavailable: Vec<String> =
+        mailboxes.iter().filter(|info| info.is_unavailable()).map(|info| info.name.clone()).collect();
     let mut tree = tree(mailboxes);
     let mut told = Vec::new();
     for (name, change) in changes {
         let mut line = tree.remove(&name).unwrap_or_else(|| Line::new(name.clone(), None, false));
+        if line.info.is_none() && unavailable.iter().any(|root| is_below(&name, root)) {
+            line.info = Some(MailboxInfo::unavailable(name.clone()));
+        }
         let (special_use, rights) = (None, Rights::ALL);
         let absent = MailboxInfo { name, folder: None, subscribed: false, no_select: false, special_use, rights };
         let mut info = line.info.clone().unwrap_or(absent);
@@ -252,8 +257,8 @@ impl Running for Telling {
             match event {
                 Event::List(line) => {
                     let mut attributes = attributes(&line, &arguments);
-                    let exists = line.info.as_ref().is_some_and(|info| info.folder.is_some());
-                    if !exists && !attributes.contains(&"\\NonExistent") {
+                    let may_exist = |info: &MailboxInfo| info.folder.is_some() || info.is_unavailable();
+                    if !line.info.as_ref().is_some_and(may_exist) && !attributes.contains(&"\\NonExistent") {
                         attributes.insert(0, "\\NonExistent");
                     }
                     // RFC 5465 sections 3.1 and 5.9.
