@@ -122,6 +122,40 @@ fn look_alikes_arrive_stand_ins_do_not_and_a_rerun_downloads_only_what_is_new() 
     assert!(["SIZE 21", "\\Flagged", "Work"].iter().all(|it| whole.contains(*it)), "{whole}");
     assert!(!whole.contains("\\Deleted"), "{whole}");
 
+    // The whole message takes the places to which the cut copy was moved and copied, except in Trash.
+    for (user, commands, filed) in [
+        ("di", ["COPY 1 Work", "MOVE 1 Tax"], ["Work", "Tax"].as_slice()),
+        ("ed", ["COPY 1 Work", "NOOP"], ["INBOX", "Work"].as_slice()),
+        ("flo", ["NOOP", "MOVE 1 Trash"], ["INBOX"].as_slice()),
+    ] {
+        let address = format!("{user}@example.org");
+        node.add_account(&address, "a password for tests");
+        server.lock().messages = vec![("INBOX", 1, "Subject: ti")];
+        assert_eq!(import(user, &[]).0, ([1, 0, 0, 1], vec![1, 1]));
+        let mut imap = Imap::connect(node.address("imap")).unwrap();
+        imap.login(&address, "a password for tests").unwrap();
+        let first = ["CREATE Work", "CREATE Tax", "SELECT INBOX", "STORE 1 +FLAGS (\\Flagged)"];
+        for command in first.into_iter().chain(commands) {
+            imap.ok(command).unwrap();
+        }
+        // Neither the same cut copy nor a shorter one is added.
+        for cut in ["Subject: ti", "Subj"] {
+            server.lock().messages[0].2 = cut;
+            assert_eq!(import(user, &[]).0, ([0, 1, 0, 1], vec![1, 1]), "{user} {cut}");
+        }
+        server.lock().messages[0].2 = one;
+        assert_eq!(import(user, &[]).0, ([1, 0, 0, 0], vec![1]));
+        assert_eq!(import(user, &[]).0, ([0, 1, 0, 0], vec![]), "{user}");
+        for folder in ["INBOX", "Work", "Tax", "Trash"] {
+            let exists = format!("* {} EXISTS", u8::from(filed.contains(&folder)));
+            assert!(imap.ok(&format!("EXAMINE {folder}")).unwrap().text().contains(&exists), "{user} {folder}");
+            if filed.contains(&folder) {
+                let whole = imap.ok("FETCH 1 (FLAGS RFC822.SIZE)").unwrap().text();
+                assert!(whole.contains("SIZE 21") && whole.contains("\\Flagged"), "{user} {folder}: {whole}");
+            }
+        }
+    }
+
     node.add_account("bob@example.org", "a password for tests");
     let messages = vec![("INBOX", 1, one), ("INBOX", 2, STAND_IN), ("Calendar", 3, STAND_IN)];
     *server.lock() = Server { messages, ..Server::default() };

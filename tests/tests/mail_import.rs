@@ -154,6 +154,35 @@ fn a_message_with_the_size_date_and_uid_of_another_is_not_taken_for_it() {
 }
 
 #[test]
+fn a_rerun_brings_deleted_mail_again_and_moved_mail_not() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
+    for (path, subject) in [("cur/1", "twin"), ("cur/2", "deleted"), (".Work/cur/3", "work")] {
+        write(&root, &format!("{path}.host:2,"), format!("Subject: {subject}\n\n"));
+    }
+    write(&root, ".Work/dovecot-uidlist", "3 V9 N4\n3 :3.host\n");
+    fs::create_dir(root.join("new")).unwrap();
+    let import = |flags: &[&str]| {
+        let (found, _) =
+            report(&node, &[&["import", "maildir", "ann@example.org", root.to_str().unwrap()][..], flags].concat());
+        (counts(&found), found["moved"].as_u64())
+    };
+    assert_eq!(import(&[]), ([3, 0, 0], None));
+    let mut imap = log_in(&node, "ann@example.org");
+    for command in
+        ["CREATE Tax", "RENAME Work Job", "SELECT INBOX", "STORE 2 +FLAGS (\\Deleted)", "EXPUNGE", "MOVE 1 Tax"]
+    {
+        imap.ok(command).unwrap();
+    }
+    // The moved message is now in a second folder of the source, and arrives there.
+    write(&root, ".Also/cur/4.host:2,", "Subject: twin\n\n");
+    assert_eq!(import(&["--keep-uids"]), ([2, 2, 0], Some(2)));
+    assert_eq!(import(&[]), ([0, 4, 0], Some(2)));
+    assert!(seen(&mut imap, "Also").contains("twin") && !seen(&mut imap, "INBOX").contains("twin"));
+    assert_eq!(import(&["--below", "Restored"]), ([4, 0, 0], None));
+}
+
+#[test]
 fn pop3_shows_the_ids_that_the_old_server_had_saved() {
     let directory = tempfile::tempdir().unwrap();
     let (node, root) = (node(directory.path()), directory.path().join("Maildir"));

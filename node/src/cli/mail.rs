@@ -6,8 +6,8 @@ use super::imap_accounts;
 use super::imap_server::Endpoint;
 use super::listing::{json, print};
 use crate::migration::{
-    Credentials, ExportFormat, ImapSource, Intake, MaildirSource, MboxDialect, MboxSource, Report, Source, Stop, Tls,
-    Wishes, survey,
+    Credentials, ExportFormat, FirstFolders, ImapSource, Intake, MaildirSource, MboxDialect, MboxSource, Report,
+    Source, Stop, Tls, Wishes, survey,
 };
 use clap::{Args, Subcommand};
 use mail_api::admin::command;
@@ -272,7 +272,7 @@ fn copy(
     super::import::complete(data, vec![&mut address])?;
     let mut node = TransferClient::open(data, &address)?;
     if !how.dry_run {
-        let mut intake = Intake::new(node, wishes);
+        let mut intake = Intake::new(node, FirstFolders::of(data, &address)?, wishes);
         if let Some(path) = mbox {
             intake = intake.following_growth(data, &address, path);
         }

@@ -9,10 +9,10 @@ use super::source::Stop;
 use blake3::{Hash, Hasher};
 use model::Flags;
 use node_server::admin::{ClientError, FolderItem, Labels, MessageItem, TransferRequest};
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::io::{self, Write};
 
-const REPLACED: &str = "an earlier run brought this message cut short; it has now replaced that copy";
+const REPLACED: &str = "an earlier run brought this message cut short; the whole one has replaced that copy";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Origin {
@@ -22,21 +22,36 @@ enum Origin {
     Matched,
     /// It was here, and the source has nothing with these bytes.
     Unmatched,
+    /// The same, but it has gone to another folder. If it is cut, [`super::moved`] replaces it.
+    Moved,
 }
 
-struct Stored {
-    item: MessageItem,
-    labels: Labels,
+impl Origin {
+    fn is_only_here(self) -> bool {
+        matches!(self, Origin::Unmatched | Origin::Moved)
+    }
+}
+
+/// A message of the mailbox.
+pub(super) struct Placed<'a> {
+    pub folder: &'a FolderItem,
+    pub item: MessageItem,
+    pub labels: Labels,
+}
+
+struct Stored<'a> {
+    placed: Placed<'a>,
     origin: Origin,
 }
 
-impl Stored {
+impl Stored<'_> {
     /// Whether it goes in favour of a message that begins with it. Of two with one size, the earlier stays.
-    fn yields_to(&self, other: &Stored) -> bool {
+    fn yields_to(&self, other: &Stored<'_>) -> bool {
+        let (own, theirs) = (&self.placed.item, &other.placed.item);
         match self.origin {
-            Origin::New => other.origin == Origin::Unmatched && self.item.hash != other.item.hash,
-            Origin::Unmatched => other.origin != Origin::Unmatched && self.item.size < other.item.size,
-            Origin::Matched => false,
+            Origin::New => other.origin.is_only_here() && own.hash != theirs.hash,
+            Origin::Unmatched => !other.origin.is_only_here() && own.size < theirs.size,
+            Origin::Matched | Origin::Moved => false,
         }
     }
 }
@@ -44,7 +59,8 @@ impl Stored {
 impl Intake {
     /// When the node has stored the messages of a folder. `here` is from before they were sent.
     pub(super) fn remove_doubles(&mut self, here: &FolderItem, known: &Known) -> Result<(), Stop> {
-        if here.messages == 0 || !known.has_unclaimed() {
+        let has_moved = known.has_unclaimed_moved();
+        if !has_moved && (here.messages == 0 || !known.has_unclaimed()) {
             return Ok(());
         }
         let origin = |item: &MessageItem| match (item.uid >= here.uidnext, known.is_unclaimed(item)) {
@@ -52,38 +68,54 @@ impl Intake {
             (false, true) => Origin::Unmatched,
             (false, false) => Origin::Matched,
         };
-        let mut by_date = BTreeMap::<i64, Vec<Stored>>::new();
+        let others = if has_moved { self.node.folders()? } else { Vec::new() };
+        let (mut by_date, mut new_dates) = (BTreeMap::<i64, Vec<Stored<'_>>>::new(), HashSet::new());
         self.node.messages(here.id, |item, _| {
             if origin(&item) == Origin::Unmatched {
                 by_date.entry(item.internal_date).or_default();
+            } else if has_moved && origin(&item) == Origin::New {
+                new_dates.insert(item.internal_date);
             }
         })?;
+        for folder in others.iter().filter(|folder| folder.id != here.id && !new_dates.is_empty()) {
+            self.node.messages(folder.id, |item, labels| {
+                if new_dates.contains(&item.internal_date) && known.is_unclaimed_moved(&item) {
+                    let group = by_date.entry(item.internal_date).or_default();
+                    group.push(Stored { origin: Origin::Moved, placed: Placed { folder, item, labels } });
+                }
+            })?;
+        }
         self.node.messages(here.id, |item, labels| {
             if let Some(group) = by_date.get_mut(&item.internal_date) {
-                group.push(Stored { origin: origin(&item), item, labels });
+                group.push(Stored { origin: origin(&item), placed: Placed { folder: here, item, labels } });
             }
         })?;
-        let mixed = by_date.into_values().filter(|group| group.iter().any(|it| it.origin != Origin::Unmatched));
+        let mixed = by_date.into_values().filter(|group| group.iter().any(|it| !it.origin.is_only_here()));
         for group in mixed {
-            self.remove_among(here, group)?;
+            self.remove_among(group)?;
         }
         Ok(())
     }
 
-    fn remove_among(&mut self, here: &FolderItem, mut group: Vec<Stored>) -> Result<(), Stop> {
+    fn remove_among(&mut self, mut group: Vec<Stored<'_>>) -> Result<(), Stop> {
         // Whatever yields comes before what it yields to.
-        group.sort_by_key(|it| (it.item.size, it.origin == Origin::Unmatched));
-        let sizes: BTreeSet<u64> = group.iter().map(|it| it.item.size).collect();
-        let mut earlier = HashMap::<Hash, Vec<Stored>>::new();
+        group.sort_by_key(|it| (it.placed.item.size, it.origin.is_only_here()));
+        let sizes: BTreeSet<u64> = group.iter().map(|it| it.placed.item.size).collect();
+        let mut earlier = HashMap::<Hash, Vec<Stored<'_>>>::new();
         for mut stored in group {
-            let Some(hashes) = self.beginnings(&stored.item, &sizes)? else { continue };
+            let Some(hashes) = self.beginnings(&stored.placed.item, &sizes)? else { continue };
             let mut has_double = false;
             for hash in hashes.iter().rev() {
                 let Some(shorter) = earlier.get_mut(hash) else { continue };
                 // One copy for one: a folder may have a message twice.
                 if !has_double && let Some(at) = shorter.iter().position(|it| it.yields_to(&stored)) {
-                    self.replace(here, &shorter.swap_remove(at), &mut stored)?;
-                    has_double = stored.origin == Origin::Unmatched;
+                    let double = shorter.swap_remove(at).placed;
+                    has_double = stored.origin.is_only_here();
+                    if has_double {
+                        self.take_back(&double, &mut stored.placed)?;
+                    } else {
+                        self.replace(&double, &mut stored.placed)?;
+                    }
                 }
             }
             // It now stands for a message of the source, so it must not yield to another.
@@ -95,7 +127,7 @@ impl Intake {
     }
 
     /// The hashes of its first bytes, for each of the sizes up to its own. `None` if the node cannot read it.
-    fn beginnings(&mut self, item: &MessageItem, sizes: &BTreeSet<u64>) -> Result<Option<Vec<Hash>>, Stop> {
+    pub(super) fn beginnings(&mut self, item: &MessageItem, sizes: &BTreeSet<u64>) -> Result<Option<Vec<Hash>>, Stop> {
         let mut into = Beginnings { sizes, hasher: Hasher::new(), length: 0, hashes: Vec::new() };
         let read = match self.node.read(item, &mut into) {
             Err(ClientError::Node(_)) => return Ok(None),
@@ -104,8 +136,25 @@ impl Intake {
         Ok((read.is_ok() && into.length == item.size).then_some(into.hashes))
     }
 
-    fn replace(&mut self, here: &FolderItem, double: &Stored, kept: &mut Stored) -> Result<(), Stop> {
-        let (folder, uid, mut deleted) = (here.id, double.item.uid, Labels::default());
+    /// Removes the cut copy of an earlier run.
+    pub(super) fn replace(&mut self, cut: &Placed<'_>, whole: &mut Placed<'_>) -> Result<(), Stop> {
+        self.remove(cut, whole)?;
+        self.seen.replacements.insert((whole.folder.id, whole.item.uid));
+        self.report.note(format!("{}, UID {} here", whole.folder.name, whole.item.uid), REPLACED);
+        Ok(())
+    }
+
+    /// Removes a copy that this run has stored.
+    fn take_back(&mut self, double: &Placed<'_>, kept: &mut Placed<'_>) -> Result<(), Stop> {
+        self.remove(double, kept)?;
+        self.report.copied = self.report.copied.saturating_sub(1);
+        self.report.bytes = self.report.bytes.saturating_sub(double.item.size);
+        self.report.already_there += 1;
+        Ok(())
+    }
+
+    fn remove(&mut self, double: &Placed<'_>, kept: &mut Placed<'_>) -> Result<(), Stop> {
+        let (folder, uid, mut deleted) = (double.folder.id, double.item.uid, Labels::default());
         labels::set(&mut deleted, Flags::DELETED);
         // Who has deleted the damaged copy wants the good one.
         let wanted = Labels { flags: double.labels.flags & !deleted.flags, keywords: double.labels.keywords.clone() };
@@ -113,20 +162,13 @@ impl Intake {
             kept.labels.flags |= labels.flags;
             kept.labels.keywords.extend(labels.keywords.iter().cloned());
             self.node.call(&TransferRequest::AddFlags {
-                folder,
+                folder: kept.folder.id,
                 uids: vec![(kept.item.uid, kept.item.uid)],
                 labels,
             })?;
         }
         self.node.call(&TransferRequest::AddFlags { folder, uids: vec![(uid, uid)], labels: deleted })?;
         self.node.call(&TransferRequest::Expunge { folder, uid })?;
-        if double.origin == Origin::New {
-            self.report.copied = self.report.copied.saturating_sub(1);
-            self.report.bytes = self.report.bytes.saturating_sub(double.item.size);
-            self.report.already_there += 1;
-        } else {
-            self.report.note(format!("{}, UID {} here", here.name, kept.item.uid), REPLACED);
-        }
         Ok(())
     }
 }

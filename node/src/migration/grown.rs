@@ -1,19 +1,14 @@
 //! Nothing in an mbox file shows for sure that its last message is complete. So a record ([`super::brought`] or
-//! [`super::tails`]) keeps that message's size and hash, and a rerun that finds it longer removes the truncated copy.
+//! [`super::tails`]) keeps that message's size and hash, and a rerun that finds it longer replaces the truncated copy.
 
 use super::brought::short;
+use super::doubles::Placed;
 use super::intake::Intake;
-use super::labels;
+use super::known::digest;
 use super::source::{Digest, Item, Stop};
 use super::tails::Tails;
-use model::Flags;
-use node_server::admin::{Labels, TransferRequest};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
-
-const REPLACED: &str = "an earlier run brought this message half written; the whole one has replaced that copy";
-const BESIDE: &str = "an earlier run brought this message half written, and now it was brought whole; the truncated \
-                      copy was flagged, moved or deleted here, and is left as it is";
 
 /// The last message of an mbox folder, as it was stored.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -23,13 +18,6 @@ pub(super) struct Tail {
     date: Option<i64>,
 }
 
-/// A message that begins with all bytes of the recorded [`Tail`].
-struct Whole {
-    hash: Digest,
-    labels: Labels,
-    place: String,
-}
-
 /// Follows the messages of one folder, in their order.
 #[derive(Default)]
 pub(super) struct Growth {
@@ -37,7 +25,8 @@ pub(super) struct Growth {
     recorded: Option<Tail>,
     /// Whether the current message continues it.
     is_continued: bool,
-    whole: Option<Whole>,
+    /// The hash of a message that begins with all its bytes.
+    whole: Option<Digest>,
     last: Option<Tail>,
     has_news: bool,
 }
@@ -58,14 +47,14 @@ impl Growth {
     }
 
     /// That message has ended. It `is_new`, or an earlier run has brought it.
-    pub fn meet(&mut self, (size, hash): (u64, Digest), item: &Item, place: &str, is_new: bool) {
+    pub fn meet(&mut self, (size, hash): (u64, Digest), item: &Item, is_new: bool) {
         self.last = Some(Tail { size, hash, date: item.date });
         self.has_news |= is_new;
         let Some(tail) = self.recorded else { return };
         if tail.hash == hash {
             (self.recorded, self.whole) = (None, None);
         } else if self.is_continued && tail.date == item.date {
-            self.whole = Some(Whole { hash, labels: item.labels.clone(), place: place.to_owned() });
+            self.whole = Some(hash);
         }
     }
 
@@ -86,9 +75,8 @@ impl Intake {
     /// When the node has stored the messages of the current folder, which has this id here.
     pub(super) fn finish_growth(&mut self, folder: u64) -> Result<(), Stop> {
         let Some(growth) = self.growth.take() else { return Ok(()) };
-        if let (Some(tail), Some(whole)) = (growth.recorded, &growth.whole) {
-            let text = if self.remove_truncated(folder, tail.hash, whole)? { REPLACED } else { BESIDE };
-            self.report.note(&whole.place, text);
+        if let (Some(tail), Some(whole)) = (growth.recorded, growth.whole) {
+            self.replace_truncated(folder, tail.hash, whole)?;
         }
         let Some(tail) = growth.tail() else { return Ok(()) };
         if let Some(tails) = &mut self.tails {
@@ -102,22 +90,24 @@ impl Intake {
         Ok(())
     }
 
-    /// Only if the whole message is beside it, and has all its flags.
-    fn remove_truncated(&mut self, folder: u64, truncated: Digest, whole: &Whole) -> Result<bool, Stop> {
-        let [short_hash, whole_hash] = [truncated, whole.hash].map(|hash| data_encoding::HEXLOWER.encode(&hash));
-        let (mut untouched, mut has_whole) = (None::<u32>, false);
-        self.node.messages(folder, |item, here| {
-            has_whole |= item.hash.starts_with(&whole_hash);
-            if item.hash.starts_with(&short_hash) && labels::missing(&here, &whole.labels).is_none() {
-                untouched = untouched.or(Some(item.uid));
-            }
-        })?;
-        let Some(uid) = untouched.filter(|_| has_whole) else { return Ok(false) };
-        let mut deleted = Labels::default();
-        labels::set(&mut deleted, Flags::DELETED);
-        self.node.call(&TransferRequest::AddFlags { folder, uids: vec![(uid, uid)], labels: deleted })?;
-        self.node.call(&TransferRequest::Expunge { folder, uid })?;
-        Ok(true)
+    /// Replaces one truncated copy beside the whole message, and those that were moved or copied to other folders.
+    fn replace_truncated(&mut self, here: u64, truncated: Digest, whole: Digest) -> Result<(), Stop> {
+        let folders = self.node.folders()?;
+        let (mut beside, mut elsewhere, mut kept) = (None, Vec::new(), None);
+        for folder in &folders {
+            self.node.messages(folder.id, |item, labels| {
+                let (hash, placed) = (digest(&item), Placed { folder, item, labels });
+                match (hash == Some(truncated), folder.id == here) {
+                    (true, true) if beside.is_none() => beside = Some(placed),
+                    (true, false) => elsewhere.push(placed),
+                    // An interrupted run may have stored it, and it may have been moved since.
+                    (false, is_here) if hash == Some(whole) && (is_here || kept.is_none()) => kept = Some(placed),
+                    _ => {}
+                }
+            })?;
+        }
+        let Some(mut kept) = kept else { return Ok(()) };
+        beside.iter().chain(&elsewhere).try_for_each(|copy| self.replace_anywhere(copy, &mut kept))
     }
 }
 
@@ -135,7 +125,7 @@ mod tests {
                 hasher.update(piece);
                 size += piece.len() as u64;
             }
-            growth.meet((size, short(hasher.finalize().as_bytes())), &Item::default(), message, false);
+            growth.meet((size, short(hasher.finalize().as_bytes())), &Item::default(), false);
         }
         growth
     }
@@ -144,8 +134,8 @@ mod tests {
     fn a_message_has_grown_only_if_its_shorter_form_is_gone() {
         for half in ["who", "whol"] {
             let tail = run(None, &["first", half]).tail();
-            let found = |messages: &[&str]| run(tail, messages).whole.map(|whole| whole.place);
-            assert_eq!(found(&["first", "whole", "x"]).as_deref(), Some("whole"));
+            let found = |messages: &[&str]| run(tail, messages).whole;
+            assert_eq!(found(&["first", "whole", "x"]), Some(short(blake3::hash(b"whole").as_bytes())));
             assert_eq!([found(&[half, "whole"]), found(&["whole", half]), found(&["other"])], [None, None, None]);
             assert_eq!(run(tail, &["first"]).tail(), tail);
             assert_ne!(run(tail, &["first", "whole"]).tail(), tail);

@@ -1,9 +1,11 @@
 //! Copies what a source has and the mailbox lacks, folder by folder. Nothing that happens to one message ends it.
 
 use super::brought::short;
+use super::first_folders::FirstFolders;
 use super::grown::Growth;
 use super::known::Known;
 use super::line_ends::LineEnds;
+use super::moved::Seen;
 use super::names::{Target, exact_targets, targets};
 use super::only_new::Recording;
 use super::progress::Progress;
@@ -102,6 +104,8 @@ pub struct Intake {
     pub(super) tails: Option<Tails>,
     /// Of the current folder, in an mbox store.
     pub(super) growth: Option<Growth>,
+    pub(super) seen: Seen,
+    pub(super) first_folders: FirstFolders,
     buffer: Vec<u8>,
     /// The last bytes of the current message. A small one that is present already never goes to the node.
     unsent: Vec<u8>,
@@ -119,7 +123,7 @@ pub(super) struct Pass {
 
 impl Intake {
     /// Into the mailbox that `node` has opened.
-    pub fn new(node: TransferClient, wishes: Wishes) -> Intake {
+    pub fn new(node: TransferClient, first_folders: FirstFolders, wishes: Wishes) -> Intake {
         let buffer = vec![0; IMPORT_READ_BYTES];
         Intake {
             node,
@@ -129,6 +133,8 @@ impl Intake {
             recording: None,
             tails: None,
             growth: None,
+            seen: Seen::default(),
+            first_folders,
             buffer,
             unsent: Vec::new(),
             kept_alive: Instant::now(),
@@ -156,7 +162,12 @@ impl Intake {
     pub(super) fn copy_folders(&mut self, source: &mut dyn Source) -> Result<(), Stop> {
         let folders = source.folders(&mut self.report)?;
         self.progress.set_total(folders.iter().map(|folder| folder.messages).sum());
-        let targets = plan(source, &folders, &self.node.folders()?, &self.wishes, &mut self.report);
+        let here = self.node.folders()?;
+        self.first_folders.check(&mut self.node, &here, &mut self.report)?;
+        // An mbox store has its own record of truncated messages.
+        let is_mbox = self.tails.is_some() || self.recording.as_ref().is_some_and(|it| it.mbox.is_some());
+        self.seen.hashes = (!is_mbox && here.iter().any(|folder| folder.messages > 0)).then(HashSet::new);
+        let targets = plan(source, &folders, &here, &self.wishes, &mut self.report);
         let mut order: Vec<usize> = (0..folders.len()).collect();
         // What other folders have is not copied again from the folder that has everything.
         order.sort_by_key(|at| folders.get(*at).is_some_and(|folder| folder.role == Some(Role::All)));
@@ -165,7 +176,7 @@ impl Intake {
                 self.copy_folder(source, at, (folder, target))?;
             }
         }
-        Ok(())
+        self.replace_moved()
     }
 
     fn copy_folder(
@@ -180,6 +191,8 @@ impl Intake {
             self.progress.advance(messages, 0);
             return Ok(());
         };
+        self.seen.first_uids.entry(here.id).or_insert(here.uidnext);
+        self.first_folders.enter(&here);
         let items = source.items(at, &mut self.report)?;
         let (mut count, before) = (items.len(), self.report.copied);
         let (mut items, old) = self.split(items);
@@ -191,6 +204,7 @@ impl Intake {
         let left = items.len() + old.len();
         // These come first, so that a new copy of one of them is not taken for it.
         for (_, (hash, gained)) in old {
+            self.seen.add([hash]);
             pass.known.claim(&hash, &gained);
         }
         for hash in self.recording.iter().flat_map(|it| it.brought.hashes_after(recorded)) {
@@ -210,7 +224,8 @@ impl Intake {
         }
         source.report_left_out(at, &mut self.report);
         self.settle()?;
-        // An mbox store has its own record of truncated messages.
+        self.seen.add(pass.known.claimed());
+        self.report_moved(&here, pass.known.moved());
         if self.growth.is_none() {
             self.remove_doubles(&here, &pass.known)?;
         }
@@ -224,6 +239,15 @@ impl Intake {
         let copied = self.report.copied.saturating_sub(before);
         self.progress.line(&format!("{}: {copied} of {count} messages copied", here.name));
         Ok(())
+    }
+
+    /// With a recording, moved mail is not named: neither is deleted mail, which stays away too.
+    fn report_moved(&mut self, here: &FolderItem, count: u64) {
+        if count > 0 && self.recording.is_none() {
+            self.report.moved += count;
+            self.report
+                .note(&here.name, format!("messages moved to other folders here, and not copied again: {count}"));
+        }
     }
 
     /// Sets flags that the source has by now, in parts that others on the shard do not notice.
@@ -269,6 +293,9 @@ impl Intake {
                 known.add(&item, labels);
             })?;
         }
+        if all.is_empty() {
+            known.add_moved(self.first_folders.hashes());
+        }
         Ok(known)
     }
 
@@ -299,10 +326,11 @@ impl Intake {
         self.progress.advance(1, size);
         let is_fit = (1..=MESSAGE_BYTES_MAX).contains(&size);
         let id = item.id.unwrap_or(short(&hash));
+        self.seen.add([short(&hash)]);
         if is_fit && let Some((_, gained)) = self.earlier(id, item) {
             pass.known.claim(&hash, &gained);
             if let Some(growth) = &mut self.growth {
-                growth.meet((size, short(&hash)), item, &offer.place, false);
+                growth.meet((size, short(&hash)), item, false);
             }
             self.report.already_there += 1;
             return self.end(append, false).map(|()| Taken::Done);
@@ -317,7 +345,10 @@ impl Intake {
             recording.brought.add(recording.folder, (id, short(&hash)), &item.labels, is_there);
         }
         if is_fit && let Some(growth) = &mut self.growth {
-            growth.meet((size, short(&hash)), item, &offer.place, true);
+            growth.meet((size, short(&hash)), item, true);
+        }
+        if is_fit && !is_there {
+            self.first_folders.record(short(&hash), &mut self.report);
         }
         self.end(append, is_fit && !is_there)?;
         if is_fit && !dropped.is_empty() {

@@ -30,6 +30,11 @@ impl Intake {
         if here.uidvalidity == uidvalidity {
             return Ok(items);
         }
+        // The pass below would copy it again, unless a record has taken it out of the items.
+        if self.recording.is_none() && self.first_folders.hashes().count() as u64 > here.messages {
+            self.say(here, "mail has been moved out of the folder");
+            return Ok(items);
+        }
         let Some(earlier) = self.count_earlier(source, at, here, &items, old)? else {
             self.say(here, "the folder already contains other mail");
             return Ok(items);

@@ -20,6 +20,8 @@ pub struct Known {
     keywords: HashSet<String>,
     /// Flags that messages lack which the source has by now.
     lacking: HashMap<Labels, Vec<u32>>,
+    /// How many of the [`MOVED`] entries were claimed.
+    moved: u64,
 }
 
 /// Takes 20 bytes, since a folder may have millions.
@@ -32,6 +34,13 @@ struct Entry {
 
 /// No message has this UID.
 const CLAIMED: u32 = 0;
+/// Nor this one. It stands for a message that has gone to another folder, and is claimed after the copies that stay.
+const MOVED: u32 = u32::MAX;
+
+/// The first bytes of a message's hash.
+pub fn digest(item: &MessageItem) -> Option<Digest> {
+    data_encoding::HEXLOWER.decode(item.hash.as_bytes()).ok()?.first_chunk().copied()
+}
 
 impl Known {
     /// With room for so many messages.
@@ -41,14 +50,32 @@ impl Known {
 
     /// Adds a message that is there.
     pub fn add(&mut self, item: &MessageItem, labels: Labels) {
-        let hash = data_encoding::HEXLOWER.decode(item.hash.as_bytes()).unwrap_or_default();
-        let Some(&hash) = hash.first_chunk() else { return };
+        let Some(hash) = digest(item) else { return };
         let labels = *self.label_indexes.entry(labels).or_insert_with_key(|labels| {
             self.keywords.extend(labels.keywords.iter().map(|name| name.to_ascii_lowercase()));
             self.labels.push(labels.clone());
             self.labels.len() as u32 - 1
         });
         self.entries.push(Entry { hash, uid: item.uid, labels });
+    }
+
+    /// After [`Self::add`]: those of the ascending `hashes` that are not there count as moved to another folder.
+    pub fn add_moved(&mut self, hashes: impl Iterator<Item = Digest>) {
+        self.entries.sort_unstable_by_key(|entry| entry.hash);
+        let (mut there, mut moved) = (self.entries.iter().map(|entry| entry.hash).peekable(), Vec::new());
+        for hash in hashes {
+            while there.next_if(|other| *other < hash).is_some() {}
+            if there.next_if_eq(&hash).is_none() {
+                // No labels have this index, so it lacks no flags.
+                moved.push(Entry { hash, uid: MOVED, labels: u32::MAX });
+            }
+        }
+        self.entries.append(&mut moved);
+    }
+
+    /// How many messages of the source were found in other folders.
+    pub fn moved(&self) -> u64 {
+        self.moved
     }
 
     /// The labels for which the folder has room, and the other keywords.
@@ -84,6 +111,11 @@ impl Known {
         is_there
     }
 
+    /// The hashes of the messages that the source has too.
+    pub fn claimed(&self) -> impl Iterator<Item = Digest> {
+        self.entries.iter().filter(|entry| entry.uid == CLAIMED).map(|entry| entry.hash)
+    }
+
     /// Whether the source was compared, and lacks a message that is there.
     pub fn has_unclaimed(&self) -> bool {
         self.is_sorted && self.entries.iter().any(|entry| entry.uid != CLAIMED)
@@ -91,15 +123,29 @@ impl Known {
 
     /// Whether this is such a message.
     pub fn is_unclaimed(&self, item: &MessageItem) -> bool {
-        let hash = data_encoding::HEXLOWER.decode(item.hash.as_bytes()).unwrap_or_default();
-        let Some(&hash) = hash.first_chunk() else { return false };
-        self.is_sorted && self.entries.binary_search_by_key(&(hash, item.uid), |entry| (entry.hash, entry.uid)).is_ok()
+        self.has(item, item.uid)
+    }
+
+    /// Whether the source was compared, and lacks a message that was moved from there.
+    pub fn has_unclaimed_moved(&self) -> bool {
+        self.is_sorted && self.entries.iter().any(|entry| entry.uid == MOVED)
+    }
+
+    /// Whether this message of another folder is such a one.
+    pub fn is_unclaimed_moved(&self, item: &MessageItem) -> bool {
+        self.has(item, MOVED)
+    }
+
+    fn has(&self, item: &MessageItem, uid: u32) -> bool {
+        let Some(hash) = digest(item) else { return false };
+        self.is_sorted && self.entries.binary_search_by_key(&(hash, uid), |entry| (entry.hash, entry.uid)).is_ok()
     }
 
     fn take(&mut self, at: usize, wanted: &Labels) {
         let (wanted, _) = self.admit(wanted);
         let Some(entry) = self.entries.get_mut(at) else { return };
         let uid = std::mem::replace(&mut entry.uid, CLAIMED);
+        self.moved += u64::from(uid == MOVED);
         if let Some(lacking) = self.labels.get(entry.labels as usize).and_then(|has| labels::missing(&wanted, has)) {
             self.lacking.entry(lacking).or_default().push(uid);
         }
@@ -139,6 +185,17 @@ mod tests {
         assert_eq!(unread, [0, 2]);
         let lacking: Vec<_> = known.lacking().collect();
         assert_eq!(lacking, [(Labels { flags: 1, ..Labels::default() }, vec![1])]);
+    }
+
+    #[test]
+    fn a_moved_copy_is_found_after_those_that_stay_and_gets_no_flags() {
+        let mut known = known(&[(7, 10, 5), (3, 10, 5)]);
+        known.add_moved([[5; 12], [7; 12], [7; 12]].into_iter());
+        let seen = Labels { flags: 1, ..Labels::default() };
+        let found = [7, 7, 7, 5].map(|byte| (known.claim(&[byte; 32], &seen), known.moved()));
+        assert_eq!(found, [(true, 0), (true, 1), (false, 1), (true, 2)]);
+        let lacking: Vec<_> = known.lacking().collect();
+        assert_eq!(lacking, [(seen, vec![1])]);
     }
 
     #[test]

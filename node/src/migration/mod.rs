@@ -5,6 +5,7 @@
 //! Maildir ─┐                          ┌─ names: where folders go
 //! mbox ────┼─ source ─► intake ───────┼─ known: what is there already
 //! IMAP ────┘              │           ├─ brought: what earlier runs of `import postfix` have copied
+//!                         │           ├─ first_folders: what its user has moved since
 //!                         │           └─ report: what could not be copied
 //!                         ▼
 //!                   admin socket ─► export: Maildir, mbox
@@ -14,6 +15,7 @@ pub mod aliases;
 mod brought;
 mod doubles;
 mod export;
+mod first_folders;
 mod folder_labels;
 mod folder_list;
 mod grown;
@@ -25,6 +27,7 @@ mod labels;
 mod line_ends;
 mod maildir;
 mod mbox;
+mod moved;
 mod names;
 mod namesakes;
 mod only_new;
@@ -36,6 +39,7 @@ mod source;
 mod tails;
 
 pub use export::{ExportFormat, Occupant, Unmarked, export, mark};
+pub use first_folders::FirstFolders;
 pub use imap::{Certificate, Credentials, ImapRun, ImapServer, ImapSource, Tls, Trust, read_token};
 pub use intake::{Intake, Surveyed, Wishes, survey};
 pub use maildir::MaildirSource;

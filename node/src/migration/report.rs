@@ -15,6 +15,9 @@ pub struct Report {
     pub bytes: u64,
     /// Messages that were there before.
     pub already_there: u64,
+    /// Those of them that have been moved to another folder here.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub moved: u64,
     /// What could not be copied. The first ones, in the order of finding them.
     pub problems: Vec<Problem>,
     /// How many there are in all.
@@ -82,6 +85,9 @@ impl Report {
 
     fn counts(&self, size: &str) -> String {
         let mut text = format!("{} copied{size}, {} already present", self.copied, self.already_there);
+        if self.moved > 0 {
+            let _ = write!(text, " ({} moved to other folders)", self.moved);
+        }
         if self.left_out_count > 0 {
             let _ = write!(text, ", {} left out", self.left_out_count);
         }

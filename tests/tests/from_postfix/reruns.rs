@@ -144,9 +144,12 @@ fn a_rerun_brings_only_what_is_new_at_the_source() {
     hosts.deliver(".Back/cur/13.h:2,", "stored");
     said(hosts.import(""));
     fs::write(&record, before).unwrap();
+    for command in ["SELECT Back", "MOVE 2 Job"] {
+        imap.ok(command).unwrap();
+    }
     hosts.deliver(".Back/cur/14.h:2,", "unsent");
     said(hosts.import(""));
-    assert_eq!(hosts.subjects(ANN, "Back"), ["again", "stored", "unsent"]);
+    assert_eq!(hosts.subjects(ANN, "Back"), ["again", "unsent"]);
 
     let (mut sieve, mut replies) = (TcpStream::connect(hosts.node.address("managesieve")).unwrap(), String::new());
     write!(sieve, "AUTHENTICATE \"PLAIN\" \"{ANN_IN_SASL}\"\r\nDELETESCRIPT \"rules\"\r\nLOGOUT\r\n").unwrap();
@@ -264,13 +267,18 @@ fn a_rule_is_followed_through_two_renames_and_a_grown_message_replaces_its_begin
     let mut imap = hosts.log_in(ANN);
     imap.ok("SELECT INBOX").unwrap();
     assert!(imap.ok("FETCH 2 BODY.PEEK[TEXT]").unwrap().text().contains("two"));
-    imap.ok("STORE 2 +FLAGS (\\Flagged)").unwrap();
+    for command in ["STORE 2 +FLAGS (\\Flagged)", "CREATE Filed", "MOVE 2 Filed"] {
+        imap.ok(command).unwrap();
+    }
 
     said(hosts.run(&format!("account rename {second} {third}")));
     append("three\n\n");
     let report = said(hosts.import(""));
-    assert!(has(&report, "kept", "still its alias") && has(&report, "not-needed", "left as it is"), "{report}");
-    assert_eq!(hosts.subjects(ANN, "INBOX"), ["grows", "grows", "old"]);
+    assert!(has(&report, "kept", "still its alias") && has(&report, "not-needed", "has replaced"), "{report}");
+    assert_eq!([hosts.subjects(ANN, "INBOX"), hosts.subjects(ANN, "Filed")], [["old"], ["grows"]]);
+    imap.ok("SELECT Filed").unwrap();
+    let whole = imap.ok("FETCH 1 (FLAGS BODY.PEEK[TEXT])").unwrap().text();
+    assert!(whole.contains("three") && whole.contains("\\Flagged"), "{whole}");
 
     said(hosts.run(&format!("alias remove {second}")));
     hosts.node.add_account(&second, PASSWORD);

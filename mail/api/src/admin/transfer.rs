@@ -107,6 +107,17 @@ pub enum TransferRequest {
         /// Its UID.
         uid: u32,
     },
+    /// Copies or moves a message, with its flags.
+    Copy {
+        /// The id of its folder.
+        folder: u64,
+        /// Its UID.
+        uid: u32,
+        /// The id of the other folder.
+        to: u64,
+        /// Whether it leaves its folder.
+        remove: bool,
+    },
 }
 
 /// See [`TransferRequest::Adopt`].
@@ -167,6 +178,8 @@ pub enum TransferReply {
     },
     /// So many messages were stored since the last time.
     Settled(u64),
+    /// The UID of the copy.
+    Copied(u32),
 }
 
 /// Flags and keywords of a message.

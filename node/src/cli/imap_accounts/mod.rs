@@ -7,7 +7,9 @@ use super::imap_server::Endpoint;
 use super::import::about;
 use super::listing::{json, print};
 use super::mail::ImapAccountsArguments;
-use crate::migration::{ImapServer, ImapSource, Intake, Report, Stop, Surveyed, Wishes, print_line, survey};
+use crate::migration::{
+    FirstFolders, ImapServer, ImapSource, Intake, Report, Stop, Surveyed, Wishes, print_line, survey,
+};
 use indicatif::HumanBytes;
 use list::Entry;
 use node_server::admin::{Client, TransferClient};
@@ -96,7 +98,8 @@ impl Batch<'_> {
             outcome.folders = Some(survey(&mut source, &mut node, &self.wishes, &mut outcome.report)?);
             return Ok(());
         }
-        let (report, done) = Intake::new(node, self.wishes.clone()).named(&entry.address).run(&mut source);
+        let intake = Intake::new(node, FirstFolders::of(self.data, &entry.address)?, self.wishes.clone());
+        let (report, done) = intake.named(&entry.address).run(&mut source);
         outcome.report = report;
         done
     }

@@ -1,7 +1,7 @@
 //! Writes a folder as Dovecot keeps it in a Maildir: also its UIDs and keywords. Messages that are there from an earlier export stay.
 
 use super::FolderWriter;
-use super::surplus::messages_in;
+use super::surplus::{messages_in, names_in};
 use model::Flags;
 use model::mailbox::maildir::flag_letters;
 use model::mailbox::name::INBOX;
@@ -126,7 +126,11 @@ impl FolderWriter for Writer {
             let _ = writeln!(names, "{at} {name}");
         }
         fs::write(self.path.join("dovecot-keywords"), names)?;
-        fs::write(self.path.join("dovecot-uidlist"), self.uids)?;
+        // A server that has mail here keeps its UIDs, and gives the added files new ones.
+        let list = self.path.join("dovecot-uidlist");
+        if !(list.exists() && has_foreign_mail(&self.path)) {
+            fs::write(list, self.uids)?;
+        }
         match self.left_out {
             0 => Ok(()),
             count => Err(io::Error::other(format!("{count} keywords were skipped: Maildir supports 26 per folder"))),
@@ -134,14 +138,62 @@ impl FolderWriter for Writer {
     }
 }
 
-/// The file that lists the folders with subscriptions.
+/// Whether a folder has a message that no export has written.
+fn has_foreign_mail(folder: &Path) -> bool {
+    messages_in(folder).any(|name| !name.contains(NAME_MARK))
+}
+
+/// The file that lists the folders with subscriptions. That of a server with mail here is only extended.
 pub fn write_subscriptions<'a>(root: &Path, stems: impl Iterator<Item = &'a str>) -> io::Result<()> {
-    fs::write(root.join("subscriptions"), stems.flat_map(|stem| [stem, "\n"]).collect::<String>())
+    let path = root.join("subscriptions");
+    let is_foreign =
+        path.exists() && (has_foreign_mail(root) || names_in(root).any(|name| has_foreign_mail(&root.join(name))));
+    if !is_foreign {
+        return fs::write(path, stems.flat_map(|stem| [stem, "\n"]).collect::<String>());
+    }
+    let theirs = String::from_utf8_lossy(&fs::read(&path)?).into_owned();
+    // Dovecot's second version of the file divides levels by tabs.
+    let separator = if theirs.starts_with("V\t2\n") { "\t" } else { "." };
+    let known: HashSet<&str> = theirs.lines().collect();
+    let mut added = String::from(if theirs.is_empty() || theirs.ends_with('\n') { "" } else { "\n" });
+    for line in stems.map(|stem| stem.replace('.', separator)).filter(|line| !known.contains(line.as_str())) {
+        let _ = writeln!(added, "{line}");
+    }
+    File::options().append(true).open(path)?.write_all(added.as_bytes())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_server_with_mail_in_the_directory_keeps_its_uids_and_subscriptions() {
+        let folder = FolderItem {
+            id: 1,
+            name: INBOX.to_owned(),
+            special_use: None,
+            subscribed: true,
+            uidvalidity: 7,
+            uidnext: 9,
+            messages: 0,
+            bytes: 0,
+        };
+        for (message, expected) in [
+            ("cur/by-dovecot", ["3 V1 N2\n", "V\t2\n\nOld\nSent\nWork\tPlans\n"]),
+            ("cur/own.mailnode,S=1:2,", ["3 V7 N9\n", "Sent\nWork.Plans\n"]),
+        ] {
+            let directory = tempfile::tempdir().unwrap();
+            let root = directory.path();
+            fs::create_dir(root.join("cur")).unwrap();
+            fs::write(root.join(message), "x").unwrap();
+            fs::write(root.join("dovecot-uidlist"), "3 V1 N2\n").unwrap();
+            fs::write(root.join("subscriptions"), "V\t2\n\nOld\nSent\n").unwrap();
+            write_subscriptions(root, ["Sent", "Work.Plans"].into_iter()).unwrap();
+            Box::new(Writer::open(root.to_owned(), &folder).unwrap()).finish().unwrap();
+            let found = ["dovecot-uidlist", "subscriptions"].map(|name| fs::read_to_string(root.join(name)).unwrap());
+            assert_eq!(found, expected);
+        }
+    }
 
     #[test]
     fn an_export_can_be_repeated() {

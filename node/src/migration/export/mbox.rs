@@ -1,5 +1,7 @@
-//! Writes a folder as one file, `Work/Project.mbox`. One that exists is left as it is.
+//! Writes a folder as one file, `Work/Project.mbox`. One that exists is left as it is, so the files get their names
+//! only when the whole export is complete: after an interruption, a rerun finds none.
 
+use super::super::folder_list::FolderList;
 use super::super::mbox::FLAGS;
 use super::FolderWriter;
 use chrono::{DateTime, SecondsFormat};
@@ -13,9 +15,6 @@ use std::path::{Path, PathBuf};
 
 /// See the module.
 pub struct Writer {
-    path: PathBuf,
-    /// Has another name until it is complete.
-    part: PathBuf,
     file: BufWriter<File>,
     quoting: Quoting,
 }
@@ -23,14 +22,14 @@ pub struct Writer {
 impl Writer {
     /// A folder below the directory of the export.
     pub fn open(root: &Path, path: &str) -> io::Result<Writer> {
-        let (path, part) = (root.join(path), root.join(format!("{path}.part")));
+        let (path, part) = (root.join(path), part_of(root, path));
         if path.exists() {
             let reason = format!("{} already exists and is not updated; use an empty directory", path.display());
             return Err(io::Error::new(io::ErrorKind::AlreadyExists, reason));
         }
         fs::create_dir_all(path.parent().unwrap_or(root))?;
-        let file = OpenOptions::new().write(true).create(true).truncate(true).open(&part)?;
-        Ok(Writer { path, part, file: BufWriter::with_capacity(256 * 1024, file), quoting: Quoting::default() })
+        let file = OpenOptions::new().write(true).create(true).truncate(true).open(part)?;
+        Ok(Writer { file: BufWriter::with_capacity(256 * 1024, file), quoting: Quoting::default() })
     }
 }
 
@@ -57,9 +56,21 @@ impl FolderWriter for Writer {
     }
 
     fn finish(self: Box<Self>) -> io::Result<()> {
-        self.file.into_inner().map_err(io::IntoInnerError::into_error)?;
-        fs::rename(self.part, self.path)
+        self.file.into_inner().map(drop).map_err(io::IntoInnerError::into_error)
     }
+}
+
+/// Gives the `finished` files their names, and removes the unfinished ones of this and earlier runs.
+pub fn publish(root: &Path, finished: &[String], list: &FolderList) -> io::Result<()> {
+    for path in finished {
+        fs::rename(part_of(root, path), root.join(path))?;
+    }
+    let parts = list.keys().filter(|path| path.ends_with(".mbox")).map(|path| part_of(root, path));
+    parts.filter(|part| part.is_file()).try_for_each(fs::remove_file)
+}
+
+fn part_of(root: &Path, path: &str) -> PathBuf {
+    root.join(format!("{path}.part"))
 }
 
 /// As JMAP names them (RFC 8621 section 4.1.1).

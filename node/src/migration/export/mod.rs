@@ -6,6 +6,8 @@ mod mbox;
 mod paths;
 mod personal;
 mod surplus;
+#[cfg(test)]
+mod tests;
 mod unmarked;
 
 pub use mark::{Occupant, mark};
@@ -75,6 +77,7 @@ fn export_all(
         maildir::write_subscriptions(directory, subscribed).map_err(failed)?;
     }
     let mut progress = Progress::new(folders.iter().map(|folder| folder.messages).sum());
+    let mut finished = Vec::new();
     for folder in &folders {
         let stem = &stems[&folder.name];
         let path = format.path_of(stem);
@@ -82,28 +85,48 @@ fn export_all(
             report.note(&folder.name, format!("written as {path}; `mailnode import` restores the name"));
         }
         let writer: io::Result<Box<dyn FolderWriter>> = match format {
-            ExportFormat::Maildir => maildir::Writer::open(directory.join(path), folder).map(|it| Box::new(it) as _),
+            ExportFormat::Maildir => maildir::Writer::open(directory.join(&path), folder).map(|it| Box::new(it) as _),
             ExportFormat::Mbox => mbox::Writer::open(directory, &path).map(|it| Box::new(it) as _),
         };
         match writer {
-            Ok(writer) => export_folder(node, folder, writer, (report, &mut progress))?,
+            Ok(writer) => {
+                let is_finished = export_folder(node, folder, writer, (report, &mut progress))?;
+                finished.extend(is_finished.then_some(path));
+            }
             Err(error) => report.problem(&folder.name, error.to_string()),
         }
     }
     progress.finish();
     let written = folders.iter().map(|folder| format.path_of(&stems[&folder.name])).collect();
     surplus::folders(directory, &list, &written, report);
+    let problems = report.problem_count;
     personal::export(node, directory, report);
-    let opened = std::fs::File::open(directory).map_err(failed)?;
-    rustix::fs::syncfs(opened).map_err(|error| failed(error.into()))
+    if report.problem_count > problems {
+        check_mailbox(node)?;
+    }
+    if format == ExportFormat::Mbox {
+        sync(directory).and_then(|()| mbox::publish(directory, &finished, &list)).map_err(failed)?;
+    }
+    sync(directory).map_err(failed)
 }
 
+/// Makes all files of the directory's file system durable.
+fn sync(directory: &Path) -> io::Result<()> {
+    Ok(rustix::fs::syncfs(std::fs::File::open(directory)?)?)
+}
+
+/// After a failed read: an outage of the whole mailbox stops the export, instead of leaving gaps in it.
+fn check_mailbox(node: &mut TransferClient) -> Result<(), ClientError> {
+    node.folders().map(drop)
+}
+
+/// Whether its writer has finished.
 fn export_folder(
     node: &mut TransferClient,
     folder: &FolderItem,
     mut writer: Box<dyn FolderWriter>,
     (report, progress): (&mut Report, &mut Progress),
-) -> Result<(), Stop> {
+) -> Result<bool, Stop> {
     let before = report.copied;
     let mut messages = Vec::new();
     node.messages(folder.id, |item, labels| messages.push((item, labels)))?;
@@ -119,14 +142,16 @@ fn export_folder(
         progress.advance(1, item.size);
     }
     surplus::messages(&folder.name, writer.surplus(), report);
-    if let Err(error) = writer.finish() {
+    let finished = writer.finish();
+    if let Err(error) = &finished {
         report.problem(&folder.name, error.to_string());
     }
     progress.line(&format!("{}: {} of {} messages copied", folder.name, report.copied - before, messages.len()));
-    Ok(())
+    Ok(finished.is_ok())
 }
 
 /// Whether it was written now. A message that the node cannot read is an inner error, so that the others follow.
+/// The node checks a message before its first byte, so a later failure is an outage.
 fn export_message(
     node: &mut TransferClient,
     writer: &mut dyn FolderWriter,
@@ -138,8 +163,14 @@ fn export_message(
         has => return Ok(has.map(|_| false)),
     }
     let mut pieces = Pieces { writer, item, labels, has_begun: false };
-    let written = match node.read(item, &mut pieces) {
-        Err(ClientError::Node(error)) => return Ok(Err(io::Error::other(error))),
+    let mut read = node.read(item, &mut pieces);
+    if matches!(read, Err(ClientError::Node(_))) && !pieces.has_begun {
+        check_mailbox(node)?;
+        // An outage may have just ended.
+        read = node.read(item, &mut pieces);
+    }
+    let written = match read {
+        Err(ClientError::Node(error)) if !pieces.has_begun => return Ok(Err(io::Error::other(error))),
         read => read?,
     };
     Ok(written.and_then(|()| writer.end()).map(|()| true))

@@ -113,7 +113,7 @@ impl TransferClient {
     /// Reads a message into a writer.
     ///
     /// # Errors
-    /// Those of the node; outer ones end the connection, inner ones are the writer's.
+    /// Outer ones are the node's, and may follow some of the bytes. Inner ones are the writer's.
     pub fn read(&mut self, item: &MessageItem, into: &mut dyn Write) -> Result<io::Result<()>, ClientError> {
         self.call(&TransferRequest::Read { hash: item.hash.clone(), size: item.size })?;
         let mut written = Ok(());
@@ -130,6 +130,10 @@ impl TransferClient {
         self.from.read_exact(&mut length)?;
         match u32::from_be_bytes(length) {
             END => Ok(None),
+            GIVEN_UP => {
+                let reason: Result<TransferReply, AdminError> = frame::read_blocking(&mut self.from)?;
+                Err(reason.err().map_or_else(unexpected, ClientError::Node))
+            }
             length if length as usize > TRANSFER_PIECE_BYTES_MAX => Err(unexpected()),
             length => {
                 let mut piece = vec![0; length as usize];

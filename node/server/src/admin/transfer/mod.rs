@@ -6,6 +6,7 @@
 //!              piece … → 0xFFFFFFFF    it is given up
 //! Settle     → Settled(count)          everything before is stored
 //! Read {…}   → Done → piece … → 0
+//!                     piece … → 0xFFFFFFFF → error    the rest cannot be read
 //! ```
 
 mod client;

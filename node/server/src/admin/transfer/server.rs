@@ -15,7 +15,7 @@ use mail_api::admin::{Adopt, Command, FolderUse, Labels, TransferReply, Transfer
 use mail_operations::admin::unreadable;
 use model::mailbox::kept_uids::Adoption;
 use model::mailbox::{MailboxCommand, StoreMode};
-use model::{BodyHash, Flags, FolderId, Uid, UidSet};
+use model::{BodyHash, Flags, FolderId, Reply, Uid, UidSet};
 use protocols::imap::store::{FlagNames, StoreError};
 use std::io;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
@@ -166,6 +166,7 @@ impl Session {
                 let (folder, uids) = (FolderId(folder), Some(UidSet::from_ranges(vec![(uid, uid)])));
                 self.change(MailboxCommand::Expunge { account, folder, uids }).await
             }
+            TransferRequest::Copy { folder, uid, to, remove } => self.copy((folder, uid), to, remove).await,
             TransferRequest::Adopt(Adopt { folder, messages, uidnext, uidvalidity, uidnext_there }) => {
                 let adoption = Adoption { folder: FolderId(folder), messages, uidnext, uidvalidity, uidnext_there };
                 self.change(MailboxCommand::Adopt { account, adoption }).await
@@ -213,6 +214,15 @@ impl Session {
 
     async fn change(&self, command: MailboxCommand) -> Result<TransferReply, StoreError> {
         self.mailboxes.change(&self.owner, command).await.map(|_| TransferReply::Done)
+    }
+
+    async fn copy(&self, (folder, uid): (u64, Uid), to: u64, remove: bool) -> Result<TransferReply, StoreError> {
+        let (source, destination, uids) = (FolderId(folder), FolderId(to), UidSet::from_ranges(vec![(uid, uid)]));
+        let command = MailboxCommand::Copy { account: self.owner.id, source, destination, uids, remove };
+        let Reply::Copied { to: copies, .. } = self.mailboxes.change(&self.owner, command).await? else {
+            return Err(StoreError::Internal);
+        };
+        copies.ranges().first().map(|(first, _)| TransferReply::Copied(*first)).ok_or(StoreError::Gone)
     }
 
     /// A special use that another folder has is left out.
@@ -285,7 +295,12 @@ impl Session {
             Err(error) => return self.reply(Err(in_words(error))).await,
         }
         self.reply(Ok(TransferReply::Done)).await?;
-        while let Some(bytes) = self.bodies.next().await? {
+        while let Some(next) = self.bodies.next().await.transpose() {
+            // Closing the connection would look like a failure of this node.
+            let Ok(bytes) = next else {
+                self.to.write_u32(GIVEN_UP).await?;
+                return self.reply(Err(in_words(StoreError::Unavailable))).await;
+            };
             for piece in bytes.chunks(TRANSFER_PIECE_BYTES_MAX) {
                 self.to.write_u32(piece.len() as u32).await?;
                 self.to.write_all(piece).await?;

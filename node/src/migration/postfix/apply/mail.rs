@@ -6,7 +6,7 @@ use super::super::plan::Step;
 use super::super::report::{Findings, Status};
 use super::Node;
 use crate::migration::brought::{Brought, Comparison, Unfinished};
-use crate::migration::{Intake, MaildirSource, MboxSource, Owner, Report, Source, Stop, Wishes};
+use crate::migration::{FirstFolders, Intake, MaildirSource, MboxSource, Owner, Report, Source, Stop, Wishes};
 use node_server::admin::{ClientError, TransferClient};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -56,7 +56,8 @@ impl Node {
                     return brought.with_scripts(|done| scripts(&mut node, path, *owner, done, &mut report));
                 }
                 let mut source = open(*store, path, *owner, &unfinished)?;
-                let intake = Intake::new(node, Wishes { keep_uids: *store == Store::Maildir, below: None });
+                let wishes = Wishes { keep_uids: *store == Store::Maildir, below: None };
+                let intake = Intake::new(node, FirstFolders::of(&self.data, &address)?, wishes);
                 let mbox = (*store == Store::Mbox).then(|| path.display().to_string());
                 let (copied, done) = intake.named(&address).run_recorded(source.as_mut(), mbox, &mut brought);
                 report = copied;
