@@ -5,9 +5,11 @@
 //! each time, so that an account is known from the moment it was made. Domains, settings and host names are kept for one state of the
 //! directory (`known.rs`).
 
+pub mod claims;
 mod known;
 mod local_replica;
 mod names;
+mod reference_index;
 pub mod references;
 pub mod routing;
 pub(crate) mod stored_names;
@@ -20,6 +22,7 @@ pub use names::{
 
 use crate::limits::{ADMIN_PROPOSE_TIMEOUT, DIRECTORY_CATCH_UP_TIMEOUT, READ_AGAIN_WAIT, TARGETS_REMEMBERED_MAX};
 use crate::live::Live;
+use crate::replication::index::Follower;
 use cluster::runtime::{Instant, sleep};
 use cluster::{Cluster, DirectoryState, ProposeError};
 use futures::FutureExt;
@@ -32,6 +35,7 @@ use model::directory::{domain_aliases, domain_of, forward};
 use model::{AccountId, GroupId, ReadError};
 use names::older_form;
 use parking_lot::Mutex;
+use reference_index::ReferenceIndex;
 use routing::{Renamed, Routing};
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -72,6 +76,7 @@ struct Shared {
     oldest_domain: Known<DirectoryState, Option<String>>,
     main_domains: Known<DirectoryState, Option<String>>,
     renamed: Known<(DirectoryState, Arc<Routing>), Renamed>,
+    references: Follower<ReferenceIndex>,
 }
 
 #[derive(Default)]
@@ -111,6 +116,7 @@ impl Directory {
             oldest_domain: Known::default(),
             main_domains: Known::default(),
             renamed: Known::default(),
+            references: Follower::default(),
         };
         Directory { shared: Arc::new(shared), routing: Arc::new(Routing::default()).into() }
     }
@@ -299,6 +305,11 @@ impl Directory {
     /// When the rows cannot be read.
     pub fn with_rows<T>(&self, read: impl FnOnce(&dyn model::Read) -> Result<T, ReadError>) -> Result<T, ReadError> {
         read(&*self.shared.source.rows()?)
+    }
+
+    /// Frees the index behind [`references`] if it is no longer read. Blocks.
+    pub fn drop_idle_index(&self) {
+        self.shared.references.drop_if_idle();
     }
 
     /// To be called when the directory has changed.

@@ -1,22 +1,30 @@
-//! What names an address before it has an account, and so applies to the account that gets it.
+//! What names an address before it changes hands, and so applies to its next holder.
 
 use super::Directory;
+use super::claims::{self, Claim};
+use super::reference_index::{Home, ReferenceIndex, user_of};
 use super::routing::{Action, Downstream, Pattern, Routing, Rule};
+use cluster::Cluster;
 use mail_api::admin::Note;
-use model::directory::{aliases, domain_aliases, domain_of, forward, send_as, view};
-use model::{Read, ReadError};
-use std::collections::BTreeMap;
+use model::directory::{self, DirectoryCommand, domain_aliases, domain_of, view};
+use model::overlay::Overlay;
+use model::{GroupId, Outcome, Read, ReadError};
+use std::collections::{BTreeMap, BTreeSet};
 
-/// Warnings, each with its address, for accounts that are about to be made. Blocks: it reads all aliases, domains,
-/// forwardings and grants, once for all addresses.
+/// Warnings, each with its address, for accounts and aliases that are about to be made. Blocks.
 ///
 /// # Errors
 /// When the rows cannot be read.
-pub fn inherited(directory: &Directory, addresses: &[String]) -> Result<Vec<(String, Note)>, ReadError> {
+pub fn inherited(
+    directory: &Directory,
+    cluster: &Cluster,
+    addresses: &[String],
+) -> Result<Vec<(String, Note)>, ReadError> {
     if addresses.is_empty() {
         return Ok(Vec::new());
     }
-    let (routing, mut found) = (directory.routing(), directory.with_rows(|rows| in_rows(rows, addresses))?);
+    let (routing, follower) = (directory.routing(), &directory.shared.references);
+    let mut found = follower.read(cluster, GroupId::DIRECTORY, 0, |index, rows| in_rows(index, &rows, addresses))?;
     for address in addresses {
         let rules = directory.with_rows(|rows| rules(rows, &routing, address))?;
         // Lesser roles only learn that its mail does not arrive.
@@ -24,6 +32,25 @@ pub fn inherited(directory: &Directory, addresses: &[String]) -> Result<Vec<(Str
             found.push((address.clone(), routed_away(address)));
         }
         found.extend(rules.iter().map(|rule| (address.clone(), named_by(address, rule))));
+    }
+    Ok(found)
+}
+
+/// As [`inherited`], without routes, for a command that is about to be proposed.
+///
+/// # Errors
+/// When the rows cannot be read.
+pub fn passed_on(directory: &Directory, cluster: &Cluster, claimed: &[Claim]) -> Result<Vec<Note>, ReadError> {
+    directory.shared.references.read(cluster, GroupId::DIRECTORY, 0, |index, rows| of_claims(index, &rows, claimed))
+}
+
+fn of_claims(index: &ReferenceIndex, rows: &dyn Read, claimed: &[Claim]) -> Result<Vec<Note>, ReadError> {
+    let addresses = claims::addresses(rows, claimed)?;
+    let mut found = Vec::from_iter(in_rows(index, rows, &addresses)?.into_iter().map(|(_, note)| note));
+    for claim in claimed {
+        if let Claim::Domain(domain, command) = claim {
+            found.extend(in_domain(index, rows, domain, command)?);
+        }
     }
     Ok(found)
 }
@@ -71,50 +98,85 @@ pub fn may_mean(rows: &dyn Read, written: &str, address: &str) -> Result<bool, R
     Ok(is_same_user && (own == domain || domain_aliases::target(rows, own)?.as_deref() == Some(domain)))
 }
 
-/// Without the sub-address.
-fn user_of(address: &str) -> &str {
-    address.split(['+', '@']).next().unwrap_or_default()
-}
-
-fn in_rows(rows: &dyn Read, addresses: &[String]) -> Result<Vec<(String, Note)>, ReadError> {
-    let mut by_user = BTreeMap::<&str, Vec<&String>>::new();
+fn in_rows(index: &ReferenceIndex, rows: &dyn Read, addresses: &[String]) -> Result<Vec<(String, Note)>, ReadError> {
+    let (mut by_user, mut homes) = (BTreeMap::<&str, Vec<&String>>::new(), BTreeSet::new());
     for address in addresses {
         // An account that gives up its address takes these references along.
         if view::account_id(rows, address)?.is_none() {
             by_user.entry(user_of(address)).or_default().push(address);
+            homes.extend(index.naming(domain_of(address), Some(user_of(address))));
         }
     }
     let mut found = Vec::new();
-    let mut add = |words: &str, home: &str, entries: &[String]| {
-        for entry in entries {
-            for &address in by_user.get(user_of(entry)).into_iter().flatten() {
-                if may_mean(rows, entry, address)? && !means_another(rows, entry, address)? {
-                    let text = format!("{address} is already named by {words} {home}");
-                    found.push((address.clone(), Note::new(text, &[address.as_str(), home])));
-                }
+    each_entry(rows, homes, |words, home, entry| {
+        for &address in by_user.get(user_of(entry)).into_iter().flatten() {
+            if address != home && may_mean(rows, entry, address)? && !means_another(rows, entry, address)? {
+                found.push((address.clone(), already_named(address, words, home)));
             }
         }
-        Ok::<_, ReadError>(())
-    };
-    for (alias, row) in view::aliases(rows)? {
-        add(if row.targets.len() == 1 { "the alias" } else { "the list" }, &alias, &row.targets)?;
-        add("the senders of", &alias, &Vec::from_iter(aliases::senders(rows, &alias)?.unwrap_or_default().listed))?;
-    }
-    for (domain, row) in view::domains(rows)? {
-        add("the catch-all address of", &domain, row.catch_all.as_slice())?;
-    }
-    for (owner, forward) in forward::all(rows)? {
-        if let Some(row) = view::account(rows, owner)? {
-            add("the forwarding of", &row.address, &forward.targets)?;
-        }
-    }
-    for (holder, grants) in send_as::by_account(rows)? {
-        if let Some(row) = view::account(rows, holder)? {
-            add("the send-as grants of", &row.address, &Vec::from_iter(grants))?;
-        }
-    }
+        Ok(())
+    })?;
     found.dedup();
     Ok(found)
+}
+
+/// The entries that a domain alias or a catch-all makes lead to somebody else.
+fn in_domain(
+    index: &ReferenceIndex,
+    before: &dyn Read,
+    domain: &str,
+    command: &DirectoryCommand,
+) -> Result<Vec<Note>, ReadError> {
+    let (mut after, mut found) = (Overlay::new(before), Vec::new());
+    directory::apply(&mut after, 0, command, &mut Outcome::default())?;
+    let mirrors = domain_aliases::of(before, domain)?;
+    each_entry(&after, BTreeSet::from_iter(index.naming(domain, None)), |words, home, entry| {
+        let own = domain_of(entry);
+        if entry.starts_with('@')
+            || (own != domain && mirrors.iter().all(|mirror| mirror != own))
+            || view::named_by(before, entry)?.is_some_and(|(name, _)| domain_of(&name) == own)
+        {
+            return Ok(());
+        }
+        let next = reached(&after, entry)?;
+        if !next.is_empty() && next != reached(before, entry)? {
+            found.push(already_named(entry, words, home));
+        }
+        Ok(())
+    })?;
+    Ok(found)
+}
+
+/// A catch-all does not take the place of a removed address.
+fn reached(rows: &dyn Read, entry: &str) -> Result<Vec<view::Target>, ReadError> {
+    Ok(if view::is_removed(rows, entry)? { Vec::new() } else { view::resolve(rows, entry)?.unwrap_or_default() })
+}
+
+fn already_named(address: &str, words: &str, home: &str) -> Note {
+    Note::new(format!("{address} is already named by {words} {home}"), &[address, home])
+}
+
+/// Visits every address that these rows name, after the words for the row and the address or domain whose row it is.
+fn each_entry(
+    rows: &dyn Read,
+    homes: BTreeSet<&Home>,
+    mut visit: impl FnMut(&str, &str, &str) -> Result<(), ReadError>,
+) -> Result<(), ReadError> {
+    for home in homes {
+        let entries = home.entries(rows)?;
+        let (words, name) = match home {
+            Home::Alias(alias) if entries.len() == 1 => ("the alias", Some(alias.clone())),
+            Home::Alias(list) => ("the list", Some(list.clone())),
+            Home::Senders(list) => ("the senders of", Some(list.clone())),
+            Home::CatchAll(domain) => ("the catch-all address of", Some(domain.clone())),
+            Home::Forward(owner) => ("the forwarding of", view::account(rows, *owner)?.map(|row| row.address)),
+            Home::Grants(holder) => ("the send-as grants of", view::account(rows, *holder)?.map(|row| row.address)),
+        };
+        if let Some(name) = name {
+            entries.iter().try_for_each(|entry| visit(words, &name, entry))?;
+        }
+    }
+    Ok(())
 }
 
 /// Whether an entry keeps meaning an account or alias that the directory tries before `address`.
@@ -126,9 +188,59 @@ fn means_another(rows: &dyn Read, entry: &str, address: &str) -> Result<bool, Re
 #[cfg(test)]
 mod tests {
     use super::*;
-    use model::Outcome;
-    use model::directory::{self, DirectoryCommand};
+    use crate::replication::index::Index;
+    use model::Txn;
+    use model::directory::import::NewAccount;
+    use model::directory::links::{LinkKind, Run};
+    use model::directory::row::{Credentials, key};
+    use model::directory::sync::{Batch, UserChange};
     use model::memory::MemoryTxn;
+
+    #[test]
+    fn every_command_that_gives_an_address_away_names_its_lists_without_a_scan() {
+        use DirectoryCommand::{AddDomain, ImportAccounts, RenameAccount, SetAlias, SetCatchAll, SetDomainAlias};
+        let at = |local: &str| format!("{local}@x.org");
+        let import = |local: &str, aliases: Vec<String>| {
+            let (address, credentials) = (at(local), Credentials::foreign(String::new()));
+            let new =
+                NewAccount { address, name: String::new(), shard: GroupId(1), credentials, admin: false, aliases };
+            ImportAccounts { accounts: vec![new] }
+        };
+        let sync = |change: UserChange| {
+            let (run, changes) = (Run { id: crate::ids::operation(1), revision: 0 }, vec![("B".to_owned(), change)]);
+            DirectoryCommand::Sync(Batch { source: "hr".into(), kind: LinkKind::Password, run, changes })
+        };
+        let alias = |local: &str, target: &str| SetAlias { address: at(local), targets: vec![at(target)] };
+        let mut rows = MemoryTxn::new();
+        for command in [
+            AddDomain { name: "x.org".into() },
+            AddDomain { name: "y.org".into() },
+            import("bob", vec![at("b")]),
+            SetAlias { address: at("board"), targets: vec![at("ann"), at("b"), "bob@y.org".into()] },
+        ] {
+            directory::apply(&mut rows, 1, &command, &mut Outcome::default()).unwrap();
+        }
+        let index = ReferenceIndex::build(&rows, 0).unwrap();
+        // A scan would fail on it.
+        rows.put(&key::alias("damaged@z.org"), b"");
+        for (command, expected) in [
+            (import("cy", vec![at("ann")]), Some("ann@x.org")),
+            (alias("ann", "bob"), Some("ann@x.org")),
+            (alias("b", "cy"), Some("b@x.org")),
+            (RenameAccount { old: at("bob"), new: at("ann") }, Some("ann@x.org")),
+            (sync(UserChange::AddAlias(at("ann"))), Some("ann@x.org")),
+            (sync(UserChange::Rename { old: at("bob"), new: at("ann") }), Some("ann@x.org")),
+            (SetCatchAll { domain: "x.org".into(), target: Some(at("bob")) }, Some("ann@x.org")),
+            (SetDomainAlias { domain: "y.org".into(), target: Some("x.org".into()) }, Some("bob@y.org")),
+            (alias("b", "bob"), None),
+            (RenameAccount { old: at("bob"), new: at("b") }, None),
+        ] {
+            let notes = of_claims(&index, &rows, &claims::of(&command)).unwrap();
+            let texts = Vec::from_iter(notes.into_iter().map(|note| note.text));
+            let expected = expected.map(|address| format!("{address} is already named by the list board@x.org"));
+            assert_eq!(texts, Vec::from_iter(expected), "{command:?}");
+        }
+    }
 
     #[test]
     fn a_list_is_named_for_each_form_of_a_free_address_and_for_no_other() {
@@ -138,7 +250,8 @@ mod tests {
         for command in [DirectoryCommand::AddDomain { name: "x.org".into() }, list] {
             directory::apply(&mut rows, 1, &command, &mut Outcome::default()).unwrap();
         }
-        let found = in_rows(&rows, &["ann@x.org", "bob@x.org"].map(str::to_owned)).unwrap();
+        let index = ReferenceIndex::build(&rows, 0).unwrap();
+        let found = in_rows(&index, &rows, &["ann@x.org", "bob@x.org"].map(str::to_owned)).unwrap();
         let texts = Vec::from_iter(found.iter().map(|(_, note)| note.text.as_str()));
         assert_eq!(texts, ["ann@x.org is already named by the list board@x.org"]);
     }

@@ -19,8 +19,5 @@ pub const ACCEPTED_LIFETIME: Duration = Duration::from_secs(60);
 pub const REJECTED_LIFETIME: Duration = Duration::from_secs(60);
 /// Accepted passwords, accepted tokens, and rejected ones, that a node caches: about 200 bytes each.
 pub const ACCEPTED_MAX: usize = 100_000;
-/// How long no source adopts an account whose address was another account's, in days. Until the other sources and their
-/// tokens have followed a handover, they give the address to its former holder.
-pub const HANDOVER_DAYS: u64 = 90;
 /// How long a login lasts whose token has no known expiry, in milliseconds.
 pub const DEFAULT_TOKEN_LIFETIME_MS: u64 = 3600 * 1000;

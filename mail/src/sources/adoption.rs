@@ -3,51 +3,75 @@
 
 use super::sync::{link_kind, unavailable};
 use super::{SourceError, Sources, Steps, former};
-use crate::limits::sources::HANDOVER_DAYS;
-use cluster::Clock;
 use mail_api::admin::{AdminError, Source};
 use model::directory::inventory::departure;
 use model::directory::links::{self, Link, LinkKind};
-use model::directory::{domain_of, holders, undelete, view};
-use model::{AccountId, Read, ReadError, UnixMillis};
-
-/// The time from which a handover of an address counts as recent.
-pub fn recent_since(clock: &dyn Clock) -> UnixMillis {
-    clock.leap().horizon(clock.now().saturating_sub(HANDOVER_DAYS * 24 * 3600 * 1000))
-}
+use model::directory::{domain_aliases, domain_of, holders, view};
+use model::{AccountId, Read, ReadError};
+use std::collections::BTreeSet;
 
 /// Why only an operator may link an account to a user of `source`, as a clause about the account.
 ///
 /// # Errors
 /// When the rows cannot be read.
-pub fn obstacle(
-    rows: &dyn Read,
-    source: &Source,
-    account: AccountId,
-    recent_since: UnixMillis,
-) -> Result<Option<String>, ReadError> {
+pub fn obstacle(rows: &dyn Read, source: &Source, account: AccountId) -> Result<Option<&'static str>, ReadError> {
     if let Some(clause) = links::adoption_obstacle(rows, account, link_kind(source), &source.name)? {
-        return Ok(Some(clause.to_owned()));
+        return Ok(Some(clause));
     }
     let Some(row) = view::account(rows, account)? else { return Ok(None) };
-    let renamed_or_removed = holders::former(rows, &row.address, &(recent_since..UnixMillis::MAX))?;
-    let by_alias = holders::former_by_alias(rows, &row.address, recent_since)?;
-    // The only record from before format 19.
-    let retained = undelete::retired(rows, &row.address)?.into_iter().filter(|retired| retired.at >= recent_since);
-    for earlier in renamed_or_removed.into_iter().chain(by_alias).chain(retained.map(|retired| retired.account)) {
-        if earlier != account && !departure::is_recreation(rows, earlier, account)? {
-            return Ok(Some(format!("has an address that was another account's in the last {HANDOVER_DAYS} days")));
+    let is_by_source = links::of(rows, account, LinkKind::Password)?.is_some_and(|link| link.managed.disabling);
+    Ok(if view::setting(rows, &departure::last_leave(account))?.is_some() {
+        Some("was a leaver's")
+    } else if !row.enabled && !is_by_source {
+        Some("is disabled")
+    } else {
+        // However long ago: nothing here shows when a source has followed the handover.
+        let is_handed_over = former_holders(rows, &row.address)?.iter().any(|earlier| *earlier != account);
+        is_handed_over.then_some("has an address that was another account's")
+    })
+}
+
+/// The addresses of the accounts that `source` adopts for whichever user has that address, the oldest account first. A
+/// handover without a record looks like none, so the operator must see them. Blocks: it reads all accounts.
+///
+/// # Errors
+/// When the rows cannot be read.
+pub fn adoptable(rows: &dyn Read, source: &Source) -> Result<Vec<String>, ReadError> {
+    if !source.adopt {
+        return Ok(Vec::new());
+    }
+    let (domains, mut found) = (BTreeSet::from_iter(source.domains.iter().map(String::as_str)), Vec::new());
+    for (account, row) in view::accounts(rows)? {
+        if domains.contains(domain_of(&row.address)) && obstacle(rows, source, account)?.is_none() {
+            found.push(row.address);
         }
     }
-    Ok(None)
+    Ok(found)
+}
+
+/// Whether a free address has been an account's. A provider may still vouch for that holder, whose subject is unknown
+/// here without a login, so it creates no account there.
+///
+/// # Errors
+/// When the rows cannot be read.
+pub fn is_abandoned(rows: &dyn Read, address: &str) -> Result<bool, ReadError> {
+    Ok(view::alias(rows, address)?.is_none() && !former_holders(rows, address)?.is_empty())
+}
+
+/// Also those who had it by way of a domain alias.
+fn former_holders(rows: &dyn Read, address: &str) -> Result<Vec<AccountId>, ReadError> {
+    let (mut found, (local, domain)) = (holders::ever(rows, address)?, address.rsplit_once('@').unwrap_or_default());
+    if let Some(main) = domain_aliases::target(rows, domain)? {
+        found.extend(holders::ever(rows, &format!("{local}@{main}"))?);
+    }
+    Ok(found)
 }
 
 impl Sources {
     /// Before the provider's user `id` adopts an account of PAM or LDAP, asks that source whether the address still
     /// belongs to the account's user. The directory knows that only as of the last run.
     pub(super) async fn confirm_holder(&self, provider: &Source, id: &str, address: &str) -> Result<(), AdminError> {
-        let since = recent_since(&*self.clock);
-        let link = self.directory.with_rows(|rows| link_of_adoptable(rows, provider, address, since));
+        let link = self.directory.with_rows(|rows| link_of_adoptable(rows, provider, address));
         let Some(link) = link.map_err(unavailable)? else { return Ok(()) };
         // Without a source, the account is as good as local.
         let Some(source) = self.password_source(domain_of(address)).map_err(unavailable)? else { return Ok(()) };
@@ -72,14 +96,9 @@ impl Sources {
 }
 
 /// The link to PAM or LDAP of the account that a user of `provider` would adopt.
-fn link_of_adoptable(
-    rows: &dyn Read,
-    provider: &Source,
-    address: &str,
-    since: UnixMillis,
-) -> Result<Option<Link>, ReadError> {
+fn link_of_adoptable(rows: &dyn Read, provider: &Source, address: &str) -> Result<Option<Link>, ReadError> {
     match view::account_id(rows, address)? {
-        Some(account) if provider.adopt && obstacle(rows, provider, account, since)?.is_none() => {
+        Some(account) if provider.adopt && obstacle(rows, provider, account)?.is_none() => {
             links::of(rows, account, LinkKind::Password)
         }
         _ => Ok(None),

@@ -76,14 +76,16 @@ fn alias_holder(from: &dyn Read, address: &str) -> Result<Option<AccountId>, Rea
     Ok(None)
 }
 
-/// The accounts for which `address` has ceased to be an alias at `since` or later.
-pub fn former_by_alias(from: &dyn Read, address: &str, since: UnixMillis) -> Result<Vec<AccountId>, ReadError> {
-    let losses = first_in(from, &alias_loss(address, since)..&alias_loss(address, UnixMillis::MAX), usize::MAX)?;
-    Ok(losses.iter().filter_map(|(_, account)| number_at(account, 0).map(AccountId)).collect())
+/// The accounts that are known to have lost `address`, as their own or as an alias for them alone.
+pub fn ever(from: &dyn Read, address: &str) -> Result<Vec<AccountId>, ReadError> {
+    let losses = first_in(from, &alias_loss(address, 0)..&alias_loss(address, UnixMillis::MAX), usize::MAX)?;
+    let by_alias = losses.iter().filter_map(|(_, account)| number_at(account, 0).map(AccountId));
+    let retained = undelete::retired(from, address)?.into_iter().map(|retired| retired.account);
+    Ok(former(from, address, &(0..UnixMillis::MAX))?.into_iter().chain(by_alias).chain(retained).collect())
 }
 
 /// Whether an account or alias has had exactly this address. Of removals before format 19, only those of accounts whose
-/// mail is still retained are known.
+/// mail was still retained at the upgrade are known.
 pub(super) fn was_in_use(from: &dyn Read, address: &str) -> Result<bool, ReadError> {
     Ok(from.get(&alias_removal(address))?.is_some()
         || !former(from, address, &(0..UnixMillis::MAX))?.is_empty()

@@ -355,7 +355,7 @@ fn carry_out(
         SetCredentials { address, credentials } => accounts::set_credentials(txn, address, credentials)?,
         RemoveAccount { address } => accounts::remove(txn, now, address)?,
         RetireAccount { address } => undelete::retire(txn, now, address)?,
-        ForgetRetired { address, account } => undelete::forget(txn, address, *account),
+        ForgetRetired { address, account } => undelete::forget(txn, address, *account)?,
         SalvageAccount { id, address, account, enabled } => {
             import::salvage(txn, now, (*id, address), account, *enabled)?
         }

@@ -69,7 +69,7 @@ registry! {
         GROUP_MEMBER: Family<Nested> = "group-member ";
         /// By domain: the latest lists of held spam that its postmaster was sent. It ends when none is held.
         HELD_SPAM_LISTED: Family<str> = "spam held-listed ";
-        /// By a hash of withheld spam and a remote address: who sends it there.
+        /// By a hash of rescued or released spam and its recipient: which copy is being sent, or has arrived.
         SPAM_SENT: Family<str> = "spam sent ";
         /// The time since which Junk expires; absent while it does not.
         JUNK_SINCE: SettingKey = "spam junk-since";

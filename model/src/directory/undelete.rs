@@ -1,7 +1,7 @@
 //! The directory's part of undelete: how long deleted mail is retained, and which removed accounts had an address.
 
 use super::registry;
-use super::{accounts, put, refused, view};
+use super::{accounts, holders, put, refused, view};
 use crate::codec;
 use crate::ids::{AccountId, GroupId, UnixMillis};
 use crate::key::Key;
@@ -64,7 +64,12 @@ pub(super) fn retire(txn: &mut dyn Txn, now: UnixMillis, address: &str) -> Resul
     accounts::remove(txn, now, address)
 }
 
-pub(super) fn forget(txn: &mut dyn Txn, address: &str, account: AccountId) -> Reply {
-    txn.delete(&prefix(address).number(account.0).done());
-    Reply::Done
+pub(super) fn forget(txn: &mut dyn Txn, address: &str, account: AccountId) -> Result<Reply, ReadError> {
+    let key = prefix(address).number(account.0).done();
+    // It is the only record of a removal before format 19.
+    if let Some(retired) = view::read::<Retired>(txn, &key)? {
+        holders::record_loss(txn, retired.at, address, account)?;
+    }
+    txn.delete(&key);
+    Ok(Reply::Done)
 }

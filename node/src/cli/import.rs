@@ -92,7 +92,7 @@ pub fn run(
     )?;
     let wrong_at_check = report.name_wrong_lines(file, 0)?;
     report.warn_of_weak_passwords(file, &fresh)?;
-    let addresses = Vec::from_iter(fresh.iter().map(|entry| entry.item.address.clone()));
+    let addresses = Vec::from_iter(fresh.iter().flat_map(|entry| entry.item.addresses()));
     report.warnings = crate::migration::inherited(data, &addresses)?;
     for warning in &report.warnings {
         writeln!(io::stderr(), "{}", printable(&format!("{}: warning: {warning}", file.display())))?;

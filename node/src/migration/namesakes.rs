@@ -1,4 +1,4 @@
-//! Asks what already names the addresses of accounts that an import is about to make.
+//! Asks what already names the addresses of the accounts and aliases that an import is about to make.
 
 use mail::limits::admin::IMPORT_BATCH_ACCOUNTS_MAX;
 use mail_api::admin::command;

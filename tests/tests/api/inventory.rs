@@ -49,7 +49,7 @@ fn every_door_names_what_a_new_account_inherits() {
     let Server { node, admin, .. } = &Server::start();
     node.add_account("lea@example.org", PASSWORD);
     run(node, "alias add board@example.org lea@example.org");
-    for user in ["one", "two", "three"] {
+    for user in ["one", "two", "three", "four", "five", "six"] {
         run(node, &format!("alias member add board@example.org {user}@example.org"));
     }
     let named = "is already named by the list board@example.org";
@@ -58,9 +58,11 @@ fn every_door_names_what_a_new_account_inherits() {
     let batch = admin.call("POST /account-batches", json!({ "accounts": accounts })).ok();
     assert_eq!(added["warnings"], json!([format!("one@example.org {named}")]));
     assert_eq!(batch["warnings"], json!([format!("two@example.org {named}")]));
-    let file = format!("address,password\nthree@example.org,{PASSWORD}\n");
+    let file = format!("address,password,aliases\nthree@example.org,{PASSWORD},four@example.org\n");
     let imported = node.cli_with_input(&["account", "import", "-"], &file);
-    assert!(String::from_utf8_lossy(&imported.stderr).contains(named), "{imported:?}");
+    assert_eq!(String::from_utf8_lossy(&imported.stderr).matches(named).count(), 2, "{imported:?}");
+    assert!(said(node, "alias add five@example.org lea@example.org").contains(named));
+    assert!(said(node, "account rename one@example.org six@example.org").contains(named));
 }
 
 #[test]

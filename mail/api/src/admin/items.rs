@@ -118,6 +118,11 @@ pub struct ImportItem {
 }
 
 impl ImportItem {
+    /// Its own address and its aliases.
+    pub fn addresses(&self) -> Vec<String> {
+        std::iter::once(&self.address).chain(&self.aliases).cloned().collect()
+    }
+
     /// Bytes of its text.
     pub fn bytes(&self) -> usize {
         let optional = |text: &Option<String>| text.as_ref().map_or(0, String::len);

@@ -123,20 +123,22 @@ async fn check(admin: &Admin, items: &[ImportItem]) -> Result<Vec<ImportOutcome>
     Ok(checked(admin, items).await?.into_iter().map(|(outcome, _)| outcome).collect())
 }
 
-/// What new accounts with these addresses would inherit. An address that has an account gets no new one.
+/// What new accounts or aliases with these addresses would inherit. An import leaves those that exist as they are.
 async fn inherited(admin: &Admin, typed: Vec<String>) -> Result<AddressChange, AdminError> {
-    if typed.len() > IMPORT_BATCH_ACCOUNTS_MAX {
-        return Err(AdminError::refused(format!("one request can have at most {IMPORT_BATCH_ACCOUNTS_MAX} accounts")));
+    if typed.iter().map(String::len).sum::<usize>() > IMPORT_BATCH_BYTES_MAX {
+        return Err(AdminError::refused(format!("one request can have at most {IMPORT_BATCH_BYTES_MAX} bytes")));
     }
     let directory = admin.refreshed().await.services.directory.clone();
+    let cluster = admin.services.cluster.clone();
     let found = blocking(move || {
         let mut free = Vec::new();
         for address in typed.iter().filter_map(|name| parse_new_address(name).ok()) {
-            if directory.account(&address)?.is_none() {
+            let is_alias = directory.with_rows(|rows| view::alias(rows, &address))?.is_some();
+            if !is_alias && directory.account(&address)?.is_none() {
                 free.push(address);
             }
         }
-        references::inherited(&directory, &free)
+        references::inherited(&directory, &cluster, &free)
     });
     let warnings = fitting(found.await?.into_iter().map(|(_, note)| note));
     Ok(AddressChange { warnings, ..AddressChange::default() })

@@ -45,10 +45,11 @@ async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AddressCh
     ];
     let wildcard = wildcard_warning(&address);
     let command = DirectoryCommand::SetAlias { address: address.clone(), targets: targets.clone() };
-    explained(admin.try_to_change_directory(command).await?, alias, &wording)?;
+    let (reply, inherited) = admin.try_to_assign(command).await?;
+    explained(reply, alias, &wording)?;
     super::departures::forget_members(admin, &address).await?;
     let mut change = redirected(admin, replaced, targets).await?;
-    change.warnings.extend(wildcard);
+    change.warnings.extend(wildcard.into_iter().chain(inherited));
     change.warnings.extend(foreign_lists(admin, &address).await?);
     change.warnings.extend(mentions::warnings(admin, &address)?);
     Ok(change)

@@ -77,8 +77,10 @@ async fn set_catch_all(admin: &Admin, name: &str, target: Option<&str>) -> Resul
     let target = target.map(|target| target_address(admin, target)).transpose()?;
     let (domain, is_off) = (existing_domain(admin, name)?, target.is_none());
     let command = DirectoryCommand::SetCatchAll { domain: domain.clone(), target: target.clone() };
-    explained(admin.try_to_change_directory(command).await?, name, &[(Refusal::NotFound, no_domain())])?;
+    let (reply, inherited) = admin.try_to_assign(command).await?;
+    explained(reply, name, &[(Refusal::NotFound, no_domain())])?;
     let mut change = redirected(admin, Vec::new(), Vec::from_iter(target)).await?;
+    change.warnings.extend(inherited);
     if is_off {
         change.warnings.extend(admin.read_directory(move |rows| inherited_catch_all(rows, &domain)).await?);
     } else {
@@ -112,12 +114,13 @@ async fn set_alias(admin: &Admin, name: &str, target: Option<&str>) -> Result<Ad
         }
         if !directory.is_local_domain(&domain).map_err(unreadable)? {
             add(admin, name).await?;
+            admin.catch_up().await?;
         }
     }
     let replaced = Vec::from_iter(target_of(&domain)?.filter(|old| Some(old) != target.as_ref()));
-    let reply = admin.try_to_change_directory(DirectoryCommand::SetDomainAlias { domain, target }).await?;
+    let (reply, warnings) = admin.try_to_assign(DirectoryCommand::SetDomainAlias { domain, target }).await?;
     let chain = AdminError::refused("a domain cannot be an alias of itself, nor while it has aliases")
         .remedy("see: mailnode domain list");
     explained(reply, name, &[(Refusal::NotFound, no_domain()), (Refusal::Cannot, chain)])?;
-    redirected(admin, replaced, Vec::new()).await
+    Ok(AddressChange { replaced, warnings, ..AddressChange::default() })
 }

@@ -32,7 +32,8 @@ pub(super) async fn set_address(admin: &Admin, typed_old: &str, typed_new: &str)
     let directory = &admin.services.directory;
     let mut warnings = Vec::from_iter(directory.with_rows(|rows| shadowed(rows, &old, &new)).map_err(unreadable)?);
     let command = DirectoryCommand::RenameAccount { old: old.clone(), new: new.clone() };
-    let reply = admin.try_to_change_directory(command).await?;
+    let (reply, inherited) = admin.try_to_assign(command).await?;
+    warnings.extend(inherited);
     admin.catch_up().await?;
     let owners = |rows: &dyn Read| Ok((rename::former_owner(rows, &old)?, view::account_id(rows, &new)?));
     let (former, current) = directory.with_rows(owners).map_err(unreadable)?;

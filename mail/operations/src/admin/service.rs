@@ -4,6 +4,7 @@ use super::LocalNode;
 use super::account_import::ShardCounts;
 use super::console::ConsoleState;
 use super::errors::{accepted, blocking, unavailable};
+use super::paging::fitting;
 use crate::acme::Acme;
 use crate::backup::Backup;
 use cluster::{Clock, Cluster};
@@ -11,7 +12,7 @@ use mail::accounts::Account;
 use mail::auth::passkeys::Passkeys;
 use mail::auth::passwords::Passwords;
 use mail::delivery::Delivery;
-use mail::directory::Directory;
+use mail::directory::{Directory, claims, references};
 use mail::dkim::KeyManager;
 use mail::ids;
 use mail::limits::ADMIN_PROPOSE_TIMEOUT;
@@ -21,7 +22,7 @@ use mail::replication::propose::propose_until;
 use mail::settings::Settings;
 use mail::sources::Sources;
 use mail::spam::SpamFilter;
-use mail_api::admin::{AdminError, ErrorCode};
+use mail_api::admin::{AdminError, ErrorCode, Note};
 use model::directory::DirectoryCommand;
 use model::{Command, Feature, GroupId, Read, ReadError, Reply};
 use std::sync::Arc;
@@ -87,9 +88,26 @@ impl Admin {
 
     /// As [`Self::change_directory`]; a refusal is a reply.
     pub(super) async fn try_to_change_directory(&self, command: DirectoryCommand) -> Result<Reply, AdminError> {
+        self.try_to_assign(command).await.map(|(reply, _)| reply)
+    }
+
+    /// As [`Self::try_to_change_directory`], with a warning for each reference that passes to an address's new holder.
+    /// Every change comes this way, so the log has those that a reply does not.
+    pub(super) async fn try_to_assign(&self, command: DirectoryCommand) -> Result<(Reply, Vec<Note>), AdminError> {
+        let (claimed, mut inherited) = (claims::of(&command), Vec::new());
+        if !claimed.is_empty() {
+            let (directory, cluster) = (self.services.directory.clone(), self.services.cluster.clone());
+            inherited = blocking(move || references::passed_on(&directory, &cluster, &claimed)).await?;
+        }
         let reply = self.try_to_propose(GroupId::DIRECTORY, Command::Directory(command)).await;
         self.services.directory.forget_answers();
-        reply
+        let reply = reply?;
+        if !matches!(reply, Reply::Refused(_)) {
+            for note in &inherited {
+                tracing::info!(reference = note.text, "an address has a new holder");
+            }
+        }
+        Ok((reply, fitting(inherited)))
     }
 
     /// Reads the copy of the directory here, on a blocking thread: for what looks at many rows.

@@ -5,13 +5,14 @@ use super::users::Users;
 use super::warnings::{Topic, Warnings};
 use super::{SyncOptions, link_kind, unavailable};
 use crate::accounts::{Account, Proposer, renamed};
-use crate::directory::{Directory, references};
+use crate::directory::{Directory, claims, references};
 use crate::ids;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::sync::{REFERRER_WEIGHT, REFUSED_PLANS_MAX, REPLAN_WAIT};
 use crate::replication::format::supports;
 use crate::replication::propose::propose_until;
-use crate::sources::{Sources, adoption};
+use crate::sources::Sources;
+use cluster::Cluster;
 use cluster::runtime::{blocking, sleep};
 use mail_api::admin::{AdminError, ErrorCode, Source};
 use model::directory::DirectoryCommand;
@@ -21,16 +22,18 @@ use model::limits::SYNC_CHANGES_PER_ENTRY_MAX;
 use model::{Command, Feature, GroupId, Read, ReadError, Reply};
 use std::sync::Arc;
 
-/// What already names the addresses of the accounts that the steps create. To be asked before they are applied.
-fn inherited_by_new_accounts(directory: &Directory, steps: &[Step]) -> Result<Vec<String>, ReadError> {
-    let created = steps.iter().flatten().filter_map(|(_, change)| match change {
-        UserChange::Create { address, .. } => Some(address.clone()),
-        _ => None,
-    });
-    let found = references::inherited(directory, &Vec::from_iter(created))?;
+/// What already names the addresses that the steps give to new holders. To be asked before they are applied.
+fn inherited_by_new_holders(
+    directory: &Directory,
+    cluster: &Cluster,
+    steps: &[Step],
+) -> Result<Vec<String>, ReadError> {
+    let claimed = Vec::from_iter(steps.iter().flatten().filter_map(|(_, change)| claims::of_change(change)));
+    let addresses = directory.with_rows(|rows| claims::addresses(rows, &claimed))?;
+    let found = references::inherited(directory, cluster, &addresses)?;
     // Lesser roles read the report too.
     let texts = found.into_iter().map(|(address, note)| match note.is_for_admins {
-        true => format!("{address} is named by a route; see: mailnode account show {address}"),
+        true => format!("{address} is named by a route; see: mailnode route explain {address}"),
         false => note.text,
     });
     Ok(texts.collect())
@@ -40,8 +43,7 @@ impl Sources {
     /// To be called before the source is asked.
     pub(in crate::sources) async fn begin_run(&self, source: &Source) -> Result<Context, AdminError> {
         let (run, shards) = (self.new_run().await?, self.cluster.shards().collect());
-        let recent_since = adoption::recent_since(&*self.clock);
-        Ok(Context { source: source.clone(), kind: link_kind(source), run, shards, recent_since })
+        Ok(Context { source: source.clone(), kind: link_kind(source), run, shards })
     }
 
     pub(in crate::sources) async fn new_run(&self) -> Result<Run, AdminError> {
@@ -67,10 +69,10 @@ impl Sources {
         let mut inherited = Warnings::new();
         while refused < REFUSED_PLANS_MAX {
             self.catch_up().await?;
-            let (directory, shared) = (self.directory.clone(), Arc::clone(&input));
+            let (directory, cluster, shared) = (self.directory.clone(), self.cluster.clone(), Arc::clone(&input));
             let planned = blocking(move || {
                 let plan = directory.with_rows(|rows| planner(rows, &shared.0, &shared.1))?;
-                inherited_by_new_accounts(&directory, &plan.steps).map(|found| (plan, found))
+                inherited_by_new_holders(&directory, &cluster, &plan.steps).map(|found| (plan, found))
             });
             let (mut plan, found) = planned.await.map_err(unavailable)?.map_err(unavailable)?;
             inherited.extend(found.iter().map(|text| (Topic::Inherited, text.clone())));
@@ -84,7 +86,7 @@ impl Sources {
             }
             // A login has no report, and the next run replaces the warnings of the status.
             for warning in &found {
-                tracing::warn!(source = input.0.source.name, warning, "a new account's address is already in use");
+                tracing::warn!(source = input.0.source.name, warning, "an address has a new holder");
             }
             for grant in &plan.revoked {
                 self.check_configured(&input.0.source)?;
@@ -92,7 +94,7 @@ impl Sources {
                 self.propose(grant.revocation()).await?;
                 tracing::info!(account = grant.holder, sender = grant.sender, "send-as grant ended with its address");
             }
-            let applied = self.apply(&input.0, &plan.steps).await?;
+            let applied = self.apply(&input.0, &plan).await?;
             steps.extend(plan.steps.drain(..applied));
             if plan.steps.is_empty() {
                 self.catch_up().await?;
@@ -109,10 +111,15 @@ impl Sources {
     }
 
     /// Returns the number of steps before the first entry that was refused.
-    async fn apply(&self, context: &Context, steps: &[Step]) -> Result<usize, AdminError> {
+    async fn apply(&self, context: &Context, plan: &Plan) -> Result<usize, AdminError> {
         let mut applied = 0;
-        for entry in entries(steps) {
+        for entry in entries(&plan.steps) {
             self.check_configured(&context.source)?;
+            // Before the entry, whose outcome may stay unknown. A report is shortened, and a failed run has none.
+            for (id, _) in entry.iter().flatten().filter(|(_, change)| matches!(change, UserChange::Adopt { .. })) {
+                let account = plan.addresses.get(id).unwrap_or(id);
+                tracing::info!(source = context.source.name, account, user = ?id, "adopting an account");
+            }
             if self.propose(DirectoryCommand::Sync(context.batch(entry.concat()))).await? != Reply::Done {
                 break;
             }

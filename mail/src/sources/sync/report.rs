@@ -44,17 +44,18 @@ fn lines(report: &mut SyncReport, steps: &[Step], addresses: &BTreeMap<String, S
     for (id, change) in steps.iter().flatten() {
         by_user.entry(id).or_default().push(change);
     }
-    // Changes of earlier accounts come first, so that many new ones cannot hide them.
+    // Linked accounts come first, then adoptions, so that many new accounts cannot hide them.
     let mut lines = BTreeSet::new();
     for (id, mut changes) in by_user {
         let is_new = changes.iter().any(|change| matches!(change, Create { .. } | Adopt { .. }));
+        let is_created = changes.iter().any(|change| matches!(change, Create { .. }));
         changes.retain(|change| !(is_new && matches!(change, SetPasswordStamp(_))));
         count(report, &changes, is_new);
         let mut parts = Vec::from_iter(changes.into_iter().map(describe));
         parts.dedup();
-        lines.insert((is_new, format!("{}: {}", addresses.get(id).unwrap_or(id), parts.join(", "))));
+        lines.insert((is_new, is_created, format!("{}: {}", addresses.get(id).unwrap_or(id), parts.join(", "))));
     }
-    lines.into_iter().map(|(_, text)| text).collect()
+    lines.into_iter().map(|(_, _, text)| text).collect()
 }
 
 fn count(report: &mut SyncReport, changes: &[&UserChange], is_new: bool) {

@@ -10,7 +10,7 @@ pub enum Topic {
     Run,
     /// A user gets no account, or not its address.
     SkippedUser,
-    /// Lists or routes already name the address of a new account.
+    /// Lists or routes already name an address that gets a new holder.
     Inherited,
     /// Users have their addresses in a domain of others.
     ForeignUsers,

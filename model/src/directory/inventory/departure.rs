@@ -52,6 +52,7 @@ pub fn was_disabled(account: AccountId) -> SettingKey {
 }
 
 /// The row that each `account leave` changes, which ends the temporary passwords in the memory of every node.
+/// No login source adopts an account that has it.
 pub fn last_leave(account: AccountId) -> SettingKey {
     registry::ties_of(account).of(LEFT)
 }

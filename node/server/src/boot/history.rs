@@ -15,7 +15,7 @@ use tokio::task::spawn_blocking;
 /// In the data directory.
 const FILE: &str = "history";
 
-/// Loads the file, then samples until the node stops. Also frees the console's idle indexes.
+/// Loads the file, then samples until the node stops. Also frees idle indexes.
 pub async fn start(services: &Services, admin: Arc<Admin>) {
     let path = services.config.data.join(FILE);
     match spawn_blocking(move || load(&path)).await.unwrap_or_else(|error| Err(error.into())) {
@@ -43,10 +43,11 @@ async fn save(services: &Services, admin: &Admin) -> Outcome {
     if services.stop.is_cancelled() {
         admin.sample_history(&services.metrics);
     }
-    let console = admin.console.clone();
+    let (console, directory) = (admin.console.clone(), services.directory.clone());
     let path = services.config.data.join(FILE);
     let saved = spawn_blocking(move || {
         console.drop_idle_indexes();
+        directory.drop_idle_index();
         let bytes = console.history.lock().encode();
         state_file::replace(path, &bytes)
     });

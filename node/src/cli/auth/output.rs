@@ -73,7 +73,7 @@ pub fn steps(steps: &[AuthStep]) -> String {
 
 pub fn stored(source: &Source, stored: &SourceStored) -> String {
     let (name, domain) = (&source.name, source.domains.first().map_or("", String::as_str));
-    let mut text = format!("{}stored the login source {name}; next:\n", steps(&stored.steps));
+    let mut text = format!("{}{}stored the login source {name}; next:\n", steps(&stored.steps), adoptions(stored));
     if let Some(uri) = &stored.redirect_uri {
         text += &format!("  register this redirect URI at the provider: {uri}\n");
     }
@@ -81,6 +81,16 @@ pub fn stored(source: &Source, stored: &SourceStored) -> String {
         text += &format!("  mailnode auth sync {name}\n");
     }
     format!("{text}  mailnode auth test USER@{domain}\n")
+}
+
+fn adoptions(stored: &SourceStored) -> String {
+    if stored.adoptable.is_empty() {
+        return String::new();
+    }
+    let mut text = "each of these accounts goes to whichever user has its address in the source:\n".to_owned();
+    text.extend(stored.adoptable.iter().map(|address| format!("  {}\n", printable(address))));
+    text.extend((stored.adoptable_omitted > 0).then(|| format!("  and {} more\n", stored.adoptable_omitted)));
+    text + "so do accounts that you add later; if an address has changed hands, use --adopt false and auth link\n"
 }
 
 pub fn report(report: &SyncReport) -> String {

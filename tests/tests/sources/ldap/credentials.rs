@@ -54,7 +54,8 @@ fn an_adopted_account_keeps_every_credential_but_its_local_password() {
     node.add_account(ANN, local);
     assert_eq!(site.login("ann", local), Accepted);
     let link = site.ok(&format!("account password-link {ANN}"));
-    site.add_source(&format!("--adopt {}", slapd.flags()));
+    site.add_source(&slapd.flags());
+    assert!(site.ok("auth set ldap --adopt").contains(&format!("\n  {ANN}\n")));
     site.sync();
     let link = link.trim().rsplit('/').next().unwrap();
     assert_eq!(password_links::redeem(node.address("https"), link, local), "invalid");

@@ -44,7 +44,7 @@ pub fn routes() -> Vec<Route> {
 }
 
 async fn add_accounts(call: Call, AccountBatch { accounts, dry_run }: AccountBatch) -> Result<AddedAccounts, Problem> {
-    let addresses: Vec<String> = accounts.iter().map(|item| item.address.clone()).collect();
+    let addresses: Vec<String> = accounts.iter().flat_map(ImportItem::addresses).collect();
     let warnings = inherited(&call, addresses).await;
     let items = match dry_run {
         true => call.run(command::AccountCheck { accounts }).await?,

@@ -4,17 +4,18 @@ use super::{named, redirect_uri, within_time_limit};
 use crate::admin::Admin;
 use crate::admin::arguments::{existing_domain, group};
 use crate::admin::errors::{no_domain, unreadable};
+use crate::admin::paging::fitting;
 use mail::limits::admin::{
     SOURCE_NAME_BYTES_MAX, SOURCE_PERIOD_SECONDS_MAX, SOURCE_TIMEOUT_SECONDS_MAX, SOURCES_BYTES_MAX,
 };
-use mail::sources::{Steps, configured};
+use mail::sources::{Steps, adoption, configured};
 use mail_api::admin::AdminError;
 use mail_api::admin::{AuthStep, LdapOptions, SECRET_MASK, Source, SourceChange, SourceOptions, SourceStored};
-use model::Feature;
 use model::directory::registry;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
 use model::limits::SETTING_BYTES_MAX;
+use model::{Feature, Read};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The configuration that a change is checked against.
@@ -115,8 +116,13 @@ async fn store(admin: &Admin, snapshot: Snapshot, change: SourceChange) -> Resul
         return Err(probe_failure(&steps.into_list(), &error.to_string()));
     }
     let json = serde_json::to_string(&source).map_err(|error| AdminError::refused(error.to_string()))?;
+    // Before a run can adopt them.
+    let adopter = source.clone();
+    let look = move |rows: &dyn Read| adoption::adoptable(rows, &adopter).map(|all| (all.len(), fitting(all)));
+    let (count, adoptable) = admin.read_directory(look).await?;
     snapshot.swap(admin, &source.name, Some(json)).await?;
-    Ok(SourceStored { steps: steps.into_list(), redirect_uri: redirect_uri(admin, &source) })
+    let (redirect_uri, adoptable_omitted) = (redirect_uri(admin, &source), (count - adoptable.len()) as u64);
+    Ok(SourceStored { steps: steps.into_list(), redirect_uri, adoptable, adoptable_omitted })
 }
 
 /// A refusal, because `Unavailable` would tell a client that the outcome is unknown.

@@ -183,6 +183,10 @@ impl Test<'_> {
         let detail = match account {
             None => match Sources::creation_obstacle(provider, &self.address) {
                 Some(obstacle) => return self.reject(step, format!("no such account, and {obstacle}")),
+                None if self.read(|rows| adoption::is_abandoned(rows, &self.address))? => {
+                    let remedy = format!("mailnode auth link {} --subject SUBJECT", self.address);
+                    return self.reject(step, format!("the address was an account's; add a new one, then: {remedy}"));
+                }
                 None if !self.has_room()? => return self.reject_as_capped(step),
                 None => format!("a user of {name} gets an account at the first login"),
             },
@@ -225,8 +229,7 @@ impl Test<'_> {
 
     /// Why the source does not adopt an account.
     fn obstacle(&self, source: &Source, account: AccountId) -> Result<Option<String>, SourceError> {
-        let since = adoption::recent_since(&*self.admin.services.clock);
-        let obstacle = self.read(|rows| adoption::obstacle(rows, source, account, since))?;
+        let obstacle = self.read(|rows| adoption::obstacle(rows, source, account))?;
         let never = (!source.adopt).then(|| "the source adopts no accounts".to_owned());
         Ok(obstacle.map(|clause| format!("the account {clause}")).or(never))
     }

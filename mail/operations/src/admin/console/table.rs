@@ -34,7 +34,7 @@ pub async fn import(admin: &Admin, caller: &Caller, table: AccountTable) -> Resu
         });
         let checked = send(admin, caller, batch, |accounts| command::AccountCheck { accounts }).await?;
         let new = checked.iter().filter(|(_, outcome)| *outcome == ImportOutcome::Made);
-        let addresses: Vec<String> = new.map(|(entry, _)| entry.item.address.clone()).collect();
+        let addresses: Vec<String> = new.flat_map(|(entry, _)| entry.item.addresses()).collect();
         if !addresses.is_empty() {
             let inherited = mail_api::call(admin, caller.clone(), command::AccountReferences { addresses }).await?;
             report.notes.extend(inherited.warnings.into_iter().map(|note| note.text));

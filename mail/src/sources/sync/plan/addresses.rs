@@ -79,6 +79,13 @@ impl Planner<'_> {
             Some(account) if self.ours(account)?.is_none() && self.users.wins(user, &user.address) => {
                 self.adopt(user, account, changes)
             }
+            None if !source.has_passwords() && adoption::is_abandoned(&self.rows, &user.address)? => {
+                let (address, remedy) = (&user.address, former::remedy(*kind, &user.id, &user.address));
+                let cause = "the address was an account's, whose holder may have left";
+                let warning = format!("{address}: {cause}; to admit the user, add an account: {remedy}");
+                self.warn(Topic::SkippedUser, warning);
+                Ok(())
+            }
             _ => {
                 changes.insert(0, UserChange::Create { address: user.address.clone(), shard: self.shard(user)? });
                 changes.extend(user.disabled.then_some(UserChange::SetStanding(Standing::Disabled)));
@@ -88,9 +95,9 @@ impl Planner<'_> {
     }
 
     fn adopt(&mut self, user: &User, account: AccountId, mut changes: Vec<UserChange>) -> Result<(), ReadError> {
-        let Context { source, kind, recent_since, .. } = self.context;
-        let obstacle = adoption::obstacle(&self.rows, source, account, *recent_since)?;
-        if let Some(obstacle) = obstacle.or((!source.adopt).then(|| "the source is not set to adopt it".to_owned())) {
+        let Context { source, kind, .. } = self.context;
+        let obstacle = adoption::obstacle(&self.rows, source, account)?;
+        if let Some(obstacle) = obstacle.or((!source.adopt).then_some("the source is not set to adopt it")) {
             let (address, remedy) = (&user.address, former::remedy(*kind, &user.id, &user.address));
             let warning = format!("{address}: the account exists and {obstacle}; if it is this user's: {remedy}");
             self.warn(Topic::SkippedUser, warning);

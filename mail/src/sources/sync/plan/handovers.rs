@@ -8,7 +8,7 @@ use model::directory::send_as::{self, Grant};
 use model::directory::sync::UserChange;
 use model::directory::view;
 use model::directory::withheld::Holder;
-use model::{AccountId, ReadError};
+use model::{AccountId, Feature, ReadError};
 use std::collections::BTreeMap;
 
 impl Planner<'_> {
@@ -29,6 +29,8 @@ impl Planner<'_> {
     /// Follows all steps, so that it needs no list of the reasons for which a user may not get an address.
     pub(super) fn withhold_addresses(&mut self) -> Result<(), ReadError> {
         let (users, mut withheld) = (self.users, BTreeMap::new());
+        // Before that format the queue cannot tell a copy that waits from one for the former holder.
+        let can_wait = view::supports(&self.rows, Feature::SickNodes)?;
         for user in users.by_id.values() {
             // No mail waits for a leaver.
             if self.bar(user)? == Some(Bar::Account) {
@@ -46,10 +48,13 @@ impl Planner<'_> {
                 if !is_misdirected || users.implausible.contains(address) {
                     continue;
                 }
-                withheld.insert(address.clone(), holder);
+                withheld.extend(can_wait.then(|| (address.clone(), holder)));
                 if holder != Holder::Nobody {
-                    let warning = format!("{address}: its mail is deferred until its new user can have it");
-                    self.warn(Topic::SkippedUser, warning);
+                    let fate = match can_wait {
+                        true => "is deferred until its new user can have it",
+                        false => "reaches its former holder, and can be deferred only when all nodes are upgraded",
+                    };
+                    self.warn(Topic::SkippedUser, format!("{address}: its mail {fate}"));
                 }
             }
         }

@@ -23,7 +23,7 @@ use model::directory::send_as::Grant;
 use model::directory::sync::{self, Batch, Linked, UserChange};
 use model::directory::withheld::Holder;
 use model::overlay::Overlay;
-use model::{GroupId, Read, ReadError, Refusal, Reply, UnixMillis};
+use model::{GroupId, Read, ReadError, Refusal, Reply};
 use referrers::Referrers;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,8 +37,6 @@ pub struct Context {
     pub run: Run,
     /// Not empty.
     pub shards: Vec<GroupId>,
-    /// See [`crate::sources::adoption::recent_since`].
-    pub recent_since: UnixMillis,
 }
 
 #[derive(Debug, Default)]

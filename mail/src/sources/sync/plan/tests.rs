@@ -55,7 +55,7 @@ impl Site {
     fn begin(&self) -> Context {
         let run = Run { id: crate::ids::operation(1), revision: links::revision(&self.rows).unwrap() };
         let kind = crate::sources::sync::link_kind(&self.source);
-        Context { source: self.source.clone(), kind, run, shards: vec![GroupId(1), GroupId(2)], recent_since: 0 }
+        Context { source: self.source.clone(), kind, run, shards: vec![GroupId(1), GroupId(2)] }
     }
 
     fn users(&self, users: &[User]) -> Users {

@@ -160,13 +160,14 @@ impl Node {
             let mut accounts = new.chunk_by(|left, right| left.change.account() == right.change.account());
             return accounts.try_for_each(|stores| self.copy_mail(stores, scripts, findings));
         }
-        let accounts = new.iter().filter_map(|step| match self.renames.change(&step.change) {
-            Change::Account(item) => Some(item.address.clone()),
-            _ => None,
+        let addresses = new.iter().flat_map(|step| match self.renames.change(&step.change) {
+            Change::Account(item) => item.addresses(),
+            Change::Alias { address, .. } => vec![address],
+            _ => Vec::new(),
         });
-        let accounts = Vec::from_iter(accounts);
-        if !accounts.is_empty() {
-            for warning in inherited(&self.data, &accounts)? {
+        let addresses = Vec::from_iter(addresses);
+        if !addresses.is_empty() {
+            for warning in inherited(&self.data, &addresses)? {
                 print_line(&format!("warning: {warning}"));
             }
             // It has been idle meanwhile.

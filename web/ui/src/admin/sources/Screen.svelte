@@ -3,6 +3,7 @@
   import { isAdmin, Property } from "../forms";
   import { api, Button, Card, common, Loaded, Notice, Page, resource, type Schema } from "../kit";
   import { kindOf, type Kind } from "./fields";
+  import Lines from "./Lines.svelte";
   import Source from "./Source.svelte";
   import SourceDialog from "./SourceDialog.svelte";
   import TestDialog from "./TestDialog.svelte";
@@ -12,12 +13,19 @@
   const sources = resource(() => api.get("/auth/sources"), { everyMs: 5000 });
   let edited = $state.raw<{ kind: Kind; source?: Schema["Source"] }>();
   let isTesting = $state(false);
+  let stored = $state.raw<Schema["SourceStored"] | null>(null);
+  const adoptable = $derived(stored?.adoptable ?? []);
+  const count = $derived(adoptable.length + (stored?.adoptable_omitted ?? 0));
 </script>
 
 <Page title={t("title")} hint={t("hint")}>
   {#snippet actions()}
     {#if isAdmin()}<Button onclick={() => (isTesting = true)}>{t("test")}</Button>{/if}
   {/snippet}
+  {#if count > 0}
+    <Notice tone="warning">{t("adoptableText")}</Notice>
+    <Lines summary={t("adoptable", { count })} lines={adoptable} />
+  {/if}
   <Loaded of={sources}>
     {#snippet children({ items })}
       {#each items as item (item.source.name)}
@@ -44,5 +52,7 @@
     </Card>
   {/if}
 </Page>
-{#if edited}<SourceDialog {...edited} close={() => (edited = undefined)} />{/if}
+{#if edited}
+  <SourceDialog {...edited} stored={(reply) => (stored = reply)} close={() => (edited = undefined)} />
+{/if}
 {#if isTesting}<TestDialog close={() => (isTesting = false)} />{/if}

@@ -7,7 +7,14 @@
   import { commonFields, entriesOf, OPTIONS, optionsOf, valuesOf, withLabels, type Kind } from "./fields";
   import { t } from "./text";
 
-  let { kind, source, close }: { kind: Kind; source?: Schema["Source"]; close: () => void } = $props();
+  interface Props {
+    kind: Kind;
+    source?: Schema["Source"];
+    stored: (reply: Schema["SourceStored"] | null) => void;
+    close: () => void;
+  }
+
+  let { kind, source, stored, close }: Props = $props();
   const old = untrack(() => source);
   const oldOptions = old ? optionsOf(old) : {};
   const groups = $state(
@@ -25,9 +32,10 @@
       no_probe: skipsProbe,
     };
     try {
-      await (old
+      const reply = await (old
         ? api.put("/auth/sources/{name}", { path: { name }, body })
         : api.post("/auth/sources", { body }));
+      stored(reply);
     } catch (error) {
       if (error instanceof ApiError) error.message = withLabels(error.message);
       throw error;

@@ -38,6 +38,11 @@ export const t = texts({
     "Register it at the provider, also for each other host name of the webmail.",
     "Tragen Sie sie beim Anbieter ein, auch für jeden weiteren Hostnamen des Webmails.",
   ],
+  adoptable: ["Accounts that can be taken over: {count}", "Konten, die übernommen werden können: {count}"],
+  adoptableText: [
+    "Each of these accounts goes to whichever user has its address in the source. Check for reused addresses.",
+    "Jedes dieser Konten geht an den, der in der Quelle seine Adresse hat. Prüfen Sie neu vergebene Adressen.",
+  ],
 
   sync: ["Synchronisation", "Synchronisierung"],
   "state.never": ["Not run yet", "Noch nicht gelaufen"],
