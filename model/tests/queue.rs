@@ -4,7 +4,7 @@ use crate::common::{Group, body};
 use model::held_body::body_of;
 use model::queue::deliver_by::{self, ByMode, DeliverBy};
 use model::queue::row::{Content, DsnEnvelope, Lease, Notify, Progress, QueueRecipient, QueueRow};
-use model::queue::{Attempt, HELD, NewQueued, QueueCommand, small_body, submitter, view};
+use model::queue::{Attempt, HELD, NewQueued, QueueCommand, handover, small_body, submitter, view};
 use model::{AccountId, BodyHash, Command, GroupId, MessageId, NodeId, OperationId, Refusal, Reply};
 
 const ID: MessageId = OperationId([1; 16]);
@@ -164,6 +164,46 @@ fn what_an_operator_holds_waits_for_another_word() {
 }
 
 #[test]
+fn a_release_renews_the_lifetime_and_expiry_cannot_undo_it() {
+    let mut shard = Group::new(GroupId(1));
+    let mut held = queued(ID, &["a@x"]);
+    (held.row.next_attempt_at, held.row.recipients[0].last_text) = (HELD, "withheld".into());
+    queue(&mut shard, QueueCommand::Enqueue(vec![held.clone()]));
+    let release = QueueCommand::Release { message: ID, content: [9; 32], expires_at: 20_000 };
+    assert_eq!(queue(&mut shard, release), Reply::Done);
+    assert_eq!(queue(&mut shard, QueueCommand::Expire { message: ID }), Reply::Refused(Refusal::Cannot));
+    let row = view::message(&shard.rows, ID).unwrap().unwrap();
+    let once = Progress::PendingOnce { content: [9; 32], account: None, via: None };
+    assert_eq!((row.expires_at, &row.recipients[0].progress), (20_000, &once));
+    assert_eq!(row.recipients[0].last_text, "");
+    // As an operator or a restore holds it again.
+    queue(&mut shard, QueueCommand::Schedule { message: ID, at: HELD });
+    assert_eq!(queue(&mut shard, QueueCommand::Expire { message: ID }), Reply::Refused(Refusal::Cannot));
+
+    queue(&mut shard, QueueCommand::Remove { message: ID });
+    queue(&mut shard, QueueCommand::Enqueue(vec![held]));
+    assert_eq!(queue(&mut shard, QueueCommand::Expire { message: ID }), Reply::Done);
+    assert_eq!(view::message(&shard.rows, ID).unwrap(), None);
+}
+
+#[test]
+fn a_redirected_recipient_keeps_its_aliases_and_still_gets_one_copy() {
+    let once = |account| Progress::PendingOnce { content: [9; 32], account, via: None };
+    let withheld = Progress::PendingWithheld(vec!["list@x".into()]);
+    for (before, after) in [
+        (once(Some(AccountId(7))), once(None)),
+        (withheld.clone(), withheld),
+        (Progress::PendingVia(AccountId(7), "list@x".into()), Progress::PendingThrough("list@x".into())),
+    ] {
+        let (mut shard, mut new) = (Group::new(GroupId(1)), queued(ID, &["a@x"]));
+        new.row.recipients[0].progress = before;
+        queue(&mut shard, QueueCommand::Enqueue(vec![new]));
+        queue(&mut shard, QueueCommand::Redirect { message: ID, from: "a@x".into(), to: "b@y".into() });
+        assert_eq!(view::message(&shard.rows, ID).unwrap().unwrap().recipients[0].progress, after);
+    }
+}
+
+#[test]
 fn a_redirected_recipient_is_known_to_the_sender_by_the_first_address() {
     let mut shard = Group::new(GroupId(1));
     queue(&mut shard, QueueCommand::Enqueue(vec![queued(ID, &["a@x", "b@y"])]));
@@ -246,6 +286,66 @@ fn a_body_that_is_large_or_not_in_the_entry_cannot_be_a_row() {
         assert_eq!(queue(&mut shard, both), Reply::Refused(Refusal::Limit));
         assert_eq!((small_body::of(&shard.rows, ID).unwrap(), view::message(&shard.rows, ID).unwrap()), (None, None));
     }
+}
+
+#[test]
+fn waiting_copies_know_all_rows_of_their_message_until_the_last_one_is_done() {
+    let mut shard = Group::new(GroupId(1));
+    let id = |at: usize, byte: u8| {
+        let mut id = ID;
+        id.0[at] = byte;
+        id
+    };
+    let addresses = Vec::from_iter((0..39_000).map(|number| format!("m{number}@x")));
+    let outside = addresses.chunks(1_000).zip(10..).map(|(some, number)| {
+        let some = Vec::from_iter(some.iter().map(String::as_str));
+        queued(id(15, number), &some)
+    });
+    let mut new = vec![queued(ID, &["a@y", "b@y", "c@y", "d@y"]), queued(id(15, 2), &["e@y"])];
+    let waiting = new.iter_mut().flat_map(|new| &mut new.row.recipients);
+    waiting.for_each(|to| to.progress = Progress::PendingHandover(None));
+    new[0].row.recipients[3].progress = Progress::PendingFor(AccountId(7));
+    new.extend(outside.chain([queued(id(14, 2), &["another-message@x"])]));
+    assert_eq!(queue(&mut shard, QueueCommand::Enqueue(new)), Reply::Done);
+
+    let expected = handover::Others { accounts: vec![(AccountId(7), "d@y".into())], addresses };
+    let row = |shard: &Group, id| view::message(&shard.rows, id).unwrap().unwrap();
+    claim(&mut shard, 1, 1_900_000_000_000);
+    report(&mut shard, 1, vec![(0, Progress::Delivered), (1, Progress::Pending), (3, Progress::Delivered)]);
+    let redirect = QueueCommand::Redirect { message: ID, from: "b@y".into(), to: "b@z".into() };
+    assert_eq!(queue(&mut shard, redirect), Reply::Done);
+    // As a salvage queues it again.
+    let alone = NewQueued { message: ID, body: body(1), row: row(&shard, ID) };
+    assert_eq!(queue(&mut shard, QueueCommand::Enqueue(vec![alone])), Reply::Done);
+    assert!([ID, id(15, 2)].iter().all(|id| handover::others(&row(&shard, *id)) == Some(&expected)));
+}
+
+#[test]
+fn every_waiting_copy_learns_who_was_served_by_the_entry_that_serves_them() {
+    let (mut shard, mut sibling, ann) = (Group::new(GroupId(1)), ID, AccountId(7));
+    sibling.0[15] = 2;
+    let mut messages = vec![queued(ID, &["a@y", "early@x"]), queued(sibling, &["b@y"])];
+    messages.iter_mut().for_each(|new| new.row.recipients[0].progress = Progress::PendingHandover(None));
+    queue(&mut shard, QueueCommand::EnqueueFrom { account: ann, small: false, messages });
+    let later = OperationId([3; 16]);
+    let hand_over = |message, known, address: &str| {
+        let mut new = queued(later, &["ann@y", address]);
+        new.row.recipients[0].progress = Progress::PendingFor(ann);
+        QueueCommand::HandOver { message, known, messages: vec![new] }
+    };
+    let long = "x".repeat(model::limits::HANDOVER_ROW_BYTES_MAX);
+    assert_eq!(queue(&mut shard, hand_over(ID, 1, long.as_str())), Reply::Refused(Refusal::Limit));
+    assert_eq!(view::message(&shard.rows, later).unwrap(), None);
+    assert_eq!(queue(&mut shard, hand_over(ID, 1, "late@x")), Reply::Done);
+    assert_eq!(queue(&mut shard, hand_over(sibling, 1, "late@x")), Reply::Refused(Refusal::Stale));
+    assert_eq!(submitter::of(&shard.rows, later).unwrap(), Some(ann));
+    assert_eq!(due(&shard, 100).0, [ID, sibling, later]);
+
+    queue(&mut shard, QueueCommand::Remove { message: ID });
+    assert_eq!(queue(&mut shard, hand_over(ID, 3, "other@x")), Reply::Refused(Refusal::NotFound));
+    let (accounts, addresses) = (vec![(ann, "ann@y".into())], vec!["early@x".into(), "late@x".into()]);
+    let row = view::message(&shard.rows, sibling).unwrap().unwrap();
+    assert_eq!(handover::others(&row), Some(&handover::Others { accounts, addresses }));
 }
 
 #[test]

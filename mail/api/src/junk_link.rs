@@ -15,9 +15,9 @@ pub enum Whereabouts {
     },
     /// In the inbox.
     Inbox,
-    /// In the inbox of an account that keeps no mail, and not known to have been forwarded.
+    /// In the inbox of an account that keeps no mail, and one of its targets has no copy and none in the queue.
     Unforwarded,
-    /// In the inbox, and forwarded now or earlier.
+    /// In the inbox, and every target has taken a copy or has one in the queue.
     Forwarded,
     /// In another folder, where it stays.
     Elsewhere,

@@ -1,8 +1,8 @@
 //! The queue rows of an accepted message: a local part and an outside part, each with the bytes made for it. Pure.
 
-use super::{Message, Withheld, handover};
+use super::{Message, Withheld};
 use crate::hold_reason::HoldReason;
-use crate::recipients::Resolved;
+use crate::recipients::{Fanout, FanoutLimit, Resolved};
 use crate::retry::Retry;
 use model::directory::view::{Target, with_subaddress};
 use model::limits::RECIPIENTS_MAX;
@@ -10,7 +10,7 @@ use model::limits::REPLY_TEXT_BYTES_MAX;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{HELD, NewQueued};
 use model::{AccountId, BodyRef, MessageId, UnixMillis};
-use protocols::smtp::{Body, Recipient, Reply, Return};
+use protocols::smtp::{Body, Reply, Return};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The first row has the id of the message, the others have siblings' ids. Withheld targets get held rows of their own.
@@ -47,9 +47,11 @@ fn split(mut recipients: Vec<QueueRecipient>) -> Vec<Vec<QueueRecipient>> {
     parts
 }
 
-/// An outside domain should get the message once, and copies in an account are merged only within a row.
-fn group(recipient: &QueueRecipient) -> (&str, Option<AccountId>) {
-    (domain(recipient), recipient.progress.account())
+/// An outside domain should get the message once, and copies in an account are merged only within a row. Each row with
+/// a waiting copy names all other recipients, so those copies stay together. Accounts come first.
+fn group(recipient: &QueueRecipient) -> (bool, bool, &str, Option<AccountId>) {
+    let account = recipient.progress.account();
+    (recipient.progress.is_waiting(), account.is_none(), domain(recipient), account)
 }
 
 fn domain(recipient: &QueueRecipient) -> &str {
@@ -65,6 +67,9 @@ fn part(
     retry: &Retry,
 ) -> NewQueued {
     let mail = &message.mail;
+    if matches!(hold, Some(HoldReason::WithheldSpam(_))) {
+        name_aliases(&mut recipients, &message.recipients);
+    }
     // Said of one recipient: thousands of copies would not fit into an entry.
     if let (Some(reason), Some(first)) = (hold, recipients.first_mut()) {
         first.last_text = bounded(Reply::plain(250, reason.last_text())).text().to_owned();
@@ -94,8 +99,25 @@ fn part(
     NewQueued { message: id, body: body.clone(), row }
 }
 
+/// Records whose postmasters are told of a withheld row.
+fn name_aliases(members: &mut [QueueRecipient], recipients: &[Resolved]) {
+    let addresses = BTreeSet::from_iter(members.iter().map(|member| member.address.as_str()));
+    let own = members.first().map(|first| first.address.as_str());
+    let to_first = recipients.iter().find(|to| to.targets.iter().any(|target| Some(target.address()) == own));
+    let to_any = recipients.iter().filter(|to| to.targets.iter().any(|target| addresses.contains(target.address())));
+    let (mut domains, mut aliases) = (BTreeSet::new(), Vec::new());
+    for to in to_first.into_iter().chain(to_any) {
+        if domains.insert(to.recipient.address.domain().to_lowercase()) {
+            aliases.push(to.recipient.address.to_string());
+        }
+    }
+    if let Some(first) = members.first_mut() {
+        first.progress = Progress::PendingWithheld(aliases);
+    }
+}
+
 /// The id of a part of the same message: it differs in its last bits only, so that people see that they belong together.
-fn sibling(id: MessageId, number: u8) -> MessageId {
+pub(super) fn sibling(id: MessageId, number: u8) -> MessageId {
     let mut bytes = id.0;
     bytes[15] ^= number;
     MessageId { 0: bytes }
@@ -103,9 +125,8 @@ fn sibling(id: MessageId, number: u8) -> MessageId {
 
 /// One for each envelope recipient and each of its mailboxes (I21).
 fn local_recipients(recipients: &[Resolved]) -> Vec<QueueRecipient> {
-    let pairs = recipients.iter().flat_map(|to| to.targets.iter().map(|target| (&to.recipient, target)));
-    let others = handover::others(recipients.iter().flat_map(|to| &to.targets));
-    pairs.filter_map(|(asked, target)| Some(queue_recipient(asked, local(target)?, pending(target, &others)))).collect()
+    let pairs = recipients.iter().flat_map(|to| to.targets.iter().map(move |target| (to, target)));
+    pairs.filter_map(|(asked, target)| Some(queue_recipient(asked, local(target)?, pending(target)))).collect()
 }
 
 /// One for each address. Its sender gets the reports that it has asked for with any recipient that leads there.
@@ -114,7 +135,7 @@ fn outside_recipients(recipients: &[Resolved], is_wanted: impl Fn(&Target) -> bo
     for to in recipients {
         for address in to.targets.iter().filter(|target| is_wanted(target)).filter_map(outside) {
             let place = *places.entry(address.clone()).or_insert(all.len());
-            let new = queue_recipient(&to.recipient, address, Progress::Pending);
+            let new = queue_recipient(to, address, Progress::Pending);
             match all.get_mut(place) {
                 // If the sender wants no report, the postmaster must still hear that the copy is lost.
                 Some(kept) if to.is_archive_copy() && kept.notify == new.notify && kept.original.is_none() => {
@@ -141,13 +162,17 @@ pub fn overlaps(recipients: &[Resolved]) -> impl Iterator<Item = (String, String
     all.filter(move |(address, alias)| !seen.insert(address.clone()) && address != alias)
 }
 
-fn queue_recipient(asked: &Recipient, address: String, progress: Progress) -> QueueRecipient {
+fn queue_recipient(to: &Resolved, address: String, progress: Progress) -> QueueRecipient {
+    let asked = &to.recipient;
     let given = asked.original.as_ref().map(|original| format!("{};{}", original.address_type, original.address));
     // RFC 3461 section 5.2.7.1: what a name was expanded from is told to the sender, not what it led to.
     let asked_for = asked.address.to_string();
     let progress = match (progress, &asked.original) {
         (Progress::PendingFor(account), Some(original)) if original.address != asked_for => {
             Progress::PendingVia(account, asked_for.clone())
+        }
+        (Progress::Pending, Some(original)) if original.address != asked_for && !to.is_from_script => {
+            Progress::PendingThrough(asked_for.clone())
         }
         (progress, _) => progress,
     };
@@ -165,28 +190,36 @@ fn queue_recipient(asked: &Recipient, address: String, progress: Progress) -> Qu
 
 /// Addresses a message of the cluster's own to where its one recipient leads. The queue itself follows neither
 /// forwarding nor aliases that lead outside. Without targets it stays as it is, and the queue logs its failure.
-pub fn address_to(row: &mut QueueRow, targets: &[Target]) {
-    let Some(asked) = row.recipients.pop_if(|_| !targets.is_empty()) else { return };
-    let others = handover::others(targets.iter());
+///
+/// # Errors
+/// When the targets are too many for any message.
+pub fn address_to(mut new: NewQueued, targets: &[Target]) -> Result<Vec<NewQueued>, FanoutLimit> {
+    let Some(asked) = new.row.recipients.pop_if(|_| !targets.is_empty()) else { return Ok(vec![new]) };
+    Fanout::check_list(targets, asked.address.len())?;
     let member = |target: &Target| {
         let address = local(target).or_else(|| outside(target))?;
         let original =
             (address != asked.address && asked.address.is_ascii()).then(|| format!("rfc822;{}", asked.address));
-        Some(QueueRecipient { address, original, progress: pending(target, &others), ..asked.clone() })
+        Some(QueueRecipient { address, original, progress: pending(target), ..asked.clone() })
     };
-    row.recipients = targets.iter().filter_map(member).take(RECIPIENTS_MAX).collect();
+    let numbered = |(recipients, number): (Vec<QueueRecipient>, u8)| NewQueued {
+        message: sibling(new.message, number),
+        body: new.body.clone(),
+        row: QueueRow { recipients, ..new.row.clone() },
+    };
+    Ok(split(targets.iter().filter_map(member).collect()).into_iter().zip(0..).map(numbered).collect())
 }
 
-fn pending(target: &Target, others: &[u64]) -> Progress {
+fn pending(target: &Target) -> Progress {
     match target {
         Target::Account { account, .. } => Progress::PendingFor(*account),
         Target::Outside(_) => Progress::Pending,
-        Target::Waiting { .. } => Progress::PendingHandover(others.to_vec()),
+        Target::Waiting { .. } => Progress::PendingHandover(None),
     }
 }
 
 /// Without [`model::Feature::SickNodes`] a row cannot name the accounts of its recipients.
-pub fn to_format(row: &mut QueueRow, names_accounts: bool) {
+pub(super) fn to_format(row: &mut QueueRow, names_accounts: bool) {
     if !names_accounts {
         row.recipients.iter_mut().for_each(|recipient| recipient.progress = Progress::Pending);
     }
@@ -234,7 +267,7 @@ mod tests {
     use super::*;
     use model::BodyHash;
     use protocols::address::Address;
-    use protocols::smtp::{EnhancedCode, Mail, OriginalRecipient};
+    use protocols::smtp::{EnhancedCode, Mail, OriginalRecipient, Recipient};
 
     fn resolved(address: &str, targets: Vec<Target>) -> Resolved {
         Resolved::new(Recipient::new(Address::parse(address).unwrap()), targets)
@@ -273,6 +306,22 @@ mod tests {
             to_format(&mut row, names_accounts);
             assert_eq!(row.recipients[1].progress, progress);
         }
+    }
+
+    #[test]
+    fn own_mail_is_queued_for_every_target_or_refused() {
+        let asked = message(vec![resolved("ann@example.org", vec![ann(None)])]);
+        let new = rows(&asked, None, &Retry::default()).remove(0);
+        let list = |count: usize| {
+            let outside = (1..count).map(|number| Target::Outside(format!("r{number}@a.example")));
+            Vec::from_iter(outside.chain([ann(None)]))
+        };
+        let parts = address_to(new.clone(), &list(2_500)).unwrap();
+        assert_eq!(parts.iter().map(|part| part.row.recipients.len()).sum::<usize>(), 2_500);
+        assert_eq!(BTreeSet::from_iter(parts.iter().map(|part| part.message)).len(), parts.len());
+        assert!(model::queue::fits(&parts));
+        assert_eq!((parts[0].message, parts[0].row.recipients[0].address.as_str()), (new.message, "ann@example.org"));
+        assert_eq!(address_to(new, &list(20_001)), Err(FanoutLimit::List));
     }
 
     #[test]
@@ -322,6 +371,21 @@ mod tests {
     }
 
     #[test]
+    fn withheld_spam_is_listed_by_the_domains_of_all_its_aliases_and_never_by_orcpt() {
+        use crate::spam::digest::held_ledger::aliases;
+        let member = Target::Outside("bob@example.net".into());
+        let mut lists = ["list@a.example", "list@b.example"].map(|alias| resolved(alias, vec![member.clone()]));
+        let original = OriginalRecipient { address_type: "rfc822".into(), address: "x@other.example".into() };
+        lists[0].recipient.original = Some(original);
+        let withheld = Withheld { targets: BTreeSet::from([member]), summary: "junk score 9".to_owned() };
+        let mut row = rows(&message(lists.to_vec()), Some(&withheld), &Retry::default()).remove(0).row;
+        assert_eq!(Vec::from_iter(aliases(&row).into_keys()), ["a.example", "b.example"]);
+        assert_eq!(row.recipients[0].original.as_deref(), Some("rfc822;x@other.example"));
+        to_format(&mut row, false);
+        assert_eq!(Vec::from_iter(aliases(&row).into_keys()), [""]);
+    }
+
+    #[test]
     fn a_row_keeps_each_envelope_recipient_of_an_account() {
         let mut list = resolved("list@example.org", vec![ann(None)]);
         let original = OriginalRecipient { address_type: "rfc822".into(), address: "old@example.net".into() };
@@ -331,6 +395,17 @@ mod tests {
         let via = Progress::PendingVia(AccountId(1), "list@example.org".into());
         assert_eq!(progress, [Progress::PendingFor(AccountId(1)), via]);
         assert_eq!(rows[0].row.recipients[1].original.as_deref(), Some("rfc822;old@example.net"));
+    }
+
+    #[test]
+    fn an_outside_recipient_keeps_the_address_of_rcpt_beside_a_clients_orcpt() {
+        let mut list = resolved("list@example.org", vec![Target::Outside("bob@example.net".into())]);
+        let original = OriginalRecipient { address_type: "rfc822".into(), address: "ann@other.example".into() };
+        list.recipient.original = Some(original);
+        for (is_from_script, via) in [(false, Some("list@example.org")), (true, None)] {
+            let queued = outside_recipients(&[Resolved { is_from_script, ..list.clone() }], |_| true);
+            assert_eq!(queued[0].progress.via(), via);
+        }
     }
 
     #[test]

@@ -1,137 +1,243 @@
-//! Resolves a copy that has waited for a withheld address like new mail for that address.
+//! Resolves copies that have waited for withheld addresses like new mail for those addresses.
 //!
-//! Mailboxes here get it from the row that has waited (I7). Each outside address gets a row whose id follows from the
-//! message and that address, so neither another attempt nor another waiting copy sends it twice (I8).
+//! One entry queues the message for their targets and records these with every copy that still waits. So neither
+//! another attempt nor another copy serves a target twice, however much later it comes (I7).
 
 use super::filtering::unread;
-use super::lineage::renewed;
 use super::script_copies::Content;
 use super::sending::caused_by;
 use super::top::Top;
-use super::{Delivery, Handling, Withheld, shard_for};
+use super::{Delivery, Message, Withheld, enqueue, unavailable};
 use crate::directory::{Directory, Resolution, fold};
 use crate::dkim::is_sent_here;
-use crate::limits::queue::HANDOVER_MARKS_MAX;
 use crate::mailbox::source::MessageSource;
-use crate::recipients::{JUNK, Policy, Resolved, Sender};
+use crate::recipients::{Fanout, JUNK, LIST_TOO_LARGE, Policy, Resolved, Sender, WITHHELD};
 use crate::scripts::Arrival;
 use cluster::runtime::blocking;
 use model::directory::view::Target;
-use model::{AccountId, ReadError, codec};
+use model::limits::RESUMABLE_FOR_MS;
+use model::queue::{QueueCommand, handover, view};
+use model::{AccountId, Command, Feature, GroupId, MessageId, ReadError, Refusal, Reply as Applied};
 use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols::mime::read_range;
-use protocols::smtp::{EnhancedCode, Notify, Recipient, Reply};
+use protocols::smtp::{EnhancedCode, Recipient, Reply};
 use spam::Verdict;
 use std::collections::BTreeSet;
 
 /// A copy whose address has got its next holder.
-pub(crate) struct Handover<'a> {
+pub(crate) struct Handover {
+    /// Its place in the row.
+    pub place: u32,
     pub recipient: Recipient,
     pub is_archive_copy: bool,
-    /// See [`others`].
-    pub others: &'a [u64],
 }
 
-/// What each waiting copy of a message keeps of the targets that have their own. Those that do not fit are mailboxes
-/// first, which take a row once anyway.
-pub(super) fn others<'a>(targets: impl Iterator<Item = &'a Target> + Clone) -> Vec<u64> {
-    let Some(room) = HANDOVER_MARKS_MAX.checked_div(targets.clone().filter(|to| to.is_waiting()).count()) else {
-        return Vec::new();
-    };
-    let marks = BTreeSet::from_iter(targets.filter_map(|to| Some((to.is_local(), mark(to)?))));
-    marks.into_iter().map(|(_, mark)| mark).take(room).collect()
+/// By place. A copy that also leads to another withheld address has the error [`WITHHELD`].
+type Outcomes = Vec<(u32, Result<(), Reply>)>;
+
+/// The queued message whose copies have waited.
+struct Waited<'a> {
+    policy: Policy<'a>,
+    shard: GroupId,
+    arrival: &'a Arrival,
+    verdict: Option<Verdict>,
+    /// Whether the cluster itself has written it.
+    is_own: bool,
 }
 
-/// Rows store it, so it never changes.
-fn mark(target: &Target) -> Option<u64> {
-    let name = match target {
-        Target::Account { account, .. } => account.0.to_string(),
-        Target::Outside(address) => fold(address),
-        Target::Waiting { .. } => return None,
-    };
-    blake3::hash(&codec::encode(&name)).as_bytes().first_chunk().copied().map(u64::from_be_bytes)
+/// Where a copy leads now.
+struct Found {
+    place: u32,
+    to: Resolved,
+    /// Whether it is spam, which is held for the targets at other sites.
+    is_held: bool,
+}
+
+/// The targets that have a copy of the message.
+struct Served {
+    /// See [`handover::Others::count`].
+    count: u64,
+    accounts: BTreeSet<AccountId>,
+    /// Folded.
+    addresses: BTreeSet<String>,
+}
+
+impl Served {
+    /// Whether the target gets a copy now. An account gets all those of one entry, which are merged later (I21).
+    fn admit(&mut self, target: &Target) -> bool {
+        match target {
+            Target::Account { account, .. } => !self.accounts.contains(account),
+            Target::Outside(address) => self.addresses.insert(fold(address)),
+            Target::Waiting { .. } => false,
+        }
+    }
 }
 
 impl Delivery {
-    /// Queues the copy for the outside targets that have none, and returns the local ones. May be repeated.
-    ///
-    /// # Errors
-    /// The reply that new mail would get.
+    /// Queues the message `arrival` of this shard for the targets that have no copy. May be repeated. The error of a
+    /// copy is the reply that new mail would get.
     pub(crate) async fn hand_over(
         &self,
         policy: Policy<'_>,
+        shard: GroupId,
         arrival: &Arrival,
-        copy: Handover<'_>,
-    ) -> Result<Vec<Target>, Reply> {
-        let (bodies, body, directory) = (self.cluster.bodies(), arrival.body.clone(), policy.directory);
+        copies: Vec<Handover>,
+    ) -> Outcomes {
+        let waited = match self.waited(policy, shard, arrival).await {
+            Ok(waited) => waited,
+            Err(reply) => return copies.iter().map(|copy| (copy.place, Err(reply.clone()))).collect(),
+        };
+        let (mut outcomes, mut batch, mut fanout) = (Outcomes::new(), Vec::new(), Fanout::default());
+        for copy in copies {
+            let place = copy.place;
+            match waited.resolve(copy).await {
+                Ok(found) => {
+                    if fanout.check(&found.to).is_err() {
+                        outcomes.extend(self.hand_over_batch(&waited, std::mem::take(&mut batch)).await);
+                        fanout = Fanout::default();
+                    }
+                    fanout.add(&found.to);
+                    batch.push(found);
+                }
+                Err(reply) => outcomes.push((place, Err(reply))),
+            }
+        }
+        outcomes.extend(self.hand_over_batch(&waited, batch).await);
+        outcomes
+    }
+
+    async fn waited<'a>(&self, policy: Policy<'a>, shard: GroupId, arrival: &'a Arrival) -> Result<Waited<'a>, Reply> {
+        // Copies wait only from this format on, so this node's directory lags.
+        if !self.cluster.supports_stale(Feature::SickNodes) {
+            return Err(unavailable());
+        }
+        let (bodies, body) = (self.cluster.bodies(), arrival.body.clone());
         let read = move || read_range(&mut &MessageSource::of(&bodies, &body), 0..body.size, HEADER_SECTION_BYTES_MAX);
         let header = blocking(read).await.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?;
         let verdict = Top::of(&header).and_then(|top| top.verdict).map(|(verdict, _)| verdict);
-        let address = &copy.recipient.address;
+        let is_own = arrival.mail.sender.is_none() && is_sent_here(&header);
+        Ok(Waited { policy, shard, arrival, verdict, is_own })
+    }
+
+    /// For copies whose targets fit into one entry.
+    async fn hand_over_batch(&self, waited: &Waited<'_>, batch: Vec<Found>) -> Outcomes {
+        let mut outcomes = Outcomes::new();
+        for Found { place, to, .. } in &batch {
+            let waits = to.targets.iter().any(Target::is_waiting);
+            let outcome = if waits { Err(Reply::new(450, WITHHELD, "This mailbox is not ready")) } else { Ok(()) };
+            outcomes.push((*place, outcome));
+        }
+        if !batch.is_empty()
+            && let Err(reply) = self.queue_unserved(waited, batch).await
+        {
+            outcomes.iter_mut().for_each(|(_, outcome)| *outcome = Err(reply.clone()));
+        }
+        outcomes
+    }
+
+    async fn queue_unserved(&self, waited: &Waited<'_>, batch: Vec<Found>) -> Result<(), Reply> {
+        let (shard, cause, directory) = (waited.shard, waited.arrival.id, waited.policy.directory);
+        let mut served = self.served(shard, cause).await?;
+        let (mut recipients, mut held) = (Vec::new(), BTreeSet::new());
+        for Found { mut to, is_held, .. } in batch {
+            to.targets.retain(|target| served.admit(target));
+            held.extend(to.targets.iter().filter(|target| is_held && leaves_site(directory, target)).cloned());
+            if !to.targets.is_empty() {
+                recipients.push(to);
+            }
+        }
+        if recipients.is_empty() {
+            return Ok(());
+        }
+        let message = self.message_for(waited, served.count, recipients).await?;
+        let summary = waited.verdict.as_ref().map(Verdict::summary).unwrap_or_default();
+        let rows = enqueue::rows(&message, Some(&Withheld { targets: held, summary }), &self.retry.get());
+        let messages = self.prepare_rows(rows).await?;
+        let command = Command::Queue(QueueCommand::HandOver { message: cause, known: served.count, messages });
+        match self.propose_in(shard, message.id, command).await? {
+            Applied::Done => {
+                tracing::info!(id = %cause, sent = %message.id, "waiting copy queued for the address's new holder");
+                Ok(())
+            }
+            Applied::Refused(Refusal::Limit) => Err(too_many()),
+            _ => Err(unavailable()),
+        }
+    }
+
+    /// Not from the row as it was claimed: other rows of the message may have served more since.
+    async fn served(&self, shard: GroupId, message: MessageId) -> Result<Served, Reply> {
+        let rows = self.rows(shard).await?;
+        let read = blocking(move || -> Result<Option<Served>, ReadError> {
+            let row = view::message(&rows, message)?;
+            Ok(row.as_ref().and_then(handover::others).map(|others| Served {
+                count: others.count(),
+                accounts: others.accounts.iter().map(|(account, _)| *account).collect(),
+                addresses: others.addresses.iter().map(|address| fold(address)).collect(),
+            }))
+        });
+        read.await.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?.ok_or_else(unavailable)
+    }
+
+    async fn message_for(&self, waited: &Waited<'_>, known: u64, recipients: Vec<Resolved>) -> Result<Message, Reply> {
+        let (arrival, now) = (waited.arrival, self.clock.now());
+        let targets = Vec::from_iter(recipients.iter().flat_map(|to| &to.targets));
+        let addresses = Vec::from_iter(targets.iter().map(|target| target.address()));
+        // Diverged histories choose the same id, so a salvage adds no copy. Shards remember it for its queue lifetime.
+        let at = now - now.saturating_sub(arrival.id.millis()) % RESUMABLE_FOR_MS;
+        let id = caused_by(MessageId::new(at, [0; 10]), AccountId(0), ("handover", arrival.id, known, addresses));
+        let is_outside = targets.iter().any(|target| !target.is_local());
+        let (body, lineage, received) = (arrival.body.clone(), String::new(), String::new());
+        let content = Content::Redirected { body, lineage, edited: None, received, verdict: waited.verdict.clone() };
+        let bodies = self.cluster.bodies();
+        let staged = blocking(move || is_outside.then(|| content.stage(&bodies, "")).transpose()).await;
+        let outside_body = staged.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?;
+        let (mail, local_body) = (arrival.mail.clone(), Some(arrival.body.clone()));
+        Ok(Message { id, accepted_at: now, mail, recipients, local_body, outside_body, quarantine: None })
+    }
+}
+
+impl Waited<'_> {
+    async fn resolve(&self, copy: Handover) -> Result<Found, Reply> {
+        let Handover { place, recipient, is_archive_copy } = copy;
+        let (policy, directory, arrival) = (self.policy, self.policy.directory, self.arrival);
+        let address = &recipient.address;
         let name = format!("{}@{}", address.local_part(), address.domain());
-        let mut targets = if copy.is_archive_copy {
+        let mut targets = if is_archive_copy {
             let found = directory.with_rows(|rows| directory.routing().archive_targets(rows, &fold(&name)));
             found.map_err(|error| unread(&error))?.unwrap_or_default()
-        } else if arrival.mail.sender.is_none() && is_sent_here(&header) {
+        } else if self.is_own {
             policy.targets_of_own_mail(address)?
         } else {
             let sender =
                 Sender { account: arrival.submitter, address: arrival.mail.sender.as_ref(), is_trusted: false };
-            policy.check_recipient(sender, &copy.recipient).await?.targets
+            policy.check_recipient(sender, &recipient).await?.targets
         };
         if targets.is_empty() {
             return Err(Reply::new(550, EnhancedCode::new(5, 1, 1), "No such user here"));
         }
-        let is_spam = !copy.is_archive_copy && verdict.as_ref().is_some_and(|verdict| verdict.is_spam);
+        let is_spam = !is_archive_copy && self.verdict.as_ref().is_some_and(|verdict| verdict.is_spam);
         if is_spam {
             keep_from_forwarding(directory, &name, &mut targets).map_err(|error| unread(&error))?;
         }
         let is_junk = address.sub_address().1 == Some(JUNK);
         let is_held = is_spam || (is_junk && arrival.submitter.is_none() && targets.iter().any(Target::is_local));
-        let others = BTreeSet::from_iter(copy.others.iter().copied());
-        targets.retain(|target| mark(target).is_none_or(|mark| !others.contains(&mark)));
-        let (mut local, outside): (Vec<_>, Vec<_>) = targets.into_iter().partition(Target::is_local);
-        for target in outside {
-            let is_held = is_held && leaves_site(directory, &target);
-            self.queue_handed_over(arrival, &copy, target, (verdict.clone(), is_held)).await?;
-        }
-        for target in local.iter_mut().filter(|_| is_junk) {
+        for target in targets.iter_mut().filter(|_| is_junk) {
             if let Target::Account { folder, .. } = target {
                 *folder = Some(JUNK.to_owned());
             }
         }
-        Ok(local)
-    }
-
-    async fn queue_handed_over(
-        &self,
-        arrival: &Arrival,
-        copy: &Handover<'_>,
-        target: Target,
-        (verdict, is_held): (Option<Verdict>, bool),
-    ) -> Result<(), Reply> {
-        // The rows of one message differ in the last byte of their ids.
-        let mut message = renewed(arrival.id, self.clock.now());
-        message.0[15] = 0;
-        let id = caused_by(message, AccountId(0), ("handover", fold(target.address())));
-        if self.is_queued(id).await? {
-            return Ok(());
-        }
-        let summary = verdict.as_ref().map(Verdict::summary).unwrap_or_default();
-        let withheld = is_held.then(|| Withheld { targets: BTreeSet::from([target.clone()]), summary });
-        let to = if copy.is_archive_copy {
-            Resolved::archive_copy(copy.recipient.address.clone(), vec![target])
+        let to = if is_archive_copy {
+            Resolved::archive_copy(recipient.address, targets)
         } else {
-            // The row that has waited reports the success.
-            let notify = copy.recipient.notify.map(|notify| Notify { success: false, ..notify });
-            Resolved::new(Recipient { notify, ..copy.recipient.clone() }, vec![target])
+            Resolved::new(recipient, targets)
         };
-        let (body, lineage, received) = (arrival.body.clone(), String::new(), String::new());
-        let content = Content::Redirected { body, lineage, edited: None, received, verdict };
-        let message = self.stage(id, arrival.mail.clone(), vec![to], content).await?;
-        let handling = Handling { submitter: arrival.submitter, withheld, transmitted: None };
-        self.enqueue(&message, (shard_for(self.cluster.shards(), id, |_| false), id), &handling).await
+        Fanout::default().check(&to).map_err(|_| too_many())?;
+        Ok(Found { place, to, is_held })
     }
+}
+
+fn too_many() -> Reply {
+    Reply::new(550, LIST_TOO_LARGE, "Too many recipients, with the members of lists")
 }
 
 /// As at reception, an account keeps the spam that it would forward to another site. Members of aliases stay targets.

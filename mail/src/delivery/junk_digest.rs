@@ -1,23 +1,27 @@
 //! Brings a Junk digest to whoever reads the account's mail.
 //!
-//! One that is forwarded has the null sender, so it causes no bounce. It counts as delivered only when a target has
-//! taken it: otherwise its mail stays in Junk and is listed again. One in an inbox that perhaps nobody reads counts
-//! only when somebody does.
+//! Its mail may go only once its [`Receipt`] is confirmed. One that is forwarded has the null sender, so nobody learns
+//! of a bounce, and a remote host's acceptance confirms nothing.
 
 use super::Delivery;
+use super::enqueue::sibling;
 use super::filtering::unread;
 use super::onward::Scripts;
 use super::script_copies::Content;
 use super::sending::caused_by;
 use crate::accounts::Account;
 use crate::recipients::Resolved;
+use crate::runner::Outcome;
+use crate::spam::SpamFilter;
+use crate::spam::digest::{Receipt, held_ledger, unconfirmed_id};
 use cluster::runtime::blocking;
+use model::directory::view::Target;
 use model::limits::RESUMABLE_FOR_MS;
 use model::mailbox::deliver::has_delivered;
-use model::mailbox::name::INBOX;
-use model::mailbox::{FilingRecipient, MailboxCommand, row, view};
+use model::mailbox::{FilingRecipient, MailboxCommand};
 use model::queue::row::QueueRow;
-use model::{AccountId, Flags, GroupId, MessageId, Read, ReadError, UidSet};
+use model::{AccountId, GroupId, MessageId};
+use protocols::imap::store::StoreError;
 use protocols::smtp::{Body, Mail, Reply};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -26,6 +30,9 @@ use std::sync::Arc;
 pub(crate) struct Route(Vec<Resolved>);
 
 impl Route {
+    /// The fingerprint while no target takes digests. That of targets is odd.
+    pub const NOWHERE: u64 = 2;
+
     /// Changes with the targets; 0 for the inbox.
     pub fn fingerprint(&self) -> u64 {
         if self.0.is_empty() {
@@ -35,6 +42,11 @@ impl Route {
         let mut bytes = [0; 8];
         blake3::Hasher::new().update(&model::codec::encode(&targets)).finalize_xof().fill(&mut bytes);
         u64::from_be_bytes(bytes) | 1
+    }
+
+    /// The local targets.
+    pub fn accounts(&self) -> Vec<AccountId> {
+        Vec::from_iter(self.0.iter().flat_map(|to| &to.targets).filter_map(account_of))
     }
 }
 
@@ -70,12 +82,11 @@ impl Delivery {
     pub(crate) async fn have_links_ended(&self, shard: GroupId, account: AccountId) -> bool {
         let Some(filter) = self.spam() else { return false };
         let Ok(recorded) = filter.recorded_route(shard, account).await else { return true };
-        if recorded == 0 {
-            return false;
-        }
+        let Some(recorded) = recorded else { return false };
         let Ok(Some(row)) = filter.directory.account_by_id(account) else { return true };
         let owner = Account { id: account, shard, address: row.address };
-        !matches!(self.digest_route(&owner).await, Ok(Some(route)) if route.fingerprint() == recorded)
+        let Ok(route) = self.digest_route(&owner).await else { return true };
+        route.map_or(Route::NOWHERE, |route| route.fingerprint()) != recorded
     }
 
     /// Stores or queues the digest `id`. Again is no error: neither happens twice (I7, I8).
@@ -104,49 +115,65 @@ impl Delivery {
         Ok(())
     }
 
-    /// If a script with conditions redirects ordinary mail, the digest is stored under an id that does not count, and a
-    /// later call records `id` once the inbox has been read.
     async fn store_digest(&self, owner: &Account, id: MessageId, text: String) -> Result<(), Reply> {
-        let (account, uncounted) = (owner.id, caused_by(id, owner.id, "unread digest"));
-        let rows = self.rows(owner.shard).await?;
-        let read = blocking(move || -> Result<Option<bool>, ReadError> {
-            let is_stored = has_delivered(&rows, uncounted, account)?;
-            is_stored.then(|| is_inbox_read(&rows, account, row::seconds(id.millis()))).transpose()
-        });
-        match read.await.map_err(|error| unread(&error))?.map_err(|error| unread(&error))? {
-            Some(true) => return self.count_digest(owner.shard, account, id).await,
-            Some(false) => return Ok(()),
-            None => {}
+        let (account, stored, rows) = (owner.id, stored_id(id, owner.id), self.rows(owner.shard).await?);
+        let is_stored = blocking(move || has_delivered(&rows, stored, account)).await;
+        if !is_stored.map_err(|error| unread(&error))?.map_err(|error| unread(&error))? {
+            self.notify_owner((owner.shard, account), stored, text).await?;
+            tracing::info!(%id, account = account.0, "Junk digest delivered");
         }
-        let is_redirected = self.onward(owner, (id, &Mail::default()), &blank(), Scripts::Any).await?.is_some();
-        self.notify_owner((owner.shard, account), if is_redirected { uncounted } else { id }, text).await?;
-        tracing::info!(%id, account = account.0, "Junk digest delivered");
         Ok(())
     }
 
-    async fn count_digest(&self, shard: GroupId, account: AccountId, id: MessageId) -> Result<(), Reply> {
+    /// Records how far the awaited digests have got with the owner or the local `targets`.
+    pub(crate) async fn confirm_digests(&self, filter: &SpamFilter, owner: &Account, targets: &[AccountId]) -> Outcome {
+        for (id, recorded) in filter.awaited_digests(owner.shard, owner.id).await? {
+            let own = self.receipt(filter, &[owner.id], &[stored_id(id, owner.id)]).await?;
+            // The row of the local targets follows that of the remote ones.
+            let receipt = own.max(self.receipt(filter, targets, &[id, sibling(id, 1)]).await?);
+            if receipt > recorded {
+                let mark = if receipt == Receipt::Confirmed { id } else { unconfirmed_id(id) };
+                let marked = self.mark_digest(owner.shard, owner.id, mark).await;
+                marked.map_err(|reply| format!("the receipt of a Junk digest was not recorded: {reply}"))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// How far the list of held spam `id` has got with the local ones among `targets`.
+    pub(crate) async fn receipt_of_list(
+        &self,
+        filter: &SpamFilter,
+        targets: Vec<Target>,
+        id: MessageId,
+    ) -> Result<Receipt, StoreError> {
+        let readers = self.readers(None, targets).await.map_err(|_| StoreError::Unavailable)?;
+        let accounts = Vec::from_iter(readers.iter().filter_map(account_of));
+        self.receipt(filter, &accounts, &[id]).await
+    }
+
+    /// Records a delivery under `id` that stores nothing.
+    async fn mark_digest(&self, shard: GroupId, account: AccountId, id: MessageId) -> Result<(), Reply> {
         let recipients = vec![FilingRecipient { account, copies: Vec::new() }];
         self.change_in(shard, MailboxCommand::File { message: id, bodies: Vec::new(), recipients }).await.map(drop)
     }
 
-    /// For a queued message that a recipient has taken: if it is a digest or a list of held spam, records that.
+    /// For a queued message that a remote host has taken: if it is a digest or a list of held spam, records that.
     /// After a failure its mail is listed again.
-    pub(crate) async fn confirm_digest(&self, message: MessageId, row: &QueueRow) {
-        if let Some(filter) = self.spam()
-            && let Err(error) = crate::spam::digest::held_ledger::confirm(filter, message).await
-        {
+    pub(crate) async fn note_relayed_digest(&self, message: MessageId, row: &QueueRow) {
+        let Some(filter) = self.spam() else { return };
+        if let Err(error) = held_ledger::record(filter, message, Receipt::Unconfirmed).await {
             tracing::warn!(id = %message, %error, "failed to record whether a list of held spam has arrived");
         }
         let original = row.recipients.first().and_then(|first| first.original.as_deref()?.split_once(';'));
-        let (Some(filter), Some((_, address))) = (self.spam(), original) else { return };
+        let Some((_, address)) = original else { return };
         let Ok(Some((account, owner))) = filter.directory.account(address) else { return };
-        let Ok(Some(id)) = filter.digest_under_way(owner.shard, account).await else { return };
+        let Ok(awaited) = filter.awaited_digests(owner.shard, account).await else { return };
         // The rows of one message differ in the last byte of their ids.
-        let ([digest @ .., _], [queued @ .., _]) = (id.0, message.0);
-        if digest != queued {
+        let Some((id, Receipt::Missing)) = awaited.into_iter().find(|(id, _)| id.0[..15] == message.0[..15]) else {
             return;
-        }
-        if let Err(reply) = self.count_digest(owner.shard, account, id).await {
+        };
+        if let Err(reply) = self.mark_digest(owner.shard, account, unconfirmed_id(id)).await {
             tracing::warn!(%id, %reply, "failed to record the delivery of a Junk digest");
         }
     }
@@ -157,38 +184,14 @@ pub(super) fn blank() -> Content {
     Content::Written(Arc::new(b"Subject: Junk\r\n\r\n".to_vec()))
 }
 
-/// Whether one of the messages that the inbox got from `since` on, in UTC seconds, was read, or all have left it.
-fn is_inbox_read(rows: &dyn Read, account: AccountId, since: i64) -> Result<bool, ReadError> {
-    let Some(inbox) = view::folder_by_name(rows, account, INBOX)? else { return Ok(false) };
-    let mut has_unread = false;
-    for state in view::states_of(rows, account, inbox.id, &UidSet::range(1, inbox.row.uidnext))?.into_iter().rev() {
-        if row::message(rows, account, inbox.id, state.uid)?.is_some_and(|message| message.saved_at < since) {
-            break;
-        }
-        if state.flags.intersects(Flags::SEEN | Flags::DELETED) {
-            return Ok(true);
-        }
-        has_unread = true;
-    }
-    Ok(!has_unread)
+/// The id under which the owner's inbox gets the digest `id`. A delivery under `id` itself would count.
+fn stored_id(id: MessageId, account: AccountId) -> MessageId {
+    caused_by(id, account, "unread digest")
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::mailbox::sample::Sample;
-    use model::mailbox::{Rules, StoreMode};
-
-    #[test]
-    fn an_inbox_is_read_once_a_new_message_is_seen_or_all_have_left() {
-        let mut sample = Sample::by(Rules::Format5);
-        let account = sample.account;
-        sample.append(INBOX, &["digest", "later"]);
-        assert!(!is_inbox_read(sample.rows(), account, 0).unwrap());
-        assert!(is_inbox_read(sample.rows(), account, i64::MAX).unwrap());
-        let folder = view::folder_id(sample.rows(), account, INBOX).unwrap().unwrap();
-        let (uids, mode, flags, keywords) = (UidSet::range(1, 1), StoreMode::Add, Flags::SEEN, Vec::new());
-        sample.apply(MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None });
-        assert!(is_inbox_read(sample.rows(), account, 0).unwrap());
+fn account_of(target: &Target) -> Option<AccountId> {
+    match target {
+        Target::Account { account, .. } => Some(*account),
+        Target::Outside(_) | Target::Waiting { .. } => None,
     }
 }

@@ -58,7 +58,7 @@ impl Lineage {
 }
 
 /// Shards forget an operation by the time in its id, and scheduled or held mail can be older than that.
-pub(super) fn renewed(id: MessageId, now: UnixMillis) -> MessageId {
+fn renewed(id: MessageId, now: UnixMillis) -> MessageId {
     let periods = now.saturating_sub(id.millis()) / LINEAGE_PERIOD_MS;
     let [_, _, _, _, _, _, random @ ..] = id.0;
     MessageId::new(id.millis() + periods * LINEAGE_PERIOD_MS, random)

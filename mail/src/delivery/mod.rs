@@ -2,6 +2,7 @@
 //! It decides which of the two; it does not read bodies, resolve addresses or send anything.
 
 mod answers;
+mod copy_claim;
 mod delivered_to;
 mod duplicates;
 mod enqueue;
@@ -24,9 +25,9 @@ mod owner_notice;
 mod plan;
 mod quota_warning;
 mod readers;
+mod receipt;
 mod reconsider;
-mod remote_claim;
-mod remote_copy;
+mod release;
 mod rescued;
 mod retries;
 mod room;
@@ -38,8 +39,10 @@ mod verdicts;
 pub(crate) mod wish;
 
 pub use answers::Answers;
-pub use enqueue::{address_to, bounded, overlaps, to_format};
+pub(crate) use copy_claim::{Standing, copy_of};
+pub use enqueue::{address_to, bounded, overlaps};
 pub(crate) use handover::Handover;
+pub(crate) use junk_digest::Route as DigestRoute;
 pub use once::{Fate, Unconfirmed};
 pub use own::{OwnMail, from_nobody};
 pub use retries::Transmitted;
@@ -280,8 +283,10 @@ impl Delivery {
     /// The reply when they cannot be staged.
     pub async fn prepare_rows(&self, mut queued: Vec<NewQueued>) -> Result<Vec<NewQueued>, Reply> {
         // Not confirmed: the accounts come from the same local directory, and queuing must not wait for its leader.
-        let names_accounts = self.cluster.supports_stale(Feature::SickNodes);
-        queued.iter_mut().for_each(|new| to_format(&mut new.row, names_accounts));
+        // A copy waits only from that format on.
+        let has_waiting = queued.iter().flat_map(|new| &new.row.recipients).any(|to| to.progress.is_waiting());
+        let names_accounts = has_waiting || self.cluster.supports_stale(Feature::SickNodes);
+        queued.iter_mut().for_each(|new| enqueue::to_format(&mut new.row, names_accounts));
         if queued.len() <= INLINE_ROWS_MAX {
             return Ok(queued);
         }

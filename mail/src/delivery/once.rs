@@ -7,7 +7,7 @@ use crate::{TRACE, ids};
 use cluster::ProposeError;
 use cluster::runtime::blocking;
 use model::queue::row::Lease;
-use model::queue::{QueueCommand, small_body};
+use model::queue::{NewQueued, QueueCommand, small_body};
 use model::{Command, Feature, GroupId, OperationId, Read as _, Reply as Applied, key};
 use protocols::smtp::Reply;
 
@@ -37,8 +37,19 @@ impl Delivery {
     /// # Errors
     /// When they are not durable, or perhaps are.
     pub async fn queue_once(&self, operation: OperationId, messages: &[&Message]) -> Result<(), Unconfirmed> {
-        let (shard, retry) = (self.shard_of_operation(operation), self.retry.get());
+        let retry = self.retry.get();
         let rows = messages.iter().flat_map(|message| enqueue::rows(message, None, &retry)).collect();
+        self.queue_rows_once(operation, messages, rows).await
+    }
+
+    /// As [`Self::queue_once`], with the rows of the messages.
+    pub(super) async fn queue_rows_once(
+        &self,
+        operation: OperationId,
+        messages: &[&Message],
+        rows: Vec<NewQueued>,
+    ) -> Result<(), Unconfirmed> {
+        let shard = self.shard_of_operation(operation);
         let rows = self.prepare_rows(rows).await.map_err(|reply| Unconfirmed { reply, is_in_doubt: false })?;
         let is_small = small_body::fit(&rows) && self.cluster.supports_stale(Feature::SmallQueueBodies);
         let command = if is_small { QueueCommand::EnqueueSmall(rows) } else { QueueCommand::Enqueue(rows) };

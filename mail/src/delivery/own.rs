@@ -10,7 +10,7 @@ use cluster::runtime::blocking;
 use model::directory::view::Target;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{NewQueued, QueueCommand};
-use model::{BodyRef, Command, Feature, MessageId, Reply, UnixMillis};
+use model::{BodyRef, Command, MessageId, Reply, UnixMillis};
 use protocols::address::Address;
 use protocols::smtp::received::return_path;
 use std::io;
@@ -59,10 +59,10 @@ impl Delivery {
         });
         let body = stage.await??;
         let content = Content { smtp_utf8: !to.is_ascii(), ..Content::default() };
-        let mut row = from_nobody(to.to_string(), &body, content, self.clock.now(), lifetime_ms);
-        address_to(&mut row, &targets);
-        super::to_format(&mut row, self.cluster.supports_stale(Feature::SickNodes));
-        let command = Command::Queue(QueueCommand::Enqueue(vec![NewQueued { message: id, body, row }]));
+        let row = from_nobody(to.to_string(), &body, content, self.clock.now(), lifetime_ms);
+        let rows = address_to(NewQueued { message: id, body, row }, &targets).map_err(io::Error::other)?;
+        let rows = self.prepare_rows(rows).await.map_err(|reply| io::Error::other(reply.to_string()))?;
+        let command = Command::Queue(QueueCommand::Enqueue(rows));
         // The same shard wherever it is proposed: each remembers its own operations.
         let shard = shard_for(self.cluster.shards(), id, |_| false);
         match propose_until(&self.cluster, shard, id, command, ACCEPT_PATIENCE).await {

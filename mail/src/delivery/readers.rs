@@ -12,8 +12,7 @@ use protocols::smtp::{Mail, Reply};
 use std::collections::BTreeSet;
 
 impl Delivery {
-    /// Leaves out disabled accounts, and those whose script with conditions redirects ordinary mail: perhaps nobody
-    /// reads their inboxes. `origin` has passed the message on to `targets`.
+    /// Leaves out disabled accounts. `origin` has passed the message on to `targets`.
     pub(crate) async fn readers(&self, origin: Option<AccountId>, targets: Vec<Target>) -> Result<Vec<Target>, Reply> {
         let Some(filters) = &self.filters else { return Ok(targets) };
         let (now, mail, content) = (self.clock.now(), Mail::default(), blank());
@@ -35,9 +34,7 @@ impl Delivery {
             let next: Vec<Target> = match self.onward(&holder, (id, &mail), &content, Scripts::Unconditional).await {
                 Ok(Some(onward)) => onward.recipients.into_iter().flat_map(|to| to.targets).collect(),
                 Ok(None) => {
-                    if self.onward(&holder, (id, &mail), &content, Scripts::Any).await?.is_none() {
-                        readers.insert(target);
-                    }
+                    readers.insert(target);
                     continue;
                 }
                 Err(reply) if reply.is_permanent() => continue,

@@ -1,25 +1,27 @@
 //! Forwards a message that is rescued from the Junk of an account that keeps no mail.
 
-use super::Delivery;
+use super::copy_claim::{CopyName, Standing};
 use super::filtering::unread;
 use super::onward::Scripts;
 use super::own_copy::Original;
-use super::remote_claim::Way;
 use super::script_copies::Content;
 use super::sending::caused_by;
 use super::top::Top;
+use super::{Delivery, Message, enqueue, unavailable};
 use crate::accounts::Account;
 use crate::directory::Directory;
-use crate::limits::{SETTLED_AGE_MS_MAX, TRACE_FIELDS_BYTES_MAX};
+use crate::limits::TRACE_FIELDS_BYTES_MAX;
+use crate::limits::spam::digest::RESCUES_A_DAY_MAX;
 use crate::mailbox::source::MessageSource;
 use crate::recipients::Resolved;
 use crate::spam::digest::PassesOn;
 use cluster::runtime::blocking;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
+use mail_api::junk_link::Whereabouts;
 use model::directory::view::Target;
 use model::mailbox::row::{MessageRow, seconds};
-use model::{AccountId, BodyRef, MessageId, UnixMillis};
+use model::{AccountId, BodyRef, Feature, MessageId, UnixMillis};
 use protocols::address::Address;
 use protocols::imap::store::StoreError;
 use protocols::mime::{fields, read_range};
@@ -28,19 +30,25 @@ use protocols::smtp::received::by_script;
 use protocols::smtp::{Body, Mail, Reply};
 use serde::Serialize;
 use spam::{Cause, Reason, Verdict};
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 
 /// A copy has one id for this long: shards forget an id by its time, and Junk can be older than that.
 const ID_PERIOD_MS: u64 = 24 * 3600 * 1000;
 
-/// The id for now, and all that shards still remember, including that one.
-fn recent_ids(now: UnixMillis, account: AccountId, what: impl Serialize) -> (MessageId, Vec<MessageId>) {
-    let id_of = |periods_ago: u64| {
-        let time = (now / ID_PERIOD_MS).saturating_sub(periods_ago) * ID_PERIOD_MS;
-        caused_by(MessageId::new(time, [0; 10]), account, &what)
-    };
-    (id_of(0), (0..=SETTLED_AGE_MS_MAX / ID_PERIOD_MS).map(id_of).collect())
+/// What an account's rescues have done for a target today.
+enum Today {
+    /// Its copy is in the queue.
+    Pending,
+    /// None is in the queue, and the next one gets this id.
+    Next(MessageId),
+    /// It has had [`RESCUES_A_DAY_MAX`] copies.
+    Exhausted,
+}
+
+fn id_for_today(now: UnixMillis, account: AccountId, what: impl Serialize) -> MessageId {
+    caused_by(MessageId::new(now - now % ID_PERIOD_MS, [0; 10]), account, what)
 }
 
 impl PassesOn for Delivery {
@@ -57,7 +65,7 @@ impl PassesOn for Delivery {
         owner: &'a Account,
         row: MessageRow,
         sends: bool,
-    ) -> BoxFuture<'a, Result<bool, StoreError>> {
+    ) -> BoxFuture<'a, Result<Whereabouts, StoreError>> {
         async move {
             self.forward_rescued(owner, row, sends).await.map_err(|reply| {
                 tracing::warn!(account = owner.address, %reply, "failed to forward a rescued message");
@@ -69,10 +77,10 @@ impl PassesOn for Delivery {
 }
 
 impl Delivery {
-    async fn forward_rescued(&self, owner: &Account, row: MessageRow, sends: bool) -> Result<bool, Reply> {
+    async fn forward_rescued(&self, owner: &Account, row: MessageRow, sends: bool) -> Result<Whereabouts, Reply> {
         let body = BodyRef { hash: row.hash, size: row.size, inline: None };
-        let (Some(filters), now, hash) = (&self.filters, self.clock.now(), body.hash) else { return Ok(false) };
-        let (id, ids) = recent_ids(now, owner.id, ("rescued", hash.0));
+        let (Some(filters), now) = (&self.filters, self.clock.now()) else { return Ok(Whereabouts::Inbox) };
+        let id = id_for_today(now, owner.id, ("rescued", body.hash.0));
         let (bodies, stored) = (self.cluster.bodies(), body.clone());
         let read = blocking(move || as_wanted(&MessageSource::of(&bodies, &stored))).await;
         let (mail, verdict) = read.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?;
@@ -86,62 +94,65 @@ impl Delivery {
             verdict: verdict.clone(),
         };
         let whole = content(body, None);
-        let Some(onward) = self.onward(owner, (id, &mail), &whole, Scripts::Any).await? else { return Ok(false) };
-        if !sends {
-            return Ok(true);
+        let Some(onward) = self.onward(owner, (id, &mail), &whole, Scripts::Any).await? else {
+            return Ok(Whereabouts::Inbox);
+        };
+        if !self.cluster.supports_stale(Feature::JunkDigest) {
+            return Err(unavailable());
         }
         let bodies = self.cluster.bodies();
         let original = blocking(move || Original::read(&bodies, &row)).await;
         let original = original.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?;
-        let mut recipients =
-            self.without_own_copies(filters.policy(now).directory, original, onward.recipients).await?;
+        let recipients = self.without_own_copies(filters.policy(now).directory, original, onward.recipients).await?;
         let (mail, content) = match onward.edited {
             Some((body, edited)) => (Mail { body: Body::EightBit, ..mail }, content(body, Some(edited))),
             None => (mail, whole),
         };
-        let mut remote = Vec::new();
-        for to in &mut recipients {
-            for target in std::mem::take(&mut to.targets) {
-                if target.is_local() {
-                    to.targets.push(target);
-                } else {
-                    remote.push((target.address().to_owned(), Resolved::new(to.recipient.clone(), vec![target])));
+        let written = *original.content.as_bytes();
+        let (copies, has_waiting) = by_copy(&written, recipients);
+        // In this order, since an arrival is recorded before its copy leaves the queue.
+        let mut todays = Vec::new();
+        for name in copies.keys() {
+            todays.push(self.today(now, owner.id, name).await?);
+        }
+        let standings = self.standings(Vec::from_iter(copies.keys().cloned())).await?;
+        let mut is_complete = !has_waiting;
+        for ((name, recipients), today) in copies.into_iter().zip(todays) {
+            let standing = standings.get(&name).copied().unwrap_or(Standing::Open);
+            if standing == Standing::Arrived {
+                continue;
+            }
+            match today {
+                Today::Pending => {}
+                // Also if another copy has the claim: that one may still fail.
+                Today::Next(id) if sends => {
+                    let message = self.stage(id, mail.clone(), recipients, content.clone()).await?;
+                    self.queue_copy(&message, written).await?;
+                    tracing::info!(%id, account = owner.address, "rescued message forwarded");
                 }
+                Today::Next(_) | Today::Exhausted => is_complete &= standing != Standing::Open,
             }
         }
-        recipients.retain(|to| !to.targets.is_empty());
-        // An earlier request may have failed to move it.
-        if !recipients.is_empty() && !self.is_any_queued(ids).await? {
-            let message = self.stage(id, mail.clone(), recipients, content.clone()).await?;
-            self.queue_once(id, &[&message]).await.map_err(|unconfirmed| unconfirmed.reply)?;
-            tracing::info!(%id, account = owner.address, "rescued message forwarded");
-        }
-        let has_remote = !remote.is_empty();
-        for (address, to) in remote {
-            let wanted = Way::Rescue(crate::ids::operation(now));
-            let Some(claim) = self.claim(original.content, &address, wanted).await? else { continue };
-            if let Way::Rescue(id) = claim.way()
-                && !self.is_queued(id).await?
-            {
-                let message = self.stage(id, mail.clone(), vec![to], content.clone()).await?;
-                self.queue_once(id, &[&message]).await.map_err(|unconfirmed| unconfirmed.reply)?;
-                tracing::info!(%id, account = owner.address, "rescued message forwarded");
-            }
-            self.note_sent(vec![claim]).await;
-        }
-        if has_remote && let Err(reply) = self.remove_held_copies(original).await {
-            tracing::warn!(%id, %reply, "failed to remove the held copy of a rescued message");
-        }
-        Ok(true)
+        Ok(if is_complete { Whereabouts::Forwarded } else { Whereabouts::Unforwarded })
     }
 
-    async fn is_any_queued(&self, ids: Vec<MessageId>) -> Result<bool, Reply> {
-        for id in ids {
-            if self.is_queued(id).await? {
-                return Ok(true);
+    async fn today(&self, now: UnixMillis, account: AccountId, name: &CopyName) -> Result<Today, Reply> {
+        for number in 0..RESCUES_A_DAY_MAX {
+            let id = id_for_today(now, account, (name, number));
+            if !self.is_queued(id).await? {
+                return Ok(Today::Next(id));
+            }
+            if self.pending_copies(self.shard_of_sent(id), id).await?.contains(name) {
+                return Ok(Today::Pending);
             }
         }
-        Ok(false)
+        Ok(Today::Exhausted)
+    }
+
+    async fn queue_copy(&self, message: &Message, content: [u8; 32]) -> Result<(), Reply> {
+        let mut rows = enqueue::rows(message, None, &self.retry.get());
+        rows.iter_mut().for_each(|new| new.row.send_once(content));
+        self.queue_rows_once(message.id, &[message], rows).await.map_err(|unconfirmed| unconfirmed.reply)
     }
 
     /// Leaves out the accounts that have the message, as those do that got it when it arrived.
@@ -168,6 +179,26 @@ impl Delivery {
         recipients.retain(|to| !to.targets.is_empty());
         Ok(recipients)
     }
+}
+
+/// The recipients of each copy, and whether a target was left out because it waits for its new user.
+fn by_copy(content: &[u8; 32], recipients: Vec<Resolved>) -> (BTreeMap<CopyName, Vec<Resolved>>, bool) {
+    let (mut copies, mut has_waiting) = (BTreeMap::<CopyName, Vec<Resolved>>::new(), false);
+    for Resolved { recipient, targets, is_from_script, .. } in recipients {
+        for target in targets {
+            let name = match &target {
+                Target::Account { account, address, .. } => CopyName::new(content, Some(*account), address),
+                Target::Outside(address) => CopyName::new(content, None, address),
+                Target::Waiting { .. } => {
+                    has_waiting = true;
+                    continue;
+                }
+            };
+            let to = Resolved { is_from_script, ..Resolved::new(recipient.clone(), vec![target]) };
+            copies.entry(name).or_default().push(to);
+        }
+    }
+    (copies, has_waiting)
 }
 
 /// The envelope of a stored message, and the verdict that keeps it out of the next Junk folder. Blocks.

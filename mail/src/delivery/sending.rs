@@ -146,7 +146,7 @@ impl Delivery {
             let too_many =
                 |limit| Reply::new(550, EnhancedCode::new(5, 5, 3), format!("Too many recipients ({limit})"));
             fanout.try_add(&to).map_err(too_many)?;
-            resolved.push(to);
+            resolved.push(Resolved { is_from_script: true, ..to });
         }
         Ok(resolved)
     }
@@ -172,7 +172,7 @@ impl Delivery {
     }
 
     /// The same wherever the message is proposed: each shard remembers its own operations.
-    fn shard_of_sent(&self, id: MessageId) -> GroupId {
+    pub(super) fn shard_of_sent(&self, id: MessageId) -> GroupId {
         shard_for(self.cluster.shards(), id, |_| false)
     }
 

@@ -1,7 +1,7 @@
 //! A shard's leader delivers the Junk digests of its accounts.
 
 use crate::accounts::Account;
-use crate::delivery::Delivery;
+use crate::delivery::{Delivery, DigestRoute};
 use crate::ids;
 use crate::live::Live;
 use crate::mailbox::throttle::Pace;
@@ -58,7 +58,9 @@ impl Digests {
         let owner = Account { id: account, shard, address: row.address };
         let route = self.delivery.digest_route(&owner).boxed().await;
         let route = route.map_err(|reply| format!("a Junk digest was not delivered: {reply}"))?;
-        let fingerprint = route.as_ref().map_or(0, |route| route.fingerprint());
+        let fingerprint = route.as_ref().map_or(DigestRoute::NOWHERE, DigestRoute::fingerprint);
+        let targets = route.as_ref().map(|route| route.accounts()).unwrap_or_default();
+        self.delivery.confirm_digests(&self.filter, &owner, &targets).boxed().await?;
         let sending = self.filter.advance_digest(shard, account, fingerprint).await?;
         let (Some(sending), Some(route)) = (sending, route) else { return Ok(()) };
         let Sending { mut id, .. } = sending;
@@ -69,6 +71,7 @@ impl Digests {
         let Some(text) = written.await? else { return Ok(()) };
         let delivered = self.delivery.send_digest(&owner, route, id, text).boxed().await;
         delivered.map_err(|reply| format!("a Junk digest was not delivered: {reply}"))?;
+        self.delivery.confirm_digests(&self.filter, &owner, &targets).boxed().await?;
         self.filter.advance_digest(shard, account, fingerprint).await?;
         Ok(())
     }

@@ -6,15 +6,18 @@ use crate::ids;
 use crate::limits::spam::outgoing::{EXPIRY_BATCH, PROPOSE_TIMEOUT};
 use crate::replication::propose::propose_until;
 use crate::spam::SpamFilter;
-use crate::spam::digest::held_ledger::may_expire;
+use crate::spam::digest::held_ledger::{self, may_expire};
 use futures::future::join_all;
 use model::mailbox::row::seconds;
 use model::queue::{QueueCommand, view};
-use model::{Command, GroupId, MessageId, Reply};
+use model::{Command, Feature, GroupId, MessageId, Reply};
 use protocols::imap::store::StoreError;
 
 /// Removes what was accepted before `before`, in UTC seconds.
 pub(super) async fn expire(filter: &SpamFilter, shard: GroupId, before: i64) -> Result<(), StoreError> {
+    if !filter.cluster.supports_stale(Feature::JunkDigest) {
+        return Ok(());
+    }
     let mut after = None;
     loop {
         let mut page = filter.read_shard(shard, move |from| view::list(from, after, EXPIRY_BATCH)).await?;
@@ -23,19 +26,18 @@ pub(super) async fn expire(filter: &SpamFilter, shard: GroupId, before: i64) -> 
         let Some(&(last, _)) = page.last() else { return Ok(()) };
         after = Some(last);
         page.retain(|(_, row)| matches!(HoldReason::of(row), Some(HoldReason::WithheldSpam(_))));
-        let mut removals = Vec::new();
-        for (message, row) in page {
-            let is_listed = filter.directory.with_rows(|rows| may_expire(rows, &row, filter.clock.now()));
-            if is_listed.map_err(|_| StoreError::Unavailable)? {
-                removals.push(remove(filter, shard, message));
-            }
+        if page.is_empty() {
+            continue;
         }
+        let (ledgers, now) = (held_ledger::read(filter).await?, filter.clock.now());
+        page.retain(|(message, row)| may_expire(&ledgers, *message, row, now));
+        let removals = Vec::from_iter(page.into_iter().map(|(message, _)| remove(filter, shard, message)));
         join_all(removals).await.into_iter().collect::<Result<(), _>>()?;
     }
 }
 
 async fn remove(filter: &SpamFilter, shard: GroupId, message: MessageId) -> Result<(), StoreError> {
-    let (operation, command) = (ids::operation(filter.clock.now()), Command::Queue(QueueCommand::Remove { message }));
+    let (operation, command) = (ids::operation(filter.clock.now()), Command::Queue(QueueCommand::Expire { message }));
     let reply = propose_until(&filter.cluster, shard, operation, command, PROPOSE_TIMEOUT).await;
     if reply.map_err(|_| StoreError::Unavailable)? == Reply::Done {
         tracing::info!(id = %message, "expired junk removed from the queue");

@@ -1,17 +1,17 @@
 //! The directory's leader mails postmasters a list of the spam that is held for the outside members of their aliases.
-//! [`super::withheld_expiry`] removes only what is on a list that somebody has taken.
+//! [`super::withheld_expiry`] removes only what is on a confirmed list.
 
 use crate::delivery::{Delivery, OwnMail};
 use crate::hold_reason::HoldReason;
 use crate::limits::spam::digest::{ENTRIES_MAX, GAP, NOTICE_MAX, SEARCH_INTERVAL};
-use crate::limits::spam::outgoing::EXPIRY_BATCH;
+use crate::limits::spam::outgoing::{ARRIVAL_KEPT_MS, EXPIRY_BATCH};
 use crate::recipients::Policy;
 use crate::runner::Outcome;
 use crate::spam::SpamFilter;
+use crate::spam::digest::Receipt;
 use crate::spam::digest::held::{self, Held};
-use crate::spam::digest::held_ledger::{Sent, aliases, parse, store, taken};
+use crate::spam::digest::held_ledger::{self, HeldLedger, Sent, aliases};
 use futures::FutureExt as _;
-use model::directory::registry;
 use model::directory::view::{self as directory, Target};
 use model::queue::view;
 use model::{GroupId, MessageId, ReadError, UnixMillis, codec};
@@ -29,6 +29,20 @@ pub(super) struct Lists {
     pub last_round: UnixMillis,
 }
 
+/// The spam that is held for the aliases of one domain.
+struct Domain {
+    name: String,
+    ledger: HeldLedger,
+    held: Vec<Held>,
+}
+
+fn fingerprint(targets: &[Target]) -> u64 {
+    let addresses = BTreeSet::from_iter(targets.iter().map(|target| target.address()));
+    let mut bytes = [0; 8];
+    blake3::Hasher::new().update(&codec::encode(&addresses)).finalize_xof().fill(&mut bytes);
+    u64::from_be_bytes(bytes)
+}
+
 fn millis(time: Duration) -> u64 {
     u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
@@ -44,61 +58,87 @@ impl Lists {
         if crate::backup_settings::may_be_trial(&self.filter.directory)? {
             return Ok(());
         }
-        // Mail that was accepted later may not be in its queue yet, and would count as listed.
-        let settled = now.saturating_sub(millis(SEARCH_INTERVAL.min(retention / 100)));
         let kept_until = now.saturating_add(millis(NOTICE_MAX.min(retention / 2)));
+        // The rest of a wave of spam may still be arriving.
+        let settled = now.saturating_sub(millis(SEARCH_INTERVAL.min(retention / 100)));
+        self.confirm_received(now).await?;
         let mut held = self.held().await?;
-        let stored = self.filter.read_shard(GroupId::DIRECTORY, |rows| registry::HELD_SPAM_LISTED.all(rows)).await?;
-        let is_recent = |domain: &String| parse(stored.get(domain)).iter().any(|it| now.abs_diff(it.at) < millis(GAP));
-        let mut postmasters = BTreeMap::<Vec<Target>, (Address, Vec<&String>)>::new();
-        let domains = BTreeSet::from_iter(held.keys().chain(stored.keys()).cloned());
-        for domain in &domains {
-            if !held.contains_key(domain) && !is_recent(domain) {
-                store(&self.filter, domain, stored.get(domain), None).await?;
-            } else if let Some((to, targets)) = self.postmaster(domain, now)? {
-                postmasters.entry(targets).or_insert((to, Vec::new())).1.push(domain);
-            } else {
-                tracing::warn!(domain, "held spam is kept: there is no postmaster or administrator to list it to");
+        let mut ledgers = held_ledger::read(&self.filter).await?;
+        let mut postmasters = BTreeMap::<Vec<Target>, (Address, Vec<Domain>)>::new();
+        let names = BTreeSet::from_iter(held.keys().chain(ledgers.keys()).cloned());
+        for name in names {
+            let (mut held, mut ledger) =
+                (held.remove(&name).unwrap_or_default(), ledgers.remove(&name).unwrap_or_default());
+            let postmaster = self.postmaster(&name, now)?;
+            let targets = postmaster.as_ref().map_or(0, |(_, targets)| fingerprint(targets));
+            ledger.update(&Vec::from_iter(held.iter().map(|it| (it.id, it.row.accepted_at))), targets, now);
+            held.retain(|it| it.row.accepted_at <= settled);
+            let has_room = ledger.make_room();
+            ledger.store(&self.filter, &name).await?;
+            match postmaster {
+                _ if !has_room => tracing::warn!(domain = name, "held spam is kept: too much is listed already"),
+                Some((to, targets)) => {
+                    postmasters.entry(targets).or_insert((to, Vec::new())).1.push(Domain { name, ledger, held });
+                }
+                None if held.is_empty() => {}
+                None => tracing::warn!(domain = name, "held spam is kept: there is no postmaster or administrator"),
             }
         }
         for (to, domains) in postmasters.into_values() {
-            if domains.iter().copied().any(is_recent) {
-                continue;
+            if !domains.iter().any(|domain| domain.ledger.is_recent(now)) {
+                self.list(to, domains, now, kept_until).await?;
             }
-            let was_missed = domains.iter().any(|it| parse(stored.get(*it)).iter().any(|it| it.awaited.is_some()));
-            let mut new = Vec::<(&String, Held)>::new();
-            for domain in domains {
-                let listed = taken(stored.get(domain)).last().map(|last| last.until);
-                let is_new = |it: &Held| it.row.accepted_at <= settled && Some(it.row.accepted_at) > listed;
-                new.extend(held.remove(domain).into_iter().flatten().filter(is_new).map(|it| (domain, it)));
-            }
-            new.sort_by_key(|(_, it)| it.row.accepted_at);
-            let Some(until) = new.iter().take(ENTRIES_MAX).map(|(_, it)| it.row.accepted_at).max() else { continue };
-            let more = new.split_off(new.partition_point(|(_, it)| it.row.accepted_at <= until)).len();
-            let listed = BTreeSet::from_iter(new.iter().map(|(domain, _)| *domain));
-            let entries = Vec::from_iter(new.into_iter().map(|(_, it)| it));
-            // The same list has one id all day (I8).
-            let mut random = [0; 10];
-            let named = Vec::from_iter(entries.iter().map(|it| (it.id, it.alias.as_str())));
-            blake3::Hasher::new().update(&codec::encode(&(to.to_string(), named))).finalize_xof().fill(&mut random);
-            let id = MessageId::new(now - now % millis(GAP), random);
-            let mut text = String::new();
-            for entry in entries {
-                text += &self.filter.describe_held(entry).await?;
-            }
-            let text = held::letter(&to, (id, now), &text, more, kept_until);
-            // Recorded first, or its arrival could be missed.
-            let sent = Sent { at: now, until, kept_until, awaited: Some(id) };
-            for domain in listed {
-                let mut all = taken(stored.get(domain));
-                all.drain(..all.iter().rposition(|it| it.kept_until <= now).unwrap_or(0));
-                all.push(sent);
-                let json = serde_json::to_string(&all)?;
-                store(&self.filter, domain, stored.get(domain), Some(json)).await?;
-            }
-            self.send(OwnMail { id, to, text, lifetime_ms: millis(GAP) }, was_missed).await?;
         }
         self.last_round = now;
+        let before = now.saturating_sub(millis(retention)).saturating_sub(ARRIVAL_KEPT_MS);
+        let forgotten = self.delivery.forget_copies(before).boxed().await;
+        forgotten.map_err(|reply| format!("old records of rescued and released spam were not removed: {reply}"))?;
+        Ok(())
+    }
+
+    /// Sends one postmaster the oldest messages that need listing, if there are any.
+    async fn list(&self, to: Address, mut domains: Vec<Domain>, now: UnixMillis, kept_until: UnixMillis) -> Outcome {
+        let was_missed = domains.iter().any(|domain| domain.ledger.has_missed());
+        let mut new = Vec::<(usize, Held)>::new();
+        for (place, Domain { ledger, held, .. }) in domains.iter_mut().enumerate() {
+            held.retain(|it| ledger.needs_listing(it.id, it.row.accepted_at));
+            new.extend(std::mem::take(held).into_iter().map(|it| (place, it)));
+        }
+        new.sort_by_key(|(_, it)| it.row.accepted_at);
+        let more = new.len().saturating_sub(ENTRIES_MAX);
+        new.truncate(ENTRIES_MAX);
+        let Some(until) = new.last().map(|(_, it)| it.row.accepted_at) else { return Ok(()) };
+        // The same list has one id all day (I8).
+        let mut random = [0; 10];
+        let named = Vec::from_iter(new.iter().map(|(_, it)| (it.id, it.alias.clone())));
+        blake3::Hasher::new().update(&codec::encode(&(to.to_string(), named))).finalize_xof().fill(&mut random);
+        let id = MessageId::new(now - now % millis(GAP), random);
+        let (mut text, mut listed) = (String::new(), BTreeMap::<usize, BTreeSet<String>>::new());
+        for (place, entry) in new {
+            listed.entry(place).or_default().insert(entry.id.to_hex());
+            text += &self.filter.describe_held(entry).await?;
+        }
+        let text = held::letter(&to, (id, now), &text, more, kept_until);
+        // Recorded first, or its arrival could be missed.
+        for (place, mut domain) in domains.into_iter().enumerate() {
+            let Some(messages) = listed.remove(&place) else { continue };
+            domain.ledger.push(Sent { id, at: now, messages, until, kept_until, receipt: Receipt::Missing });
+            domain.ledger.store(&self.filter, &domain.name).await?;
+        }
+        self.send(OwnMail { id, to, text, lifetime_ms: millis(GAP) }, was_missed).await
+    }
+
+    /// Records the lists that a local postmaster has received. The queue records those that a remote host takes.
+    async fn confirm_received(&self, now: UnixMillis) -> Outcome {
+        for (domain, ledger) in held_ledger::read(&self.filter).await? {
+            let Some((_, targets)) = self.postmaster(&domain, now)? else { continue };
+            for (id, recorded) in ledger.awaited(now) {
+                let receipt = self.delivery.receipt_of_list(&self.filter, targets.clone(), id).boxed().await?;
+                if receipt > recorded {
+                    held_ledger::record(&self.filter, id, receipt).await?;
+                }
+            }
+        }
         Ok(())
     }
 
@@ -130,7 +170,7 @@ impl Lists {
         Ok(all)
     }
 
-    /// The sender may have named any domain as that of the original recipient. For those, this host's postmaster counts.
+    /// For a domain that is not local, or not known, this host's postmaster counts.
     fn postmaster(&self, domain: &str, now: UnixMillis) -> Result<Option<(Address, Vec<Target>)>, ReadError> {
         let policy = Policy { directory: &self.filter.directory, hostname: &self.hostname, now };
         let local = policy.directory.is_local_domain(domain)?.then_some(domain);

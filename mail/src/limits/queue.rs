@@ -115,10 +115,9 @@ pub const JUNK_EVICTED_MAX: usize = 5_000;
 pub const EXPANDED_RECIPIENTS_MAX: usize = 40_000;
 /// Bytes of a message's queue recipients. The rest of the entry is for small bodies and a JMAP submission.
 pub const ENVELOPE_BYTES_MAX: usize = 1_700_000;
+/// Queue rows of a report that go into the entry with the results: four of them fit beside a thousand long replies.
+pub const NOTICE_BYTES_MAX: usize = 200_000;
 /// Queue rows of a message that each carry a small body in the entry: the local, the outside and the held part.
 pub const INLINE_ROWS_MAX: usize = 3;
 /// Recipients of a queue row that are looked up on an async worker: about a millisecond.
 pub const SORTED_INLINE_MAX: usize = 100;
-
-/// Hashes of a message's other targets that its copies for withheld addresses keep, all together: 72 KiB of its entry.
-pub const HANDOVER_MARKS_MAX: usize = 8_192;

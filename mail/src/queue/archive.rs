@@ -2,13 +2,12 @@
 
 use super::notice::{self, Occasion};
 use super::plan::{Notice, NoticeKind};
+use super::report_rows::operation_of;
 use super::result::Obstacle;
 use super::worker::{Job, Worker};
-use crate::delivery::{address_to, to_format};
 use crate::recipients::machine::report_recipient;
 use crate::recipients::{Policy, is_archive_copy};
 use cluster::runtime::blocking;
-use model::Feature;
 use model::directory::view::Target;
 use model::queue::row::{DsnEnvelope, Progress, QueueRow};
 use model::queue::{Attempt, NewQueued};
@@ -22,7 +21,7 @@ impl Worker {
         job: &Job,
         attempts: &[Attempt],
         now: u64,
-    ) -> io::Result<Option<NewQueued>> {
+    ) -> io::Result<Vec<NewQueued>> {
         let (id, mut results) = (job.message, Vec::new());
         for attempt in attempts.iter().filter(|attempt| matches!(attempt.progress, Progress::Failed)) {
             let to = job.row.recipients.get(attempt.recipient as usize);
@@ -33,12 +32,13 @@ impl Worker {
         }
         // The notice has the null sender too, and the postmaster may be the archive: that would be a loop.
         if results.is_empty() || job.row.sender.is_empty() {
-            return Ok(None);
+            return Ok(Vec::new());
         }
         let (row, body) = (job.row.clone(), self.open(job).await?);
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
-        let directory = self.directory.clone();
-        let composed = blocking(move || -> io::Result<Option<NewQueued>> {
+        let failure = Notice { kind: NoticeKind::Failed, results };
+        let (directory, operation) = (self.directory.clone(), operation_of(job, &failure, now));
+        let composed = blocking(move || -> io::Result<(Option<NewQueued>, Vec<Target>)> {
             let policy = Policy { directory: &directory, hostname: &hostname, now };
             let to = report_recipient(policy, None).map_err(|reply| io::Error::other(reply.to_string()))?;
             let row = QueueRow { sender: to.recipient.address.to_string(), dsn: DsnEnvelope::default(), ..row };
@@ -47,17 +47,9 @@ impl Worker {
             let occasion =
                 Occasion { hostname: &hostname, domain, row: &row, by: None, body: &body, sender_is_local, now, retry };
             let header = format!("Subject: An archive copy is lost; see: mailnode trace {id}\r\n\r\n").into_bytes();
-            let failure = Notice { kind: NoticeKind::Failed, results };
-            let mut composed = notice::compose_quoting(&bodies, &occasion, &failure, header, false)?;
-            if let Some(new) = &mut composed {
-                address_to(&mut new.row, &to.targets);
-            }
-            Ok(composed)
+            Ok((notice::compose_quoting(&bodies, &occasion, &failure, header, false)?, to.targets))
         });
-        let mut composed = composed.await??;
-        if let Some(new) = &mut composed {
-            to_format(&mut new.row, self.cluster.supports_stale(Feature::SickNodes));
-        }
-        Ok(composed)
+        let (Some(report), targets) = composed.await?? else { return Ok(Vec::new()) };
+        self.report_rows(job, operation, report, &targets).await
     }
 }

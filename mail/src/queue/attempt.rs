@@ -9,6 +9,7 @@
 //! A thousand attempts may wait for silent hosts at a time. Steps that are short or rare are boxed, so that they take no memory
 //! meanwhile.
 
+use super::copies::without;
 use super::destinations::{LOCAL, Turn};
 use super::plan::{attempt, plan};
 use super::result::{Obstacle, RecipientResult, Verdict};
@@ -71,8 +72,6 @@ struct Known {
     delivered_at: Option<Instant>,
     /// When the first fresh recipient was refused.
     refused_at: Option<Instant>,
-    /// Whether any recipient has the message.
-    has_arrived: bool,
     /// Recipients that other servers have accepted.
     relayed: u32,
     /// The positions of the recipients that were refused for their address.
@@ -84,7 +83,6 @@ impl Known {
         for result in &results {
             let now = Instant::now();
             self.relayed += u32::from(matches!(result.verdict, Verdict::Relayed { .. }));
-            self.has_arrived |= matches!(result.verdict, Verdict::Delivered | Verdict::Relayed { .. });
             let is_bounce = result.verdict == Verdict::Refused && is_about_recipient(&result.reply);
             self.refused.extend(is_bounce.then_some(result.recipient as usize));
             match result.verdict {
@@ -186,10 +184,10 @@ impl Worker {
             Ending::Held => self.hold(job).boxed(),
             _ => {
                 let counting = self.count_for_submitter(job, known.relayed, std::mem::take(&mut known.refused));
-                let may_be_digest = known.has_arrived && job.row.sender.is_empty();
+                let may_be_digest = known.relayed > 0 && job.row.sender.is_empty();
                 let confirming = async move {
                     if may_be_digest {
-                        self.delivery.confirm_digest(job.message, &job.row).boxed().await;
+                        self.delivery.note_relayed_digest(job.message, &job.row).boxed().await;
                     }
                 };
                 join(join(counting, confirming), self.finish(job, ending, known, noting)).map(drop).boxed()
@@ -285,12 +283,15 @@ impl Worker {
                 return FuturesUnordered::new();
             }
         };
+        let barred = self.claim_copies(job).await;
+        let row = without(&job.row, &barred);
+        self.learn(job, known, barred);
         let Sorted { results, local, mut outside, handed_over } = if job.row.recipients.len() > SORTED_INLINE_MAX {
-            let (row, directory) = (job.row.clone(), self.directory.clone());
+            let (row, directory) = (row.into_owned(), self.directory.clone());
             // Recipients without a result stay pending.
             blocking(move || sort(&row, of_sender, now, &directory)).await.unwrap_or_default()
         } else {
-            sort(&job.row, of_sender, now, &self.directory)
+            sort(&row, of_sender, now, &self.directory)
         };
         self.learn(job, known, results);
         if is_local {
@@ -349,6 +350,7 @@ impl Worker {
     /// Keeps final results in the log while the attempt goes on; `waiting` are the others known, for operators to see. False
     /// when the log refuses it.
     async fn note(&self, job: &Job, results: Vec<RecipientResult>, waiting: Vec<RecipientResult>) -> bool {
+        self.record_arrivals(job, &results).await;
         let now = self.clock.now();
         let mut plan = plan(job.message, (&job.row, job.by), results, now, &self.retry.get());
         let notices = self.compose(job, &mut plan, now).await;
@@ -418,6 +420,7 @@ impl Worker {
     }
 
     async fn report(&self, job: &Job, results: Vec<RecipientResult>, ending: Ending) {
+        self.record_arrivals(job, &results).await;
         let now = self.clock.now();
         let mut plan = plan(job.message, (&job.row, job.by), results, now, &self.retry.get());
         let notices = self.compose(job, &mut plan, now).await;

@@ -310,6 +310,15 @@ mod tests {
     }
 
     #[test]
+    fn a_report_is_from_the_domain_of_rcpt_and_never_of_orcpt() {
+        let directory = after(&[AddDomain { name: "z.org".into() }]);
+        let mut row = row("bob@example.net");
+        row.recipients[0].original = Some("rfc822;ann@x.org".into());
+        row.recipients[0].progress = Progress::PendingThrough("list@z.org".into());
+        assert_eq!(crate::queue::notice::author_domain(&directory, "host.test", &row).unwrap(), "z.org");
+    }
+
+    #[test]
     fn a_copy_for_a_withheld_address_waits_for_its_next_holder() {
         use crate::queue::sorting::sort;
         use model::directory::registry::{AUTH_SOURCE, AUTH_WITHHELD};
@@ -330,10 +339,10 @@ mod tests {
             assert_eq!(sorted(&commands, earlier), (false, Some(AccountId(1)), 0));
         }
         for next in [move_to_lee("ann"), RemoveAlias { address: "ann@x.org".into() }, add("ann")] {
-            assert_eq!(sorted(&commands, Progress::PendingHandover(Vec::new())), (true, None, 0), "before {next:?}");
+            assert_eq!(sorted(&commands, Progress::PendingHandover(None)), (true, None, 0), "before {next:?}");
             commands.push(next);
         }
-        assert_eq!(sorted(&commands, Progress::PendingHandover(Vec::new())), (false, None, 1));
+        assert_eq!(sorted(&commands, Progress::PendingHandover(None)), (false, None, 1));
     }
 
     #[test]

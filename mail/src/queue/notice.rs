@@ -14,7 +14,7 @@ use crate::retry::Retry;
 use cluster::{Bodies, BodyReader};
 use model::queue::NewQueued;
 use model::queue::deliver_by::DeliverBy;
-use model::queue::row::{Content, Notify, QueueRecipient, QueueRow};
+use model::queue::row::{Content, Notify, Progress, QueueRecipient, QueueRow};
 use model::{BodyRef, ReadError, UnixMillis};
 use protocols::address::Address;
 use protocols::smtp::bounce::{self, Action, Bounce, Original, RecipientStatus, Report};
@@ -94,8 +94,13 @@ pub fn author_domain(directory: &Directory, hostname: &str, row: &QueueRow) -> R
     }
     // The sender must not learn the domain of an archive copy.
     let reported = row.recipients.iter().filter(|to| to.notify.success || to.notify.failure || to.notify.delay);
-    let recipients = reported.flat_map(|to| to.original.iter().chain([&to.address]));
-    for (_, domain) in [&row.sender].into_iter().chain(recipients).filter_map(|address| address.rsplit_once('@')) {
+    let recipients = reported.filter(|to| to.progress.is_pending()).flat_map(|to| {
+        // By ORCPT a sender could choose the domain of another tenant. A waiting copy does not record RCPT.
+        let original = to.original.as_deref().filter(|_| !matches!(to.progress, Progress::PendingHandover(_)));
+        to.progress.via().or(original).into_iter().chain([to.address.as_str()])
+    });
+    let addresses = std::iter::once(row.sender.as_str()).chain(recipients);
+    for (_, domain) in addresses.filter_map(|address| address.rsplit_once('@')) {
         if let Some(domain) = local_domain_above(directory, domain)? {
             return Ok(domain);
         }

@@ -3,7 +3,7 @@
 use crate::body::beginning;
 use crate::directory::Directory;
 use crate::limits::queue::RETURNED_HEADER_BYTES_MAX;
-use crate::recipients::{Policy, Sender, machine, without_closed_lists};
+use crate::recipients::{Fanout, Policy, Sender, machine, without_closed_lists};
 use crate::trace::TraceEvent;
 use cluster::BodyReader;
 use cluster::runtime::blocking;
@@ -17,8 +17,8 @@ use std::sync::Arc;
 
 /// The targets of a report to `sender` on the message in `body`; `None` if its address is not here. Programs and
 /// devices often send as a name without a mailbox, such as `www-data`: the postmaster gets their reports. If it leads
-/// only to restricted lists of other domains, the account that submitted the message gets it, or else the postmaster
-/// of its domain.
+/// only to restricted lists of other domains, or to too many targets, the account that submitted the message gets it,
+/// or else the postmaster of its domain.
 pub(super) async fn find(
     (directory, hostname, now): (&Directory, &str, UnixMillis),
     (id, submitter): (MessageId, Option<AccountId>),
@@ -38,7 +38,9 @@ pub(super) async fn find(
             for list in left_out {
                 tracing::info!(%id, %list, "{}", TraceEvent::ReportLeftOut);
             }
-            if let Ok(open) = open.map_err(io::Error::other)? {
+            if let Ok(open) = open.map_err(io::Error::other)?
+                && Fanout::check_list(&open.targets, sender.len()).is_ok()
+            {
                 return Ok(Some(open.targets.clone()));
             }
             if let Some(own) = mailbox(directory, submitter)? {

@@ -13,7 +13,7 @@ pub enum Verdict {
         /// Whether that host offers DSN.
         reports: bool,
     },
-    /// Dropped by a rule of the routing table. Nobody is notified.
+    /// Dropped by a rule of the routing table, or since another copy serves the recipient. Nobody is notified.
     Discarded,
     /// Refused for good.
     Refused,

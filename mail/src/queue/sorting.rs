@@ -6,7 +6,7 @@ use super::outside::NextHop;
 use super::result::{Obstacle, RecipientResult};
 use crate::directory::routing::{Action, Pattern, Routing, Rule};
 use crate::directory::{Directory, Resolution, normalise_address};
-use crate::recipients::{LocalTarget, as_written, is_archive_copy, local_targets};
+use crate::recipients::{LocalTarget, as_written, is_archive_copy, local_targets, rewriting_domain};
 use model::directory::view::{self, NoTarget, Target};
 use model::queue::row::{Progress, QueueRecipient, QueueRow};
 use model::{ReadError, UnixMillis};
@@ -38,8 +38,8 @@ pub struct Group {
     pub destination: String,
     /// Where they go.
     pub hop: NextHop,
-    /// Whether the envelope sender must not be rewritten (SRS).
-    pub keeps_sender: bool,
+    /// The domain of the rewritten envelope sender (SRS); `None` keeps the sender.
+    pub srs_domain: Option<String>,
     /// Archive copies go in a transaction of their own, since a host without DSN gets them with the null sender.
     pub is_archive_copy: bool,
     /// Places in the row.
@@ -52,7 +52,7 @@ enum Way {
     Decided(Obstacle),
     HandedOver,
     Local(Vec<LocalTarget>, Recipient),
-    Outside { recipient: Recipient, hop: NextHop, keeps_sender: bool },
+    Outside { recipient: Recipient, hop: NextHop, srs_domain: Option<String> },
 }
 
 /// Finds the ways of one message's recipients, by one state of the routing table.
@@ -76,8 +76,8 @@ pub fn sort(row: &QueueRow, of_sender: Option<Rule>, now: UnixMillis, directory:
                 targets.iter_mut().for_each(|target| target.is_archive_copy = is_archive_copy(kept));
                 sorted.local.push((place, with_envelope_recipient(targets, &kept.progress, &to, directory)))
             }
-            Way::Outside { recipient, hop, keeps_sender } => {
-                sorted.add(place, recipient, hop, keeps_sender, is_archive_copy(kept))
+            Way::Outside { recipient, hop, srs_domain } => {
+                sorted.add(place, recipient, hop, srs_domain, is_archive_copy(kept))
             }
         }
     }
@@ -125,11 +125,9 @@ pub fn first_destination(
 }
 
 impl Sorted {
-    fn add(&mut self, place: u32, recipient: Recipient, hop: NextHop, keeps_sender: bool, is_archive_copy: bool) {
+    fn add(&mut self, place: u32, recipient: Recipient, hop: NextHop, srs_domain: Option<String>, is_copy: bool) {
         let fits = |group: &&mut Group| {
-            group.keeps_sender == keeps_sender
-                && group.is_archive_copy == is_archive_copy
-                && group.hop.is_shared_with(&hop)
+            group.srs_domain == srs_domain && group.is_archive_copy == is_copy && group.hop.is_shared_with(&hop)
         };
         match self.outside.iter_mut().find(fits) {
             Some(group) => {
@@ -138,7 +136,7 @@ impl Sorted {
             }
             None => {
                 let (destination, places, recipients) = (hop.destination(), vec![place], vec![recipient]);
-                self.outside.push(Group { destination, hop, keeps_sender, is_archive_copy, places, recipients });
+                self.outside.push(Group { destination, hop, srs_domain, is_archive_copy: is_copy, places, recipients });
             }
         }
     }
@@ -170,7 +168,7 @@ impl<'a> Ways<'a> {
         let is_bound = progress.account().is_some();
         let has_waited = matches!(progress, Progress::PendingHandover(_));
         if !is_bound && self.directory.downstream(&name)?.is_some() {
-            return if has_waited { Ok(Way::HandedOver) } else { self.outside(recipient, true, is_copy) };
+            return if has_waited { Ok(Way::HandedOver) } else { self.outside(recipient, progress, true, is_copy) };
         }
         let resolution = match holders::of_recipient(address, progress, &self.period, self.directory)? {
             Holder::Same(Resolution::Targets(targets)) if has_waited => {
@@ -208,7 +206,7 @@ impl<'a> Ways<'a> {
                     _ => Way::Decided(Obstacle::refused(1, 6, "the mailbox has moved, or its forwarding is a loop")),
                 }
             }
-            Resolution::Nowhere(NoTarget::NotLocal) => self.outside(recipient, false, is_copy)?,
+            Resolution::Nowhere(NoTarget::NotLocal) => self.outside(recipient, progress, false, is_copy)?,
             Resolution::Nowhere(NoTarget::Unknown) => Way::Decided(Obstacle::refused(1, 1, "no such user here")),
             Resolution::Nowhere(NoTarget::Loop) => Way::Decided(Obstacle::refused(4, 6, "alias loop detected")),
         })
@@ -230,20 +228,29 @@ impl<'a> Ways<'a> {
         Ok(false)
     }
 
-    fn outside(&self, recipient: Recipient, is_downstream: bool, is_copy: bool) -> Result<Way, ReadError> {
+    fn outside(
+        &self,
+        recipient: Recipient,
+        progress: &Progress,
+        is_downstream: bool,
+        is_copy: bool,
+    ) -> Result<Way, ReadError> {
         let to = recipient.address.to_string();
         let action = self.routing.deciding_rule(self.of_sender.as_ref(), &to).map(|rule| &rule.action);
         if is_downstream && !matches!(action, Some(Action::To(_) | Action::Relay(_))) {
             // The rule is newer than `routing`.
             return Ok(Way::Decided(Obstacle::soon(3, 0, "the routing table has just changed")));
         }
-        let is_forwarded = recipient.original.as_ref().is_some_and(|first| !first.address.eq_ignore_ascii_case(&to));
+        let (via, original) = (progress.via(), recipient.original.as_ref().map(|first| first.address.as_str()));
+        let is_forwarded = via.into_iter().chain(original).any(|first| !first.eq_ignore_ascii_case(&to));
         // SPF would fail at an archive too. A downstream host trusts this cluster, and a sender's own relay expects
         // that sender.
         let is_passed_on = is_forwarded || (is_copy && !matches!(action, Some(Action::From(_))));
         let keeps_sender = is_downstream || !is_passed_on || !self.has_foreign_sender()?;
+        // RCPT comes first: by ORCPT a sender could choose the domain of another tenant.
+        let srs_domain = if keeps_sender { None } else { rewriting_domain(self.directory, via.or(original))? };
         Ok(match NextHop::new(self.routing.next_hop(self.of_sender.as_ref(), &to), &recipient.address, is_downstream) {
-            Some(hop) => Way::Outside { recipient, hop, keeps_sender },
+            Some(hop) => Way::Outside { recipient, hop, srs_domain },
             None => Way::Decided(Obstacle::discarded()),
         })
     }
@@ -255,16 +262,13 @@ impl<'a> Ways<'a> {
 }
 
 /// A row names the mailbox; the address of RCPT is in its progress, or else its original recipient.
-pub(super) fn with_envelope_recipient(
+fn with_envelope_recipient(
     mut targets: Vec<LocalTarget>,
     progress: &Progress,
     to: &Recipient,
     directory: &Directory,
 ) -> Vec<LocalTarget> {
-    let named = match progress {
-        Progress::PendingVia(_, recipient) => Some(recipient),
-        _ => to.original.as_ref().map(|original| &original.address),
-    };
+    let named = progress.via().or(to.original.as_ref().map(|original| original.address.as_str()));
     let Some(original) = named.and_then(|address| Address::parse(address).ok()) else { return targets };
     if progress.account().is_some() {
         targets.iter_mut().for_each(|target| target.recipient = original.clone());

@@ -8,6 +8,7 @@ use super::notice::{self, Occasion};
 use super::pace::Feedback;
 use super::parcel::{Parcel, Surveys};
 use super::plan::{Notice, NoticeKind, Plan};
+use super::report_rows::operation_of;
 use super::result::{Obstacle, Protection, RecipientResult, Verdict};
 use super::sorting::Group;
 use super::{ClaimTerms, Outside};
@@ -28,10 +29,10 @@ use cluster::runtime::{blocking, sleep, timeout};
 use cluster::{BodyReader, Clock, Cluster};
 use futures::FutureExt as _;
 use model::directory::view::Target;
-use model::queue::QueueCommand;
 use model::queue::deliver_by::DeliverBy;
 use model::queue::row::{Lease, QueueRow};
-use model::{AccountId, BodyRef, Command, Feature, GroupId, MessageId, ReadError, Reply as Applied};
+use model::queue::{NewQueued, QueueCommand};
+use model::{AccountId, BodyRef, Command, GroupId, MessageId, ReadError, Reply as Applied};
 use protocols::address::Address;
 use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols::smtp::{EnhancedCode, Mail, Reply, Return};
@@ -208,10 +209,8 @@ impl Worker {
     /// What another server is told of a message.
     fn mail(&self, errand: &Errand<'_>, group: &Group) -> Result<Mail, ReadError> {
         let mail = Mail { deliver_by: errand.by, ..envelope(errand.row) };
-        if group.keeps_sender {
-            return Ok(mail);
-        }
-        let outgoing = |sender| outgoing_sender(&self.directory, &sender, &group.recipients, self.clock.now());
+        let Some(domain) = &group.srs_domain else { return Ok(mail) };
+        let outgoing = |sender| outgoing_sender(&self.directory, &sender, domain, self.clock.now());
         Ok(Mail { sender: mail.sender.map(outgoing).transpose()?, ..mail })
     }
 
@@ -241,7 +240,7 @@ impl Worker {
     }
 
     /// The queue messages of the notices. A failure that cannot be reported now stays pending, so that it is later.
-    pub(super) async fn compose(&self, job: &Job, plan: &mut Plan, now: u64) -> Vec<model::queue::NewQueued> {
+    pub(super) async fn compose(&self, job: &Job, plan: &mut Plan, now: u64) -> Vec<NewQueued> {
         let mut queued = Vec::new();
         for notice in std::mem::take(&mut plan.notices) {
             match self.compose_one(job, notice.clone(), now).await {
@@ -249,7 +248,7 @@ impl Worker {
                     if new.is_some() && notice.kind == NoticeKind::Failed {
                         self.metrics.bounces.add(notice.results.len() as u64);
                     }
-                    queued.extend(new);
+                    queued.extend(new.unwrap_or_default());
                 }
                 Err(error) => {
                     tracing::error!(%error, kind = ?notice.kind, "failed to generate a delivery status notification");
@@ -272,7 +271,7 @@ impl Worker {
         self.readers.run(find).await
     }
 
-    async fn compose_one(&self, job: &Job, notice: Notice, now: u64) -> io::Result<Option<model::queue::NewQueued>> {
+    async fn compose_one(&self, job: &Job, notice: Notice, now: u64) -> io::Result<Option<Vec<NewQueued>>> {
         let Some(sender) = self.sender(job, now).await.map_err(io::Error::other)? else {
             tracing::info!(id = %job.message, "delivery status notification dropped: the sender's account was removed");
             return Ok(None);
@@ -286,19 +285,16 @@ impl Worker {
         }
         let sender_is_local = targets.iter().flatten().any(Target::is_local);
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
-        let directory = self.directory.clone();
+        let (directory, operation) = (self.directory.clone(), operation_of(job, &notice, now));
         let composed = blocking(move || {
             let domain = &notice::author_domain(&directory, &hostname, &row).map_err(io::Error::other)?;
             let occasion =
                 Occasion { hostname: &hostname, domain, row: &row, by, body: &body, sender_is_local, now, retry };
             notice::compose(&bodies, &occasion, &notice)
         });
-        let mut composed = composed.await??;
-        if let (Some(new), Some(targets)) = (&mut composed, targets) {
-            crate::delivery::address_to(&mut new.row, &targets);
-            crate::delivery::to_format(&mut new.row, self.cluster.supports_stale(Feature::SickNodes));
-        }
-        Ok(composed)
+        let Some(report) = composed.await?? else { return Ok(None) };
+        let targets = targets.unwrap_or_default();
+        self.report_rows(job, operation, report, &targets).boxed().await.map(Some)
     }
 }
 

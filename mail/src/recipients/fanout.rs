@@ -91,8 +91,8 @@ impl Fanout {
 fn original_bytes(to: &Resolved) -> usize {
     let asked = to.recipient.address.to_string();
     let Some(original) = &to.recipient.original else { return asked.len() };
-    // Beside another address in ORCPT, a mailbox here needs that of RCPT too.
-    let is_both = original.address != asked && to.targets.iter().any(Target::is_local);
+    // Beside another address in ORCPT, the row has that of RCPT too.
+    let is_both = original.address != asked;
     let given = original.address_type.len().saturating_sub("rfc822".len()) + original.address.len();
     given + if is_both { asked.len() + 1 } else { 0 }
 }

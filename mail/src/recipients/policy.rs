@@ -220,7 +220,7 @@ impl Policy<'_> {
             return Err(relaying_denied());
         }
         check_ready(&targets)?;
-        let resolved = Resolved { recipient: recipient.clone(), targets, left_out };
+        let resolved = Resolved { recipient: recipient.clone(), targets, left_out, is_from_script: false };
         let too_large = |limit| Reply::new(550, LIST_TOO_LARGE, format!("The list is too large ({limit})"));
         Fanout::default().check(&resolved).map_err(too_large)?;
         Ok(resolved)

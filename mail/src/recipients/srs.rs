@@ -6,30 +6,33 @@ use crate::directory::Directory;
 use model::directory::registry;
 use model::{ReadError, UnixMillis, hex};
 use protocols::address::Address;
-use protocols::smtp::Recipient;
 use protocols::smtp::srs::{Forged, Rewriter, is_rewritten};
 
-/// What stands for a foreign sender in forwarded mail: an address of the domain whose alias forwards it.
+/// The domain of the alias or account that forwards a message; the default domain if none does, as for an archive copy.
+///
+/// # Errors
+/// When the directory cannot be read.
+pub fn rewriting_domain(directory: &Directory, forwarder: Option<&str>) -> Result<Option<String>, ReadError> {
+    if let Some((_, domain)) = forwarder.and_then(|address| address.rsplit_once('@'))
+        && directory.is_local_domain(domain)?
+    {
+        return Ok(Some(domain.to_ascii_lowercase()));
+    }
+    directory.default_domain()
+}
+
+/// What stands for a foreign sender in forwarded mail: an address of the [`rewriting_domain`].
 ///
 /// # Errors
 /// When the directory cannot be read.
 pub fn outgoing_sender(
     directory: &Directory,
     sender: &Address,
-    recipients: &[Recipient],
+    domain: &str,
     now: UnixMillis,
 ) -> Result<Address, ReadError> {
-    let Some(rewriter) = rewriter(directory, now)? else { return Ok(sender.clone()) };
-    let aliases = recipients.iter().filter_map(|to| to.original.as_ref()?.address.rsplit_once('@'));
-    let mut domain = None;
-    for (_, of_alias) in aliases {
-        if domain.is_none() && directory.is_local_domain(of_alias)? {
-            domain = Some(of_alias.to_owned());
-        }
-    }
-    // An archive copy has no alias, and a client may name any address as the original one (RFC 3461 section 4.2).
-    let domain = domain.map_or_else(|| directory.default_domain(), |domain| Ok(Some(domain)))?;
-    Ok(domain.and_then(|domain| rewriter.forward(sender, &domain)).unwrap_or_else(|| sender.clone()))
+    let rewritten = rewriter(directory, now)?.and_then(|rewriter| rewriter.forward(sender, domain));
+    Ok(rewritten.unwrap_or_else(|| sender.clone()))
 }
 
 /// The first sender behind a rewritten address; `None` for other addresses.

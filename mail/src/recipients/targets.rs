@@ -16,12 +16,14 @@ pub struct Resolved {
     pub targets: Vec<Target>,
     /// Restricted lists of other domains that it leads to, but that do not admit the sender.
     pub left_out: Vec<String>,
+    /// Whether a script has named it. Its original recipient is then the script's account, not the word of a client.
+    pub is_from_script: bool,
 }
 
 impl Resolved {
     /// With nothing left out.
     pub fn new(recipient: Recipient, targets: Vec<Target>) -> Resolved {
-        Resolved { recipient, targets, left_out: Vec::new() }
+        Resolved { recipient, targets, left_out: Vec::new(), is_from_script: false }
     }
 
     /// Records in the trace of the message `id` which lists do not get it.

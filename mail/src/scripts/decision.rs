@@ -6,7 +6,9 @@ use super::filtered::FilteredAccounts;
 use super::global::{Around, Globals};
 use super::memory::Entry;
 use super::owner::{Owner, special_use};
+use super::redirected::diverts;
 use super::refusal::refusal;
+use super::stored::scripts;
 use super::vacation;
 use crate::contacts::ContactIndex;
 use crate::directory::Directory;
@@ -17,6 +19,7 @@ use crate::optional::Step;
 use crate::recipients::{LocalTarget, Policy};
 use crate::spam::digest::is_own_list;
 use cluster::Bodies;
+use model::directory::registry;
 use model::mailbox::deliver::is_filtered;
 use model::mailbox::name::INBOX;
 use model::mailbox::row::{SpecialUse, seconds};
@@ -27,8 +30,8 @@ use protocols::imap::attributes::system_flag;
 use protocols::limits::sieve::REDIRECTS_DEFAULT;
 use protocols::mime::read_range;
 use protocols::sieve::{
-    Action, Edited, NewMail, Occasion, Origin, Outcome, Purpose, Redirect, Rejection, RunError, Script, ScriptError,
-    Store, run_all,
+    Action, Edited, Library, NewMail, Occasion, Origin, Outcome, Purpose, Redirect, Rejection, RunError, Script,
+    ScriptError, Store, run_all,
 };
 use protocols::smtp::{Mail, Reply};
 use std::borrow::Cow;
@@ -173,6 +176,19 @@ impl Filters {
         let (around, own) = (self.globals.around(&self.directory)?, self.compiled.active(rows, account)?);
         let own = own.as_ref().and_then(|own| own.script.as_ref().ok());
         Ok(around.iter().flatten().chain(own).any(|script| script.may_store_nothing()))
+    }
+
+    /// Whether the scripts that run for the account may send a message on and keep no copy, in whatever branch.
+    pub(crate) fn may_divert(&self, rows: &dyn Read, account: AccountId) -> Result<bool, ReadError> {
+        let (around, own) = (self.globals.around(&self.directory)?, self.compiled.active(rows, account)?);
+        let own = own.as_ref().and_then(|own| own.script.as_ref().ok());
+        let running = Vec::from_iter(around.iter().flatten().chain(own).map(|script| script.reach().clone()));
+        diverts(running, &|library, name| match library {
+            Library::Personal => {
+                Ok(scripts(rows, account)?.into_iter().find(|(_, it)| it.name == name).map(|(_, it)| it.text))
+            }
+            Library::Global => self.directory.setting(&registry::SIEVE_SCRIPT.of(name)),
+        })
     }
 
     /// Decides for every target in order; `None` when there is no script or vacation response for any of them.

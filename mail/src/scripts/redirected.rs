@@ -5,8 +5,9 @@ use super::stored::scripts;
 use crate::recipients::LocalTarget;
 use model::{AccountId, MessageId, Read, ReadError, UnixMillis};
 use protocols::mime::ReadAt;
-use protocols::sieve::{Action, Redirect, compile, run_all};
+use protocols::sieve::{Action, Library, Reach, Redirect, compile, run_all};
 use protocols::smtp::Mail;
+use std::collections::BTreeSet;
 use std::io;
 
 /// The commands through which a message can influence what a script does. `elsif` and `else` need an `if`.
@@ -27,6 +28,26 @@ fn is_unconditional(text: &str) -> bool {
         rest = rest.get(piece.len()..).unwrap_or_default();
     }
     compile(changed.as_bytes()).is_ok()
+}
+
+/// Finds the text of a script that another includes.
+type TextOf<'a> = &'a dyn Fn(Library, &str) -> Result<Option<String>, ReadError>;
+
+/// Whether these scripts and those that they include may redirect a message and keep no copy.
+pub(super) fn diverts(mut open: Vec<Reach>, text_of: TextOf<'_>) -> Result<bool, ReadError> {
+    let (mut seen, mut has_redirect, mut may_drop_copy) = (BTreeSet::new(), false, false);
+    while let Some(reach) = open.pop() {
+        has_redirect |= reach.has_redirect;
+        may_drop_copy |= reach.may_drop_copy;
+        let personal = reach.includes.into_iter().map(|name| (Library::Personal, name));
+        for (library, name) in personal.chain(reach.global_includes.into_iter().map(|name| (Library::Global, name))) {
+            if seen.insert((library, name.clone())) {
+                let script = text_of(library, &name)?.and_then(|text| compile(text.as_bytes()).ok());
+                open.extend(script.map(|script| script.reach().clone()));
+            }
+        }
+    }
+    Ok(has_redirect && may_drop_copy)
 }
 
 impl Filters {
@@ -66,6 +87,32 @@ impl Filters {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_redirect_that_may_leave_no_copy_diverts_mail() {
+        let text_of = |library: Library, name: &str| -> Result<Option<String>, ReadError> {
+            let text = match (library, name) {
+                (Library::Global, "away") => r#"redirect "a@example.net";"#,
+                (Library::Personal, "nested") => r#"require "include"; include :global "away";"#,
+                (Library::Personal, "loop") => r#"require "include"; include :once "loop"; discard;"#,
+                _ => return Ok(None),
+            };
+            Ok(Some(text.to_owned()))
+        };
+        for (text, expected) in [
+            (r#"if size :over 1 { fileinto "Big"; } else { discard; }"#, false),
+            (r#"vacation "Away";"#, false),
+            (r#"redirect :copy "a@example.net";"#, false),
+            (r#"include "loop"; include :optional "away";"#, false),
+            (r#"if size :over 1 { redirect "a@example.net"; }"#, true),
+            (r#"redirect :copy "a@example.net"; include "loop";"#, true),
+            (r#"include "nested";"#, true),
+        ] {
+            let source = format!(r#"require ["fileinto", "vacation", "copy", "include"]; {text}"#);
+            let reach = compile(source.as_bytes()).unwrap().reach().clone();
+            assert_eq!(diverts(vec![reach], &text_of).unwrap(), expected, "{text}");
+        }
+    }
 
     #[test]
     fn only_a_script_without_conditions_treats_all_mail_alike() {

@@ -34,7 +34,7 @@ pub fn of(shard: &dyn Read, directory: &Directory, account: AccountId) -> Result
     let mut all = Vec::new();
     for (_, stored) in scripts(shard, account)? {
         let reach = compile(stored.text.as_bytes()).map(|script| script.reach().clone()).unwrap_or_default();
-        let Reach { addresses, has_computed, includes } = reach;
+        let Reach { addresses, has_computed, includes, .. } = reach;
         let (mut local, mut outside) = (BTreeSet::new(), BTreeSet::new());
         for address in addresses {
             let set = if stays_here(directory, account, &address)? { &mut local } else { &mut outside };

@@ -10,7 +10,7 @@ use super::{LocalRecipient, Place};
 use crate::body::BodyRef;
 use crate::codec;
 use crate::flags::Flags;
-use crate::ids::{AccountId, FolderId, MessageId};
+use crate::ids::{AccountId, FolderId, MessageId, Uid};
 use crate::key;
 use crate::limits::RECIPIENTS_MAX;
 use crate::outcome::Outcome;
@@ -86,6 +86,17 @@ pub fn is_filtered(from: &dyn Read, account: AccountId) -> Result<bool, ReadErro
 /// Whether the message was delivered to the account before.
 pub fn has_delivered(from: &dyn Read, message: MessageId, account: AccountId) -> Result<bool, ReadError> {
     Ok(from.get(&key::delivered(message, account))?.is_some())
+}
+
+/// Where the message was first stored for the account. It may have left since.
+pub fn delivered_to(
+    from: &dyn Read,
+    message: MessageId,
+    account: AccountId,
+) -> Result<Option<(FolderId, Uid)>, ReadError> {
+    let value = from.get(&key::delivered(message, account))?;
+    let place: Option<(u64, Uid)> = value.map(|value| codec::decode(&value)).transpose()?;
+    Ok(place.map(|(folder, uid)| (FolderId(folder), uid)))
 }
 
 /// Where the account has this message already (I7).

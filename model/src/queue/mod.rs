@@ -3,6 +3,7 @@
 //! The proposer (the shard's leader) decides when and how to try; these rules keep what it decided.
 
 pub mod deliver_by;
+pub mod handover;
 pub mod row;
 pub mod small_body;
 pub mod submitter;
@@ -128,6 +129,13 @@ pub enum QueueCommand {
     },
     /// As `Redirect`, to the mailbox of this account. Format 19.
     RedirectTo { message: MessageId, from: String, to: String, account: AccountId },
+    /// As `Retry`, for withheld spam: see [`QueueRow::send_once`]. It is tried until `expires_at` at least. Format 19.
+    Release { message: MessageId, content: [u8; 32], expires_at: UnixMillis },
+    /// As `Remove`, but only while the message is on hold and has never been released. Format 19.
+    Expire { message: MessageId },
+    /// Queues `messages` for the targets of waiting copies of `message`, with its submitter and deadline, and adds them
+    /// to the [`handover::Others`] of all its rows. `Stale` unless `known` is their count. Format 19.
+    HandOver { message: MessageId, known: u64, messages: Vec<NewQueued> },
 }
 
 /// The next attempt of a message that is on hold.
@@ -144,7 +152,8 @@ impl QueueCommand {
             EnqueueBy { .. } => Some(Feature::DeliverBy),
             EnqueueSmall(_) => Some(Feature::SmallQueueBodies),
             EnqueueFrom { .. } => Some(Feature::SpamFilter),
-            RedirectTo { .. } => Some(Feature::SickNodes),
+            RedirectTo { .. } | HandOver { .. } => Some(Feature::SickNodes),
+            Release { .. } | Expire { .. } => Some(Feature::JunkDigest),
         }
     }
 
@@ -153,6 +162,7 @@ impl QueueCommand {
         match self {
             QueueCommand::Enqueue(new)
             | QueueCommand::EnqueueBy { messages: new, .. }
+            | QueueCommand::HandOver { messages: new, .. }
             | QueueCommand::EnqueueFrom { small: false, messages: new, .. } => {
                 new.iter().map(|new| &new.body).collect()
             }
@@ -200,16 +210,28 @@ pub fn apply(
             row.next_attempt_at = now;
             true
         }),
+        QueueCommand::Release { message, content, expires_at } => amend(txn, now, *message, outcome, |row| {
+            row.next_attempt_at = now;
+            row.expires_at = row.expires_at.max(*expires_at);
+            row.send_once(*content);
+            // The reason of the hold: under a later one it must not count as withheld spam, which expires.
+            row.recipients.iter_mut().for_each(|to| to.last_text.clear());
+            true
+        }),
         QueueCommand::Remove { message } => remove(txn, *message, outcome),
+        QueueCommand::Expire { message } => match view::message(txn, *message)? {
+            Some(row) if !may_expire(&row) => Ok(Reply::Refused(Refusal::Cannot)),
+            _ => remove(txn, *message, outcome),
+        },
         QueueCommand::Schedule { message, at } => amend(txn, now, *message, outcome, |row| {
             row.next_attempt_at = *at;
             true
         }),
         QueueCommand::Redirect { message, from, to } => {
-            amend(txn, now, *message, outcome, |row| redirect(row, from, to, Progress::Pending))
+            amend(txn, now, *message, outcome, |row| redirect(row, from, to, None))
         }
         QueueCommand::RedirectTo { message, from, to, account } => {
-            amend(txn, now, *message, outcome, |row| redirect(row, from, to, Progress::PendingFor(*account)))
+            amend(txn, now, *message, outcome, |row| redirect(row, from, to, Some(*account)))
         }
         QueueCommand::EnqueueBy { by, messages } => {
             let reply = enqueue_all(txn, messages, outcome);
@@ -225,6 +247,9 @@ pub fn apply(
         QueueCommand::EnqueueSmall(_) => Ok(Reply::Refused(Refusal::Limit)),
         QueueCommand::EnqueueFrom { account, small, messages } => {
             Ok(enqueue_from(txn, *account, *small, messages, outcome))
+        }
+        QueueCommand::HandOver { message, known, messages } => {
+            handover::apply(txn, *message, *known, messages, outcome)
         }
     }
 }
@@ -257,7 +282,8 @@ pub fn fits(new: &[NewQueued]) -> bool {
 pub fn enqueue(txn: &mut dyn Txn, new: &[NewQueued], outcome: &mut Outcome) {
     let mut earliest = UnixMillis::MAX;
     for NewQueued { message, body, row } in new {
-        let row = QueueRow { hash: body.hash, size: body.size, lease: None, ..row.clone() };
+        let mut row = QueueRow { hash: body.hash, size: body.size, lease: None, ..row.clone() };
+        handover::complete(&mut row, *message, new);
         put(txn, *message, &row);
         earliest = earliest.min(row.due_at());
         outcome.touched.push(Touch::Queue(*message));
@@ -305,11 +331,13 @@ fn claimed_by(from: &dyn Read, message: MessageId, holder: NodeId) -> Result<Res
 
 /// Writes results into a row whose entry among the due ones is deleted; without a pending recipient the message is done.
 fn keep_results(txn: &mut dyn Txn, message: MessageId, mut row: QueueRow, attempts: &[Attempt], outcome: &mut Outcome) {
-    for attempt in attempts {
-        if let Some(recipient) = row.recipients.get_mut(attempt.recipient as usize) {
-            note_attempt(recipient, attempt);
+    handover::keeping(&mut row, |row| {
+        for attempt in attempts {
+            if let Some(recipient) = row.recipients.get_mut(attempt.recipient as usize) {
+                note_attempt(recipient, attempt);
+            }
         }
-    }
+    });
     if row.recipients.iter().any(|recipient| recipient.progress.is_pending()) {
         put(txn, message, &row);
         outcome.changes.push(Change::Queue(row.due_at()));
@@ -344,7 +372,7 @@ fn amend(
         return Ok(Reply::Refused(Refusal::Cannot));
     }
     let was_due = row.due_at();
-    if !change(&mut row) {
+    if !handover::keeping(&mut row, change) {
         return Ok(Reply::Refused(Refusal::NotFound));
     }
     txn.delete(&key::due(was_due, message));
@@ -354,7 +382,12 @@ fn amend(
     Ok(Reply::Done)
 }
 
-fn redirect(row: &mut QueueRow, from: &str, to: &str, progress: Progress) -> bool {
+fn may_expire(row: &QueueRow) -> bool {
+    let was_released = row.recipients.iter().any(|to| matches!(to.progress, Progress::PendingOnce { .. }));
+    row.next_attempt_at == HELD && !was_released
+}
+
+fn redirect(row: &mut QueueRow, from: &str, to: &str, account: Option<AccountId>) -> bool {
     let is_meant = |recipient: &&mut QueueRecipient| recipient.progress.is_pending() && recipient.address == from;
     let mut is_changed = false;
     for recipient in row.recipients.iter_mut().filter(is_meant) {
@@ -362,12 +395,7 @@ fn redirect(row: &mut QueueRow, from: &str, to: &str, progress: Progress) -> boo
         let kind = if from.is_ascii() { "rfc822" } else { "utf-8" };
         recipient.original.get_or_insert_with(|| format!("{kind};{from}"));
         recipient.address = to.to_owned();
-        recipient.progress = match (&recipient.progress, &progress) {
-            (Progress::PendingVia(_, via), Progress::PendingFor(account)) => {
-                Progress::PendingVia(*account, via.clone())
-            }
-            _ => progress.clone(),
-        };
+        recipient.progress = recipient.progress.redirected(account);
         is_changed = true;
     }
     is_changed

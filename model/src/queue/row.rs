@@ -1,5 +1,6 @@
 //! Rows of the mail queue.
 
+use super::handover::Others;
 use crate::body::BodyHash;
 use crate::ids::{AccountId, NodeId, UnixMillis};
 use serde::{Deserialize, Serialize};
@@ -43,6 +44,16 @@ impl QueueRow {
     /// may have been moved before that.
     pub fn was_held(&self) -> bool {
         self.attempts == 0 && self.next_attempt_at != self.accepted_at
+    }
+
+    /// Makes the pending recipients [`Progress::PendingOnce`], except those whose account is not known yet.
+    pub fn send_once(&mut self, content: [u8; 32]) {
+        for QueueRecipient { progress, .. } in &mut self.recipients {
+            if progress.is_pending() && !matches!(progress, Progress::PendingHandover(_)) {
+                let (account, via) = (progress.account(), progress.via().map(str::to_owned));
+                *progress = Progress::PendingOnce { content, account, via };
+            }
+        }
     }
 }
 
@@ -111,9 +122,17 @@ pub enum Progress {
     PendingFor(AccountId),
     /// The same, with the address of RCPT, where the original recipient is another that the client gave. Format 19.
     PendingVia(AccountId, String),
-    /// Pending for the next holder of an address that a login source withholds, with hashes of the message's other
-    /// targets, which must not get it again. Format 19.
-    PendingHandover(Vec<u64>),
+    /// Pending for the next holder of an address that a login source withholds. Proposed with `None`: see
+    /// [`super::handover`]. Format 19.
+    PendingHandover(Option<Box<Others>>),
+    /// Pending, as the first recipient of withheld spam, with the addresses of RCPT that lead to the row's recipients:
+    /// one for each domain, its own first. Format 19.
+    PendingWithheld(Vec<String>),
+    /// Pending, unless another message brings the same `content` to the recipient first. `account` and `via` are those
+    /// of `PendingFor` and `PendingVia`. Format 19.
+    PendingOnce { content: [u8; 32], account: Option<AccountId>, via: Option<String> },
+    /// As `PendingVia`, for an address elsewhere. Format 19.
+    PendingThrough(String),
 }
 
 impl Progress {
@@ -122,11 +141,43 @@ impl Progress {
         !matches!(self, Progress::Delivered | Progress::Failed)
     }
 
+    /// Whether it is [`Progress::PendingHandover`].
+    pub fn is_waiting(&self) -> bool {
+        matches!(self, Progress::PendingHandover(_))
+    }
+
     /// The account that it is pending for.
     pub fn account(&self) -> Option<AccountId> {
         match self {
             Progress::PendingFor(account) | Progress::PendingVia(account, _) => Some(*account),
-            Progress::Pending | Progress::PendingHandover(_) | Progress::Delivered | Progress::Failed => None,
+            Progress::PendingOnce { account, .. } => *account,
+            Progress::Pending | Progress::PendingHandover(_) | Progress::PendingWithheld(_) => None,
+            Progress::PendingThrough(_) | Progress::Delivered | Progress::Failed => None,
+        }
+    }
+
+    /// The address of RCPT, if it is recorded here. The original recipient may then be any that the client has chosen.
+    pub fn via(&self) -> Option<&str> {
+        match self {
+            Progress::PendingVia(_, via) | Progress::PendingThrough(via) => Some(via.as_str()),
+            Progress::PendingOnce { via, .. } => via.as_deref(),
+            Progress::PendingWithheld(aliases) => aliases.first().map(String::as_str),
+            Progress::Pending | Progress::PendingFor(_) | Progress::PendingHandover(_) => None,
+            Progress::Delivered | Progress::Failed => None,
+        }
+    }
+
+    /// After an operator has named another address, which is of this account or of none.
+    pub(super) fn redirected(&self, account: Option<AccountId>) -> Progress {
+        match (self, account, self.via().map(str::to_owned)) {
+            (Progress::PendingOnce { content, .. }, _, via) => {
+                Progress::PendingOnce { content: *content, account, via }
+            }
+            (Progress::PendingWithheld(_), None, _) => self.clone(),
+            (_, Some(account), Some(via)) => Progress::PendingVia(account, via),
+            (_, Some(account), None) => Progress::PendingFor(account),
+            (_, None, Some(via)) => Progress::PendingThrough(via),
+            (_, None, None) => Progress::Pending,
         }
     }
 

@@ -7,7 +7,7 @@ use crate::{AccountId, Command, Read, ReadError};
 
 /// The addresses that would get the messages of `command`, by the rows of its shard.
 pub fn recipients(rows: &dyn Read, command: &Command) -> Result<Vec<String>, ReadError> {
-    use QueueCommand::{Enqueue, EnqueueBy, EnqueueFrom, EnqueueSmall, Note, Report};
+    use QueueCommand::{Enqueue, EnqueueBy, EnqueueFrom, EnqueueSmall, HandOver, Note, Report};
     Ok(match command.inner() {
         Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) => {
             of_mailboxes(rows, command)?
@@ -15,6 +15,7 @@ pub fn recipients(rows: &dyn Read, command: &Command) -> Result<Vec<String>, Rea
         Command::Queue(
             Enqueue(messages) | EnqueueSmall(messages) | EnqueueBy { messages, .. } | EnqueueFrom { messages, .. },
         ) => of_queued(messages).collect(),
+        Command::Queue(HandOver { messages, .. }) => of_queued(messages).collect(),
         Command::Queue(Report { notices, .. } | Note { notices, .. }) => of_queued(notices).collect(),
         _ => Vec::new(),
     })

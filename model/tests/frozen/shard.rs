@@ -45,8 +45,14 @@ pub(super) fn encode(encoded: &mut Encoded) {
     encoded.add(samples!(StoreMode: 1 Replace, 1 Add, 1 Remove));
     encoded.add(samples!(SpecialUse: 1 Archive, 1 Drafts, 1 Junk, 1 Sent, 1 Trash,
         18 All, 18 Flagged, 18 Important, 18 Memos, 18 Scheduled, 18 Snoozed, 18 Templates));
+    let others = model::queue::handover::Others {
+        accounts: vec![(model::AccountId(7), "b".into())],
+        addresses: vec!["a".into()],
+    };
     encoded.add(samples!(Progress: 1 Pending, 1 Delivered, 1 Failed, 19 PendingFor(model::AccountId(7)),
-        19 PendingVia(model::AccountId(7), "a".into()), 19 PendingHandover(vec![7])));
+        19 PendingVia(model::AccountId(7), "a".into()), 19 PendingHandover(Some(Box::new(others))),
+        19 PendingWithheld(vec!["a".into()]), 19 PendingThrough("a".into()),
+        19 PendingOnce { content: [9; 32], account: Some(model::AccountId(7)), via: Some("a".into()) }));
     encoded.add(samples!(PartOrder: 3 First, 3 Middle, 3 Last));
     encoded.add(samples!(Patch: 5 Replace(vec![1_u8]), 5 Change { add: vec![2], remove: vec![3] }));
     encoded.add(samples!(ObjectAction:
@@ -214,6 +220,9 @@ pub fn queue_commands() -> Vec<Sample<QueueCommand>> {
         9 EnqueueSmall(queued(44)),
         17 EnqueueFrom { account: ANN, small: true, messages: queued(45) },
         19 RedirectTo { message, from: "b@y".into(), to: "c@y".into(), account: model::AccountId(7) },
+        19 Release { message, content: [9; 32], expires_at: 5 },
+        19 Expire { message },
+        19 HandOver { message, known: 5, messages: queued(40) },
         1 Remove { message },
     )
 }

@@ -170,28 +170,14 @@ impl Client {
     pub async fn send_out(&mut self, shard: GroupId, submitter: Option<AccountId>, bytes: Vec<u8>) -> MessageId {
         let message = self.operation();
         let make = move |cluster: &Cluster| {
-            let recipient = |address: &str| QueueRecipient {
-                address: address.into(),
-                original: None,
-                notify: Notify::default(),
-                progress: Progress::Pending,
-                last_text: String::new(),
-            };
-            let row = QueueRow {
-                sender: "a@example.org".into(),
-                dsn: DsnEnvelope::default(),
-                content: Content::default(),
-                accepted_at: 1_800_000_000_000,
-                expires_at: 1_800_000_000_000 + QUEUE_LIFETIME_MS,
-                next_attempt_at: 0,
-                attempts: 0,
-                delay_told: false,
-                hash: BodyHash([0; 32]),
-                size: 0,
-                lease: None,
-                recipients: vec![recipient("somebody@example.net"), recipient(crate::world::queue::ROUTED)],
-            };
-            let new = NewQueued { message, body: stage(cluster, &bytes)?, row };
+            let mut row = queue_row(&["somebody@example.net", crate::world::queue::ROUTED]);
+            let body = stage(cluster, &bytes)?;
+            // Some claim their recipients in the directory, as rescued spam does. Each has its own content.
+            let is_chosen = submitter.is_none() && body.hash.0[1] < 64;
+            if is_chosen && cluster.supports_stale(model::Feature::JunkDigest) {
+                row.send_once(std::array::from_fn(|at| message.0[at % 16]));
+            }
+            let new = NewQueued { message, body, row };
             // Half of the small ones, so that both kinds are in each queue.
             let new = vec![new];
             let is_row = model::queue::small_body::fit(&new) && new.iter().all(|new| new.body.hash.0[0] % 2 == 0);
@@ -206,6 +192,17 @@ impl Client {
             reply => self.world.violation(format!("a message was queued and the answer was {reply:?}")),
         }
         message
+    }
+
+    /// Proposes the expiry of a message that is not on hold. `checks::outside` misses it if that removes it.
+    pub async fn expire_too_late(&mut self, shard: GroupId, message: MessageId) {
+        let make = move |cluster: &Cluster| {
+            Ok(Command::Queue(match cluster.supports_stale(model::Feature::JunkDigest) {
+                true => QueueCommand::Expire { message },
+                false => QueueCommand::Enqueue(Vec::new()),
+            }))
+        };
+        self.carry_out(shard, make).await;
     }
 
     /// Sets or clears flags.
@@ -265,8 +262,33 @@ pub fn look(rows: &dyn model::Read, account: AccountId, name: &str) -> Result<Op
     Ok(Some(Seen { folder: found.id, row: found.row, messages }))
 }
 
+/// The row of a message that is due, without its body.
+pub fn queue_row(addresses: &[&str]) -> QueueRow {
+    let recipient = |address: &str| QueueRecipient {
+        address: address.into(),
+        original: None,
+        notify: Notify::default(),
+        progress: Progress::Pending,
+        last_text: String::new(),
+    };
+    QueueRow {
+        sender: "a@example.org".into(),
+        dsn: DsnEnvelope::default(),
+        content: Content::default(),
+        accepted_at: 1_800_000_000_000,
+        expires_at: 1_800_000_000_000 + QUEUE_LIFETIME_MS,
+        next_attempt_at: 0,
+        attempts: 0,
+        delay_told: false,
+        hash: BodyHash([0; 32]),
+        size: 0,
+        lease: None,
+        recipients: addresses.iter().copied().map(recipient).collect(),
+    }
+}
+
 /// Stages a body on the node that is about to name it.
-fn stage(cluster: &Cluster, bytes: &[u8]) -> Result<BodyRef, String> {
+pub fn stage(cluster: &Cluster, bytes: &[u8]) -> Result<BodyRef, String> {
     let mut staged = cluster.bodies().stage();
     staged.write(bytes).map_err(|error| error.to_string())?;
     staged.finish().map_err(|error| error.to_string())

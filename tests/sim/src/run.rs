@@ -15,7 +15,7 @@ use super::settings::Settings;
 use super::world::{SHARDS, World, shard_of};
 use super::{administration, damage, nemesis, scenarios, sickness, upgrade};
 use crate::administration::users;
-use crate::audits::{backup, delegation, same_mail, send_as, sequential, spam_hold, undelete};
+use crate::audits::{backup, delegation, handover, same_mail, send_as, sequential, spam_hold, undelete};
 use crate::world::administration::Administration;
 use crate::world::application;
 use crate::world::bucket::Bucket;
@@ -432,6 +432,12 @@ async fn send_out(mut client: Client, shard: GroupId, steps: u64) {
         let pause = Duration::from_millis(client.random().range(1, 1_200));
         sleep(pause).await;
         let bytes = client.write();
-        client.send_out(shard, None, bytes).await;
+        let message = client.send_out(shard, None, bytes).await;
+        if client.random().chance(10) {
+            client.expire_too_late(shard, message).await;
+        }
+        if client.random().chance(10) {
+            handover::send(&mut client, shard).await;
+        }
     }
 }

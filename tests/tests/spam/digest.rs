@@ -1,7 +1,7 @@
 //! The Junk digest, as a user who has only POP3 meets it.
 
 use super::wanted::activate;
-use super::{ANN, BOB, PUBLIC, SENDER, Site, message};
+use super::{ANN, BOB, GTUBE, PUBLIC, SENDER, Site, message};
 use clients::pop3::Pop3;
 use tests::cluster::{PASSWORD, PATIENCE, wait_until};
 use tests::programs::Program;
@@ -126,6 +126,28 @@ fn a_link_and_a_release_at_the_same_time_send_a_remote_address_one_copy() {
 }
 
 #[test]
+fn a_link_says_that_a_copy_has_bounced_and_sends_only_that_one_again() {
+    let site = Site::start(&[]);
+    site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
+    site.run(&["account", "forward", ANN, BOB, "ann@example.net", "no-such-user@example.net", "--no-copy"]);
+    site.send(PUBLIC, AUTHOR, &[ANN], &message(AUTHOR, "wanted", "the wallet"));
+    let digest = || maildrop(&site, BOB).into_iter().find(|text| text.contains(&format!("spam rescue {ANN}")));
+    site.run(&["settings", "set", "junk-retention", "20s"]);
+    wait_until("the digest has arrived", PATIENCE, || digest().is_some());
+    site.run(&["settings", "set", "junk-retention", "30d"]);
+    let digest = digest().unwrap();
+    let link = digest.lines().find(|line| line.starts_with("https://")).unwrap();
+    // The digest, one copy, and a bounce for each try.
+    let mut relayed = vec!["ann@example.net"; 2];
+    for _ in 0..2 {
+        assert!(request(&site, "POST", link).contains("on its way"));
+        relayed.push(AUTHOR);
+        assert_eq!(site.relayed_except(0), relayed);
+        assert!(request(&site, "GET", link).contains("Forward this message?"));
+    }
+}
+
+#[test]
 fn a_target_with_its_own_copy_gets_no_second_and_unrescued_mail_expires_after_a_forwarded_digest() {
     let site = Site::start(&[]);
     site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
@@ -143,10 +165,44 @@ fn a_target_with_its_own_copy_gets_no_second_and_unrescued_mail_expires_after_a_
     assert_eq!(site.relayed_except(0), ["ann@example.net"; 2]);
     assert!(maildrop(&site, BOB).iter().all(|text| !text.contains("the wallet")));
 
-    // Only the queue can have recorded that the digest has arrived.
+    // The digest counts by its copy in the inbox of the local target.
     site.run(&["settings", "set", "junk-retention", "1s"]);
     let mut imap = site.imap(ANN);
     wait_until("the listed mail has expired", PATIENCE, || imap.ok("EXAMINE Junk").unwrap().exists() == Some(0));
+}
+
+#[test]
+fn a_digest_must_be_opened_only_where_a_script_may_divert_mail() {
+    const CLEO: &str = "cleo@example.org";
+    const DORA: &str = "dora@example.org";
+    let site = Site::start(&[]);
+    site.node.add_account(CLEO, PASSWORD);
+    site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
+    site.node.add_account(DORA, PASSWORD);
+    site.send(PUBLIC, AUTHOR, &[ANN, CLEO, DORA], &message(AUTHOR, "doubtful", "the wallet"));
+    assert_eq!([ANN, CLEO, DORA].map(|account| site.filed(account, "doubtful").folder), ["Junk"; 3]);
+    activate(&site, DORA, r#"require "vacation"; if not exists "from" { discard; stop; } vacation "Away";"#);
+    // The digest of one goes to her own inbox, that of the other to a target's.
+    site.run(&["account", "forward", CLEO, BOB, "--no-copy"]);
+    for account in [ANN, BOB] {
+        activate(&site, account, r#"if not exists "from" { discard; stop; } redirect "away@example.net";"#);
+    }
+    site.run(&["settings", "set", "junk-retention", "1s"]);
+    assert_eq!([ANN, BOB].map(|account| site.filed(account, "that you may want").folder), ["INBOX"; 2]);
+    let junk = |account: &str| site.imap(account).ok("EXAMINE Junk").unwrap().exists().unwrap();
+    wait_until("the unopened digest in a plain inbox has counted", PATIENCE, || junk(DORA) == 0);
+    // Each of these outlasts the notice.
+    for _ in 0..3 {
+        site.send(PUBLIC, SENDER, &[ANN], &message(SENDER, "certain", GTUBE));
+        wait_until("the certain spam has expired", PATIENCE, || junk(ANN) <= 1);
+    }
+    for (reader, owner) in [(ANN, ANN), (BOB, CLEO)] {
+        assert_eq!(junk(owner), 1);
+        let mut imap = site.imap(reader);
+        imap.ok("SELECT INBOX").unwrap();
+        imap.ok("FETCH 1 BODY[]").unwrap();
+        wait_until("the listed mail has expired", PATIENCE, || junk(owner) == 0);
+    }
 }
 
 #[test]

@@ -49,12 +49,15 @@ fn page(found: Result<Whereabouts, LinkRefusal>) -> Response {
             paragraph("Your mail program gets it with its next check."),
         ),
         Ok(Whereabouts::Unforwarded) => {
-            let text = paragraph("It is in the inbox of an account whose mail is forwarded.");
+            let text = paragraph(
+                "It is in the inbox of an account whose mail is forwarded, but has not reached everybody who gets \
+                 that mail. If you see this page again at once, it cannot be sent now: try again tomorrow.",
+            );
             (StatusCode::OK, "Forward this message?", text + "<form method=\"post\"><button>Forward</button></form>")
         }
         Ok(Whereabouts::Forwarded) => {
-            let text = "It was forwarded, now or earlier, to those who got this account's mail and had no copy. It is \
-                        not sent again.";
+            let text = "Everybody who gets this account's mail has a copy, or one is on its way. If a copy cannot be \
+                        delivered, this page offers to forward it again.";
             (StatusCode::OK, "The message is in the account's inbox", paragraph(text))
         }
         Ok(Whereabouts::Elsewhere) => {

@@ -137,7 +137,6 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
     let refused = |reason: &str| Err(AdminError::refused(format!("{text}: {reason}")));
     let said = format!("{change:?}");
     let is_release = change == QueueChange::Release;
-    let mut released = Vec::new();
     let command = match change {
         QueueChange::Retry if is_held(&row) => {
             return Err(AdminError::refused("the message is on hold")
@@ -148,9 +147,7 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
         QueueChange::Retry => QueueCommand::Retry { message },
         QueueChange::Release => {
             let planned = Box::pin(admin.services.delivery.plan_release(shard, message, &row)).await;
-            let (command, used) = planned.map_err(|reply| AdminError::unavailable(reply.to_string()))?;
-            released = used;
-            command
+            planned.map_err(|reply| AdminError::unavailable(reply.to_string()))?
         }
         QueueChange::Remove => QueueCommand::Remove { message },
         QueueChange::Hold => QueueCommand::Schedule { message, at: HELD },
@@ -169,7 +166,6 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
         Reply::Refused(Refusal::NotFound) => refused("no such message or pending recipient"),
         reply => {
             accepted(reply)?;
-            Box::pin(admin.services.delivery.note_sent(released)).await;
             if let Some(removal) = removal {
                 removal.store(cluster, admin.services.clock.now()).await;
             }
@@ -321,8 +317,10 @@ pub(super) fn item(message: MessageId, row: QueueRow, expiry: &Expiry) -> QueueI
     let recipient = |recipient: model::queue::row::QueueRecipient| RecipientItem {
         address: recipient.address,
         state: match recipient.progress {
-            Progress::Pending | Progress::PendingFor(_) | Progress::PendingVia(..) => "pending",
-            Progress::PendingHandover(_) => "pending",
+            Progress::Pending | Progress::PendingFor(_) | Progress::PendingVia(..) | Progress::PendingThrough(_) => {
+                "pending"
+            }
+            Progress::PendingHandover(_) | Progress::PendingWithheld(_) | Progress::PendingOnce { .. } => "pending",
             Progress::Delivered => "delivered",
             Progress::Failed => "failed",
         }

@@ -81,10 +81,13 @@ fn named_by(command: &Command) -> Vec<MessageId> {
             Enqueue(new) | EnqueueSmall(new) | EnqueueBy { messages: new, .. } | EnqueueFrom { messages: new, .. } => {
                 ids(new)
             }
+            HandOver { messages, .. } => ids(messages),
             Claim { messages, .. } => messages.clone(),
             Report { message, notices, .. } | Note { message, notices, .. } => [vec![*message], ids(notices)].concat(),
             Retry { message }
+            | Release { message, .. }
             | Remove { message }
+            | Expire { message }
             | Schedule { message, .. }
             | Redirect { message, .. }
             | RedirectTo { message, .. } => {

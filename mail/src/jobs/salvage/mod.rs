@@ -209,10 +209,21 @@ impl Salvage {
     /// A salvaged account may have a new id, and its old one be another's.
     async fn with_successors(&self, mut recipients: Vec<QueueRecipient>) -> Result<Vec<QueueRecipient>> {
         self.read(GroupId::DIRECTORY, move |rows| {
+            let follow = |id: AccountId, address: &str| -> std::result::Result<AccountId, ReadError> {
+                let plain = view::split_subaddress(address).0;
+                Ok(successor(rows, id, address)?.or(successor(rows, id, &plain)?).unwrap_or(id))
+            };
             for QueueRecipient { address, progress, .. } in &mut recipients {
-                if let Progress::PendingFor(id) | Progress::PendingVia(id, _) = progress {
-                    let plain = view::split_subaddress(address).0;
-                    *id = successor(rows, *id, address)?.or(successor(rows, *id, &plain)?).unwrap_or(*id);
+                if let Progress::PendingFor(id)
+                | Progress::PendingVia(id, _)
+                | Progress::PendingOnce { account: Some(id), .. } = progress
+                {
+                    *id = follow(*id, address.as_str())?;
+                }
+                if let Progress::PendingHandover(Some(others)) = progress {
+                    for (id, address) in &mut others.accounts {
+                        *id = follow(*id, address.as_str())?;
+                    }
                 }
             }
             Ok(recipients)

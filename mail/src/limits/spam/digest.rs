@@ -25,6 +25,9 @@ pub const TEXT_CHARS_MAX: usize = 70;
 /// A link outlasts `junk-retention` by this much, so that it can still explain where its message went.
 pub const LINK_GRACE: Duration = Duration::from_secs(30 * 24 * 3600);
 
+/// Copies of a message that an account's rescues queue for one target in a day. Each can bounce to a forged sender.
+pub const RESCUES_A_DAY_MAX: u8 = 3;
+
 /// Between searches of a shard, unless the delay is shorter.
 pub const SEARCH_INTERVAL: Duration = Duration::from_secs(3600);
 
@@ -34,5 +37,13 @@ pub const EXAMINED_MAX: usize = 2_000;
 /// No further mail is examined while this many doubtful messages wait. Their UIDs must fit into one object.
 pub const WAITING_MAX: u64 = 10_000;
 
-/// Digests that an account remembers. At one in each [`GAP`] they cover more than [`NOTICE_MAX`].
+/// Ranges of UIDs that were listed only in unconfirmed digests. They must fit into the same object, so beyond this the
+/// oldest are joined, which also keeps the spam between them.
+pub const KEPT_RANGES_MAX: usize = 5_000;
+
+/// The record of a domain's lists of held spam: some 3,000 messages. With one more list it must fit into a setting.
+pub const HELD_LEDGER_BYTES_MAX: usize = 128 * 1024;
+
+/// Digests that an account remembers. At one in each [`GAP`] they cover [`NOTICE_MAX`], also for a digest that is
+/// opened after a week.
 pub const REMEMBERED_MAX: usize = 16;

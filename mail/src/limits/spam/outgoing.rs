@@ -32,7 +32,6 @@ pub const RELEASE_BATCH: usize = 128;
 pub const EXPIRY_BATCH: usize = 32;
 /// How long after its beginning a hold is announced to its owner: well within the time for which a shard drops repeats.
 pub const NOTICE_WINDOW_MS: u64 = model::limits::OPERATION_MEMORY_MS / 2;
-/// A claim to send withheld spam binds others this long: enough for the proposals that follow it.
-pub const CLAIM_MS: u64 = 5 * 60 * 1000;
-/// It is remembered this long that an address has got withheld spam, far longer than Junk is usually kept.
-pub const CLAIM_KEPT_MS: u64 = 365 * 24 * 3600 * 1000;
+/// It is remembered this long beyond `junk-retention` that a recipient has got rescued or released spam: links end
+/// much earlier.
+pub const ARRIVAL_KEPT_MS: u64 = 365 * 24 * 3600 * 1000;

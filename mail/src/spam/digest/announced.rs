@@ -72,7 +72,7 @@ impl Announced {
             is_on || is_promised(sending.id.millis().saturating_add(RESUMABLE_FOR_MS), sending.notice_ms)
         });
         let held = listed.map(|listed| listed.uids).chain(sending.map(|sending| sending.uids));
-        let held = held.chain(is_on.then_some(ledger.waiting)).collect();
+        let held = held.chain([ledger.waiting, ledger.kept].into_iter().filter(|_| is_on)).collect();
         Ok(Announced { unexamined: is_on.then_some(ledger.unexamined), held })
     }
 

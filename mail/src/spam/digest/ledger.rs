@@ -1,7 +1,8 @@
 //! One object of an account that records what the digest has done with each message in Junk.
 //!
 //! ```text
-//! unexamined ─┬─ doubtful → waiting → sending → listed → may go after the notice
+//! unexamined ─┬─ doubtful → waiting → sending ─┬─ listed → may go after the notice
+//!             │                                └─ kept → listed, if its digest is opened in time
 //!             └─ otherwise may go
 //! ```
 //!
@@ -10,10 +11,10 @@
 //! The id of a digest is recorded before its delivery, so any leader repeats the delivery under the same id (I7).
 
 use super::switch::Periods;
-use crate::limits::spam::digest::{ENTRIES_MAX, EXAMINED_MAX, GAP, REMEMBERED_MAX, WAITING_MAX};
+use crate::limits::spam::digest::{ENTRIES_MAX, EXAMINED_MAX, GAP, KEPT_RANGES_MAX, REMEMBERED_MAX, WAITING_MAX};
 use crate::mailbox::signals::state::Role;
 use crate::time::is_far_ahead;
-use model::limits::RESUMABLE_FOR_MS;
+use model::limits::{OPERATION_MEMORY_MS, RESUMABLE_FOR_MS};
 use model::mailbox::deliver::has_delivered;
 use model::mailbox::email::EmailId;
 use model::mailbox::journal::Kind;
@@ -40,6 +41,20 @@ pub(super) struct Ledger {
     pub listed: Vec<Listed>,
     /// The fingerprint of the targets that its links are bound to, or 0.
     pub route: u64,
+    /// Listed in digests that are [`Receipt::Unconfirmed`].
+    pub kept: UidSet,
+}
+
+/// How far a digest or a list of held spam has got.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub(crate) enum Receipt {
+    /// Its mail is listed again.
+    Missing,
+    /// It is unopened where perhaps nobody looks, or a remote host has taken it and may still drop it. Its mail is
+    /// kept, and not listed again.
+    Unconfirmed,
+    /// Its mail may go after the notice.
+    Confirmed,
 }
 
 /// A digest that may or may not have been delivered.
@@ -56,10 +71,12 @@ pub(crate) struct Sending {
 /// A digest that was delivered.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Listed {
-    /// Not before its delivery.
+    /// Not before its delivery, unless it was unconfirmed at first: then the notice is longer by the difference.
     pub at: UnixMillis,
     pub uids: UidSet,
     pub notice_ms: u64,
+    /// Its id, while it is unconfirmed and shards still remember where they have stored it.
+    pub awaited: Option<MessageId>,
 }
 
 /// An account's Junk folder at one moment.
@@ -75,8 +92,8 @@ impl Ledger {
     /// With the MODSEQ of the object, if there is one. Starts anew for another folder or UIDVALIDITY.
     pub fn read(from: &dyn Read, account: AccountId, junk: &FolderView) -> Result<(Ledger, Option<ModSeq>), ReadError> {
         let folder = (junk.id, junk.row.uidvalidity);
-        let mut ledger =
-            Ledger { folder, unexamined: 1, waiting: UidSet::new(), sending: None, listed: Vec::new(), route: 0 };
+        let (waiting, kept) = (UidSet::new(), UidSet::new());
+        let mut ledger = Ledger { folder, unexamined: 1, waiting, sending: None, listed: Vec::new(), route: 0, kept };
         let row = object(from, account, Kind::JUNK_DIGEST, ID)?;
         if let Some(row) = &row {
             let stored: Ledger = codec::decode(&row.value)?;
@@ -108,7 +125,7 @@ impl Ledger {
         self.unexamined < junk.folder.row.uidnext
             || !self.waiting.is_empty()
             || self.sending.is_some()
-            || self.listed.iter().any(|listed| is_far_ahead(listed.at, junk.now))
+            || self.listed.iter().any(|listed| listed.awaited.is_some() || is_far_ahead(listed.at, junk.now))
     }
 
     /// Whether a digest has been delivered since the last start.
@@ -123,12 +140,14 @@ impl Ledger {
             let mark = self.listed.last().map(|last| Listed { uids: UidSet::new(), ..*last });
             self.listed.extend(mark);
             (self.unexamined, self.waiting) = (junk.row.settings.role_from.max(1), UidSet::new());
+            self.kept = UidSet::new();
+            self.listed.iter_mut().for_each(|listed| listed.awaited = None);
         }
     }
 
-    /// Links that are bound to other targets have ended, so their mail must be listed again.
+    /// The new targets have not seen what was listed, and links that are bound to other targets have ended.
     pub fn reroute(&mut self, junk: &FolderView, route: u64) {
-        if self.route != 0 && self.route != route {
+        if self.route != route {
             if let Some(sending) = self.sending.take() {
                 self.waiting = UidSet::from_ranges(self.waiting.ranges().iter().chain(sending.uids.ranges()).copied());
             }
@@ -141,10 +160,18 @@ impl Ledger {
     pub fn settle(&mut self, junk: &Junk<'_>, is_reachable: bool) -> Result<(), ReadError> {
         let now = junk.now;
         self.listed.iter_mut().filter(|listed| is_far_ahead(listed.at, now)).for_each(|listed| listed.at = now);
+        self.settle_awaited(junk)?;
         let Some(sending) = self.sending.take() else { return Ok(()) };
+        let age_ms = now.saturating_sub(sending.id.millis());
         if has_delivered(junk.from, sending.id, junk.account)? {
-            self.listed.push(Listed { at: now, uids: sending.uids, notice_ms: sending.notice_ms });
-            self.listed.drain(..self.listed.len().saturating_sub(REMEMBERED_MAX));
+            self.remember(Listed { at: now, uids: sending.uids, notice_ms: sending.notice_ms, awaited: None });
+        } else if u128::from(age_ms) >= GAP.as_millis()
+            && has_delivered(junk.from, unconfirmed_id(sending.id), junk.account)?
+        {
+            // It makes way for the next digest.
+            self.keep(&sending.uids);
+            let notice_ms = sending.notice_ms.saturating_add(age_ms);
+            self.remember(Listed { at: sending.id.millis(), uids: sending.uids, notice_ms, awaited: Some(sending.id) });
         } else if is_reachable
             && now.abs_diff(sending.id.millis()) < RESUMABLE_FOR_MS
             && !junk.flags(&sending.uids)?.is_empty()
@@ -154,6 +181,33 @@ impl Ledger {
             self.waiting = UidSet::from_ranges(self.waiting.ranges().iter().chain(sending.uids.ranges()).copied());
         }
         Ok(())
+    }
+
+    /// The notice of a digest that is opened late begins then.
+    fn settle_awaited(&mut self, junk: &Junk<'_>) -> Result<(), ReadError> {
+        for listed in &mut self.listed {
+            let Some(id) = listed.awaited else { continue };
+            if has_delivered(junk.from, id, junk.account)? {
+                self.kept = self.kept.without(listed.uids.iter());
+                listed.notice_ms = listed.notice_ms.saturating_add(junk.now.saturating_sub(listed.at));
+                listed.awaited = None;
+            } else if junk.now.abs_diff(id.millis()) >= OPERATION_MEMORY_MS {
+                listed.awaited = None;
+            }
+        }
+        Ok(())
+    }
+
+    fn remember(&mut self, listed: Listed) {
+        self.listed.push(listed);
+        self.listed.drain(..self.listed.len().saturating_sub(REMEMBERED_MAX));
+    }
+
+    fn keep(&mut self, uids: &UidSet) {
+        let ranges = self.kept.ranges();
+        let last_joined = ranges.get(ranges.len().saturating_sub(KEPT_RANGES_MAX));
+        let oldest = ranges.first().zip(last_joined).map(|(first, last)| (first.0, last.1));
+        self.kept = UidSet::from_ranges(ranges.iter().chain(uids.ranges()).copied().chain(oldest));
     }
 
     /// Forgets the messages that have left, and examines a batch of new ones.
@@ -228,6 +282,13 @@ impl Junk<'_> {
         let states = view::states_of(self.from, self.account, self.folder.id, uids)?;
         Ok(states.into_iter().map(|state| (state.uid, state.flags)).collect())
     }
+}
+
+/// A delivery to the owner under this id records that the digest `id` is [`Receipt::Unconfirmed`].
+pub(crate) fn unconfirmed_id(mut id: MessageId) -> MessageId {
+    // The last byte numbers the rows in the queue.
+    id.0[14] ^= 1;
+    id
 }
 
 /// Whether its owner has dealt with a message.

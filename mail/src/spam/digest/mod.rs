@@ -17,7 +17,7 @@ mod switch;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use ledger::Sending;
+pub(crate) use ledger::{Receipt, Sending, unconfirmed_id};
 pub use link::{named_account, named_email};
 pub(crate) use recognition::is_own_list;
 pub use rescue::PassesOn;

@@ -16,19 +16,16 @@ use model::mailbox::{MailboxCommand, StoreMode, lookup, view};
 use model::{AccountId, Flags, Read, ReadError, UidSet};
 use protocols::imap::store::StoreError;
 
-/// Marks a message in the inbox that a rescue has forwarded. The queue remembers that only for some days.
-const FORWARDED: &str = "$Rescued";
-
 /// The part of delivery in a rescue.
 pub trait PassesOn: Sync {
-    /// Whether the account would pass this message on and not keep it. If `sends`, queues it for those who get it then.
-    /// Again is no error and sends nothing.
+    /// Where the message is once it is in the inbox. If `sends` and the account would pass it on and not keep it,
+    /// queues it for the targets that have not got it. Again is no error.
     fn pass_on<'a>(
         &'a self,
         owner: &'a Account,
         row: MessageRow,
         sends: bool,
-    ) -> BoxFuture<'a, Result<bool, StoreError>>;
+    ) -> BoxFuture<'a, Result<Whereabouts, StoreError>>;
 
     /// The fingerprint of the targets that get the account's digests now; 0 for none.
     fn route<'a>(&'a self, owner: &'a Account) -> BoxFuture<'a, Result<u64, StoreError>>;
@@ -36,10 +33,9 @@ pub trait PassesOn: Sync {
 
 /// Where an Email is.
 enum Found {
-    /// With the commands that move it, and whether it was marked as [`FORWARDED`] before it came back.
-    Junk(MessageRow, Vec<MailboxCommand>, bool),
-    /// Not marked as [`FORWARDED`], with the command that does so.
-    Inbox(MessageRow, Vec<MailboxCommand>),
+    /// With the commands that move it.
+    Junk(MessageRow, Vec<MailboxCommand>),
+    Inbox(MessageRow),
     Other(Whereabouts),
 }
 
@@ -92,13 +88,13 @@ impl SpamFilter {
         email: EmailId,
     ) -> Result<Whereabouts, StoreError> {
         let account = owner.id;
-        let (row, commands, sends) = match self.read_shard(owner.shard, move |from| find(from, account, email)).await? {
-            Found::Junk(row, commands, is_marked) => (row, commands, !is_marked),
-            Found::Inbox(row, _) => (row, Vec::new(), true),
+        let (row, commands) = match self.read_shard(owner.shard, move |from| find(from, account, email)).await? {
+            Found::Junk(row, commands) => (row, commands),
+            Found::Inbox(row) => (row, Vec::new()),
             Found::Other(whereabouts) => return Ok(whereabouts),
         };
         // First, so that a failure leaves it in Junk.
-        let (is_forwarded, moves) = (delivery.pass_on(owner, row, sends).await?, !commands.is_empty());
+        let (passed_on, moves) = (delivery.pass_on(owner, row, true).await?, !commands.is_empty());
         for command in commands {
             if let Err(error) = mailboxes.change(owner, command).await {
                 // Another request, or expiry, may have been first.
@@ -112,17 +108,7 @@ impl SpamFilter {
         if moves {
             tracing::info!(account = owner.address, %email, "message moved from Junk to the inbox");
         }
-        if !is_forwarded {
-            return Ok(Whereabouts::Inbox);
-        }
-        if let Found::Inbox(_, marks) = self.read_shard(owner.shard, move |from| find(from, account, email)).await? {
-            for mark in marks {
-                if let Err(error) = mailboxes.change(owner, mark).await {
-                    tracing::warn!(account = owner.address, %email, %error, "failed to mark a message as forwarded");
-                }
-            }
-        }
-        Ok(Whereabouts::Forwarded)
+        Ok(passed_on)
     }
 
     async fn whereabouts(
@@ -140,10 +126,7 @@ impl SpamFilter {
             found => Ok(found),
         });
         match read.await? {
-            Found::Junk(row, ..) | Found::Inbox(row, _) => {
-                let would_forward = delivery.pass_on(owner, row, false).await?;
-                Ok(if would_forward { Whereabouts::Unforwarded } else { Whereabouts::Inbox })
-            }
+            Found::Junk(row, _) | Found::Inbox(row) => delivery.pass_on(owner, row, false).await,
             Found::Other(whereabouts) => Ok(whereabouts),
         }
     }
@@ -160,16 +143,8 @@ fn find(from: &dyn Read, account: AccountId, email: EmailId) -> Result<Found, Re
         if state.flags.contains(Flags::DELETED) {
             continue;
         }
-        let names = view::folder_by_name(from, account, INBOX)?.map(|it| it.row.keywords).unwrap_or_default();
-        let bit = names.iter().position(|name| name.eq_ignore_ascii_case(FORWARDED));
-        if bit.is_some_and(|bit| state.flags.has_keyword(bit)) {
-            return Ok(Found::Other(Whereabouts::Forwarded));
-        }
         let Some(message) = row::message(from, account, inbox, at.uid)? else { continue };
-        let (folder, uids, mode, flags) = (inbox, UidSet::range(at.uid, at.uid), StoreMode::Add, Flags::NONE);
-        let keywords = vec![FORWARDED.to_owned()];
-        let mark = MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None };
-        return Ok(Found::Inbox(message, vec![mark]));
+        return Ok(Found::Inbox(message));
     }
     let Some(junk) = view::special(from, account, Some(SpecialUse::Junk))? else {
         return Ok(Found::Other(Whereabouts::Elsewhere));
@@ -184,14 +159,13 @@ fn find(from: &dyn Read, account: AccountId, email: EmailId) -> Result<Found, Re
     // In the inbox, the next EXPUNGE would remove it for `\Deleted`, and a mail program move it back for `$Junk`.
     let had = row::state(from, account, folder, at.uid)?.map_or(Flags::NONE, |state| state.flags);
     let keywords = junk.row.keywords.iter().enumerate().filter(|(bit, _)| had.has_keyword(*bit));
-    let is_marked = keywords.clone().any(|(_, name)| name.eq_ignore_ascii_case(FORWARDED));
     let keywords = Vec::from_iter(keywords.map(|(_, name)| name.clone()).filter(|name| junk_flags([name]) == JUNK));
     if had.contains(Flags::DELETED) || !keywords.is_empty() {
         let (uids, mode, flags) = (uids.clone(), StoreMode::Remove, Flags::DELETED);
         commands.push(MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None });
     }
     commands.push(MailboxCommand::Copy { account, source: folder, destination: inbox, uids, remove: true });
-    Ok(Found::Junk(message, commands, is_marked))
+    Ok(Found::Junk(message, commands))
 }
 
 #[cfg(test)]
@@ -210,7 +184,7 @@ mod tests {
         let keywords = ["$Junk", "JUNK", "Work"].map(str::to_owned).to_vec();
         sample.apply(MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None });
         let email = EmailId::of(&row::message(sample.rows(), account, folder, 1).unwrap().unwrap().hash);
-        let Found::Junk(_, commands, false) = find(sample.rows(), account, email).unwrap() else { panic!("not new") };
+        let Found::Junk(_, commands) = find(sample.rows(), account, email).unwrap() else { panic!("not in Junk") };
         for command in commands {
             sample.apply(command);
         }
@@ -218,15 +192,6 @@ mod tests {
         let flags = row::state(sample.rows(), account, inbox.id, 1).unwrap().unwrap().flags;
         let kept = inbox.row.keywords.iter().enumerate().filter(|(bit, _)| flags.has_keyword(*bit));
         assert_eq!(Vec::from_iter(kept.map(|(_, name)| name.to_lowercase())), ["work"]);
-
-        let Found::Inbox(_, marks) = find(sample.rows(), account, email).unwrap() else { panic!("not in the inbox") };
-        for mark in marks {
-            sample.apply(mark);
-        }
-        assert!(matches!(find(sample.rows(), account, email).unwrap(), Found::Other(Whereabouts::Forwarded)));
-
-        let uids = UidSet::range(1, 1);
-        sample.apply(MailboxCommand::Copy { account, source: inbox.id, destination: folder, uids, remove: true });
-        assert!(matches!(find(sample.rows(), account, email).unwrap(), Found::Junk(_, _, true)));
+        assert!(matches!(find(sample.rows(), account, email).unwrap(), Found::Inbox(_)));
     }
 }

@@ -1,6 +1,6 @@
 //! What a shard's leader does for the digests of its accounts, except delivering them.
 
-use super::ledger::{Junk, Ledger, Sending};
+use super::ledger::{Junk, Ledger, Receipt, Sending, unconfirmed_id};
 use super::letter::{self, Entry};
 use super::link::{Claim, Key};
 use super::switch::{Periods, Removals, is_wanted};
@@ -8,6 +8,8 @@ use crate::accounts::Proposer;
 use crate::ids;
 use crate::spam::SpamFilter;
 use mail_api::junk_link::FOLDER;
+use model::directory::forward;
+use model::mailbox::deliver::{has_delivered, is_filtered};
 use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
 use model::mailbox::object::ObjectResult;
@@ -27,7 +29,7 @@ impl SpamFilter {
                 let Some((folder, _)) = &filter.watched_junk(from, account, &removals)? else { continue };
                 let (ledger, _) = Ledger::read(from, account, folder)?;
                 if ledger.has_work(&Junk { from, account, folder, now })
-                    || (ledger.has_listed() && (ledger.route != 0 || filter.is_disabled(account)?))
+                    || (ledger.has_listed() && (ledger.route != 0 || filter.may_have_left(from, account)?))
                 {
                     found.push(account);
                 }
@@ -35,6 +37,12 @@ impl SpamFilter {
             Ok(found)
         });
         search.await
+    }
+
+    /// Whether the account is disabled, or its digests may go elsewhere than to its inbox.
+    fn may_have_left(&self, from: &dyn Read, account: AccountId) -> Result<bool, ReadError> {
+        let forward = self.directory.with_rows(|rows| forward::of(rows, account))?;
+        Ok(forward.is_some_and(|it| !it.keeps_copy) || self.is_disabled(account)? || is_filtered(from, account)?)
     }
 
     /// Brings the account's ledger up to date. Returns the digest that must be delivered; the next call records that.
@@ -78,27 +86,34 @@ impl SpamFilter {
         }
     }
 
-    /// The fingerprint that the links of listed mail are bound to; 0 for none, or if no digest would list it again.
-    pub(crate) async fn recorded_route(&self, shard: GroupId, account: AccountId) -> Result<u64, StoreError> {
-        let Some(removals) = self.digest_removals() else { return Ok(0) };
+    /// The fingerprint of the targets that mail was listed to; `None` if no digest would list it again.
+    pub(crate) async fn recorded_route(&self, shard: GroupId, account: AccountId) -> Result<Option<u64>, StoreError> {
+        let Some(removals) = self.digest_removals() else { return Ok(None) };
         let filter = self.clone();
         let read = self.read_shard(shard, move |from| {
-            let Some((junk, _)) = filter.watched_junk(from, account, &removals)? else { return Ok(0) };
+            let Some((junk, _)) = filter.watched_junk(from, account, &removals)? else { return Ok(None) };
             let (ledger, _) = Ledger::read(from, account, &junk)?;
-            Ok(if ledger.has_listed() { ledger.route } else { 0 })
+            Ok(ledger.has_listed().then_some(ledger.route))
         });
         read.await
     }
 
-    /// The id of the digest that has been begun, and is not yet recorded as delivered.
-    pub(crate) async fn digest_under_way(
+    /// The digests that have been begun and may still be confirmed, with what is recorded of each.
+    pub(crate) async fn awaited_digests(
         &self,
         shard: GroupId,
         account: AccountId,
-    ) -> Result<Option<MessageId>, StoreError> {
+    ) -> Result<Vec<(MessageId, Receipt)>, StoreError> {
         let read = self.read_shard(shard, move |from| {
-            let Some(junk) = view::special(from, account, Some(SpecialUse::Junk))? else { return Ok(None) };
-            Ok(Ledger::read(from, account, &junk)?.0.sending.map(|sending| sending.id))
+            let Some(junk) = view::special(from, account, Some(SpecialUse::Junk))? else { return Ok(Vec::new()) };
+            let (ledger, _) = Ledger::read(from, account, &junk)?;
+            let mut awaited =
+                Vec::from_iter(ledger.listed.iter().filter_map(|it| Some((it.awaited?, Receipt::Unconfirmed))));
+            if let Some(Sending { id, .. }) = ledger.sending {
+                let has_arrived = has_delivered(from, unconfirmed_id(id), account)?;
+                awaited.push((id, if has_arrived { Receipt::Unconfirmed } else { Receipt::Missing }));
+            }
+            Ok(awaited)
         });
         read.await
     }

@@ -1,7 +1,7 @@
 //! The ledger and what it holds back, on an account in memory.
 
 use super::announced::{Announced, Notice};
-use super::ledger::{Junk, Ledger, Sending};
+use super::ledger::{Junk, Ledger, Sending, unconfirmed_id};
 use super::switch::{self, Periods, Removals};
 use crate::limits::spam::digest::ENTRIES_MAX;
 use crate::mailbox::sample::Sample;
@@ -79,6 +79,37 @@ fn a_forwarded_digest_counts_only_once_a_target_has_taken_it() {
 }
 
 #[test]
+fn the_mail_of_an_unconfirmed_digest_is_listed_once_and_stays() {
+    let (mut sample, now, last) = (sample(ENTRIES_MAX + 1), START + 2 * DAY, ENTRIES_MAX as Uid + 2);
+    let first = advance(&mut sample, now).unwrap();
+    let recipients = vec![FilingRecipient { account: sample.account, copies: Vec::new() }];
+    sample.apply(MailboxCommand::File { message: unconfirmed_id(first.id), bodies: Vec::new(), recipients });
+    // A local target may still receive it.
+    assert_eq!(advance(&mut sample, now + DAY - 1), Some(first));
+    assert_eq!(Vec::from_iter(advance(&mut sample, now + DAY).unwrap().uids.iter()), [last]);
+    let later = now + 99 * DAY;
+    assert!(may_go(&sample, 1, later) && !may_go(&sample, 2, later));
+    decline(&mut sample);
+    assert!(may_go(&sample, 2, later));
+}
+
+#[test]
+fn a_digest_that_is_opened_days_later_counts_from_then() {
+    let (mut sample, now) = (sample(1), START + 2 * DAY);
+    let mark = |sample: &mut Sample, message: MessageId| {
+        let recipients = vec![FilingRecipient { account: sample.account, copies: Vec::new() }];
+        sample.apply(MailboxCommand::File { message, bodies: Vec::new(), recipients });
+    };
+    let first = advance(&mut sample, now).unwrap();
+    mark(&mut sample, unconfirmed_id(first.id));
+    assert!((1..5).all(|days| advance(&mut sample, now + days * DAY).is_none()));
+    assert!(!may_go(&sample, 2, now + 99 * DAY));
+    mark(&mut sample, first.id);
+    assert_eq!(advance(&mut sample, now + 5 * DAY), None);
+    assert!(!may_go(&sample, 2, now + 12 * DAY) && may_go(&sample, 2, now + 14 * DAY));
+}
+
+#[test]
 fn what_does_not_fit_is_kept_for_the_next_day() {
     let (mut sample, now, last) = (sample(ENTRIES_MAX + 1), START + 2 * DAY, ENTRIES_MAX as Uid + 2);
     assert_eq!(advance(&mut sample, START + DAY / 2), None);
@@ -153,7 +184,7 @@ fn a_disabled_account_keeps_listed_mail_and_gets_it_listed_again() {
 }
 
 #[test]
-fn mail_is_listed_again_when_a_change_of_targets_ends_its_links() {
+fn mail_is_listed_again_when_forwarding_begins_changes_or_ends() {
     let (mut sample, now, later) = (sample(1), START + 2 * DAY, START + 99 * DAY);
     let reroute = |sample: &mut Sample, route: u64| {
         let account = sample.account;
@@ -162,15 +193,15 @@ fn mail_is_listed_again_when_a_change_of_targets_ends_its_links() {
         ledger.reroute(&junk, route);
         sample.apply(ledger.store(account, changed));
     };
-    let first = advance(&mut sample, now).unwrap();
-    deliver(&mut sample, &first);
-    advance(&mut sample, now);
-    // Links without a route stay good.
-    reroute(&mut sample, 1);
-    assert!(may_go(&sample, 2, later));
-    reroute(&mut sample, 3);
-    assert!(!may_go(&sample, 2, later));
-    assert_eq!(advance(&mut sample, later).unwrap().uids, first.uids);
+    for (days, route) in [(0, 1), (2, 3), (4, 0)] {
+        let sending = advance(&mut sample, now + days * DAY).unwrap();
+        assert_eq!(Vec::from_iter(sending.uids.iter()), [2]);
+        deliver(&mut sample, &sending);
+        advance(&mut sample, now + days * DAY);
+        assert!(may_go(&sample, 2, later));
+        reroute(&mut sample, route);
+        assert!(!may_go(&sample, 2, later));
+    }
 }
 
 #[test]

@@ -11,6 +11,8 @@ use model::directory::aliases::Senders;
 use model::directory::forward::Forward;
 use model::directory::registry;
 use model::directory::view::Target;
+use model::queue::QueueCommand;
+use model::{Command, OperationId};
 use protocols::address::Address;
 use protocols::smtp::{Mail, Recipient};
 
@@ -48,6 +50,36 @@ async fn forwarded_mail_has_a_sender_of_ours_to_whom_reports_find_their_way() {
     client.expect("MAIL FROM:<>", "250").await;
     let forged = rewritten.replace("Bob", "eve");
     client.expect(&format!("RCPT TO:<{forged}>"), "550 5.7.1 This return address is forged").await;
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_rewritten_sender_has_the_domain_of_each_alias_whatever_orcpt_says() {
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(Plan::relay(sink.address)).await;
+    let alias =
+        |address: &str, to: &str| DirectoryCommand::SetAlias { address: address.into(), targets: vec![to.into()] };
+    for command in [
+        DirectoryCommand::SetSetting { name: registry::FAKE_SALT_KEY, value: Some("07".repeat(32).into()) },
+        DirectoryCommand::AddDomain { name: "shop.example".into() },
+        alias("away@example.org", "ann@far.example"),
+        alias("away@shop.example", "bob@far.example"),
+    ] {
+        node.world.change_directory(command).await;
+    }
+    let mut client = node.connect("smtp").await;
+    client.expect("EHLO mx.sender.example", "250-").await;
+    client.expect("MAIL FROM:<eve@sender.example>", "250").await;
+    client.expect("RCPT TO:<away@example.org> ORCPT=rfc822;away@shop.example", "250").await;
+    client.expect("RCPT TO:<away@shop.example> ORCPT=rfc822;bob@far.example", "250").await;
+    client.expect("DATA", "354").await;
+    client.expect("Subject: x\r\n\r\nhello\r\n.", "250").await;
+    node.world.drained().await;
+    let taken = sink.taken.lock().clone();
+    for (to, sender) in [("<ann@far.example>", "=eve@example.org>"), ("<bob@far.example>", "=eve@shop.example>")] {
+        let is_sent = taken.iter().any(|it| it.sender.contains(sender) && it.recipients[0].contains(to));
+        assert!(is_sent && taken.len() == 2, "{taken:?}");
+    }
     node.stop().await;
 }
 
@@ -130,4 +162,65 @@ async fn a_copy_for_a_withheld_address_goes_the_way_of_new_mail_and_doubles_for_
     assert_eq!([EARLY, LATE, HOME].map(count), [1; 3], "{commands:?}");
     assert_eq!([0, 1].map(|account| world.inbox(account).len()), [1, 0]);
     world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn two_waiting_copies_double_for_nobody_after_the_shards_have_forgotten_the_message() {
+    const WAITING: [&str; 2] = ["sales@example.org", "help@example.org"];
+    const LATE: &str = "late@elsewhere.example";
+    let sink = Sink::start(Script::default()).await;
+    let world = World::start(Plan::relay(sink.address)).await;
+    let set = |name, value: &str| DirectoryCommand::SetSetting { name, value: Some(value.to_owned().into()) };
+    for command in [
+        set(registry::AUTH_SOURCE.of("hr"), r#"{"name": "hr", "domains": ["example.org"], "options": {"pam": {}}}"#),
+        set(registry::AUTH_WITHHELD.of(WAITING[0]), "hr -"),
+        set(registry::AUTH_WITHHELD.of(WAITING[1]), "hr -"),
+    ] {
+        world.change_directory(command).await;
+    }
+    world.directory.forget_answers();
+    let targets = WAITING.map(|address| Target::Waiting { address: address.into(), folder: None }).to_vec();
+    let now = SystemClock.now();
+    let message = Message {
+        // As that of scheduled mail.
+        id: mail::ids::operation(now - 2 * model::limits::OPERATION_MEMORY_MS),
+        accepted_at: now,
+        mail: Mail { sender: Address::parse(ANN.0).ok(), ..Mail::default() },
+        recipients: vec![Resolved::new(Recipient::new(Address::parse("all@example.org").unwrap()), targets)],
+        quarantine: None,
+        local_body: Some(world.body(b"Return-Path: <ann@example.org>\r\nSubject: x\r\n\r\nhello\r\n")),
+        outside_body: None,
+    };
+    assert!(world.delivery.accept(&message, Answers::One).await.iter().all(Result::is_ok));
+    for (number, address) in (0_u8..).zip(WAITING) {
+        let targets = vec![BEN.0.to_owned(), LATE.to_owned()];
+        world.change_directory(DirectoryCommand::SetAlias { address: address.into(), targets }).await;
+        world.directory.forget_answers();
+        until("ben has a copy", || !world.inbox(1).is_empty()).await;
+        // An entry with such an id makes the shard forget old deliveries.
+        let (operation, nothing) = (OperationId::new(now, [8 * number; 10]), QueueCommand::Enqueue(Vec::new()));
+        world.cluster.propose(world.accounts[1].1, operation, Command::Queue(nothing)).await.unwrap();
+    }
+    world.drained().await;
+    let relayed = sink.taken.lock().len();
+    assert_eq!((world.inbox(1).len(), relayed), (1, 1));
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_bounce_reaches_every_member_of_a_large_list() {
+    const ALL: &str = "all@example.org";
+    // With the longer addresses, the bounce needs an entry of its own.
+    for label in ["a".to_owned(), "a".repeat(60)] {
+        let sink = Sink::start(Script { recipient: ["550 5.1.1 no such user"].into(), ..Script::default() }).await;
+        let world = World::start(Plan::relay(sink.address)).await;
+        let targets = Vec::from_iter((0..1_200).map(|number| format!("m{number:050}@{label}.{label}.example")));
+        world.change_directory(DirectoryCommand::SetAlias { address: ALL.into(), targets }).await;
+        world.directory.forget_answers();
+        world.send(Some(ALL), &["bob@elsewhere.example"]).await;
+        world.drained().await;
+        let reached: usize = sink.taken.lock().iter().map(|taken| taken.recipients.len()).sum();
+        assert_eq!(reached, 1_200);
+        world.stop().await;
+    }
 }

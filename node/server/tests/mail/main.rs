@@ -6,6 +6,7 @@
 mod arc;
 mod authority;
 mod conversion;
+mod copies;
 mod dane;
 mod deliver_by;
 mod dns;

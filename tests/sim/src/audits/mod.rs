@@ -2,6 +2,7 @@
 
 pub mod backup;
 pub mod delegation;
+pub mod handover;
 pub mod same_mail;
 pub mod send_as;
 pub mod sequential;

@@ -1,6 +1,7 @@
 //! I7 for mail to other servers: every accepted message arrives at each of its destinations at least once, and nothing
 //! else arrives. Under which claim a machine sends is looked at when it does (`world/queue.rs`).
 
+use super::handover;
 use crate::network::Machine;
 use crate::world::queue::DESTINATIONS;
 use crate::world::{SHARDS, World};
@@ -43,6 +44,7 @@ pub fn check(world: &World) {
     for ((message, _), count) in arrived.iter().filter(|((message, _), _)| !accepted.contains_key(message)) {
         world.violation(format!("I7: {message} arrived {count} times and was not accepted"));
     }
+    handover::check(world);
 }
 
 fn shards() -> impl Iterator<Item = GroupId> {

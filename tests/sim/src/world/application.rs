@@ -1,6 +1,7 @@
 //! The application layer of a simulated machine, and who its users are.
 
 use super::SHARDS;
+use super::handover::LISTS;
 use super::queue::RETRY;
 use crate::world::shard_of;
 use cluster::{Clock, Cluster};
@@ -16,7 +17,7 @@ use mail::mailbox::write_queue::Unsupervised;
 use mail::scripts::Filters;
 use mail::sending_rate::SendingRate;
 use model::directory::recovery::FORMAT_COUNTER;
-use model::directory::row::{AccountRow, Credentials, DomainRow, key};
+use model::directory::row::{AccountRow, AliasRow, Credentials, DomainRow, key};
 use model::memory::MemoryTxn;
 use model::{AccountId, ReadError, Txn, codec};
 use std::sync::Arc;
@@ -96,6 +97,9 @@ impl DirectorySource for Owners {
             };
             rows.put(&key::address(&account.address), &account.id.0.to_be_bytes());
             rows.put(&key::account(account.id), &row.encode());
+        }
+        for (list, members) in LISTS {
+            rows.put(&key::alias(list), &codec::encode(&AliasRow { targets: members.map(str::to_owned).to_vec() }));
         }
         Ok(Box::new(rows))
     }

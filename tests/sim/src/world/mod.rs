@@ -7,6 +7,7 @@ pub mod application;
 pub mod bucket;
 pub mod ca;
 pub mod delegation;
+pub mod handover;
 pub mod host;
 pub mod inbound;
 pub mod internet;

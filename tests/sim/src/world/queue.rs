@@ -2,6 +2,7 @@
 //! SMTP here: what is sent arrives at [`Elsewhere`], which counts, and looks at the sender's claim.
 
 use super::application::Owners;
+use super::handover::{self, Handovers};
 use super::{SHARDS, World, reports};
 use crate::network::Machine;
 use crate::random::Random;
@@ -53,6 +54,8 @@ pub struct Elsewhere {
     pub accepted: BTreeMap<MessageId, GroupId>,
     /// How often each message arrived at each of its destinations.
     pub arrived: BTreeMap<(MessageId, u32), u64>,
+    /// Messages with copies that have waited.
+    pub handovers: Handovers,
     /// Every attempt is deferred.
     pub is_down: bool,
 }
@@ -185,6 +188,13 @@ impl Way {
         if destination == REDIRECT_DOMAIN {
             for to in &parcel.recipients {
                 self.world.book.lock().filed.redirects.entry(to.address.to_string()).or_default().insert(message);
+            }
+            return;
+        }
+        if destination == handover::DOMAIN {
+            for to in &parcel.recipients {
+                let copy = (parcel.mail.envelope_id.clone().unwrap_or_default(), to.address.to_string());
+                self.world.elsewhere.lock().handovers.arrived.entry(copy).or_default().insert(message);
             }
             return;
         }

@@ -12,7 +12,12 @@ pub(super) async fn run(admin: &Admin, name: &str, message: &str) -> Result<Stri
     let services = &admin.services;
     let found = services.spam.rescue(&services.mailboxes, &services.delivery, &owner, email).await;
     match found.map_err(|error| AdminError::unavailable(error.to_string()))? {
-        Whereabouts::Inbox | Whereabouts::Unforwarded | Whereabouts::Forwarded => Ok(email.to_string()),
+        Whereabouts::Inbox | Whereabouts::Forwarded => Ok(email.to_string()),
+        Whereabouts::Unforwarded => {
+            let text = format!("the message is in the inbox of {name}, but not on its way to all targets");
+            Err(AdminError::refused(text)
+                .remedy("a target waits for its new user, or has failed too often today; try again later"))
+        }
         // Only now: an account that was restored under a new id still has the messages of its old links.
         Whereabouts::Gone if named_account(message).is_some_and(|account| account != owner.id) => {
             Err(AdminError::refused(format!("the link belongs to another account, not to {name}"))

@@ -52,7 +52,13 @@ impl Status {
         let after_colons = text.match_indices(": ").filter_map(|(at, _)| text.get(at + 2..));
         let reply = std::iter::once(text).chain(after_colons).find(is_reply);
         let (delivered, codes) = match recipient.progress {
-            Progress::Pending | Progress::PendingFor(_) | Progress::PendingVia(..) | Progress::PendingHandover(_) => {
+            Progress::Pending
+            | Progress::PendingFor(_)
+            | Progress::PendingVia(..)
+            | Progress::PendingHandover(_)
+            | Progress::PendingThrough(_)
+            | Progress::PendingWithheld(_)
+            | Progress::PendingOnce { .. } => {
                 if text.is_empty() {
                     return Status(Delivered::Queued, "250 2.0.0 queued".into());
                 }

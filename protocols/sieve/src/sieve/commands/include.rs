@@ -22,8 +22,9 @@ pub(super) const INCLUDE: Entry<dyn Command> = Entry {
             return Err(ScriptError::new(at, format!("{} is not a valid script name", quoted(&name))));
         }
         call.compiler.may_store_nothing = true;
-        if library == Library::Personal {
-            call.compiler.reach.includes.push(name.clone());
+        match library {
+            Library::Personal => call.compiler.reach.includes.push(name.clone()),
+            Library::Global => call.compiler.reach.global_includes.push(name.clone()),
         }
         Ok(Box::new(Include { library, once, is_optional, name }))
     },

@@ -50,6 +50,12 @@ pub struct Reach {
     pub has_computed: bool,
     /// The personal scripts that it includes, which may name more.
     pub includes: Vec<String>,
+    /// The global scripts that it includes.
+    pub global_includes: Vec<String>,
+    /// Whether it has a `redirect`.
+    pub has_redirect: bool,
+    /// Whether it has a `discard`, or a `redirect` without `:copy`.
+    pub may_drop_copy: bool,
 }
 
 impl Script {

@@ -1,0 +1,41 @@
+//! Two copies of a message have waited, in different queue rows, for addresses that are overlapping lists by now. The
+//! queue hands both over at once, and `checks::handover` counts what each member gets.
+
+use crate::client::{Client, queue_row, stage};
+use crate::world::handover::{EARLY, LISTS};
+use cluster::Cluster;
+use model::queue::row::Progress;
+use model::queue::{NewQueued, QueueCommand};
+use model::{Command, Feature, GroupId, Reply};
+
+/// Queues one, if the cluster's format has waiting copies.
+pub async fn send(client: &mut Client, shard: GroupId) {
+    let world = client.world().clone();
+    let is_ready = |cluster: Cluster| cluster.supports_stale(Feature::SickNodes);
+    if !world.cluster(world.any_machine()).is_some_and(is_ready) {
+        return;
+    }
+    // The last byte of an id numbers the rows of one message, so the client's counter moves out of it.
+    let (mut message, bytes) = (client.operation(), client.write());
+    message.0.copy_within(9.., 8);
+    message.0[15] = 0;
+    message.0[8] = u8::MAX;
+    let make = move |cluster: &Cluster| {
+        let body = stage(cluster, &bytes)?;
+        let waiting = LISTS.map(|(list, _)| (list, Progress::PendingHandover(None)));
+        let mut messages = Vec::new();
+        for (number, (address, progress)) in (0_u8..).zip(waiting.into_iter().chain([(EARLY, Progress::Pending)])) {
+            let mut new = NewQueued { message, body: body.clone(), row: queue_row(&[address]) };
+            new.message.0[15] = number;
+            new.row.dsn.envelope_id = Some(message.to_hex());
+            new.row.recipients[0].progress = progress;
+            messages.push(new);
+        }
+        Ok(Command::Queue(QueueCommand::Enqueue(messages)))
+    };
+    let reply = client.carry_out(shard, make).await;
+    if reply != Reply::Done {
+        return world.violation(format!("waiting copies were queued and the answer was {reply:?}"));
+    }
+    world.elsewhere.lock().handovers.accepted.insert(message.to_hex());
+}
