@@ -91,6 +91,14 @@ pub const PROPOSAL_DEADLINE: Duration = Duration::from_secs(8);
 /// How long a change is proposed again in all while replicas take bytes of a body that it names: slow links are no reason to
 /// refuse a large message within the ten minutes that clients wait.
 pub const BODY_PATIENCE_MAX: Duration = Duration::from_secs(9 * 60);
+/// How often an import renews its lease. An import on another node is refused after at most this time.
+pub const IMPORT_LEASE_RENEWAL: Duration = Duration::from_secs(5);
+/// How long an import goes on storing without a renewal: several elections.
+pub const IMPORT_LEASE_TERM: Duration = Duration::from_secs(25);
+/// Another node takes a lease that was not renewed for so long: the term, and time for a last proposal to arrive.
+pub const IMPORT_LEASE_TAKEOVER: Duration = Duration::from_secs(40);
+/// How often a lease is checked while something waits; short against its term.
+pub const IMPORT_LEASE_POLL: Duration = Duration::from_millis(250);
 /// The pause before something is proposed again.
 pub const PROPOSE_AGAIN_WAIT: Duration = Duration::from_millis(100);
 /// One answer of delegated work, below what a node decodes. Work with a larger one runs on the client's node.

@@ -112,6 +112,8 @@ pub enum Feature {
     Zones,
     /// Searches go to one replica of a shard, and the others do not index it.
     Indexers,
+    /// One node at a time imports mail into an account.
+    ImportLeases,
 }
 
 impl Feature {
@@ -143,6 +145,7 @@ impl Feature {
             Tenants => 19,
             Zones => 19,
             Indexers => 19,
+            ImportLeases => 19,
             SickNodes | AuditSubjects | OnBehalf | AnySender => 19,
         }
     }

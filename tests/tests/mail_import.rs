@@ -183,6 +183,38 @@ fn a_rerun_brings_deleted_mail_again_and_moved_mail_not() {
 }
 
 #[test]
+fn a_truncated_message_is_replaced_after_the_account_was_renamed() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, path) = (node(directory.path()), directory.path().join("inbox"));
+    let import = |address: &str, body: &str| {
+        fs::write(&path, format!("From a {DATE}\nSubject: grows\n\n{body}")).unwrap();
+        report(&node, &["import", "mbox", address, path.to_str().unwrap()]);
+    };
+    import("ann@example.org", "first\nsec");
+    assert!(node.cli(&["account", "rename", "ann@example.org", "anna@example.org"]).status.success());
+    import("anna@example.org", "first\nsecond\n\n");
+    let status = log_in(&node, "anna@example.org").ok("STATUS INBOX (MESSAGES)").unwrap();
+    assert_eq!(status.number_after("MESSAGES"), Some(1));
+}
+
+#[test]
+fn moved_mail_is_recognised_after_an_undelete_into_another_account() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
+    write(&root, "cur/1.host:2,", "Subject: moved\n\n");
+    fs::create_dir(root.join("new")).unwrap();
+    let import = |address: &str| counts(&report(&node, &["import", "maildir", address, root.to_str().unwrap()]).0);
+    assert_eq!(import("ann@example.org"), [1, 0, 0]);
+    let mut imap = log_in(&node, "ann@example.org");
+    for command in ["CREATE Done", "SELECT INBOX", "MOVE 1 Done"] {
+        imap.ok(command).unwrap();
+    }
+    assert!(node.cli(&["account", "remove", "ann@example.org", "--yes"]).status.success());
+    assert!(node.cli(&["undelete", "ann@example.org", "--into", "old@example.org", "--yes"]).status.success());
+    assert_eq!(import("old@example.org"), [0, 1, 0]);
+}
+
+#[test]
 fn pop3_shows_the_ids_that_the_old_server_had_saved() {
     let directory = tempfile::tempdir().unwrap();
     let (node, root) = (node(directory.path()), directory.path().join("Maildir"));

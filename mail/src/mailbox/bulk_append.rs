@@ -1,8 +1,8 @@
 //! Many messages on their way into one folder, as an import has them: one entry of the log takes as many as others on the shard do not
 //! notice, and is stored while the messages of the next arrive. Their order is that of the UIDs.
 
-use super::Mailboxes;
 use super::append::Appends;
+use super::{LeaseTerm, Mailboxes};
 use crate::accounts::Account;
 use cluster::runtime::{JoinHandle, spawn};
 use model::mailbox::MailboxCommand;
@@ -20,6 +20,7 @@ pub struct Filling {
     /// UIDs that the complete messages keep, and that of the message begun.
     uids: UidSet,
     uid: Option<Uid>,
+    term: LeaseTerm,
 }
 
 impl Mailboxes {
@@ -35,11 +36,18 @@ impl Mailboxes {
             stored: 0,
             uids: UidSet::new(),
             uid: None,
+            term: LeaseTerm::default(),
         }
     }
 }
 
 impl Filling {
+    /// Stores nothing after the end of a lease.
+    #[must_use]
+    pub fn within(self, term: LeaseTerm) -> Filling {
+        Filling { term, ..self }
+    }
+
     /// The folder.
     pub fn folder(&self) -> FolderId {
         self.appends.folder()
@@ -98,6 +106,7 @@ impl Filling {
         let (messages, uids) = (self.appends.take()?, std::mem::take(&mut self.uids));
         self.wait().await?;
         let (mailboxes, owner, folder) = (self.mailboxes.clone(), self.owner.clone(), self.appends.folder());
+        let term = self.term.clone();
         self.under_way = Some(spawn(async move {
             let count = messages.len() as u64;
             let account = owner.id;
@@ -106,7 +115,7 @@ impl Filling {
                 false => MailboxCommand::AppendAt { account, folder, uids, messages },
             };
             // Not observed: imported Junk is no correction. See `Mailboxes::report_import`.
-            match mailboxes.apply_unordered(&owner, command).await? {
+            match term.within(mailboxes.apply_unordered(&owner, command)).await? {
                 Reply::Appended { .. } => Ok(count),
                 _ => Err(StoreError::Internal),
             }

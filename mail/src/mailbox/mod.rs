@@ -12,6 +12,7 @@ mod fanout;
 pub mod foreign_names;
 pub(crate) mod full_text;
 mod handover;
+mod import_lease;
 mod junk_feedback;
 pub(crate) mod lookup;
 pub(crate) mod metadata;
@@ -36,6 +37,7 @@ pub use bulk_append::Filling;
 pub use download::Download;
 pub use fanout::Listener;
 pub use full_text::{FullText, Matches, texts_of};
+pub use import_lease::{ImportLease, LeaseError, LeaseTerm};
 pub use junk_feedback::{Mark, Trainer};
 pub(crate) use metadata::annotations;
 

@@ -69,8 +69,11 @@ registry! {
         GROUP_MEMBER: Family<Nested> = "group-member ";
         /// By domain: the latest lists of held spam that its postmaster was sent. It ends when none is held.
         HELD_SPAM_LISTED: Family<str> = "spam held-listed ";
-        /// By a hash of rescued or released spam and its recipient: which copy is being sent, or has arrived.
+        /// By a hash of rescued or released spam and its recipient: which copy is being sent, or has arrived. By a hash
+        /// of a held message's id and an address: that an operator has redirected it there.
         SPAM_SENT: Family<str> = "spam sent ";
+        /// The node that imports mail into the account. It keeps changing the row.
+        IMPORT_LEASE: Family<AccountId> = "import-lease ";
         /// The time since which Junk expires; absent while it does not.
         JUNK_SINCE: SettingKey = "spam junk-since";
         /// The time up to which a shard's kept mail was sampled.
@@ -227,6 +230,7 @@ mod tests {
             (FIRST_START_DONE, "first-start-done"),
             (FROM_CHECK, "from-check"),
             (HELD_SPAM_LISTED.of("x"), "spam held-listed x"),
+            (IMPORT_LEASE.of(AccountId(7)), "import-lease 7"),
             (JUNK_SINCE, "spam junk-since"),
             (KEPT_UNTIL.of(GroupId(7)), "spam kept-until 7"),
             (SPAM_SENT.of("x"), "spam sent x"),

@@ -42,6 +42,23 @@ pub fn append(data: &Path, name: &str, bytes: &[u8]) -> io::Result<()> {
     File::from(rustix::fs::open(data.join(name), flags, Mode::empty())?).write_all(bytes)
 }
 
+/// An empty file, created for the owner of the data directory if it is missing. Follows no link. Blocks.
+///
+/// # Errors
+/// As the system says.
+pub fn open_for_locking(data: &Path, name: &str) -> io::Result<File> {
+    let (path, owner) = (data.join(name), data.metadata()?);
+    let flags = OFlags::RDWR | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
+    let file = match rustix::fs::open(&path, flags | OFlags::CREATE | OFlags::EXCL, Mode::RUSR | Mode::WUSR) {
+        Err(rustix::io::Errno::EXIST) => return Ok(File::from(rustix::fs::open(&path, flags, Mode::empty())?)),
+        created => File::from(created?),
+    };
+    if rustix::process::geteuid().is_root() {
+        fchown(&file, Some(owner.uid()), Some(owner.gid()))?;
+    }
+    Ok(file)
+}
+
 /// `None` if the file is missing. Follows no link, since the node's user could have made one for root. Blocks.
 ///
 /// # Errors

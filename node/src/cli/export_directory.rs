@@ -8,11 +8,13 @@ use crate::migration::{Occupant, Unmarked, mark};
 use mail_api::admin::AccountDetails;
 use node_server::admin::TransferClient;
 use rustix::fs::Mode;
+use std::fs::{File, TryLockError};
 use std::io::{self, IsTerminal};
 use std::path::Path;
 
-/// Creates and marks it. Whatever this process creates from now on is for its owner only.
-pub fn claim(data: &Path, directory: &Path, account: &AccountDetails, consent: Consent) -> Result<(), Failure> {
+/// Creates and marks it, and keeps other exports out until the result is dropped. Whatever this process creates from
+/// now on is for its owner only.
+pub fn claim(data: &Path, directory: &Path, account: &AccountDetails, consent: Consent) -> Result<File, Failure> {
     let failed = |error: io::Error| Failure::from(about(directory, &error));
     let (address, shown) = (&account.item.address, directory.display());
     rustix::process::umask(Mode::from_raw_mode(0o077));
@@ -24,8 +26,9 @@ pub fn claim(data: &Path, directory: &Path, account: &AccountDetails, consent: C
     if real.starts_with(&real_data) {
         warn(&format!("{shown} is inside the node's data directory, and takes its space; move the export elsewhere"));
     }
+    let lock = lock(directory).map_err(failed)?;
     match Occupant::of(directory, account).map_err(failed)? {
-        Occupant::Same => return Ok(()),
+        Occupant::Same => return Ok(lock),
         Occupant::Other(owner) => {
             let text = format!("has the export of another account ({owner} at the time); use an empty directory");
             return Err(failed(io::Error::other(text)));
@@ -36,7 +39,17 @@ pub fn claim(data: &Path, directory: &Path, account: &AccountDetails, consent: C
         }
         Occupant::Nobody => {}
     }
-    mark(directory, account).map_err(failed)
+    mark(directory, account).map_err(failed)?;
+    Ok(lock)
+}
+
+fn lock(directory: &Path) -> io::Result<File> {
+    let file = File::open(directory)?;
+    match file.try_lock() {
+        Ok(()) => Ok(file),
+        Err(TryLockError::WouldBlock) => Err(io::Error::other("another export into this directory is running")),
+        Err(TryLockError::Error(error)) => Err(error),
+    }
 }
 
 /// Takes what may be another account's export out of a directory without a mark.
@@ -63,4 +76,14 @@ fn clear(directory: &Path, found: &Unmarked, address: &str, consent: Consent) ->
         }
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_directory_takes_one_export_at_a_time() {
+        let directory = tempfile::tempdir().unwrap();
+        let _first = super::lock(directory.path()).unwrap();
+        assert!(super::lock(directory.path()).is_err());
+    }
 }

@@ -6,8 +6,8 @@ use super::imap_accounts;
 use super::imap_server::Endpoint;
 use super::listing::{json, print};
 use crate::migration::{
-    Credentials, ExportFormat, FirstFolders, ImapSource, Intake, MaildirSource, MboxDialect, MboxSource, Report,
-    Source, Stop, Tls, Wishes, survey,
+    Credentials, ExportFormat, FirstFolders, ImapSource, ImportLock, Intake, MaildirSource, MboxDialect, MboxSource,
+    Report, Source, Stop, Tls, Wishes, survey,
 };
 use clap::{Args, Subcommand};
 use mail_api::admin::command;
@@ -241,7 +241,7 @@ pub fn import(data: &Path, command: ImportCommand) -> Result<Exit, Failure> {
 /// Copies a mailbox of the node of `data` into files.
 pub fn export(data: &Path, arguments: ExportArguments) -> Result<Exit, Failure> {
     let account = super::run::call(data, command::AccountShow { address: arguments.address })?;
-    super::export_directory::claim(data, &arguments.directory, &account, arguments.consent)?;
+    let _lock = super::export_directory::claim(data, &arguments.directory, &account, arguments.consent)?;
     let node = TransferClient::open(data, &account.item.address)?;
     let (report, done) = crate::migration::export(node, &arguments.directory, arguments.format);
     let exit = show(&report, done, arguments.listing);
@@ -270,11 +270,13 @@ fn copy(
 ) -> Result<Exit, Failure> {
     let mut address = address.to_owned();
     super::import::complete(data, vec![&mut address])?;
-    let mut node = TransferClient::open(data, &address)?;
-    if !how.dry_run {
-        let mut intake = Intake::new(node, FirstFolders::of(data, &address)?, wishes);
+    let lock = (!how.dry_run).then(|| ImportLock::take(data, &address)).transpose().map_err(failure)?;
+    let open = if how.dry_run { TransferClient::open } else { TransferClient::open_for_import };
+    let mut node = open(data, &address)?;
+    if let Some(lock) = &lock {
+        let mut intake = Intake::new(node, FirstFolders::of(lock), wishes);
         if let Some(path) = mbox {
-            intake = intake.following_growth(data, &address, path);
+            intake = intake.following_growth(lock, path);
         }
         let (report, done) = intake.run(source);
         return show(&report, done, how.listing);
@@ -302,7 +304,7 @@ fn show(report: &Report, done: Result<(), Stop>, how: Listing) -> Result<Exit, F
         print(&format!("{}\n", report.summary()))?;
     }
     if let Err(stop) = done {
-        if report.copied + report.already_there > 0 {
+        if report.copied + report.already_there + report.unconfirmed > 0 {
             eprintln!("mailnode: incomplete; run the command again to resume");
         }
         return Err(failure(stop));

@@ -39,6 +39,13 @@ pub(super) struct Placed<'a> {
     pub labels: Labels,
 }
 
+impl Placed<'_> {
+    /// Whether the next expunge removes only `other`, which therefore must not take its place.
+    pub fn would_outlast(&self, other: &Placed<'_>) -> bool {
+        labels::is_deleted(&other.labels) && !labels::is_deleted(&self.labels)
+    }
+}
+
 struct Stored<'a> {
     placed: Placed<'a>,
     origin: Origin,
@@ -138,6 +145,9 @@ impl Intake {
 
     /// Removes the cut copy of an earlier run.
     pub(super) fn replace(&mut self, cut: &Placed<'_>, whole: &mut Placed<'_>) -> Result<(), Stop> {
+        if cut.would_outlast(whole) {
+            return Ok(());
+        }
         self.remove(cut, whole)?;
         self.seen.replacements.insert((whole.folder.id, whole.item.uid));
         self.report.note(format!("{}, UID {} here", whole.folder.name, whole.item.uid), REPLACED);
@@ -156,9 +166,7 @@ impl Intake {
     fn remove(&mut self, double: &Placed<'_>, kept: &mut Placed<'_>) -> Result<(), Stop> {
         let (folder, uid, mut deleted) = (double.folder.id, double.item.uid, Labels::default());
         labels::set(&mut deleted, Flags::DELETED);
-        // Who has deleted the damaged copy wants the good one.
-        let wanted = Labels { flags: double.labels.flags & !deleted.flags, keywords: double.labels.keywords.clone() };
-        if let Some(labels) = labels::missing(&wanted, &kept.labels) {
+        if let Some(labels) = labels::missing(&double.labels, &kept.labels) {
             kept.labels.flags |= labels.flags;
             kept.labels.keywords.extend(labels.keywords.iter().cloned());
             self.node.call(&TransferRequest::AddFlags {

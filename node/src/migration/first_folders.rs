@@ -6,13 +6,13 @@
 //! writing an entry before its message is stored, and an interrupted run leaves no message unrecorded.
 
 use super::known::digest;
+use super::lock::ImportLock;
 use super::report::Report;
-use super::source::Digest;
-use mail_api::admin::command;
-use node_server::admin::{Client, ClientError, FolderItem, TransferClient};
+use super::source::{Digest, Stop};
+use node_server::admin::{ClientError, FolderItem, TransferClient};
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
 use node_server::state_file;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -40,12 +40,34 @@ pub struct FirstFolders {
 }
 
 impl FirstFolders {
-    /// Those of an account, which stays the same when it is renamed or undeleted.
-    pub fn of(data: &Path, address: &str) -> Result<FirstFolders, ClientError> {
-        let account = Client::connect(data)?.call(command::AccountShow { address: address.to_owned() })?;
-        let id = account.former_ids.iter().copied().fold(account.item.id, u64::min);
-        let (data, name) = (data.to_owned(), format!("import-folders.{id}"));
-        Ok(FirstFolders { data, name, entries: Vec::new(), current: Key::default(), is_writable: false })
+    /// Those of the locked account.
+    pub fn of(lock: &ImportLock) -> FirstFolders {
+        FirstFolders::by_id(&lock.data, lock.account)
+    }
+
+    fn by_id(data: &Path, account: u64) -> FirstFolders {
+        let (data, name) = (data.to_owned(), format!("import-folders.{account}"));
+        FirstFolders { data, name, entries: Vec::new(), current: Key::default(), is_writable: false }
+    }
+
+    /// Adds the entries of a removed account to those of the account that has got its mail.
+    ///
+    /// # Errors
+    /// When an import into that account is running, or a file is unusable.
+    pub fn inherit(data: &Path, removed: u64, address: &str) -> Result<(), Stop> {
+        let failed = |error: io::Error| Stop::Source(format!("{}: {error}", data.display()));
+        let mut theirs = FirstFolders::by_id(data, removed).read().map_err(failed)?;
+        if theirs.is_empty() {
+            return Ok(());
+        }
+        let lock = ImportLock::take(data, address)?;
+        let mut own = FirstFolders::of(&lock);
+        own.entries = own.read().map_err(failed)?;
+        // An undelete can be repeated.
+        let known = BTreeSet::from_iter(own.entries.iter().copied());
+        theirs.retain(|entry| !known.contains(entry));
+        own.entries.append(&mut theirs);
+        own.write().map_err(failed)
     }
 
     /// Begins a run. Afterwards the file has exactly one entry for each message in the account's `folders`.
@@ -65,8 +87,7 @@ impl FirstFolders {
             Vec::new()
         });
         self.entries = trace(recorded, present);
-        let bytes: Vec<u8> = self.entries.iter().flat_map(|it| it.folder.into_iter().chain(it.hash)).collect();
-        let written = state_file::replace_durably(&self.data, &self.name, &bytes);
+        let written = self.write();
         self.is_writable = written.inspect_err(|error| self.note(error, report)).is_ok();
         Ok(())
     }
@@ -89,6 +110,11 @@ impl FirstFolders {
                 state_file::append(&self.data, &self.name, &[self.current.as_slice(), hash.as_slice()].concat());
             self.is_writable = written.inspect_err(|error| self.note(error, report)).is_ok();
         }
+    }
+
+    fn write(&self) -> io::Result<()> {
+        let bytes: Vec<u8> = self.entries.iter().flat_map(|it| it.folder.into_iter().chain(it.hash)).collect();
+        state_file::replace_durably(&self.data, &self.name, &bytes)
     }
 
     /// Ignores a last entry that is incomplete.

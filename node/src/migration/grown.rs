@@ -5,6 +5,7 @@ use super::brought::short;
 use super::doubles::Placed;
 use super::intake::Intake;
 use super::known::digest;
+use super::lock::ImportLock;
 use super::source::{Digest, Item, Stop};
 use super::tails::Tails;
 use serde::{Deserialize, Serialize};
@@ -67,8 +68,8 @@ impl Growth {
 impl Intake {
     /// For [`Self::run`] with the mbox store at `path`: a last message that has grown replaces its truncated copy.
     #[must_use]
-    pub fn following_growth(mut self, data: &Path, address: &str, path: &Path) -> Intake {
-        self.tails = Some(Tails::read(data, address, path, &mut self.report));
+    pub fn following_growth(mut self, lock: &ImportLock, path: &Path) -> Intake {
+        self.tails = Some(Tails::read(lock, path, &mut self.report));
         self
     }
 

@@ -155,6 +155,7 @@ impl Intake {
             // Keeps what has arrived. If that fails too, the first cause is the one to show.
             let _ = self.settle();
         }
+        self.report.unconfirmed = self.unsettled.0;
         self.progress.finish();
         (self.report, done)
     }
@@ -173,7 +174,11 @@ impl Intake {
         order.sort_by_key(|at| folders.get(*at).is_some_and(|folder| folder.role == Some(Role::All)));
         for at in order {
             if let (Some(folder), Some(target)) = (folders.get(at), targets.get(at)) {
-                self.copy_folder(source, at, (folder, target))?;
+                let copied = self.copy_folder(source, at, (folder, target));
+                if matches!(copied, Err(Stop::Node(_))) {
+                    self.report.note(&target.name, "the import stopped in this folder");
+                }
+                copied?;
             }
         }
         self.replace_moved()
@@ -370,10 +375,11 @@ impl Intake {
 
     /// Waits until the node has stored everything.
     pub(super) fn settle(&mut self) -> Result<(), Stop> {
-        let (messages, bytes) = std::mem::take(&mut self.unsettled);
+        let (messages, bytes) = self.unsettled;
         if messages > 0 {
             self.report.copied += self.node.settle()?;
             self.report.bytes += bytes;
+            self.unsettled = (0, 0);
             if let Some(recording) = &mut self.recording {
                 recording.brought.confirm_sent()?;
             }

@@ -32,11 +32,16 @@ pub fn add(labels: &mut Labels, name: &str) {
     }
 }
 
-/// What `wanted` has and `there` lacks; `None` when that is nothing.
+/// Whether the next expunge removes the message.
+pub fn is_deleted(labels: &Labels) -> bool {
+    Flags(labels.flags.into()).contains(Flags::DELETED)
+}
+
+/// What `wanted` has and `there` lacks; `None` when that is nothing. Never `\Deleted`: mail that is here stays.
 pub fn missing(wanted: &Labels, there: &Labels) -> Option<Labels> {
     let lacks = |name: &&String| !there.keywords.iter().any(|known| known.eq_ignore_ascii_case(name));
     let keywords: Vec<String> = wanted.keywords.iter().filter(lacks).cloned().collect();
-    let flags = wanted.flags & !there.flags;
+    let flags = wanted.flags & !there.flags & !(Flags::DELETED.0 as u8);
     (flags != 0 || !keywords.is_empty()).then_some(Labels { flags, keywords })
 }
 
@@ -54,5 +59,11 @@ mod tests {
         let there = Labels { flags: 5, keywords: vec!["WORK".to_owned()] };
         assert_eq!(missing(&labels, &there), Some(Labels { flags: 0, keywords: vec!["$Forwarded".to_owned()] }));
         assert_eq!(missing(&there, &there), None);
+    }
+
+    #[test]
+    fn mail_that_is_here_never_gains_deleted() {
+        let gained = |flags| missing(&Labels { flags, ..Labels::default() }, &Labels::default()).map(|it| it.flags);
+        assert_eq!([gained(8), gained(9)], [None, Some(1)]);
     }
 }

@@ -113,6 +113,9 @@ impl Intake {
 
     /// Puts the whole message where the cut copy is, unless mail expires there. `whole` follows it if it moves.
     pub(super) fn replace_anywhere<'a>(&mut self, cut: &Placed<'a>, whole: &mut Placed<'a>) -> Result<(), Stop> {
+        if cut.would_outlast(whole) {
+            return Ok(());
+        }
         if cut.folder.id == whole.folder.id || is_for_discarded_mail(cut.folder) {
             return self.replace(cut, whole);
         }

@@ -44,7 +44,7 @@ impl Intake {
     pub(super) fn destination(&mut self, folder: &SourceFolder, target: &Target) -> Result<Option<FolderItem>, Stop> {
         let Some(recording) = &mut self.recording else {
             let here = self.prepare(folder, target)?;
-            self.growth = self.tails.as_mut().map(|tails| Growth::after(tails.enter(&folder.levels, here.id)));
+            self.growth = self.tails.as_mut().map(|tails| Growth::after(tails.enter(&folder.levels, &here.name)));
             return Ok(Some(here));
         };
         let number = recording.brought.folder(&folder.levels);

@@ -13,6 +13,9 @@ pub struct Report {
     pub copied: u64,
     /// Their bytes.
     pub bytes: u64,
+    /// Messages that were sent before the import stopped, of which the node may have stored any number.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub unconfirmed: u64,
     /// Messages that were there before.
     pub already_there: u64,
     /// Those of them that have been moved to another folder here.
@@ -87,6 +90,9 @@ impl Report {
         let mut text = format!("{} copied{size}, {} already present", self.copied, self.already_there);
         if self.moved > 0 {
             let _ = write!(text, " ({} moved to other folders)", self.moved);
+        }
+        if self.unconfirmed > 0 {
+            let _ = write!(text, ", {} sent but not confirmed", self.unconfirmed);
         }
         if self.left_out_count > 0 {
             let _ = write!(text, ", {} left out", self.left_out_count);

@@ -3,6 +3,7 @@
 
 use super::brought::short;
 use super::grown::Tail;
+use super::lock::ImportLock;
 use super::report::Report;
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
 use node_server::state_file;
@@ -26,11 +27,11 @@ pub(super) struct Tails {
 
 impl Tails {
     /// Those of the mbox store at `path`; empty before its first import into that account.
-    pub fn read(data: &Path, address: &str, path: &Path, report: &mut Report) -> Tails {
+    pub fn read(lock: &ImportLock, path: &Path, report: &mut Report) -> Tails {
         let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
-        let hash = blake3::hash(format!("{}\n{}", address.to_lowercase(), path.display()).as_bytes());
+        let hash = blake3::hash(format!("{}\n{}", lock.account, path.display()).as_bytes());
         let mut tails = Tails {
-            data: data.to_owned(),
+            data: lock.data.clone(),
             name: format!("mbox-import.{}.json", data_encoding::HEXLOWER.encode(&short(hash.as_bytes()))),
             by_folder: BTreeMap::new(),
             passes: BTreeMap::new(),
@@ -43,12 +44,12 @@ impl Tails {
         tails
     }
 
-    /// Begins a folder of the source that goes into the folder with the id `here`. Returns its recorded tail.
-    pub fn enter(&mut self, levels: &[String], here: u64) -> Option<Tail> {
+    /// Begins a folder of the source that goes into the folder named `here`. Returns its recorded tail.
+    pub fn enter(&mut self, levels: &[String], here: &str) -> Option<Tail> {
         let name = levels.join("/");
         let pass = self.passes.entry(name.clone()).or_default();
         *pass += 1;
-        self.current = format!("{here} {pass} {name}");
+        self.current = format!("{here:?} {pass} {name}");
         self.by_folder.get(&self.current).copied()
     }
 

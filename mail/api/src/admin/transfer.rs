@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum TransferRequest {
+    /// Begins an import, before anything is listed. Refused while another node imports into the account.
+    Import,
     /// Lists the folders by name.
     Folders,
     /// Creates a folder with its missing parents; one that exists stays as it is.

@@ -48,6 +48,7 @@ const SETTINGS: &[(&str, Owner)] = {
         ("former-tie ", Account(Holding::ListMember)),
         ("from-check", Cluster),
         ("group-member ", Account(Holding::Group)),
+        ("import-lease ", Account(Holding::State)),
         ("last-login ", Account(Holding::State)),
         ("leader-zone", Cluster),
         ("node-zone ", Cluster),

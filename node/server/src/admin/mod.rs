@@ -37,7 +37,7 @@ pub use readiness::obstacle;
 pub use server::serve;
 pub use service::{NodeFacts, commands};
 pub use socket::bind;
-pub use transfer::{TransferClient, Transfers};
+pub use transfer::{Connections, TransferClient, Transfers};
 
 /// The socket's name in the data directory.
 pub const SOCKET_NAME: &str = "admin.sock";

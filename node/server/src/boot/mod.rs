@@ -419,8 +419,12 @@ async fn serve(
         search,
         alerts: alerts.clone(),
     };
-    let transfers =
-        Transfers { directory: services.directory.clone(), mailboxes: mailboxes.clone(), outbox: outbox.clone() };
+    let transfers = Transfers {
+        directory: services.directory.clone(),
+        mailboxes: mailboxes.clone(),
+        outbox: outbox.clone(),
+        connections: admin::Connections::default(),
+    };
     let commands = Arc::new(admin::commands(services, facts, passkeys, mailboxes.clone(), outbox.delivery.clone()));
     history::start(services, Arc::clone(&commands)).await;
     peer_rpc::answer(services, Arc::downgrade(&commands));

@@ -8,7 +8,7 @@ use super::import::about;
 use super::listing::{json, print};
 use super::mail::ImapAccountsArguments;
 use crate::migration::{
-    FirstFolders, ImapServer, ImapSource, Intake, Report, Stop, Surveyed, Wishes, print_line, survey,
+    FirstFolders, ImapServer, ImapSource, ImportLock, Intake, Report, Stop, Surveyed, Wishes, print_line, survey,
 };
 use indicatif::HumanBytes;
 use list::Entry;
@@ -92,13 +92,15 @@ impl Batch<'_> {
 
     fn copy(&self, entry: &Entry, outcome: &mut Outcome) -> Result<(), Stop> {
         let server = entry.source.clone().map_err(Stop::Source)?;
-        let mut node = TransferClient::open(self.data, &entry.address)?;
+        let lock = (!self.dry_run).then(|| ImportLock::take(self.data, &entry.address)).transpose()?;
+        let open = if self.dry_run { TransferClient::open } else { TransferClient::open_for_import };
+        let mut node = open(self.data, &entry.address)?;
         let mut source = self.log_in(server)?;
-        if self.dry_run {
+        let Some(lock) = &lock else {
             outcome.folders = Some(survey(&mut source, &mut node, &self.wishes, &mut outcome.report)?);
             return Ok(());
-        }
-        let intake = Intake::new(node, FirstFolders::of(self.data, &entry.address)?, self.wishes.clone());
+        };
+        let intake = Intake::new(node, FirstFolders::of(lock), self.wishes.clone());
         let (report, done) = intake.named(&entry.address).run(&mut source);
         outcome.report = report;
         done

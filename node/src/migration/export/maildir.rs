@@ -1,4 +1,4 @@
-//! Writes a folder as Dovecot keeps it in a Maildir: also its UIDs and keywords. Messages that are there from an earlier export stay.
+//! Writes a folder as Dovecot keeps it in a Maildir: also its UIDs and keywords. Intact messages of an earlier export stay.
 
 use super::FolderWriter;
 use super::surplus::{messages_in, names_in};
@@ -94,7 +94,7 @@ impl FolderWriter for Writer {
         if *old != self.name {
             fs::rename(self.path.join("cur").join(old), self.path.join("cur").join(&self.name))?;
         }
-        Ok(true)
+        Ok(is_intact(&self.path.join("cur").join(&self.name), item).unwrap_or(false))
     }
 
     fn begin(&mut self, item: &MessageItem, _: &Labels) -> io::Result<()> {
@@ -136,6 +136,17 @@ impl FolderWriter for Writer {
             count => Err(io::Error::other(format!("{count} keywords were skipped: Maildir supports 26 per folder"))),
         }
     }
+}
+
+/// Whether the file has exactly the bytes of the message.
+fn is_intact(path: &Path, item: &MessageItem) -> io::Result<bool> {
+    let found = path.metadata()?;
+    if !found.is_file() || found.len() != item.size {
+        return Ok(false);
+    }
+    let mut hasher = blake3::Hasher::new();
+    io::copy(&mut File::open(path)?, &mut hasher)?;
+    Ok(hasher.finalize().to_hex().as_str() == item.hash)
 }
 
 /// Whether a folder has a message that no export has written.
@@ -209,7 +220,8 @@ mod tests {
             messages: 1,
             bytes: 4,
         };
-        let item = MessageItem { uid: 5, hash: "ab".repeat(32), size: 4, internal_date: 1_000, flags: 0 };
+        let hash = blake3::hash(b"mail").to_hex().to_string();
+        let item = MessageItem { uid: 5, hash, size: 4, internal_date: 1_000, flags: 0 };
         let run = |labels: &Labels| {
             let path = directory.path().join(".Entw&APw-rfe.v1_0");
             let mut writer = Writer::open(path.clone(), &folder).unwrap();
@@ -230,5 +242,10 @@ mod tests {
         };
         assert_eq!(run(&Labels { flags: 1, keywords: vec!["Work".to_owned()] }), (false, "Sa".to_owned()));
         assert_eq!(run(&Labels { flags: 5, keywords: vec!["Home".to_owned()] }), (true, "FSb".to_owned()));
+        for damaged in ["ma", "m\0il"] {
+            let mut files = fs::read_dir(directory.path().join(".Entw&APw-rfe.v1_0/cur")).unwrap();
+            fs::write(files.next().unwrap().unwrap().path(), damaged).unwrap();
+            assert_eq!(run(&Labels::default()), (false, String::new()));
+        }
     }
 }

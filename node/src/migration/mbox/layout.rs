@@ -19,6 +19,7 @@ use std::os::unix::fs::FileExt;
 
 pub const SUBSCRIPTIONS: &str = ".subscriptions";
 pub const NOT_MBOX: &str = "not an mbox file";
+const UNFINISHED: &str = "part of an export that has not finished; run the export again";
 /// Indexes, settings and logs that programs keep beside their mail.
 const SIDE_EXTENSIONS: [&str; 11] =
     ["msf", "dat", "html", "json", "plist", "lock", "toc", "ini", "db", "sqlite", "log"];
@@ -67,7 +68,9 @@ pub fn arrange(mut files: Vec<MailFile>, exported: &Exported, report: &mut Repor
     let (mut arranged, mut reported) = (Vec::new(), HashSet::new());
     for file in files {
         let directory = file.place.rsplit_once('/').map_or("", |(directory, _)| directory);
-        if file.names.is_empty() {
+        if file.place.ends_with(".mbox.part") {
+            report.problem(file.place, UNFINISHED);
+        } else if file.names.is_empty() {
             arranged.push((file, SourceFolder::default()));
         } else if let Some(levels) = exported.get(&file.names).cloned() {
             arranged.push((file, SourceFolder { levels, subscribed: true, ..SourceFolder::default() }));
@@ -192,4 +195,18 @@ fn subscriptions(file: &MailFile) -> Option<HashSet<Vec<String>>> {
     file.read_exact_at(&mut text, range.start).ok()?;
     let levels = |line: &[u8]| line.trim_ascii_end().split(|byte| b"\t/".contains(byte)).map(decode_name).collect();
     Some(text.split(|byte| *byte == b'\n').map(levels).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_files_of_an_unfinished_export_are_problems() {
+        let (top, mut report) = (tempfile::tempdir().unwrap(), Report::default());
+        std::fs::write(top.path().join("INBOX.mbox.part"), "From a Thu Jan  1 00:00:00 2026\nSubject: a\n").unwrap();
+        let files = super::super::files::list(top.path(), None, &mut report).unwrap();
+        assert!(arrange(files, &Exported::new(), &mut report).is_empty());
+        assert_eq!(report.problem_count, 1);
+    }
 }

@@ -30,6 +30,20 @@ impl TransferClient {
         Ok(TransferClient { from: BufReader::with_capacity(TRANSFER_PIECE_BYTES_MAX, stream), to })
     }
 
+    /// As [`Self::open`], and keeps imports on other nodes out until it is dropped.
+    ///
+    /// # Errors
+    /// Also a refusal while one of those runs.
+    pub fn open_for_import(data: &Path, address: &str) -> Result<TransferClient, ClientError> {
+        let mut client = TransferClient::open(data, address)?;
+        let closed = [io::ErrorKind::UnexpectedEof, io::ErrorKind::ConnectionReset];
+        match client.call(&TransferRequest::Import) {
+            // A node of an earlier release closes the connection on a request that it cannot decode.
+            Err(ClientError::Broken(error)) if closed.contains(&error.kind()) => TransferClient::open(data, address),
+            begun => begun.map(|_| client),
+        }
+    }
+
     /// One request that has a reply.
     ///
     /// # Errors

@@ -10,12 +10,14 @@
 //! ```
 
 mod client;
+mod connections;
 mod listing;
 mod personal;
 mod rows;
 mod server;
 
 pub use client::TransferClient;
+pub use connections::Connections;
 pub use server::Transfers;
 
 /// Ends a message.

@@ -1,6 +1,7 @@
 //! The node's side of a transfer: one request after the other, until the client closes the connection.
 
 use super::super::{AdminError, frame};
+use super::connections::Connections;
 use super::listing::{Listing, Of};
 use super::{END, GIVEN_UP, personal, rows};
 use crate::admin::protocol::{Response, VERSION};
@@ -9,7 +10,7 @@ use mail::accounts::Account;
 use mail::delegation::Kinds;
 use mail::directory::Directory;
 use mail::jmap::Outbox;
-use mail::mailbox::{BodyStream, Filling, Mailboxes};
+use mail::mailbox::{BodyStream, Filling, ImportLease, LeaseError, LeaseTerm, Mailboxes};
 use mail::scripts::AccountScripts;
 use mail_api::admin::{Adopt, Command, FolderUse, Labels, TransferReply, TransferRequest, command};
 use mail_operations::admin::unreadable;
@@ -18,6 +19,7 @@ use model::mailbox::{MailboxCommand, StoreMode};
 use model::{BodyHash, Flags, FolderId, Reply, Uid, UidSet};
 use protocols::imap::store::{FlagNames, StoreError};
 use std::io;
+use std::os::fd::AsFd;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::UnixStream;
 use tokio::net::unix::OwnedWriteHalf;
@@ -32,6 +34,8 @@ pub struct Transfers {
     pub mailboxes: Mailboxes,
     /// Knows the addresses that an identity may have.
     pub outbox: Outbox,
+    /// Those that are being served.
+    pub connections: Connections,
 }
 
 impl Transfers {
@@ -46,6 +50,11 @@ impl Transfers {
     /// When the connection ends early or carries something else than requests.
     pub async fn serve(&self, address: &str, mut stream: UnixStream, stop: &CancellationToken) -> io::Result<()> {
         let opened = self.open(address).await;
+        let socket = stream.as_fd().try_clone_to_owned()?;
+        let _connection = match &opened {
+            Ok(owner) => Some(self.connections.enter(owner.id, socket).await),
+            Err(_) => None,
+        };
         let result = opened.as_ref().map_err(Clone::clone).and_then(|_| command::Transfer::encode(&()));
         stream.write_all(&frame::encode(&Response { version: VERSION, result })?).await?;
         let Ok(owner) = opened else { return Ok(()) };
@@ -53,8 +62,18 @@ impl Transfers {
         let (from, to) = stream.into_split();
         let from = BufReader::with_capacity(TRANSFER_PIECE_BYTES_MAX, from);
         let (mailboxes, bodies) = (self.mailboxes.clone(), self.mailboxes.body_stream(&owner).verifying());
-        let session =
-            Session { mailboxes, owner, bodies, from, to, is_import: false, filling: None, stored: 0, failed: None };
+        let session = Session {
+            mailboxes,
+            owner,
+            bodies,
+            from,
+            to,
+            is_import: false,
+            lease: None,
+            filling: None,
+            stored: 0,
+            failed: None,
+        };
         tokio::select! {
             () = stop.cancelled() => Ok(()),
             served = session.run(&self.outbox) => served,
@@ -84,6 +103,7 @@ struct Session {
     to: OwnedWriteHalf,
     /// Whether the client has sent a message.
     is_import: bool,
+    lease: Option<ImportLease>,
     filling: Option<Filling>,
     /// Messages stored in other folders since the client settled.
     stored: u64,
@@ -100,13 +120,53 @@ impl Drop for Session {
 }
 
 impl Session {
+    /// Ends only when nothing is being stored any more; see [`Connections`].
     async fn run(mut self, outbox: &Outbox) -> io::Result<()> {
+        let served = self.serve_requests(outbox).await;
+        if let Some(filling) = &mut self.filling {
+            filling.discard();
+            // The client is gone, and its rerun finds out what is missing.
+            let _ = filling.settle().await;
+        }
+        if let Some(lease) = self.lease.take() {
+            lease.release().await;
+        }
+        served
+    }
+
+    async fn take_lease(&mut self) -> Result<(), LeaseError> {
+        if self.lease.is_none() {
+            self.lease = self.mailboxes.lease_for_import(&self.owner).await?;
+        }
+        Ok(())
+    }
+
+    fn term(&self) -> LeaseTerm {
+        self.lease.as_ref().map(ImportLease::term).unwrap_or_default()
+    }
+
+    async fn begin_import(&mut self) -> Result<TransferReply, AdminError> {
+        match self.take_lease().await {
+            Ok(()) => Ok(TransferReply::Done),
+            Err(LeaseError::Store(error)) => Err(in_words(error)),
+            Err(LeaseError::Held) => Err(AdminError::refused(format!(
+                "an import into {} is running on another node; run this one when that has ended",
+                self.owner.address
+            ))),
+        }
+    }
+
+    async fn serve_requests(&mut self, outbox: &Outbox) -> io::Result<()> {
         loop {
             let next = tokio::time::timeout(TRANSFER_IDLE_TIMEOUT, frame::read::<TransferRequest>(&mut self.from));
             let Some(request) = next.await?? else { return Ok(()) };
             match request {
                 TransferRequest::Append { folder, labels, internal_date, uid } => {
                     self.append(FolderId(folder), labels, (internal_date, uid)).await?;
+                }
+                TransferRequest::Import => {
+                    let result = self.begin_import().await;
+                    self.reply(result).await?;
                 }
                 TransferRequest::Read { hash, size } => self.read_body(&hash, size).await?,
                 TransferRequest::Jmap { method, arguments } => {
@@ -185,6 +245,7 @@ impl Session {
             }
             // They have replies of their own.
             TransferRequest::Append { .. }
+            | TransferRequest::Import
             | TransferRequest::Read { .. }
             | TransferRequest::Jmap { .. }
             | TransferRequest::Scripts
@@ -213,13 +274,14 @@ impl Session {
     }
 
     async fn change(&self, command: MailboxCommand) -> Result<TransferReply, StoreError> {
-        self.mailboxes.change(&self.owner, command).await.map(|_| TransferReply::Done)
+        self.term().within(self.mailboxes.change(&self.owner, command)).await.map(|_| TransferReply::Done)
     }
 
     async fn copy(&self, (folder, uid): (u64, Uid), to: u64, remove: bool) -> Result<TransferReply, StoreError> {
         let (source, destination, uids) = (FolderId(folder), FolderId(to), UidSet::from_ranges(vec![(uid, uid)]));
         let command = MailboxCommand::Copy { account: self.owner.id, source, destination, uids, remove };
-        let Reply::Copied { to: copies, .. } = self.mailboxes.change(&self.owner, command).await? else {
+        let reply = self.term().within(self.mailboxes.change(&self.owner, command)).await?;
+        let Reply::Copied { to: copies, .. } = reply else {
             return Err(StoreError::Internal);
         };
         copies.ranges().first().map(|(first, _)| TransferReply::Copied(*first)).ok_or(StoreError::Gone)
@@ -276,8 +338,13 @@ impl Session {
             self.stored += other.settle().await?;
             self.filling = None;
         }
+        if !self.is_import {
+            // The command line of an earlier release does not ask for it.
+            self.take_lease().await.map_err(|_| StoreError::Unavailable)?;
+        }
         self.is_import = true;
-        let filling = self.filling.get_or_insert_with(|| self.mailboxes.fill(&self.owner, folder));
+        let term = self.term();
+        let filling = self.filling.get_or_insert_with(|| self.mailboxes.fill(&self.owner, folder).within(term));
         filling.start(names(labels), date, uid)
     }
 

@@ -6,7 +6,9 @@ use super::super::plan::Step;
 use super::super::report::{Findings, Status};
 use super::Node;
 use crate::migration::brought::{Brought, Comparison, Unfinished};
-use crate::migration::{FirstFolders, Intake, MaildirSource, MboxSource, Owner, Report, Source, Stop, Wishes};
+use crate::migration::{
+    FirstFolders, ImportLock, Intake, MaildirSource, MboxSource, Owner, Report, Source, Stop, Wishes,
+};
 use node_server::admin::{ClientError, TransferClient};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -26,14 +28,16 @@ impl Node {
         let address = self.renames.current(former);
         let id = self.ledger.owner(former).0.ok_or_else(|| Stop::Source("the account was removed".to_owned()));
         let steps = Vec::from_iter(steps.iter().map(|step| self.renames.step(step)));
-        let read = id.and_then(|id| Brought::read(&self.data, id)).and_then(|mut brought| {
+        let read = id.and_then(|id| {
+            let lock = ImportLock::take(&self.data, &address)?;
+            let mut brought = Brought::read(&self.data, id)?;
             if brought.is_new() {
-                brought.adopt(&mut TransferClient::open(&self.data, &address)?)?;
+                brought.adopt(&mut TransferClient::open_for_import(&self.data, &address)?)?;
             }
-            Ok(brought)
+            Ok((lock, brought))
         });
-        let mut brought = match read {
-            Ok(brought) => brought,
+        let (lock, mut brought) = match read {
+            Ok(read) => read,
             Err(Stop::Node(error)) if !error.is_refusal() => return Err(error),
             Err(stop) => {
                 for step in &steps {
@@ -51,13 +55,13 @@ impl Node {
             let Change::Mail { store, path, owner, .. } = &step.change else { continue };
             let mut report = Report::default();
             let mut copy = || -> Result<(), Stop> {
-                let mut node = TransferClient::open(&self.data, &address)?;
+                let mut node = TransferClient::open_for_import(&self.data, &address)?;
                 if *store == Store::Sieve {
                     return brought.with_scripts(|done| scripts(&mut node, path, *owner, done, &mut report));
                 }
                 let mut source = open(*store, path, *owner, &unfinished)?;
                 let wishes = Wishes { keep_uids: *store == Store::Maildir, below: None };
-                let intake = Intake::new(node, FirstFolders::of(&self.data, &address)?, wishes);
+                let intake = Intake::new(node, FirstFolders::of(&lock), wishes);
                 let mbox = (*store == Store::Mbox).then(|| path.display().to_string());
                 let (copied, done) = intake.named(&address).run_recorded(source.as_mut(), mbox, &mut brought);
                 report = copied;
