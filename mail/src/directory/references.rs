@@ -23,8 +23,18 @@ pub fn inherited(
     if addresses.is_empty() {
         return Ok(Vec::new());
     }
-    let (routing, follower) = (directory.routing(), &directory.shared.references);
+    let follower = &directory.shared.references;
     let mut found = follower.read(cluster, GroupId::DIRECTORY, 0, |index, rows| in_rows(index, &rows, addresses))?;
+    found.extend(in_routes(directory, addresses)?);
+    Ok(found)
+}
+
+/// The part of [`inherited`] that does not follow a rename.
+///
+/// # Errors
+/// When the rows cannot be read.
+pub fn in_routes(directory: &Directory, addresses: &[String]) -> Result<Vec<(String, Note)>, ReadError> {
+    let (routing, mut found) = (directory.routing(), Vec::new());
     for address in addresses {
         let rules = directory.with_rows(|rows| rules(rows, &routing, address))?;
         // Lesser roles only learn that its mail does not arrive.

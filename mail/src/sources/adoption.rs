@@ -58,6 +58,11 @@ pub fn is_abandoned(rows: &dyn Read, address: &str) -> Result<bool, ReadError> {
     Ok(view::alias(rows, address)?.is_none() && !former_holders(rows, address)?.is_empty())
 }
 
+/// Whether an account was a leaver's, or its address has been lost before, as by an account that was undeleted since.
+pub(super) fn may_be_anothers(rows: &dyn Read, account: AccountId, address: &str) -> Result<bool, ReadError> {
+    Ok(view::setting(rows, &departure::last_leave(account))?.is_some() || !former_holders(rows, address)?.is_empty())
+}
+
 /// Also those who had it by way of a domain alias.
 fn former_holders(rows: &dyn Read, address: &str) -> Result<Vec<AccountId>, ReadError> {
     let (mut found, (local, domain)) = (holders::ever(rows, address)?, address.rsplit_once('@').unwrap_or_default());

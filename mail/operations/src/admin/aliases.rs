@@ -5,7 +5,7 @@ use super::errors::{explained, not_local, too_many_targets, unreadable};
 use super::paging::fitting;
 use super::routing::mentions;
 use super::send_as::parse_grant;
-use super::{Admin, references};
+use super::{Admin, references, withheld};
 use mail::directory::{Directory, login_name};
 use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail::recipients::Fanout;
@@ -44,12 +44,20 @@ async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AddressCh
         (Refusal::Limit, limits()),
     ];
     let wildcard = wildcard_warning(&address);
+    // A script that repeats an alias decides nothing.
+    let is_repeated = members(admin, &address)?.is_some_and(|old| old == targets);
     let command = DirectoryCommand::SetAlias { address: address.clone(), targets: targets.clone() };
     let (reply, inherited) = admin.try_to_assign(command).await?;
     explained(reply, alias, &wording)?;
     super::departures::forget_members(admin, &address).await?;
+    let handover = if is_repeated {
+        let still = |remedy: String| Note::new(format!("{address} is withheld for a new user; {remedy}"), &[&address]);
+        withheld::remedy(admin, &address)?.map(still)
+    } else {
+        withheld::end(admin, &address).await?
+    };
     let mut change = redirected(admin, replaced, targets).await?;
-    change.warnings.extend(wildcard.into_iter().chain(inherited));
+    change.warnings.extend(wildcard.into_iter().chain(handover).chain(inherited));
     change.warnings.extend(foreign_lists(admin, &address).await?);
     change.warnings.extend(mentions::warnings(admin, &address)?);
     Ok(change)

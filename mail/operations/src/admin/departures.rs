@@ -1,9 +1,9 @@
 //! Takes a removed account out of what names it, and puts an undeleted one back. Each tie is recorded before it
 //! changes, so a command that is repeated after an interruption loses none.
 
-use super::Admin;
 use super::errors::unreadable;
 use super::inventory::describe;
+use super::{Admin, withheld};
 use mail_api::admin::{AdminError, Caller, Note};
 use model::directory::inventory::ties::{self, Leaving, Tie};
 use model::directory::inventory::{Removal, Return, departure};
@@ -24,7 +24,8 @@ pub(super) async fn leave(
     (account, address): (AccountId, &str),
     is_retained: bool,
 ) -> Result<Departure, AdminError> {
-    let (address, mut done) = (address.to_owned(), Departure::default());
+    let aliases = withheld::remove_aliases(admin, account).await?;
+    let (address, mut done) = (address.to_owned(), Departure { aliases, ..Departure::default() });
     for tie in admin.read_directory(move |rows| ties::of(rows, account, &address)).await? {
         let read = |rows: &dyn Read| Ok((describe(rows, &tie)?, tie.leaving(rows)?));
         let (note, leaving) = admin.services.directory.with_rows(read).map_err(unreadable)?;
@@ -75,6 +76,11 @@ pub(super) async fn come_back(
     };
     for tie in admin.read_directory(move |rows| departure::recorded(rows, old)).await? {
         admin.catch_up().await?;
+        if let Tie::Alias { alias, .. } = &tie
+            && withheld::remedy(admin, alias)?.is_some()
+        {
+            continue;
+        }
         let read = |rows: &dyn Read| Ok((tie.home(rows)?, tie.returning(rows, (old, new), address)?));
         let (home, command) = admin.services.directory.with_rows(read).map_err(unreadable)?;
         let may_return = tie.holding().decisions().undelete == Return::Returns && is_callers(home);

@@ -55,6 +55,7 @@ mod tenants;
 mod undelete;
 mod usage;
 mod vacation;
+mod withheld;
 
 pub use account_import::{Checked, check_alone};
 pub use arguments::domain;

@@ -8,8 +8,9 @@ use super::errors::{explained, interrupted, no_account, not_local, unreadable};
 use super::jmap_objects::Object;
 use super::paging::fitting;
 use super::routing::mentions;
-use super::{Admin, references};
+use super::{Admin, references, withheld};
 use mail::accounts::{Account, renamed};
+use mail::sources::sync::is_withheld_as_target;
 use mail_api::admin::{AddressChange, AdminError, Note};
 use mail_api::execute;
 use model::directory::inventory::{Rename, ties};
@@ -29,7 +30,13 @@ pub(super) async fn set_address(admin: &Admin, typed_old: &str, typed_new: &str)
     check_single(typed_new)?;
     links::refuse_if_linked(admin, typed_old, "address")?;
     let (old, new) = (address(admin, typed_old)?, new_address(admin, typed_new)?);
+    if let Some(remedy) = withheld::remedy(admin, &new)? {
+        return Err(withheld::refusal(&new).remedy(remedy));
+    }
     let directory = &admin.services.directory;
+    if let Some((account, _)) = directory.account(&old).map_err(unreadable)? {
+        withheld::remove_aliases(admin, account).await?;
+    }
     let mut warnings = Vec::from_iter(directory.with_rows(|rows| shadowed(rows, &old, &new)).map_err(unreadable)?);
     let command = DirectoryCommand::RenameAccount { old: old.clone(), new: new.clone() };
     let (reply, inherited) = admin.try_to_assign(command).await?;
@@ -85,6 +92,10 @@ fn left_behind(rows: &dyn Read, account: AccountId, old: &str, new: &str) -> Res
 /// Afterwards the old address can be removed or given to someone else.
 async fn update_referrers(admin: &Admin, old: &str) -> Result<Vec<Note>, AdminError> {
     let (address, mut updated) = (old.to_owned(), Vec::new());
+    // When the command is repeated, what names the address may mean its new user.
+    if admin.services.directory.with_rows(|rows| is_withheld_as_target(rows, old)).map_err(unreadable)? {
+        return Ok(updated);
+    }
     for reference in admin.read_directory(move |rows| references::to(rows, &address)).await? {
         let command = DirectoryCommand::UpdateReferrer { referrer: reference.referrer, old: old.to_owned() };
         explained(admin.try_to_change_directory(command).await?, old, &[])?;

@@ -2,7 +2,7 @@
 
 use super::arguments::address;
 use super::errors::{no_leader, unavailable, unreadable};
-use super::{Admin, accounts};
+use super::{Admin, accounts, withheld};
 use mail::accounts::{Account, Proposer};
 use mail::jobs::EarlyErasure;
 use mail::limits::undelete::RETENTION_SECONDS_MAX;
@@ -114,6 +114,9 @@ async fn add_account(
     new: &str,
 ) -> Result<Option<String>, AdminError> {
     let old = retired(admin, name, removed).await?;
+    if withheld::remedy(admin, &address(admin, new)?)?.is_some() {
+        return Err(withheld::refusal(new).remedy("name an unused address with --into"));
+    }
     // Under another address the account is an archive, which gets no new mail.
     if address(admin, new)? == old.address && is_unused(admin, new)? {
         mark(admin, &old, true).await?;

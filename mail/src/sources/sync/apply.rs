@@ -20,6 +20,7 @@ use model::directory::links::{self, Run};
 use model::directory::sync::{Linked, UserChange};
 use model::limits::SYNC_CHANGES_PER_ENTRY_MAX;
 use model::{Command, Feature, GroupId, Read, ReadError, Reply};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// What already names the addresses that the steps give to new holders. To be asked before they are applied.
@@ -30,13 +31,25 @@ fn inherited_by_new_holders(
 ) -> Result<Vec<String>, ReadError> {
     let claimed = Vec::from_iter(steps.iter().flatten().filter_map(|(_, change)| claims::of_change(change)));
     let addresses = directory.with_rows(|rows| claims::addresses(rows, &claimed))?;
-    let found = references::inherited(directory, cluster, &addresses)?;
+    let rewritten = rewritten(steps);
+    let (followed, others): (Vec<_>, Vec<_>) = addresses.into_iter().partition(|old| rewritten.contains(old.as_str()));
+    let mut found = references::inherited(directory, cluster, &others)?;
+    found.extend(references::in_routes(directory, &followed)?);
     // Lesser roles read the report too.
     let texts = found.into_iter().map(|(address, note)| match note.is_for_admins {
         true => format!("{address} is named by a route; see: mailnode route explain {address}"),
         false => note.text,
     });
     Ok(texts.collect())
+}
+
+/// The former addresses whose references the steps make follow a rename.
+fn rewritten(steps: &[Step]) -> BTreeSet<&str> {
+    let olds = steps.iter().flatten().filter_map(|(_, change)| match change {
+        UserChange::UpdateReferrer { old, .. } => Some(old.as_str()),
+        _ => None,
+    });
+    olds.collect()
 }
 
 impl Sources {

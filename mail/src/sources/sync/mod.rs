@@ -15,7 +15,7 @@ mod withheld;
 
 pub use plan::original_address;
 pub use status::{is_awaited, status};
-pub use withheld::is_withheld;
+pub use withheld::{is_withheld, is_withheld_as_target, way_out, withheld_aliases, withheld_by};
 
 use super::{Listing, SourceError, Sources};
 use crate::limits::sync::{LISTING_TIMEOUT, LISTINGS_PER_RUN_MAX};

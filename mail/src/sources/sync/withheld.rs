@@ -7,9 +7,9 @@ use crate::sources::Sources;
 use mail_api::admin::{AdminError, Source};
 use model::directory::settings::Swap;
 use model::directory::withheld::{self, Holder, Withheld};
-use model::directory::{DirectoryCommand, domain_of, registry};
+use model::directory::{DirectoryCommand, domain_of, holders, registry, view};
 use model::limits::SETTINGS_PER_ENTRY_MAX;
-use model::{Read, ReadError};
+use model::{AccountId, Read, ReadError};
 use std::collections::BTreeMap;
 
 /// Whether mail for an address must wait.
@@ -18,7 +18,7 @@ pub fn is_withheld(rows: &dyn Read, address: &str) -> Result<bool, ReadError> {
 }
 
 /// See [`Withheld::holds_for_members`].
-pub(super) fn is_withheld_as_target(rows: &dyn Read, address: &str) -> Result<bool, ReadError> {
+pub fn is_withheld_as_target(rows: &dyn Read, address: &str) -> Result<bool, ReadError> {
     Ok(find(rows, address)?.is_some_and(|found| found.holds_for_members()))
 }
 
@@ -26,11 +26,70 @@ fn find(rows: &dyn Read, address: &str) -> Result<Option<Withheld>, ReadError> {
     normalise_address(address).map_or(Ok(None), |address| withheld::find(rows, &address))
 }
 
+/// Who has an address that is withheld in exactly this form.
+fn holder(rows: &dyn Read, address: &str) -> Result<Option<Holder>, ReadError> {
+    Ok(withheld::find(rows, address)?.filter(|found| found.address == address).map(|found| found.holder))
+}
+
+/// Whether an address is withheld, and this account has or had it.
+pub(super) fn is_withheld_from(rows: &dyn Read, address: &str, account: AccountId) -> Result<bool, ReadError> {
+    Ok(match holder(rows, address)? {
+        None => false,
+        Some(Holder::Account(own) | Holder::Alias(own)) if own == account => true,
+        Some(_) => holders::ever(rows, address)?.contains(&account),
+    })
+}
+
+/// Whether an address is withheld from a former holder. Only another holder or an operator ends that: a listing that
+/// lacks the new user does not show that the waiting mail and the lists were not meant for that user.
+fn is_lasting(rows: &dyn Read, address: &str) -> Result<bool, ReadError> {
+    Ok(match holder(rows, address)? {
+        None => false,
+        Some(Holder::Nobody) => view::is_removed(rows, address)? || !holders::ever(rows, address)?.is_empty(),
+        Some(_) => true,
+    })
+}
+
+/// The addresses that a source withholds from their former holders.
+pub fn withheld_by(rows: &dyn Read, source: &str) -> Result<Vec<String>, ReadError> {
+    let mut found = Vec::new();
+    for (address, mark) in registry::AUTH_WITHHELD.all(rows)? {
+        if mark.split(' ').next() == Some(source) && is_lasting(rows, &address)? {
+            found.push(address);
+        }
+    }
+    Ok(found)
+}
+
+/// The withheld aliases of an account. They must go before it is renamed or removed: what names them is not the
+/// account's, and an alias for a former address would count as another holder.
+pub fn withheld_aliases(rows: &dyn Read, account: AccountId) -> Result<Vec<String>, ReadError> {
+    let mut found = Vec::new();
+    for address in registry::AUTH_WITHHELD.all(rows)?.into_keys() {
+        if holder(rows, &address)? == Some(Holder::Alias(account)) {
+            found.push(address);
+        }
+    }
+    Ok(found)
+}
+
+/// How an operator ends the withholding of an address.
+pub fn way_out(rows: &dyn Read, address: &str) -> Result<String, ReadError> {
+    let commands = match Holder::of(rows, address)? {
+        Holder::Nobody => format!("mailnode alias add {address} TARGET"),
+        Holder::Account(_) => format!("mailnode auth link {address}"),
+        Holder::Alias(_) | Holder::OtherAlias => {
+            format!("mailnode alias remove {address}, then mailnode alias add {address} TARGET")
+        }
+    };
+    Ok(format!("to give it away, with its waiting mail and the lists that name it: {commands}"))
+}
+
 fn covers(source: &Source, address: &str) -> bool {
     source.domains.iter().any(|domain| domain == domain_of(address))
 }
 
-/// Replaces the rows of a source, and those that an earlier source has left in its domains.
+/// Replaces the rows of a source, and those that an earlier source has left in its domains, except lasting ones.
 pub(super) fn swaps(
     rows: &dyn Read,
     source: &Source,
@@ -44,7 +103,8 @@ pub(super) fn swaps(
         }
     }
     for (address, mark) in stored {
-        if covers(source, &address) || mark.split(' ').next() == Some(source.name.as_str()) {
+        let is_own = covers(source, &address) || mark.split(' ').next() == Some(source.name.as_str());
+        if is_own && !is_lasting(rows, &address)? {
             swaps.push(Swap::new(registry::AUTH_WITHHELD.of(&address), Some(mark), None));
         }
     }

@@ -151,3 +151,26 @@ fn a_cap_defers_the_mail_of_a_new_user_and_a_tenant_takes_no_groups_along() {
     site.sync();
     assert!(!site.ok("group list").contains("bob@"));
 }
+
+#[test]
+fn no_command_gives_a_withheld_address_to_its_former_holder_or_takes_it_out_of_lists() {
+    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let (_data, node) = start_node(&[]);
+    let site = Site(&node);
+    site.add_source(&slapd.flags());
+    site.sync();
+    site.ok("domain cap example.org --accounts 1");
+    slapd.set("ann", "mail", "berg@example.org");
+    slapd.apply(&person("new").replace("mail: new@", "mail: ann@"));
+    site.sync();
+    site.ok("alias add crew@example.org ann@example.org bob@example.org");
+    site.fails("auth remove ldap", "withholds this address");
+
+    site.ok("account remove berg@example.org --yes");
+    site.prints("alias list", ANN);
+    site.fails("undelete berg@example.org --into ann@example.org", "withholds this address");
+    assert_eq!(site.deliver("ann"), 450);
+
+    site.prints("alias add ann@example.org bob@example.org", "no longer withheld");
+    site.ok("auth remove ldap");
+}

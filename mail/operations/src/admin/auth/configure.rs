@@ -1,10 +1,10 @@
 //! Validates, probes, stores and removes login sources.
 
 use super::{named, redirect_uri, within_time_limit};
-use crate::admin::Admin;
 use crate::admin::arguments::{existing_domain, group};
 use crate::admin::errors::{no_domain, unreadable};
 use crate::admin::paging::fitting;
+use crate::admin::{Admin, withheld};
 use mail::limits::admin::{
     SOURCE_NAME_BYTES_MAX, SOURCE_PERIOD_SECONDS_MAX, SOURCE_TIMEOUT_SECONDS_MAX, SOURCES_BYTES_MAX,
 };
@@ -96,6 +96,7 @@ pub async fn set(admin: &Admin, mut change: SourceChange) -> Result<SourceStored
 pub async fn remove(admin: &Admin, name: &str) -> Result<(), AdminError> {
     let snapshot = Snapshot::read(admin).await?;
     named(admin, name)?;
+    withheld::check_domains(admin, name, &[]).await?;
     snapshot.swap(admin, name, None).await
 }
 
@@ -120,6 +121,7 @@ async fn store(admin: &Admin, snapshot: Snapshot, change: SourceChange) -> Resul
     let adopter = source.clone();
     let look = move |rows: &dyn Read| adoption::adoptable(rows, &adopter).map(|all| (all.len(), fitting(all)));
     let (count, adoptable) = admin.read_directory(look).await?;
+    withheld::check_domains(admin, &source.name, &source.domains).await?;
     snapshot.swap(admin, &source.name, Some(json)).await?;
     let (redirect_uri, adoptable_omitted) = (redirect_uri(admin, &source), (count - adoptable.len()) as u64);
     Ok(SourceStored { steps: steps.into_list(), redirect_uri, adoptable, adoptable_omitted })

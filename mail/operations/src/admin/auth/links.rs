@@ -2,7 +2,7 @@
 
 use crate::admin::accounts::existing;
 use crate::admin::errors::{about, unreadable};
-use crate::admin::{Admin, arguments};
+use crate::admin::{Admin, arguments, withheld};
 use mail::sources::sync::original_address;
 use mail::sources::{SourceError, Steps};
 use mail_api::admin::AdminError;
@@ -17,12 +17,18 @@ pub(super) async fn link(
     subject: Option<String>,
 ) -> Result<Option<AddressChange>, AdminError> {
     let (account, row) = existing(admin, name)?;
+    let (address, is_by_address) = (original_address(account, &row.address), subject.is_none());
     let (source, id) = match subject {
         Some(subject) => provider_user(admin, &row.address, &subject)?,
-        None => password_user(admin, &original_address(account, &row.address)).await?,
+        None => password_user(admin, &address).await?,
     };
-    admin.services.sources.link(&source, account, &id).await.map_err(about(name))?;
-    Ok(done_with(role_warning(admin, account)?))
+    let is_given_back = is_by_address && withheld::remedy(admin, &address)?.is_some();
+    let is_linked = to_passwords(admin, account)?.is_some_and(|link| link.source == source.name && link.id == id);
+    if !(is_given_back && is_linked) {
+        admin.services.sources.link(&source, account, &id).await.map_err(about(name))?;
+    }
+    let ended = if is_given_back { withheld::end(admin, &address).await? } else { None };
+    Ok(done_with(role_warning(admin, account)?.into_iter().chain(ended)))
 }
 
 fn provider_user(admin: &Admin, address: &str, subject: &str) -> Result<(Source, String), AdminError> {

@@ -5,6 +5,7 @@ use super::account_history::Owner;
 use super::point::Findings;
 use crate::backup::error::{BackupError, Result};
 use mail::accounts::Account;
+use mail::sources::sync::is_withheld;
 use mail::undelete::other_person::{SCRIPTS_ARE_INACTIVE, for_other_person, left_out};
 use model::directory::DirectoryCommand;
 use model::directory::import::NewAccount;
@@ -18,6 +19,12 @@ use model::{AccountId, GroupId, Imported, Read, Refusal, Reply};
 /// Creates a removed account again, with its name and password, and without its role.
 pub fn recreate(live: &Live<'_>, owner: &Owner, findings: &mut Findings) -> Result<Account> {
     let AccountRow { address, name, shard, credentials, admin, enabled, .. } = owner.row.clone();
+    if is_withheld(&live.read(GroupId::DIRECTORY)?, &address)? {
+        return Err(BackupError::Refused(format!(
+            "{address}: a login source withholds this address for a new user; add an account with another address, \
+             and use: --account OTHER --from {address}"
+        )));
+    }
     if owner.row.admin && !Holding::Role.is_restored() {
         findings
             .notes

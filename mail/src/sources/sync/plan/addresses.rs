@@ -4,6 +4,7 @@ use super::attributes::{stamp, standing};
 use super::{Context, Planner, Step};
 use crate::sources::former::{self, Bar};
 use crate::sources::sync::warnings::Topic;
+use crate::sources::sync::withheld::way_out;
 use crate::sources::{User, adoption};
 use model::directory::links::{self, LinkKind, Standing};
 use model::directory::sync::{Linked, UserChange};
@@ -48,7 +49,8 @@ impl Planner<'_> {
         let Some(linked) = self.linked(&user.id)? else { return Ok(()) };
         let (old, new) = (&linked.row.address, &user.address);
         let rename = UserChange::Rename { old: old.clone(), new: new.clone() };
-        let is_renamed = if self.leads_to(new, &linked)? {
+        self.remove_withheld_aliases(&linked)?;
+        let is_renamed = if self.leads_to(new, &linked)? && !self.is_former_holder(user, new)? {
             self.attempt(vec![(user.id.clone(), rename)])?
         } else {
             self.claim(user, new, vec![rename])?
@@ -99,7 +101,12 @@ impl Planner<'_> {
         let obstacle = adoption::obstacle(&self.rows, source, account)?;
         if let Some(obstacle) = obstacle.or((!source.adopt).then_some("the source is not set to adopt it")) {
             let (address, remedy) = (&user.address, former::remedy(*kind, &user.id, &user.address));
-            let warning = format!("{address}: the account exists and {obstacle}; if it is this user's: {remedy}");
+            let advice = if adoption::may_be_anothers(&self.rows, account, address)? {
+                "it may be another person's, whose mail a link gives to this user: then rename or remove it; only if"
+            } else {
+                "if"
+            };
+            let warning = format!("{address}: the account exists and {obstacle}; {advice} it is this user's: {remedy}");
             self.warn(Topic::SkippedUser, warning);
             return Ok(());
         }
@@ -132,6 +139,11 @@ impl Planner<'_> {
 
     /// Frees an address and makes the user's `changes` in the same step, or reports the conflict.
     pub(super) fn claim(&mut self, user: &User, address: &str, changes: Vec<UserChange>) -> Result<bool, ReadError> {
+        if self.is_former_holder(user, address)? {
+            let (cause, remedy) = ("it has been withheld for another user", way_out(&self.rows, address)?);
+            self.warn(Topic::SkippedUser, format!("{address}: not given back, because {cause}; {remedy}"));
+            return Ok(false);
+        }
         let is_alias = address != user.address;
         let conflict = if self.users.implausible.contains(address) {
             "it is not one plain address"
@@ -185,6 +197,7 @@ impl Planner<'_> {
         let local = old.rsplit_once('@').map_or("", |(local, _)| local);
         let local = local[..local.floor_char_boundary(LOCAL_PART_BYTES_MAX - suffix.len())].trim_end_matches('.');
         let new = format!("{local}{suffix}@{}", domain_of(old));
+        self.remove_withheld_aliases(holder)?;
         let is_moved =
             self.attempt(vec![(holder.link.id.clone(), UserChange::Rename { old: old.clone(), new: new.clone() })])?;
         if is_moved {

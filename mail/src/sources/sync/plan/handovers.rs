@@ -2,14 +2,17 @@
 //! mail of the next.
 
 use super::{Planner, Step};
+use crate::sources::User;
 use crate::sources::former::Bar;
 use crate::sources::sync::warnings::Topic;
+use crate::sources::sync::withheld::{is_withheld_from, way_out, withheld_aliases, withheld_by};
 use model::directory::send_as::{self, Grant};
-use model::directory::sync::UserChange;
+use model::directory::sync::{Linked, UserChange};
 use model::directory::view;
 use model::directory::withheld::Holder;
 use model::{AccountId, Feature, ReadError};
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 
 impl Planner<'_> {
     /// The send-as grants that end with a step: those of the aliases that it removes, whoever gets them later.
@@ -58,8 +61,27 @@ impl Planner<'_> {
                 }
             }
         }
+        for address in withheld_by(&self.rows, &self.context.source.name)? {
+            if let Entry::Vacant(entry) = withheld.entry(address.clone()) {
+                entry.insert(Holder::of(&self.rows, &address)?);
+                let remedy = way_out(&self.rows, &address)?;
+                let cause = "its mail is still deferred for a new user who no longer has it in the source";
+                self.warn(Topic::SkippedUser, format!("{address}: {cause}; {remedy}"));
+            }
+        }
         self.plan.withheld = Some(withheld);
         Ok(())
+    }
+
+    /// Whether an address is withheld from this user, to whom only an operator may give it back.
+    pub(super) fn is_former_holder(&self, user: &User, address: &str) -> Result<bool, ReadError> {
+        self.linked(&user.id)?.map_or(Ok(false), |linked| is_withheld_from(&self.rows, address, linked.account))
+    }
+
+    /// Precedes a rename: see [`withheld_aliases`].
+    pub(super) fn remove_withheld_aliases(&mut self, linked: &Linked) -> Result<(), ReadError> {
+        let aliases = withheld_aliases(&self.rows, linked.account)?;
+        self.change_each(&linked.link.id, aliases.into_iter().map(UserChange::RemoveAlias))
     }
 
     /// Whether an account has an address from the source, which no longer lists it for that user.

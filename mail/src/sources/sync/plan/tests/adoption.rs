@@ -48,7 +48,9 @@ fn a_run_does_not_adopt_the_namesake_of_a_removed_account() {
     site.source.adopt = true;
     site.run(RemoveAccount { address: at("bob") });
     site.add_local("bob", false);
-    assert_eq!((site.sync(&[user("N", "bob")]).adopted, site.receivers("bob")), (0, "local".into()));
+    let report = site.sync(&[user("N", "bob")]);
+    assert_eq!((report.adopted, site.receivers("bob")), (0, "local".into()));
+    assert!(report.warnings.iter().any(|text| text.contains("may be another person's")), "{report:?}");
 }
 
 #[test]

@@ -208,6 +208,33 @@ fn mail_waits_while_the_source_gives_its_address_to_a_user_who_cannot_have_it() 
 }
 
 #[test]
+fn no_listing_gives_a_withheld_address_back_to_its_former_holder() {
+    let sync = |site: &mut Site, users: &[User]| {
+        let report = site.sync(users);
+        let addresses = site.plan(&site.begin(), users).withheld.unwrap();
+        let swaps = withheld::swaps(&site.rows, &site.source, &addresses).unwrap();
+        site.run(SwapSettings { swaps });
+        report.warnings.join("\n")
+    };
+    // The new user is missing, and the former holder stays, is renamed again, or is renamed back.
+    for local in ["berg", "lee", "ann"] {
+        let mut site = Site::with(&[user("A", "ann")]);
+        site.rows.put(&key::counter(FORMAT_COUNTER), &u64::from(Feature::Tenants.since()).to_be_bytes());
+        let json = serde_json::to_string(&site.source).unwrap();
+        set(&mut site, registry::AUTH_SOURCE.of("hr"), &json);
+        set(&mut site, registry::DOMAIN_CAP.of("example.org"), "1 -");
+        sync(&mut site, &[user("A", "berg"), user("N", "ann"), user("M", "new")]);
+        site.run(SetAlias { address: at("late"), targets: vec![at("ann")] });
+        assert!(sync(&mut site, &[user("A", local)]).contains("alias add ann@example.org"), "{local}");
+        assert_eq!(Vec::from_iter(registry::AUTH_WITHHELD.all(&site.rows).unwrap().into_keys()), [at("ann")]);
+        assert_eq!(site.receivers("late"), at("ann"), "{local}");
+        set(&mut site, registry::DOMAIN_CAP.of("example.org"), "9 -");
+        sync(&mut site, &[user("A", "berg"), user("N", "ann")]);
+        assert_eq!(site.receivers("late"), "N", "{local}");
+    }
+}
+
+#[test]
 fn who_leaves_the_source_leaves_its_groups_and_returns_to_them() {
     let users = [member("ann", &["staff"]), member("bob", &["staff", "solo"])];
     let mut site = Site::with(&users);

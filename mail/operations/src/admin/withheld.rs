@@ -1,0 +1,56 @@
+//! What other commands do about an address that a login source withholds for a new user.
+
+use super::Admin;
+use super::errors::unreadable;
+use mail::sources::sync::{is_withheld, way_out, withheld_aliases, withheld_by};
+use mail_api::admin::{AdminError, Note};
+use model::directory::{DirectoryCommand, domain_of, registry, send_as, view};
+use model::{AccountId, Read};
+
+/// The remedy, if the address is withheld.
+pub(super) fn remedy(admin: &Admin, address: &str) -> Result<Option<String>, AdminError> {
+    let read = |rows: &dyn Read| is_withheld(rows, address)?.then(|| way_out(rows, address)).transpose();
+    admin.services.directory.with_rows(read).map_err(unreadable)
+}
+
+pub(super) fn refusal(address: &str) -> AdminError {
+    AdminError::refused(format!("{address}: a login source withholds this address for a new user"))
+}
+
+/// After an operator has given the address away, perhaps to its former holder.
+pub(super) async fn end(admin: &Admin, address: &str) -> Result<Option<Note>, AdminError> {
+    let name = registry::AUTH_WITHHELD.of(address);
+    if admin.services.directory.with_rows(|rows| view::setting(rows, &name)).map_err(unreadable)?.is_none() {
+        return Ok(None);
+    }
+    admin.change_directory(DirectoryCommand::SetSetting { name, value: None }).await?;
+    let text = format!("{address} is no longer withheld: the mail that has waited for it is delivered");
+    Ok(Some(Note::new(text, &[address])))
+}
+
+/// Removes the [`withheld_aliases`] of an account, with their send-as grants. They stay withheld.
+pub(super) async fn remove_aliases(admin: &Admin, account: AccountId) -> Result<Vec<String>, AdminError> {
+    let aliases = admin.read_directory(move |rows| withheld_aliases(rows, account)).await?;
+    for alias in &aliases {
+        let sender = alias.clone();
+        // Each change is refused only if it has been made already.
+        for grant in admin.read_directory(move |rows| send_as::naming(rows, &sender)).await? {
+            admin.try_to_change_directory(grant.revocation()).await?;
+        }
+        admin.try_to_change_directory(DirectoryCommand::RemoveAlias { address: alias.clone() }).await?;
+        admin.catch_up().await?;
+    }
+    Ok(aliases)
+}
+
+/// A source withholds only in its domains, so it must keep those where a former holder would get the mail.
+pub(super) async fn check_domains(admin: &Admin, source: &str, kept: &[String]) -> Result<(), AdminError> {
+    let name = source.to_owned();
+    let all = admin.read_directory(move |rows| withheld_by(rows, &name)).await?;
+    for address in all.iter().filter(|address| kept.iter().all(|domain| domain != domain_of(address))) {
+        if let Some(remedy) = remedy(admin, address)? {
+            return Err(refusal(address).remedy(format!("decide first who gets it; {remedy}")));
+        }
+    }
+    Ok(())
+}
