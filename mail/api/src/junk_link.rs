@@ -15,7 +15,8 @@ pub enum Whereabouts {
     },
     /// In the inbox.
     Inbox,
-    /// In the inbox of an account that keeps no mail, and one of its targets has no copy and none in the queue.
+    /// In the inbox of an account that passes it on, and one of its targets has no copy and none in the queue, or
+    /// has only an unread one in Junk.
     Unforwarded,
     /// In the inbox, and every target has taken a copy or has one in the queue.
     Forwarded,

@@ -49,6 +49,10 @@ impl CopyName {
         let recipient = account.map_or_else(|| address.to_lowercase(), |account| account.0.to_string());
         CopyName(blake3::keyed_hash(content, recipient.as_bytes()).to_hex().to_string())
     }
+
+    fn of_choice(message: MessageId, address: &str) -> CopyName {
+        CopyName::new(&blake3::derive_key("mailnode redirect of held spam", &message.0), None, address)
+    }
 }
 
 /// `None` unless the recipient is pending and needs a claim.
@@ -86,6 +90,19 @@ impl Delivery {
     ) -> Result<(), Reply> {
         let stored = self.stored(names).await?;
         self.replace(stored, Some(Record { shard, message, at: self.clock.now(), has_arrived: true })).await
+    }
+
+    /// Records that an operator has redirected a held message to this address, which its row does not show.
+    pub(super) async fn record_choice(&self, (shard, message): (GroupId, MessageId), to: &str) -> Result<(), Reply> {
+        let stored = self.stored(vec![CopyName::of_choice(message, to)]).await?;
+        self.replace(stored, Some(Record { shard, message, at: self.clock.now(), has_arrived: false })).await
+    }
+
+    /// Those of `addresses` without a [`Self::record_choice`].
+    pub(super) async fn unchosen(&self, message: MessageId, mut addresses: Vec<String>) -> Result<Vec<String>, Reply> {
+        let stored = self.stored(addresses.iter().map(|to| CopyName::of_choice(message, to)).collect()).await?;
+        addresses.retain(|to| !matches!(stored.get(&CopyName::of_choice(message, to)), Some(Some(_))));
+        Ok(addresses)
     }
 
     /// Removes the rows that were written before this time.

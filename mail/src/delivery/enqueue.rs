@@ -99,15 +99,15 @@ fn part(
     NewQueued { message: id, body: body.clone(), row }
 }
 
-/// Records whose postmasters are told of a withheld row.
+/// Records whose postmasters are told of a withheld row, and whose members a release may send it to.
 fn name_aliases(members: &mut [QueueRecipient], recipients: &[Resolved]) {
     let addresses = BTreeSet::from_iter(members.iter().map(|member| member.address.as_str()));
     let own = members.first().map(|first| first.address.as_str());
     let to_first = recipients.iter().find(|to| to.targets.iter().any(|target| Some(target.address()) == own));
     let to_any = recipients.iter().filter(|to| to.targets.iter().any(|target| addresses.contains(target.address())));
-    let (mut domains, mut aliases) = (BTreeSet::new(), Vec::new());
+    let (mut named, mut aliases) = (BTreeSet::new(), Vec::new());
     for to in to_first.into_iter().chain(to_any) {
-        if domains.insert(to.recipient.address.domain().to_lowercase()) {
+        if named.insert(to.recipient.address.to_string()) {
             aliases.push(to.recipient.address.to_string());
         }
     }

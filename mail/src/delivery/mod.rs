@@ -45,6 +45,7 @@ pub(crate) use handover::Handover;
 pub(crate) use junk_digest::Route as DigestRoute;
 pub use once::{Fate, Unconfirmed};
 pub use own::{OwnMail, from_nobody};
+pub use release::Release;
 pub use retries::Transmitted;
 
 use crate::directory::Directory;

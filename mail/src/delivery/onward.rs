@@ -1,5 +1,5 @@
 //! Where the mail of an account goes that keeps none: by its forwarding, or else by its script. Nobody reads its inbox,
-//! so its Junk digest and what is rescued from its Junk go the same way.
+//! so its Junk digest and what is rescued from its Junk go the same way. Rescued spam also goes where copies go.
 
 use super::Delivery;
 use super::filtering::unread;
@@ -33,12 +33,14 @@ pub(super) struct Onward {
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Scripts {
     Any,
+    /// Also a script or a forwarding that keeps a copy: for spam, which neither has sent elsewhere.
+    AlsoCopying,
     /// Those that do the same with every message.
     Unconditional,
 }
 
 impl Delivery {
-    /// `None` if the account would keep this message. A disabled account has its forwarding, but no script.
+    /// `None` if this message stays in the account. A disabled account has its forwarding, but no script.
     ///
     /// # Errors
     /// A permanent reply if the forwarding leads to a list that refuses the sender.
@@ -56,20 +58,43 @@ impl Delivery {
         let row = policy.directory.account_by_id(owner.id).map_err(|error| unread(&error))?;
         let Some(is_enabled) = row.map(|row| row.enabled) else { return Ok(None) };
         let forward = policy.directory.with_rows(|rows| forward::of(rows, owner.id)).map_err(|error| unread(&error))?;
-        if forward.is_some_and(|forward| !forward.keeps_copy) {
+        let mut copies = Vec::new();
+        let keeps_copy = forward.map(|forward| forward.keeps_copy);
+        if let Some(keeps_copy) = keeps_copy.filter(|keeps_copy| !*keeps_copy || scripts == Scripts::AlsoCopying) {
             let sender = Sender { account: None, address: mail.sender.as_ref(), is_trusted: false };
-            let to = match policy.check_recipient(sender, &by_way_of(owner, address.clone())).await {
-                Err(reply) if reply.is_permanent() && !is_enabled => return Ok(None),
-                to => to?,
-            };
-            // Forwarding that leads nowhere, or back, leaves the mail here.
-            if !to.targets.iter().any(|to| matches!(to, Target::Account { account, .. } if *account == owner.id)) {
-                return Ok(Some(Onward { recipients: vec![to], edited: None }));
+            let is_own = |to: &Target| matches!(to, Target::Account { account, .. } if *account == owner.id);
+            match policy.check_recipient(sender, &by_way_of(owner, address.clone())).await {
+                Err(reply) if reply.is_permanent() && (!is_enabled || keeps_copy) => {}
+                Err(reply) => return Err(reply),
+                Ok(to) if !keeps_copy && !to.targets.iter().any(is_own) => {
+                    return Ok(Some(Onward { recipients: vec![to], edited: None }));
+                }
+                // Forwarding that leads nowhere, or back, leaves the mail here.
+                Ok(mut to) => {
+                    // The site's own next server has got the spam.
+                    let is_next = |to: &str| policy.directory.downstream(to).is_ok_and(|next| next.is_some());
+                    to.targets.retain(|to| !is_own(to) && (to.is_local() || !is_next(to.address())));
+                    copies.extend((scripts == Scripts::AlsoCopying && !to.targets.is_empty()).then_some(to));
+                }
             }
         }
-        if !is_enabled {
-            return Ok(None);
-        }
+        let redirected =
+            if is_enabled { self.redirected((owner, address), (id, mail), content, scripts).await? } else { None };
+        let Onward { recipients, edited } = redirected.unwrap_or(Onward { recipients: Vec::new(), edited: None });
+        copies.extend(recipients);
+        Ok((!copies.is_empty()).then_some(Onward { recipients: copies, edited }))
+    }
+
+    /// The way by the account's script.
+    async fn redirected(
+        &self,
+        (owner, address): (&Account, Address),
+        (id, mail): (MessageId, &Mail),
+        content: &Content,
+        scripts: Scripts,
+    ) -> Result<Option<Onward>, Reply> {
+        let Some(filters) = &self.filters else { return Ok(None) };
+        let policy = filters.policy(self.clock.now());
         if scripts == Scripts::Unconditional {
             let (rows, account) = (self.rows(owner.shard).await?, owner.id);
             let is_alike = blocking(move || Filters::treats_all_alike(&rows, account)).await;
@@ -78,7 +103,8 @@ impl Delivery {
             }
         }
         let target = LocalTarget::new(owner.id, owner.address.clone(), address, None);
-        let tried = self.try_script(Arc::clone(filters), (owner, target), (id, mail.clone()), content.clone()).await?;
+        let (message, may_store) = ((id, mail.clone()), scripts == Scripts::AlsoCopying);
+        let tried = self.try_script(Arc::clone(filters), (owner, target), message, content.clone(), may_store).await?;
         let Some((body, redirects)) = tried else { return Ok(None) };
         // A redirect that cannot be made keeps the message.
         for redirect in &redirects {
@@ -95,13 +121,14 @@ impl Delivery {
         }
     }
 
-    /// The body that the script has seen and its redirects, if it has any and stores nothing.
+    /// The body that the script has seen and its redirects, if it has any, and stores nothing or `may_store`.
     async fn try_script(
         &self,
         filters: Arc<Filters>,
         (owner, target): (&Account, LocalTarget),
         (id, mail): (MessageId, Mail),
         content: Content,
+        may_store: bool,
     ) -> Result<Option<(BodyRef, Vec<Redirect>)>, Reply> {
         let (rows, bodies, now) = (self.rows(owner.shard).await?, self.cluster.bodies(), self.clock.now());
         let tried = blocking(move || -> io::Result<Option<(BodyRef, Vec<Redirect>)>> {
@@ -110,7 +137,7 @@ impl Delivery {
             }
             let body = content.stage(&bodies, &return_path(mail.sender.as_ref()))?;
             let source = MessageSource::of(&bodies, &body);
-            let run = || filters.redirects_without_copy(&rows, (id, &mail), (&mut &source, body.size), &target, now);
+            let run = || filters.redirects(&rows, (id, &mail), (&mut &source, body.size), (&target, may_store), now);
             let redirects = Step::Script.run(id, run).transpose()?.unwrap_or_default();
             Ok((!redirects.is_empty()).then(|| (body.clone(), redirects)))
         });

@@ -1,6 +1,6 @@
 //! Whether a Junk digest or a list of held spam has reached somebody in a local account.
 //!
-//! If the account's mail may go elsewhere without a copy, perhaps nobody reads its inbox, so only opening or removing
+//! If the account's mail may go elsewhere, even as a copy, perhaps nobody reads its inbox, so only opening or removing
 //! that very message counts. No script runs on it that could do so.
 
 use super::Delivery;
@@ -47,7 +47,7 @@ impl Delivery {
                         State::Noticed => return Ok(Receipt::Confirmed),
                         State::InInbox => {
                             let forward = directory.with_rows(|rows| forward::of(rows, account))?;
-                            let is_diverted = forward.is_some_and(|forward| !forward.keeps_copy)
+                            let is_diverted = forward.is_some()
                                 || filters.as_ref().map_or(Ok(false), |it| it.may_divert(from, account))?;
                             return Ok(if is_diverted { Receipt::Unconfirmed } else { Receipt::Confirmed });
                         }

@@ -1,9 +1,9 @@
-//! Forwards a message that is rescued from the Junk of an account that keeps no mail.
+//! Forwards a message that is rescued from the Junk of an account that passes its mail on.
 
 use super::copy_claim::{CopyName, Standing};
 use super::filtering::unread;
 use super::onward::Scripts;
-use super::own_copy::Original;
+use super::own_copy::{Holding, Original};
 use super::script_copies::Content;
 use super::sending::caused_by;
 use super::top::Top;
@@ -14,12 +14,14 @@ use crate::limits::TRACE_FIELDS_BYTES_MAX;
 use crate::limits::spam::digest::RESCUES_A_DAY_MAX;
 use crate::mailbox::source::MessageSource;
 use crate::recipients::Resolved;
-use crate::spam::digest::PassesOn;
+use crate::spam::digest::{PassesOn, way_back};
 use cluster::runtime::blocking;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use mail_api::junk_link::Whereabouts;
 use model::directory::view::Target;
+use model::mailbox::email::EmailId;
+use model::mailbox::lookup;
 use model::mailbox::row::{MessageRow, seconds};
 use model::{AccountId, BodyRef, Feature, MessageId, UnixMillis};
 use protocols::address::Address;
@@ -30,7 +32,7 @@ use protocols::smtp::received::by_script;
 use protocols::smtp::{Body, Mail, Reply};
 use serde::Serialize;
 use spam::{Cause, Reason, Verdict};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
 
@@ -46,6 +48,9 @@ enum Today {
     /// It has had [`RESCUES_A_DAY_MAX`] copies.
     Exhausted,
 }
+
+/// Local targets, each with its unread copy in Junk.
+type Misfiled = Vec<(Account, MessageRow)>;
 
 fn id_for_today(now: UnixMillis, account: AccountId, what: impl Serialize) -> MessageId {
     caused_by(MessageId::new(now - now % ID_PERIOD_MS, [0; 10]), account, what)
@@ -78,12 +83,61 @@ impl PassesOn for Delivery {
 
 impl Delivery {
     async fn forward_rescued(&self, owner: &Account, row: MessageRow, sends: bool) -> Result<Whereabouts, Reply> {
+        let (mut open, mut seen, mut moves) = (Misfiled::new(), BTreeSet::from([owner.id]), Vec::new());
+        let mut found = self.forward_from(owner, row, sends, &mut open).boxed().await?;
+        if !sends && !open.is_empty() {
+            return Ok(Whereabouts::Unforwarded);
+        }
+        // A target's copy is rescued in turn, since that account may pass its mail on too.
+        while let Some((holder, row)) = open.pop() {
+            if seen.insert(holder.id) {
+                let email = EmailId::of(&row.hash);
+                if self.forward_from(&holder, row, true, &mut open).boxed().await? == Whereabouts::Unforwarded {
+                    found = Whereabouts::Unforwarded;
+                }
+                moves.push((holder, email));
+            }
+        }
+        // The farthest first: after a failure, the copies that are still in Junk lead to it again.
+        for (holder, email) in moves.into_iter().rev() {
+            self.move_to_inbox(&holder, email).boxed().await?;
+        }
+        Ok(found)
+    }
+
+    /// The target's filter learns nothing from it. Fails if the copy has expired meanwhile: the next rescue sends one.
+    async fn move_to_inbox(&self, holder: &Account, email: EmailId) -> Result<(), Reply> {
+        let (rows, account) = (self.rows(holder.shard).await?, holder.id);
+        let way = blocking(move || way_back(&rows, account, email)).await;
+        let way = way.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?;
+        for command in way.map(|(_, commands)| commands).unwrap_or_default() {
+            self.change_in(holder.shard, command).await?;
+        }
+        let rows = self.rows(holder.shard).await?;
+        let has_moved = blocking(move || -> Result<bool, model::ReadError> {
+            Ok(lookup::email(&rows, account, email)?.is_some() && way_back(&rows, account, email)?.is_none())
+        });
+        if !has_moved.await.map_err(|error| unread(&error))?.map_err(|error| unread(&error))? {
+            return Err(unavailable());
+        }
+        tracing::info!(account = holder.address, %email, "a target's copy moved from Junk to the inbox");
+        Ok(())
+    }
+
+    /// Serves the targets of one account, except those that it adds to `misfiled`.
+    async fn forward_from(
+        &self,
+        owner: &Account,
+        row: MessageRow,
+        sends: bool,
+        misfiled: &mut Misfiled,
+    ) -> Result<Whereabouts, Reply> {
         let body = BodyRef { hash: row.hash, size: row.size, inline: None };
         let (Some(filters), now) = (&self.filters, self.clock.now()) else { return Ok(Whereabouts::Inbox) };
         let id = id_for_today(now, owner.id, ("rescued", body.hash.0));
         let (bodies, stored) = (self.cluster.bodies(), body.clone());
         let read = blocking(move || as_wanted(&MessageSource::of(&bodies, &stored))).await;
-        let (mail, verdict) = read.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?;
+        let (mail, verdict, scripts) = read.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?;
         // Users can upload anything to Junk. Below this field it is neither signed nor sealed.
         let lineage = by_script(filters.policy(now).hostname, &id.to_hex(), seconds(now));
         let content = |body: BodyRef, edited: Option<Arc<Edited>>| Content::Redirected {
@@ -94,7 +148,7 @@ impl Delivery {
             verdict: verdict.clone(),
         };
         let whole = content(body, None);
-        let Some(onward) = self.onward(owner, (id, &mail), &whole, Scripts::Any).await? else {
+        let Some(onward) = self.onward(owner, (id, &mail), &whole, scripts).await? else {
             return Ok(Whereabouts::Inbox);
         };
         if !self.cluster.supports_stale(Feature::JunkDigest) {
@@ -103,7 +157,8 @@ impl Delivery {
         let bodies = self.cluster.bodies();
         let original = blocking(move || Original::read(&bodies, &row)).await;
         let original = original.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?;
-        let recipients = self.without_own_copies(filters.policy(now).directory, original, onward.recipients).await?;
+        let directory = filters.policy(now).directory;
+        let recipients = self.without_own_copies(directory, original, onward.recipients, misfiled).await?;
         let (mail, content) = match onward.edited {
             Some((body, edited)) => (Mail { body: Body::EightBit, ..mail }, content(body, Some(edited))),
             None => (mail, whole),
@@ -161,16 +216,24 @@ impl Delivery {
         directory: &Directory,
         original: Original,
         mut recipients: Vec<Resolved>,
+        misfiled: &mut Misfiled,
     ) -> Result<Vec<Resolved>, Reply> {
+        let filter = self.spam().ok_or_else(unavailable)?;
         for to in &mut recipients {
             for target in std::mem::take(&mut to.targets) {
                 if let Target::Account { account, .. } = target
                     && let Some(holder) = directory.account_by_id(account).map_err(|error| unread(&error))?
                 {
                     let (rows, bodies) = (self.rows(holder.shard).await?, self.cluster.bodies());
-                    let has_it = blocking(move || original.is_in(&rows, &bodies, account)).await;
-                    if has_it.map_err(|error| unread(&error))?.map_err(|error| unread(&error))? {
-                        continue;
+                    let filter = filter.clone();
+                    let holding = blocking(move || original.holding((&rows, &bodies), &filter, account)).await;
+                    match holding.map_err(|error| unread(&error))?.map_err(|error| unread(&error))? {
+                        Holding::Nothing => {}
+                        Holding::Misfiled(row) => {
+                            misfiled.push((Account { id: account, shard: holder.shard, address: holder.address }, row));
+                            continue;
+                        }
+                        Holding::Copy => continue,
                     }
                 }
                 to.targets.push(target);
@@ -201,8 +264,8 @@ fn by_copy(content: &[u8; 32], recipients: Vec<Resolved>) -> (BTreeMap<CopyName,
     (copies, has_waiting)
 }
 
-/// The envelope of a stored message, and the verdict that keeps it out of the next Junk folder. Blocks.
-fn as_wanted(source: &MessageSource<'_>) -> io::Result<(Mail, Option<Verdict>)> {
+/// The envelope of a stored message, the verdict that keeps it out of the next Junk folder, and its way. Blocks.
+fn as_wanted(source: &MessageSource<'_>) -> io::Result<(Mail, Option<Verdict>, Scripts)> {
     let head = read_range(&mut &*source, 0..source.size(), TRACE_FIELDS_BYTES_MAX)?;
     let path = fields(&head).next().filter(|field| field.is("Return-Path"));
     let path = path.map(|field| String::from_utf8_lossy(field.value).into_owned()).unwrap_or_default();
@@ -215,6 +278,8 @@ fn as_wanted(source: &MessageSource<'_>) -> io::Result<(Mail, Option<Verdict>)> 
     let body = if is_ascii { Body::SevenBit } else { Body::EightBit };
     let smtputf8 = sender.as_ref().is_some_and(|sender| !sender.is_ascii());
     let own = Top::of(&head).and_then(|top| top.verdict);
+    // Other mail was passed on when it arrived, if the account keeps a copy.
+    let scripts = if own.as_ref().is_some_and(|(own, _)| own.is_spam) { Scripts::AlsoCopying } else { Scripts::Any };
     let verdict = own.map(|(own, _)| Verdict::of(vec![Reason::decisive(Cause::ForwardedWanted)], own.threshold));
-    Ok((Mail { sender, body, smtputf8, ..Mail::default() }, verdict))
+    Ok((Mail { sender, body, smtputf8, ..Mail::default() }, verdict, scripts))
 }

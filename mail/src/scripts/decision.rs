@@ -178,7 +178,7 @@ impl Filters {
         Ok(around.iter().flatten().chain(own).any(|script| script.may_store_nothing()))
     }
 
-    /// Whether the scripts that run for the account may send a message on and keep no copy, in whatever branch.
+    /// Whether the scripts that run for the account may send a message on, in whatever branch.
     pub(crate) fn may_divert(&self, rows: &dyn Read, account: AccountId) -> Result<bool, ReadError> {
         let (around, own) = (self.globals.around(&self.directory)?, self.compiled.active(rows, account)?);
         let own = own.as_ref().and_then(|own| own.script.as_ref().ok());

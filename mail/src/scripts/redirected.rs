@@ -33,12 +33,11 @@ fn is_unconditional(text: &str) -> bool {
 /// Finds the text of a script that another includes.
 type TextOf<'a> = &'a dyn Fn(Library, &str) -> Result<Option<String>, ReadError>;
 
-/// Whether these scripts and those that they include may redirect a message and keep no copy.
+/// Whether these scripts and those that they include may redirect a message.
 pub(super) fn diverts(mut open: Vec<Reach>, text_of: TextOf<'_>) -> Result<bool, ReadError> {
-    let (mut seen, mut has_redirect, mut may_drop_copy) = (BTreeSet::new(), false, false);
+    let (mut seen, mut has_redirect) = (BTreeSet::new(), false);
     while let Some(reach) = open.pop() {
         has_redirect |= reach.has_redirect;
-        may_drop_copy |= reach.may_drop_copy;
         let personal = reach.includes.into_iter().map(|name| (Library::Personal, name));
         for (library, name) in personal.chain(reach.global_includes.into_iter().map(|name| (Library::Global, name))) {
             if seen.insert((library, name.clone())) {
@@ -47,7 +46,7 @@ pub(super) fn diverts(mut open: Vec<Reach>, text_of: TextOf<'_>) -> Result<bool,
             }
         }
     }
-    Ok(has_redirect && may_drop_copy)
+    Ok(has_redirect)
 }
 
 impl Filters {
@@ -56,16 +55,17 @@ impl Filters {
         Ok(scripts(rows, account)?.iter().any(|(_, script)| script.is_active && is_unconditional(&script.text)))
     }
 
-    /// The redirects of the account's own script for good mail; none if it also stores the message. Changes nothing.
+    /// The redirects of the account's own script for good mail; none if it also stores the message, unless
+    /// `may_store`. Changes nothing.
     ///
     /// # Errors
     /// When the message or a row cannot be read.
-    pub fn redirects_without_copy(
+    pub fn redirects(
         &self,
         rows: &dyn Read,
         message: (MessageId, &Mail),
         source: (&mut dyn ReadAt, u64),
-        target: &LocalTarget,
+        (target, may_store): (&LocalTarget, bool),
         now: UnixMillis,
     ) -> io::Result<Vec<Redirect>> {
         let own = self.compiled.active(rows, target.account).map_err(io::Error::other)?;
@@ -76,6 +76,7 @@ impl Filters {
         for action in run_all(&[&**script], &occasion, source, &mut owner)?.actions {
             match action {
                 Action::Redirect(redirect) => redirects.push(redirect),
+                Action::Store(_) if may_store => {}
                 Action::Store(_) | Action::Reject(_) => return Ok(Vec::new()),
                 Action::Send(_) => {}
             }
@@ -89,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_redirect_that_may_leave_no_copy_diverts_mail() {
+    fn any_redirect_diverts_mail() {
         let text_of = |library: Library, name: &str| -> Result<Option<String>, ReadError> {
             let text = match (library, name) {
                 (Library::Global, "away") => r#"redirect "a@example.net";"#,
@@ -102,7 +103,7 @@ mod tests {
         for (text, expected) in [
             (r#"if size :over 1 { fileinto "Big"; } else { discard; }"#, false),
             (r#"vacation "Away";"#, false),
-            (r#"redirect :copy "a@example.net";"#, false),
+            (r#"redirect :copy "a@example.net";"#, true),
             (r#"include "loop"; include :optional "away";"#, false),
             (r#"if size :over 1 { redirect "a@example.net"; }"#, true),
             (r#"redirect :copy "a@example.net"; include "loop";"#, true),

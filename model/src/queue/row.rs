@@ -125,8 +125,8 @@ pub enum Progress {
     /// Pending for the next holder of an address that a login source withholds. Proposed with `None`: see
     /// [`super::handover`]. Format 19.
     PendingHandover(Option<Box<Others>>),
-    /// Pending, as the first recipient of withheld spam, with the addresses of RCPT that lead to the row's recipients:
-    /// one for each domain, its own first. Format 19.
+    /// Pending, as the first recipient of withheld spam, with all addresses of RCPT that lead to the row's recipients,
+    /// its own first. A release sends only to those to whom one of them still leads. Format 19.
     PendingWithheld(Vec<String>),
     /// Pending, unless another message brings the same `content` to the recipient first. `account` and `via` are those
     /// of `PendingFor` and `PendingVia`. Format 19.

@@ -148,7 +148,7 @@ fn a_link_says_that_a_copy_has_bounced_and_sends_only_that_one_again() {
 }
 
 #[test]
-fn a_target_with_its_own_copy_gets_no_second_and_unrescued_mail_expires_after_a_forwarded_digest() {
+fn a_targets_copy_moves_from_junk_to_its_inbox_and_unrescued_mail_expires_after_a_forwarded_digest() {
     let site = Site::start(&[]);
     site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
     site.run(&["account", "forward", ANN, BOB, "ann@example.net", "--no-copy"]);
@@ -163,12 +163,53 @@ fn a_target_with_its_own_copy_gets_no_second_and_unrescued_mail_expires_after_a_
     let digest = digest().unwrap();
     site.run(&["spam", "rescue", ANN, digest.lines().find(|line| line.starts_with("https://")).unwrap()]);
     assert_eq!(site.relayed_except(0), ["ann@example.net"; 2]);
-    assert!(maildrop(&site, BOB).iter().all(|text| !text.contains("the wallet")));
+    assert_eq!(maildrop(&site, BOB).iter().filter(|text| text.contains("the wallet")).count(), 1);
+    assert_eq!(site.imap(BOB).ok("EXAMINE Junk").unwrap().exists(), Some(1));
 
     // The digest counts by its copy in the inbox of the local target.
     site.run(&["settings", "set", "junk-retention", "1s"]);
     let mut imap = site.imap(ANN);
     wait_until("the listed mail has expired", PATIENCE, || imap.ok("EXAMINE Junk").unwrap().exists() == Some(0));
+}
+
+#[test]
+fn rescued_mail_also_goes_to_the_targets_of_an_account_that_keeps_a_copy() {
+    let site = Site::start(&[]);
+    site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
+    site.run(&["account", "forward", ANN, "ann@example.net"]);
+    activate(&site, BOB, r#"require "copy"; redirect :copy "bob@example.net";"#);
+    site.send(PUBLIC, AUTHOR, &[ANN, BOB], &message(AUTHOR, "wanted", "the wallet"));
+    site.run(&["settings", "set", "junk-retention", "20s"]);
+    wait_until("the digests have arrived", PATIENCE, || [ANN, BOB].iter().all(|it| !maildrop(&site, it).is_empty()));
+    site.run(&["settings", "set", "junk-retention", "30d"]);
+    for account in [ANN, BOB] {
+        let digest = maildrop(&site, account).remove(0);
+        site.run(&["spam", "rescue", account, digest.lines().find(|line| line.starts_with("https://")).unwrap()]);
+    }
+    assert_eq!(site.relayed_except(0), ["ann@example.net", "bob@example.net"]);
+}
+
+#[test]
+fn a_release_skips_former_members_and_keeps_the_message_if_none_is_left() {
+    let site = Site::start(&[]);
+    site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
+    site.run(&["alias", "add", "list@example.org", "a@example.net", "b@example.net"]);
+    let held = || {
+        site.send(PUBLIC, AUTHOR, &["list@example.org"], &message(AUTHOR, "wanted", "the wallet"));
+        site.json(&["queue", "list"])[0]["id"].as_str().unwrap().to_owned()
+    };
+    let first = held();
+    site.run(&["alias", "member", "remove", "list@example.org", "a@example.net"]);
+    site.run(&["queue", "release", &first]);
+    assert_eq!(site.relayed_except(0), ["b@example.net"]);
+
+    let second = held();
+    site.run(&["alias", "member", "add", "list@example.org", BOB]);
+    site.run(&["alias", "member", "remove", "list@example.org", "b@example.net"]);
+    assert!(!site.node.cli(&["queue", "release", &second]).status.success());
+    site.run(&["queue", "redirect", &second, "b@example.net", "c@example.net"]);
+    site.run(&["queue", "release", &second]);
+    assert_eq!(site.relayed_except(0), ["b@example.net", "c@example.net"]);
 }
 
 #[test]

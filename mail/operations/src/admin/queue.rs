@@ -10,6 +10,7 @@ use crate::listing::queue::{ids_beginning, state, text};
 use cluster::ReadView;
 use futures::future::join_all;
 use mail::TRACE;
+use mail::delivery::Release;
 use mail::directory::routing::Hop;
 use mail::directory::{Directory, Resolution};
 use mail::hold_reason::{HoldReason, RelayFault};
@@ -146,12 +147,28 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
         QueueChange::Release if !is_held(&row) => return refused("the message is not on hold"),
         QueueChange::Retry => QueueCommand::Retry { message },
         QueueChange::Release => {
-            let planned = Box::pin(admin.services.delivery.plan_release(shard, message, &row)).await;
-            planned.map_err(|reply| AdminError::unavailable(reply.to_string()))?
+            let begun = Box::pin(admin.services.delivery.begin_release(shard, message, &row)).await;
+            match begun.map_err(|reply| AdminError::unavailable(reply.to_string()))? {
+                Release::By(command) => *command,
+                Release::Replaced => QueueCommand::Remove { message },
+                Release::Refused(former) => {
+                    let reason = format!("none of its aliases leads to {} now; it stays on hold", former.join(", "));
+                    return Err(AdminError::refused(reason)
+                        .about(text)
+                        .remedy("to choose who gets it, see: mailnode queue redirect"));
+                }
+            }
         }
         QueueChange::Remove => QueueCommand::Remove { message },
         QueueChange::Hold => QueueCommand::Schedule { message, at: HELD },
-        QueueChange::Redirect { from, to } => redirection(admin, message, row, from, &to).await?,
+        QueueChange::Redirect { from, to } => {
+            let command = redirection(admin, message, row.clone(), from, &to).await?;
+            if let QueueCommand::Redirect { to, .. } = &command {
+                let allowed = Box::pin(admin.services.delivery.allow_redirect((shard, message), &row, to)).await;
+                allowed.map_err(|reply| AdminError::unavailable(reply.to_string()))?;
+            }
+            command
+        }
     };
     if matches!(command, QueueCommand::Schedule { .. } | QueueCommand::Redirect { .. }) {
         admin.needs_format(Feature::QueueHolds, "holding or redirecting messages").await?;

@@ -184,7 +184,7 @@ pub(crate) fn aliases(row: &QueueRow) -> BTreeMap<String, String> {
     let Some(first) = row.recipients.first() else { return BTreeMap::new() };
     let with_domain = |alias: &String| (normalise_domain(domain_of(alias)).unwrap_or_default(), alias.clone());
     match &first.progress {
-        Progress::PendingWithheld(aliases) if !aliases.is_empty() => aliases.iter().map(with_domain).collect(),
+        Progress::PendingWithheld(aliases) if !aliases.is_empty() => aliases.iter().rev().map(with_domain).collect(),
         _ => BTreeMap::from([(String::new(), first.address.clone())]),
     }
 }

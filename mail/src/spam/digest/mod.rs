@@ -21,3 +21,4 @@ pub(crate) use ledger::{Receipt, Sending, unconfirmed_id};
 pub use link::{named_account, named_email};
 pub(crate) use recognition::is_own_list;
 pub use rescue::PassesOn;
+pub(crate) use rescue::way_back;

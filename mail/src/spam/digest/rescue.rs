@@ -18,7 +18,7 @@ use protocols::imap::store::StoreError;
 
 /// The part of delivery in a rescue.
 pub trait PassesOn: Sync {
-    /// Where the message is once it is in the inbox. If `sends` and the account would pass it on and not keep it,
+    /// Where the message is once it is in the inbox. If `sends` and the account would pass it on,
     /// queues it for the targets that have not got it. Again is no error.
     fn pass_on<'a>(
         &'a self,
@@ -130,6 +130,18 @@ impl SpamFilter {
             Found::Other(whereabouts) => Ok(whereabouts),
         }
     }
+}
+
+/// An Email that is in Junk and not in the inbox, and the commands that move it there.
+pub(crate) fn way_back(
+    from: &dyn Read,
+    account: AccountId,
+    email: EmailId,
+) -> Result<Option<(MessageRow, Vec<MailboxCommand>)>, ReadError> {
+    Ok(match find(from, account, email)? {
+        Found::Junk(row, commands) => Some((row, commands)),
+        Found::Inbox(_) | Found::Other(_) => None,
+    })
 }
 
 fn find(from: &dyn Read, account: AccountId, email: EmailId) -> Result<Found, ReadError> {

@@ -21,7 +21,7 @@ pub(super) struct Summary {
 
 impl SpamFilter {
     /// A message that cannot be read now is doubtful.
-    pub(super) fn is_doubtful_junk(&self, account: AccountId, row: &MessageRow) -> bool {
+    pub(crate) fn is_doubtful_junk(&self, account: AccountId, row: &MessageRow) -> bool {
         let body = self.cluster.bodies().open_whole(&row.hash, row.size);
         let Ok(head) = body.and_then(|body| beginning(&body, HEAD_BYTES_MAX)) else { return true };
         let was_marked = || {

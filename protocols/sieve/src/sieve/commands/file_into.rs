@@ -39,7 +39,6 @@ pub(super) const DISCARD: Entry<dyn Command> = Entry {
     needs: None,
     compile: |call| {
         call.compiler.may_store_nothing = true;
-        call.compiler.reach.may_drop_copy = true;
         Ok(Box::new(Discard))
     },
 };

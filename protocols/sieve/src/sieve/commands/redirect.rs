@@ -33,7 +33,6 @@ pub(super) const REDIRECT: Entry<dyn Command> = Entry {
         }
         call.compiler.may_store_nothing = true;
         call.compiler.reach.has_redirect = true;
-        call.compiler.reach.may_drop_copy |= !is_copy;
         Ok(Box::new(Redirect { is_copy, to_list, notify, ret, limit, address }))
     },
 };

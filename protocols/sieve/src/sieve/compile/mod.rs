@@ -54,8 +54,6 @@ pub struct Reach {
     pub global_includes: Vec<String>,
     /// Whether it has a `redirect`.
     pub has_redirect: bool,
-    /// Whether it has a `discard`, or a `redirect` without `:copy`.
-    pub may_drop_copy: bool,
 }
 
 impl Script {
