@@ -31,6 +31,7 @@ use futures::future::{BoxFuture, FutureExt as _, join};
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use model::queue::QueueCommand;
 use model::{Command, Feature, GroupId, OperationId, Refusal, Reply as Applied};
+use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -76,9 +77,22 @@ struct Known {
     relayed: u32,
     /// The positions of the recipients that were refused for their address.
     refused: Vec<usize>,
+    /// See [`Sorted::repeats`].
+    repeats: BTreeMap<u32, Vec<u32>>,
 }
 
 impl Known {
+    /// Adds the results of the places that repeat an address.
+    fn with_repeats(&self, mut results: Vec<RecipientResult>) -> Vec<RecipientResult> {
+        let mut shared = Vec::new();
+        for result in &results {
+            let places = self.repeats.get(&result.recipient).into_iter().flatten();
+            shared.extend(places.map(|place| RecipientResult { recipient: *place, ..result.clone() }));
+        }
+        results.append(&mut shared);
+        results
+    }
+
     fn add(&mut self, results: Vec<RecipientResult>) {
         for result in &results {
             let now = Instant::now();
@@ -257,6 +271,7 @@ impl Worker {
     }
 
     fn learn(&self, job: &Job, known: &mut Known, results: Vec<RecipientResult>) {
+        let results = known.with_repeats(results);
         log(job, &results);
         self.count(&results);
         known.add(results);
@@ -286,13 +301,15 @@ impl Worker {
         let barred = self.claim_copies(job).await;
         let row = without(&job.row, &barred);
         self.learn(job, known, barred);
-        let Sorted { results, local, mut outside, handed_over } = if job.row.recipients.len() > SORTED_INLINE_MAX {
+        let sorted = if job.row.recipients.len() > SORTED_INLINE_MAX {
             let (row, directory) = (row.into_owned(), self.directory.clone());
             // Recipients without a result stay pending.
             blocking(move || sort(&row, of_sender, now, &directory)).await.unwrap_or_default()
         } else {
             sort(&row, of_sender, now, &self.directory)
         };
+        let Sorted { results, local, mut outside, handed_over, repeats } = sorted;
+        known.repeats = repeats;
         self.learn(job, known, results);
         if is_local {
             // These led to mailboxes here when the message was claimed, and the claim is too short for another server (I7).
@@ -457,6 +474,13 @@ mod tests {
             protection: None,
             expired: false,
         }
+    }
+
+    #[test]
+    fn a_repeated_address_shares_the_result_of_its_first_place() {
+        let known = Known { repeats: BTreeMap::from([(0, vec![2])]), ..Known::default() };
+        let results = known.with_repeats(vec![result(0, Verdict::Refused), result(1, Verdict::Later)]);
+        assert_eq!(results, [result(0, Verdict::Refused), result(1, Verdict::Later), result(2, Verdict::Refused)]);
     }
 
     #[tokio::test(start_paused = true)]

@@ -319,6 +319,19 @@ mod tests {
     }
 
     #[test]
+    fn an_outside_address_that_a_redirect_repeats_is_named_once() {
+        let mut queued = row("joe@far.test");
+        let addresses = ["u1@far.test", "u2@far.test", "u1@far.test"];
+        queued.recipients = addresses.into_iter().flat_map(|address| row(address).recipients).collect();
+        // Forwarded, so that it would have a transaction with a rewritten sender.
+        queued.recipients[2].original = Some("rfc822;list@x.org".into());
+        let sorted = crate::queue::sorting::sort(&queued, None, NOW, &after(&[]));
+        let [group] = &sorted.outside[..] else { panic!("{sorted:?}") };
+        assert_eq!((group.places.clone(), group.recipients.len()), (vec![0, 1], 2));
+        assert_eq!(Vec::from_iter(sorted.repeats), [(0, vec![2])]);
+    }
+
+    #[test]
     fn a_copy_for_a_withheld_address_waits_for_its_next_holder() {
         use crate::queue::sorting::sort;
         use model::directory::registry::{AUTH_SOURCE, AUTH_WITHHELD};

@@ -11,10 +11,10 @@ use model::directory::view::{self, NoTarget, Target};
 use model::queue::row::{Progress, QueueRecipient, QueueRow};
 use model::{ReadError, UnixMillis};
 use protocols::address::Address;
-use protocols::smtp::Recipient;
+use protocols::smtp::{Notify, Recipient};
 use std::cell::LazyCell;
 use std::cmp::Ordering;
-use std::collections::{BTreeMap, HashSet};
+use std::collections::{BTreeMap, HashMap, HashSet};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -29,6 +29,8 @@ pub struct Sorted {
     pub outside: Vec<Group>,
     /// The places of copies that have waited for a withheld address, and are resolved like new mail now.
     pub handed_over: Vec<u32>,
+    /// For a place in `outside`, the other places with the same address, as after a redirect. They share its result.
+    pub repeats: BTreeMap<u32, Vec<u32>>,
 }
 
 /// Recipients that go the same way.
@@ -81,6 +83,7 @@ pub fn sort(row: &QueueRow, of_sender: Option<Rule>, now: UnixMillis, directory:
             }
         }
     }
+    sorted.merge_repeats();
     // An account takes a message once, so its recipients are delivered together.
     let account = |place: u32| row.recipients.get(place as usize)?.progress.account();
     let deferred = sorted.results.iter().filter(|result| result.verdict.is_deferred());
@@ -125,6 +128,31 @@ pub fn first_destination(
 }
 
 impl Sorted {
+    /// Leaves each outside address in one group, once, as acceptance does for a new row.
+    fn merge_repeats(&mut self) {
+        let mut firsts = HashMap::<Address, (usize, usize)>::new();
+        let mut order = Vec::from_iter(0..self.outside.len());
+        // An archive copy may go with the null sender, so it must not stand for a recipient.
+        order.sort_by_key(|number| self.outside[*number].is_archive_copy);
+        for number in order {
+            let group = &mut self.outside[number];
+            let (places, recipients) = (std::mem::take(&mut group.places), std::mem::take(&mut group.recipients));
+            for (place, recipient) in places.into_iter().zip(recipients) {
+                let next = (number, self.outside[number].places.len());
+                let (first, index) = *firsts.entry(recipient.address.clone()).or_insert(next);
+                let group = &mut self.outside[first];
+                if (first, index) == next {
+                    group.places.push(place);
+                    group.recipients.push(recipient);
+                } else {
+                    self.repeats.entry(group.places[index]).or_default().push(place);
+                    group.recipients[index].notify = either(group.recipients[index].notify, recipient.notify);
+                }
+            }
+        }
+        self.outside.retain(|group| !group.places.is_empty());
+    }
+
     fn add(&mut self, place: u32, recipient: Recipient, hop: NextHop, srs_domain: Option<String>, is_copy: bool) {
         let fits = |group: &&mut Group| {
             group.srs_domain == srs_domain && group.is_archive_copy == is_copy && group.hop.is_shared_with(&hop)
@@ -259,6 +287,15 @@ impl<'a> Ways<'a> {
         let Some((_, domain)) = self.sender.rsplit_once('@') else { return Ok(false) };
         Ok(!self.directory.is_local_domain(domain)?)
     }
+}
+
+/// Asks for the reports that either asks for. `None` is the default of RFC 3461 section 4.1.
+fn either(one: Option<Notify>, other: Option<Notify>) -> Option<Notify> {
+    if one == other {
+        return one;
+    }
+    let [a, b] = [one, other].map(|notify| notify.unwrap_or(Notify { success: false, failure: true, delay: true }));
+    Some(Notify { success: a.success || b.success, failure: a.failure || b.failure, delay: a.delay || b.delay })
 }
 
 /// A row names the mailbox; the address of RCPT is in its progress, or else its original recipient.
