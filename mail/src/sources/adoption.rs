@@ -1,7 +1,7 @@
 //! When a user may take over an existing account. Only the address connects the two, and addresses change hands: the
 //! account may still have the address of its predecessor, or the user that of a successor.
 
-use super::sync::{link_kind, unavailable};
+use super::sync::{is_withheld, link_kind, unavailable};
 use super::{SourceError, Sources, Steps, former};
 use mail_api::admin::{AdminError, Source};
 use model::directory::inventory::departure;
@@ -24,6 +24,8 @@ pub fn obstacle(rows: &dyn Read, source: &Source, account: AccountId) -> Result<
         Some("was a leaver's")
     } else if !row.enabled && !is_by_source {
         Some("is disabled")
+    } else if is_withheld(rows, &row.address)? {
+        Some("has an address that is withheld for a new user")
     } else {
         // However long ago: nothing here shows when a source has followed the handover.
         let is_handed_over = former_holders(rows, &row.address)?.iter().any(|earlier| *earlier != account);

@@ -36,6 +36,11 @@ async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AddressCh
     let parse =
         move |_: &dyn Read| Ok(typed.iter().map(|text| member(&directory, text)).collect::<Result<Vec<_>, _>>());
     let (targets, address) = (admin.read_directory(parse).await??, new_address(admin, alias)?);
+    if targets == [address.as_str()]
+        && let Some(change) = withheld::give_back(admin, &address).await?
+    {
+        return Ok(change);
+    }
     check_deliverable(admin, &address, targets.clone()).await?;
     let replaced = members(admin, &address)?.filter(|old| *old != targets).unwrap_or_default();
     let wording = [

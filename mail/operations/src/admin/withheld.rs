@@ -3,7 +3,7 @@
 use super::Admin;
 use super::errors::unreadable;
 use mail::sources::sync::{is_withheld, way_out, withheld_aliases, withheld_by};
-use mail_api::admin::{AdminError, Note};
+use mail_api::admin::{AddressChange, AdminError, Note};
 use model::directory::{DirectoryCommand, domain_of, registry, send_as, view};
 use model::{AccountId, Read};
 
@@ -26,6 +26,19 @@ pub(super) async fn end(admin: &Admin, address: &str) -> Result<Option<Note>, Ad
     admin.change_directory(DirectoryCommand::SetSetting { name, value: None }).await?;
     let text = format!("{address} is no longer withheld: the mail that has waited for it is delivered");
     Ok(Some(Note::new(text, &[address])))
+}
+
+/// Ends the withholding of an account's own address, without asking the source or changing a link. `None` for any other
+/// address.
+pub(super) async fn give_back(admin: &Admin, address: &str) -> Result<Option<AddressChange>, AdminError> {
+    let account = admin.services.directory.with_rows(|rows| view::account_id(rows, address)).map_err(unreadable)?;
+    if account.is_none() || remedy(admin, address)?.is_none() {
+        return Ok(None);
+    }
+    let mut warnings = Vec::from_iter(end(admin, address).await?);
+    let text = format!("a run withholds {address} again if its account is linked and another user has the address");
+    warnings.push(Note::new(text, &[address]));
+    Ok(Some(AddressChange { warnings, ..AddressChange::default() }))
 }
 
 /// Removes the [`withheld_aliases`] of an account, with their send-as grants. They stay withheld.

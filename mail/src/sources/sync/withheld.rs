@@ -73,11 +73,14 @@ pub fn withheld_aliases(rows: &dyn Read, account: AccountId) -> Result<Vec<Strin
     Ok(found)
 }
 
-/// How an operator ends the withholding of an address.
+/// How an operator ends the withholding of an address. No way gives a mailbox to another user.
 pub fn way_out(rows: &dyn Read, address: &str) -> Result<String, ReadError> {
     let commands = match Holder::of(rows, address)? {
         Holder::Nobody => format!("mailnode alias add {address} TARGET"),
-        Holder::Account(_) => format!("mailnode auth link {address}"),
+        Holder::Account(_) => {
+            let command = format!("mailnode alias add {address} {address}");
+            return Ok(format!("to give it back to its account, with its waiting mail: {command}"));
+        }
         Holder::Alias(_) | Holder::OtherAlias => {
             format!("mailnode alias remove {address}, then mailnode alias add {address} TARGET")
         }

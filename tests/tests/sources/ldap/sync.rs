@@ -5,6 +5,13 @@ use super::{ANN, BASE, PASSWORD, Site, start_node};
 use tests::cluster::{PATIENCE, wait_until};
 use tests::scrape::Scrape;
 
+/// The command succeeds, and has `part` in its standard error.
+#[track_caller]
+fn warns(site: Site<'_>, command: &str, part: &str) {
+    let output = site.0.cli_with_input(&Vec::from_iter(command.split_whitespace()), "");
+    assert!(output.status.success() && String::from_utf8_lossy(&output.stderr).contains(part), "{command}: {output:?}");
+}
+
 #[test]
 fn attributes_and_groups_are_copied_and_a_rename_keeps_the_mail() {
     let Some(slapd) = Slapd::start(&["bob", "cat"]) else { return };
@@ -171,6 +178,40 @@ fn no_command_gives_a_withheld_address_to_its_former_holder_or_takes_it_out_of_l
     site.fails("undelete berg@example.org --into ann@example.org", "withholds this address");
     assert_eq!(site.deliver("ann"), 450);
 
-    site.prints("alias add ann@example.org bob@example.org", "no longer withheld");
+    warns(site, "alias add ann@example.org bob@example.org", "no longer withheld");
+    site.ok("auth remove ldap");
+}
+
+#[test]
+fn a_withheld_own_address_goes_back_to_its_account_and_the_mailbox_to_nobody_else() {
+    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let (_data, node) = start_node(&[]);
+    let site = Site(&node);
+    site.ok("alias add berg@example.org berg@example.net");
+    site.add_source(&slapd.flags());
+    site.sync();
+    slapd.set("ann", "mail", "berg@example.org");
+    slapd.apply(&person("new").replace("mail: new@", "mail: ann@"));
+    let warnings = site.sync()["warnings"].to_string();
+    assert!(warnings.contains("mailnode alias remove") && !warnings.contains("account rename"), "{warnings}");
+    let (link, way_out) = (format!("auth link {ANN}"), format!("alias add {ANN} {ANN}"));
+    site.fails("auth remove ldap", &way_out);
+    site.fails(&link, &way_out);
+
+    site.ok(&format!("auth unlink {ANN}"));
+    site.fails(&link, &way_out);
+    let warnings = site.sync()["warnings"].to_string();
+    assert!(warnings.contains(&way_out) && !warnings.contains(&link) && !warnings.contains("no longer"), "{warnings}");
+
+    slapd.delete("new");
+    site.sync();
+    assert_eq!(site.deliver("ann"), 450);
+    warns(site, &way_out, "no longer withheld");
+    site.sync();
+    assert_eq!(site.deliver("ann"), 250);
+
+    slapd.delete("bob");
+    slapd.apply(&person("next").replace("mail: next@", "mail: bob@"));
+    warns(site, "auth link bob@example.org", "can now read all its mail");
     site.ok("auth remove ldap");
 }

@@ -17,18 +17,26 @@ pub(super) async fn link(
     subject: Option<String>,
 ) -> Result<Option<AddressChange>, AdminError> {
     let (account, row) = existing(admin, name)?;
-    let (address, is_by_address) = (original_address(account, &row.address), subject.is_none());
+    let address = original_address(account, &row.address);
+    let kind = if subject.is_some() { LinkKind::OpenId } else { LinkKind::Password };
     let (source, id) = match subject {
         Some(subject) => provider_user(admin, &row.address, &subject)?,
         None => password_user(admin, &address).await?,
     };
-    let is_given_back = is_by_address && withheld::remedy(admin, &address)?.is_some();
-    let is_linked = to_passwords(admin, account)?.is_some_and(|link| link.source == source.name && link.id == id);
-    if !(is_given_back && is_linked) {
-        admin.services.sources.link(&source, account, &id).await.map_err(about(name))?;
+    let former = admin.services.directory.with_rows(|rows| links::of(rows, account, kind)).map_err(unreadable)?;
+    let is_linked = former.as_ref().is_some_and(|link| link.source == source.name && link.id == id);
+    // Unlinking leaves no record of the user, so an account without a link is refused too.
+    if !is_linked && let Some(remedy) = withheld::remedy(admin, &address)? {
+        let danger = "a link could give that user the former holder's mailbox";
+        return Err(withheld::refusal(&address).remedy(format!("{danger}; {remedy}")));
     }
-    let ended = if is_given_back { withheld::end(admin, &address).await? } else { None };
-    Ok(done_with(role_warning(admin, account)?.into_iter().chain(ended)))
+    admin.services.sources.link(&source, account, &id).await.map_err(about(name))?;
+    let taken = former.filter(|_| !is_linked).map(|former| {
+        let (old, new) = (format!("{:?} of {}", former.id, former.source), format!("{id:?} of {}", source.name));
+        let text = format!("the account has passed from user {old} to user {new}, who can now read all its mail");
+        Note::new(text, &[&former.source, &source.name])
+    });
+    Ok(done_with(taken.into_iter().chain(role_warning(admin, account)?)))
 }
 
 fn provider_user(admin: &Admin, address: &str, subject: &str) -> Result<(Source, String), AdminError> {

@@ -4,7 +4,7 @@ use super::attributes::{stamp, standing};
 use super::{Context, Planner, Step};
 use crate::sources::former::{self, Bar};
 use crate::sources::sync::warnings::Topic;
-use crate::sources::sync::withheld::way_out;
+use crate::sources::sync::withheld::{is_withheld, way_out};
 use crate::sources::{User, adoption};
 use model::directory::links::{self, LinkKind, Standing};
 use model::directory::sync::{Linked, UserChange};
@@ -98,6 +98,11 @@ impl Planner<'_> {
 
     fn adopt(&mut self, user: &User, account: AccountId, mut changes: Vec<UserChange>) -> Result<(), ReadError> {
         let Context { source, kind, .. } = self.context;
+        if is_withheld(&self.rows, &user.address)? {
+            let warning = format!("{}: the account exists and belongs to the address's former holder", user.address);
+            self.warn(Topic::SkippedUser, warning);
+            return Ok(());
+        }
         let obstacle = adoption::obstacle(&self.rows, source, account)?;
         if let Some(obstacle) = obstacle.or((!source.adopt).then_some("the source is not set to adopt it")) {
             let (address, remedy) = (&user.address, former::remedy(*kind, &user.id, &user.address));
@@ -157,7 +162,11 @@ impl Planner<'_> {
             step.extend(changes.into_iter().map(|change| (user.id.clone(), change)));
             return self.attempt(step);
         } else {
-            "it exists as another account or alias; if that is the same person's, see: mailnode account rename"
+            match view::account_id(&self.rows, address)? {
+                None => "it exists as an alias; if its mail is meant for this user, see: mailnode alias remove",
+                Some(account) if self.ours(account)?.is_some() => "another user's account still has it",
+                Some(_) => "it exists as another account; if that is the same person's, see: mailnode account rename",
+            }
         };
         let claimant = match (is_alias, user.name.is_empty()) {
             (true, _) => user.address.clone(),

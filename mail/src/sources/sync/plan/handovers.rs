@@ -65,7 +65,7 @@ impl Planner<'_> {
             if let Entry::Vacant(entry) = withheld.entry(address.clone()) {
                 entry.insert(Holder::of(&self.rows, &address)?);
                 let remedy = way_out(&self.rows, &address)?;
-                let cause = "its mail is still deferred for a new user who no longer has it in the source";
+                let cause = "its mail is still deferred, because it was withheld for a new user";
                 self.warn(Topic::SkippedUser, format!("{address}: {cause}; {remedy}"));
             }
         }
