@@ -28,7 +28,8 @@ fn placed_apart(cluster: &Cluster) -> Option<(Placed, Placed)> {
         let outsider = (0..NEWEST).find(|node| replicas.len() == 3 && !has(*node))?;
         Some(Placed { address: account["address"].as_str()?.to_owned(), outsider })
     };
-    let all: Vec<Placed> = accounts.as_array()?.iter().filter_map(placed).collect();
+    let added = accounts.as_array()?.iter().filter(|account| account["address"] != "admin@example.org");
+    let all: Vec<Placed> = added.filter_map(placed).collect();
     let owner = all.first()?;
     Some((owner.clone(), all.iter().find(|guest| guest.outsider != owner.outsider)?.clone()))
 }
