@@ -99,6 +99,8 @@ pub const IMPORT_LEASE_TERM: Duration = Duration::from_secs(25);
 pub const IMPORT_LEASE_TAKEOVER: Duration = Duration::from_secs(40);
 /// How often a lease is checked while something waits; short against its term.
 pub const IMPORT_LEASE_POLL: Duration = Duration::from_millis(250);
+/// Messages in one object of the record of first folders: 20 KB, which an import rewrites with each batch of messages.
+pub const FIRST_FOLDERS_PER_CHUNK: usize = 1_000;
 /// The pause before something is proposed again.
 pub const PROPOSE_AGAIN_WAIT: Duration = Duration::from_millis(100);
 /// One answer of delegated work, below what a node decodes. Work with a larger one runs on the client's node.

@@ -112,7 +112,7 @@ pub enum Feature {
     Zones,
     /// Searches go to one replica of a shard, and the others do not index it.
     Indexers,
-    /// One node at a time imports mail into an account.
+    /// One node at a time imports mail into an account, and records the first folder of each message.
     ImportLeases,
 }
 

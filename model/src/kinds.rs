@@ -75,6 +75,8 @@ kinds! {
     RETENTION = 60, State, Silent;
     /// Since when a folder's retention applies, by the folder's id.
     RETENTION_START = 61, State, Silent;
+    /// The folder in which imports first saw each message, in chunks. It follows the mail, so it is content.
+    FIRST_FOLDERS = 62, Content("records of imports", ImportLeases), Silent;
     /// The first of 256 types for what users have read in mailboxes of others ([`crate::mailbox::seen`]).
     FIRST_SEEN = 256, State, Silent;
 }

@@ -212,6 +212,11 @@ fn moved_mail_is_recognised_after_an_undelete_into_another_account() {
     assert!(node.cli(&["account", "remove", "ann@example.org", "--yes"]).status.success());
     assert!(node.cli(&["undelete", "ann@example.org", "--into", "old@example.org", "--yes"]).status.success());
     assert_eq!(import("old@example.org"), [0, 1, 0]);
+    // A second time, and only one folder.
+    assert!(node.cli(&["account", "remove", "old@example.org", "--yes"]).status.success());
+    let undelete = ["undelete", "old@example.org", "--into", "older@example.org", "--folder", "Done", "--yes"];
+    assert!(node.cli(&undelete).status.success());
+    assert_eq!(import("older@example.org"), [0, 1, 0]);
 }
 
 #[test]

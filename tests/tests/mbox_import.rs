@@ -209,12 +209,13 @@ fn a_grown_message_replaces_its_beginning_and_one_that_begins_alike_does_not() {
     for (last, copied) in [(&short, 1), (&long, 1), (&long, 0)] {
         let report = import(ANN, "inbox", &[&first, last], copied);
         assert_eq!(report.contains("has replaced that copy"), copied == 1, "{report}");
+        assert!(!report.contains("both are kept"), "{report}");
     }
     assert_eq!(world.mail(ANN), ["INBOX: first", "INBOX: lastmore\r\n"]);
 
     // The longer message is in another file, then beside the short one, then of another date.
     import(BOB, "inbox", &[&short], 1);
-    import(BOB, "other", &[&long], 1);
+    assert!(import(BOB, "other", &[&long], 1).contains("both are kept"));
     import(BOB, "inbox", &[&long, &short], 0);
     import(BOB, "inbox", &[&long.replace("2019", "2020").replace("more", "else")], 1);
     let mut kept = world.mail(BOB);

@@ -2,6 +2,7 @@
 //! notice, and is stored while the messages of the next arrive. Their order is that of the UIDs.
 
 use super::append::Appends;
+use super::first_folders::{self, FolderKey, Recorder};
 use super::{LeaseTerm, Mailboxes};
 use crate::accounts::Account;
 use cluster::runtime::{JoinHandle, spawn};
@@ -21,6 +22,7 @@ pub struct Filling {
     uids: UidSet,
     uid: Option<Uid>,
     term: LeaseTerm,
+    record: Option<(Recorder, FolderKey)>,
 }
 
 impl Mailboxes {
@@ -37,6 +39,7 @@ impl Mailboxes {
             uids: UidSet::new(),
             uid: None,
             term: LeaseTerm::default(),
+            record: None,
         }
     }
 }
@@ -46,6 +49,12 @@ impl Filling {
     #[must_use]
     pub fn within(self, term: LeaseTerm) -> Filling {
         Filling { term, ..self }
+    }
+
+    /// Records each message under this key before it is stored.
+    #[must_use]
+    pub fn recording(self, record: Option<(Recorder, FolderKey)>) -> Filling {
+        Filling { record, ..self }
     }
 
     /// The folder.
@@ -106,8 +115,12 @@ impl Filling {
         let (messages, uids) = (self.appends.take()?, std::mem::take(&mut self.uids));
         self.wait().await?;
         let (mailboxes, owner, folder) = (self.mailboxes.clone(), self.owner.clone(), self.appends.folder());
-        let term = self.term.clone();
+        let (term, record) = (self.term.clone(), self.record.clone());
         self.under_way = Some(spawn(async move {
+            if let Some((recorder, key)) = record {
+                let entries = first_folders::entries(key, messages.iter().map(|message| message.body.hash));
+                recorder.add(&entries).await?;
+            }
             let count = messages.len() as u64;
             let account = owner.id;
             let command = match uids.is_empty() {

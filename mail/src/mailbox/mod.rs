@@ -9,6 +9,7 @@ pub(crate) mod digests;
 pub(crate) mod download;
 pub(crate) mod email_indexes;
 mod fanout;
+pub mod first_folders;
 pub mod foreign_names;
 pub(crate) mod full_text;
 mod handover;

@@ -60,6 +60,10 @@ impl Filter {
         self.cursor.map_or(self.first, |cursor| cursor.max(self.first))
     }
 
+    pub fn is_at_first_page(&self) -> bool {
+        self.start() == self.first
+    }
+
     fn matches(&self, id: MessageId, item: &Retained) -> bool {
         let is_in = |folder: &String| item.origin.as_ref().is_some_and(|origin| name::is_within(&origin.name, folder));
         (self.with_superseded || item.cause != Cause::Superseded)

@@ -2,6 +2,7 @@
 //! The caller decides whose mail it is. `jobs::retention` erases by age.
 
 mod filter;
+mod first_folders;
 mod headers;
 pub mod other_person;
 mod present;
@@ -87,8 +88,12 @@ impl DeletedMail {
         if may_skip && selection.cursor.is_none() {
             start = self.read(move |rows| lookup::index(rows, account)).await?.map(|index| index.modseq);
         }
+        let is_first_page = filter.is_at_first_page();
         // Superseded drafts pass to the new account like all that was deleted before the removal.
         let found = self.next_page(if self.is_removed { filter.with_superseded() } else { filter }).await?;
+        if self.is_removed && is_first_page && !found.items.is_empty() {
+            self.copy_first_folders(into).await?;
+        }
         let (mut found, skipped) = match start.filter(|_| selection.ids.is_none()) {
             Some(start) => self.query(Skip { source, into: account, start, found }).await?,
             None => (found, 0),

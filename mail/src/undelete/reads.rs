@@ -1,6 +1,7 @@
 //! The reads of retained mail that take many rows or bodies, as work for a node that has the shard.
 
 use super::filter::{Filter, Found};
+use super::first_folders::NextChunk;
 use super::{headers, present, returned};
 use crate::delegation::{Call, Kinds, Query};
 use crate::limits::{FILES_PER_ENTRY, READ_PATIENCE};
@@ -20,6 +21,7 @@ pub(crate) fn add_kinds(kinds: &mut Kinds, cluster: &Cluster) {
     kinds.call::<Threading>(cluster);
     kinds.query::<Oldest>();
     kinds.query::<Skip>();
+    kinds.query::<NextChunk>();
     kinds.query::<Returned>();
     kinds.query::<ReapingStep>();
 }

@@ -33,15 +33,6 @@ pub fn replace_durably(data: &Path, name: &str, bytes: &[u8]) -> io::Result<()> 
     File::open(data)?.sync_all()
 }
 
-/// Adds to a file that exists. Follows no link. Not synced. Blocks.
-///
-/// # Errors
-/// As the system says.
-pub fn append(data: &Path, name: &str, bytes: &[u8]) -> io::Result<()> {
-    let flags = OFlags::WRONLY | OFlags::APPEND | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
-    File::from(rustix::fs::open(data.join(name), flags, Mode::empty())?).write_all(bytes)
-}
-
 /// An empty file, created for the owner of the data directory if it is missing. Follows no link. Blocks.
 ///
 /// # Errors
@@ -82,9 +73,8 @@ mod tests {
         assert!(read(data, "record", 9).unwrap().is_none());
         std::fs::write(&other, "other").unwrap();
         std::os::unix::fs::symlink(&other, data.join("record")).unwrap();
-        assert!(read(data, "record", 9).is_err() && append(data, "record", b"x").is_err());
-        replace_durably(data, "record", b"ne").unwrap();
-        append(data, "record", b"w").unwrap();
+        assert!(read(data, "record", 9).is_err());
+        replace_durably(data, "record", b"new").unwrap();
         assert_eq!(read(data, "record", 9).unwrap().unwrap().as_slice(), b"new");
         assert_eq!(data.join("record").metadata().unwrap().mode() & 0o777, 0o600);
         assert_eq!(std::fs::read(other).unwrap(), b"other");

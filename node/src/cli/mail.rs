@@ -6,8 +6,8 @@ use super::imap_accounts;
 use super::imap_server::Endpoint;
 use super::listing::{json, print};
 use crate::migration::{
-    Credentials, ExportFormat, FirstFolders, ImapSource, ImportLock, Intake, MaildirSource, MboxDialect, MboxSource,
-    Report, Source, Stop, Tls, Wishes, survey,
+    Credentials, ExportFormat, ImapSource, ImportLock, Intake, MaildirSource, MboxDialect, MboxSource, Report, Source,
+    Stop, Tls, Wishes, survey,
 };
 use clap::{Args, Subcommand};
 use mail_api::admin::command;
@@ -274,7 +274,7 @@ fn copy(
     let open = if how.dry_run { TransferClient::open } else { TransferClient::open_for_import };
     let mut node = open(data, &address)?;
     if let Some(lock) = &lock {
-        let mut intake = Intake::new(node, FirstFolders::of(lock), wishes);
+        let mut intake = Intake::new(node, wishes);
         if let Some(path) = mbox {
             intake = intake.following_growth(lock, path);
         }

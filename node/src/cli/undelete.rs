@@ -4,7 +4,6 @@ use super::arguments::{Consent, Listing};
 use super::exit::{Exit, Failure};
 use super::time::parse_time;
 use super::{consent, listing, status};
-use crate::migration::FirstFolders;
 use clap::Args;
 use mail_api::admin::{Command, command};
 use mail_api::undelete::{AddressOwners, DeletedMessage, DeletedPage, RetainedAccount, Selection, UndeleteAction};
@@ -97,7 +96,7 @@ pub fn run(data: &Path, client: &mut Client, arguments: &UndeleteArguments) -> R
     } else if arguments.purge {
         undelete.purge(&sources)
     } else {
-        undelete.restore(data, source)
+        undelete.restore(source)
     }
 }
 
@@ -126,7 +125,7 @@ impl Undelete<'_> {
         self.report("erased", None, done)
     }
 
-    fn restore(&mut self, data: &Path, removed: Option<u64>) -> Result<Exit, Failure> {
+    fn restore(&mut self, removed: Option<u64>) -> Result<Exit, Failure> {
         let into = self.arguments.into.as_deref().unwrap_or(self.address).to_owned();
         let mut password = None;
         if let Some(removed) = removed
@@ -152,11 +151,6 @@ impl Undelete<'_> {
             eprintln!("mailnode: note: to see or change that: mailnode account retention {into}");
         }
         let done = self.all_pages(removed, &UndeleteAction::Restore(into.clone()));
-        if let Some(removed) = removed.filter(|_| self.total.count + self.total.skipped > 0)
-            && let Err(error) = FirstFolders::inherit(data, removed, &into)
-        {
-            super::address::warn(&format!("a rerun of an import into {into} may copy moved mail again: {error}"));
-        }
         if let (Some(id), Some(_), Err(_)) = (removed, &password, &done) {
             eprintln!("mailnode: note: to continue, repeat the command with --removed {id}");
         }

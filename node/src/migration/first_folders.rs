@@ -1,95 +1,62 @@
-//! The folder in which each message of an account was first seen, in a file of the data directory. A message that has
-//! left that folder and is still in the account was moved, and counts as present there. The mailbox alone cannot show
-//! that: the same bytes in another folder may have come from another source.
+//! The folder in which each message of an account was first seen, from the account's replicated record. A message that
+//! has left that folder and is still in the account was moved, and counts as present there. The mailbox alone cannot
+//! show that: the same bytes in another folder may have come from another source.
 //!
-//! Each run checks the file against the mailbox, so no entry keeps out a message that the account lacks. That allows
-//! writing an entry before its message is stored, and an interrupted run leaves no message unrecorded.
+//! Each run checks the record against the mailbox, so no entry keeps out a message that the account lacks. That allows
+//! the node to store an entry before its message, and an interrupted run leaves no message unrecorded.
 
 use super::known::digest;
-use super::lock::ImportLock;
-use super::report::Report;
-use super::source::{Digest, Stop};
-use node_server::admin::{ClientError, FolderItem, TransferClient};
-use node_server::limits::IMPORT_FILE_BYTES_MAX;
-use node_server::state_file;
-use std::collections::{BTreeMap, BTreeSet};
-use std::io;
-use std::path::{Path, PathBuf};
-
-const UNUSABLE: &str = "without this record, a rerun copies the mail that was moved here again";
+use super::source::Digest;
+use mail::limits::FIRST_FOLDERS_PER_CHUNK;
+use model::limits::OBJECTS_PER_ENTRY_MAX;
+use node_server::admin::{ClientError, FolderItem, TransferClient, TransferRequest};
+use std::collections::BTreeMap;
 
 /// Stands for a folder. See [`key`].
 type Key = [u8; 8];
 
-/// One copy of a message. The file has the bytes of the two fields.
+/// One copy of a message. The record has the bytes of the two fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Entry {
     folder: Key,
     hash: Digest,
 }
 
-/// See the module. An import works without the file, so a failure of it is only a note.
-pub struct FirstFolders {
-    data: PathBuf,
-    name: String,
+/// See the module.
+#[derive(Default)]
+pub(super) struct FirstFolders {
     /// The messages that the account had when the run began, sorted.
     entries: Vec<Entry>,
     /// The folder that is being filled.
     current: Key,
-    is_writable: bool,
 }
 
 impl FirstFolders {
-    /// Those of the locked account.
-    pub fn of(lock: &ImportLock) -> FirstFolders {
-        FirstFolders::by_id(&lock.data, lock.account)
-    }
-
-    fn by_id(data: &Path, account: u64) -> FirstFolders {
-        let (data, name) = (data.to_owned(), format!("import-folders.{account}"));
-        FirstFolders { data, name, entries: Vec::new(), current: Key::default(), is_writable: false }
-    }
-
-    /// Adds the entries of a removed account to those of the account that has got its mail.
-    ///
-    /// # Errors
-    /// When an import into that account is running, or a file is unusable.
-    pub fn inherit(data: &Path, removed: u64, address: &str) -> Result<(), Stop> {
-        let failed = |error: io::Error| Stop::Source(format!("{}: {error}", data.display()));
-        let mut theirs = FirstFolders::by_id(data, removed).read().map_err(failed)?;
-        if theirs.is_empty() {
-            return Ok(());
+    /// Begins a run. Afterwards the record has exactly one entry for each message in the account's `folders`.
+    pub(super) fn check(node: &mut TransferClient, folders: &[FolderItem]) -> Result<FirstFolders, ClientError> {
+        if !node.is_leased() {
+            return Ok(FirstFolders::default());
         }
-        let lock = ImportLock::take(data, address)?;
-        let mut own = FirstFolders::of(&lock);
-        own.entries = own.read().map_err(failed)?;
-        // An undelete can be repeated.
-        let known = BTreeSet::from_iter(own.entries.iter().copied());
-        theirs.retain(|entry| !known.contains(entry));
-        own.entries.append(&mut theirs);
-        own.write().map_err(failed)
-    }
-
-    /// Begins a run. Afterwards the file has exactly one entry for each message in the account's `folders`.
-    pub(super) fn check(
-        &mut self,
-        node: &mut TransferClient,
-        folders: &[FolderItem],
-        report: &mut Report,
-    ) -> Result<(), ClientError> {
         let mut present = Vec::with_capacity(folders.iter().map(|here| here.messages as usize).sum());
         for here in folders.iter().filter(|here| here.messages > 0) {
             let folder = key(here);
             node.messages(here.id, |item, _| present.extend(digest(&item).map(|hash| Entry { folder, hash })))?;
         }
-        let recorded = self.read().unwrap_or_else(|error| {
-            self.note(&error, report);
-            Vec::new()
-        });
-        self.entries = trace(recorded, present);
-        let written = self.write();
-        self.is_writable = written.inspect_err(|error| self.note(error, report)).is_ok();
-        Ok(())
+        let (mut ids, mut runs) = (Vec::<Vec<u8>>::new(), BTreeMap::<Vec<u8>, Vec<Entry>>::new());
+        while let Some(chunk) = node.first_folders(ids.last().cloned())? {
+            let run = chunk.id.split_last_chunk::<4>().map(|(run, _)| run.to_vec()).unwrap_or_default();
+            runs.entry(run).or_default().extend(chunk.entries.chunks_exact(size_of::<Entry>()).filter_map(parse));
+            ids.push(chunk.id);
+        }
+        let entries = trace(runs.into_values().rev().reduce(unite).unwrap_or_default(), present);
+        for part in entries.chunks(FIRST_FOLDERS_PER_CHUNK) {
+            let entries = part.iter().flat_map(|it| it.folder.into_iter().chain(it.hash)).collect();
+            node.call(&TransferRequest::RecordFirstFolders { entries })?;
+        }
+        for ids in ids.chunks(OBJECTS_PER_ENTRY_MAX) {
+            node.call(&TransferRequest::ForgetFirstFolders { ids: ids.to_vec() })?;
+        }
+        Ok(FirstFolders { entries, current: Key::default() })
     }
 
     /// Begins a folder.
@@ -103,32 +70,25 @@ impl FirstFolders {
         self.entries.iter().skip(start).take_while(move |it| it.folder == self.current).map(|it| it.hash)
     }
 
-    /// Before a message is stored in the current folder.
-    pub(super) fn record(&mut self, hash: Digest, report: &mut Report) {
-        if self.is_writable {
-            let written =
-                state_file::append(&self.data, &self.name, &[self.current.as_slice(), hash.as_slice()].concat());
-            self.is_writable = written.inspect_err(|error| self.note(error, report)).is_ok();
-        }
+    /// Stands for the current folder.
+    pub(super) fn current(&self) -> Key {
+        self.current
     }
+}
 
-    fn write(&self) -> io::Result<()> {
-        let bytes: Vec<u8> = self.entries.iter().flat_map(|it| it.folder.into_iter().chain(it.hash)).collect();
-        state_file::replace_durably(&self.data, &self.name, &bytes)
-    }
+fn parse(bytes: &[u8]) -> Option<Entry> {
+    Some(Entry { folder: *bytes.first_chunk()?, hash: *bytes.last_chunk()? })
+}
 
-    /// Ignores a last entry that is incomplete.
-    fn read(&self) -> io::Result<Vec<Entry>> {
-        let Some(bytes) = state_file::read(&self.data, &self.name, IMPORT_FILE_BYTES_MAX)? else {
-            return Ok(Vec::new());
-        };
-        let entry = |bytes: &[u8]| Some(Entry { folder: *bytes.first_chunk()?, hash: *bytes.last_chunk()? });
-        Ok(bytes.chunks_exact(size_of::<Key>() + size_of::<Digest>()).filter_map(entry).collect())
+/// The entries of two runs, each as often as the run with more of it has it. There are several runs after an
+/// interruption, a restore or an undelete, and they may describe the same copies.
+fn unite(mut later: Vec<Entry>, earlier: Vec<Entry>) -> Vec<Entry> {
+    let mut counts = BTreeMap::<Entry, usize>::new();
+    for entry in &later {
+        *counts.entry(*entry).or_default() += 1;
     }
-
-    fn note(&self, error: &io::Error, report: &mut Report) {
-        report.note(self.data.join(&self.name).display().to_string(), format!("{error}; {UNUSABLE}"));
-    }
+    later.extend(earlier.into_iter().filter(|entry| !take_one(&mut counts, entry)));
+    later
 }
 
 /// By what an import chooses a folder, and not by its id: one that was renamed or deleted is created again.
@@ -150,8 +110,8 @@ fn trace(mut recorded: Vec<Entry>, mut present: Vec<Entry>) -> Vec<Entry> {
         }
         let start = recorded.partition_point(|it| it.hash < hash);
         let folders = recorded.iter().skip(start).take_while(|it| it.hash == hash).map(|it| it.folder);
-        let left: Vec<Key> = folders.filter(|folder| !take_one(&mut unexplained, *folder)).collect();
-        for (copy, folder) in copies.iter_mut().filter(|it| take_one(&mut unexplained, it.folder)).zip(left) {
+        let left: Vec<Key> = folders.filter(|folder| !take_one(&mut unexplained, folder)).collect();
+        for (copy, folder) in copies.iter_mut().filter(|it| take_one(&mut unexplained, &it.folder)).zip(left) {
             copy.folder = folder;
         }
     }
@@ -159,8 +119,8 @@ fn trace(mut recorded: Vec<Entry>, mut present: Vec<Entry>) -> Vec<Entry> {
     present
 }
 
-fn take_one(counts: &mut BTreeMap<Key, usize>, folder: Key) -> bool {
-    let Some(count) = counts.get_mut(&folder).filter(|count| **count > 0) else { return false };
+fn take_one<K: Ord>(counts: &mut BTreeMap<K, usize>, key: &K) -> bool {
+    let Some(count) = counts.get_mut(key).filter(|count| **count > 0) else { return false };
     *count -= 1;
     true
 }
@@ -173,6 +133,11 @@ mod tests {
     fn entries(text: &str) -> Vec<Entry> {
         let entry = |word: &str| Entry { folder: [word.as_bytes()[0]; 8], hash: [word.as_bytes()[1]; 12] };
         text.split_whitespace().map(entry).collect()
+    }
+
+    #[test]
+    fn a_copy_that_two_runs_have_recorded_counts_once() {
+        assert_eq!(unite(entries("a1 a1 b1"), entries("a1 b1 b1 c2")), entries("a1 a1 b1 b1 c2"));
     }
 
     #[test]

@@ -4,12 +4,17 @@
 use super::brought::short;
 use super::doubles::Placed;
 use super::intake::Intake;
-use super::known::digest;
+use super::known::{Known, digest};
 use super::lock::ImportLock;
 use super::source::{Digest, Item, Stop};
 use super::tails::Tails;
+use node_server::admin::FolderItem;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::path::Path;
+
+const UNRECORDED: &str = "this may be the beginning of a message that was copied now; both are kept, since this node \
+    has no record of it as the file's last message";
 
 /// The last message of an mbox folder, as it was stored.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
@@ -30,6 +35,8 @@ pub(super) struct Growth {
     whole: Option<Digest>,
     last: Option<Tail>,
     has_news: bool,
+    /// The largest size among the copied messages of each date.
+    copied: BTreeMap<Option<i64>, u64>,
 }
 
 impl Growth {
@@ -59,6 +66,17 @@ impl Growth {
         }
     }
 
+    /// That message is copied in this run.
+    pub fn add_copied(&mut self, size: u64, item: &Item) {
+        let largest = self.copied.entry(item.date).or_default();
+        *largest = size.max(*largest);
+    }
+
+    /// Whether a copied message may be the longer form of one with this size and date.
+    fn may_continue(&self, size: u64, date: i64) -> bool {
+        [Some(date), None].iter().any(|date| self.copied.get(date).is_some_and(|largest| *largest > size))
+    }
+
     /// What to record. A tail that was not met may be waiting for its writer.
     fn tail(&self) -> Option<Tail> {
         self.recorded.filter(|_| self.whole.is_none() && !self.has_news).or(self.last)
@@ -71,6 +89,31 @@ impl Intake {
     pub fn following_growth(mut self, lock: &ImportLock, path: &Path) -> Intake {
         self.tails = Some(Tails::read(lock, path, &mut self.report));
         self
+    }
+
+    /// Names what may be a truncated copy that the record lacks, as after a run on another node. Without the record, it
+    /// may as well be a message from another file, so it stays.
+    pub(super) fn report_unrecorded(&mut self, here: &FolderItem, known: &Known) -> Result<(), Stop> {
+        let Some(growth) = &self.growth else { return Ok(()) };
+        if self.tails.is_none() || growth.copied.is_empty() || !known.has_unclaimed() {
+            return Ok(());
+        }
+        let (replaced, has_moved) =
+            (growth.whole.and(growth.recorded).map(|tail| tail.hash), known.has_unclaimed_moved());
+        for folder in self.node.folders()?.iter().filter(|folder| has_moved || folder.id == here.id) {
+            let mut uids = Vec::new();
+            self.node.messages(folder.id, |item, _| {
+                let is_gone =
+                    if folder.id == here.id { known.is_unclaimed(&item) } else { known.is_unclaimed_moved(&item) };
+                if is_gone && growth.may_continue(item.size, item.internal_date) && digest(&item) != replaced {
+                    uids.push(item.uid);
+                }
+            })?;
+            for uid in uids {
+                self.report.note(format!("{}, UID {uid}", folder.name), UNRECORDED);
+            }
+        }
+        Ok(())
     }
 
     /// When the node has stored the messages of the current folder, which has this id here.

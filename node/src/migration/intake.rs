@@ -123,7 +123,7 @@ pub(super) struct Pass {
 
 impl Intake {
     /// Into the mailbox that `node` has opened.
-    pub fn new(node: TransferClient, first_folders: FirstFolders, wishes: Wishes) -> Intake {
+    pub fn new(node: TransferClient, wishes: Wishes) -> Intake {
         let buffer = vec![0; IMPORT_READ_BYTES];
         Intake {
             node,
@@ -134,7 +134,7 @@ impl Intake {
             tails: None,
             growth: None,
             seen: Seen::default(),
-            first_folders,
+            first_folders: FirstFolders::default(),
             buffer,
             unsent: Vec::new(),
             kept_alive: Instant::now(),
@@ -164,7 +164,7 @@ impl Intake {
         let folders = source.folders(&mut self.report)?;
         self.progress.set_total(folders.iter().map(|folder| folder.messages).sum());
         let here = self.node.folders()?;
-        self.first_folders.check(&mut self.node, &here, &mut self.report)?;
+        self.first_folders = FirstFolders::check(&mut self.node, &here)?;
         // An mbox store has its own record of truncated messages.
         let is_mbox = self.tails.is_some() || self.recording.as_ref().is_some_and(|it| it.mbox.is_some());
         self.seen.hashes = (!is_mbox && here.iter().any(|folder| folder.messages > 0)).then(HashSet::new);
@@ -231,6 +231,7 @@ impl Intake {
         self.settle()?;
         self.seen.add(pass.known.claimed());
         self.report_moved(&here, pass.known.moved());
+        self.report_unrecorded(&here, &pass.known)?;
         if self.growth.is_none() {
             self.remove_doubles(&here, &pass.known)?;
         }
@@ -320,6 +321,7 @@ impl Intake {
             labels,
             internal_date: item.date,
             uid: item.uid.filter(|_| pass.keeps_uids),
+            first_folder: Some(self.first_folders.current()),
         });
         let (size, hash) = match self.send(body, &mut append)? {
             Ok(sent) => sent,
@@ -351,9 +353,9 @@ impl Intake {
         }
         if is_fit && let Some(growth) = &mut self.growth {
             growth.meet((size, short(&hash)), item, true);
-        }
-        if is_fit && !is_there {
-            self.first_folders.record(short(&hash), &mut self.report);
+            if !is_there {
+                growth.add_copied(size, item);
+            }
         }
         self.end(append, is_fit && !is_there)?;
         if is_fit && !dropped.is_empty() {

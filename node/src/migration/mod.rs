@@ -40,7 +40,6 @@ mod source;
 mod tails;
 
 pub use export::{ExportFormat, Occupant, Unmarked, export, mark};
-pub use first_folders::FirstFolders;
 pub use imap::{Certificate, Credentials, ImapRun, ImapServer, ImapSource, Tls, Trust, read_token};
 pub use intake::{Intake, Surveyed, Wishes, survey};
 pub use lock::ImportLock;

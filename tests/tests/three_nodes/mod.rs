@@ -12,6 +12,7 @@ mod a_zone_fails;
 mod accounts_are_disabled;
 mod all_nodes_are_killed;
 mod all_nodes_move;
+mod an_import_is_rerun;
 mod any_node_serves;
 mod client_moves_between_nodes;
 mod credentials_are_revoked;

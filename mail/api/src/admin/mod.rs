@@ -101,5 +101,7 @@ pub use status::{ListenerItem, StatusReport, UnavailableListener};
 pub use summary::{MailSummary, SummaryNode};
 pub use tenancy::Tenancy;
 pub use trace::{TraceItem, TraceReport};
-pub use transfer::{Adopt, FolderItem, FolderUse, Labels, MessageItem, TransferReply, TransferRequest};
+pub use transfer::{
+    Adopt, FirstFoldersChunk, FolderItem, FolderUse, Labels, MessageItem, TransferReply, TransferRequest,
+};
 pub use verify::{DamagedMessage, Salvaged, SetAsideItem, VerifyItem};

@@ -41,6 +41,9 @@ pub enum TransferRequest {
         /// Its UID on another server, which it keeps. Either all messages between two `Settle` have one, or none.
         #[serde(default)]
         uid: Option<u32>,
+        /// Stands for the folder in the message's entry of [`TransferRequest::FirstFolders`], which is stored first.
+        #[serde(default)]
+        first_folder: Option<[u8; 8]>,
     },
     /// Takes over the UIDVALIDITY of another server. Refused when the folder has other messages than those with kept UIDs.
     Adopt(Adopt),
@@ -120,6 +123,22 @@ pub enum TransferRequest {
         /// Whether it leaves its folder.
         remove: bool,
     },
+    /// Reads the next chunk of the record of first folders. This request and the next two need
+    /// [`TransferReply::Leased`].
+    FirstFolders {
+        /// The id of the previous chunk.
+        after: Option<Vec<u8>>,
+    },
+    /// Adds to this run's chunks.
+    RecordFirstFolders {
+        /// As in [`FirstFoldersChunk`].
+        entries: Vec<u8>,
+    },
+    /// Removes chunks of earlier runs.
+    ForgetFirstFolders {
+        /// As many as one entry of the log changes.
+        ids: Vec<Vec<u8>>,
+    },
 }
 
 /// See [`TransferRequest::Adopt`].
@@ -182,6 +201,19 @@ pub enum TransferReply {
     Settled(u64),
     /// The UID of the copy.
     Copied(u32),
+    /// The import has the account's lease. Before the format has leases, the reply is `Done`.
+    Leased,
+    /// `None` at the end.
+    FirstFolders(Option<FirstFoldersChunk>),
+}
+
+/// Part of what one run of an import has recorded.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct FirstFoldersChunk {
+    /// The run, ascending with time, and then four bytes that number its chunks.
+    pub id: Vec<u8>,
+    /// For each copy of a message, 8 bytes that stand for a folder and the first 12 of its hash.
+    pub entries: Vec<u8>,
 }
 
 /// Flags and keywords of a message.

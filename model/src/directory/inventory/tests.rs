@@ -84,7 +84,7 @@ const SETTINGS: &[(&str, Owner)] = {
 
 const KINDS: &[(Holding, &[Kind])] = &[
     (Holding::Identities, &[Kind::IDENTITY]),
-    (Holding::Preferences, &[Kind::SEARCH, Kind::SETTINGS]),
+    (Holding::Preferences, &[Kind::SEARCH, Kind::SETTINGS, Kind::FIRST_FOLDERS]),
     (Holding::Script, &[Kind::SIEVE_SCRIPT]),
     (Holding::Vacation, &[Kind::VACATION]),
     (Holding::ScheduledMail, &[Kind::SUBMISSION]),

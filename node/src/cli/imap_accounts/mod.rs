@@ -8,7 +8,7 @@ use super::import::about;
 use super::listing::{json, print};
 use super::mail::ImapAccountsArguments;
 use crate::migration::{
-    FirstFolders, ImapServer, ImapSource, ImportLock, Intake, Report, Stop, Surveyed, Wishes, print_line, survey,
+    ImapServer, ImapSource, ImportLock, Intake, Report, Stop, Surveyed, Wishes, print_line, survey,
 };
 use indicatif::HumanBytes;
 use list::Entry;
@@ -96,11 +96,11 @@ impl Batch<'_> {
         let open = if self.dry_run { TransferClient::open } else { TransferClient::open_for_import };
         let mut node = open(self.data, &entry.address)?;
         let mut source = self.log_in(server)?;
-        let Some(lock) = &lock else {
+        if lock.is_none() {
             outcome.folders = Some(survey(&mut source, &mut node, &self.wishes, &mut outcome.report)?);
             return Ok(());
-        };
-        let intake = Intake::new(node, FirstFolders::of(lock), self.wishes.clone());
+        }
+        let intake = Intake::new(node, self.wishes.clone());
         let (report, done) = intake.named(&entry.address).run(&mut source);
         outcome.report = report;
         done

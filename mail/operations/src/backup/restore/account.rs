@@ -3,7 +3,7 @@
 
 use super::account_history::{Folder, Message, Owner, Source};
 use super::account_holder::Fate;
-use super::account_objects::{recreate, restore_objects};
+use super::account_objects::{recreate, restore_first_folders, restore_objects};
 use super::account_plan::Plan;
 use super::point::{Findings, RestorePoint};
 use crate::backup::error::{BackupError, Result};
@@ -95,6 +95,9 @@ pub fn restore_account(
         live.wait(mailboxes.proposer().create_account(&account))?;
         let link = holders::continuation(&live.read(GroupId::DIRECTORY)?, &account.address, owner.id, account.id)?;
         link.map(|link| live.change_directory(link)).transpose()?;
+        if let Some(rows) = &plan.last_rows {
+            restore_first_folders(&live, (rows, owner.id), &account, findings).map_err(resumable)?;
+        }
         (0..plan.folders.len())
             .try_for_each(|number| restore_folder(&plan, &live, &account, number, &has_folders))
             .map_err(resumable)?;

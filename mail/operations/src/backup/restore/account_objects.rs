@@ -5,6 +5,7 @@ use super::account_history::Owner;
 use super::point::Findings;
 use crate::backup::error::{BackupError, Result};
 use mail::accounts::Account;
+use mail::mailbox::first_folders::adoption;
 use mail::sources::sync::is_withheld;
 use mail::undelete::other_person::{SCRIPTS_ARE_INACTIVE, for_other_person, left_out};
 use model::directory::DirectoryCommand;
@@ -14,7 +15,7 @@ use model::directory::row::AccountRow;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
-use model::{AccountId, GroupId, Imported, Read, Refusal, Reply};
+use model::{AccountId, Feature, GroupId, Imported, Read, Refusal, Reply};
 
 /// Creates a removed account again, with its name and password, and without its role.
 pub fn recreate(live: &Live<'_>, owner: &Owner, findings: &mut Findings) -> Result<Account> {
@@ -62,6 +63,28 @@ pub fn recreate(live: &Live<'_>, owner: &Owner, findings: &mut Findings) -> Resu
     Err(BackupError::Refused(format!("{address}: {reason}")))
 }
 
+/// Adds the saved record of first folders to that of `account`, so that an import recognises restored mail as moved.
+pub fn restore_first_folders(
+    live: &Live<'_>,
+    (saved, former): (&dyn Read, AccountId),
+    account: &Account,
+    findings: &mut Findings,
+) -> Result<()> {
+    if !model::directory::view::supports(&live.read(GroupId::DIRECTORY)?, Feature::ImportLeases)? {
+        return Ok(());
+    }
+    let (current, mut after) = (live.read(account.shard)?, None::<Vec<u8>>);
+    while let Some((id, row)) = object::objects(saved, former, Kind::FIRST_FOLDERS, after.as_deref(), 1)?.pop() {
+        after = Some(id.clone());
+        let Some(command) = adoption(&current, account.id, id, row.value)? else { continue };
+        match live.change(account, command)? {
+            Reply::Objects { results, .. } if results == [ObjectResult::Done] => {}
+            _ => findings.problems.add("some records of imports exceed the account's limits".to_owned()),
+        }
+    }
+    Ok(())
+}
+
 /// Creates the objects of a saved account that `account` lacks, and returns their number.
 pub fn restore_objects(
     live: &Live<'_>,
@@ -71,7 +94,7 @@ pub fn restore_objects(
     findings: &mut Findings,
 ) -> Result<u64> {
     let (current, mut restored) = (live.read(account.shard)?, 0);
-    for (kind, name) in Kind::content() {
+    for (kind, name) in Kind::content().filter(|(kind, _)| *kind != Kind::FIRST_FOLDERS) {
         // Only one script may be active.
         let is_in_use = kind == Kind::SIEVE_SCRIPT && !object::objects(&current, account.id, kind, None, 1)?.is_empty();
         let before = restored;

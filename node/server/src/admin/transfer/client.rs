@@ -4,7 +4,7 @@ use super::super::client::{Client, ClientError};
 use super::super::{AdminError, frame};
 use super::{END, GIVEN_UP};
 use crate::limits::{CLI_CHANGE_PATIENCE, TRANSFER_PIECE_BYTES_MAX};
-use mail_api::admin::{FolderItem, Labels, MessageItem, TransferReply, TransferRequest, command};
+use mail_api::admin::{FirstFoldersChunk, FolderItem, Labels, MessageItem, TransferReply, TransferRequest, command};
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::os::unix::net::UnixStream;
 use std::path::Path;
@@ -13,6 +13,7 @@ use std::path::Path;
 pub struct TransferClient {
     from: BufReader<UnixStream>,
     to: BufWriter<UnixStream>,
+    is_leased: bool,
 }
 
 impl TransferClient {
@@ -27,7 +28,7 @@ impl TransferClient {
         stream.set_read_timeout(Some(CLI_CHANGE_PATIENCE))?;
         stream.set_write_timeout(Some(CLI_CHANGE_PATIENCE))?;
         let to = BufWriter::with_capacity(TRANSFER_PIECE_BYTES_MAX, stream.try_clone()?);
-        Ok(TransferClient { from: BufReader::with_capacity(TRANSFER_PIECE_BYTES_MAX, stream), to })
+        Ok(TransferClient { from: BufReader::with_capacity(TRANSFER_PIECE_BYTES_MAX, stream), to, is_leased: false })
     }
 
     /// As [`Self::open`], and keeps imports on other nodes out until it is dropped.
@@ -40,7 +41,23 @@ impl TransferClient {
         match client.call(&TransferRequest::Import) {
             // A node of an earlier release closes the connection on a request that it cannot decode.
             Err(ClientError::Broken(error)) if closed.contains(&error.kind()) => TransferClient::open(data, address),
-            begun => begun.map(|_| client),
+            begun => begun.map(|reply| TransferClient { is_leased: reply == TransferReply::Leased, ..client }),
+        }
+    }
+
+    /// Whether the import has a lease, and with it a record of first folders.
+    pub fn is_leased(&self) -> bool {
+        self.is_leased
+    }
+
+    /// The next chunk of that record.
+    ///
+    /// # Errors
+    /// As [`Self::call`].
+    pub fn first_folders(&mut self, after: Option<Vec<u8>>) -> Result<Option<FirstFoldersChunk>, ClientError> {
+        match self.call(&TransferRequest::FirstFolders { after })? {
+            TransferReply::FirstFolders(chunk) => Ok(chunk),
+            _ => Err(unexpected()),
         }
     }
 

@@ -14,6 +14,7 @@ pub(super) enum Of {
     Folders,
     Messages { folder: FolderId, after: u32 },
     Contacts { after: Option<Vec<u8>> },
+    FirstFolders { after: Option<Vec<u8>> },
 }
 
 impl Query for Listing {
@@ -26,6 +27,7 @@ impl Query for Listing {
             Of::Folders => rows::folders(from, account).map(TransferReply::Folders),
             Of::Messages { folder, after } => rows::messages(from, account, folder, after),
             Of::Contacts { after } => personal::contacts(from, account, after),
+            Of::FirstFolders { after } => rows::first_folders(from, account, after.as_deref()),
         }
     }
 }

@@ -1,7 +1,9 @@
 //! What a transfer lists of a mailbox: functions of the rows alone.
 
 use crate::limits::TRANSFER_PAGE_UIDS;
-use mail_api::admin::{FolderItem, FolderUse, MessageItem, TransferReply};
+use mail_api::admin::{FirstFoldersChunk, FolderItem, FolderUse, MessageItem, TransferReply};
+use model::mailbox::journal::Kind;
+use model::mailbox::object::objects;
 use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::view;
 use model::{AccountId, FolderId, Read, ReadError, UidSet};
@@ -41,6 +43,12 @@ pub fn messages(from: &dyn Read, account: AccountId, folder: FolderId, after: u3
     })?;
     let next = (last < row.uidnext.saturating_sub(1)).then_some(last);
     Ok(TransferReply::Messages { items, keywords: row.keywords, next })
+}
+
+/// The next chunk of the record of first folders.
+pub fn first_folders(from: &dyn Read, account: AccountId, after: Option<&[u8]>) -> Result<TransferReply, ReadError> {
+    let next = objects(from, account, Kind::FIRST_FOLDERS, after, 1)?.pop();
+    Ok(TransferReply::FirstFolders(next.map(|(id, row)| FirstFoldersChunk { id, entries: row.value.to_vec() })))
 }
 
 /// As the rules name it.

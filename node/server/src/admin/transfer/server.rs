@@ -10,6 +10,7 @@ use mail::accounts::Account;
 use mail::delegation::Kinds;
 use mail::directory::Directory;
 use mail::jmap::Outbox;
+use mail::mailbox::first_folders::{FolderKey, Recorder};
 use mail::mailbox::{BodyStream, Filling, ImportLease, LeaseError, LeaseTerm, Mailboxes};
 use mail::scripts::AccountScripts;
 use mail_api::admin::{Adopt, Command, FolderUse, Labels, TransferReply, TransferRequest, command};
@@ -70,6 +71,7 @@ impl Transfers {
             to,
             is_import: false,
             lease: None,
+            recorder: None,
             filling: None,
             stored: 0,
             failed: None,
@@ -91,6 +93,9 @@ impl Transfers {
     }
 }
 
+/// The folder of a message, and its key in the record of first folders.
+type Destination = (FolderId, Option<FolderKey>);
+
 /// INTERNALDATE and kept UID of a message.
 type Dated = (Option<i64>, Option<Uid>);
 
@@ -104,6 +109,8 @@ struct Session {
     /// Whether the client has sent a message.
     is_import: bool,
     lease: Option<ImportLease>,
+    /// Exists with the lease.
+    recorder: Option<Recorder>,
     filling: Option<Filling>,
     /// Messages stored in other folders since the client settled.
     stored: u64,
@@ -137,6 +144,8 @@ impl Session {
     async fn take_lease(&mut self) -> Result<(), LeaseError> {
         if self.lease.is_none() {
             self.lease = self.mailboxes.lease_for_import(&self.owner).await?;
+            self.recorder =
+                self.lease.as_ref().map(|it| Recorder::new(self.mailboxes.clone(), self.owner.clone(), it.term()));
         }
         Ok(())
     }
@@ -147,6 +156,7 @@ impl Session {
 
     async fn begin_import(&mut self) -> Result<TransferReply, AdminError> {
         match self.take_lease().await {
+            Ok(()) if self.lease.is_some() => Ok(TransferReply::Leased),
             Ok(()) => Ok(TransferReply::Done),
             Err(LeaseError::Store(error)) => Err(in_words(error)),
             Err(LeaseError::Held) => Err(AdminError::refused(format!(
@@ -161,8 +171,8 @@ impl Session {
             let next = tokio::time::timeout(TRANSFER_IDLE_TIMEOUT, frame::read::<TransferRequest>(&mut self.from));
             let Some(request) = next.await?? else { return Ok(()) };
             match request {
-                TransferRequest::Append { folder, labels, internal_date, uid } => {
-                    self.append(FolderId(folder), labels, (internal_date, uid)).await?;
+                TransferRequest::Append { folder, labels, internal_date, uid, first_folder } => {
+                    self.append((FolderId(folder), first_folder), labels, (internal_date, uid)).await?;
                 }
                 TransferRequest::Import => {
                     let result = self.begin_import().await;
@@ -235,6 +245,13 @@ impl Session {
                 let kept = self.mailboxes.keep_pop3_ids(&self.owner, (FolderId(folder), uidvalidity), &ids).await;
                 kept.map(|()| TransferReply::Done)
             }
+            TransferRequest::FirstFolders { after } => self.list(Of::FirstFolders { after }).await,
+            TransferRequest::RecordFirstFolders { entries } => {
+                self.recorder.as_ref().ok_or(StoreError::Cannot)?.add(&entries).await.map(|()| TransferReply::Done)
+            }
+            TransferRequest::ForgetFirstFolders { ids } => {
+                self.recorder.as_ref().ok_or(StoreError::Cannot)?.forget(ids).await.map(|()| TransferReply::Done)
+            }
             TransferRequest::Settle => {
                 let settled = match self.filling.take() {
                     Some(mut filling) => filling.settle().await,
@@ -299,7 +316,7 @@ impl Session {
     }
 
     /// Reads a message to its end whatever happens to it: the client sends on until it settles.
-    async fn append(&mut self, folder: FolderId, labels: Labels, place: Dated) -> io::Result<()> {
+    async fn append(&mut self, folder: Destination, labels: Labels, place: Dated) -> io::Result<()> {
         if self.failed.is_none()
             && let Err(error) = self.start(folder, labels, place).await
         {
@@ -333,7 +350,8 @@ impl Session {
         }
     }
 
-    async fn start(&mut self, folder: FolderId, labels: Labels, (date, uid): Dated) -> Result<(), StoreError> {
+    async fn start(&mut self, to: Destination, labels: Labels, (date, uid): Dated) -> Result<(), StoreError> {
+        let (folder, key) = to;
         if let Some(other) = self.filling.as_mut().filter(|filling| filling.folder() != folder) {
             self.stored += other.settle().await?;
             self.filling = None;
@@ -344,7 +362,9 @@ impl Session {
         }
         self.is_import = true;
         let term = self.term();
-        let filling = self.filling.get_or_insert_with(|| self.mailboxes.fill(&self.owner, folder).within(term));
+        let filling = self.filling.get_or_insert_with(|| {
+            self.mailboxes.fill(&self.owner, folder).within(term).recording(self.recorder.clone().zip(key))
+        });
         filling.start(names(labels), date, uid)
     }
 

@@ -6,9 +6,7 @@ use super::super::plan::Step;
 use super::super::report::{Findings, Status};
 use super::Node;
 use crate::migration::brought::{Brought, Comparison, Unfinished};
-use crate::migration::{
-    FirstFolders, ImportLock, Intake, MaildirSource, MboxSource, Owner, Report, Source, Stop, Wishes,
-};
+use crate::migration::{ImportLock, Intake, MaildirSource, MboxSource, Owner, Report, Source, Stop, Wishes};
 use node_server::admin::{ClientError, TransferClient};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -36,7 +34,7 @@ impl Node {
             }
             Ok((lock, brought))
         });
-        let (lock, mut brought) = match read {
+        let (_lock, mut brought) = match read {
             Ok(read) => read,
             Err(Stop::Node(error)) if !error.is_refusal() => return Err(error),
             Err(stop) => {
@@ -61,7 +59,7 @@ impl Node {
                 }
                 let mut source = open(*store, path, *owner, &unfinished)?;
                 let wishes = Wishes { keep_uids: *store == Store::Maildir, below: None };
-                let intake = Intake::new(node, FirstFolders::of(&lock), wishes);
+                let intake = Intake::new(node, wishes);
                 let mbox = (*store == Store::Mbox).then(|| path.display().to_string());
                 let (copied, done) = intake.named(&address).run_recorded(source.as_mut(), mbox, &mut brought);
                 report = copied;
