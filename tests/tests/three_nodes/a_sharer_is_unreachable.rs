@@ -40,11 +40,16 @@ fn curl(cluster: &Cluster, node: usize, user: &str, path: &str, more: &[&str]) -
     Program::new("curl", &std::env::temp_dir()).args(arguments).args(more).run().ok()
 }
 
+/// The levels above shared folders never exist.
+fn denies_a_folder(responses: &str) -> bool {
+    responses.lines().any(|line| line.contains("\\NonExistent") && !line.contains("\\HasChildren"))
+}
+
 /// Returns the untagged responses.
 fn refused(imap: &mut Imap, command: &str) -> String {
     let answer = imap.command(command).unwrap();
     assert!(answer.status.starts_with("NO [UNAVAILABLE]"), "{command}: {}", answer.status);
-    assert!(!answer.text().contains("\\NonExistent"), "{command}: {}", answer.text());
+    assert!(!denies_a_folder(&answer.text()), "{command}: {}", answer.text());
     answer.text()
 }
 
@@ -84,7 +89,7 @@ fn jmap_hides_nothing(cluster: &Cluster, node: usize, owner: &str, guest: &str) 
 fn is_notified(cluster: &Cluster, imap: &mut Imap, expected: &str) {
     cluster.wait_until(expected, PATIENCE, || {
         let news = imap.ok("NOOP").unwrap().text();
-        assert!(!news.contains("\\NonExistent"), "{news}");
+        assert!(!denies_a_folder(&news), "{news}");
         news.contains(expected)
     });
 }
