@@ -11,19 +11,18 @@
 
 use super::copies::without;
 use super::destinations::{LOCAL, Turn};
+use super::known::Known;
 use super::plan::{attempt, plan};
-use super::result::{Obstacle, RecipientResult, Verdict};
+use super::result::{Obstacle, RecipientResult};
 use super::sorting::{Sorted, sort};
 use super::worker::{Errand, Job, Worker, log};
 use crate::dkim::Signatures;
 use crate::ids;
 use crate::limits::queue::{
-    CUT_REPORT_PATIENCE, DESTINATIONS_AT_ONCE, DISK_FULL_WAIT, FAILURE_NOTE_AFTER, NOTE_AFTER, QUEUE_TROUBLE_WAIT,
-    REPORT_PATIENCE, SORTED_INLINE_MAX,
+    CUT_REPORT_PATIENCE, DESTINATIONS_AT_ONCE, DISK_FULL_WAIT, QUEUE_TROUBLE_WAIT, REPORT_PATIENCE, SORTED_INLINE_MAX,
 };
 use crate::replication::format::supports_if_known;
 use crate::replication::propose::propose_through;
-use crate::spam::outgoing::is_about_recipient;
 use crate::submissions::SubmissionResults;
 use cluster::ProposeError;
 use cluster::runtime::{Instant, blocking, sleep, sleep_until, timeout};
@@ -31,7 +30,6 @@ use futures::future::{BoxFuture, FutureExt as _, join};
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use model::queue::QueueCommand;
 use model::{Command, Feature, GroupId, OperationId, Refusal, Reply as Applied};
-use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -59,77 +57,6 @@ impl Cut {
     async fn after(&self, wait: Duration) {
         self.now.cancelled().await;
         sleep(wait).await;
-    }
-}
-
-/// Results by what the log knows of them.
-#[derive(Default)]
-struct Known {
-    /// Not in the log.
-    fresh: Vec<RecipientResult>,
-    /// Whether a note has been taken by the log.
-    has_note: bool,
-    /// When the first fresh recipient was delivered.
-    delivered_at: Option<Instant>,
-    /// When the first fresh recipient was refused.
-    refused_at: Option<Instant>,
-    /// Recipients that other servers have accepted.
-    relayed: u32,
-    /// The positions of the recipients that were refused for their address.
-    refused: Vec<usize>,
-    /// See [`Sorted::repeats`].
-    repeats: BTreeMap<u32, Vec<u32>>,
-}
-
-impl Known {
-    /// Adds the results of the places that repeat an address.
-    fn with_repeats(&self, mut results: Vec<RecipientResult>) -> Vec<RecipientResult> {
-        let mut shared = Vec::new();
-        for result in &results {
-            let places = self.repeats.get(&result.recipient).into_iter().flatten();
-            shared.extend(places.map(|place| RecipientResult { recipient: *place, ..result.clone() }));
-        }
-        results.append(&mut shared);
-        results
-    }
-
-    fn add(&mut self, results: Vec<RecipientResult>) {
-        for result in &results {
-            let now = Instant::now();
-            self.relayed += u32::from(matches!(result.verdict, Verdict::Relayed { .. }));
-            let is_bounce = result.verdict == Verdict::Refused && is_about_recipient(&result.reply);
-            self.refused.extend(is_bounce.then_some(result.recipient as usize));
-            match result.verdict {
-                Verdict::Delivered | Verdict::Relayed { .. } | Verdict::Discarded => {
-                    self.delivered_at = self.delivered_at.or(Some(now))
-                }
-                Verdict::Refused => self.refused_at = self.refused_at.or(Some(now)),
-                Verdict::Later | Verdict::Soon => {}
-            }
-        }
-        self.fresh.extend(results);
-    }
-
-    /// When the next note is due; `None` while nothing is worth one.
-    fn note_at(&self) -> Option<Instant> {
-        let delivered = self.delivered_at.map(|at| at + NOTE_AFTER);
-        let refused = self.refused_at.map(|at| at + FAILURE_NOTE_AFTER);
-        delivered.into_iter().chain(refused).min()
-    }
-
-    /// Takes out what goes into a note now: final results only, refusals when they have waited for others to join their report.
-    fn take_for_note(&mut self) -> Vec<RecipientResult> {
-        let with_refused = self.refused_at.is_some_and(|at| at + FAILURE_NOTE_AFTER <= Instant::now());
-        let goes = |result: &RecipientResult| match result.verdict {
-            Verdict::Delivered | Verdict::Relayed { .. } | Verdict::Discarded => true,
-            Verdict::Refused => with_refused,
-            Verdict::Later | Verdict::Soon => false,
-        };
-        let (noted, fresh) = std::mem::take(&mut self.fresh).into_iter().partition(goes);
-        self.fresh = fresh;
-        self.delivered_at = None;
-        self.refused_at = self.refused_at.filter(|_| !with_refused);
-        noted
     }
 }
 
@@ -457,47 +384,5 @@ impl Worker {
             Ok(Applied::Done | Applied::Refused(Refusal::NotFound)) => {}
             other => tracing::warn!(id = %job.message, ?other, "delivery attempt result was not recorded"),
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use protocols::smtp::Reply;
-
-    fn result(recipient: u32, verdict: Verdict) -> RecipientResult {
-        RecipientResult {
-            recipient,
-            verdict,
-            reply: Reply::plain(250, "x"),
-            host: None,
-            protection: None,
-            expired: false,
-        }
-    }
-
-    #[test]
-    fn a_repeated_address_shares_the_result_of_its_first_place() {
-        let known = Known { repeats: BTreeMap::from([(0, vec![2])]), ..Known::default() };
-        let results = known.with_repeats(vec![result(0, Verdict::Refused), result(1, Verdict::Later)]);
-        assert_eq!(results, [result(0, Verdict::Refused), result(1, Verdict::Later), result(2, Verdict::Refused)]);
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn deliveries_are_noted_soon_and_refusals_together() {
-        let (relayed, places) = (Verdict::Relayed { reports: false }, |results: Vec<RecipientResult>| {
-            results.iter().map(|result| result.recipient).collect::<Vec<_>>()
-        });
-        let mut known = Known::default();
-        known.add(vec![result(0, Verdict::Later)]);
-        assert_eq!(known.note_at(), None);
-        known.add(vec![result(1, Verdict::Refused), result(2, relayed)]);
-        assert_eq!(known.note_at(), Some(Instant::now() + NOTE_AFTER));
-        assert_eq!(places(known.take_for_note()), [2]);
-        assert_eq!(known.note_at(), Some(Instant::now() + FAILURE_NOTE_AFTER));
-        tokio::time::advance(FAILURE_NOTE_AFTER).await;
-        known.add(vec![result(3, Verdict::Refused)]);
-        assert_eq!(places(known.take_for_note()), [1, 3]);
-        assert_eq!((known.note_at(), places(known.fresh)), (None, vec![0]));
     }
 }

@@ -15,6 +15,7 @@ pub mod destinations;
 mod handover;
 mod held;
 pub mod holders;
+mod known;
 pub mod look;
 pub mod notice;
 pub mod outside;

@@ -1,12 +1,11 @@
 //! One session: feeds the machine, does what it wants, and waits for what comes next with as little memory as possible.
 
+use super::progress::{WORKING, is_due, with_notices};
 use crate::limits::sessions::{IMAP_COMMAND_GRACE, LOGIN_TIME_MAX};
-use crate::limits::{IMAP_IDLE_NOTICE_INTERVAL, IMAP_IDLE_TIMEOUT, PARTING_NOTICE_INTERVAL, WORKING_NOTICE_INTERVAL};
+use crate::limits::{IMAP_IDLE_NOTICE_INTERVAL, IMAP_IDLE_TIMEOUT};
 use crate::net::{Connection, SessionContext, SessionEnd, SessionSummary, Transport, Waited};
 use crate::tls::Tls;
 use bytes::BytesMut;
-use futures::FutureExt;
-use futures::future::BoxFuture;
 use mail::auth::logins::{Attempt, Client};
 use mail::auth::passwords::{AuthError, Grant, Passwords, ScramStart};
 use mail::directory::login_name;
@@ -17,7 +16,7 @@ use protocols::imap::{Output, Session};
 use protocols::sasl::{Failure, Mechanism, Password};
 use std::io;
 use std::sync::Arc;
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::{Instant, sleep_until};
 use tokio_util::sync::CancellationToken;
 
 /// RFC 9051 section 7.1: human-readable text, with the code of RFC 5530 for what is temporary.
@@ -27,9 +26,6 @@ const STALE: &[u8] = b"* OK [UNAVAILABLE] Other cluster nodes are unreachable: d
 const ALONE: &[u8] =
     b"* OK [ALERT] Other mail servers are unreachable: your mail is read-only, and the newest messages may be \
      missing\r\n";
-
-/// For a command that takes long (RFC 9051 section 7.1.1 allows it at any time, RFC 9585 has the code); as Dovecot does while it searches.
-const WORKING: &[u8] = b"* OK [INPROGRESS] Still working\r\n";
 
 /// A session's state. Nothing in it holds a buffer while the client is silent.
 pub struct Driver {
@@ -439,93 +435,10 @@ fn refusal(error: AuthError) -> StoreError {
     }
 }
 
-/// Who hears that work goes on.
-trait Noticed {
-    /// Tells it.
-    fn notice(&mut self) -> BoxFuture<'_, io::Result<()>>;
-    /// Whether it may have hung up.
-    fn may_be_gone(&self) -> bool;
-}
-
-impl Noticed for Transport {
-    fn notice(&mut self) -> BoxFuture<'_, io::Result<()>> {
-        self.write_now(WORKING).boxed()
-    }
-
-    fn may_be_gone(&self) -> bool {
-        self.connection().is_half_closed()
-    }
-}
-
-/// Whether it is time for a notice, so long after the last one.
-fn is_due(noticed: Instant, client: &impl Noticed) -> bool {
-    let silent = noticed.elapsed();
-    silent >= WORKING_NOTICE_INTERVAL || silent >= PARTING_NOTICE_INTERVAL && client.may_be_gone()
-}
-
-/// Waits for work and gives a notice now and then. A notice that cannot be given ends the work: its client is gone.
-async fn with_notices<T>(work: impl Future<Output = T>, client: &mut impl Noticed) -> io::Result<T> {
-    let mut work = std::pin::pin!(work);
-    let mut noticed = Instant::now();
-    loop {
-        match timeout(PARTING_NOTICE_INTERVAL, &mut work).await {
-            Ok(done) => return Ok(done),
-            Err(_) if is_due(noticed, client) => {
-                client.notice().await?;
-                noticed = Instant::now();
-            }
-            Err(_) => {}
-        }
-    }
-}
-
 /// Whether the answer takes a log entry or longer, so that what was written before should not wait for it.
 fn is_slow(request: &Request) -> bool {
     !matches!(
         request,
         Request::Changes { .. } | Request::Deselect { .. } | Request::CloseAccount | Request::AppendStart { .. }
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Hears so many notices, and is gone then.
-    struct Client {
-        patience: usize,
-        parting: bool,
-    }
-
-    impl Noticed for Client {
-        fn notice(&mut self) -> BoxFuture<'_, io::Result<()>> {
-            let left = self.patience.checked_sub(1);
-            self.patience = left.unwrap_or_default();
-            futures::future::ready(left.map(drop).ok_or_else(|| io::ErrorKind::BrokenPipe.into())).boxed()
-        }
-
-        fn may_be_gone(&self) -> bool {
-            self.parting
-        }
-    }
-
-    #[tokio::test(start_paused = true)]
-    async fn work_ends_when_its_client_is_gone_and_not_before() {
-        let quick = with_notices(async { 7 }, &mut Client { patience: 0, parting: false }).await;
-        assert_eq!(quick.unwrap(), 7);
-        let mut client = Client { patience: 9, parting: false };
-        let slow = with_notices(sleep_until(Instant::now() + 4 * WORKING_NOTICE_INTERVAL), &mut client).await;
-        assert!(slow.is_ok() && client.patience < 9);
-        let ended = CancellationToken::new();
-        let guard = ended.clone().drop_guard();
-        let endless = async move {
-            let _guard = guard;
-            std::future::pending::<()>().await
-        };
-        let began = Instant::now();
-        let gone = with_notices(endless, &mut Client { patience: 2, parting: true }).await;
-        assert!(began.elapsed() < WORKING_NOTICE_INTERVAL, "one that may have hung up is asked at once");
-        assert_eq!(gone.unwrap_err().kind(), io::ErrorKind::BrokenPipe);
-        assert!(ended.is_cancelled());
-    }
 }

@@ -10,6 +10,7 @@ mod extension_tests;
 mod guest_tests;
 #[cfg(test)]
 mod hostile_tests;
+mod progress;
 #[cfg(test)]
 mod sharing_tests;
 #[cfg(test)]
