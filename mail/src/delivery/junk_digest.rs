@@ -58,7 +58,7 @@ impl Delivery {
         match self.onward(owner, (id, &mail), &blank(), Scripts::Unconditional).await {
             Ok(None) => Ok(Some(Route(Vec::new()))),
             Ok(Some(onward)) => {
-                let mut recipients = onward.recipients;
+                let mut recipients = Vec::from_iter(onward.into_iter().map(|way| way.to));
                 for to in &mut recipients {
                     to.targets = self.readers(Some(owner.id), std::mem::take(&mut to.targets)).await?;
                 }

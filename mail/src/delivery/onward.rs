@@ -21,12 +21,15 @@ use protocols::smtp::{Mail, OriginalRecipient, Recipient, Reply};
 use std::io;
 use std::sync::Arc;
 
-/// The way of one message.
+/// What a script has made of a message, and the body that this refers to.
+pub(super) type Edit = (BodyRef, Arc<Edited>);
+
+/// The forwarding, or one redirect.
 pub(super) struct Onward {
-    /// Each names the account as the original recipient.
-    pub recipients: Vec<Resolved>,
-    /// What the script has made of the message, and the body that this refers to.
-    pub edited: Option<(BodyRef, Arc<Edited>)>,
+    /// It names the account as the original recipient.
+    pub to: Resolved,
+    /// As of this redirect (RFC 5293 section 7). A forwarding has none.
+    pub edited: Option<Edit>,
 }
 
 /// Which scripts a message follows.
@@ -40,7 +43,7 @@ pub(super) enum Scripts {
 }
 
 impl Delivery {
-    /// `None` if this message stays in the account. A disabled account has its forwarding, but no script.
+    /// `None` if this message stays in the account. The forwarding comes first. A disabled account has no script.
     ///
     /// # Errors
     /// A permanent reply if the forwarding leads to a list that refuses the sender.
@@ -50,7 +53,7 @@ impl Delivery {
         (id, mail): (MessageId, &Mail),
         content: &Content,
         scripts: Scripts,
-    ) -> Result<Option<Onward>, Reply> {
+    ) -> Result<Option<Vec<Onward>>, Reply> {
         let parts = owner.address.rsplit_once('@');
         let address = parts.and_then(|(user, domain)| Address::from_parts(user, domain).ok());
         let (Some(filters), Some(address)) = (&self.filters, address) else { return Ok(None) };
@@ -67,22 +70,23 @@ impl Delivery {
                 Err(reply) if reply.is_permanent() && (!is_enabled || keeps_copy) => {}
                 Err(reply) => return Err(reply),
                 Ok(to) if !keeps_copy && !to.targets.iter().any(is_own) => {
-                    return Ok(Some(Onward { recipients: vec![to], edited: None }));
+                    return Ok(Some(vec![Onward { to, edited: None }]));
                 }
                 // Forwarding that leads nowhere, or back, leaves the mail here.
                 Ok(mut to) => {
                     // The site's own next server has got the spam.
                     let is_next = |to: &str| policy.directory.downstream(to).is_ok_and(|next| next.is_some());
                     to.targets.retain(|to| !is_own(to) && (to.is_local() || !is_next(to.address())));
-                    copies.extend((scripts == Scripts::AlsoCopying && !to.targets.is_empty()).then_some(to));
+                    if scripts == Scripts::AlsoCopying && !to.targets.is_empty() {
+                        copies.push(Onward { to, edited: None });
+                    }
                 }
             }
         }
         let redirected =
             if is_enabled { self.redirected((owner, address), (id, mail), content, scripts).await? } else { None };
-        let Onward { recipients, edited } = redirected.unwrap_or(Onward { recipients: Vec::new(), edited: None });
-        copies.extend(recipients);
-        Ok((!copies.is_empty()).then_some(Onward { recipients: copies, edited }))
+        copies.extend(redirected.unwrap_or_default());
+        Ok((!copies.is_empty()).then_some(copies))
     }
 
     /// The way by the account's script.
@@ -92,7 +96,7 @@ impl Delivery {
         (id, mail): (MessageId, &Mail),
         content: &Content,
         scripts: Scripts,
-    ) -> Result<Option<Onward>, Reply> {
+    ) -> Result<Option<Vec<Onward>>, Reply> {
         let Some(filters) = &self.filters else { return Ok(None) };
         let policy = filters.policy(self.clock.now());
         if scripts == Scripts::Unconditional {
@@ -112,10 +116,10 @@ impl Delivery {
                 return Ok(None);
             }
         }
-        let edited = redirects.last().and_then(|last| last.edited.clone()).map(|edited| (body, edited));
+        let edits = Vec::from_iter(redirects.iter().map(|it| it.edited.clone().map(|edited| (body.clone(), edited))));
         let recipients = Vec::from_iter(redirects.into_iter().map(|redirect| by_way_of(owner, redirect.address)));
         match self.resolve(owner.id, recipients).await {
-            Ok(recipients) => Ok(Some(Onward { recipients, edited })),
+            Ok(all) => Ok(Some(all.into_iter().zip(edits).map(|(to, edited)| Onward { to, edited }).collect())),
             Err(reply) if reply.is_permanent() => Ok(None),
             Err(reply) => Err(reply),
         }

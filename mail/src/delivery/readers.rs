@@ -32,7 +32,7 @@ impl Delivery {
             let Some(row) = row.filter(|row| row.enabled) else { continue };
             let holder = Account { id: account, shard: row.shard, address: row.address };
             let next: Vec<Target> = match self.onward(&holder, (id, &mail), &content, Scripts::Unconditional).await {
-                Ok(Some(onward)) => onward.recipients.into_iter().flat_map(|to| to.targets).collect(),
+                Ok(Some(onward)) => onward.into_iter().flat_map(|way| way.to.targets).collect(),
                 Ok(None) => {
                     readers.insert(target);
                     continue;

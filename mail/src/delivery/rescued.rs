@@ -2,7 +2,7 @@
 
 use super::copy_claim::{CopyName, Standing};
 use super::filtering::unread;
-use super::onward::Scripts;
+use super::onward::{Edit, Onward, Scripts};
 use super::own_copy::{Holding, Original};
 use super::script_copies::Content;
 use super::sending::caused_by;
@@ -51,6 +51,9 @@ enum Today {
 
 /// Local targets, each with its unread copy in Junk.
 type Misfiled = Vec<(Account, MessageRow)>;
+
+/// The recipients of each copy, and its text if a script has changed that.
+type Copies = BTreeMap<CopyName, (Vec<Resolved>, Option<Edit>)>;
 
 fn id_for_today(now: UnixMillis, account: AccountId, what: impl Serialize) -> MessageId {
     caused_by(MessageId::new(now - now % ID_PERIOD_MS, [0; 10]), account, what)
@@ -158,13 +161,9 @@ impl Delivery {
         let original = blocking(move || Original::read(&bodies, &row)).await;
         let original = original.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?;
         let directory = filters.policy(now).directory;
-        let recipients = self.without_own_copies(directory, original, onward.recipients, misfiled).await?;
-        let (mail, content) = match onward.edited {
-            Some((body, edited)) => (Mail { body: Body::EightBit, ..mail }, content(body, Some(edited))),
-            None => (mail, whole),
-        };
+        let onward = self.without_own_copies(directory, original, onward, misfiled).await?;
         let written = *original.content.as_bytes();
-        let (copies, has_waiting) = by_copy(&written, recipients);
+        let (copies, has_waiting) = by_copy(&written, onward);
         // In this order, since an arrival is recorded before its copy leaves the queue.
         let mut todays = Vec::new();
         for name in copies.keys() {
@@ -172,7 +171,7 @@ impl Delivery {
         }
         let standings = self.standings(Vec::from_iter(copies.keys().cloned())).await?;
         let mut is_complete = !has_waiting;
-        for ((name, recipients), today) in copies.into_iter().zip(todays) {
+        for ((name, (recipients, edited)), today) in copies.into_iter().zip(todays) {
             let standing = standings.get(&name).copied().unwrap_or(Standing::Open);
             if standing == Standing::Arrived {
                 continue;
@@ -181,7 +180,11 @@ impl Delivery {
                 Today::Pending => {}
                 // Also if another copy has the claim: that one may still fail.
                 Today::Next(id) if sends => {
-                    let message = self.stage(id, mail.clone(), recipients, content.clone()).await?;
+                    let (mail, text) = match edited {
+                        Some((body, new)) => (Mail { body: Body::EightBit, ..mail.clone() }, content(body, Some(new))),
+                        None => (mail.clone(), whole.clone()),
+                    };
+                    let message = self.stage(id, mail, recipients, text).await?;
                     self.queue_copy(&message, written).await?;
                     tracing::info!(%id, account = owner.address, "rescued message forwarded");
                 }
@@ -215,11 +218,11 @@ impl Delivery {
         &self,
         directory: &Directory,
         original: Original,
-        mut recipients: Vec<Resolved>,
+        mut onward: Vec<Onward>,
         misfiled: &mut Misfiled,
-    ) -> Result<Vec<Resolved>, Reply> {
+    ) -> Result<Vec<Onward>, Reply> {
         let filter = self.spam().ok_or_else(unavailable)?;
-        for to in &mut recipients {
+        for Onward { to, .. } in &mut onward {
             for target in std::mem::take(&mut to.targets) {
                 if let Target::Account { account, .. } = target
                     && let Some(holder) = directory.account_by_id(account).map_err(|error| unread(&error))?
@@ -239,15 +242,16 @@ impl Delivery {
                 to.targets.push(target);
             }
         }
-        recipients.retain(|to| !to.targets.is_empty());
-        Ok(recipients)
+        onward.retain(|way| !way.to.targets.is_empty());
+        Ok(onward)
     }
 }
 
-/// The recipients of each copy, and whether a target was left out because it waits for its new user.
-fn by_copy(content: &[u8; 32], recipients: Vec<Resolved>) -> (BTreeMap<CopyName, Vec<Resolved>>, bool) {
-    let (mut copies, mut has_waiting) = (BTreeMap::<CopyName, Vec<Resolved>>::new(), false);
-    for Resolved { recipient, targets, is_from_script, .. } in recipients {
+/// The copies, and whether a target was left out because it waits for its new user. The first way to a target decides
+/// the text of its copy.
+fn by_copy(content: &[u8; 32], onward: Vec<Onward>) -> (Copies, bool) {
+    let (mut copies, mut has_waiting) = (Copies::new(), false);
+    for Onward { to: Resolved { recipient, targets, is_from_script, .. }, edited } in onward {
         for target in targets {
             let name = match &target {
                 Target::Account { account, address, .. } => CopyName::new(content, Some(*account), address),
@@ -258,7 +262,7 @@ fn by_copy(content: &[u8; 32], recipients: Vec<Resolved>) -> (BTreeMap<CopyName,
                 }
             };
             let to = Resolved { is_from_script, ..Resolved::new(recipient.clone(), vec![target]) };
-            copies.entry(name).or_default().push(to);
+            copies.entry(name).or_insert_with(|| (Vec::new(), edited.clone())).0.push(to);
         }
     }
     (copies, has_waiting)
@@ -282,4 +286,30 @@ fn as_wanted(source: &MessageSource<'_>) -> io::Result<(Mail, Option<Verdict>, S
     let scripts = if own.as_ref().is_some_and(|(own, _)| own.is_spam) { Scripts::AlsoCopying } else { Scripts::Any };
     let verdict = own.map(|(own, _)| Verdict::of(vec![Reason::decisive(Cause::ForwardedWanted)], own.threshold));
     Ok((Mail { sender, body, smtputf8, ..Mail::default() }, verdict, scripts))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::BodyHash;
+    use protocols::smtp::Recipient;
+
+    fn way(address: &str, header: Option<&str>) -> Onward {
+        let recipient = Recipient::new(Address::parse(address).unwrap());
+        let body = BodyRef { hash: BodyHash([0; 32]), size: 0, inline: None };
+        let edited = header.map(|header| (body, Arc::new(Edited { header: header.into(), body: Vec::new() })));
+        Onward { to: Resolved::new(recipient, vec![Target::Outside(address.to_owned())]), edited }
+    }
+
+    #[test]
+    fn a_target_gets_only_the_edits_of_its_own_redirect() {
+        let ways = [("a@example.net", None), ("b@example.net", Some("X-B: 1")), ("c@example.net", Some("X-C: 1"))];
+        let onward = ways.into_iter().chain([("a@example.net", Some("X-A: 1"))]).map(|(to, header)| way(to, header));
+        let (copies, _) = by_copy(&[0; 32], onward.collect());
+        assert_eq!(copies.len(), ways.len());
+        for (address, header) in ways {
+            let (_, edited) = &copies[&CopyName::new(&[0; 32], None, address)];
+            assert_eq!(edited.as_ref().map(|(_, edited)| edited.header.as_slice()), header.map(str::as_bytes));
+        }
+    }
 }

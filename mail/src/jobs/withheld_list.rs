@@ -11,6 +11,7 @@ use crate::spam::SpamFilter;
 use crate::spam::digest::Receipt;
 use crate::spam::digest::held::{self, Held};
 use crate::spam::digest::held_ledger::{self, HeldLedger, Sent, aliases};
+use cluster::runtime::blocking;
 use futures::FutureExt as _;
 use model::directory::view::{self as directory, Target};
 use model::queue::view;
@@ -36,6 +37,9 @@ struct Domain {
     held: Vec<Held>,
 }
 
+/// By the postmaster's targets.
+type Postmasters = BTreeMap<Vec<Target>, (Address, Vec<Domain>)>;
+
 fn fingerprint(targets: &[Target]) -> u64 {
     let addresses = BTreeSet::from_iter(targets.iter().map(|target| target.address()));
     let mut bytes = [0; 8];
@@ -48,7 +52,8 @@ fn millis(time: Duration) -> u64 {
 }
 
 impl Lists {
-    /// Does nothing until the next search is due, or while held spam does not expire.
+    /// Does nothing until the next search is due, or while spam does not expire: it can then be rescued at any time, so
+    /// the records of its copies are kept too.
     pub async fn round(&mut self) -> Outcome {
         let (seconds, now) = (self.filter.retention_defaults().junk_seconds, self.filter.clock.trusted_now());
         let (Some(retention), Some(now)) = (seconds.map(Duration::from_secs), now) else { return Ok(()) };
@@ -58,41 +63,66 @@ impl Lists {
         if crate::backup_settings::may_be_trial(&self.filter.directory)? {
             return Ok(());
         }
+        let listed = self.list_all(retention, now).boxed().await;
+        if listed.is_ok() {
+            self.last_round = now;
+        }
+        let before = now.saturating_sub(millis(retention)).saturating_sub(ARRIVAL_KEPT_MS);
+        let forgotten = self.delivery.forget_copies(before).boxed().await;
+        listed?;
+        forgotten.map_err(|reply| format!("old records of rescued and released spam were not removed: {reply}"))?;
+        Ok(())
+    }
+
+    /// A domain or a postmaster that fails holds up no other. The first failure is returned at the end.
+    async fn list_all(&self, retention: Duration, now: UnixMillis) -> Outcome {
         let kept_until = now.saturating_add(millis(NOTICE_MAX.min(retention / 2)));
         // The rest of a wave of spam may still be arriving.
         let settled = now.saturating_sub(millis(SEARCH_INTERVAL.min(retention / 100)));
-        self.confirm_received(now).await?;
+        let (mut outcomes, mut failed) = (Vec::<Outcome>::new(), BTreeSet::<String>::new());
+        for (name, ledger) in held_ledger::read(&self.filter).await? {
+            if let Err(error) = self.confirm_received(&name, ledger, now).await {
+                outcomes.push(Err(error));
+                // Its last list may have arrived, and must not be sent again.
+                failed.insert(name);
+            }
+        }
         let mut held = self.held().await?;
         let mut ledgers = held_ledger::read(&self.filter).await?;
-        let mut postmasters = BTreeMap::<Vec<Target>, (Address, Vec<Domain>)>::new();
-        let names = BTreeSet::from_iter(held.keys().chain(ledgers.keys()).cloned());
+        let mut postmasters = Postmasters::new();
+        let mut names = BTreeSet::from_iter(held.keys().chain(ledgers.keys()).cloned());
+        names.retain(|name| !failed.contains(name));
         for name in names {
-            let (mut held, mut ledger) =
-                (held.remove(&name).unwrap_or_default(), ledgers.remove(&name).unwrap_or_default());
-            let postmaster = self.postmaster(&name, now)?;
-            let targets = postmaster.as_ref().map_or(0, |(_, targets)| fingerprint(targets));
-            ledger.update(&Vec::from_iter(held.iter().map(|it| (it.id, it.row.accepted_at))), targets, now);
-            held.retain(|it| it.row.accepted_at <= settled);
-            let has_room = ledger.make_room();
-            ledger.store(&self.filter, &name).await?;
-            match postmaster {
-                _ if !has_room => tracing::warn!(domain = name, "held spam is kept: too much is listed already"),
-                Some((to, targets)) => {
-                    postmasters.entry(targets).or_insert((to, Vec::new())).1.push(Domain { name, ledger, held });
-                }
-                None if held.is_empty() => {}
-                None => tracing::warn!(domain = name, "held spam is kept: there is no postmaster or administrator"),
-            }
+            let (held, ledger) = (held.remove(&name).unwrap_or_default(), ledgers.remove(&name).unwrap_or_default());
+            outcomes.push(self.prepare(Domain { name, ledger, held }, now, settled, &mut postmasters).await);
         }
         for (to, domains) in postmasters.into_values() {
             if !domains.iter().any(|domain| domain.ledger.is_recent(now)) {
-                self.list(to, domains, now, kept_until).await?;
+                outcomes.push(self.list(to, domains, now, kept_until).await);
             }
         }
-        self.last_round = now;
-        let before = now.saturating_sub(millis(retention)).saturating_sub(ARRIVAL_KEPT_MS);
-        let forgotten = self.delivery.forget_copies(before).boxed().await;
-        forgotten.map_err(|reply| format!("old records of rescued and released spam were not removed: {reply}"))?;
+        outcomes.into_iter().collect()
+    }
+
+    /// Updates a domain's ledger, and adds what was accepted until `settled` to its postmaster's mail.
+    async fn prepare(&self, domain: Domain, now: UnixMillis, settled: UnixMillis, all: &mut Postmasters) -> Outcome {
+        let Domain { name, mut ledger, mut held } = domain;
+        let postmaster = self.postmaster(&name, now)?;
+        let targets = postmaster.as_ref().map_or(0, |(_, targets)| fingerprint(targets));
+        let accepted = Vec::from_iter(held.iter().map(|it| (it.id, it.row.accepted_at)));
+        held.retain(|it| it.row.accepted_at <= settled);
+        let updated = blocking(move || {
+            ledger.update(&accepted, targets, now);
+            (ledger.make_room(), ledger)
+        });
+        let (has_room, mut ledger) = updated.await?;
+        ledger.store(&self.filter, &name).await?;
+        match postmaster {
+            _ if !has_room => tracing::warn!(domain = name, "held spam is kept: too much is listed already"),
+            Some((to, targets)) => all.entry(targets).or_insert((to, Vec::new())).1.push(Domain { name, ledger, held }),
+            None if held.is_empty() => {}
+            None => tracing::warn!(domain = name, "held spam is kept: there is no postmaster or administrator"),
+        }
         Ok(())
     }
 
@@ -129,14 +159,12 @@ impl Lists {
     }
 
     /// Records the lists that a local postmaster has received. The queue records those that a remote host takes.
-    async fn confirm_received(&self, now: UnixMillis) -> Outcome {
-        for (domain, ledger) in held_ledger::read(&self.filter).await? {
-            let Some((_, targets)) = self.postmaster(&domain, now)? else { continue };
-            for (id, recorded) in ledger.awaited(now) {
-                let receipt = self.delivery.receipt_of_list(&self.filter, targets.clone(), id).boxed().await?;
-                if receipt > recorded {
-                    held_ledger::record(&self.filter, id, receipt).await?;
-                }
+    async fn confirm_received(&self, domain: &str, ledger: HeldLedger, now: UnixMillis) -> Outcome {
+        let Some((_, targets)) = self.postmaster(domain, now)? else { return Ok(()) };
+        for (id, recorded) in ledger.awaited(now) {
+            let receipt = self.delivery.receipt_of_list(&self.filter, targets.clone(), id).boxed().await?;
+            if receipt > recorded {
+                held_ledger::record(&self.filter, id, receipt).await?;
             }
         }
         Ok(())

@@ -7,6 +7,7 @@ use crate::ids;
 use crate::limits::spam::digest::{GAP, HELD_LEDGER_BYTES_MAX};
 use crate::runner::Outcome;
 use crate::spam::SpamFilter;
+use cluster::runtime::blocking;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, domain_of, registry};
 use model::limits::OPERATION_MEMORY_MS;
@@ -17,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A [`registry::HELD_SPAM_LISTED`] row.
-#[derive(Default, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct HeldLedger {
     /// The row as it was read.
     #[serde(skip)]
@@ -101,7 +102,7 @@ impl HeldLedger {
         self.forgotten_until = self.forgotten_until.filter(|until| is_same && held.iter().any(|(_, at)| at <= until));
     }
 
-    /// Whether another list fits, if need be instead of the oldest unconfirmed ones.
+    /// Whether another list fits, if need be instead of the oldest unconfirmed ones. Blocks.
     pub fn make_room(&mut self) -> bool {
         while serde_json::to_string(&self.lists).is_ok_and(|json| json.len() > HELD_LEDGER_BYTES_MAX) {
             let Some(oldest) = self.lists.iter().position(|sent| sent.receipt == Receipt::Unconfirmed) else {
@@ -134,7 +135,8 @@ impl HeldLedger {
     /// Does nothing without a change, and fails if the row has changed since it was read.
     pub async fn store(&mut self, filter: &SpamFilter, domain: &str) -> Outcome {
         let is_empty = self.lists.is_empty() && self.forgotten_until.is_none();
-        let new = if is_empty { None } else { Some(serde_json::to_string(&*self)?) };
+        let ledger = self.clone();
+        let new = if is_empty { None } else { Some(blocking(move || serde_json::to_string(&ledger)).await??) };
         if new == self.stored {
             return Ok(());
         }
