@@ -5,7 +5,7 @@
 use super::caps::Room;
 use super::members::raise;
 use super::row::{self, AccountRow, AliasRow, Credentials};
-use super::{account_ids, domain_of, is_address, is_over_bounds, put, refused, send_as, view};
+use super::{account_ids, domain_of, is_address, is_over_bounds, put, refused, send_as, view, withheld};
 use crate::ids::{AccountId, GroupId, UnixMillis};
 use crate::key::number_at;
 use crate::limits::{
@@ -170,7 +170,10 @@ fn obstacle(txn: &dyn Txn, new: &NewAccount) -> Result<Option<Refusal>, ReadErro
     if view::domain(txn, domain_of(&new.address))?.is_none() {
         return Ok(Some(Refusal::NotFound));
     }
-    if view::account_id(txn, &new.address)?.is_some() || view::alias(txn, &new.address)?.is_some() {
+    if view::account_id(txn, &new.address)?.is_some()
+        || view::alias(txn, &new.address)?.is_some()
+        || withheld::bars(txn, &new.address)?
+    {
         return Ok(Some(Refusal::Exists));
     }
     for alias in &new.aliases {
@@ -192,7 +195,7 @@ fn alias_obstacle(txn: &dyn Txn, alias: &str, target: &str) -> Result<Option<Ref
     if view::domain(txn, domain_of(alias))?.is_none() {
         return Ok(Some(Refusal::NotFound));
     }
-    if alias == target || view::account_id(txn, alias)?.is_some() {
+    if alias == target || view::account_id(txn, alias)?.is_some() || withheld::bars(txn, alias)? {
         return Ok(Some(Refusal::Exists));
     }
     let other = view::alias(txn, alias)?.is_some_and(|row| row.targets != [target]);

@@ -382,6 +382,7 @@ fn carry_out(
         RedeemPasswordLink { account, hash, credentials } => {
             password_link::redeem(txn, now, *account, hash, credentials)?
         }
+        RenameAccount { new, .. } if withheld::bars(txn, new)? => Reply::Refused(Refusal::Stale),
         RenameAccount { old, new } => caps::within(txn, domain_of(new), |txn| rename::set_address(txn, now, old, new))?,
         UpdateReferrer { referrer, old } => rename::update_referrer(txn, referrer, old)?,
         SetDisplayName { account, name } => rename::set_display_name(txn, *account, name)?,

@@ -26,6 +26,16 @@ pub fn former_owner(from: &dyn Read, address: &str) -> Result<Option<AccountId>,
     view::read(from, &key::former_address(address))
 }
 
+/// An account's address without the suffix that it got if it was moved aside.
+pub fn original_address(account: AccountId, address: &str) -> String {
+    address.replace(&format!("{}@", aside_suffix(account)), "@")
+}
+
+/// Ends the local part of an account that a login source has moved aside.
+pub fn aside_suffix(account: AccountId) -> String {
+    format!(".former-{}", account.0)
+}
+
 /// Whether `target` names the account or alias `address`, as [`view::named_by`] finds it.
 pub fn refers_to(from: &dyn Read, target: &str, address: &str) -> Result<bool, ReadError> {
     // Callers go through all aliases: most targets need no read.

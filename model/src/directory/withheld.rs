@@ -2,6 +2,7 @@
 //! that neither its former holder nor a catch-all gets its mail or has a claim to it.
 
 use super::{domain_aliases, domain_of, registry, view};
+use crate::format::Feature;
 use crate::ids::AccountId;
 use crate::txn::{Read, ReadError};
 use serde::Deserialize;
@@ -68,6 +69,12 @@ impl Withheld {
 /// Whether any address may be withheld.
 pub(super) fn exist(from: &dyn Read) -> Result<bool, ReadError> {
     Ok(!registry::AUTH_WITHHELD.first(from, 1)?.is_empty())
+}
+
+/// Whether an import, a rename or a link must be refused for an address. Apply decides it, because a run can withhold
+/// the address after the proposer's check. `AddAccount` and `SetAlias` remain an operator's ways to give it away.
+pub(super) fn bars(from: &dyn Read, address: &str) -> Result<bool, ReadError> {
+    Ok(exist(from)? && view::supports(from, Feature::SickNodes)? && find(from, address)?.is_some())
 }
 
 /// Tries the forms of a normalised address in the order of [`view::named_by`].

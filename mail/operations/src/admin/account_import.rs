@@ -291,7 +291,7 @@ async fn make(admin: &Admin, fresh: Vec<Checked>) -> Result<Vec<ImportOutcome>, 
             ImportOutcome::AlreadyThere
         }
         Imported::Refused(Refusal::Exists) => {
-            ImportOutcome::Wrong("the account or one of its aliases already exists".to_owned())
+            ImportOutcome::Wrong("the account or one of its aliases already exists, or is withheld".to_owned())
         }
         Imported::Refused(refusal) => ImportOutcome::Wrong(refusal_words(refusal).to_owned()),
     };

@@ -14,13 +14,14 @@ use mail::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
 use mail::time::rfc3339;
 use mail_api::admin::{AccountDetails, AccountItem, AddressChange, AdminError, Forwarding, Note, Page};
 use mail_api::execute;
+use model::directory::import::NewAccount;
 use model::directory::inventory::{Disable, Holding};
 use model::directory::last_login;
 use model::directory::links::Standing;
 use model::directory::registry;
 use model::directory::row::{AccountRow, Credentials};
 use model::directory::{DirectoryCommand, access, forward, holders, send_as, shared, undelete, view};
-use model::{AccountId, Feature, GroupId, Read, ReadError, Refusal, Reply};
+use model::{AccountId, Feature, GroupId, Imported, Read, ReadError, Refusal, Reply};
 use std::time::Duration;
 
 execute! { admin: Admin;
@@ -35,26 +36,42 @@ execute! { admin: Admin;
     Transfer { address } => existing(admin, &address).map(drop),
 }
 
+/// `former_shard` is that of a removed account which comes back. That one is imported, because apply refuses a withheld
+/// address to an import.
 pub(super) async fn add(
     admin: &Admin,
     name: &str,
     password: Option<String>,
     may_administer: bool,
-    shard: Option<GroupId>,
+    former_shard: Option<GroupId>,
 ) -> Result<Option<String>, AdminError> {
     let address = new_address(admin, name)?;
     let (credentials, generated) = derive(password.clone()).await?;
     // Retained mail can be restored only within its shard, so an address returns to where it was.
     let retired = admin.services.directory.with_rows(|rows| undelete::retired(rows, &address)).map_err(unreadable)?;
-    let shard = match shard.or(retired.last().map(|old| old.shard)) {
+    let shard = match former_shard.or(retired.last().map(|old| old.shard)) {
         Some(shard) => shard,
         None => admin.shard_counts.place(&admin.services, 1).await?.first().copied().unwrap_or(GroupId(1)),
     };
-    let add = DirectoryCommand::AddAccount { address: address.clone(), shard, credentials, admin: may_administer };
-    let reply = admin.try_to_change_directory(add).await?;
+    let add = if former_shard.is_some() {
+        let (address, name, aliases) = (address.clone(), String::new(), Vec::new());
+        let new = NewAccount { address, name, shard, credentials, admin: may_administer, aliases };
+        DirectoryCommand::ImportAccounts { accounts: vec![new] }
+    } else {
+        DirectoryCommand::AddAccount { address: address.clone(), shard, credentials, admin: may_administer }
+    };
+    let reply = match admin.try_to_change_directory(add).await? {
+        Reply::Imported(mut results) => match results.pop() {
+            Some(Imported::Made(account)) => Reply::Account(account),
+            Some(Imported::Refused(refusal)) => Reply::Refused(refusal),
+            None => Reply::Imported(results),
+        },
+        reply => reply,
+    };
     let is_account = admin.services.directory.account(&address).map_err(unreadable)?.is_some();
     let taken = match is_account {
         true => AdminError::exists("already exists"),
+        false if former_shard.is_some() => AdminError::exists("already exists as an alias, or is withheld"),
         false => AdminError::exists("already exists as an alias").see("mailnode alias list"),
     };
     let Reply::Account(account) =

@@ -171,7 +171,7 @@ impl Sources {
             .map_err(unavailable)
     }
 
-    async fn catch_up(&self) -> Result<(), AdminError> {
+    pub(super) async fn catch_up(&self) -> Result<(), AdminError> {
         self.directory.catch_up_for_change(&self.cluster).await.map_err(unavailable)
     }
 }

@@ -13,7 +13,6 @@ pub(super) mod users;
 pub(super) mod warnings;
 mod withheld;
 
-pub use plan::original_address;
 pub use status::{is_awaited, status};
 pub use withheld::{is_withheld, is_withheld_as_target, way_out, withheld_aliases, withheld_by};
 

@@ -3,13 +3,14 @@
 
 use super::unavailable;
 use crate::directory::normalise_address;
+use crate::limits::sync::REFUSED_PLANS_MAX;
 use crate::sources::Sources;
 use mail_api::admin::{AdminError, Source};
 use model::directory::settings::Swap;
 use model::directory::withheld::{self, Holder, Withheld};
 use model::directory::{DirectoryCommand, domain_of, holders, registry, view};
 use model::limits::SETTINGS_PER_ENTRY_MAX;
-use model::{AccountId, Read, ReadError};
+use model::{AccountId, Read, ReadError, Reply};
 use std::collections::BTreeMap;
 
 /// Whether mail for an address must wait.
@@ -114,16 +115,34 @@ pub(super) fn swaps(
     Ok(swaps)
 }
 
+/// Groups swaps into entries that each raise the revision of the sources. So a concurrent change of a source has
+/// either seen the rows or is refused, and no row is written for a source that has just been changed.
+pub(super) fn entries(rows: &dyn Read, swaps: &[Swap]) -> Result<Vec<DirectoryCommand>, ReadError> {
+    let (mut revision, mut commands) = (view::setting(rows, &registry::AUTH_REVISION)?, Vec::new());
+    for part in swaps.chunks(SETTINGS_PER_ENTRY_MAX - 1) {
+        let next = revision.as_ref().and_then(|text| text.parse::<u64>().ok()).unwrap_or(0) + 1;
+        let expected = revision.replace(next.to_string());
+        let mut swaps = vec![Swap::new(registry::AUTH_REVISION, expected, revision.clone())];
+        swaps.extend_from_slice(part);
+        commands.push(DirectoryCommand::SwapSettings { swaps });
+    }
+    Ok(commands)
+}
+
 impl Sources {
     pub(super) async fn withhold(&self, source: &Source, withheld: BTreeMap<String, Holder>) -> Result<(), AdminError> {
-        let (directory, owner) = (self.directory.clone(), source.clone());
-        let read = cluster::runtime::blocking(move || directory.with_rows(|rows| swaps(rows, &owner, &withheld)));
-        let all = read.await.map_err(unavailable)?.map_err(unavailable)?;
-        for part in all.chunks(SETTINGS_PER_ENTRY_MAX) {
-            self.check_configured(source)?;
-            // Refused only in favour of a concurrent run.
-            self.propose(DirectoryCommand::SwapSettings { swaps: part.to_vec() }).await?;
+        'attempts: for _ in 0..REFUSED_PLANS_MAX {
+            let (directory, owner, withheld) = (self.directory.clone(), source.clone(), withheld.clone());
+            let read = move || directory.with_rows(|rows| entries(rows, &swaps(rows, &owner, &withheld)?));
+            for entry in cluster::runtime::blocking(read).await.map_err(unavailable)?.map_err(unavailable)? {
+                self.check_configured(source)?;
+                if self.propose(entry).await? != Reply::Done {
+                    self.catch_up().await?;
+                    continue 'attempts;
+                }
+            }
+            return Ok(());
         }
-        Ok(())
+        Err(unavailable("the login sources are being changed; try again"))
     }
 }

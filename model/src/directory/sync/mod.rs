@@ -6,9 +6,9 @@ mod linked;
 pub use linked::Linked;
 
 use super::links::{self, Link, LinkKind, Run, Standing};
-use super::rename::Referrer;
+use super::rename::{Referrer, original_address};
 use super::row::{AccountRow, Credentials};
-use super::{accounts, next, refused, view};
+use super::{accounts, next, refused, view, withheld};
 use crate::ids::{AccountId, GroupId, UnixMillis};
 use crate::limits::{LINK_ID_BYTES_MAX, SYNC_CHANGES_PER_ENTRY_MAX};
 use crate::overlay::Overlay;
@@ -140,6 +140,9 @@ fn apply_change(
             let Some(row) = view::account(txn, account)? else { return refused(Refusal::NoAccount) };
             if !is_explicit && links::adoption_obstacle(txn, account, batch.kind, &batch.source)?.is_some() {
                 return refused(Refusal::Cannot);
+            }
+            if withheld::bars(txn, &original_address(account, &row.address))? {
+                return refused(Refusal::Stale);
             }
             if batch.kind == LinkKind::Password {
                 set_stamp(txn, account, &row, "")?;

@@ -3,11 +3,11 @@
 use crate::admin::accounts::existing;
 use crate::admin::errors::{about, unreadable};
 use crate::admin::{Admin, arguments, withheld};
-use mail::sources::sync::original_address;
 use mail::sources::{SourceError, Steps};
 use mail_api::admin::AdminError;
 use mail_api::admin::{AddressChange, Note, Source, SourceOptions};
 use model::directory::links::{self, Link, LinkKind};
+use model::directory::rename::original_address;
 use model::directory::{domain_of, roles};
 use model::{AccountId, Read, ReadError};
 

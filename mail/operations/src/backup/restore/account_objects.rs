@@ -57,7 +57,7 @@ pub fn recreate(live: &Live<'_>, owner: &Owner, findings: &mut Findings) -> Resu
         }
         Some(Imported::Refused(Refusal::NotFound)) => "its domain is not local; add it with: mailnode domain add",
         Some(Imported::Refused(Refusal::Capped)) => "its domain is at its cap; see: mailnode domain cap DOMAIN",
-        Some(Imported::Refused(Refusal::Exists)) => "the address is an alias now; remove that first",
+        Some(Imported::Refused(Refusal::Exists)) => "the address is an alias now, or withheld; remove an alias first",
         _ => "the account cannot be created",
     };
     Err(BackupError::Refused(format!("{address}: {reason}")))

@@ -7,6 +7,7 @@ use crate::sources::sync::warnings::Topic;
 use crate::sources::sync::withheld::{is_withheld, way_out};
 use crate::sources::{User, adoption};
 use model::directory::links::{self, LinkKind, Standing};
+use model::directory::rename::{aside_suffix, original_address};
 use model::directory::sync::{Linked, UserChange};
 use model::directory::{domain_of, undelete, view};
 use model::limits::LOCAL_PART_BYTES_MAX;
@@ -107,9 +108,12 @@ impl Planner<'_> {
         if let Some(obstacle) = obstacle.or((!source.adopt).then_some("the source is not set to adopt it")) {
             let (address, remedy) = (&user.address, former::remedy(*kind, &user.id, &user.address));
             let advice = if adoption::may_be_anothers(&self.rows, account, address)? {
-                "it may be another person's, whose mail a link gives to this user: then rename or remove it; only if"
+                format!(
+                    "it may be another person's, whose mail a link gives to this user: then remove it, or rename it \
+                     and free the address with: mailnode alias remove {address}; only if"
+                )
             } else {
-                "if"
+                "if".to_owned()
             };
             let warning = format!("{address}: the account exists and {obstacle}; {advice} it is this user's: {remedy}");
             self.warn(Topic::SkippedUser, warning);
@@ -226,13 +230,4 @@ impl Planner<'_> {
     pub(super) fn leads_to(&self, address: &str, linked: &Linked) -> Result<bool, ReadError> {
         Ok(view::alias(&self.rows, address)?.is_some_and(|alias| alias.targets == [linked.row.address.as_str()]))
     }
-}
-
-/// An account's address without the suffix that it got if it was moved aside.
-pub fn original_address(account: AccountId, address: &str) -> String {
-    address.replace(&format!("{}@", aside_suffix(account)), "@")
-}
-
-fn aside_suffix(account: AccountId) -> String {
-    format!(".former-{}", account.0)
 }

@@ -10,7 +10,6 @@ mod referrers;
 #[cfg(test)]
 mod tests;
 
-pub use addresses::original_address;
 pub use attributes::new_stamp;
 
 use super::report::describe;

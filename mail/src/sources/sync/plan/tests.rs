@@ -2,6 +2,7 @@
 
 mod adoption;
 mod boundaries;
+mod races;
 
 use super::*;
 use crate::sources::sync::{SyncOptions, apply::entries, report};
