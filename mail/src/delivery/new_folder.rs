@@ -5,6 +5,7 @@ use super::{Delivery, unavailable};
 use crate::accounts::{Account, Proposer};
 use crate::ids;
 use crate::limits::{ACCEPT_PATIENCE, NEW_FOLDER_GUESTS_MAX, NEW_FOLDER_GUESTS_TIMEOUT};
+use crate::mailbox::inheritance::copy_acl;
 use crate::quota::read_directory;
 use crate::replication::format::supports_if_known;
 use cluster::runtime::{blocking, timeout};
@@ -13,7 +14,7 @@ use model::directory::{self, groups, shared};
 use model::limits::FOLDERS_PER_ACCOUNT_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::name::{OTHER_USERS, SHARED, check_new, parents};
-use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
+use model::mailbox::object::{self, ObjectChanges, ObjectResult};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::sharing::{Acl, Grantee, Rights};
 use model::mailbox::{MailboxCommand, view};
@@ -28,6 +29,8 @@ struct NewFolders {
     folders: Vec<(FolderId, String)>,
     /// The name and ACL of the folder above them, if they inherit that.
     shared_parent: Option<(String, Acl)>,
+    /// Copies that ACL to the first of them that has none.
+    next_copy: Option<ObjectChanges>,
 }
 
 impl Delivery {
@@ -46,11 +49,8 @@ impl Delivery {
             let proposer = Proposer { cluster: self.cluster.clone(), clock: self.clock.clone() };
             Box::pin(proposer.restore_role(account, name)).await;
         }
-        let found = new_folders(&self.rows(account.shard).await?, account.id, name, is_created);
-        let NewFolders { folders, shared_parent } = found.map_err(|error| unreadable(&error))?;
-        if let Some((_, acl)) = &shared_parent {
-            self.inherit_acl(account, &folders, acl).await?;
-        }
+        let inherited = timeout(ACCEPT_PATIENCE, Box::pin(self.inherit_acl(account, name, is_created))).await;
+        let NewFolders { folders, shared_parent, .. } = inherited.map_err(|_| unavailable())??;
         for (_, name) in &folders {
             self.subscribe_to(account, name.clone()).await?;
         }
@@ -96,20 +96,21 @@ impl Delivery {
         })
     }
 
-    /// A folder that has an ACL keeps it. The hints for the grantees exist already, because of the parent.
-    async fn inherit_acl(&self, owner: &Account, folders: &[(FolderId, String)], acl: &Acl) -> Result<(), Reply> {
-        for (folder, name) in folders {
-            let action = ObjectAction::Create(codec::encode(acl).into());
-            let change = ObjectChange { id: folder.0.to_be_bytes().to_vec(), action };
-            let changes = ObjectChanges { kind: Kind::ACL, if_in_state: None, changes: vec![change] };
-            let reply = self.change_in(owner.shard, MailboxCommand::Objects { account: owner.id, changes }).await?;
-            if !matches!(&reply, Applied::Objects { results, .. }
-                if matches!(results[..], [ObjectResult::Done | ObjectResult::Exists]))
-            {
-                tracing::warn!(account = owner.address, folder = %name, ?reply, "failed to share a new folder");
+    /// Reads the new folders again after each copy, until each has an ACL or there is none to inherit.
+    async fn inherit_acl(&self, owner: &Account, name: &str, is_created: bool) -> Result<NewFolders, Reply> {
+        loop {
+            let found = new_folders(&self.rows(owner.shard).await?, owner.id, name, is_created);
+            let mut new = found.map_err(|error| unreadable(&error))?;
+            let Some(changes) = new.next_copy.take() else { return Ok(new) };
+            match self.change_in(owner.shard, MailboxCommand::Objects { account: owner.id, changes }).await? {
+                Applied::Objects { results, .. } if results == [ObjectResult::Done] => {}
+                Applied::Refused(Refusal::Stale) => {}
+                reply => {
+                    tracing::warn!(account = owner.address, folder = %name, ?reply, "failed to share a new folder");
+                    return Ok(new);
+                }
             }
         }
-        Ok(())
     }
 
     /// The limit of subscriptions is no reason to refuse mail.
@@ -176,6 +177,8 @@ fn new_folders(rows: &dyn Read, account: AccountId, name: &str, is_created: bool
         if let Some(acl) = acl.filter(|acl| is_created || created.is_some_and(|at| at > acl.changed)) {
             let acl: Acl = codec::decode(&acl.value)?;
             new.shared_parent = (!acl.0.is_empty()).then_some((parent.row.name, acl));
+            let mut copies = new.folders.iter().map(|(folder, _)| copy_acl(rows, account, parent.id, *folder));
+            new.next_copy = copies.find_map(Result::transpose).transpose()?;
         }
         break;
     }

@@ -75,7 +75,7 @@ impl Mailboxes {
         submitted.record(owner, &reply, spam);
         if let (Some(name), Reply::Folder { folder, .. }) = (&created, &reply) {
             if name.contains(SEPARATOR) {
-                self.inherit_acl(owner, *folder).await?;
+                self.inherit_from_parent(owner, *folder).await?;
             } else {
                 self.proposer.restore_role(owner, name).boxed().await;
             }

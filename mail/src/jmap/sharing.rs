@@ -11,7 +11,7 @@ use crate::mailbox::{Mailboxes, broken, on_blocking_thread, seen, unread};
 use cluster::ReadView;
 use futures::future::BoxFuture;
 use model::mailbox::name::SEPARATOR;
-use model::mailbox::sharing::{Acl, Grant, Grantee, Rights, acl, acls};
+use model::mailbox::sharing::{Acl, Grant, Grantee, Rights, acls};
 use model::mailbox::{row, view};
 use model::{AccountId, FolderId, Read, ReadError, Reply};
 use protocols::imap::store::StoreError;
@@ -134,17 +134,14 @@ impl Mailboxes {
     }
 
     /// Gives a new folder the ACL of its parent (RFC 4314 section 4).
-    pub(super) async fn inherit_acl(&self, owner: &Account, folder: FolderId) -> Result<(), StoreError> {
-        let of_parent = |from: &dyn Read| {
+    pub(super) async fn inherit_from_parent(&self, owner: &Account, folder: FolderId) -> Result<(), StoreError> {
+        let find_parent = |from: &dyn Read| {
             let name = row::folder(from, owner.id, folder)?.map(|row| row.name).unwrap_or_default();
-            let Some((parent, _)) = name.rsplit_once(SEPARATOR) else { return Ok(Acl::default()) };
-            view::folder_id(from, owner.id, parent)?.map_or(Ok(Acl::default()), |parent| acl(from, owner.id, parent))
+            let Some((parent, _)) = name.rsplit_once(SEPARATOR) else { return Ok(None) };
+            view::folder_id(from, owner.id, parent)
         };
-        let inherited = self.look_up(owner.shard, of_parent).await?;
-        if inherited.0.is_empty() {
-            return Ok(());
-        }
-        self.change_acl(owner, folder, |list| list.clone_from(&inherited)).await
+        let Some(parent) = self.look_up(owner.shard, find_parent).await? else { return Ok(()) };
+        self.inherit_acl(owner, parent, folder).await
     }
 
     pub(super) async fn change_seen(

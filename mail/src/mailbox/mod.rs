@@ -14,6 +14,7 @@ pub mod foreign_names;
 pub(crate) mod full_text;
 mod handover;
 mod import_lease;
+pub(crate) mod inheritance;
 mod junk_feedback;
 pub(crate) mod lookup;
 pub(crate) mod metadata;
@@ -344,6 +345,7 @@ pub(crate) fn add_kinds(kinds: &mut Kinds, cluster: &Cluster) {
     kinds.query::<IsKnown>();
     kinds.query::<parts::Cut>();
     kinds.work::<body_stream::ReadBodies>(cluster);
+    inheritance::add_kinds(kinds);
     junk_feedback::add_kinds(kinds);
     metadata::add_kinds(kinds);
     quota::add_kinds(kinds);

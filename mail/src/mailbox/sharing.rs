@@ -84,7 +84,7 @@ pub(super) fn add_kinds(kinds: &mut Kinds) {
 }
 
 impl Mailboxes {
-    /// Changes the access control list of a mailbox.
+    /// Changes the access control list of a mailbox. [`Mailboxes::note_sharing`] must follow.
     ///
     /// # Errors
     /// `Limit` when it has too many entries; else as [`Mailboxes::change`].

@@ -188,13 +188,14 @@ impl RowRead for Acls {
     }
 }
 
-/// The list that a new mailbox of this name inherits, and the names down to it that do not exist yet.
+/// The mailbox whose list a new mailbox of this name inherits, and the names down to it that do not exist yet. `None`
+/// if there is nothing to inherit.
 #[derive(Serialize, Deserialize)]
 pub(in crate::imap) struct Inheritance(pub String);
 
 impl RowRead for Inheritance {
     const KIND: &'static str = "imap.inheritance";
-    type Answer = (Acl, Vec<String>);
+    type Answer = Option<(FolderId, Vec<String>)>;
 
     fn is_small(&self) -> bool {
         true
@@ -202,14 +203,14 @@ impl RowRead for Inheritance {
 
     fn read(self, Rows { from, account, .. }: Rows<'_>) -> Result<Self::Answer, ReadError> {
         let new = self.0.as_str();
-        let Some(above) = nearest(from, account, new)? else { return Ok(Default::default()) };
+        let Some(above) = nearest(from, account, new)? else { return Ok(None) };
         let mut missing = Vec::new();
         for name in name::parents(new).chain([new]) {
             if views::folder_id(from, account, name)?.is_none() {
                 missing.push(name.to_owned());
             }
         }
-        Ok((acl(from, account, above)?, missing))
+        Ok((!acl(from, account, above)?.0.is_empty()).then_some((above, missing)))
     }
 }
 

@@ -98,19 +98,20 @@ impl MailboxSession {
     }
 
     /// RFC 4314 section 4: a new mailbox, with its missing parents, inherits the list of the mailbox above. To be
-    /// called before it is made; gives the list and the names that do not exist yet.
-    pub(super) async fn inheritance(&self, new: &str) -> Result<(Acl, Vec<String>), StoreError> {
+    /// called before it is made; gives that mailbox and the names that do not exist yet.
+    pub(super) async fn inheritance(&self, new: &str) -> Result<Option<(FolderId, Vec<String>)>, StoreError> {
         if !new.contains(name::SEPARATOR) {
-            return Ok(Default::default());
+            return Ok(None);
         }
         self.read(Inheritance(new.to_owned())).await
     }
 
     /// Gives new mailboxes the list that they inherit.
-    pub(super) async fn inherit(&self, (list, names): (Acl, Vec<String>)) -> Result<(), StoreError> {
-        for name in names.iter().filter(|_| !list.0.is_empty()) {
+    pub(super) async fn inherit(&self, inheritance: Option<(FolderId, Vec<String>)>) -> Result<(), StoreError> {
+        let Some((parent, names)) = inheritance else { return Ok(()) };
+        for name in &names {
             let folder = self.folder(name).await?;
-            self.mailboxes.change_acl(&*self.owner()?, folder, |acl| acl.clone_from(&list)).await?;
+            self.mailboxes.inherit_acl(&*self.owner()?, parent, folder).await?;
         }
         Ok(())
     }
