@@ -7,7 +7,7 @@ use super::imap_server::Endpoint;
 use super::listing::{json, print};
 use crate::migration::{
     Credentials, ExportFormat, ImapSource, ImportLock, Intake, MaildirSource, MboxDialect, MboxSource, Report, Source,
-    Stop, Tls, Wishes, survey,
+    Stop, Tls, Wishes, open_for_import, survey,
 };
 use clap::{Args, Subcommand};
 use mail_api::admin::command;
@@ -271,12 +271,12 @@ fn copy(
     let mut address = address.to_owned();
     super::import::complete(data, vec![&mut address])?;
     let lock = (!how.dry_run).then(|| ImportLock::take(data, &address)).transpose().map_err(failure)?;
-    let open = if how.dry_run { TransferClient::open } else { TransferClient::open_for_import };
+    let open = if how.dry_run { TransferClient::open } else { open_for_import };
     let mut node = open(data, &address)?;
-    if let Some(lock) = &lock {
+    if lock.is_some() {
         let mut intake = Intake::new(node, wishes);
         if let Some(path) = mbox {
-            intake = intake.following_growth(lock, path);
+            intake = intake.following_growth(path);
         }
         let (report, done) = intake.run(source);
         return show(&report, done, how.listing);

@@ -7,10 +7,11 @@
 
 use super::known::digest;
 use super::source::Digest;
+use super::tails::{SPENT, TAIL_BIT, Tails};
 use mail::limits::FIRST_FOLDERS_PER_CHUNK;
 use model::limits::OBJECTS_PER_ENTRY_MAX;
 use node_server::admin::{ClientError, FolderItem, TransferClient, TransferRequest};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Stands for a folder. See [`key`].
 type Key = [u8; 8];
@@ -22,6 +23,12 @@ struct Entry {
     hash: Digest,
 }
 
+impl Entry {
+    fn is_tail(&self) -> bool {
+        self.folder[0] & TAIL_BIT != 0
+    }
+}
+
 /// See the module.
 #[derive(Default)]
 pub(super) struct FirstFolders {
@@ -29,18 +36,14 @@ pub(super) struct FirstFolders {
     entries: Vec<Entry>,
     /// The folder that is being filled.
     current: Key,
+    pub tails: Tails,
 }
 
 impl FirstFolders {
-    /// Begins a run. Afterwards the record has exactly one entry for each message in the account's `folders`.
+    /// Begins a run. Afterwards the record has one entry for each message in the account's `folders`, and their tails.
     pub(super) fn check(node: &mut TransferClient, folders: &[FolderItem]) -> Result<FirstFolders, ClientError> {
         if !node.is_leased() {
             return Ok(FirstFolders::default());
-        }
-        let mut present = Vec::with_capacity(folders.iter().map(|here| here.messages as usize).sum());
-        for here in folders.iter().filter(|here| here.messages > 0) {
-            let folder = key(here);
-            node.messages(here.id, |item, _| present.extend(digest(&item).map(|hash| Entry { folder, hash })))?;
         }
         let (mut ids, mut runs) = (Vec::<Vec<u8>>::new(), BTreeMap::<Vec<u8>, Vec<Entry>>::new());
         while let Some(chunk) = node.first_folders(ids.last().cloned())? {
@@ -48,15 +51,42 @@ impl FirstFolders {
             runs.entry(run).or_default().extend(chunk.entries.chunks_exact(size_of::<Entry>()).filter_map(parse));
             ids.push(chunk.id);
         }
-        let entries = trace(runs.into_values().rev().reduce(unite).unwrap_or_default(), present);
-        for part in entries.chunks(FIRST_FOLDERS_PER_CHUNK) {
-            let entries = part.iter().flat_map(|it| it.folder.into_iter().chain(it.hash)).collect();
-            node.call(&TransferRequest::RecordFirstFolders { entries })?;
+        let mut recorded = runs.into_values().rev().reduce(unite).unwrap_or_default();
+        let mut tails = Tails::default();
+        tails.entries.extend(recorded.iter().filter(|it| it.is_tail()).map(|it| (it.folder, it.hash)));
+        recorded.retain(|it| !it.is_tail());
+        let tail_hashes: BTreeSet<Digest> = tails.entries.iter().map(|(_, hash)| *hash).collect();
+        let mut present = Vec::with_capacity(folders.iter().map(|here| here.messages as usize).sum());
+        for here in folders.iter().filter(|here| here.messages > 0) {
+            let folder = key(here);
+            node.messages(here.id, |item, _| {
+                let Some(hash) = digest(&item) else { return };
+                present.push(Entry { folder, hash });
+                if tail_hashes.contains(&hash) {
+                    tails.sizes.insert(hash, item.size);
+                }
+            })?;
         }
+        tails.prune();
+        let entries = trace(recorded, present);
+        record(node, &entries)?;
+        record(node, &Vec::from_iter(tails.entries.iter().map(|&(folder, hash)| Entry { folder, hash })))?;
         for ids in ids.chunks(OBJECTS_PER_ENTRY_MAX) {
             node.call(&TransferRequest::ForgetFirstFolders { ids: ids.to_vec() })?;
         }
-        Ok(FirstFolders { entries, current: Key::default() })
+        Ok(FirstFolders { entries, current: Key::default(), tails })
+    }
+
+    /// Records a tail. The node must have stored all that was sent.
+    pub(super) fn add_tail(&self, node: &mut TransferClient, key: Key, hash: Digest) -> Result<(), ClientError> {
+        let is_known = [key, SPENT].iter().any(|key| self.tails.entries.contains(&(*key, hash)));
+        if is_known { Ok(()) } else { record(node, &[Entry { folder: key, hash }]) }
+    }
+
+    /// Records that a tail is spent. The node must have stored all that was sent.
+    pub(super) fn spend_tail(&mut self, node: &mut TransferClient, hash: Digest) -> Result<(), ClientError> {
+        self.tails.spend(hash);
+        record(node, &[Entry { folder: SPENT, hash }])
     }
 
     /// Begins a folder.
@@ -74,6 +104,14 @@ impl FirstFolders {
     pub(super) fn current(&self) -> Key {
         self.current
     }
+}
+
+fn record(node: &mut TransferClient, entries: &[Entry]) -> Result<(), ClientError> {
+    for part in entries.chunks(FIRST_FOLDERS_PER_CHUNK) {
+        let entries = part.iter().flat_map(|it| it.folder.into_iter().chain(it.hash)).collect();
+        node.call(&TransferRequest::RecordFirstFolders { entries })?;
+    }
+    Ok(())
 }
 
 fn parse(bytes: &[u8]) -> Option<Entry> {
@@ -94,7 +132,9 @@ fn unite(mut later: Vec<Entry>, earlier: Vec<Entry>) -> Vec<Entry> {
 /// By what an import chooses a folder, and not by its id: one that was renamed or deleted is created again.
 fn key(folder: &FolderItem) -> Key {
     let text = folder.special_use.map_or_else(|| format!("name {}", folder.name), |it| format!("use {it:?}"));
-    blake3::hash(text.as_bytes()).as_bytes().first_chunk().copied().unwrap_or_default()
+    let mut key: Key = blake3::hash(text.as_bytes()).as_bytes().first_chunk().copied().unwrap_or_default();
+    key[0] &= !TAIL_BIT;
+    key
 }
 
 /// The `present` copies with their first folders, sorted. A copy in a folder that has no entry for it takes over one

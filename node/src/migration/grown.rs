@@ -1,69 +1,87 @@
-//! Nothing in an mbox file shows for sure that its last message is complete. So a record ([`super::brought`] or
-//! [`super::tails`]) keeps that message's size and hash, and a rerun that finds it longer replaces the truncated copy.
+//! Nothing in an mbox file shows for sure that its last message is complete. So that message is recorded
+//! ([`super::tails`]) before it is stored, and a rerun that finds it longer replaces the truncated copy. The rerun
+//! knows the file by its path alone: another file may have the same messages.
 
-use super::brought::short;
+use super::brought::{self, short};
 use super::doubles::Placed;
 use super::intake::Intake;
 use super::known::{Known, digest};
-use super::lock::ImportLock;
-use super::source::{Digest, Item, Stop};
-use super::tails::Tails;
+use super::source::{Digest, Item, Source, Stop, Taken};
+use super::tails::{self, Tails};
+use mail::mailbox::first_folders::FolderKey;
 use node_server::admin::FolderItem;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
-use std::path::Path;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 
-const UNRECORDED: &str = "this may be the beginning of a message that was copied now; both are kept, since this node \
-    has no record of it as the file's last message";
+const UNRECORDED: &str = "this may be the beginning of a message that was copied now; both are kept, since no import \
+    has recorded it as the last message of this file";
 
-/// The last message of an mbox folder, as it was stored.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub(super) struct Tail {
-    size: u64,
-    hash: Digest,
-    date: Option<i64>,
+/// The mbox store that is being imported.
+pub(super) struct MboxStore {
+    path: PathBuf,
+    /// How often this run has met each folder of the source. A Takeout has a label's folder once for each file.
+    passes: BTreeMap<String, u32>,
+}
+
+impl MboxStore {
+    /// Begins a folder of the source that goes into `folder`.
+    pub fn enter(&mut self, levels: &[String], folder: FolderKey) -> Growth {
+        let name = levels.join("/");
+        let pass = self.passes.entry(name.clone()).or_default();
+        *pass += 1;
+        Growth { folder, place: format!("{:?} {pass} {name}", self.path), ..Growth::default() }
+    }
 }
 
 /// Follows the messages of one folder, in their order.
 #[derive(Default)]
 pub(super) struct Growth {
-    /// Until it is met unchanged.
-    recorded: Option<Tail>,
-    /// Whether the current message continues it.
-    is_continued: bool,
-    /// The hash of a message that begins with all its bytes.
-    whole: Option<Digest>,
-    last: Option<Tail>,
-    has_news: bool,
+    folder: FolderKey,
+    /// Names the folder of the source.
+    place: String,
+    /// The message that has just ended, if it is a tail.
+    met: Option<Digest>,
+    /// The hash and size of each tail that was recorded in the place of the current message.
+    candidates: Vec<(Digest, u64)>,
+    /// Those of them that it continues.
+    continued: Vec<Digest>,
+    /// By the hash of a tail, that of a message that continues it.
+    wholes: BTreeMap<Digest, Digest>,
+    /// The tails that the source still has.
+    unchanged: BTreeSet<Digest>,
     /// The largest size among the copied messages of each date.
     copied: BTreeMap<Option<i64>, u64>,
 }
 
 impl Growth {
-    pub fn after(recorded: Option<Tail>) -> Growth {
-        Growth { recorded, ..Growth::default() }
+    /// Of a tail with this date.
+    fn key(&self, date: Option<i64>) -> FolderKey {
+        tails::key(self.folder, date, self.place.as_bytes())
     }
 
-    /// The next bytes of a message. `before` has hashed the `offset` earlier ones.
+    /// Begins a message.
+    pub fn begin(&mut self, tails: &Tails, item: &Item) {
+        self.candidates = tails.find(self.key(item.date)).collect();
+        self.continued.clear();
+    }
+
+    /// Its next bytes. `before` has hashed the `offset` earlier ones.
     pub fn read(&mut self, before: &blake3::Hasher, offset: u64, piece: &[u8]) {
-        self.is_continued &= offset > 0;
-        let Some(tail) = self.recorded else { return };
-        let rest = tail.size.checked_sub(offset).filter(|rest| *rest < piece.len() as u64);
-        if let Some(end) = rest.and_then(|rest| piece.get(..rest as usize)) {
-            self.is_continued = short(before.clone().update(end).finalize().as_bytes()) == tail.hash;
+        for (hash, size) in &self.candidates {
+            let rest = size.checked_sub(offset).filter(|rest| *rest < piece.len() as u64);
+            if let Some(end) = rest.and_then(|rest| piece.get(..rest as usize))
+                && short(before.clone().update(end).finalize().as_bytes()) == *hash
+            {
+                self.continued.push(*hash);
+            }
         }
     }
 
-    /// That message has ended. It `is_new`, or an earlier run has brought it.
-    pub fn meet(&mut self, (size, hash): (u64, Digest), item: &Item, is_new: bool) {
-        self.last = Some(Tail { size, hash, date: item.date });
-        self.has_news |= is_new;
-        let Some(tail) = self.recorded else { return };
-        if tail.hash == hash {
-            (self.recorded, self.whole) = (None, None);
-        } else if self.is_continued && tail.date == item.date {
-            self.whole = Some(hash);
-        }
+    /// That message has ended.
+    pub fn meet(&mut self, tails: &Tails, hash: Digest) {
+        self.wholes.extend(self.continued.drain(..).map(|tail| (tail, hash)));
+        self.met = tails.sizes.contains_key(&hash).then_some(hash);
+        self.unchanged.extend(self.met);
     }
 
     /// That message is copied in this run.
@@ -77,35 +95,63 @@ impl Growth {
         [Some(date), None].iter().any(|date| self.copied.get(date).is_some_and(|largest| *largest > size))
     }
 
-    /// What to record. A tail that was not met may be waiting for its writer.
-    fn tail(&self) -> Option<Tail> {
-        self.recorded.filter(|_| self.whole.is_none() && !self.has_news).or(self.last)
+    /// The hashes of each tail that has grown, and of the whole message.
+    fn grown(&self) -> BTreeMap<Digest, Digest> {
+        let gone = self.wholes.iter().filter(|(tail, _)| !self.unchanged.contains(*tail));
+        gone.map(|(tail, whole)| (*tail, *whole)).collect()
     }
 }
 
 impl Intake {
-    /// For [`Self::run`] with the mbox store at `path`: a last message that has grown replaces its truncated copy.
+    /// For the mbox store at `path`: a last message that has grown replaces its truncated copy.
     #[must_use]
-    pub fn following_growth(mut self, lock: &ImportLock, path: &Path) -> Intake {
-        self.tails = Some(Tails::read(lock, path, &mut self.report));
+    pub fn following_growth(mut self, path: &Path) -> Intake {
+        let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+        self.mbox = Some(MboxStore { path, passes: BTreeMap::new() });
         self
     }
 
-    /// Names what may be a truncated copy that the record lacks, as after a run on another node. Without the record, it
-    /// may as well be a message from another file, so it stays.
+    /// Before the last batch of a folder is copied, so that an interrupted run leaves no tail unrecorded.
+    pub(super) fn record_tail(&mut self, source: &mut dyn Source, at: usize, batch: &[Item]) -> Result<(), Stop> {
+        let (Some(growth), Some(last), true) = (&self.growth, batch.last(), self.node.is_leased()) else {
+            return Ok(());
+        };
+        let (key, mut tail) = (growth.key(last.date), None);
+        source.read(at, std::slice::from_ref(last), &mut |_, offer| {
+            // The copying reports what cannot be read.
+            tail = offer.body.ok().and_then(|body| brought::hash(body).ok());
+            Ok(Taken::Done)
+        })?;
+        let Some(tail) = tail else { return Ok(()) };
+        self.settle()?;
+        Ok(self.first_folders.add_tail(&mut self.node, key, tail)?)
+    }
+
+    /// Before each message: a tail that it follows is complete.
+    pub(super) fn spend_followed_tail(&mut self) -> Result<(), Stop> {
+        self.growth.as_mut().and_then(|growth| growth.met.take()).map_or(Ok(()), |tail| self.spend(tail))
+    }
+
+    fn spend(&mut self, tail: Digest) -> Result<(), Stop> {
+        self.settle()?;
+        Ok(self.first_folders.spend_tail(&mut self.node, tail)?)
+    }
+
+    /// Names what may be a truncated copy that the record lacks, as after an import in webmail. It may as well be a
+    /// message from another file, so it stays.
     pub(super) fn report_unrecorded(&mut self, here: &FolderItem, known: &Known) -> Result<(), Stop> {
         let Some(growth) = &self.growth else { return Ok(()) };
-        if self.tails.is_none() || growth.copied.is_empty() || !known.has_unclaimed() {
+        if growth.copied.is_empty() || !known.has_unclaimed() {
             return Ok(());
         }
-        let (replaced, has_moved) =
-            (growth.whole.and(growth.recorded).map(|tail| tail.hash), known.has_unclaimed_moved());
+        let (grown, has_moved) = (growth.grown(), known.has_unclaimed_moved());
         for folder in self.node.folders()?.iter().filter(|folder| has_moved || folder.id == here.id) {
             let mut uids = Vec::new();
             self.node.messages(folder.id, |item, _| {
                 let is_gone =
                     if folder.id == here.id { known.is_unclaimed(&item) } else { known.is_unclaimed_moved(&item) };
-                if is_gone && growth.may_continue(item.size, item.internal_date) && digest(&item) != replaced {
+                let is_replaced = || digest(&item).is_some_and(|hash| grown.contains_key(&hash));
+                if is_gone && growth.may_continue(item.size, item.internal_date) && !is_replaced() {
                     uids.push(item.uid);
                 }
             })?;
@@ -119,30 +165,19 @@ impl Intake {
     /// When the node has stored the messages of the current folder, which has this id here.
     pub(super) fn finish_growth(&mut self, folder: u64) -> Result<(), Stop> {
         let Some(growth) = self.growth.take() else { return Ok(()) };
-        if let (Some(tail), Some(whole)) = (growth.recorded, growth.whole) {
-            self.replace_truncated(folder, tail.hash, whole)?;
-        }
-        let Some(tail) = growth.tail() else { return Ok(()) };
-        if let Some(tails) = &mut self.tails {
-            tails.set(tail, &mut self.report);
-        }
-        if let Some(recording) = &mut self.recording
-            && let Some(path) = &recording.mbox
-        {
-            recording.brought.set_tail(path, recording.folder, tail);
-        }
-        Ok(())
+        growth.grown().into_iter().try_for_each(|(tail, whole)| self.replace_truncated(folder, tail, whole))
     }
 
     /// Replaces one truncated copy beside the whole message, and those that were moved or copied to other folders.
     fn replace_truncated(&mut self, here: u64, truncated: Digest, whole: Digest) -> Result<(), Stop> {
         let folders = self.node.folders()?;
-        let (mut beside, mut elsewhere, mut kept) = (None, Vec::new(), None);
+        let (mut beside, mut elsewhere, mut kept, mut has_twin) = (None, Vec::new(), None, false);
         for folder in &folders {
             self.node.messages(folder.id, |item, labels| {
                 let (hash, placed) = (digest(&item), Placed { folder, item, labels });
                 match (hash == Some(truncated), folder.id == here) {
                     (true, true) if beside.is_none() => beside = Some(placed),
+                    (true, true) => has_twin = true,
                     (true, false) => elsewhere.push(placed),
                     // An interrupted run may have stored it, and it may have been moved since.
                     (false, is_here) if hash == Some(whole) && (is_here || kept.is_none()) => kept = Some(placed),
@@ -151,7 +186,17 @@ impl Intake {
             })?;
         }
         let Some(mut kept) = kept else { return Ok(()) };
-        beside.iter().chain(&elsewhere).try_for_each(|copy| self.replace_anywhere(copy, &mut kept))
+        // A rerun would take a twin for the copy beside, so the tail is spent before that copy goes. Otherwise all
+        // copies go, and a rerun can finish after an interruption or a refusal.
+        if has_twin {
+            self.spend(truncated)?;
+        }
+        let problems = self.report.problem_count;
+        beside.iter().chain(&elsewhere).try_for_each(|copy| self.replace_anywhere(copy, &mut kept))?;
+        if !has_twin && self.report.problem_count == problems {
+            self.spend(truncated)?;
+        }
+        Ok(())
     }
 }
 
@@ -159,30 +204,55 @@ impl Intake {
 mod tests {
     use super::*;
 
-    /// Reads each message in pieces of three bytes.
-    fn run(recorded: Option<Tail>, messages: &[&str]) -> Growth {
-        let mut growth = Growth::after(recorded);
+    fn hash(message: &str) -> Digest {
+        short(blake3::hash(message.as_bytes()).as_bytes())
+    }
+
+    fn enter(path: &str) -> Growth {
+        MboxStore { path: path.into(), passes: BTreeMap::new() }.enter(&[], [0; 8])
+    }
+
+    /// Reads each message in pieces of three bytes, after a run that found `half` at the end of the file `a`.
+    fn follow(half: &str, path: &str, messages: &[&str]) -> Growth {
+        let entries = BTreeSet::from([(enter("a").key(None), hash(half))]);
+        let tails = Tails { entries, sizes: BTreeMap::from([(hash(half), half.len() as u64)]) };
+        let mut growth = enter(path);
         for message in messages {
             let (mut hasher, mut size) = (blake3::Hasher::new(), 0_u64);
+            growth.begin(&tails, &Item::default());
             for piece in message.as_bytes().chunks(3) {
                 growth.read(&hasher, size, piece);
                 hasher.update(piece);
                 size += piece.len() as u64;
             }
-            growth.meet((size, short(hasher.finalize().as_bytes())), &Item::default(), false);
+            growth.meet(&tails, hash(message));
         }
         growth
+    }
+
+    fn grown(half: &str, path: &str, messages: &[&str]) -> BTreeMap<Digest, Digest> {
+        follow(half, path, messages).grown()
     }
 
     #[test]
     fn a_message_has_grown_only_if_its_shorter_form_is_gone() {
         for half in ["who", "whol"] {
-            let tail = run(None, &["first", half]).tail();
-            let found = |messages: &[&str]| run(tail, messages).whole;
-            assert_eq!(found(&["first", "whole", "x"]), Some(short(blake3::hash(b"whole").as_bytes())));
-            assert_eq!([found(&[half, "whole"]), found(&["whole", half]), found(&["other"])], [None, None, None]);
-            assert_eq!(run(tail, &["first"]).tail(), tail);
-            assert_ne!(run(tail, &["first", "whole"]).tail(), tail);
+            assert_eq!(grown(half, "a", &["whole", "x"]), BTreeMap::from([(hash(half), hash("whole"))]));
+            for messages in [[half, "whole"], ["whole", half], ["first", "other"]] {
+                assert!(grown(half, "a", &messages).is_empty(), "{messages:?}");
+            }
         }
+    }
+
+    #[test]
+    fn under_another_path_nothing_is_replaced() {
+        assert_eq!(grown("who", "a", &["first", "whole"]).len(), 1);
+        assert!(grown("who", "b", &["first", "whole"]).is_empty());
+    }
+
+    #[test]
+    fn the_next_message_spends_only_an_unchanged_tail() {
+        assert_eq!(follow("who", "a", &["first", "who"]).met, Some(hash("who")));
+        assert_eq!(follow("who", "a", &["first", "whole"]).met, None);
     }
 }

@@ -2,7 +2,7 @@
 
 use super::brought::short;
 use super::first_folders::FirstFolders;
-use super::grown::Growth;
+use super::grown::{Growth, MboxStore};
 use super::known::Known;
 use super::line_ends::LineEnds;
 use super::moved::Seen;
@@ -11,7 +11,6 @@ use super::only_new::Recording;
 use super::progress::Progress;
 use super::report::Report;
 use super::source::{Item, Offer, Role, Source, SourceFolder, Stop, Taken};
-use super::tails::Tails;
 use mail::limits::{FLAGS_PER_ENTRY, MESSAGE_BYTES_MAX};
 use model::UidSet;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
@@ -100,8 +99,7 @@ pub struct Intake {
     /// Messages and bytes sent since the node last said that all are stored.
     pub(super) unsettled: (u64, u64),
     pub(super) recording: Option<Recording>,
-    /// Of an mbox store that is imported without a recording.
-    pub(super) tails: Option<Tails>,
+    pub(super) mbox: Option<MboxStore>,
     /// Of the current folder, in an mbox store.
     pub(super) growth: Option<Growth>,
     pub(super) seen: Seen,
@@ -131,7 +129,7 @@ impl Intake {
             report: Report::default(),
             unsettled: (0, 0),
             recording: None,
-            tails: None,
+            mbox: None,
             growth: None,
             seen: Seen::default(),
             first_folders: FirstFolders::default(),
@@ -166,7 +164,7 @@ impl Intake {
         let here = self.node.folders()?;
         self.first_folders = FirstFolders::check(&mut self.node, &here)?;
         // An mbox store has its own record of truncated messages.
-        let is_mbox = self.tails.is_some() || self.recording.as_ref().is_some_and(|it| it.mbox.is_some());
+        let is_mbox = self.mbox.is_some();
         self.seen.hashes = (!is_mbox && here.iter().any(|folder| folder.messages > 0)).then(HashSet::new);
         let targets = plan(source, &folders, &here, &self.wishes, &mut self.report);
         let mut order: Vec<usize> = (0..folders.len()).collect();
@@ -197,7 +195,9 @@ impl Intake {
             return Ok(());
         };
         self.seen.first_uids.entry(here.id).or_insert(here.uidnext);
-        self.first_folders.enter(&here);
+        // A recording follows a rename here, but a node without that recording fills a folder of the planned name.
+        self.first_folders.enter(&FolderItem { name: target.name.clone(), ..here.clone() });
+        self.growth = self.mbox.as_mut().map(|store| store.enter(&folder.levels, self.first_folders.current()));
         let items = source.items(at, &mut self.report)?;
         let (mut count, before) = (items.len(), self.report.copied);
         let (mut items, old) = self.split(items);
@@ -220,6 +220,9 @@ impl Intake {
         self.report.already_there += skipped;
         self.progress.advance(skipped, 0);
         loop {
+            if count as u64 >= folder.messages {
+                self.record_tail(source, at, &unread)?;
+            }
             source.read(at, &unread, &mut |item, offer| self.take(&mut pass, item, offer))?;
             unread = source.more_items(at)?;
             if unread.is_empty() {
@@ -307,6 +310,7 @@ impl Intake {
 
     /// Copies one message unless it is there.
     pub(super) fn take(&mut self, pass: &mut Pass, item: &Item, offer: Offer<'_>) -> Result<Taken, Stop> {
+        self.spend_followed_tail()?;
         let body = match offer.body {
             Ok(body) => body,
             Err(reason) => {
@@ -323,6 +327,9 @@ impl Intake {
             uid: item.uid.filter(|_| pass.keeps_uids),
             first_folder: Some(self.first_folders.current()),
         });
+        if let Some(growth) = &mut self.growth {
+            growth.begin(&self.first_folders.tails, item);
+        }
         let (size, hash) = match self.send(body, &mut append)? {
             Ok(sent) => sent,
             Err(error) => {
@@ -334,11 +341,11 @@ impl Intake {
         let is_fit = (1..=MESSAGE_BYTES_MAX).contains(&size);
         let id = item.id.unwrap_or(short(&hash));
         self.seen.add([short(&hash)]);
+        if is_fit && let Some(growth) = &mut self.growth {
+            growth.meet(&self.first_folders.tails, short(&hash));
+        }
         if is_fit && let Some((_, gained)) = self.earlier(id, item) {
             pass.known.claim(&hash, &gained);
-            if let Some(growth) = &mut self.growth {
-                growth.meet((size, short(&hash)), item, false);
-            }
             self.report.already_there += 1;
             return self.end(append, false).map(|()| Taken::Done);
         }
@@ -351,11 +358,8 @@ impl Intake {
         if is_fit && let Some(recording) = &mut self.recording {
             recording.brought.add(recording.folder, (id, short(&hash)), &item.labels, is_there);
         }
-        if is_fit && let Some(growth) = &mut self.growth {
-            growth.meet((size, short(&hash)), item, true);
-            if !is_there {
-                growth.add_copied(size, item);
-            }
+        if let Some(growth) = self.growth.as_mut().filter(|_| is_fit && !is_there) {
+            growth.add_copied(size, item);
         }
         self.end(append, is_fit && !is_there)?;
         if is_fit && !dropped.is_empty() {

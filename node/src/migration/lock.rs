@@ -1,15 +1,19 @@
 //! Lets one import at a time into an account: each compares the mailbox before it copies, so two would both copy
 //! everything. The lock is on a file of the data directory, and ends with its process. Other nodes are kept out by the
-//! lease of `TransferClient::open_for_import`.
+//! lease of [`open_for_import`].
 
+use super::progress::print_line;
 use super::source::Stop;
+use mail::limits::{IMPORT_LEASE_RENEWAL, IMPORT_LEASE_TAKEOVER};
 use mail_api::admin::{AdminError, command};
-use node_server::admin::{Client, ClientError};
+use node_server::admin::{Client, ClientError, TransferClient};
 use node_server::state_file;
 use parking_lot::{Condvar, Mutex};
 use std::collections::BTreeSet;
 use std::fs::{File, TryLockError};
 use std::path::{Path, PathBuf};
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::time::Duration;
 
 /// The lock files that threads of this process use. A list of accounts may name one twice, which is no mistake.
 static IN_USE: Mutex<BTreeSet<PathBuf>> = Mutex::new(BTreeSet::new());
@@ -17,9 +21,9 @@ static RELEASED: Condvar = Condvar::new();
 
 /// Take it before the mailbox is opened: only then does the node wait for the last messages of a killed import.
 pub struct ImportLock {
-    pub(super) data: PathBuf,
+    data: PathBuf,
     /// The account's first id, which stays when it is renamed or undeleted.
-    pub(super) account: u64,
+    account: u64,
     file: File,
 }
 
@@ -63,6 +67,28 @@ impl Drop for ImportLock {
     }
 }
 
+/// As [`TransferClient::open_for_import`], with a line on standard error if it takes long.
+///
+/// # Errors
+/// As that function.
+pub fn open_for_import(data: &Path, address: &str) -> Result<TransferClient, ClientError> {
+    let seconds = IMPORT_LEASE_TAKEOVER.as_secs();
+    let line = format!("waiting for the import lease of {address}; that of a failed node expires after {seconds} s");
+    notify_if_slow(IMPORT_LEASE_RENEWAL, || print_line(&line), || TransferClient::open_for_import(data, address))
+}
+
+fn notify_if_slow<T>(delay: Duration, notify: impl FnOnce() + Send, work: impl FnOnce() -> T) -> T {
+    std::thread::scope(|scope| {
+        let (_working, ended) = mpsc::channel::<()>();
+        scope.spawn(move || {
+            if ended.recv_timeout(delay) == Err(RecvTimeoutError::Timeout) {
+                notify();
+            }
+        });
+        work()
+    })
+}
+
 fn name(account: u64) -> String {
     format!("import-lock.{account}")
 }
@@ -70,6 +96,13 @@ fn name(account: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_a_long_wait_is_announced() {
+        let (sender, lines) = mpsc::channel();
+        notify_if_slow(Duration::from_secs(3600), || sender.send("fast").unwrap(), || ());
+        assert_eq!(notify_if_slow(Duration::ZERO, || sender.send("slow").unwrap(), || lines.recv()), Ok("slow"));
+    }
 
     #[test]
     fn another_process_is_refused_and_another_thread_waits() {

@@ -42,7 +42,7 @@ mod tails;
 pub use export::{ExportFormat, Occupant, Unmarked, export, mark};
 pub use imap::{Certificate, Credentials, ImapRun, ImapServer, ImapSource, Tls, Trust, read_token};
 pub use intake::{Intake, Surveyed, Wishes, survey};
-pub use lock::ImportLock;
+pub use lock::{ImportLock, open_for_import};
 pub use maildir::MaildirSource;
 pub use mbox::{MboxDialect, MboxSource};
 pub use namesakes::inherited;

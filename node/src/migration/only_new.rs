@@ -2,7 +2,6 @@
 //! renamed here. What the user has moved or deleted here stays so.
 
 use super::brought::Brought;
-use super::grown::Growth;
 use super::intake::Intake;
 use super::names::Target;
 use super::report::Report;
@@ -14,8 +13,6 @@ use node_server::admin::{FolderItem, Labels};
 pub(super) struct Recording {
     pub brought: Brought,
     pub folder: u32,
-    /// The path of the store, if it is an mbox.
-    pub mbox: Option<String>,
 }
 
 /// A message that was brought before: its hash, and the labels that it has gained at the source.
@@ -23,13 +20,8 @@ pub(super) type Earlier = (Digest, Labels);
 
 impl Intake {
     /// As [`Self::run`], after a [`super::brought::Comparison`] of all the account's sources.
-    pub(super) fn run_recorded(
-        mut self,
-        source: &mut dyn Source,
-        mbox: Option<String>,
-        brought: &mut Brought,
-    ) -> (Report, Result<(), Stop>) {
-        self.recording = Some(Recording { brought: std::mem::take(brought), folder: 0, mbox });
+    pub(super) fn run_recorded(mut self, source: &mut dyn Source, brought: &mut Brought) -> (Report, Result<(), Stop>) {
+        self.recording = Some(Recording { brought: std::mem::take(brought), folder: 0 });
         let done = self.copy_folders(source);
         self.progress.finish();
         if let Some(recording) = self.recording {
@@ -42,14 +34,9 @@ impl Intake {
 
     /// The folder here. `None` if it was deleted, and the source has nothing new for it.
     pub(super) fn destination(&mut self, folder: &SourceFolder, target: &Target) -> Result<Option<FolderItem>, Stop> {
-        let Some(recording) = &mut self.recording else {
-            let here = self.prepare(folder, target)?;
-            self.growth = self.tails.as_mut().map(|tails| Growth::after(tails.enter(&folder.levels, &here.name)));
-            return Ok(Some(here));
-        };
+        let Some(recording) = &mut self.recording else { return self.prepare(folder, target).map(Some) };
         let number = recording.brought.folder(&folder.levels);
         recording.folder = number;
-        self.growth = recording.mbox.as_ref().map(|path| Growth::after(recording.brought.tail(path, number)));
         let (id, was_subscribed) = recording.brought.target(number);
         let mut target = target.clone();
         // Renaming the inbox moves only its mail (RFC 9051 section 6.3.6).

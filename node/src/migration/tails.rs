@@ -1,81 +1,75 @@
-//! What `import mbox` records for [`super::grown`]: the last message of each folder, in a file of the data directory
-//! for each account and path. An import works without it, so a failure here is only a note.
+//! The messages that an import has read as the last one of an mbox folder, for [`super::grown`]. They are entries of
+//! the replicated record of [`super::first_folders`], under keys that no folder has, and last as long as their message.
+//!
+//! A tail is spent once it was replaced or has proved complete: a message with its bytes is then never deleted, under
+//! any key. That entry also lasts as long as the message, since a restore or an interruption can bring a tail back.
 
-use super::brought::short;
-use super::grown::Tail;
-use super::lock::ImportLock;
-use super::report::Report;
-use node_server::limits::IMPORT_FILE_BYTES_MAX;
-use node_server::state_file;
-use std::collections::BTreeMap;
-use std::io;
-use std::path::{Path, PathBuf};
+use super::source::Digest;
+use mail::mailbox::first_folders::FolderKey;
+use std::collections::{BTreeMap, BTreeSet};
 
-const UNUSABLE: &str = "without this record, a last message that grows between two runs is kept in both forms";
+/// Set in the first byte of a tail's key, and clear in that of a folder.
+pub(super) const TAIL_BIT: u8 = 1;
+/// The key of the entry that marks a tail as spent.
+pub(super) const SPENT: FolderKey = [u8::MAX; 8];
 
 /// See the module.
+#[derive(Default)]
 pub(super) struct Tails {
-    data: PathBuf,
-    name: String,
-    by_folder: BTreeMap<String, Tail>,
-    /// How often this run has met each folder of the source. A Takeout has a label's folder once for each file.
-    passes: BTreeMap<String, u32>,
-    /// The key of the folder that is being copied.
-    current: String,
-    has_failed: bool,
+    /// With the hash of the message.
+    pub entries: BTreeSet<(FolderKey, Digest)>,
+    /// Of those messages that the account has and that are not spent, by hash.
+    pub sizes: BTreeMap<Digest, u64>,
 }
 
 impl Tails {
-    /// Those of the mbox store at `path`; empty before its first import into that account.
-    pub fn read(lock: &ImportLock, path: &Path, report: &mut Report) -> Tails {
-        let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
-        let hash = blake3::hash(format!("{}\n{}", lock.account, path.display()).as_bytes());
-        let mut tails = Tails {
-            data: lock.data.clone(),
-            name: format!("mbox-import.{}.json", data_encoding::HEXLOWER.encode(&short(hash.as_bytes()))),
-            by_folder: BTreeMap::new(),
-            passes: BTreeMap::new(),
-            current: String::new(),
-            has_failed: false,
-        };
-        if let Err(error) = tails.load() {
-            tails.note(&error, report);
-        }
-        tails
+    /// Drops spent tails, and all entries of messages that the account lacks. `sizes` must have all that it has.
+    pub fn prune(&mut self) {
+        self.entries.retain(|(_, hash)| self.sizes.contains_key(hash));
+        self.sizes.retain(|hash, _| !self.entries.contains(&(SPENT, *hash)));
+        self.entries.retain(|(key, hash)| *key == SPENT || self.sizes.contains_key(hash));
     }
 
-    /// Begins a folder of the source that goes into the folder named `here`. Returns its recorded tail.
-    pub fn enter(&mut self, levels: &[String], here: &str) -> Option<Tail> {
-        let name = levels.join("/");
-        let pass = self.passes.entry(name.clone()).or_default();
-        *pass += 1;
-        self.current = format!("{here:?} {pass} {name}");
-        self.by_folder.get(&self.current).copied()
+    /// For the rest of this run.
+    pub fn spend(&mut self, hash: Digest) {
+        self.entries.insert((SPENT, hash));
+        self.sizes.remove(&hash);
     }
 
-    /// Saves the tail of the current folder.
-    pub fn set(&mut self, tail: Tail, report: &mut Report) {
-        if self.by_folder.insert(self.current.clone(), tail) != Some(tail)
-            && let Err(error) = self.write()
-        {
-            self.note(&error, report);
-        }
+    /// The hash and size of each message with this key.
+    pub fn find(&self, key: FolderKey) -> impl Iterator<Item = (Digest, u64)> {
+        let entries = self.entries.range((key, [0; 12])..=(key, [u8::MAX; 12]));
+        entries.filter_map(move |(_, hash)| Some((*hash, *self.sizes.get(hash)?)))
     }
+}
 
-    fn load(&mut self) -> io::Result<()> {
-        if let Some(bytes) = state_file::read(&self.data, &self.name, IMPORT_FILE_BYTES_MAX)? {
-            self.by_folder = serde_json::from_slice(bytes.as_slice())?;
-        }
-        Ok(())
-    }
+/// For a message with this date that goes into `folder`. `place` says where the source has it.
+pub(super) fn key(folder: FolderKey, date: Option<i64>, place: &[u8]) -> FolderKey {
+    let hash = blake3::Hasher::new().update(&folder).update(format!("{date:?} ").as_bytes()).update(place).finalize();
+    let mut key: FolderKey = hash.as_bytes().first_chunk().copied().unwrap_or_default();
+    key[0] |= TAIL_BIT;
+    key
+}
 
-    fn write(&self) -> io::Result<()> {
-        state_file::replace_durably(&self.data, &self.name, &serde_json::to_vec(&self.by_folder)?)
-    }
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-    fn note(&mut self, error: &io::Error, report: &mut Report) {
-        if !std::mem::replace(&mut self.has_failed, true) {
-            report.note(self.data.join(&self.name).display().to_string(), format!("{error}; {UNUSABLE}"));
+    #[test]
+    fn a_spent_tail_is_dropped_under_every_key_and_stays_spent_while_its_message_exists() {
+        let (a, b) = (key([0; 8], None, b"a"), key([0; 8], None, b"b"));
+        let (twin, open, gone) = ([1; 12], [2; 12], [3; 12]);
+        let sizes = BTreeMap::from([(twin, 5), (open, 7)]);
+        let entries = BTreeSet::from([(a, twin), (b, twin), (a, open), (a, gone), (SPENT, gone)]);
+        let mut tails = Tails { entries, sizes: sizes.clone() };
+        tails.spend(twin);
+        assert_eq!(tails.find(b).count(), 0);
+        for _ in 0..2 {
+            tails.entries.insert((a, twin));
+            tails.sizes.clone_from(&sizes);
+            tails.prune();
+            assert_eq!(tails.entries, BTreeSet::from([(a, open), (SPENT, twin)]));
+            assert_eq!(Vec::from_iter(tails.find(a)), [(open, 7)]);
         }
     }
 }

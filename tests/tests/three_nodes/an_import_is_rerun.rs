@@ -3,16 +3,18 @@
 use serde_json::Value;
 use std::fs;
 use tests::cluster::{Cluster, PATIENCE, Shape};
+use tests::dovecot::served;
 
 const USER: &str = "ann@example.org";
 
 #[test]
-fn moved_mail_is_not_copied_again_by_another_node() {
+fn another_node_neither_copies_moved_mail_again_nor_leaves_a_truncated_copy() {
     let mut cluster = Cluster::start_with(3, Shape { relays: false }, &[]);
     cluster.add_account(USER);
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("inbox");
-    fs::write(&path, "From a Sun Dec 20 19:01:02 2026\nSubject: moved\n\ntext\n\n").unwrap();
+    let write = |text: &str| fs::write(&path, format!("From a Sun Dec 20 19:01:02 2026\nSubject: moved\n\n{text}\n\n"));
+    write("text").unwrap();
     let import = |cluster: &Cluster, node: usize| {
         let output = cluster.node(node).cli(&["import", "mbox", USER, path.to_str().unwrap(), "--json"]);
         let report: Value = serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"));
@@ -24,6 +26,11 @@ fn moved_mail_is_not_copied_again_by_another_node() {
         imap.ok(command).unwrap();
     }
     assert_eq!(import(&cluster, 1), [0, 1]);
+    write("text\nmore").unwrap();
+    assert_eq!(import(&cluster, 2), [1, 0]);
+    let mail = served(&mut cluster.imap(2, USER).unwrap());
+    assert_eq!(mail.values().map(Vec::len).sum::<usize>(), 1);
+    assert!(mail["Done"][0].bytes.ends_with(b"more\r\n"));
     cluster.kill(0);
     let is_accepted = || cluster.deliver(1, USER, "later").is_ok_and(|reply| reply.code == 250);
     cluster.wait_until("the message is accepted", PATIENCE, is_accepted);

@@ -8,7 +8,7 @@ use super::import::about;
 use super::listing::{json, print};
 use super::mail::ImapAccountsArguments;
 use crate::migration::{
-    ImapServer, ImapSource, ImportLock, Intake, Report, Stop, Surveyed, Wishes, print_line, survey,
+    ImapServer, ImapSource, ImportLock, Intake, Report, Stop, Surveyed, Wishes, open_for_import, print_line, survey,
 };
 use indicatif::HumanBytes;
 use list::Entry;
@@ -93,7 +93,7 @@ impl Batch<'_> {
     fn copy(&self, entry: &Entry, outcome: &mut Outcome) -> Result<(), Stop> {
         let server = entry.source.clone().map_err(Stop::Source)?;
         let lock = (!self.dry_run).then(|| ImportLock::take(self.data, &entry.address)).transpose()?;
-        let open = if self.dry_run { TransferClient::open } else { TransferClient::open_for_import };
+        let open = if self.dry_run { TransferClient::open } else { open_for_import };
         let mut node = open(self.data, &entry.address)?;
         let mut source = self.log_in(server)?;
         if lock.is_none() {

@@ -10,7 +10,6 @@ mod tests;
 
 pub use compare::{Comparison, hash};
 
-use super::grown::Tail;
 use super::source::{Digest, Item, Stop};
 use node_server::admin::Labels;
 use serde::{Deserialize, Serialize};
@@ -50,9 +49,6 @@ struct Head {
     scripts: BTreeSet<String>,
     #[serde(default)]
     unfinished: Unfinished,
-    /// By the number of the folder and the path of its mbox store.
-    #[serde(default)]
-    tails: BTreeMap<String, Tail>,
 }
 
 /// A folder of the source.
@@ -151,16 +147,6 @@ impl Brought {
             self.is_changed |= self.head.unfinished.insert(path.clone(), *size) != Some(*size);
         }
         self.save()
-    }
-
-    /// The last message that this mbox store had in the folder.
-    pub(super) fn tail(&self, path: &str, folder: u32) -> Option<Tail> {
-        self.head.tails.get(&format!("{folder} {path}")).copied()
-    }
-
-    /// It is saved by [`Self::confirm_flags`].
-    pub(super) fn set_tail(&mut self, path: &str, folder: u32, tail: Tail) {
-        self.is_changed |= self.head.tails.insert(format!("{folder} {path}"), tail) != Some(tail);
     }
 
     /// If this message was brought: its hash, and the labels that it has gained at the source. Each copy is found once.

@@ -6,7 +6,9 @@ use super::super::plan::Step;
 use super::super::report::{Findings, Status};
 use super::Node;
 use crate::migration::brought::{Brought, Comparison, Unfinished};
-use crate::migration::{ImportLock, Intake, MaildirSource, MboxSource, Owner, Report, Source, Stop, Wishes};
+use crate::migration::{
+    ImportLock, Intake, MaildirSource, MboxSource, Owner, Report, Source, Stop, Wishes, open_for_import,
+};
 use node_server::admin::{ClientError, TransferClient};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -30,7 +32,7 @@ impl Node {
             let lock = ImportLock::take(&self.data, &address)?;
             let mut brought = Brought::read(&self.data, id)?;
             if brought.is_new() {
-                brought.adopt(&mut TransferClient::open_for_import(&self.data, &address)?)?;
+                brought.adopt(&mut open_for_import(&self.data, &address)?)?;
             }
             Ok((lock, brought))
         });
@@ -53,15 +55,15 @@ impl Node {
             let Change::Mail { store, path, owner, .. } = &step.change else { continue };
             let mut report = Report::default();
             let mut copy = || -> Result<(), Stop> {
-                let mut node = TransferClient::open_for_import(&self.data, &address)?;
+                let mut node = open_for_import(&self.data, &address)?;
                 if *store == Store::Sieve {
                     return brought.with_scripts(|done| scripts(&mut node, path, *owner, done, &mut report));
                 }
                 let mut source = open(*store, path, *owner, &unfinished)?;
                 let wishes = Wishes { keep_uids: *store == Store::Maildir, below: None };
                 let intake = Intake::new(node, wishes);
-                let mbox = (*store == Store::Mbox).then(|| path.display().to_string());
-                let (copied, done) = intake.named(&address).run_recorded(source.as_mut(), mbox, &mut brought);
+                let intake = if *store == Store::Mbox { intake.following_growth(path) } else { intake };
+                let (copied, done) = intake.named(&address).run_recorded(source.as_mut(), &mut brought);
                 report = copied;
                 done
             };
