@@ -1,6 +1,6 @@
 //! Two histories of one shard: what only the loser has, and putting it back.
 
-use crate::common::{ANN, Group, body, queued, retaining, to};
+use crate::common::{ANN, Group, LOG_START_MS, body, queued, retaining, to};
 use model::directory::members::MemberCommand;
 use model::directory::placement::Placement;
 use model::directory::row::NodeFacts;
@@ -9,10 +9,11 @@ use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::sharing::{Acl, Grant, Grantee, Rights};
-use model::mailbox::{LocalRecipient, MailboxCommand, StoreMode, row};
+use model::mailbox::thread::ThreadKeys;
+use model::mailbox::{FilingRecipient, LocalRecipient, MailboxCommand, StoreMode, row};
 use model::queue::QueueCommand;
 use model::salvage::{Comparison, Lost, Owner};
-use model::{AccountId, Command, Entry, Flags, GroupId, NodeId, OperationId, Txn, UidSet, codec};
+use model::{AccountId, BodyRef, Command, Entry, Flags, GroupId, NodeId, OperationId, Txn, UidSet, codec};
 
 fn deliver(shard: &mut Group, n: u8) {
     shard.mailbox(MailboxCommand::Deliver { message: OperationId([n; 16]), body: body(n), recipients: vec![to(ANN)] });
@@ -84,6 +85,85 @@ fn put_back(loser: &Group, winner: &mut Group, fork: Option<u64>) {
         if let Lost::Mailbox(owner, item) = found {
             winner.mailbox(MailboxCommand::Salvage { account: owner.id, item: item.into() });
         }
+    }
+}
+
+#[test]
+fn a_queue_that_delivers_at_any_point_of_a_salvage_adds_no_copy() {
+    let mut loser = Group::shard();
+    let (winner, at) = fork(&loser);
+    deliver(&mut loser, 1);
+    let found = lost(&loser, &winner, at);
+    for point in 0..found.len() {
+        let mut winner = winner.clone();
+        for (place, found) in found.iter().enumerate() {
+            if place == point {
+                deliver(&mut winner, 1);
+            }
+            if let Lost::Mailbox(owner, item) = found {
+                winner.mailbox(MailboxCommand::Salvage { account: owner.id, item: item.clone().into() });
+            }
+        }
+        assert_eq!(bodies(&winner, "INBOX"), [1], "before item {point}");
+    }
+}
+
+/// Recent, so that no entry forgets its record.
+fn delivery() -> OperationId {
+    OperationId::new(LOG_START_MS, [0xee; 10])
+}
+
+/// [`delivery`] with these bytes and the hashes of these message ids.
+fn deliver_as(shard: &mut Group, body: BodyRef, ids: &[u64]) {
+    let command = MailboxCommand::Deliver { message: delivery(), body, recipients: vec![to(ANN)] };
+    shard.apply(Command::mailbox(model::FORMAT, vec![ThreadKeys::new(0, ids.iter().copied())], command));
+}
+
+#[test]
+fn a_delivery_that_both_sides_stored_with_other_bytes_stays_single_wherever_they_moved_it() {
+    for case in 0..8 {
+        let mut loser = Group::shard();
+        let (mut winner, at) = fork(&loser);
+        for (shard, n, is_moved) in [(&mut loser, 1, case & 1 != 0), (&mut winner, 2, case & 2 != 0)] {
+            deliver_as(shard, body(n), &[7]);
+            let [source, destination] = ["INBOX", "Archive"].map(|name| shard.folder(name));
+            if is_moved {
+                let uids = UidSet::range(1, 1);
+                shard.mailbox(MailboxCommand::Copy { account: ANN, source, destination, uids, remove: true });
+            }
+        }
+        deliver(&mut loser, 3);
+        (0..2).for_each(|_| put_back(&loser, &mut winner, at.filter(|_| case & 4 != 0)));
+        assert_eq!([bodies(&winner, "Archive"), bodies(&winner, "INBOX")].concat(), [2, 3], "case {case}");
+    }
+}
+
+#[test]
+fn a_delivery_returns_unless_the_winner_surely_has_its_message() {
+    let histories: [fn(&mut Group); 6] = [
+        |discarded| {
+            let recipients = vec![FilingRecipient { account: ANN, copies: Vec::new() }];
+            discarded.mailbox(MailboxCommand::File { message: delivery(), bodies: Vec::new(), recipients });
+        },
+        |carried_over| {
+            let item = Salvaged::Delivery(delivery());
+            carried_over.mailbox(MailboxCommand::Salvage { account: ANN, item: item.into() });
+        },
+        |gone| {
+            deliver_as(gone, body(2), &[7]);
+            expunge(gone, 1);
+        },
+        |response| deliver_as(response, body(2), &[8, 7]),
+        |unnamed| deliver_as(unnamed, body(2), &[]),
+        |rewritten| deliver_as(rewritten, BodyRef { size: 5000, ..body(2) }, &[7]),
+    ];
+    for (case, history) in histories.into_iter().enumerate() {
+        let mut loser = Group::shard();
+        let (mut winner, at) = fork(&loser);
+        deliver_as(&mut loser, body(1), &[7]);
+        history(&mut winner);
+        put_back(&loser, &mut winner, at);
+        assert!(bodies(&winner, "INBOX").contains(&1), "case {case}");
     }
 }
 

@@ -13,9 +13,11 @@ use crate::scripts::Arrival;
 use cluster::Bodies;
 use cluster::runtime::blocking;
 use model::{BodyRef, Feature};
+use protocols::address::Address;
 use protocols::mime::read_range;
 use protocols::smtp::received::delivered_to;
 use spam::Verdict;
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Range;
@@ -39,7 +41,14 @@ impl Delivery {
         }
         let replaced = top.verdict.filter(|_| targets.iter().all(|target| target.verdict.is_some()));
         let (general, length) = replaced.unzip();
-        let Some(added) = own_fields(targets, general.as_ref(), arrival.body.size) else { return Ok(()) };
+        let mut named = Cow::Borrowed(&*targets);
+        if arrival.recorded_as.is_some() {
+            // A salvage knows a stored message by its bytes, and another history may have served another list first.
+            for target in named.to_mut() {
+                target.recipient = Address::parse(&target.address).unwrap_or_else(|_| target.recipient.clone());
+            }
+        }
+        let Some(added) = own_fields(&named, general.as_ref(), arrival.body.size) else { return Ok(()) };
         let replaced = top.end as u64..(top.end + length.unwrap_or(0)) as u64;
         let (bodies, body) = (self.cluster.bodies(), arrival.body.clone());
         let copies = blocking(move || stage_copies(&bodies, &body, replaced, &added)).await??;
@@ -99,7 +108,6 @@ fn stage_copies(
 mod tests {
     use super::*;
     use model::AccountId;
-    use protocols::address::Address;
     use spam::reason::{Cause, Points, Reason};
 
     #[test]

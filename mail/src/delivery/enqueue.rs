@@ -2,6 +2,7 @@
 
 use super::{Message, Withheld};
 use crate::hold_reason::HoldReason;
+use crate::limits::queue::RECORDED_ROWS_BYTES_MAX;
 use crate::recipients::{Fanout, FanoutLimit, Resolved};
 use crate::retry::Retry;
 use model::directory::view::{Target, with_subaddress};
@@ -9,7 +10,7 @@ use model::limits::RECIPIENTS_MAX;
 use model::limits::REPLY_TEXT_BYTES_MAX;
 use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
 use model::queue::{HELD, NewQueued};
-use model::{AccountId, BodyRef, MessageId, UnixMillis};
+use model::{AccountId, BodyRef, MessageId, UnixMillis, codec};
 use protocols::smtp::{Body, Reply, Return};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,6 +30,22 @@ pub(super) fn rows(message: &Message, withheld: Option<&Withheld>, retry: &Retry
         .zip(0..)
         .map(|((body, to, hold), number)| part(message, sibling(message.id, number), body, to, hold, retry))
         .collect()
+}
+
+/// Has mailboxes record the prepared rows of an entry under `record`. A row that would make the entry too large goes
+/// without, as a whole: all its attempts must use one id (I7).
+pub(super) fn record_as(rows: &mut [NewQueued], record: MessageId) {
+    let mut bytes: usize = rows.iter().map(|new| codec::encode(new).len()).sum();
+    for new in rows {
+        let mut row = new.row.clone();
+        row.record_as(record);
+        let grown = bytes + codec::encode(&row).len() - codec::encode(&new.row).len();
+        if grown <= RECORDED_ROWS_BYTES_MAX {
+            (new.row, bytes) = (row, grown);
+        } else {
+            tracing::warn!(id = %new.message, "too many recipients to record: a salvage may deliver a second copy");
+        }
+    }
 }
 
 /// Parts that each fit into a row; empty without recipients. Cuts between groups where possible.
@@ -349,6 +366,32 @@ mod tests {
         let rows = rows(&message, None, &Retry::default());
         assert_eq!(rows.iter().map(|new| new.row.recipients.len()).collect::<Vec<_>>(), [1_000, 501]);
         assert_eq!(rows[0].row.recipients[1].address, "ann+x@example.org");
+    }
+
+    #[test]
+    fn records_never_make_an_entry_too_large() {
+        let record = MessageId::new(9, [9; 10]);
+        let list = |name: &str, ids: std::ops::Range<u64>| {
+            let address = |id| format!("{name}{id:05}@example.org");
+            let member = |id| Target::Account { account: AccountId(id), address: address(id), folder: None };
+            resolved("a@b.example", ids.map(member).collect())
+        };
+        let recorded = |lists: Vec<Resolved>| {
+            let mut rows = rows(&message(lists), None, &Retry::default());
+            record_as(&mut rows, record);
+            assert!(codec::encode(&rows).len() <= RECORDED_ROWS_BYTES_MAX);
+            assert!(rows.iter().all(|new| new.message.millis() == 5));
+            rows.iter().filter(|new| new.row.recorded_as() != Some(record)).count()
+        };
+        let longest = list(&"m".repeat(38), 0..20_000);
+        assert_eq!(Fanout::default().check(&longest), Ok(()));
+        assert_eq!(recorded(vec![longest]), 0);
+
+        let lists = vec![list("m", 0..20_000), list("m", 20_000..35_000)];
+        for (mut fanout, fits) in [(Fanout::default(), true), (Fanout::with_records(), false)] {
+            assert_eq!(lists.iter().all(|to| fanout.try_add(to).is_ok()), fits);
+        }
+        assert!(recorded(lists) > 0);
     }
 
     #[test]

@@ -175,7 +175,7 @@ impl<'a> Filing<'a> {
         let Filing { delivery, shard, arrival } = *self;
         for Stored { target, copies } in stored {
             for (number, copies) in copies.chunks(FILED_COPIES_MAX).enumerate().skip(1) {
-                let message = caused_by(arrival.id, target.account, ("further copies", number));
+                let message = caused_by(arrival.record(), target.account, ("further copies", number));
                 let command = self.command(message, &[(target.account, copies)]).await?;
                 let entry = (shard, ids::operation(delivery.clock.now()));
                 match delivery.propose_delivery(entry, command, &[target]).await? {
@@ -189,7 +189,7 @@ impl<'a> Filing<'a> {
         }
         let first = stored.iter().map(|it| (it.target.account, &it.copies[..it.copies.len().min(FILED_COPIES_MAX)]));
         let first = Vec::from_iter(first);
-        let command = self.command(arrival.id, &first).await?;
+        let command = self.command(arrival.record(), &first).await?;
         let targets = Vec::from_iter(stored.iter().map(|it| it.target));
         let reply = delivery.propose_delivery((shard, operation), command, &targets).await?;
         delivery.results(arrival.id, reply, &targets)

@@ -115,7 +115,8 @@ impl Delivery {
         let (message, targets) = (arrival.id, Vec::from_iter(targets));
         let body = targets.first().and_then(|target| target.body.as_ref()).unwrap_or(&arrival.body).clone();
         let recipients = targets.iter().map(|to| LocalRecipient { account: to.account, folder: to.folder.clone() });
-        let command = MailboxCommand::DeliverUnfiltered { message, body, recipients: recipients.collect() };
+        let recipients = recipients.collect();
+        let command = MailboxCommand::DeliverUnfiltered { message: arrival.record(), body, recipients };
         let results = match self.propose_delivery((shard, operation), command, &targets).await? {
             Applied::Refused(Refusal::Stale) => return Ok(None),
             reply => self.results(message, reply, &targets)?,

@@ -263,7 +263,8 @@ impl Delivery {
         handling: &Handling,
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
         let Some(body) = &message.local_body else { return Err(unavailable()) };
-        let arrival = Arrival { id, mail: message.mail.clone(), body: body.clone(), submitter: handling.submitter };
+        let submitter = handling.submitter;
+        let arrival = Arrival { id, mail: message.mail.clone(), body: body.clone(), submitter, recorded_as: None };
         self.prepare_copies(&arrival, &mut targets).await;
         let _hold = self.hold_bodies(&arrival, &[]);
         let outcomes = self.deliver_in(shard, message.id, &arrival, &targets).await?;

@@ -124,7 +124,7 @@ impl Delivery {
         if limited.is_empty() {
             return Ok(Rooms::default());
         }
-        let (rows, message) = (self.rows(shard).await?, arrival.id);
+        let (rows, message) = (self.rows(shard).await?, arrival.record());
         let rooms = blocking(move || {
             let mut rooms = Rooms::default();
             for (id, (address, quota, bytes)) in limited {

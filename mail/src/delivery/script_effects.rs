@@ -38,7 +38,8 @@ impl Filing<'_> {
             if known.contains(&id) || !self.may_send(target.account, &mail).await? {
                 continue;
             }
-            match delivery.write(id, target.account, &mail).await {
+            let record = self.arrival.recorded_as.map(|record| id_of_mail(record, target, (number, &mail)));
+            match delivery.write((id, record), target.account, &mail).await {
                 Ok(sent) => plan.sent.push(sent.into()),
                 Err(reply) if !reply.is_permanent() => return Err(reply),
                 Err(_) if mail.purpose == Purpose::Rejection => return Err(refusal("")),
@@ -136,9 +137,9 @@ impl Filing<'_> {
         if !self.remember(account, &entry).await? {
             return Ok(());
         }
-        let message = caused_by(cause, account, "vacation notice");
+        let [message, record] = [cause, self.arrival.record()].map(|id| caused_by(id, account, "vacation notice"));
         let text = vacation_failure(&target.address, cause, (message, now));
-        self.delivery.notify_owner((self.shard, account), message, text).await
+        self.delivery.notify_owner((self.shard, account), record, text).await
     }
 
     async fn change(&self, command: MailboxCommand) -> Result<Applied, Reply> {

@@ -33,6 +33,8 @@ use std::sync::Arc;
 /// A message that is ready to be queued.
 pub(super) struct Sent {
     message: Message,
+    /// What mailboxes record it under, if its cause has [`Arrival::recorded_as`].
+    record: Option<MessageId>,
     /// Whether the arrived message could vanish without it: a redirect, or the notice of a rejection.
     is_required: bool,
 }
@@ -80,8 +82,9 @@ impl Delivery {
         }
         let origin = if faults::planted(Fault::RedirectRepeated) { arrival.id } else { lineage.origin };
         let to = fold(&redirect.address.to_string());
-        let id_for =
-            |has_left: bool| caused_by(origin, target.account, ("redirect", &to, &lineage.message_id, has_left));
+        let id_for = |has_left: bool| id_of_redirect(origin, target.account, (&to, &lineage.message_id, has_left));
+        let what = (to.as_str(), &lineage.message_id, lineage.has_left);
+        let record = arrival.recorded_as.map(|record| id_of_redirect(record, target.account, what));
         // RFC 6009 sections 6.1 and 7.1: who wants reports gets them.
         let reports = redirect.notify.is_some() || redirect.ret.is_some() || redirect.deliver_by.is_some();
         let (kind, notify) = match target.is_archive_copy && !reports {
@@ -117,11 +120,16 @@ impl Delivery {
             mail.ret = mail.ret.filter(|_| mail.requires_tls).or(redirect.ret);
         }
         let message = self.stage(id, mail, recipients, content).await?;
-        Ok(Redirected::Now(Arc::new(Sent { message, is_required: true })))
+        Ok(Redirected::Now(Arc::new(Sent { message, record, is_required: true })))
     }
 
     /// A message that a script wrote.
-    pub(super) async fn write(&self, id: MessageId, account: AccountId, mail: &NewMail) -> Result<Sent, Reply> {
+    pub(super) async fn write(
+        &self,
+        (id, record): (MessageId, Option<MessageId>),
+        account: AccountId,
+        mail: &NewMail,
+    ) -> Result<Sent, Reply> {
         let NewMail { sender, recipients, content, .. } = mail.clone();
         let body = if content.is_ascii() { Body::SevenBit } else { Body::EightBit };
         let smtputf8 = recipients.iter().chain(&sender).any(|address| !address.is_ascii())
@@ -129,7 +137,7 @@ impl Delivery {
         let envelope = Mail { sender, body, smtputf8, ..Mail::default() };
         let recipients = self.resolve(account, recipients.into_iter().map(Recipient::new).collect()).await?;
         let message = self.stage(id, envelope, recipients, Content::Written(Arc::new(content))).await?;
-        Ok(Sent { message, is_required: mail.purpose == Purpose::Rejection })
+        Ok(Sent { message, record, is_required: mail.purpose == Purpose::Rejection })
     }
 
     fn policy(&self) -> Result<Policy<'_>, Reply> {
@@ -191,13 +199,16 @@ impl Delivery {
         sent: &[Arc<Sent>],
         queued: &mut BTreeSet<MessageId>,
     ) -> Result<(), Reply> {
-        for Sent { message, is_required } in sent.iter().map(Arc::as_ref) {
+        for Sent { message, record, is_required } in sent.iter().map(Arc::as_ref) {
             let to = listed(message.recipients.iter().map(|to| to.recipient.address.to_string()));
             if queued.contains(&message.id) {
                 trace_sent(cause, target, (message.id, &to));
                 continue;
             }
-            let messages = self.prepare_rows(enqueue::rows(message, None, &self.retry.get())).await?;
+            let mut messages = self.prepare_rows(enqueue::rows(message, None, &self.retry.get())).await?;
+            if let Some(record) = record {
+                enqueue::record_as(&mut messages, *record);
+            }
             let command = Command::Queue(match message.mail.deliver_by {
                 Some(by) => QueueCommand::EnqueueBy { by, messages },
                 None => QueueCommand::Enqueue(messages),
@@ -250,6 +261,12 @@ pub(super) fn caused_by(cause: MessageId, account: AccountId, what: impl Seriali
     MessageId::new(cause.millis(), random)
 }
 
+/// The id of a redirect, by its folded target and what [`Lineage`] knows of the message.
+fn id_of_redirect(cause: MessageId, account: AccountId, what: (&str, &Option<String>, bool)) -> MessageId {
+    let (to, message_id, has_left) = what;
+    caused_by(cause, account, ("redirect", to, message_id, has_left))
+}
+
 /// The id of the message that a run has written as its `number`th. Equal ones for several recipients share it.
 pub(super) fn id_of_mail(cause: MessageId, target: &LocalTarget, (number, mail): (usize, &NewMail)) -> MessageId {
     let account = target.account;
@@ -273,5 +290,16 @@ mod tests {
         let id = |account, what| caused_by(cause, AccountId(account), what);
         assert_eq!((id(1, "a"), id(1, "a").millis()), (id(1, "a"), 9));
         assert!(id(1, "a") != id(1, "b") && id(1, "a") != id(2, "a"));
+    }
+
+    #[test]
+    fn each_redirect_of_a_recorded_copy_has_a_record_of_its_own() {
+        let record = MessageId::new(9, [1; 10]);
+        let of = |cause, account, to: &str| id_of_redirect(cause, AccountId(account), (to, &None, false));
+        let first = of(record, 1, "a@example.org");
+        let others = [of(record, 2, "a@example.org"), of(record, 1, "b@example.org"), of(first, 1, "a@example.org")];
+        assert_eq!(BTreeSet::from_iter(others.into_iter().chain([record, first])).len(), 5);
+        assert_eq!(first, caused_by(record, AccountId(1), ("redirect", "a@example.org", None::<String>, false)));
+        assert_eq!(first.millis(), record.millis());
     }
 }

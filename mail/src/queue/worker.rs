@@ -137,7 +137,8 @@ impl Worker {
             }
         };
         let targets = Vec::from_iter(local.iter().flat_map(|(_, targets)| targets).cloned());
-        let arrival = Arrival { id: job.message, mail: envelope(&job.row), body, submitter: job.submitter };
+        let (submitter, recorded_as) = (job.submitter, job.row.recorded_as());
+        let arrival = Arrival { id: job.message, mail: envelope(&job.row), body, submitter, recorded_as };
         let mut outcomes = self.delivery.deliver_queued(&arrival, &targets).await.into_iter();
         let result = |(place, targets): &(u32, Vec<LocalTarget>)| {
             // A deferral comes before a refusal, or it would not be tried again.

@@ -60,9 +60,16 @@ pub struct Arrival {
     pub body: BodyRef,
     /// The account that has submitted it.
     pub submitter: Option<AccountId>,
+    /// For a copy that has waited: see [`model::queue::row::Progress::PendingAs`].
+    pub recorded_as: Option<MessageId>,
 }
 
 impl Arrival {
+    /// The id under which each mailbox takes it once (I7). It may lie in the future, so it names no operation.
+    pub fn record(&self) -> MessageId {
+        self.recorded_as.unwrap_or(self.id)
+    }
+
     /// The message as this mailbox gets it.
     pub fn at(&self, target: &LocalTarget) -> Cow<'_, Arrival> {
         match &target.body {

@@ -31,7 +31,7 @@ pub struct EmailRow {
     /// The thread that it started has or had more than one message, which rows `W` count.
     pub(super) is_shared: bool,
     /// Thread keys whose rows this Email owns: they are deleted with it.
-    pub(super) keys: Vec<ThreadKey>,
+    pub(crate) keys: Vec<ThreadKey>,
     /// One of its places.
     location: Option<Location>,
     /// How many places have a row of their own.

@@ -2,7 +2,7 @@
 
 use super::handover::Others;
 use crate::body::BodyHash;
-use crate::ids::{AccountId, NodeId, UnixMillis};
+use crate::ids::{AccountId, MessageId, NodeId, UnixMillis};
 use serde::{Deserialize, Serialize};
 
 /// One accepted message with its envelope (RFC 5321 section 2.3.1).
@@ -44,6 +44,24 @@ impl QueueRow {
     /// may have been moved before that.
     pub fn was_held(&self) -> bool {
         self.attempts == 0 && self.next_attempt_at != self.accepted_at
+    }
+
+    /// Makes the recipients that are pending for an account [`Progress::PendingAs`].
+    pub fn record_as(&mut self, record: MessageId) {
+        for QueueRecipient { progress, .. } in &mut self.recipients {
+            if let account @ Some(_) = progress.account() {
+                let via = progress.via().map(str::to_owned);
+                *progress = Progress::PendingAs { record, account, via };
+            }
+        }
+    }
+
+    /// See [`Progress::PendingAs`].
+    pub fn recorded_as(&self) -> Option<MessageId> {
+        self.recipients.iter().find_map(|recipient| match recipient.progress {
+            Progress::PendingAs { record, .. } => Some(record),
+            _ => None,
+        })
     }
 
     /// Makes the pending recipients [`Progress::PendingOnce`], except those whose account is not known yet.
@@ -133,6 +151,9 @@ pub enum Progress {
     PendingOnce { content: [u8; 32], account: Option<AccountId>, via: Option<String> },
     /// As `PendingVia`, for an address elsewhere. Format 19.
     PendingThrough(String),
+    /// Pending, as a copy that has waited. Mailboxes record it under `record` instead of the row's id, which diverged
+    /// histories may choose differently (I7). `account` and `via` are as in `PendingOnce`. Format 19.
+    PendingAs { record: MessageId, account: Option<AccountId>, via: Option<String> },
 }
 
 impl Progress {
@@ -150,7 +171,7 @@ impl Progress {
     pub fn account(&self) -> Option<AccountId> {
         match self {
             Progress::PendingFor(account) | Progress::PendingVia(account, _) => Some(*account),
-            Progress::PendingOnce { account, .. } => *account,
+            Progress::PendingOnce { account, .. } | Progress::PendingAs { account, .. } => *account,
             Progress::Pending | Progress::PendingHandover(_) | Progress::PendingWithheld(_) => None,
             Progress::PendingThrough(_) | Progress::Delivered | Progress::Failed => None,
         }
@@ -160,7 +181,7 @@ impl Progress {
     pub fn via(&self) -> Option<&str> {
         match self {
             Progress::PendingVia(_, via) | Progress::PendingThrough(via) => Some(via.as_str()),
-            Progress::PendingOnce { via, .. } => via.as_deref(),
+            Progress::PendingOnce { via, .. } | Progress::PendingAs { via, .. } => via.as_deref(),
             Progress::PendingWithheld(aliases) => aliases.first().map(String::as_str),
             Progress::Pending | Progress::PendingFor(_) | Progress::PendingHandover(_) => None,
             Progress::Delivered | Progress::Failed => None,
@@ -173,6 +194,7 @@ impl Progress {
             (Progress::PendingOnce { content, .. }, _, via) => {
                 Progress::PendingOnce { content: *content, account, via }
             }
+            (Progress::PendingAs { record, .. }, _, via) => Progress::PendingAs { record: *record, account, via },
             (Progress::PendingWithheld(_), None, _) => self.clone(),
             (_, Some(account), Some(via)) => Progress::PendingVia(account, via),
             (_, Some(account), None) => Progress::PendingFor(account),

@@ -21,34 +21,47 @@ type Finds<'a> = dyn FnMut(Salvaged) -> Result<(), ReadError> + 'a;
 impl Comparison<'_> {
     /// `has_changes` says whether the loser applied any operation that the winner lacks.
     pub(super) fn lost_mail(&self, has_changes: bool, sink: &mut Sink<'_>) -> Result<(), ReadError> {
-        let mut resynced = BTreeMap::new();
-        let mut reaped = self.accounts_with_own_deletions()?;
+        let (mut resynced, deliveries) = (BTreeSet::new(), self.own_deliveries()?);
+        let (mut reaped, mut twins) = (self.accounts_with_own_deletions()?, self.twins()?);
+        let mut search = |id: AccountId, row: Option<&AccountRow>| {
+            let owner = row.map(|row| Owner { shard: self.group, id, address: row.address.clone() });
+            let mut find = |item: Salvaged| match &owner {
+                Some(owner) => sink(Lost::Mailbox(owner.clone(), item)),
+                None => sink(Lost::Reaped(id, item)),
+            };
+            self.lost_of_account(id, row, has_changes, &twins.remove(&id).unwrap_or_default(), &mut |item| {
+                let is_resync = matches!(item, Salvaged::Counters { .. });
+                find(item)?;
+                if !is_resync {
+                    return Ok(());
+                }
+                resynced.insert(id);
+                // Before the messages, or the winner's queue could deliver one that has just returned (I7).
+                deliveries.get(&id).into_iter().flatten().try_for_each(|message| find(Salvaged::Delivery(*message)))
+            })
+        };
         for (key, value) in first_in(self.loser, b"A".as_slice()..b"B".as_slice(), usize::MAX)? {
             // The loser may be a damaged replica, and a row that cannot be read must not prevent its repair.
             let Some((id, row)) = key::number_at(&key, 1).zip(row::decode_account(&value).ok()) else { continue };
-            let id = AccountId(id);
-            reaped.remove(&id);
-            let owner = Owner { shard: self.group, id, address: row.address.clone() };
-            let mut finds = |item| sink(Lost::Mailbox(owner.clone(), item));
-            if self.lost_of_account(id, Some(&row), has_changes, &mut finds)? {
-                resynced.insert(id, Some(owner));
-            }
+            reaped.remove(&AccountId(id));
+            search(AccountId(id), Some(&row))?;
         }
         for id in reaped {
-            if self.lost_of_account(id, None, has_changes, &mut |item| sink(Lost::Reaped(id, item)))? {
-                resynced.insert(id, None);
-            }
+            search(id, None)?;
         }
+        if has_changes { self.untraceable(&resynced, sink) } else { Ok(()) }
+    }
+
+    fn own_deliveries(&self) -> Result<BTreeMap<AccountId, Vec<OperationId>>, ReadError> {
+        let mut deliveries = BTreeMap::<AccountId, Vec<OperationId>>::new();
         differing(self.loser, self.winner, b"R", |key, _| {
             let message = key.get(1..).and_then(<[u8]>::first_chunk).copied().map(OperationId);
-            let owner = key::number_at(key, 17).and_then(|id| resynced.get_key_value(&AccountId(id)));
-            match message.map(Salvaged::Delivery).zip(owner) {
-                Some((item, (_, Some(owner)))) => sink(Lost::Mailbox(owner.clone(), item)),
-                Some((item, (id, None))) => sink(Lost::Reaped(*id, item)),
-                None => Ok(()),
+            if let Some((message, id)) = message.zip(key::number_at(key, 17)) {
+                deliveries.entry(AccountId(id)).or_default().push(message);
             }
+            Ok(())
         })?;
-        if has_changes { self.untraceable(&resynced, sink) } else { Ok(()) }
+        Ok(deliveries)
     }
 
     fn accounts_with_own_deletions(&self) -> Result<BTreeSet<AccountId>, ReadError> {
@@ -61,12 +74,12 @@ impl Comparison<'_> {
     }
 
     /// Resynchronises the accounts that only the winner has. Without undelete, one that the loser has removed looks new.
-    fn untraceable(&self, resynced: &BTreeMap<AccountId, Option<Owner>>, sink: &mut Sink<'_>) -> Result<(), ReadError> {
+    fn untraceable(&self, resynced: &BTreeSet<AccountId>, sink: &mut Sink<'_>) -> Result<(), ReadError> {
         differing(self.winner, self.loser, b"A", |key, value| {
             let Some((id, row)) = key::number_at(key, 1).map(AccountId).zip(row::decode_account(value).ok()) else {
                 return Ok(());
             };
-            if row.removed || resynced.contains_key(&id) || self.loser.get(key)?.is_some() {
+            if row.removed || resynced.contains(&id) || self.loser.get(key)?.is_some() {
                 return Ok(());
             }
             let owner = Owner { shard: self.group, id, address: row.address };
@@ -74,23 +87,24 @@ impl Comparison<'_> {
         })
     }
 
-    /// `row` is `None` once the loser has reaped the account. Returns whether its clients must resynchronise.
+    /// `row` is `None` once the loser has reaped the account. [`Salvaged::Counters`] comes before its messages.
     fn lost_of_account(
         &self,
         account: AccountId,
         row: Option<&AccountRow>,
         has_changes: bool,
+        twins: &BTreeSet<EmailId>,
         finds: &mut Finds<'_>,
-    ) -> Result<bool, ReadError> {
+    ) -> Result<(), ReadError> {
         let other = row::account(self.winner, account)?;
         let is_live = row.is_some_and(|row| !row.removed);
         let is_in_use = is_live || other.as_ref().is_some_and(|other| !other.removed);
         // Both may have removed it, and only the fork tells the mail that the winner has not seen.
         if !is_in_use && self.fork.is_none() {
-            return Ok(false);
+            return Ok(());
         }
         let mut resync = Some(Salvaged::Counters { uidvalidity: row.map_or(0, |row| row.last_uidvalidity) });
-        if has_changes && is_in_use && (!is_live || self.differs(account)?) {
+        if !twins.is_empty() || (has_changes && is_in_use && (!is_live || self.differs(account)?)) {
             resync.take().map_or(Ok(()), &mut *finds)?;
         }
         let mut put_back = |message| resync.take().into_iter().chain([message]).try_for_each(&mut *finds);
@@ -98,7 +112,9 @@ impl Comparison<'_> {
         let expunged = self.expunged_for_good(account)?;
         let is_lost = |row: &MessageRow| -> Result<bool, ReadError> {
             let email = EmailId::of(&row.hash);
-            let is_known = expunged.contains(&email) || self.winner.get(&key::email(account, email))?.is_some();
+            let is_known = expunged.contains(&email)
+                || twins.contains(&email)
+                || self.winner.get(&key::email(account, email))?.is_some();
             Ok(Some(row.file_index) >= self.fork && !(is_same && is_known))
         };
         for folder in view::folders(self.loser, account)? {
@@ -114,8 +130,7 @@ impl Comparison<'_> {
             })?;
         }
         self.lost_with_account(account, is_lost, &mut put_back)?;
-        self.lost_deleted(account, finds)?;
-        Ok(resync.is_none())
+        self.lost_deleted(account, finds)
     }
 
     /// Messages that went with their account. Its removal is undone, so they return to their folders.

@@ -4,6 +4,7 @@ mod accounts;
 mod mailboxes;
 mod queue;
 mod recipients;
+mod twins;
 
 pub use recipients::recipients;
 

@@ -52,6 +52,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
     encoded.add(samples!(Progress: 1 Pending, 1 Delivered, 1 Failed, 19 PendingFor(model::AccountId(7)),
         19 PendingVia(model::AccountId(7), "a".into()), 19 PendingHandover(Some(Box::new(others))),
         19 PendingWithheld(vec!["a".into()]), 19 PendingThrough("a".into()),
+        19 PendingAs { record: model::OperationId([9; 16]), account: Some(model::AccountId(7)), via: Some("a".into()) },
         19 PendingOnce { content: [9; 32], account: Some(model::AccountId(7)), via: Some("a".into()) }));
     encoded.add(samples!(PartOrder: 3 First, 3 Middle, 3 Last));
     encoded.add(samples!(Patch: 5 Replace(vec![1_u8]), 5 Change { add: vec![2], remove: vec![3] }));

@@ -19,6 +19,7 @@ use crate::audits::{backup, delegation, handover, same_mail, send_as, sequential
 use crate::world::administration::Administration;
 use crate::world::application;
 use crate::world::bucket::Bucket;
+use crate::world::handover::MEMBER;
 use crate::world::zones::LAYOUTS;
 use cluster::Join;
 use cluster::runtime::{Instant, sleep, spawn};
@@ -175,6 +176,9 @@ async fn live(
         client.create_old_account(*account, correspondent(*account).address).await;
         clients.push((client, *account));
     }
+    if let Some((client, _)) = clients.first_mut() {
+        client.create_old_account(MEMBER, application::owner(MEMBER).address).await;
+    }
     if let Some(random) = &mut sick {
         // New machines and earlier formats are no witnesses, and damage could hit the only other copy of a body.
         if settings.machines == 3 && !exchanges && upgrade.is_none() && damage.is_none() {
@@ -192,7 +196,7 @@ async fn live(
     }
     for shard in (1..=SHARDS).map(GroupId) {
         number += 1;
-        begin(&running, send_out(Client::new(world, number), shard, steps / 2));
+        begin(&running, send_out(Client::new(world, number), shard, steps / 2, has_mailboxes));
     }
     if let Some(shared) = administration {
         administration::clients(world, shared, settings.length * times)
@@ -201,8 +205,8 @@ async fn live(
         begin(&running, spam_hold::run(world.clone()));
     }
     if administration.is_some() && has_mailboxes {
-        // Its client relies on a quota of its own.
-        owners.retain(|owner| owner.id != filed::SMALL);
+        // The client of one relies on a quota of its own, and a quota would bounce the mail of the other.
+        owners.retain(|owner| ![filed::SMALL, MEMBER].contains(&owner.id));
         begin(&running, users::run(world.clone(), owners, steps / 2));
     }
     if has_mailboxes {
@@ -338,6 +342,9 @@ async fn live(
     }
     replicas::check(world);
     acknowledged::check(world);
+    if is_drained {
+        crate::checks::handover::check_mailbox(world);
+    }
     if has_jmap {
         // It reads any replica without a barrier, so all must have caught up.
         filed::check(world);
@@ -347,7 +354,7 @@ async fn live(
 
 /// Every account whose mailboxes a client may use, but for those of the scenarios.
 fn owners_of(correspondents: &[AccountId]) -> Vec<Account> {
-    let others = [snoozer::ACCOUNT, pop3_user::ACCOUNT, filed::SORTED, filed::SMALL];
+    let others = [snoozer::ACCOUNT, pop3_user::ACCOUNT, filed::SORTED, filed::SMALL, MEMBER];
     let in_sessions = application::accounts().into_iter().chain(application::SHARING).chain(others);
     let correspondents = correspondents.iter().copied().map(correspondent);
     let sequential = (0..u64::from(SHARDS)).map(sequential::owner);
@@ -427,7 +434,7 @@ async fn correspond(mut client: Client, accounts: Vec<AccountId>, steps: u64) {
 }
 
 /// Sends mail to elsewhere.
-async fn send_out(mut client: Client, shard: GroupId, steps: u64) {
+async fn send_out(mut client: Client, shard: GroupId, steps: u64, has_mailboxes: bool) {
     for _ in 0..steps {
         let pause = Duration::from_millis(client.random().range(1, 1_200));
         sleep(pause).await;
@@ -437,7 +444,7 @@ async fn send_out(mut client: Client, shard: GroupId, steps: u64) {
             client.expire_too_late(shard, message).await;
         }
         if client.random().chance(10) {
-            handover::send(&mut client, shard).await;
+            handover::send(&mut client, shard, has_mailboxes).await;
         }
     }
 }

@@ -338,6 +338,7 @@ pub(super) fn item(message: MessageId, row: QueueRow, expiry: &Expiry) -> QueueI
                 "pending"
             }
             Progress::PendingHandover(_) | Progress::PendingWithheld(_) | Progress::PendingOnce { .. } => "pending",
+            Progress::PendingAs { .. } => "pending",
             Progress::Delivered => "delivered",
             Progress::Failed => "failed",
         }

@@ -1,5 +1,6 @@
 //! Puts back what this node set aside when a replica was replaced (I19). Runs on every node, leader or not.
 
+mod unrecorded;
 mod waiting;
 
 pub use waiting::{QUEUE, assign, waiting};
@@ -28,6 +29,7 @@ use model::{AccountId, Command, Feature, GroupId, Imported, OperationId, Read, R
 use protocols::jmap::scheduled;
 use std::collections::BTreeSet;
 use storage::salvage::Record;
+use unrecorded::Unrecorded;
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
@@ -68,7 +70,7 @@ impl Salvage {
             return Err("the directory is being replaced".into());
         }
         let mut has_new_backup = false;
-        let mut waiting = BTreeSet::new();
+        let (mut waiting, mut unrecorded) = (BTreeSet::new(), Unrecorded::default());
         let mut result = Ok(());
         for record in records {
             let reading = record.clone();
@@ -79,6 +81,7 @@ impl Salvage {
                 Lost::Submission(owner, _, value) if waiting.contains(&owner.id) && !scheduled::is_cancelled(value) => {
                     continue;
                 }
+                _ if record.is_message && unrecorded.holds_back(&lost, record.is_adopted()) => continue,
                 Lost::Mailbox(owner, _) | Lost::Submission(owner, ..) => Some(owner.id),
                 // Scheduled mail would be cancelled without its Email, and could not be without its submission.
                 Lost::Queued { message, submitter: Some(id), .. } if message.row.was_held() && waiting.contains(id) => {
@@ -87,7 +90,10 @@ impl Salvage {
                 Lost::Entries | Lost::Account { .. } | Lost::Queued { .. } | Lost::Reaped(..) => None,
                 Lost::Placement(_) | Lost::Removal(_) => None,
             };
-            let is_done = self.put_back(&record, lost, &mut has_new_backup).await;
+            let is_done = self.put_back(&record, lost.clone(), &mut has_new_backup).await;
+            if !matches!(is_done, Ok(true)) {
+                unrecorded.note(&lost, record.is_adopted());
+            }
             waiting.extend(owner.filter(|_| !matches!(is_done, Ok(true))));
             match is_done {
                 Ok(true) => {
@@ -216,6 +222,7 @@ impl Salvage {
             for QueueRecipient { address, progress, .. } in &mut recipients {
                 if let Progress::PendingFor(id)
                 | Progress::PendingVia(id, _)
+                | Progress::PendingAs { account: Some(id), .. }
                 | Progress::PendingOnce { account: Some(id), .. } = progress
                 {
                     *id = follow(*id, address.as_str())?;

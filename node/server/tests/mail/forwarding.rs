@@ -208,6 +208,45 @@ async fn two_waiting_copies_double_for_nobody_after_the_shards_have_forgotten_th
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_mailbox_takes_a_waiting_copy_once_however_it_is_handed_over() {
+    let sink = Sink::start(Script::default()).await;
+    let world = World::start(Plan::relay(sink.address)).await;
+    for (address, members) in [("sales@example.org", vec![BEN.0]), ("help@example.org", vec![ANN.0, BEN.0])] {
+        let targets = members.into_iter().map(str::to_owned).collect();
+        world.change_directory(DirectoryCommand::SetAlias { address: address.into(), targets }).await;
+    }
+    world.directory.forget_answers();
+    let now = SystemClock.now();
+    let first = mail::ids::operation(now);
+    // A row of the same message that knows nothing of the first handover, as in another history.
+    let mut diverged = first;
+    diverged.0[15] ^= 0x80;
+    // The last is another message with the same bytes.
+    for (id, list, counts) in [
+        (first, "sales@example.org", [0, 1]),
+        (diverged, "help@example.org", [1, 1]),
+        (mail::ids::operation(now), "sales@example.org", [1, 2]),
+    ] {
+        let targets = vec![Target::Waiting { address: list.into(), folder: None }];
+        let message = Message {
+            id,
+            accepted_at: now,
+            mail: Mail { sender: Address::parse(ANN.0).ok(), ..Mail::default() },
+            recipients: vec![Resolved::new(Recipient::new(Address::parse(list).unwrap()), targets)],
+            quarantine: None,
+            local_body: Some(world.body(b"Return-Path: <ann@example.org>\r\nSubject: x\r\n\r\nhello\r\n")),
+            outside_body: None,
+        };
+        world.delivery.queue_once(mail::ids::operation(now), &[&message]).await.unwrap();
+        world.drained().await;
+        assert_eq!([0, 1].map(|account| world.inbox(account).len()), counts, "{list}");
+    }
+    // A salvage compares the bytes, so they must not depend on the list.
+    assert!(world.inbox(1).iter().all(|copy| copy.contains("Delivered-To: ben@example.org\r\n")));
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_bounce_reaches_every_member_of_a_large_list() {
     const ALL: &str = "all@example.org";
     // With the longer addresses, the bounce needs an entry of its own.

@@ -134,7 +134,8 @@ pub async fn deliver(node: Arc<Node>, address: String) -> Result<(), String> {
     let (id, push) = (proposer.operation(), || proposer.cluster.push(row.shard));
     let mut body = BodyWriter::new(&proposer.cluster.bodies(), &pieces());
     body.write(format!("Subject: {id}\r\n\r\ntext\r\n").as_bytes(), push).await.map_err(text)?;
-    let arrival = Arrival { id, mail: Mail::default(), body: body.finish(push).await.map_err(text)?, submitter: None };
+    let body = body.finish(push).await.map_err(text)?;
+    let arrival = Arrival { id, mail: Mail::default(), body, submitter: None, recorded_as: None };
     let recipient = Address::parse(&address).map_err(text)?;
     let targets = [LocalTarget::new(account, address, recipient, None)];
     let results =

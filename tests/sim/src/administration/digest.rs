@@ -63,7 +63,8 @@ async fn deliver(node: Arc<Node>, id: MessageId) -> Option<()> {
     let push = || proposer.cluster.push(row.shard);
     let mut body = BodyWriter::new(&proposer.cluster.bodies(), &pieces());
     body.write(MESSAGE, push).await.ok()?;
-    let arrival = Arrival { id, mail: Mail::default(), body: body.finish(push).await.ok()?, submitter: None };
+    let body = body.finish(push).await.ok()?;
+    let arrival = Arrival { id, mail: Mail::default(), body, submitter: None, recorded_as: None };
     let targets = [LocalTarget::new(account, address(), Address::parse(&address()).ok()?, Some("Junk".to_owned()))];
     let results = node.delivery.deliver_in(row.shard, proposer.operation(), &arrival, &targets).boxed().await.ok()?;
     results.iter().all(Result::is_ok).then_some(())

@@ -1,15 +1,15 @@
-//! Two copies of a message have waited, in different queue rows, for addresses that are overlapping lists by now. The
-//! queue hands both over at once, and `checks::handover` counts what each member gets.
+//! Copies of a message have waited, in different queue rows, for addresses that are overlapping lists by now. The
+//! queue hands all over at once, and `checks::handover` counts what each member gets.
 
-use crate::client::{Client, queue_row, stage};
-use crate::world::handover::{EARLY, LISTS};
+use crate::client::{Client, hash_of, queue_row, stage};
+use crate::world::handover::{EARLY, LISTS, LOCAL_LISTS};
 use cluster::Cluster;
 use model::queue::row::Progress;
 use model::queue::{NewQueued, QueueCommand};
 use model::{Command, Feature, GroupId, Reply};
 
 /// Queues one, if the cluster's format has waiting copies.
-pub async fn send(client: &mut Client, shard: GroupId) {
+pub async fn send(client: &mut Client, shard: GroupId, has_mailboxes: bool) {
     let world = client.world().clone();
     let is_ready = |cluster: Cluster| cluster.supports_stale(Feature::SickNodes);
     if !world.cluster(world.any_machine()).is_some_and(is_ready) {
@@ -20,11 +20,14 @@ pub async fn send(client: &mut Client, shard: GroupId) {
     message.0.copy_within(9.., 8);
     message.0[15] = 0;
     message.0[8] = u8::MAX;
+    let hash = hash_of(&bytes);
     let make = move |cluster: &Cluster| {
         let body = stage(cluster, &bytes)?;
-        let waiting = LISTS.map(|(list, _)| (list, Progress::PendingHandover(None)));
+        let local = LOCAL_LISTS.into_iter().filter(|_| has_mailboxes);
+        let lists = LISTS.into_iter().map(|(list, _)| list).chain(local);
+        let waiting = lists.map(|list| (list, Progress::PendingHandover(None)));
         let mut messages = Vec::new();
-        for (number, (address, progress)) in (0_u8..).zip(waiting.into_iter().chain([(EARLY, Progress::Pending)])) {
+        for (number, (address, progress)) in (0_u8..).zip(waiting.chain([(EARLY, Progress::Pending)])) {
             let mut new = NewQueued { message, body: body.clone(), row: queue_row(&[address]) };
             new.message.0[15] = number;
             new.row.dsn.envelope_id = Some(message.to_hex());
@@ -37,5 +40,7 @@ pub async fn send(client: &mut Client, shard: GroupId) {
     if reply != Reply::Done {
         return world.violation(format!("waiting copies were queued and the answer was {reply:?}"));
     }
-    world.elsewhere.lock().handovers.accepted.insert(message.to_hex());
+    let mut elsewhere = world.elsewhere.lock();
+    elsewhere.handovers.accepted.insert(message.to_hex());
+    elsewhere.handovers.for_member.extend(has_mailboxes.then_some(hash));
 }

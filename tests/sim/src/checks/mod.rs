@@ -11,7 +11,7 @@ pub(crate) mod dkim_keys;
 pub mod email_changes;
 pub mod exactly_once;
 pub mod filed;
-mod handover;
+pub(crate) mod handover;
 pub mod heard;
 pub(crate) mod incidents;
 pub mod index;

@@ -143,7 +143,7 @@ async fn deliver(
         Some(LocalTarget::new(account, address.clone(), Address::parse(&address).ok()?, None))
     };
     let targets: Vec<LocalTarget> = to.iter().copied().filter_map(target).collect();
-    let arrival = Arrival { id, mail: Mail::default(), body, submitter: None };
+    let arrival = Arrival { id, mail: Mail::default(), body, submitter: None, recorded_as: None };
     delivery(proposer).deliver_in(shard, proposer.operation(), &arrival, &targets).await
 }
 

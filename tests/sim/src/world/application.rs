@@ -1,7 +1,7 @@
 //! The application layer of a simulated machine, and who its users are.
 
 use super::SHARDS;
-use super::handover::LISTS;
+use super::handover::{LISTS, LOCAL_LISTS, MEMBER};
 use super::queue::RETRY;
 use crate::world::shard_of;
 use cluster::{Clock, Cluster};
@@ -85,7 +85,7 @@ impl DirectorySource for Owners {
         let mut rows = MemoryTxn::new();
         rows.put(&key::domain("example.org"), &codec::encode(&DomainRow { created_at: 0, catch_all: None }));
         rows.put(&key::counter(FORMAT_COUNTER), &u64::from(model::FORMAT).to_be_bytes());
-        for account in accounts().into_iter().chain(SHARING).map(owner) {
+        for account in accounts().into_iter().chain(SHARING).chain([MEMBER]).map(owner) {
             let row = AccountRow {
                 address: account.address.clone(),
                 shard: account.shard,
@@ -100,6 +100,9 @@ impl DirectorySource for Owners {
         }
         for (list, members) in LISTS {
             rows.put(&key::alias(list), &codec::encode(&AliasRow { targets: members.map(str::to_owned).to_vec() }));
+        }
+        for list in LOCAL_LISTS {
+            rows.put(&key::alias(list), &codec::encode(&AliasRow { targets: vec![owner(MEMBER).address] }));
         }
         Ok(Box::new(rows))
     }

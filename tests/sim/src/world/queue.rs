@@ -69,7 +69,8 @@ pub fn run(
     spam: Option<SpamFilter>,
     runner: &Runner,
 ) {
-    let mut delivery = Delivery::new(cluster.clone(), clock.clone(), RETRY, Arc::default());
+    let mut delivery =
+        Delivery::new(cluster.clone(), clock.clone(), RETRY, Arc::default()).placed_by(Directory::new(Owners));
     if let Some(spam) = spam {
         delivery = delivery.judged_by(spam);
     }
@@ -80,7 +81,7 @@ pub fn run(
         let worker = Worker {
             readers: Default::default(),
             cluster: cluster.clone(),
-            // Knows the accounts that send scheduled messages; all recipients are elsewhere.
+            // Knows the accounts that send scheduled messages, and the only local recipient: `handover::MEMBER`.
             directory: Directory::new(Owners).routed_by(routing()),
             delivery: delivery.clone(),
             outside: (Arc::new(way) as Arc<dyn Outside>).into(),

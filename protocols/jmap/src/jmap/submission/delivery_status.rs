@@ -58,6 +58,7 @@ impl Status {
             | Progress::PendingHandover(_)
             | Progress::PendingThrough(_)
             | Progress::PendingWithheld(_)
+            | Progress::PendingAs { .. }
             | Progress::PendingOnce { .. } => {
                 if text.is_empty() {
                     return Status(Delivered::Queued, "250 2.0.0 queued".into());
