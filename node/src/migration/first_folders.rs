@@ -77,10 +77,11 @@ impl FirstFolders {
         Ok(FirstFolders { entries, current: Key::default(), tails })
     }
 
-    /// Records a tail. The node must have stored all that was sent.
-    pub(super) fn add_tail(&self, node: &mut TransferClient, key: Key, hash: Digest) -> Result<(), ClientError> {
-        let is_known = [key, SPENT].iter().any(|key| self.tails.entries.contains(&(*key, hash)));
-        if is_known { Ok(()) } else { record(node, &[Entry { folder: key, hash }]) }
+    /// Records a tail under its keys. The node must have stored all that was sent.
+    pub(super) fn add_tail(&self, node: &mut TransferClient, keys: &[Key], hash: Digest) -> Result<(), ClientError> {
+        let is_known = |key: Key| [key, SPENT].iter().any(|key| self.tails.entries.contains(&(*key, hash)));
+        let entries = keys.iter().filter(|key| !is_known(**key)).map(|&folder| Entry { folder, hash });
+        record(node, &Vec::from_iter(entries))
     }
 
     /// Records that a tail is spent. The node must have stored all that was sent.

@@ -1,12 +1,15 @@
 //! Nothing in an mbox file shows for sure that its last message is complete. So that message is recorded
 //! ([`super::tails`]) before it is stored, and a rerun that finds it longer replaces the truncated copy. The rerun
 //! knows the file by its path alone: another file may have the same messages.
+//!
+//! The copy need not be a beginning of the whole message: it may end in half a separator, quote or state field. So the
+//! bytes of the file that it was decoded from are recorded too, and the rerun also compares those.
 
 use super::brought::{self, short};
 use super::doubles::Placed;
 use super::intake::Intake;
 use super::known::{Known, digest};
-use super::source::{Digest, Item, Source, Stop, Taken};
+use super::source::{Digest, Fingerprint, Item, Source, Span, Stop, Taken};
 use super::tails::{self, Tails};
 use mail::mailbox::first_folders::FolderKey;
 use node_server::admin::FolderItem;
@@ -14,7 +17,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 const UNRECORDED: &str = "this may be the beginning of a message that was copied now; both are kept, since no import \
-    has recorded it as the last message of this file";
+    has recorded that this file ended in that message";
+const SPANS: [Span; 2] = [Span::Whole, Span::WithoutState];
 
 /// The mbox store that is being imported.
 pub(super) struct MboxStore {
@@ -43,8 +47,10 @@ pub(super) struct Growth {
     met: Option<Digest>,
     /// The hash and size of each tail that was recorded in the place of the current message.
     candidates: Vec<(Digest, u64)>,
-    /// Those of them that it continues.
+    /// The tails that it continues.
     continued: Vec<Digest>,
+    /// By the number of a message in its batch, the tails whose undecoded bytes the file has at its start.
+    undecoded: BTreeMap<usize, Vec<Digest>>,
     /// By the hash of a tail, that of a message that continues it.
     wholes: BTreeMap<Digest, Digest>,
     /// The tails that the source still has.
@@ -59,10 +65,44 @@ impl Growth {
         tails::key(self.folder, date, self.place.as_bytes())
     }
 
+    /// Under which the length of its fingerprint is found.
+    fn length_key(&self, date: Option<i64>, span: Span) -> FolderKey {
+        tails::key(self.key(date), date, &[span as u8])
+    }
+
+    fn fingerprint_key(&self, date: Option<i64>, span: Span, fingerprint: &Fingerprint) -> FolderKey {
+        tails::key(self.length_key(date, span), date, &fingerprint.hash)
+    }
+
+    /// All under which this tail is recorded.
+    fn keys(&self, source: &mut dyn Source, tail: &Item) -> Result<Vec<FolderKey>, Stop> {
+        let mut keys = vec![self.key(tail.date)];
+        for span in SPANS {
+            if let Some(fingerprint) = source.fingerprint(tail, span, None)? {
+                keys.push(tails::with_length(self.length_key(tail.date, span), fingerprint.bytes));
+                keys.push(self.fingerprint_key(tail.date, span, &fingerprint));
+            }
+        }
+        Ok(keys)
+    }
+
+    /// Begins a batch.
+    pub fn compare(&mut self, tails: &Tails, source: &mut dyn Source, batch: &[Item]) -> Result<(), Stop> {
+        self.undecoded.clear();
+        for (item, span) in batch.iter().flat_map(|item| SPANS.map(|span| (item, span))) {
+            for bytes in tails.lengths(self.length_key(item.date, span)) {
+                let Some(fingerprint) = source.fingerprint(item, span, Some(bytes))? else { continue };
+                let key = self.fingerprint_key(item.date, span, &fingerprint);
+                self.undecoded.entry(item.at).or_default().extend(tails.find(key).map(|(hash, _)| hash));
+            }
+        }
+        Ok(())
+    }
+
     /// Begins a message.
     pub fn begin(&mut self, tails: &Tails, item: &Item) {
         self.candidates = tails.find(self.key(item.date)).collect();
-        self.continued.clear();
+        self.continued = self.undecoded.remove(&item.at).unwrap_or_default();
     }
 
     /// Its next bytes. `before` has hashed the `offset` earlier ones.
@@ -116,7 +156,7 @@ impl Intake {
         let (Some(growth), Some(last), true) = (&self.growth, batch.last(), self.node.is_leased()) else {
             return Ok(());
         };
-        let (key, mut tail) = (growth.key(last.date), None);
+        let (keys, mut tail) = (growth.keys(source, last)?, None);
         source.read(at, std::slice::from_ref(last), &mut |_, offer| {
             // The copying reports what cannot be read.
             tail = offer.body.ok().and_then(|body| brought::hash(body).ok());
@@ -124,7 +164,7 @@ impl Intake {
         })?;
         let Some(tail) = tail else { return Ok(()) };
         self.settle()?;
-        Ok(self.first_folders.add_tail(&mut self.node, key, tail)?)
+        Ok(self.first_folders.add_tail(&mut self.node, &keys, tail)?)
     }
 
     /// Before each message: a tail that it follows is complete.
@@ -202,7 +242,81 @@ impl Intake {
 
 #[cfg(test)]
 mod tests {
+    use super::super::{MboxSource, Report};
     use super::*;
+
+    const FIRST: &str = "From x@y Sun Sep 13 12:26:40 2020\nX-Mozilla-Status: 0000\nFrom: x@y\nSubject: A\n\n\
+        text\n>From here\n>>From there\n\n";
+    /// Until its last field, `Status` seems to be its state.
+    const SECOND: &str = "From x@y Sun Sep 13 12:26:41 2020\nReturn-Path: <x@y>\nStatus: RO\nSubject: B\n\
+        X-Mozilla-Status: 0001\n\n>From here\nmore\n\n";
+    /// It keeps its quote only while its length is confirmed.
+    const WITH_LENGTH: &str = "From x@y Sun Sep 13 12:26:40 2020\nSubject: C\nContent-Length: 16\n\n\
+        >From here\nmore\n\n";
+
+    /// As an import of a file with this text: what it has followed, the hashes of the messages, and the new record.
+    fn import(path: &Path, text: &str, tails: &Tails) -> (Growth, Vec<Digest>, Tails) {
+        std::fs::write(path, text).unwrap();
+        let (mut source, mut report) = (MboxSource::open(path, None, None).unwrap(), Report::default());
+        let (mut growth, mut hashes, mut recorded, mut size) = (enter("a"), Vec::new(), Tails::default(), 0);
+        let items = source.folders(&mut report).and_then(|_| source.items(0, &mut report)).unwrap_or_default();
+        growth.compare(tails, &mut source, &items).unwrap();
+        let read = source.read(0, &items, &mut |item, offer| {
+            let mut message = String::new();
+            offer.body.unwrap().read_to_string(&mut message).unwrap();
+            growth.begin(tails, item);
+            growth.read(&blake3::Hasher::new(), 0, message.as_bytes());
+            growth.meet(tails, hash(&message));
+            hashes.push(hash(&message));
+            size = message.len() as u64;
+            Ok(Taken::Done)
+        });
+        read.unwrap();
+        if let Some((last, tail)) = items.last().zip(hashes.last()) {
+            recorded.entries.extend(growth.keys(&mut source, last).unwrap().into_iter().map(|key| (key, *tail)));
+            recorded.sizes.insert(*tail, size);
+        }
+        (growth, hashes, recorded)
+    }
+
+    /// Imports the first bytes of `text`, and then `completed`.
+    fn assert_replaced(text: &str, cuts: std::ops::Range<usize>, completed: &str) {
+        let top = tempfile::tempdir().unwrap();
+        let path = top.path().join("a.mbox");
+        for cut in cuts {
+            let (_, stored, tails) = import(&path, &text[..cut], &Tails::default());
+            let (growth, wholes, _) = import(&path, completed, &tails);
+            assert_eq!(wholes.len(), 2);
+            let differing: BTreeMap<_, _> = stored.into_iter().zip(wholes).filter(|(old, new)| old != new).collect();
+            assert_eq!(growth.grown(), differing, "{:?}", &text[..cut]);
+        }
+    }
+
+    #[test]
+    fn a_file_that_was_cut_at_any_byte_has_its_tail_replaced() {
+        let text = [FIRST, SECOND].concat();
+        for text in [text.replace('\n', "\r\n"), text, [WITH_LENGTH, SECOND].concat()] {
+            assert_replaced(&text, 0..text.len() + 1, &text);
+        }
+    }
+
+    #[test]
+    fn half_a_separator_is_replaced_also_after_the_flags_have_changed() {
+        let text = [FIRST, SECOND].concat();
+        assert_replaced(&text, FIRST.len()..text.len(), &text.replace("Status: 0000", "Status: 0001"));
+    }
+
+    #[test]
+    fn a_tail_stays_if_the_file_has_other_bytes_or_another_date() {
+        let top = tempfile::tempdir().unwrap();
+        let path = top.path().join("a.mbox");
+        let (_, _, tails) = import(&path, &format!("{FIRST}From x@"), &Tails::default());
+        let text = [FIRST, SECOND].concat();
+        assert_eq!(import(&path, &text, &tails).0.grown().len(), 1);
+        for (old, new) in [("text", "next"), ("12:26:40", "12:26:39"), ("From x@", "From z@")] {
+            assert!(import(&path, &text.replace(old, new), &tails).0.grown().is_empty(), "{new}");
+        }
+    }
 
     fn hash(message: &str) -> Digest {
         short(blake3::hash(message.as_bytes()).as_bytes())

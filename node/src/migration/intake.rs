@@ -223,6 +223,9 @@ impl Intake {
             if count as u64 >= folder.messages {
                 self.record_tail(source, at, &unread)?;
             }
+            if let Some(growth) = &mut self.growth {
+                growth.compare(&self.first_folders.tails, source, &unread)?;
+            }
             source.read(at, &unread, &mut |item, offer| self.take(&mut pass, item, offer))?;
             unread = source.more_items(at)?;
             if unread.is_empty() {

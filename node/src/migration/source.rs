@@ -51,6 +51,23 @@ pub struct Item {
     pub hash: Option<Digest>,
 }
 
+/// Which bytes of an mbox file stand for a message before it is decoded.
+#[derive(Clone, Copy, Debug)]
+pub enum Span {
+    /// All from its separator on. Which fields hold its state may depend on where the file ends.
+    Whole,
+    /// Without the separator and those fields, which a mail program may rewrite.
+    WithoutState,
+}
+
+/// Of undecoded bytes of an mbox file.
+pub struct Fingerprint {
+    /// How many they are.
+    pub bytes: u32,
+    /// Their hash.
+    pub hash: Digest,
+}
+
 /// A message that is offered to an import.
 pub struct Offer<'a> {
     /// Names it in the report.
@@ -129,6 +146,15 @@ pub trait Source {
     /// The files whose last message may be half written, if the source looks for such.
     fn unfinished(&self) -> Option<&Unfinished> {
         None
+    }
+
+    /// Of a message of the last batch, or of so many `bytes` from its start, which may reach into the next message.
+    /// `None` if they reach further, or if the source is no mbox.
+    ///
+    /// # Errors
+    /// When the file cannot be read.
+    fn fingerprint(&mut self, _item: &Item, _span: Span, _bytes: Option<u32>) -> Result<Option<Fingerprint>, Stop> {
+        Ok(None)
     }
 
     /// Offers the named messages of a folder in order.

@@ -41,6 +41,18 @@ impl Tails {
         let entries = self.entries.range((key, [0; 12])..=(key, [u8::MAX; 12]));
         entries.filter_map(move |(_, hash)| Some((*hash, *self.sizes.get(hash)?)))
     }
+
+    /// The numbers that [`with_length`] has put into this key.
+    pub fn lengths(&self, key: FolderKey) -> BTreeSet<u32> {
+        let range = (with_length(key, 0), [0; 12])..=(with_length(key, u32::MAX), [u8::MAX; 12]);
+        self.entries.range(range).map(|&([.., a, b, c, d], _)| u32::from_be_bytes([a, b, c, d])).collect()
+    }
+}
+
+/// An entry has no room for a length, so it takes half of the key. Such a key is only a hint where to compare.
+pub(super) fn with_length(mut key: FolderKey, bytes: u32) -> FolderKey {
+    key[4..].copy_from_slice(&bytes.to_be_bytes());
+    key
 }
 
 /// For a message with this date that goes into `folder`. `place` says where the source has it.

@@ -12,7 +12,7 @@ mod reader;
 use super::brought::Unfinished;
 use super::owner::Owner;
 use super::report::Report;
-use super::source::{Item, Offer, Source, SourceFolder, Stop, Take, Taken};
+use super::source::{Fingerprint, Item, Offer, Source, SourceFolder, Span, Stop, Take, Taken};
 use chrono::{DateTime, Local};
 use files::MailFile;
 pub(super) use files::decode_name;
@@ -198,6 +198,12 @@ impl Source for MboxSource {
     fn more_items(&mut self, folder: usize) -> Result<Vec<Item>, Stop> {
         self.batch = self.next_batch(folder)?;
         Ok(self.batch.iter().flat_map(|batch| &batch.entries).enumerate().map(item).collect())
+    }
+
+    fn fingerprint(&mut self, item: &Item, span: Span, bytes: Option<u32>) -> Result<Option<Fingerprint>, Stop> {
+        let Some(Batch { place, reader, entries }) = &mut self.batch else { return Ok(None) };
+        let Some(entry) = entries.get(item.at) else { return Ok(None) };
+        reader.fingerprint(entry, span, bytes).map_err(|error| failed(&*place, &error))
     }
 
     fn read(&mut self, _: usize, items: &[Item], take: &mut Take<'_>) -> Result<(), Stop> {

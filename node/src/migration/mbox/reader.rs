@@ -1,5 +1,7 @@
 //! Feeds the scanner and the decoder from a file.
 
+use super::super::brought::short;
+use super::super::source::{Fingerprint, Span};
 use super::files::{Kind, MailFile};
 use node_server::limits::{IMPORT_READ_BYTES, MBOX_SEEK_READ_BYTES};
 use protocols::mbox::{Decoder, Dialect, Entry, Position, Scanner};
@@ -59,6 +61,34 @@ impl Reader {
     pub fn body<'a>(&'a mut self, entry: &'a Entry) -> Body<'a> {
         let decoder = Some(Decoder::new(entry.encoding));
         Body { reader: self, parts: entry.parts.iter(), part: 0..0, decoder, decoded: io::Cursor::default() }
+    }
+
+    /// See [`super::Source::fingerprint`].
+    pub fn fingerprint(&mut self, entry: &Entry, span: Span, bytes: Option<u32>) -> io::Result<Option<Fingerprint>> {
+        let Some((last, earlier)) = entry.parts.split_last() else { return Ok(None) };
+        let (earlier, start) = match span {
+            Span::Whole => (&[][..], entry.start.offset),
+            Span::WithoutState => (earlier, last.start),
+        };
+        let before: u64 = earlier.iter().map(|part| part.end - part.start).sum();
+        // The bound keeps a large tail from being compared with each small message of its date.
+        let reach = (last.end + MBOX_SEEK_READ_BYTES as u64).min(self.range.end - self.range.start);
+        let bytes = bytes.or_else(|| u32::try_from(before + last.end - start).ok());
+        let Some(bytes) = bytes.filter(|bytes| u64::from(*bytes) <= before + reach - start) else { return Ok(None) };
+        let (mut hasher, mut left) = (blake3::Hasher::new(), u64::from(bytes));
+        for mut part in earlier.iter().cloned().chain(std::iter::once(start..reach)) {
+            while left > 0 && !part.is_empty() {
+                if self.buffered(part.start).is_none_or(|rest| rest.is_empty()) {
+                    self.fill(part.start)?;
+                }
+                let rest = self.buffered(part.start).unwrap_or_default();
+                let length = left.min(part.end - part.start).min(rest.len() as u64);
+                hasher.update(rest.get(..length as usize).unwrap_or_default());
+                part.start += length;
+                left -= length;
+            }
+        }
+        Ok(Some(Fingerprint { bytes, hash: short(hasher.finalize().as_bytes()) }))
     }
 
     /// The window from `offset` on, if it reaches that far.
