@@ -147,6 +147,12 @@ impl Standing {
         self.lineage.differs_up_to(&peer.lineage, committed) && !faults::planted(Fault::DivergenceIgnored)
     }
 
+    /// Whether `peer`, whose lineage may not reach the fork, has committed an entry of `other` after it.
+    fn conflicts_through(&self, peer: &Testimony, other: &Testimony) -> bool {
+        let is_shared = peer.own.committed.is_some_and(|entry| other.lineage.id_at(entry.index) == Some(entry));
+        is_shared && self.conflicts(other) && self.lineage.differs_up_to(&other.lineage, peer.applied())
+    }
+
     pub fn conflicts_with(&self, node: NodeId) -> bool {
         self.testimony(node).is_some_and(|peer| self.conflicts(peer))
     }
@@ -195,7 +201,8 @@ impl Standing {
                 self.testimony(node).is_some_and(|peer| {
                     let is_prefix = peer.applied() <= winner.applied()
                         && !peer.lineage.differs_up_to(&winner.lineage, peer.applied());
-                    peer.own.replica == replica && self.conflicts(peer) && is_prefix
+                    let contradicts = self.conflicts(peer) || self.conflicts_through(peer, winner);
+                    peer.own.replica == replica && contradicts && is_prefix
                 })
             };
             // An old copy from before the group grew is a quorum by itself.

@@ -141,6 +141,19 @@ fn only_a_quorum_that_agrees_outvotes_a_replica() {
 }
 
 #[test]
+fn a_voter_whose_lineage_does_not_reach_the_fork_counts_for_the_side_that_has_its_entry() {
+    let mut a = replica(A, "1abc");
+    consult(&mut a, &replica(B, "1a2xyz"));
+    for (log, winner) in [("1a", None), ("1abcd", None), ("1a2xy", Some(B))] {
+        let mut c = replica(C, log);
+        c.lineage = Lineage::ending_with(c.lineage.last().unwrap());
+        consult(&mut a, &c);
+        assert!(!a.conflicts_with(C));
+        assert_eq!(a.outvoted_by(), winner, "{log}");
+    }
+}
+
+#[test]
 fn unapplied_entries_are_overwritten_only_without_evidence_of_a_lost_history() {
     let mut a = replica(A, "1a b");
     consult(&mut a, &replica(B, "1a2x"));
