@@ -1,9 +1,10 @@
 """Raises the round trip between three nodes that were near each other. Times large mail before and after, then counts
-term changes under light load with one node far away and with all. Exits with 1 if a term of the binary changes later
-than 5 s after the rise, or its mail is refused then."""
+term changes under light load with one node far away and with all. Exits with 1 if the binary holds an election later
+than 5 s after the rise, or its mail is refused then. A transfer of leadership changes the term too, and is allowed."""
 
 import argparse
 import base64
+import os
 import random
 import sys
 import time
@@ -26,6 +27,8 @@ RISE_S = 5
 DELIVERY_INTERVAL_S = 0.5
 # A delivery is given up then, and its rate is an upper bound.
 DELIVERY_S_MAX = 20
+# openraft logs this for each candidate that has won a pre-vote. The target of a transfer needs none.
+LOG_FILTER, CANDIDACY = "info,openraft::engine::engine_impl=info", b"starting a real election"
 
 
 def megabytes_per_s(cluster: LinkedCluster, node: int, megabytes: int) -> float:
@@ -70,15 +73,25 @@ def load(cluster: LinkedCluster, seconds: int) -> tuple[int, int]:
     return cluster.terms() - terms, failed
 
 
+def candidacies(cluster: LinkedCluster) -> int:
+    return sum(log.read_bytes().count(CANDIDACY) for log in cluster.directory.glob("*.log"))
+
+
 def elections(round_trip_ms: int, layout: str, seconds: int, table: Table, bars: Bars, cluster: LinkedCluster) -> None:
     row = f"{layout} at {round_trip_ms} ms"
     cluster.settle()
     cluster.links.set_round_trip(round_trip_ms, LAYOUTS[layout], JITTER)
     at_rise, _ = load(cluster, RISE_S)
+    earlier = candidacies(cluster)
     changes, failed = load(cluster, seconds)
+    stood = candidacies(cluster) - earlier
     cluster.links.set_round_trip(0)
-    judged = {f"{row}, term changes in the next {seconds} s": changes, f"{row}, failed deliveries": failed}
-    figures: dict[str, float] = {f"{row}, term changes in the first {RISE_S} s": at_rise, **judged}
+    judged = {f"{row}, election candidates in the next {seconds} s": stood, f"{row}, failed deliveries": failed}
+    figures: dict[str, float] = {
+        f"{row}, term changes in the first {RISE_S} s": at_rise,
+        f"{row}, term changes in the next {seconds} s": changes,
+        **judged,
+    }
     progress(cluster.name, figures)
     table.add(cluster.name, figures)
     for name, figure in judged.items() if cluster.name.startswith("new") else ():
@@ -92,6 +105,9 @@ def main() -> int:
     parser.add_argument("--round-trips", type=positive, nargs="*", default=[200, 300], metavar="MS", help="for terms")
     parser.add_argument("--seconds", type=positive, default=20, help="of counting term changes, once for each case")
     options, bars = parser.parse_args(), Bars()
+    if CANDIDACY not in options.binary.read_bytes():
+        parser.error(f"the binary never logs {CANDIDACY.decode()!r}, so its elections cannot be counted")
+    os.environ["MAILNODE_LOG"] = LOG_FILTER
     with linked.running(options, NODES, USERS) as clusters:
         table = Table([cluster.name for cluster in clusters])
         for pair in range(options.pairs):

@@ -65,7 +65,17 @@ impl PeerLiveness {
 
     /// What a peer's distance adds to a wait: a round trip, and another for jitter or a lost packet.
     pub fn allowance(&self, node: NodeId) -> Duration {
-        (self.round_trip(node).unwrap_or_default() * 2).min(DISTANCE_ALLOWANCE_MAX)
+        allowance_for(self.round_trip(node).unwrap_or_default())
+    }
+
+    /// As [`Self::allowance`], by the latest round trip alone while the peer responds. For a leader, which would pause
+    /// its heartbeats before a delay that has risen is confirmed.
+    pub fn latest_allowance(&self, node: NodeId) -> Duration {
+        let latest = self.peers.lock().get(&node).and_then(|contact| {
+            let responds = contact.reached.is_some_and(|at| at.elapsed() < PEER_REACHED_FOR);
+            contact.round_trips.front().copied().filter(|_| responds)
+        });
+        latest.map_or_else(|| self.allowance(node), allowance_for)
     }
 
     /// The timeout of a call to `node` that may take `base` on a LAN.
@@ -98,6 +108,10 @@ impl PeerLiveness {
         self.peers.lock().retain(|node, _| peers.contains(node));
         peers.iter().copied().filter(|node| self.is_unresponsive(*node)).collect()
     }
+}
+
+fn allowance_for(round_trip: Duration) -> Duration {
+    (round_trip * 2).min(DISTANCE_ALLOWANCE_MAX)
 }
 
 #[cfg(test)]
@@ -147,6 +161,18 @@ mod tests {
         assert_eq!(liveness.timeout(PEER, PROBE_TIMEOUT), PROBE_TIMEOUT + far * 2);
         (0..ROUND_TRIP_SAMPLES).for_each(|_| liveness.measured(PEER, far * 10));
         assert_eq!(liveness.allowance(PEER), DISTANCE_ALLOWANCE_MAX);
+    }
+
+    #[test]
+    fn a_leader_allows_for_one_late_response_until_the_peer_is_silent() {
+        on_virtual_time(async {
+            let (liveness, near, far) = (PeerLiveness::default(), Duration::from_millis(1), Duration::from_millis(300));
+            liveness.measured(PEER, near);
+            liveness.measured(PEER, far);
+            assert_eq!((liveness.allowance(PEER), liveness.latest_allowance(PEER)), (near * 2, far * 2));
+            sleep(PEER_REACHED_FOR).await;
+            assert_eq!(liveness.latest_allowance(PEER), near * 2);
+        });
     }
 
     #[test]

@@ -8,7 +8,7 @@ use crate::handle::Cluster;
 use crate::history::{HistoryReport, Incident};
 use crate::limits::HISTORY_INTERVAL;
 use crate::raft::Replica;
-use crate::runtime::{blocking, blocking_with, ticks, timeout};
+use crate::runtime::{blocking, blocking_with, next_beat, ticks, timeout, timeout_at};
 use futures::future::{join_all, join3};
 use model::codec;
 use std::io;
@@ -75,7 +75,7 @@ async fn consult(context: &NodeContext) {
 
 async fn keep_saving(context: &NodeContext) {
     loop {
-        let _ = timeout(HISTORY_INTERVAL, context.peer_client.histories.urgent.notified()).await;
+        let _ = timeout_at(next_beat(HISTORY_INTERVAL), context.peer_client.histories.urgent.notified()).await;
         replicas(context).iter().for_each(Replica::witness_followers);
         if let Err(error) = write(context).await {
             tracing::debug!(%error, "failed to save the history of the replicas, will retry");

@@ -8,7 +8,7 @@ use crate::limits::{
     BODY_REPAIR_ATTEMPTS_QUICK, BODY_REPAIR_BACKOFF, BODY_REPAIR_INTERVAL, BODY_REPAIR_PAUSE_FACTOR,
     LOST_MESSAGES_SHOWN_MAX,
 };
-use crate::runtime::{Instant, blocking_with, sleep};
+use crate::runtime::{Instant, beat, blocking_with};
 use crate::transport::Transport;
 use model::{BodyHash, NodeId};
 use parking_lot::Mutex;
@@ -69,7 +69,7 @@ impl BodyRepair {
                 tracing::warn!(%error, "failed to repair message bodies, will retry");
                 Duration::ZERO
             });
-            sleep((lookup * BODY_REPAIR_PAUSE_FACTOR).clamp(BODY_REPAIR_INTERVAL, BODY_REPAIR_BACKOFF)).await;
+            beat((lookup * BODY_REPAIR_PAUSE_FACTOR).clamp(BODY_REPAIR_INTERVAL, BODY_REPAIR_BACKOFF)).await;
         }
     }
 

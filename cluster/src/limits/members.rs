@@ -36,6 +36,8 @@ pub const CATCH_UP_LAG_MAX: u64 = 200;
 pub const PLACEMENT_INTERVAL: Duration = Duration::from_millis(250);
 /// Its interval otherwise.
 pub const PLACEMENT_INTERVAL_IDLE: Duration = Duration::from_secs(5);
+/// Its interval while only a change of the directory can give it work, and that wakes it.
+pub const PLACEMENT_INTERVAL_COMPLETE: Duration = Duration::from_secs(15);
 /// A leaving node that has not responded for this long is retired without handing over its bodies.
 pub const NODE_LOST_AFTER: Duration = Duration::from_secs(15);
 /// Groups whose placement changes concurrently.

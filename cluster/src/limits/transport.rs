@@ -52,10 +52,10 @@ pub const UNKNOWN_PEER_REPORTED_AFTER: Duration = Duration::from_secs(5);
 pub const UNKNOWN_PEER_FORGOTTEN_AFTER: Duration = Duration::from_secs(10);
 /// Idle timeout of a connection; its calls then fail with an unknown outcome.
 pub const IDLE_TIMEOUT: Duration = Duration::from_secs(4);
-/// Keep-alive interval of an idle connection.
-pub const KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(1);
+/// Keep-alive interval of an idle connection: longer than [`super::HISTORY_INTERVAL`], whose calls make it needless.
+pub const KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(1_500);
 /// The same on the bulk lane, which is idle most of the time. A lost one is repeated well within [`IDLE_TIMEOUT`].
-pub const BULK_KEEP_ALIVE_INTERVAL: Duration = Duration::from_millis(1_500);
+pub const BULK_KEEP_ALIVE_INTERVAL: Duration = Duration::from_secs(2);
 /// Initial estimate of the round trip: peers are near, and lost first packets are retransmitted soon.
 pub const INITIAL_ROUND_TRIP: Duration = Duration::from_millis(100);
 /// The UDP payload that fits Ethernet under IPv6. Every path is probed up to it.

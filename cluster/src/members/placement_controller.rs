@@ -2,17 +2,20 @@
 //! directory. The directory rejects a plan that is based on old rows, so a deposed leader does no harm.
 
 use crate::context::NodeContext;
-use crate::limits::{NODE_LOST_AFTER, PLACED_GROUPS_MAX, PLACEMENT_INTERVAL, PLACEMENT_INTERVAL_IDLE};
+use crate::limits::{
+    NODE_LOST_AFTER, PLACED_GROUPS_MAX, PLACEMENT_INTERVAL, PLACEMENT_INTERVAL_COMPLETE, PLACEMENT_INTERVAL_IDLE,
+};
 use crate::members::status_poll::{ObservedGroup, StatusResponse, poll_nodes};
 use crate::members::usage::Measurements;
 use crate::quorum::is_majority;
-use crate::replicas::{DesiredGroup, DirectoryRows, PlacementInput, Step, Usage, plan};
+use crate::replicas::{DesiredGroup, DirectoryRows, PlacementInput, SHARD_REPLICAS, Step, Usage, plan};
 use crate::runtime::Instant;
 use model::directory::members::MemberCommand;
 use model::directory::row::{GroupRow, NodeRow, NodeState};
 use model::{GroupId, NodeId, Reply};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::time::Duration;
 
 /// Since when members have missed every poll of this leader.
 #[derive(Default)]
@@ -36,30 +39,37 @@ pub async fn run(context: Arc<NodeContext>) {
         if !leads {
             silence = Silence::default();
         }
-        let is_busy = leads && round(&context, &mut silence, &mut measurements).await;
-        watch.changed(if is_busy { PLACEMENT_INTERVAL } else { PLACEMENT_INTERVAL_IDLE }).await;
+        let wait = if leads { round(&context, &mut silence, &mut measurements).await } else { PLACEMENT_INTERVAL_IDLE };
+        watch.changed(wait).await;
     }
 }
 
-/// Plans once; returns whether changes are in progress.
-async fn round(context: &NodeContext, silence: &mut Silence, measurements: &mut Measurements) -> bool {
-    let Some(rows) = context.directory.rows().await else { return false };
+/// Plans once; returns the time until the next round.
+async fn round(context: &NodeContext, silence: &mut Silence, measurements: &mut Measurements) -> Duration {
+    let Some(rows) = context.directory.rows().await else { return PLACEMENT_INTERVAL_IDLE };
     if rows.members().count() < 2 {
-        return false;
+        return PLACEMENT_INTERVAL_IDLE;
     }
     let reports = poll_nodes(context).await;
     let silent = rows.members().map(|(node, _)| node).filter(|node| !reports.contains_key(node));
     let lost = silence.record(silent, Instant::now());
     let usage = measurements.refresh(context, &rows, reports.keys().copied().collect()).await;
     if usage.is_some() && have_zones_changed(context, &rows).await {
-        return true;
+        return PLACEMENT_INTERVAL;
     }
     let (steps, is_settled) =
         decide(&rows, &lost, usage.as_ref(), reports.iter().map(|(node, (report, _))| (*node, report)));
     for step in &steps {
         carry_out(context, step).await;
     }
-    !steps.is_empty() || !is_settled
+    if steps.is_empty() && is_settled { idle_interval(&rows, reports.len()) } else { PLACEMENT_INTERVAL }
+}
+
+/// Nothing is left to place once a few active nodes, which all respond, hold every shard.
+fn idle_interval(rows: &DirectoryRows, responding: usize) -> Duration {
+    let are_active = rows.members().all(|(_, row)| row.state == NodeState::Active);
+    let is_complete = are_active && responding == rows.members().count() && responding <= SHARD_REPLICAS;
+    if is_complete { PLACEMENT_INTERVAL_COMPLETE } else { PLACEMENT_INTERVAL_IDLE }
 }
 
 /// A node that was just measured has registered its zone, perhaps after `rows` were read.
@@ -177,6 +187,19 @@ mod tests {
         assert_eq!((rests(&rows, 3), rests(&rows, 4)), (true, false));
         rows.nodes.insert(NodeId(2), NodeRow { state: NodeState::Leaving, ..row });
         assert!(!rests(&rows, 3));
+    }
+
+    #[test]
+    fn only_a_few_active_nodes_that_all_respond_are_polled_rarely() {
+        let interval = |nodes: u64, state: NodeState, responding: usize| {
+            let row = NodeRow { facts: NodeFacts::default(), state };
+            let nodes = (1..=nodes).map(|node| (NodeId(node), row.clone())).collect();
+            idle_interval(&DirectoryRows { nodes, ..DirectoryRows::default() }, responding)
+        };
+        assert_eq!(interval(3, NodeState::Active, 3), PLACEMENT_INTERVAL_COMPLETE);
+        assert_eq!(interval(3, NodeState::Active, 2), PLACEMENT_INTERVAL_IDLE);
+        assert_eq!(interval(3, NodeState::Leaving, 3), PLACEMENT_INTERVAL_IDLE);
+        assert_eq!(interval(4, NodeState::Active, 4), PLACEMENT_INTERVAL_IDLE);
     }
 
     #[test]

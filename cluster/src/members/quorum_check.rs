@@ -4,7 +4,7 @@
 use crate::context::NodeContext;
 use crate::limits::{HEARTBEAT_INTERVAL, PROBE_TIMEOUT, QUORUM_CHECK_INTERVAL};
 use crate::quorum::{LostQuorums, is_majority};
-use crate::runtime::{Instant, next_beat, sleep_until};
+use crate::runtime::{Instant, next_tick, sleep_until};
 use futures::future::join_all;
 use model::NodeId;
 use std::collections::BTreeSet;
@@ -31,7 +31,7 @@ pub async fn run(context: Arc<NodeContext>) {
             lost(context, &unresponsive).await
         });
         let are_fresh = peers.iter().all(|node| context.peer_client.liveness.is_fresh(*node));
-        sleep_until(if are_fresh { next_beat(HEARTBEAT_INTERVAL) } else { due }).await;
+        sleep_until(if are_fresh { next_tick(HEARTBEAT_INTERVAL) } else { due }).await;
     }
 }
 

@@ -21,8 +21,8 @@ use openraft::base::{BoxFuture, BoxStream};
 use openraft::errors::{RPCError, ReplicationClosed, StreamingError};
 use openraft::network::{Backoff, RPCOption, RaftNetworkFactory, RaftNetworkV2};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, TransferLeaderRequest,
-    VoteRequest,
+    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendResult, TransferLeaderError,
+    TransferLeaderRequest, VoteRequest,
 };
 use openraft::{OptionalSend, alias::SnapshotOf};
 use serde::Serialize;
@@ -121,6 +121,16 @@ impl Connection {
     }
 }
 
+/// The target of a transfer waits for the leader's last entry as long as on a LAN, and openraft asks it only once. The
+/// leader has stopped its heartbeats by then, so a refusal ends in an election.
+async fn offer_leadership<F>(offer: impl Fn() -> F) -> RpcResult<TransferResponse>
+where
+    F: Future<Output = RpcResult<TransferResponse>>,
+{
+    let response = offer().await?;
+    if matches!(response, Err(TransferLeaderError::LogNotFlushed { .. })) { offer().await } else { Ok(response) }
+}
+
 impl RaftNetworkV2<TypeConfig> for Connection {
     type SnapshotData = SnapshotData;
 
@@ -207,7 +217,8 @@ impl RaftNetworkV2<TypeConfig> for Connection {
         request: TransferLeaderRequest<TypeConfig>,
         option: RPCOption,
     ) -> RpcResult<TransferResponse> {
-        self.call(Service::Transfer, &TransferCall { to: self.to, request }, &option).await
+        let (connection, call) = (&*self, TransferCall { to: self.to, request });
+        offer_leadership(|| connection.call(Service::Transfer, &call, &option)).await
     }
 
     fn backoff(&self) -> Option<Backoff> {
@@ -253,6 +264,14 @@ mod tests {
         let mut connection = network.new_client(2, &Member::default()).await;
         let waiting = connection.stream_append(stream::pending(), RPCOption::new(Duration::from_secs(1)));
         assert!(waiting.now_or_never().is_none(), "an unreachable peer is tried again and again without a wait");
+    }
+
+    #[tokio::test]
+    async fn a_transfer_is_repeated_when_its_target_lacks_the_last_entry() {
+        let behind: TransferResponse = Err(TransferLeaderError::LogNotFlushed { expected: None, actual: None });
+        let responses = std::cell::RefCell::new(vec![Ok(()), behind]);
+        let offer = || std::future::ready(Ok(responses.borrow_mut().pop().unwrap()));
+        assert!(matches!(offer_leadership(offer).await, Ok(Ok(()))));
     }
 
     #[test]

@@ -38,6 +38,8 @@ pub struct Pace {
     used_at: Instant,
     /// The last read that has left the group at rest.
     lone_read_at: Option<Instant>,
+    /// When a quorum was last known to follow. A distance that is measured only later still lengthens the grace.
+    backed_at: Instant,
     /// Until when the leader may assume that a quorum follows it.
     backed_until: Instant,
     pauses_at: Instant,
@@ -47,7 +49,8 @@ impl Pace {
     /// For a leadership that begins `now`.
     pub fn new(now: Instant, allowance: Duration) -> Self {
         let backed_until = now + grace(allowance);
-        Pace { step: Step::Send, used_at: now, lone_read_at: None, backed_until, pauses_at: backed_until }
+        let pauses_at = backed_until;
+        Pace { step: Step::Send, used_at: now, lone_read_at: None, backed_at: now, backed_until, pauses_at }
     }
 
     /// The result of the last tick.
@@ -87,8 +90,9 @@ impl Pace {
         let is_read_answered = followers.acked_by_quorum >= self.lone_read_at;
         let rests = followers.have_pulse && is_read_answered && followers.acked_by_all.is_some_and(is_idle);
         if let Some(backed_at) = if rests { Some(now) } else { followers.acked_by_quorum } {
-            self.backed_until = self.backed_until.max(backed_at + grace(followers.allowance));
+            self.backed_at = self.backed_at.max(backed_at);
         }
+        self.backed_until = self.backed_until.max(self.backed_at + grace(followers.allowance));
         self.pauses_at = self.pauses_at.max(self.backed_until);
         if now >= self.pauses_at + QUORUM_PROBE_INTERVAL + followers.allowance * 2 {
             self.pauses_at = now + QUORUM_PROBE_INTERVAL;
@@ -176,6 +180,19 @@ mod tests {
         let steps = [0, 1, 2, 3].map(|intervals| pace.tick(at(intervals), acked(began)));
         assert_eq!(steps, [Step::Pause, Step::Send, Step::Pause, Step::Send]);
         assert!(!pace.is_backed(at(3)));
+    }
+
+    #[test]
+    fn a_distance_that_is_measured_after_a_rest_ends_the_pause() {
+        let (mut pace, last) = resting();
+        let woken = last + REST_AFTER;
+        assert_eq!(pace.tick(woken, acked(last)), Step::Rest);
+        pace.wake(woken);
+        let now = woken + ELECTION_TIMEOUT_MAX;
+        assert_eq!(pace.tick(now, acked(last)), Step::Pause);
+        let distant = Followers { allowance: ROUND_TRIP_MAX * 2, ..acked(last) };
+        assert_eq!(pace.tick(now + HEARTBEAT_INTERVAL, distant), Step::Send);
+        assert_eq!(pace.tick(woken + grace(distant.allowance), distant), Step::Pause);
     }
 
     #[test]

@@ -1,9 +1,7 @@
 //! Sending to replicas on other nodes: one client per node, over one transport, shared by all its groups.
 
 use crate::body_transfer::{ActiveFetches, Pushes, RateLimit};
-use crate::limits::{
-    LATE_RESPONSE_TIMEOUT, PROBE_TIMEOUT, REST_REFUSED_FOR, SNAPSHOTS_RECEIVED_MAX, SNAPSHOTS_SENT_MAX,
-};
+use crate::limits::{LATE_RESPONSE_TIMEOUT, REST_REFUSED_FOR, SNAPSHOTS_RECEIVED_MAX, SNAPSHOTS_SENT_MAX};
 use crate::load::Load;
 use crate::peer_liveness::PeerLiveness;
 use crate::raft::codec;
@@ -99,9 +97,11 @@ impl PeerClient {
         codec::decode(&response).map_err(|error| CallError::Unknown(error.to_string()))
     }
 
-    /// Exchanges pulses with `node`. Without them, groups that it is a member of do not rest.
+    /// Exchanges pulses with `node`. Without them, groups that it is a member of do not rest. A late response
+    /// counts like a late request: it is all that this node hears of the resting leaders there.
     pub(in crate::raft) async fn pulse(&self, node: NodeId) {
-        if let Ok(pulse) = self.rest_call(node, &RestCall::Pulse(self.pulses.compose(node)), PROBE_TIMEOUT).await {
+        let call = RestCall::Pulse(self.pulses.compose(node));
+        if let Ok(pulse) = self.rest_call(node, &call, LATE_RESPONSE_TIMEOUT).await {
             self.pulses.receive(node, pulse);
         }
     }

@@ -121,7 +121,7 @@ impl Replica {
         let last = metrics.last_log_index;
         let has_all = |id: &u64| matched.get(id).copied().flatten().map(|log_id| log_id.index) == last;
         let acked_by = |id: &u64| acked.get(id).copied().flatten().map(|sent| *sent);
-        let allowance = |node: &NodeId| peer_client.liveness.allowance(*node);
+        let allowance = |node: &NodeId| peer_client.liveness.latest_allowance(*node);
         let followers = Followers {
             acked_by_quorum: match only_voter(&metrics, metrics.id) {
                 true => Some(Instant::now()),

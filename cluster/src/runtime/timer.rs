@@ -1,6 +1,6 @@
 //! Sleeping and waiting with a deadline.
 
-use super::{Instant, next_beat, simulation};
+use super::{Instant, next_beat, next_tick, simulation};
 use pin_project_lite::pin_project;
 use std::pin::Pin;
 use std::task::{Context, Poll};
@@ -40,8 +40,7 @@ pub fn timeout_at<F: IntoFuture>(deadline: Instant, future: F) -> Timeout<F::Int
     Timeout { inner }
 }
 
-/// Ticks at once and then every `period`, counted from the previous tick: a late tick delays those after it.
-/// Ticks fall on the common beats ([`next_beat`]).
+/// Ticks at once and then at most `period` after the previous tick ([`next_tick`]). Missed ticks are skipped.
 pub fn ticks(period: Duration) -> Ticks {
     Ticks { next: Instant::now(), period }
 }
@@ -56,7 +55,7 @@ impl Ticks {
     /// Waits for the next tick. Cancel-safe.
     pub async fn tick(&mut self) {
         sleep_until(self.next).await;
-        self.next = next_beat(self.period);
+        self.next = next_tick(self.period);
     }
 }
 

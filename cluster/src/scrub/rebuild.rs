@@ -11,7 +11,7 @@ use crate::identity::Identity;
 use crate::limits::{DAMAGE_CHECK_INTERVAL, QUESTION_TIMEOUT, REBUILD_SPACE_PERCENT};
 use crate::members::load_peers;
 use crate::quorum::is_majority;
-use crate::runtime::{blocking, blocking_with, sleep};
+use crate::runtime::{beat, blocking, blocking_with};
 use crate::scrub_state::ScrubProgress;
 use futures::future::join_all;
 use model::{GroupId, NodeId, UnixMillis};
@@ -123,7 +123,7 @@ impl Cluster {
     pub async fn rebuild_scheduled(&self) -> String {
         let (context, mut logged, mut stored_bytes) = (self.context(), None, None);
         loop {
-            sleep(DAMAGE_CHECK_INTERVAL).await;
+            beat(DAMAGE_CHECK_INTERVAL).await;
             let Some(damage) = context.store.database_damage() else { continue };
             let Err(obstacle) = schedule(context, &mut stored_bytes).await else { return damage };
             let obstacle = obstacle.to_string();

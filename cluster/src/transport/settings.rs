@@ -199,7 +199,8 @@ impl HmacKey for ResetKey {
 /// Connection ids that a restarted endpoint recognises as possibly its own: all have the same length.
 struct RandomIds;
 
-const ID_BYTES: usize = 12;
+/// Every packet carries one. As long as quinn's own.
+const ID_BYTES: usize = 8;
 
 impl ConnectionIdGenerator for RandomIds {
     fn generate_cid(&mut self) -> ConnectionId {

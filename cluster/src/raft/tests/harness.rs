@@ -56,6 +56,8 @@ struct TestReplica {
 pub struct RecordingHandler {
     services: Mutex<HashMap<Service, usize>>,
     raft_service: OnceLock<RaftService>,
+    /// Added to each call, as by a distance.
+    pub delay: OnceLock<Duration>,
 }
 
 impl RecordingHandler {
@@ -88,7 +90,12 @@ impl Replicas for TestReplica {
 impl Handler for RecordingHandler {
     fn call(&self, from: NodeId, service: Service, request: Bytes) -> BoxFuture<'_, Result<Bytes, String>> {
         *self.services.lock().entry(service).or_default() += 1;
-        Box::pin(async move { self.raft_service.get().ok_or("not ready")?.call(from, service, request).await })
+        Box::pin(async move {
+            if let Some(delay) = self.delay.get() {
+                crate::runtime::sleep(*delay).await;
+            }
+            self.raft_service.get().ok_or("not ready")?.call(from, service, request).await
+        })
     }
 
     fn stream(&self, from: NodeId, service: Service, head: Bytes, duplex: Duplex) -> BoxFuture<'_, ()> {

@@ -9,7 +9,8 @@ use crate::replication::following::follow;
 use crate::replication::object_news::ObjectNews;
 use crate::runner::{JobHandle, Outcome};
 use cluster::ReadView;
-use cluster::runtime::{Instant, blocking, sleep, timeout};
+use cluster::limits::BEAT;
+use cluster::runtime::{Instant, blocking, next_beat, sleep, timeout_at};
 use model::mailbox::email_set::EmailResult;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::{MailboxCommand, lookup};
@@ -27,9 +28,9 @@ pub async fn serve(proposer: Proposer, job: JobHandle) -> Infallible {
         let mut all = Shard { proposer, shard, times: Times::default() };
         let mut looked_at_all: Option<Instant> = None;
         loop {
-            let _ = timeout(all.rest(), news.come()).await;
+            let _ = timeout_at(next_beat(all.rest()), news.come()).await;
             // A busy shard may lose changes again and again, and each time all its accounts are looked at.
-            let changed = news.take(looked_at_all.is_none_or(|at| at.elapsed() >= SNOOZE_LOOK_AGAIN_WAIT));
+            let changed = news.take(looked_at_all.is_none_or(|at| at.elapsed() + BEAT >= SNOOZE_LOOK_AGAIN_WAIT));
             all.times.look_at_once(changed.accounts.iter().copied());
             if changed.is_any {
                 looked_at_all = Some(Instant::now());

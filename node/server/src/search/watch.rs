@@ -32,7 +32,7 @@ pub async fn run((cluster, shared): (Cluster, Arc<Shared>), job: JobHandle) -> I
                 job.spawn(move |_| report(cluster.clone(), shard, shared.clone()))
             });
         }
-        tokio::time::sleep(INDEXED_SHARDS_INTERVAL).await;
+        cluster::runtime::beat(INDEXED_SHARDS_INTERVAL).await;
     }
 }
 

@@ -15,7 +15,7 @@ pub async fn reload_when_changed((tls, files): (Tls, CertificateFiles), job: Job
     loop {
         let asked = tokio::select! {
             _ = hangup.recv() => true,
-            () = tokio::time::sleep(CERTIFICATE_POLL_INTERVAL) => false,
+            () = cluster::runtime::beat(CERTIFICATE_POLL_INTERVAL) => false,
         };
         let now = files.modified();
         if !asked && now == seen {

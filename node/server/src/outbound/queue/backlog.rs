@@ -9,7 +9,7 @@ use mail::runner::JobHandle;
 use model::queue::view::{self, Backlog};
 use model::{GroupId, ReadError, UnixMillis};
 use std::sync::Arc;
-use tokio::time::{Instant, sleep};
+use tokio::time::Instant;
 use tokio_util::task::TaskTracker;
 
 /// Never ends. `attempts` are the deliveries under way.
@@ -27,7 +27,7 @@ pub(super) async fn count((worker, attempts): (Arc<Worker>, TaskTracker), job: J
             queue.oldest.set(oldest.unwrap_or(0));
             job.report(Ok(()));
         }
-        sleep(QUEUE_COUNT_INTERVAL.max(began.elapsed() * QUEUE_COUNT_TIME_PART)).await;
+        cluster::runtime::beat(QUEUE_COUNT_INTERVAL.max(began.elapsed() * QUEUE_COUNT_TIME_PART)).await;
     }
 }
 
