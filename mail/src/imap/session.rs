@@ -5,10 +5,15 @@ mod acl;
 mod appending;
 mod changing;
 mod guest;
+mod identities;
 mod limits;
 mod listing;
+mod news;
 mod selected;
 mod selecting;
+
+pub use identities::Identities;
+pub use news::News;
 
 use super::account_watch::AccountWatch;
 use super::fetch_run::FetchRun;
@@ -20,7 +25,7 @@ use super::sort_thread::Sort;
 use super::staleness::Behind;
 use super::views;
 use crate::accounts::Account;
-use crate::auth::passwords::{AuthError, Passwords};
+use crate::auth::passwords::AuthError;
 use crate::delegation::{Call, Target};
 use crate::mailbox::Mailboxes;
 use appending::Appending;
@@ -40,41 +45,6 @@ use selected::Selected;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Who users are, and whose mailboxes they use.
-pub trait Identities: Send + Sync {
-    /// The account of a client that has proven its name.
-    ///
-    /// # Errors
-    /// See [`AuthError`].
-    fn proven(&self, username: &str) -> Result<Account, AuthError>;
-
-    /// The account with this address, disabled or not.
-    ///
-    /// # Errors
-    /// When the directory cannot be read.
-    fn by_address(&self, address: &str) -> Result<Option<Account>, ReadError>;
-
-    /// The account with this id, disabled or not.
-    ///
-    /// # Errors
-    /// When the directory cannot be read.
-    fn by_id(&self, account: AccountId) -> Result<Option<Account>, ReadError>;
-}
-
-impl Identities for Passwords {
-    fn proven(&self, username: &str) -> Result<Account, AuthError> {
-        Passwords::proven(self, username)
-    }
-
-    fn by_address(&self, address: &str) -> Result<Option<Account>, ReadError> {
-        self.account_by_address(address)
-    }
-
-    fn by_id(&self, account: AccountId) -> Result<Option<Account>, ReadError> {
-        self.account_by_id(account)
-    }
-}
-
 /// A session's store.
 pub struct MailboxSession {
     pub(super) mailboxes: Mailboxes,
@@ -91,15 +61,6 @@ pub struct MailboxSession {
     watch: Option<AccountWatch>,
 }
 
-/// What a session hears of.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct News {
-    /// Of the selected folder, or it may have some.
-    pub folder: bool,
-    /// Of the account that it watches.
-    pub account: bool,
-}
-
 type Answer = Result<Reply, StoreError>;
 
 impl MailboxSession {
@@ -108,53 +69,6 @@ impl MailboxSession {
         let behind = Behind::default();
         let (user, owner, selected, appends, watch) = (None, None, None, None, None);
         MailboxSession { mailboxes, identities, user, owner, selected, appends, behind, watch }
-    }
-
-    /// Waits for news of the selected folder and of the account if it is watched, or until a lost quorum is back, which may bring
-    /// some; for ever when there is nothing to hear of. Cancel-safe.
-    pub async fn news(&mut self) -> News {
-        let (hears_folder, hears_account) = (self.selected.is_some(), self.watch.is_some());
-        let owner = self.owner.as_ref().filter(|_| self.behind.awaits_quorum() && (hears_folder || hears_account));
-        let is_back = async {
-            match owner {
-                // Boxed: it is rare, and every idle session would hold room for it.
-                Some(owner) => Box::pin(self.mailboxes.proposer.cluster.quorum_back(owner.shard)).await,
-                None => std::future::pending().await,
-            }
-        };
-        let of_folder = async {
-            match &mut self.selected {
-                Some(selected) => selected.news().await,
-                None => std::future::pending().await,
-            }
-        };
-        let of_account = async {
-            match &mut self.watch {
-                Some(watch) => watch.news().await,
-                None => std::future::pending().await,
-            }
-        };
-        tokio::select! {
-            biased;
-            () = of_folder => News { folder: true, account: false },
-            () = of_account => News { folder: false, account: true },
-            () = is_back => {
-                self.behind.quorum_is_back();
-                News { folder: hears_folder, account: hears_account }
-            }
-        }
-    }
-
-    /// What there was to hear of, as [`Self::news`] has it, since this was last asked.
-    pub fn take_news(&mut self) -> News {
-        let is_back = self.behind.awaits_quorum() && !self.has_lost_quorum();
-        if is_back {
-            self.behind.quorum_is_back();
-        }
-        News {
-            folder: self.selected.as_mut().is_some_and(|selected| selected.take_news() || is_back),
-            account: self.watch.as_mut().is_some_and(|watch| watch.take_news() || is_back),
-        }
     }
 
     /// Whether the client is to be told now that what it sees may be out of date: once, until that is over, and whenever it

@@ -16,6 +16,7 @@ pub mod section {
 }
 
 /// One setting.
+#[derive(Clone)]
 pub struct Definition {
     /// Its flag, and its key in files.
     pub name: &'static str,

@@ -99,7 +99,7 @@ impl Values {
     /// # Errors
     /// The first wrong value or combination, without secrets.
     pub fn checked(texts: &SettingTexts) -> Result<Values, String> {
-        for setting in TABLE {
+        for setting in TABLE.iter() {
             texts.get(setting.name).map_or(Ok(()), |items| setting.check(items))?;
         }
         let values = Values::parsed(texts).with_routing();
@@ -126,7 +126,7 @@ impl Values {
     /// Skips what only a later release understands.
     pub(crate) fn parsed(texts: &SettingTexts) -> Values {
         let mut values = Values::default();
-        for setting in TABLE {
+        for setting in TABLE.iter() {
             let given = texts.get(setting.name).into_iter().flatten().map(String::as_str);
             for item in setting.default.into_iter().chain(given) {
                 if let Err(reason) = (setting.read)(&mut values, item) {

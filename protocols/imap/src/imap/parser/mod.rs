@@ -18,6 +18,7 @@ pub mod partial;
 pub mod quota;
 pub mod search;
 mod search_fuzzy;
+mod search_keys;
 mod search_nesting;
 pub mod select;
 pub mod sequence;
