@@ -128,7 +128,7 @@ impl Mailboxes {
             let before = list.0.get(&grantee).copied().unwrap_or_default();
             list.set(grantee.clone(), Grant { allowed: rights, ..before });
         };
-        self.change_acl(owner, folder, edit).await?;
+        self.change_acl(owner, folder, &other, edit).await?;
         self.note_sharing(owner, &other, folder).await?;
         Ok(Reply::Done)
     }

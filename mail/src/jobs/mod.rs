@@ -14,6 +14,7 @@ mod reaper;
 mod removed_accounts;
 mod retention;
 pub mod salvage;
+mod sharing_hints;
 pub mod snooze;
 mod timestamp;
 mod withheld_expiry;
@@ -67,7 +68,7 @@ pub struct Jobs {
 /// The pauses of the periodic jobs. The default is that of a node; the simulation has shorter ones.
 #[derive(Clone, Copy, Debug)]
 pub struct Intervals {
-    /// Between scans of the led shards for mailboxes of removed accounts.
+    /// Between scans of the led shards for mailboxes of removed accounts, and for missing sharing hints.
     pub orphan_scan: Duration,
     /// Between scans for domains without DKIM keys.
     pub missing_dkim_keys: Duration,
@@ -108,6 +109,10 @@ impl Jobs {
         let scans = Schedule::every(intervals.orphan_scan);
         runner.repeat("retired-accounts", Directory, scans, proposer.clone(), |proposer, _| {
             retention::forget_accounts(proposer).boxed()
+        });
+        let scans = Schedule::every(intervals.orphan_scan).promptly().backing_off(intervals.orphan_scan);
+        runner.repeat("sharing-hints", Shards, scans, proposer.clone(), |proposer, shard| {
+            sharing_hints::round(proposer, shard).boxed()
         });
         let scans = Schedule::every(intervals.orphan_scan).promptly().backing_off(intervals.orphan_scan);
         runner.repeat("removed-accounts", Shards, scans, proposer, |proposer, shard| {

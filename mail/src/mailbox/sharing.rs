@@ -1,5 +1,9 @@
-//! Changes the access control lists of mailboxes, and keeps hints for those who are named there. The lists are the
-//! truth ([`model::mailbox::sharing`]); a hint only says where to look.
+//! Changes the access control lists of mailboxes, and finds the owners who may share with a user. The lists are the
+//! truth ([`model::mailbox::sharing`]); a hint (`hints`) only says where to look.
+
+mod hints;
+#[cfg(test)]
+mod tests;
 
 use super::metadata::{id, orphans};
 use super::{Mailboxes, broken};
@@ -7,18 +11,17 @@ use crate::accounts::Account;
 use crate::delegation::{Kinds, Query};
 use crate::limits::PROPOSAL_DEADLINE;
 use crate::quota::read_directory;
-use crate::replication::propose::propose_until;
 use bytes::Bytes;
+use cluster::runtime::timeout;
 use faults::Fault;
-use model::directory::registry;
-use model::directory::{DirectoryCommand, groups, tenants};
+use model::directory::{groups, registry, tenants};
 use model::limits::ACL_ENTRIES_MAX;
-use model::mailbox::journal::Kind;
-use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectRow};
-use model::mailbox::sharing::{Acl, Grantee, is_shared_with};
-use model::{AccountId, Command, FolderId, GroupId, Read, ReadError, codec};
+use model::mailbox::MailboxCommand;
+use model::mailbox::journal::{self, Kind};
+use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult, ObjectRow};
+use model::mailbox::sharing::{Acl, Grantee};
+use model::{AccountId, FolderId, GroupId, ModSeq, Read, ReadError, Reply, codec};
 use protocols::imap::store::StoreError;
-use protocols::limits::jmap::TRIES_MAX;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -45,46 +48,69 @@ impl Other {
     }
 }
 
-/// The list of a folder, and the ids of lists whose folders are gone.
 #[derive(Serialize, Deserialize)]
 struct StoredAcl {
     account: AccountId,
     folder: FolderId,
 }
 
+/// What a change of one folder's list is derived from.
+#[derive(Serialize, Deserialize)]
+struct Stored {
+    folder: FolderId,
+    row: Option<ObjectRow>,
+    /// The ids of lists whose folders are gone.
+    gone: Vec<Vec<u8>>,
+    /// Of all lists of the account.
+    state: ModSeq,
+}
+
 impl Query for StoredAcl {
     const KIND: &'static str = "mailbox.stored-acl";
-    type Answer = (Option<ObjectRow>, Vec<Vec<u8>>);
+    type Answer = Stored;
 
     fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
-        let row = object::object(from, self.account, Kind::ACL, &id(self.folder))?;
-        Ok((row, orphans(from, self.account, Kind::ACL)?))
+        let StoredAcl { account, folder } = self;
+        let state = journal::kind(from, account, Kind::ACL)?.state;
+        let row = object::object(from, account, Kind::ACL, &id(folder))?;
+        Ok(Stored { folder, row, gone: orphans(from, account, Kind::ACL)?, state })
     }
 }
 
-#[derive(Serialize, Deserialize)]
-struct IsShared {
-    account: AccountId,
-    grantee: Grantee,
-    folder: FolderId,
-}
-
-impl Query for IsShared {
-    const KIND: &'static str = "mailbox.is-shared";
-    type Answer = bool;
-
-    fn read(self, from: &dyn Read) -> Result<Self::Answer, ReadError> {
-        is_shared_with(from, self.account, &self.grantee, self.folder)
+impl Stored {
+    /// The changes that store the edited list, and whether they give `grantee` its first right in this folder. If so,
+    /// they apply only while no list of the account has changed.
+    fn edited(self, grantee: &Grantee, edit: impl Fn(&mut Acl)) -> Result<(ObjectChanges, bool), StoreError> {
+        let Stored { folder, row, gone, state } = self;
+        let changed = row.as_ref().map(|row| row.changed);
+        let mut acl: Acl =
+            row.map_or(Ok(Acl::default()), |row| codec::decode(&row.value)).map_err(|error| broken(&error))?;
+        let was_allowed = acl.allows(grantee);
+        edit(&mut acl);
+        if acl.0.len() > ACL_ENTRIES_MAX {
+            return Err(StoreError::Limit);
+        }
+        let is_grant = !was_allowed && acl.allows(grantee);
+        let value = Bytes::from(codec::encode(&acl));
+        let action = match changed {
+            None => ObjectAction::Create(value),
+            unchanged_since => ObjectAction::Update { value, unchanged_since },
+        };
+        let gone = gone.into_iter().map(|id| ObjectChange { id, action: ObjectAction::Destroy });
+        let changes = gone.chain([ObjectChange { id: id(folder), action }]).collect();
+        Ok((ObjectChanges { kind: Kind::ACL, if_in_state: is_grant.then_some(state), changes }, is_grant))
     }
 }
 
 pub(super) fn add_kinds(kinds: &mut Kinds) {
     kinds.query::<StoredAcl>();
-    kinds.query::<IsShared>();
+    hints::add_kinds(kinds);
 }
 
 impl Mailboxes {
-    /// Changes the access control list of a mailbox. [`Mailboxes::note_sharing`] must follow.
+    /// Changes the access control list of a mailbox. `edit` may add rights for `other` only, whose hint is written
+    /// first. [`Mailboxes::note_sharing`] should follow. Retries are limited by time, not by number, because concurrent
+    /// grants succeed one at a time.
     ///
     /// # Errors
     /// `Limit` when it has too many entries; else as [`Mailboxes::change`].
@@ -92,74 +118,38 @@ impl Mailboxes {
         &self,
         owner: &Account,
         folder: FolderId,
+        other: &Other,
         edit: impl Fn(&mut Acl),
     ) -> Result<(), StoreError> {
-        for _ in 0..TRIES_MAX {
-            let (row, gone) = self.delegator.query(owner, StoredAcl { account: owner.id, folder }).await?;
-            let changed = row.as_ref().map(|row| row.changed);
-            let mut acl: Acl =
-                row.map_or(Ok(Acl::default()), |row| codec::decode(&row.value)).map_err(|error| broken(&error))?;
-            edit(&mut acl);
-            if acl.0.len() > ACL_ENTRIES_MAX {
-                return Err(StoreError::Limit);
-            }
-            let value = Bytes::from(codec::encode(&acl));
-            let action = match changed {
-                None => ObjectAction::Create(value),
-                unchanged_since => ObjectAction::Update { value, unchanged_since },
-            };
-            let gone = gone.into_iter().map(|id| ObjectChange { id, action: ObjectAction::Destroy });
-            let changes = gone.chain([ObjectChange { id: id(folder), action }]).collect();
-            if self.change_objects(owner, Kind::ACL, changes).await? {
-                return Ok(());
-            }
-        }
-        Err(StoreError::Unavailable)
+        let changed = timeout(PROPOSAL_DEADLINE, Box::pin(self.retry_change_acl(owner, folder, other, edit))).await;
+        changed.unwrap_or(Err(StoreError::Unavailable))
     }
 
-    /// Notes whether an owner shares anything with a grantee. To be called after each change of a `folder`'s list, so
-    /// that the last of several concurrent calls sees the final state. It restores a hint that it removed in error.
-    ///
-    /// # Errors
-    /// As [`Mailboxes::change_acl`].
-    pub(crate) async fn note_sharing(
+    async fn retry_change_acl(
         &self,
         owner: &Account,
-        other: &Other,
         folder: FolderId,
+        other: &Other,
+        edit: impl Fn(&mut Acl),
     ) -> Result<(), StoreError> {
-        let is_shared = || {
-            let (account, grantee) = (owner.id, other.grantee());
-            self.delegator.query(owner, IsShared { account, grantee, folder })
-        };
-        if !is_shared().await? {
-            self.hint(owner, other, false).await?;
-            if !is_shared().await? {
-                return Ok(());
+        let account = owner.id;
+        loop {
+            let stored = self.delegator.query(owner, StoredAcl { account, folder }).await?;
+            let (changes, is_grant) = stored.edited(&other.grantee(), &edit)?;
+            if is_grant {
+                self.renew_hint(owner, other).await?;
+            }
+            match self.change(owner, MailboxCommand::Objects { account, changes }).await {
+                Ok(Reply::Objects { results, .. }) => match results.last() {
+                    Some(ObjectResult::Done) => return Ok(()),
+                    Some(ObjectResult::Stale | ObjectResult::Exists | ObjectResult::NotFound) => {}
+                    _ => return Err(StoreError::Limit),
+                },
+                Ok(_) => return Err(StoreError::Internal),
+                Err(StoreError::Stale) => {}
+                Err(error) => return Err(error),
             }
         }
-        self.hint(owner, other, true).await
-    }
-
-    async fn hint(&self, owner: &Account, other: &Other, exists: bool) -> Result<(), StoreError> {
-        let hints = match other {
-            Other::Account(account) => {
-                let action = if exists { ObjectAction::Create(Bytes::new()) } else { ObjectAction::Destroy };
-                let change = ObjectChange { id: owner.id.0.to_be_bytes().to_vec(), action };
-                // It may be as it should be already.
-                return self.change_objects(account, Kind::SHARED_BY, vec![change]).await.map(drop);
-            }
-            Other::Anyone => registry::SHARED_WITH_ANYONE,
-            Other::Group(name) => registry::shared_with_group(name),
-        };
-        let (name, value) = (hints.of(owner.id), exists.then(|| "yes".to_owned().into()));
-        let command = Command::Directory(DirectoryCommand::SetSetting { name, value });
-        let (cluster, operation) = (&self.proposer.cluster, self.proposer.operation());
-        let noted = propose_until(cluster, GroupId::DIRECTORY, operation, command, PROPOSAL_DEADLINE).await;
-        noted.map(drop).map_err(|error| {
-            tracing::warn!(%error, "failed to record mailbox sharing");
-            StoreError::Unavailable
-        })
     }
 
     /// Whether the two accounts are of one tenant. If not, no access control list gives one of them any right.

@@ -41,7 +41,7 @@ impl MailboxSession {
                     *part = changed(*part, mode, rights);
                     acl.set(grantee.clone(), grant);
                 };
-                self.mailboxes.change_acl(&owner, folder, edit).await?;
+                self.mailboxes.change_acl(&owner, folder, &other, edit).await?;
                 self.mailboxes.note_sharing(&owner, &other, folder).await?;
                 Ok(Reply::Done)
             }
