@@ -12,7 +12,7 @@ trap 'kill $node; wait; rm -rf "$work"' EXIT
 until "$binary" status > /dev/null 2>&1; do sleep 0.2; done
 
 add() {
-  printf 'From bob@example.net Thu Jan  1 00:00:00 2026\nSubject: %s\n\n%s\n' "$1" "$1" > INBOX
+  printf 'From bob@example.net Thu Jan  1 00:00:00 2026\nSubject: %s\n\n%s\n\n' "$1" "$1" > INBOX
   "$binary" import mbox ann@example.org INBOX
 }
 echo "three of a kind" | "$binary" account add ann@example.org --password-stdin

@@ -387,7 +387,7 @@ def node(binary: Binary) -> Iterator[str]:
         "contacts.vcf": "BEGIN:VCARD\nVERSION:3.0\nFN:Bob\nEND:VCARD\n",
         "identities.json": json.dumps({"email": ANN, "signature": "Ann"}),
         "junk.eml": "From: bob@example.net\n\ntext\n",
-        "mail.mbox": "From bob@example.net Thu Jan  1 00:00:00 2026\nSubject: imported\n\ntext\n",
+        "mail.mbox": "From bob@example.net Thu Jan  1 00:00:00 2026\nSubject: imported\n\ntext\n\n",
     }
     for name, text in files.items():
         (binary.directory / name).write_text(text)

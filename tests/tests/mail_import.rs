@@ -16,6 +16,12 @@ fn text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
+/// An import would wait for a new mbox file with an incomplete end.
+fn write_old(path: &Path, text: &str) {
+    fs::write(path, text).unwrap();
+    fs::File::open(path).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+}
+
 fn write(root: &Path, path: &str, bytes: impl AsRef<[u8]>) {
     let path = root.join(path);
     fs::create_dir_all(path.parent().unwrap()).unwrap();
@@ -187,7 +193,7 @@ fn a_truncated_message_is_replaced_after_the_account_was_renamed() {
     let directory = tempfile::tempdir().unwrap();
     let (node, path) = (node(directory.path()), directory.path().join("inbox"));
     let import = |address: &str, body: &str| {
-        fs::write(&path, format!("From a {DATE}\nSubject: grows\n\n{body}")).unwrap();
+        write_old(&path, &format!("From a {DATE}\nSubject: grows\n\n{body}"));
         report(&node, &["import", "mbox", address, path.to_str().unwrap()]);
     };
     import("ann@example.org", "first\nsec");
@@ -262,7 +268,7 @@ fn an_mbox_file_that_was_cut_is_copied_as_far_as_it_goes() {
     let node = node(directory.path());
     let file = directory.path().join("list.mbox");
     let good = format!("From ann {DATE}\nStatus: RO\nSubject: one\n\n>From me\n\n");
-    fs::write(&file, format!("{good}From ann {DATE}\nSubject: two\n\ncu")).unwrap();
+    write_old(&file, &format!("{good}From ann {DATE}\nSubject: two\n\ncu"));
     let import = ["import", "mbox", "ann@example.org", file.to_str().unwrap(), "--folder", "Lists/Old"];
     let (cut, code) = report(&node, &import);
     assert_eq!((counts(&cut), code), ([2, 0, 1], 1), "{cut}");
@@ -272,7 +278,7 @@ fn an_mbox_file_that_was_cut_is_copied_as_far_as_it_goes() {
     assert!(imap.ok("FETCH 1 BODY[TEXT]").unwrap().text().contains("\r\nFrom me\r\n"));
     fs::write(&file, good.replace("RO", "O")).unwrap();
     assert_eq!(counts(&report(&node, &import).0), [0, 1, 0]);
-    fs::write(&file, "no mail").unwrap();
+    write_old(&file, "no mail");
     let failed = node.cli(&import);
     assert!(failed.status.code() == Some(2) && text(&failed.stderr).contains("is not an mbox file"), "{failed:?}");
 }

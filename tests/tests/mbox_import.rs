@@ -36,6 +36,8 @@ impl World {
     fn write(&self, path: &str, bytes: impl AsRef<[u8]>) {
         fs::create_dir_all(self.path(path).parent().unwrap()).unwrap();
         fs::write(self.path(path), bytes).unwrap();
+        // An import waits for a new file with an incomplete end.
+        fs::File::open(self.path(path)).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
     }
 
     fn shell(&self, script: &str) {
@@ -221,4 +223,36 @@ fn a_grown_message_replaces_its_beginning_and_one_that_begins_alike_does_not() {
     let mut kept = world.mail(BOB);
     kept.sort();
     assert_eq!(kept, ["INBOX: last", "INBOX: lastelse\r\n", "INBOX: lastmore\r\n"]);
+}
+
+#[test]
+#[cfg(target_os = "linux")]
+fn an_import_waits_for_a_delivery_that_holds_the_lock() {
+    use rustix::fs::{FlockOperation, fcntl_lock, inotify};
+    use std::io::{Read, Write};
+    /// More than an import that does not wait needs to index a file.
+    const OPENINGS: usize = 12;
+    /// The events of one opening and closing.
+    const EVENT_BYTES: usize = 2 * 16;
+
+    let world = World::start();
+    let second = message("", "second");
+    let (half, rest) = second.split_at(second.len() - "xt\n\n".len());
+    // Its time is old, so only the lock shows the writer.
+    world.write("inbox", message("", "first") + half);
+    let mut file = fs::File::options().append(true).open(world.path("inbox")).unwrap();
+    fcntl_lock(&file, FlockOperation::LockExclusive).unwrap();
+    let mut events = fs::File::from(inotify::init(inotify::CreateFlags::CLOEXEC).unwrap());
+    let watched = inotify::WatchFlags::OPEN | inotify::WatchFlags::CLOSE_NOWRITE;
+    inotify::add_watch(&events, world.path("inbox"), watched).unwrap();
+    let rest = rest.to_owned() + &message("", "third");
+    let delivery = std::thread::spawn(move || {
+        // The import opens the file for each look at the lock.
+        events.read_exact(&mut [0; OPENINGS * EVENT_BYTES]).unwrap();
+        file.write_all(rest.as_bytes()).unwrap();
+        fcntl_lock(&file, FlockOperation::Unlock).unwrap();
+    });
+    world.import(&[ANN, "inbox", "--folder", "INBOX"], [3, 0, 0, 0], 0);
+    delivery.join().unwrap();
+    assert_eq!(world.mail(ANN), ["INBOX: first", "INBOX: second", "INBOX: third"]);
 }

@@ -64,7 +64,9 @@ pub const INDEX_COMMIT_INTERVAL: Duration = Duration::from_secs(3);
 pub const INDEX_GATHER: Duration = Duration::from_millis(500);
 /// Applied log entries per second from which indexing waits: a mailing or a migration, not everyday mail.
 pub const BURST_ENTRIES_PER_S: f64 = 50.0;
-/// For so long at most; then it indexes all that has come. Searches read the messages that are not indexed yet.
+/// How long that rate may be missed within a burst: one slow sync must not start indexing everything that has come.
+pub const BURST_GAP_MAX: Duration = Duration::from_millis(1_500);
+/// Indexing waits so long at most; then it indexes all that has come. Searches read messages that are not indexed yet.
 pub const INDEX_DELAY_MAX: Duration = Duration::from_secs(30);
 /// How long there is nothing to index before the memory for it is freed.
 pub const INDEX_IDLE_WAIT: Duration = Duration::from_secs(60);
@@ -245,6 +247,12 @@ pub const TRANSFER_PAGE_UIDS: u32 = 10_000;
 pub const MBOX_BATCH_MESSAGES: usize = 256;
 /// An older `.lock` file beside an mbox is left over from a crash, as by Postfix's `stale_lock_time`.
 pub const MBOX_LOCK_STALE: Duration = Duration::from_secs(500);
+/// An mbox with an incomplete end is imported once it has not changed for so long. A copy or download pauses less.
+pub const MBOX_QUIET: Duration = Duration::from_secs(5);
+/// How long an import waits for an mbox that is locked or changing. A delivery takes far less.
+pub const MBOX_WAIT_MAX: Duration = Duration::from_secs(30);
+/// How often it checks that file meanwhile; a lock can only be polled.
+pub const MBOX_WAIT_INTERVAL: Duration = Duration::from_millis(100);
 /// An mbox that has not changed for so long is not half written, even as a copy of a live host that will be refreshed.
 pub const MBOX_SETTLED: Duration = Duration::from_secs(24 * 3600);
 /// Bytes that are read after a seek in an mbox file: a small message and the header of the next.

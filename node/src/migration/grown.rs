@@ -1,6 +1,7 @@
 //! Nothing in an mbox file shows for sure that its last message is complete. So that message is recorded
 //! ([`super::tails`]) before it is stored, and a rerun that finds it longer replaces the truncated copy. The rerun
-//! knows the file by its path alone: another file may have the same messages.
+//! knows the message by its date and the file's path, since another file may have the same messages. One that lacks
+//! the closing empty line is also known by its offset alone: its date may be cut off, and a better copy be elsewhere.
 //!
 //! The copy need not be a beginning of the whole message: it may end in half a separator, quote or state field. So the
 //! bytes of the file that it was decoded from are recorded too, and the rerun also compares those.
@@ -65,22 +66,20 @@ impl Growth {
         tails::key(self.folder, date, self.place.as_bytes())
     }
 
-    /// Under which the length of its fingerprint is found.
-    fn length_key(&self, date: Option<i64>, span: Span) -> FolderKey {
-        tails::key(self.key(date), date, &[span as u8])
-    }
-
-    fn fingerprint_key(&self, date: Option<i64>, span: Span, fingerprint: &Fingerprint) -> FolderKey {
-        tails::key(self.length_key(date, span), date, &fingerprint.hash)
+    /// The keys of the places where a tail with this date and offset is compared, each with the bytes that count.
+    fn anchors(&self, date: Option<i64>, offset: Option<u64>) -> Vec<(FolderKey, Span)> {
+        let by_path = SPANS.map(|span| (tails::key(self.key(date), date, &[span as u8]), span));
+        let by_offset = offset.map(|offset| (tails::key(self.folder, None, &offset.to_be_bytes()), Span::Whole));
+        by_path.into_iter().chain(by_offset).collect()
     }
 
     /// All under which this tail is recorded.
     fn keys(&self, source: &mut dyn Source, tail: &Item) -> Result<Vec<FolderKey>, Stop> {
         let mut keys = vec![self.key(tail.date)];
-        for span in SPANS {
+        let offset = source.extent(tail).filter(|extent| extent.is_unclosed).map(|extent| extent.offset);
+        for (anchor, span) in self.anchors(tail.date, offset) {
             if let Some(fingerprint) = source.fingerprint(tail, span, None)? {
-                keys.push(tails::with_length(self.length_key(tail.date, span), fingerprint.bytes));
-                keys.push(self.fingerprint_key(tail.date, span, &fingerprint));
+                keys.extend([tails::with_length(anchor, fingerprint.bytes), fingerprint_key(anchor, &fingerprint)]);
             }
         }
         Ok(keys)
@@ -89,11 +88,13 @@ impl Growth {
     /// Begins a batch.
     pub fn compare(&mut self, tails: &Tails, source: &mut dyn Source, batch: &[Item]) -> Result<(), Stop> {
         self.undecoded.clear();
-        for (item, span) in batch.iter().flat_map(|item| SPANS.map(|span| (item, span))) {
-            for bytes in tails.lengths(self.length_key(item.date, span)) {
-                let Some(fingerprint) = source.fingerprint(item, span, Some(bytes))? else { continue };
-                let key = self.fingerprint_key(item.date, span, &fingerprint);
-                self.undecoded.entry(item.at).or_default().extend(tails.find(key).map(|(hash, _)| hash));
+        for item in batch {
+            for (anchor, span) in self.anchors(item.date, source.extent(item).map(|extent| extent.offset)) {
+                for bytes in tails.lengths(anchor) {
+                    let Some(fingerprint) = source.fingerprint(item, span, Some(bytes))? else { continue };
+                    let found = tails.find(fingerprint_key(anchor, &fingerprint));
+                    self.undecoded.entry(item.at).or_default().extend(found.map(|(hash, _)| hash));
+                }
             }
         }
         Ok(())
@@ -140,6 +141,10 @@ impl Growth {
         let gone = self.wholes.iter().filter(|(tail, _)| !self.unchanged.contains(*tail));
         gone.map(|(tail, whole)| (*tail, *whole)).collect()
     }
+}
+
+fn fingerprint_key(anchor: FolderKey, fingerprint: &Fingerprint) -> FolderKey {
+    tails::key(anchor, None, &fingerprint.hash)
 }
 
 impl Intake {
@@ -257,8 +262,9 @@ mod tests {
     /// As an import of a file with this text: what it has followed, the hashes of the messages, and the new record.
     fn import(path: &Path, text: &str, tails: &Tails) -> (Growth, Vec<Digest>, Tails) {
         std::fs::write(path, text).unwrap();
+        std::fs::File::open(path).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
         let (mut source, mut report) = (MboxSource::open(path, None, None).unwrap(), Report::default());
-        let (mut growth, mut hashes, mut recorded, mut size) = (enter("a"), Vec::new(), Tails::default(), 0);
+        let (mut growth, mut hashes, mut recorded, mut size) = (enter(path), Vec::new(), Tails::default(), 0);
         let items = source.folders(&mut report).and_then(|_| source.items(0, &mut report)).unwrap_or_default();
         growth.compare(tails, &mut source, &items).unwrap();
         let read = source.read(0, &items, &mut |item, offer| {
@@ -307,6 +313,18 @@ mod tests {
     }
 
     #[test]
+    fn an_unclosed_tail_is_replaced_under_another_path_and_without_its_date() {
+        let top = tempfile::tempdir().unwrap();
+        let second = "From - \nX-Mozilla-Status: 0001\nSubject: B\nDate: Sun, 13 Sep 2020 12:26:41 +0000\n\nmore\n\n";
+        let text = [FIRST, second].concat();
+        for cut in ["ject: B", "Sep 2020 12", "re\n\n"].map(|rest| text.rfind(rest).unwrap()) {
+            let (_, stored, tails) = import(&top.path().join("a.mbox"), &text[..cut], &Tails::default());
+            let (growth, wholes, _) = import(&top.path().join("b.mbox"), &text, &tails);
+            assert_eq!(growth.grown(), BTreeMap::from([(stored[stored.len() - 1], wholes[stored.len() - 1])]));
+        }
+    }
+
+    #[test]
     fn a_tail_stays_if_the_file_has_other_bytes_or_another_date() {
         let top = tempfile::tempdir().unwrap();
         let path = top.path().join("a.mbox");
@@ -322,7 +340,7 @@ mod tests {
         short(blake3::hash(message.as_bytes()).as_bytes())
     }
 
-    fn enter(path: &str) -> Growth {
+    fn enter(path: impl Into<PathBuf>) -> Growth {
         MboxStore { path: path.into(), passes: BTreeMap::new() }.enter(&[], [0; 8])
     }
 
@@ -359,7 +377,7 @@ mod tests {
     }
 
     #[test]
-    fn under_another_path_nothing_is_replaced() {
+    fn under_another_path_a_closed_tail_is_not_replaced() {
         assert_eq!(grown("who", "a", &["first", "whole"]).len(), 1);
         assert!(grown("who", "b", &["first", "whole"]).is_empty());
     }

@@ -48,7 +48,7 @@ mod tests {
         let (maildir, mail) = (top.path().join("Maildir"), top.path().join("mail"));
         fs::create_dir_all(maildir.join("cur")).unwrap();
         fs::create_dir(&mail).unwrap();
-        fs::write(mail.join("Work"), "From a Thu Jan  1 00:00:00 2026\nSubject: a\n\nold\n").unwrap();
+        fs::write(mail.join("Work"), "From a Thu Jan  1 00:00:00 2026\nSubject: a\n\nold\n\n").unwrap();
         let uid = top.path().metadata().unwrap().uid();
         for (owner, is_read) in [(Owner(uid), true), (Owner(uid + 1), false)] {
             assert_eq!(MaildirSource::open_owned(&maildir, owner).is_ok(), is_read);

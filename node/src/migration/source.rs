@@ -60,6 +60,15 @@ pub enum Span {
     WithoutState,
 }
 
+/// Where a message is in its mbox file.
+#[derive(Clone, Copy, Debug)]
+pub struct Extent {
+    /// Of its separator.
+    pub offset: u64,
+    /// The file ends in it, without the closing empty line.
+    pub is_unclosed: bool,
+}
+
 /// Of undecoded bytes of an mbox file.
 pub struct Fingerprint {
     /// How many they are.
@@ -145,6 +154,11 @@ pub trait Source {
 
     /// The files whose last message may be half written, if the source looks for such.
     fn unfinished(&self) -> Option<&Unfinished> {
+        None
+    }
+
+    /// Of a message of the last batch. `None` if the source is no mbox.
+    fn extent(&self, _item: &Item) -> Option<Extent> {
         None
     }
 

@@ -14,6 +14,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::SystemTime;
 use unicode_normalization::UnicodeNormalization;
 
 /// A file in a directory or archive.
@@ -37,8 +38,9 @@ pub enum Kind {
 }
 
 pub enum Content {
-    /// The file as it was listed. Mail that is appended later waits for the next run.
-    Disk { path: PathBuf, inode: (u64, u64), size: u64, owner: Option<Owner> },
+    /// The file as it was listed. Mail that is appended later waits for the next run. With `modified`, each read
+    /// fails after any other change.
+    Disk { path: PathBuf, inode: (u64, u64), size: u64, modified: Option<SystemTime>, owner: Option<Owner> },
     /// A range of the temporary file into which an archive was unpacked.
     Unpacked(Arc<File>, Range<u64>),
     /// Why it is not read.
@@ -53,7 +55,7 @@ impl MailFile {
         match &self.content {
             Content::Unread(reason) => Err(io::Error::other(reason.clone())),
             Content::Unpacked(file, range) => Ok((file.try_clone()?, range.clone())),
-            Content::Disk { path, inode, size, owner } => {
+            Content::Disk { path, inode, size, owner, .. } => {
                 // Its owner may have put a link or a pipe in its place.
                 let flags = OFlags::RDONLY | OFlags::NONBLOCK | OFlags::CLOEXEC;
                 let file = File::from(rustix::fs::open(path, flags, Mode::empty())?);
@@ -151,8 +153,8 @@ fn walk(directory: &Path, parents: &[String], owner: Option<Owner>, files: &mut 
 }
 
 fn on_disk(path: &Path, names: Vec<String>, metadata: &fs::Metadata, owner: Option<Owner>) -> MailFile {
-    let content =
-        Content::Disk { path: path.to_owned(), inode: (metadata.dev(), metadata.ino()), size: metadata.len(), owner };
+    let inode = (metadata.dev(), metadata.ino());
+    let content = Content::Disk { path: path.to_owned(), inode, size: metadata.len(), modified: None, owner };
     let mut file = MailFile { place: path.display().to_string(), names, kind: Kind::Other, content };
     match file.open().and_then(|(opened, _)| read_head(opened)) {
         Ok(head) => file.kind = Kind::of(&path.file_name().unwrap_or_default().to_string_lossy(), &head),

@@ -5,15 +5,12 @@ use super::super::brought::Unfinished;
 use super::super::report::Report;
 use super::files::{Content, Kind, MailFile};
 use super::reader::{Reader, changed};
-use node_server::limits::{MBOX_LOCK_STALE, MBOX_SETTLED};
+use super::writers::{age, dot_lock, ends_with_empty_line, is_locked, starts_message};
+use node_server::limits::MBOX_SETTLED;
 use protocols::mbox::Dialect;
-use rustix::fs::{FlockOperation, fcntl_lock, flock};
-use rustix::io::Errno;
-use std::fs::{File, Metadata};
+use std::fs::File;
 use std::io;
-use std::os::unix::fs::FileExt;
 use std::path::Path;
-use std::time::Duration;
 
 const BUSY: &str = "the last message waits, since the file is locked or growing; the next run that finds it free \
                     brings it";
@@ -38,7 +35,7 @@ pub fn cut(
     while let Some(entry) = reader.next_entry()? {
         last = Some(entry.start);
     }
-    if let (Some(last), Content::Disk { size, .. }) = (last, &mut file.content) {
+    if let (Some(last), Content::Disk { size, .. }) = (reader.overlong().or(last), &mut file.content) {
         unfinished.insert(file.place.clone(), std::mem::replace(size, last.offset));
         report.problem(format!("{}, line {}", file.place, last.line), reason);
     }
@@ -54,50 +51,24 @@ pub fn check_end(file: &MailFile) -> io::Result<()> {
 
 /// `size` is the listed one, and `was_same` says that an earlier run has found that size too.
 fn doubt(file: &File, path: &Path, size: u64, was_same: bool) -> io::Result<Option<&'static str>> {
-    let mut lock = path.as_os_str().to_owned();
-    lock.push(".lock");
     // Before the size: a writer that has unlocked since the listing has changed that.
-    let dot_lock = Path::new(&lock).symlink_metadata().ok();
-    let is_locked = is_write_locked(file) || dot_lock.as_ref().is_some_and(|lock| age(lock) < MBOX_LOCK_STALE);
+    let (has_dot_lock, is_busy) = (dot_lock(path).is_some(), is_locked(file, path));
     let now = file.metadata()?;
     Ok(if now.len() != size {
         (!starts_message(file, size)).then_some(BUSY)
-    } else if is_locked {
+    } else if is_busy {
         Some(BUSY)
     } else {
-        let is_closed = dot_lock.is_none() && ends_with_empty_line(file, size)?;
+        let is_closed = !has_dot_lock && ends_with_empty_line(file, size)?;
         (!is_closed && !was_same && age(&now) < MBOX_SETTLED).then_some(UNCLOSED)
     })
-}
-
-/// The shared locks that this takes end when the file is closed.
-fn is_write_locked(file: &File) -> bool {
-    let shared = FlockOperation::NonBlockingLockShared;
-    [fcntl_lock(file, shared), flock(file, shared)]
-        .iter()
-        .any(|tried| matches!(tried, Err(Errno::AGAIN | Errno::ACCESS)))
-}
-
-fn age(metadata: &Metadata) -> Duration {
-    metadata.modified().ok().and_then(|time| time.elapsed().ok()).unwrap_or_default()
-}
-
-fn starts_message(file: &File, offset: u64) -> bool {
-    let mut start = [0; 5];
-    file.read_exact_at(&mut start, offset).is_ok() && start == *b"From "
-}
-
-fn ends_with_empty_line(file: &File, size: u64) -> io::Result<bool> {
-    let mut end = [0; 3];
-    let Some(offset) = size.checked_sub(3) else { return Ok(false) };
-    file.read_exact_at(&mut end, offset)?;
-    Ok(matches!(end, [_, b'\n', b'\n'] | [b'\n', b'\r', b'\n']))
 }
 
 #[cfg(test)]
 mod tests {
     use super::super::super::{MboxSource, Source};
     use super::*;
+    use rustix::fs::{FlockOperation, flock};
     use std::fs;
     use std::time::SystemTime;
 
@@ -130,10 +101,19 @@ mod tests {
             assert_eq!(run(&path, &mut known), expected);
         }
         assert_eq!([run(&path, &mut known), run(&path, &mut known)], [(2, 0); 2]);
+        make_old(&path);
         let mut plain = MboxSource::open(&path, None, None).unwrap();
         assert_eq!(plain.folders(&mut Report::default()).unwrap()[0].messages, 2);
-        make_old(&path);
         assert_eq!(run(&path, &mut Unfinished::new()), (2, 0));
+    }
+
+    #[test]
+    fn a_message_waits_whole_if_it_was_cut_after_a_from_line_of_its_body() {
+        let top = tempfile::tempdir().unwrap();
+        let path = top.path().join("ann");
+        let outer = WHOLE.replace("Subject", "Content-Length: 999\nSubject");
+        fs::write(&path, [WHOLE, &outer, WHOLE.trim_end()].concat()).unwrap();
+        assert_eq!(run(&path, &mut Unfinished::new()), (1, 1));
     }
 
     #[test]

@@ -8,11 +8,12 @@ mod layout;
 mod live;
 mod positions;
 mod reader;
+mod writers;
 
 use super::brought::Unfinished;
 use super::owner::Owner;
 use super::report::Report;
-use super::source::{Fingerprint, Item, Offer, Source, SourceFolder, Span, Stop, Take, Taken};
+use super::source::{Extent, Fingerprint, Item, Offer, Source, SourceFolder, Span, Stop, Take, Taken};
 use chrono::{DateTime, Local};
 use files::MailFile;
 pub(super) use files::decode_name;
@@ -159,9 +160,11 @@ impl Source for MboxSource {
         self.has_folder_list = !exported.is_empty();
         let mut index = Index::new(self.destination.as_deref(), self.dialect);
         for (number, (mut file, folder)) in layout::arrange(listed, &exported, report).into_iter().enumerate() {
-            let cut =
-                self.unfinished.as_mut().map_or(Ok(()), |known| live::cut(&mut file, self.dialect, known, report));
-            match cut.and_then(|()| index.add(number, &file, &folder, report)) {
+            let ready = match &mut self.unfinished {
+                Some(known) => live::cut(&mut file, self.dialect, known, report),
+                None => writers::wait(&mut file, self.dialect, &mut writers::sleep),
+            };
+            match ready.and_then(|()| index.add(number, &file, &folder, report)) {
                 Err(error) if file.names.is_empty() => return Err(failed(&path, &error)),
                 Err(error) => report.problem(&file.place, error.to_string()),
                 Ok(()) => {}
@@ -198,6 +201,11 @@ impl Source for MboxSource {
     fn more_items(&mut self, folder: usize) -> Result<Vec<Item>, Stop> {
         self.batch = self.next_batch(folder)?;
         Ok(self.batch.iter().flat_map(|batch| &batch.entries).enumerate().map(item).collect())
+    }
+
+    fn extent(&self, item: &Item) -> Option<Extent> {
+        let batch = self.batch.as_ref()?;
+        Some(batch.reader.extent(batch.entries.get(item.at)?))
     }
 
     fn fingerprint(&mut self, item: &Item, span: Span, bytes: Option<u32>) -> Result<Option<Fingerprint>, Stop> {

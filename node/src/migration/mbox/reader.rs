@@ -1,20 +1,24 @@
 //! Feeds the scanner and the decoder from a file.
 
 use super::super::brought::short;
-use super::super::source::{Fingerprint, Span};
-use super::files::{Kind, MailFile};
+use super::super::source::{Extent, Fingerprint, Span};
+use super::files::{Content, Kind, MailFile};
+use super::writers::starts_message;
 use node_server::limits::{IMPORT_READ_BYTES, MBOX_SEEK_READ_BYTES};
 use protocols::mbox::{Decoder, Dialect, Entry, Position, Scanner};
 use std::fs::File;
 use std::io::{self, Read};
 use std::ops::Range;
 use std::os::unix::fs::FileExt;
+use std::time::SystemTime;
 
 /// See the module.
 pub struct Reader {
     file: File,
     /// Where the mbox is within the file.
     range: Range<u64>,
+    /// See [`Content::Disk`].
+    modified: Option<SystemTime>,
     scanner: Scanner,
     window: Vec<u8>,
     window_offset: u64,
@@ -30,7 +34,7 @@ pub struct Body<'a> {
 }
 
 pub fn changed() -> io::Error {
-    io::Error::other("the file changed during the import; close the program that uses it")
+    io::Error::other("the file changed during the import; close the program that uses it and run the import again")
 }
 
 impl Reader {
@@ -38,7 +42,18 @@ impl Reader {
         let (file, range) = mbox.open()?;
         let dialect = if mbox.kind == Kind::Message { Some(Dialect::Eml) } else { dialect };
         let scanner = Scanner::new(range.end - range.start, dialect);
-        Ok(Reader { file, range, scanner, window: Vec::new(), window_offset: 0 })
+        let modified = if let Content::Disk { modified, .. } = &mbox.content { *modified } else { None };
+        Ok(Reader { file, range, modified, scanner, window: Vec::new(), window_offset: 0 })
+    }
+
+    /// See [`Scanner::overlong`].
+    pub fn overlong(&self) -> Option<Position> {
+        self.scanner.overlong()
+    }
+
+    pub fn extent(&self, entry: &Entry) -> Extent {
+        let is_unclosed = entry.parts.last().is_some_and(|last| self.range.start + last.end == self.range.end);
+        Extent { offset: entry.start.offset, is_unclosed }
     }
 
     /// `None` at the end of the file.
@@ -102,10 +117,19 @@ impl Reader {
         let start = self.range.start + offset;
         self.window.resize((self.range.end - start).min(wanted as u64) as usize, 0);
         self.window_offset = offset;
-        self.file.read_exact_at(&mut self.window, start).map_err(|error| {
+        let read = self.file.read_exact_at(&mut self.window, start);
+        read.and_then(|()| self.check_unchanged()).map_err(|error| {
             self.window.clear();
             if error.kind() == io::ErrorKind::UnexpectedEof { changed() } else { error }
         })
+    }
+
+    /// Only further messages may have been appended.
+    fn check_unchanged(&self) -> io::Result<()> {
+        let Some(modified) = self.modified else { return Ok(()) };
+        let (now, end) = (self.file.metadata()?, self.range.end);
+        let is_same = if now.len() == end { now.modified()? == modified } else { starts_message(&self.file, end) };
+        if is_same { Ok(()) } else { Err(changed()) }
     }
 }
 

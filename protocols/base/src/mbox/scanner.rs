@@ -19,6 +19,8 @@ pub struct Scanner {
     /// The declared end that is being checked.
     probe: Option<u64>,
     open: Option<Message>,
+    #[serde(skip)]
+    overlong: Option<Position>,
 }
 
 /// The rest of a window. Its methods return `None` if it is too short to tell.
@@ -69,7 +71,14 @@ impl<'a> Window<'a> {
 impl Scanner {
     /// At the start of a file of `size` bytes. Without a dialect, it is inferred for each message.
     pub fn new(size: u64, dialect: Option<Dialect>) -> Scanner {
-        Scanner { size, dialect, at: Position { offset: 0, line: 1 }, is_mid_line: false, probe: None, open: None }
+        let at = Position { offset: 0, line: 1 };
+        Scanner { size, dialect, at, is_mid_line: false, probe: None, open: None, overlong: None }
+    }
+
+    /// The first message so far whose Content-Length reaches beyond the file. All later entries may be parts of it.
+    /// Seeking and serialising forget it.
+    pub fn overlong(&self) -> Option<Position> {
+        self.overlong
     }
 
     /// Continues at the [`Entry::start`] of a message of the same file, which is then found again.
@@ -147,6 +156,9 @@ impl Scanner {
         } else if uses_length && empty_line.trim_ascii().is_empty() {
             let body = self.at.offset + empty_line.len() as u64;
             message.declared_end = header.content_length().map(|length| body.saturating_add(length));
+            if message.declared_end.is_some_and(|end| end > self.size) {
+                self.overlong.get_or_insert(message.entry.start);
+            }
         }
         self.open = Some(message);
         Some(())
