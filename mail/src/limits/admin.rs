@@ -18,6 +18,10 @@ pub const SETUP_ADDRESSES_MAX: usize = 16;
 pub const TEST_MESSAGE_LIFETIME_MS: u64 = 3600 * 1000;
 /// Items in one page of a listing; the client asks for the next.
 pub const ADMIN_PAGE_ITEMS_MAX: usize = 1_000;
+/// Accounts whose scripts are searched for an address that changes hands, oldest first: one row scan each.
+pub const REDIRECT_SEARCH_ACCOUNTS_MAX: usize = 50_000;
+/// Bytes of scripts that such a search compiles: the command waits for it.
+pub const REDIRECT_SEARCH_BYTES_MAX: usize = 32 * 1024 * 1024;
 /// The text of a vacation reply that an administrator sets: ten pages, which fit an object however JSON escapes them.
 pub const VACATION_TEXT_BYTES_MAX: usize = 32 * 1024;
 /// Its subject: fits one line of a header (RFC 5322 section 2.1.1).

@@ -100,7 +100,7 @@ fn erase(txn: &mut dyn Txn, holding: Holding, account: AccountId) -> Result<(), 
         // They are not erased.
         Passkey | ApiToken | Alias | ListMember | ListSender | CatchAll | ForwardTarget | SendAsByOthers | Group => {}
         Route | Quota | SharedMark | Script | Redirect | Vacation | Contacts | Identities | Preferences | State => {}
-        PushSubscription | ShareGiven | ShareReceived | ScheduledMail | QueuedMail => {}
+        PushSubscription | ShareGiven | ShareReceived | ScheduledMail | QueuedMail | RedirectTarget => {}
     }
     Ok(())
 }

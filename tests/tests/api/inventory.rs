@@ -1,7 +1,11 @@
 //! What goes with a removed account or domain, and what comes back.
 
 use super::{Client, Server, run};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use serde_json::json;
+use std::io::{Read as _, Write as _};
+use std::net::TcpStream;
 use tests::cluster::PASSWORD;
 use tests::node::Node;
 
@@ -63,6 +67,30 @@ fn every_door_names_what_a_new_account_inherits() {
     assert_eq!(String::from_utf8_lossy(&imported.stderr).matches(named).count(), 2, "{imported:?}");
     assert!(said(node, "alias add five@example.org lea@example.org").contains(named));
     assert!(said(node, "account rename one@example.org six@example.org").contains(named));
+}
+
+#[test]
+fn a_script_that_redirects_to_an_address_is_named_when_it_changes_hands() {
+    let Server { node, admin, .. } = &Server::start();
+    ["lea@example.org", "max@example.org"].iter().for_each(|address| node.add_account(address, PASSWORD));
+    let mut sieve = TcpStream::connect(node.address("managesieve")).unwrap();
+    let (login, script) = (STANDARD.encode(format!("\0max@example.org\0{PASSWORD}")), "redirect \"Lea@example.org\";");
+    let put = format!("PUTSCRIPT \"on\" {{{}+}}\r\n{script}", script.len());
+    write!(sieve, "AUTHENTICATE \"PLAIN\" \"{login}\"\r\n{put}\r\nLOGOUT\r\n").unwrap();
+    sieve.read_to_end(&mut Vec::new()).unwrap();
+    for command in [
+        "account show lea@example.org",
+        "account remove lea@example.org",
+        "account add lea@example.org",
+        "account rename lea@example.org leah@example.org",
+        "alias remove lea@example.org",
+        "alias add lea@example.org leah@example.org",
+        "alias remove lea@example.org",
+    ] {
+        assert!(said(node, command).contains("the script \"on\" of max@example.org"), "{command}");
+    }
+    let added = admin.call("POST /accounts", json!({ "address": "lea@example.org" })).ok();
+    assert!(added["warnings"].to_string().contains("of max@example.org"), "{added}");
 }
 
 #[test]

@@ -138,9 +138,11 @@ async fn inherited(admin: &Admin, typed: Vec<String>) -> Result<AddressChange, A
                 free.push(address);
             }
         }
-        references::inherited(&directory, &cluster, &free)
+        references::inherited(&directory, &cluster, &free).map(|found| (found, free))
     });
-    let warnings = fitting(found.await?.into_iter().map(|(_, note)| note));
+    let (found, free) = found.await?;
+    let scripts = super::redirects::warnings(admin, &free, "already").await;
+    let warnings = fitting(found.into_iter().map(|(_, note)| note).chain(scripts));
     Ok(AddressChange { warnings, ..AddressChange::default() })
 }
 

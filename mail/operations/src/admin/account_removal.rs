@@ -55,6 +55,7 @@ async fn remove(admin: &Admin, name: &str) -> Result<RemovedAccount, AdminError>
     let departures::Departure { aliases, left, staying } =
         departures::leave(admin, (account, &address), is_retained).await?;
     still_there.extend(mentions::references(admin, &aliases)?.into_iter().chain(staying));
+    still_there.extend(super::redirects::references(admin, &aliases).await);
     // An interrupted removal may have left the mark on an account that is enabled by now.
     let mark = departure::was_disabled(account);
     if is_retained && services.directory.setting(&mark).map_err(unreadable)?.is_some() == found.enabled {

@@ -5,7 +5,7 @@ use super::errors::{explained, not_local, too_many_targets, unreadable};
 use super::paging::fitting;
 use super::routing::mentions;
 use super::send_as::parse_grant;
-use super::{Admin, references, withheld};
+use super::{Admin, redirects, references, withheld};
 use mail::directory::{Directory, login_name};
 use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail::recipients::Fanout;
@@ -51,6 +51,7 @@ async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AddressCh
     let wildcard = wildcard_warning(&address);
     // A script that repeats an alias decides nothing.
     let is_repeated = members(admin, &address)?.is_some_and(|old| old == targets);
+    let keeps_holder = members(admin, &address)?.is_some_and(|old| old.iter().any(|to| targets.contains(to)));
     let command = DirectoryCommand::SetAlias { address: address.clone(), targets: targets.clone() };
     let (reply, inherited) = admin.try_to_assign(command).await?;
     explained(reply, alias, &wording)?;
@@ -65,6 +66,9 @@ async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AddressCh
     change.warnings.extend(wildcard.into_iter().chain(handover).chain(inherited));
     change.warnings.extend(foreign_lists(admin, &address).await?);
     change.warnings.extend(mentions::warnings(admin, &address)?);
+    if !keeps_holder {
+        change.warnings.extend(redirects::warnings(admin, std::slice::from_ref(&address), "already").await);
+    }
     Ok(change)
 }
 
@@ -149,7 +153,8 @@ pub(super) async fn remove(admin: &Admin, alias: &str) -> Result<AddressChange, 
     } else {
         explained(reply, alias, &[(Refusal::NotFound, no_alias())])?;
     }
-    let left = left.into_iter().map(|by| by.name).chain(rules);
+    let scripts = redirects::references(admin, std::slice::from_ref(&list)).await;
+    let left = left.into_iter().map(|by| by.name).chain(rules).chain(scripts);
     let left = left.map(|by| Note { text: format!("{alias} is still referenced by {}", by.text), ..by });
     Ok(AddressChange { replaced, warnings: fitting(revoked.into_iter().chain(left)), ..AddressChange::default() })
 }

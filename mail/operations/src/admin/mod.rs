@@ -34,6 +34,7 @@ mod paging;
 mod password_link;
 mod queue;
 mod quota;
+mod redirects;
 mod references;
 mod rename;
 mod request;

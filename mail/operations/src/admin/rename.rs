@@ -61,6 +61,8 @@ pub(super) async fn set_address(admin: &Admin, typed_old: &str, typed_new: &str)
     let warning = format!("the quota of the new domain applies from now on; see: mailnode quota show {new}");
     warnings.extend((quota(&old)? != quota(&new)?).then(|| Note::new(warning, &[&new])));
     warnings.extend([mentions::warnings(admin, &old)?, mentions::warnings(admin, &new)?].concat());
+    warnings.extend(super::redirects::warnings(admin, std::slice::from_ref(&old), "still").await);
+    warnings.extend(super::redirects::warnings(admin, std::slice::from_ref(&new), "already").await);
     let (id, former, current) = (account.id, old.clone(), new.clone());
     warnings.extend(admin.read_directory(move |rows| left_behind(rows, id, &former, &current)).await?);
     renamed::move_subscriptions(admin.services.mailboxes.proposer(), &account, &old).await.map_err(interrupted)?;

@@ -138,6 +138,8 @@ holdings! {
     Group "group":                        Stays     Leaves   Kept    Returns  Lost     Omitted  Managed;
     /// A route or an archive rule that names its address.
     Route "route":                        Stays     Named    Named   Remained Remained Omitted  Untouched;
+    /// A script of another account sends to its address. Only that script's owner edits it.
+    RedirectTarget "redirect-target":     Stays     Named    Named   Remained Remained Omitted  Untouched;
     SendAs "send-as":                     Suspended Erased   Kept    Lost     Lost     Accounts Untouched;
     /// Set by an administrator.
     Forwarding "forwarding":              Named     Erased   Kept    Lost     Lost     Omitted  Untouched;

@@ -6,7 +6,7 @@ use crate::admin::auth::links;
 use crate::admin::errors::blocking;
 use crate::admin::paging::fitting;
 use crate::admin::routing::mentions;
-use crate::admin::{Admin, departures, leaver_mail, roles, sieve};
+use crate::admin::{Admin, departures, leaver_mail, redirects, roles, sieve};
 use mail::accounts::Account;
 use mail::auth::api_tokens;
 use mail_api::admin::{AdminError, Inventory, InventoryItem, Note};
@@ -40,7 +40,7 @@ pub(super) async fn show(admin: &Admin, name: &str, references_only: bool) -> Re
     Ok(Inventory { items: fitting(found.into_iter().map(item)), warnings: fitting(warnings) })
 }
 
-/// The holdings in the directory that are `wanted`, for a command that names them. It needs no shard.
+/// The holdings outside its shard that are `wanted`, for a command that names them. It works while shards are down.
 pub(in crate::admin) async fn named(
     admin: &Admin,
     account: &Account,
@@ -68,11 +68,15 @@ fn item((holding, text): (Holding, Note)) -> InventoryItem {
 async fn find(admin: &Admin, account: &Account, wanted: impl Fn(Holding) -> bool) -> Result<Found, AdminError> {
     let holdings = Vec::from_iter(Holding::ALL.iter().copied().filter(|holding| wanted(*holding)));
     let routes = mentions::references(admin, std::slice::from_ref(&account.address))?;
+    let scripts = match holdings.contains(&Holding::RedirectTarget) {
+        true => redirects::references(admin, std::slice::from_ref(&account.address)).await,
+        false => Vec::new(),
+    };
     let (id, address, now) = (account.id, account.address.clone(), admin.services.clock.now());
     let read = move |rows: &dyn Read| {
         let needs_ties = holdings.iter().any(|holding| holding.decisions().removal == Removal::Leaves);
         let ties = if needs_ties { ties::of(rows, id, &address)? } else { Vec::new() };
-        let (source, mut found) = (Source { rows, id, now, ties, routes }, Found::new());
+        let (source, mut found) = (Source { rows, id, now, ties, routes, scripts }, Found::new());
         for holding in holdings {
             found.extend(source.read(holding)?.into_iter().map(|note| (holding, note)));
         }
@@ -88,6 +92,7 @@ struct Source<'a> {
     now: UnixMillis,
     ties: Vec<Tie>,
     routes: Vec<Note>,
+    scripts: Vec<Note>,
 }
 
 impl Source<'_> {
@@ -116,6 +121,7 @@ impl Source<'_> {
                 ties.map(|tie| describe(rows, tie)).collect::<Result<_, _>>()?
             }
             Route => self.routes.clone(),
+            RedirectTarget => self.scripts.clone(),
             SendAs => send_as::grants(rows, id)?.iter().map(|grant| about("the grant to send as", grant)).collect(),
             Forwarding => {
                 let targets = forward::of(rows, id)?.map(|row| row.targets).unwrap_or_default();

@@ -11,6 +11,7 @@ const BY_ADDRESS = [
   "forward-target",
   "send-as-by-others",
   "route",
+  "redirect-target",
 ];
 
 export const inventoryOf = (name: string) =>
