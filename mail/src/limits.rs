@@ -148,8 +148,8 @@ pub const LINEAGE_HEADER_BYTES_MAX: usize = 64 * 1024;
 /// How far the origin that a message names may be in the future. It dates an operation, and one that is days ahead would
 /// hide lost operations from the check for old data.
 pub const LINEAGE_LEAD_MS_MAX: u64 = 10 * 60 * 1000;
-/// How long after its acceptance a message's waiting copies are recorded in mailboxes under one id: longer than mail
-/// is held, scheduled or retried.
+/// How long after its acceptance a message's waiting copies, redirects and reports are recorded in mailboxes: longer
+/// than mail is held, scheduled or retried.
 pub const HANDOVER_RECORD_MS: u64 = 400 * 24 * 3600 * 1000;
 /// Up to this age, a shard that does not know an operation has not applied it: a day less than it remembers one.
 pub const SETTLED_AGE_MS_MAX: u64 = model::limits::OPERATION_MEMORY_MS - 24 * 3600 * 1000;

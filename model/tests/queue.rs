@@ -308,7 +308,7 @@ fn waiting_copies_know_all_rows_of_their_message_until_the_last_one_is_done() {
     new.extend(outside.chain([queued(id(14, 2), &["another-message@x"])]));
     assert_eq!(queue(&mut shard, QueueCommand::Enqueue(new)), Reply::Done);
 
-    let expected = handover::Others { accounts: vec![(AccountId(7), "d@y".into())], addresses };
+    let expected = handover::Others { accounts: vec![(AccountId(7), "d@y".into())], addresses, record: None };
     let row = |shard: &Group, id| view::message(&shard.rows, id).unwrap().unwrap();
     claim(&mut shard, 1, 1_900_000_000_000);
     report(&mut shard, 1, vec![(0, Progress::Delivered), (1, Progress::Pending), (3, Progress::Delivered)]);
@@ -345,7 +345,7 @@ fn every_waiting_copy_learns_who_was_served_by_the_entry_that_serves_them() {
     assert_eq!(queue(&mut shard, hand_over(ID, 3, "other@x")), Reply::Refused(Refusal::NotFound));
     let (accounts, addresses) = (vec![(ann, "ann@y".into())], vec!["early@x".into(), "late@x".into()]);
     let row = view::message(&shard.rows, sibling).unwrap().unwrap();
-    assert_eq!(handover::others(&row), Some(&handover::Others { accounts, addresses }));
+    assert_eq!(handover::others(&row), Some(&handover::Others { accounts, addresses, record: None }));
 }
 
 #[test]

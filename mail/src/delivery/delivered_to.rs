@@ -42,7 +42,8 @@ impl Delivery {
         let replaced = top.verdict.filter(|_| targets.iter().all(|target| target.verdict.is_some()));
         let (general, length) = replaced.unzip();
         let mut named = Cow::Borrowed(&*targets);
-        if arrival.recorded_as.is_some() {
+        // A redirect or a report has only one recipient.
+        if arrival.recorded_as.is_some_and(|record| record.id == record.root) {
             // A salvage knows a stored message by its bytes, and another history may have served another list first.
             for target in named.to_mut() {
                 target.recipient = Address::parse(&target.address).unwrap_or_else(|_| target.recipient.clone());

@@ -2,15 +2,14 @@
 
 use super::{Message, Withheld};
 use crate::hold_reason::HoldReason;
-use crate::limits::queue::RECORDED_ROWS_BYTES_MAX;
 use crate::recipients::{Fanout, FanoutLimit, Resolved};
 use crate::retry::Retry;
 use model::directory::view::{Target, with_subaddress};
 use model::limits::RECIPIENTS_MAX;
 use model::limits::REPLY_TEXT_BYTES_MAX;
-use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow};
+use model::queue::row::{Content, DsnEnvelope, Notify, Progress, QueueRecipient, QueueRow, Record};
 use model::queue::{HELD, NewQueued};
-use model::{AccountId, BodyRef, MessageId, UnixMillis, codec};
+use model::{AccountId, BodyRef, MessageId, UnixMillis};
 use protocols::smtp::{Body, Reply, Return};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,19 +31,11 @@ pub(super) fn rows(message: &Message, withheld: Option<&Withheld>, retry: &Retry
         .collect()
 }
 
-/// Has mailboxes record the prepared rows of an entry under `record`. A row that would make the entry too large goes
-/// without, as a whole: all its attempts must use one id (I7).
-pub(super) fn record_as(rows: &mut [NewQueued], record: MessageId) {
-    let mut bytes: usize = rows.iter().map(|new| codec::encode(new).len()).sum();
-    for new in rows {
-        let mut row = new.row.clone();
-        row.record_as(record);
-        let grown = bytes + codec::encode(&row).len() - codec::encode(&new.row).len();
-        if grown <= RECORDED_ROWS_BYTES_MAX {
-            (new.row, bytes) = (row, grown);
-        } else {
-            tracing::warn!(id = %new.message, "too many recipients to record: a salvage may deliver a second copy");
-        }
+/// Has mailboxes record the prepared rows of an entry under `record`.
+pub(crate) fn record_as(rows: &mut [NewQueued], record: Record) {
+    let is_local = |to: &QueueRecipient| to.progress.account().is_some() || to.progress.is_waiting();
+    for new in rows.iter_mut().filter(|new| new.row.recipients.iter().any(is_local)) {
+        new.row.record_as(record);
     }
 }
 
@@ -369,29 +360,18 @@ mod tests {
     }
 
     #[test]
-    fn records_never_make_an_entry_too_large() {
-        let record = MessageId::new(9, [9; 10]);
-        let list = |name: &str, ids: std::ops::Range<u64>| {
-            let address = |id| format!("{name}{id:05}@example.org");
+    fn every_row_of_the_largest_entry_has_its_record() {
+        let record = Record { root: MessageId::new(9, [8; 10]), id: MessageId::new(9, [9; 10]) };
+        let list = |ids: std::ops::Range<u64>| {
+            let address = |id| format!("m{id:05}@example.org");
             let member = |id| Target::Account { account: AccountId(id), address: address(id), folder: None };
             resolved("a@b.example", ids.map(member).collect())
         };
-        let recorded = |lists: Vec<Resolved>| {
-            let mut rows = rows(&message(lists), None, &Retry::default());
-            record_as(&mut rows, record);
-            assert!(codec::encode(&rows).len() <= RECORDED_ROWS_BYTES_MAX);
-            assert!(rows.iter().all(|new| new.message.millis() == 5));
-            rows.iter().filter(|new| new.row.recorded_as() != Some(record)).count()
-        };
-        let longest = list(&"m".repeat(38), 0..20_000);
-        assert_eq!(Fanout::default().check(&longest), Ok(()));
-        assert_eq!(recorded(vec![longest]), 0);
-
-        let lists = vec![list("m", 0..20_000), list("m", 20_000..35_000)];
-        for (mut fanout, fits) in [(Fanout::default(), true), (Fanout::with_records(), false)] {
-            assert_eq!(lists.iter().all(|to| fanout.try_add(to).is_ok()), fits);
-        }
-        assert!(recorded(lists) > 0);
+        let mut rows = rows(&message(vec![list(0..20_000), list(20_000..35_000)]), None, &Retry::default());
+        let bytes = model::codec::encode(&rows).len();
+        record_as(&mut rows, record);
+        assert!(rows.iter().all(|new| new.row.recorded_as() == Some(record)));
+        assert!(model::codec::encode(&rows).len() <= bytes + 40 * rows.len());
     }
 
     #[test]

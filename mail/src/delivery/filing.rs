@@ -3,10 +3,13 @@
 //!
 //! A shard takes a message for an account once. So while one recipient is deferred, no copy is stored for the other
 //! recipients in that account, and the entry leaves the account out.
+//!
+//! A message that is only redirected or rejected gets its record once that is queued. Until then a retry can keep it.
 
 use super::filtering::unread;
 use super::merge::{Wanted, merge};
 use super::plan::{Plan, Redirects};
+use super::record;
 use super::room::Rooms;
 use super::sending::caused_by;
 use super::{Delivery, unavailable};
@@ -39,6 +42,12 @@ type Planned<'a> = (usize, Result<Plan<'a>, Reply>);
 struct Stored<'a> {
     target: &'a LocalTarget,
     copies: Vec<(BodyRef, Copy)>,
+    /// Copies of what scripts have written, each with a record of its own.
+    apart: Vec<(MessageId, (BodyRef, Copy))>,
+    /// What `copies` are recorded under.
+    record: MessageId,
+    /// See [`Plan::intents`]. None if the message is kept.
+    intents: Vec<MessageId>,
 }
 
 impl<'a> Filing<'a> {
@@ -54,20 +63,26 @@ impl<'a> Filing<'a> {
         let mut accounts: BTreeMap<AccountId, Vec<Planned<'a>>> = BTreeMap::new();
         let mut redirects = Redirects::new();
         for (place, (target, decision)) in targets.iter().zip(decisions).enumerate() {
-            let plan = delivery.plan(arrival, target, decision, &mut redirects).await;
+            let plan = delivery.plan((shard, arrival), target, decision, &mut redirects).await;
             accounts.entry(target.account).or_default().push((place, plan));
         }
-        let mut stored = Vec::new();
+        let mut stored: Vec<Stored<'a>> = Vec::new();
         for (account, plans) in &mut accounts {
             match self.prepare(*account, plans, rooms).await {
                 Ok(prepared) => stored.extend(prepared),
                 Err(reply) => refuse(plans, &reply, |_| true),
             }
         }
-        for (Stored { target, copies }, result) in stored.iter().zip(self.store(operation, &stored).await?) {
+        stored.sort_by_key(|it| (it.record != arrival.id, it.record));
+        let (mut operation, mut outcomes) = (Some(operation), Vec::new());
+        for alike in Vec::from_iter(stored.chunk_by(|one, other| one.record == other.record)) {
+            let operation = operation.take().unwrap_or_else(|| ids::operation(delivery.clock.now()));
+            outcomes.extend(self.store(operation, alike[0].record, alike).await?);
+        }
+        for (Stored { target, copies, apart, .. }, result) in stored.iter().zip(outcomes) {
             match (result, accounts.get_mut(&target.account)) {
                 (Err(reply), Some(plans)) => refuse(plans, &reply, |_| true),
-                _ if copies.is_empty() => {}
+                _ if copies.is_empty() && apart.is_empty() => {}
                 _ => rooms.note_stored(target.account),
             }
         }
@@ -77,6 +92,10 @@ impl<'a> Filing<'a> {
         for plan in plans {
             self.follow_up(plan, &mut queued).await?;
         }
+        let passed_on = stored.iter().filter(|it| it.record == record::of_passing(arrival.id));
+        let mut done = Vec::from_iter(passed_on.map(|it| it.target.account));
+        done.retain(|account| accounts[account].iter().all(|(_, plan)| plan.is_ok()));
+        self.record_passed_on(done).await;
         let mut results = Vec::from_iter(accounts.into_values().flatten().map(|(place, plan)| (place, plan.map(drop))));
         results.sort_by_key(|(place, _)| *place);
         Ok(results.into_iter().map(|(_, result)| result).collect())
@@ -115,9 +134,42 @@ impl<'a> Filing<'a> {
             }
         }
         let mut copies = self.merged(plans).await?;
-        copies.extend(own_copies);
-        let is_wanted = !copies.is_empty() || plans.iter().all(|(_, plan)| plan.is_ok());
-        Ok(accepted(plans).next().filter(|_| is_wanted).map(|plan| Stored { target: plan.target, copies }))
+        let is_passed_on = copies.is_empty() && accepted(plans).any(|plan| !plan.is_discarded);
+        let (id, passing) = (self.arrival.id, record::of_passing(self.arrival.id));
+        // Other rows may have `recorded_as` too. Only kept mail goes under it: nothing stops the copy that ends a loop.
+        let mut record = match (is_passed_on, copies.is_empty()) {
+            (true, _) => passing,
+            (false, true) => id,
+            (false, false) => self.arrival.record(),
+        };
+        if record != id && self.delivery.is_recorded(self.shard, id, account).await? {
+            record = id;
+        }
+        let mut apart = Vec::new();
+        for (own_record, copy) in own_copies {
+            match own_record {
+                Some(own_record) => apart.push((own_record, copy)),
+                None if self.delivery.is_recorded(self.shard, passing, account).await? => {}
+                None => copies.push(copy),
+            }
+        }
+        let intents = accepted(plans).filter(|_| record == passing).flat_map(|plan| plan.intents.iter().copied());
+        let intents = Vec::from_iter(BTreeSet::from_iter(intents));
+        let is_wanted = !copies.is_empty() || !apart.is_empty() || plans.iter().all(|(_, plan)| plan.is_ok());
+        let first = accepted(plans).next().filter(|_| is_wanted);
+        Ok(first.map(|plan| Stored { target: plan.target, copies, apart, record, intents }))
+    }
+
+    /// Records the message for accounts whose redirects and rejections are queued. A failure loses nothing.
+    async fn record_passed_on(&self, accounts: Vec<AccountId>) {
+        if accounts.is_empty() {
+            return;
+        }
+        let recipients = accounts.into_iter().map(|account| FilingRecipient { account, copies: Vec::new() }).collect();
+        let command = MailboxCommand::File { message: self.arrival.id, bodies: Vec::new(), recipients };
+        if let Err(reply) = self.delivery.change_in(self.shard, command).await {
+            tracing::warn!(id = %self.arrival.id, %reply, "failed to record a redirected or rejected message");
+        }
     }
 
     /// A folder that a copy needs and that cannot be made is the inbox.
@@ -170,12 +222,21 @@ impl<'a> Filing<'a> {
         Ok(copies)
     }
 
-    /// Answers for each account in order. Copies beyond the limit of an entry go first, in entries of their own.
-    async fn store(&self, operation: OperationId, stored: &[Stored<'_>]) -> Result<Vec<Result<(), Reply>>, Reply> {
+    /// Answers for each account in order. Copies apart or beyond the limit of an entry go first, in their own entries.
+    async fn store(
+        &self,
+        operation: OperationId,
+        record: MessageId,
+        stored: &[Stored<'_>],
+    ) -> Result<Vec<Result<(), Reply>>, Reply> {
         let Filing { delivery, shard, arrival } = *self;
-        for Stored { target, copies } in stored {
+        for Stored { target, copies, apart, intents, .. } in stored {
+            let mut entries = Vec::from_iter(apart.iter().map(|(id, copy)| (*id, std::slice::from_ref(copy))));
+            entries.extend(intents.iter().map(|id| (*id, &copies[..0])));
             for (number, copies) in copies.chunks(FILED_COPIES_MAX).enumerate().skip(1) {
-                let message = caused_by(arrival.record(), target.account, ("further copies", number));
+                entries.push((caused_by(record, target.account, ("further copies", number)), copies));
+            }
+            for (message, copies) in entries {
                 let command = self.command(message, &[(target.account, copies)]).await?;
                 let entry = (shard, ids::operation(delivery.clock.now()));
                 match delivery.propose_delivery(entry, command, &[target]).await? {
@@ -184,12 +245,9 @@ impl<'a> Filing<'a> {
                 }
             }
         }
-        if stored.is_empty() {
-            return Ok(Vec::new());
-        }
         let first = stored.iter().map(|it| (it.target.account, &it.copies[..it.copies.len().min(FILED_COPIES_MAX)]));
         let first = Vec::from_iter(first);
-        let command = self.command(arrival.record(), &first).await?;
+        let command = self.command(record, &first).await?;
         let targets = Vec::from_iter(stored.iter().map(|it| it.target));
         let reply = delivery.propose_delivery((shard, operation), command, &targets).await?;
         delivery.results(arrival.id, reply, &targets)

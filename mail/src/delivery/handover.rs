@@ -2,16 +2,15 @@
 //!
 //! One entry queues the message for their targets and records these with every copy that still waits. So neither
 //! another attempt nor another copy serves a target twice, however much later it comes (I7). Diverged histories may
-//! queue different messages for a mailbox, which takes only one of them: see [`record_of`].
+//! queue different messages for a mailbox, which takes only one of them: see [`record`].
 
 use super::filtering::unread;
 use super::script_copies::Content;
 use super::sending::caused_by;
 use super::top::Top;
-use super::{Delivery, Message, Withheld, enqueue, unavailable};
+use super::{Delivery, Message, Withheld, enqueue, record, unavailable};
 use crate::directory::{Directory, Resolution, fold};
 use crate::dkim::is_sent_here;
-use crate::limits::HANDOVER_RECORD_MS;
 use crate::mailbox::source::MessageSource;
 use crate::recipients::{Fanout, JUNK, LIST_TOO_LARGE, Policy, Resolved, Sender, WITHHELD};
 use crate::scripts::Arrival;
@@ -19,7 +18,7 @@ use cluster::runtime::blocking;
 use model::directory::view::Target;
 use model::limits::RESUMABLE_FOR_MS;
 use model::queue::{QueueCommand, handover, view};
-use model::{AccountId, Command, Feature, GroupId, MessageId, ReadError, Refusal, Reply as Applied, UnixMillis};
+use model::{AccountId, Command, Feature, GroupId, MessageId, ReadError, Refusal, Reply as Applied};
 use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols::mime::read_range;
 use protocols::smtp::{EnhancedCode, Recipient, Reply};
@@ -89,14 +88,14 @@ impl Delivery {
             Ok(waited) => waited,
             Err(reply) => return copies.iter().map(|copy| (copy.place, Err(reply.clone()))).collect(),
         };
-        let (mut outcomes, mut batch, mut fanout) = (Outcomes::new(), Vec::new(), Fanout::with_records());
+        let (mut outcomes, mut batch, mut fanout) = (Outcomes::new(), Vec::new(), Fanout::default());
         for copy in copies {
             let place = copy.place;
             match waited.resolve(copy).await {
                 Ok(found) => {
                     if fanout.check(&found.to).is_err() {
                         outcomes.extend(self.hand_over_batch(&waited, std::mem::take(&mut batch)).await);
-                        fanout = Fanout::with_records();
+                        fanout = Fanout::default();
                     }
                     fanout.add(&found.to);
                     batch.push(found);
@@ -155,7 +154,7 @@ impl Delivery {
         let summary = waited.verdict.as_ref().map(Verdict::summary).unwrap_or_default();
         let rows = enqueue::rows(&message, Some(&Withheld { targets: held, summary }), &self.retry.get());
         let mut messages = self.prepare_rows(rows).await?;
-        enqueue::record_as(&mut messages, record_of(cause, message.accepted_at));
+        enqueue::record_as(&mut messages, record::of_row(cause, waited.arrival.recorded_as, message.accepted_at));
         let command = Command::Queue(QueueCommand::HandOver { message: cause, known: served.count, messages });
         match self.propose_in(shard, message.id, command).await? {
             Applied::Done => {
@@ -240,16 +239,6 @@ impl Waited<'_> {
     }
 }
 
-/// The id under which mailboxes record the waiting copies of a message, from whichever of its rows. Shards forget a
-/// record by the time in its id, so that is never in the past.
-fn record_of(mut row: MessageId, now: UnixMillis) -> MessageId {
-    // The rows of one message differ in the last byte of their ids.
-    row.0[15] = 0;
-    let periods = now.saturating_sub(row.millis()) / HANDOVER_RECORD_MS + 1;
-    let at = row.millis() + periods * HANDOVER_RECORD_MS;
-    caused_by(MessageId::new(at, [0; 10]), AccountId(0), ("handover record", row))
-}
-
 fn too_many() -> Reply {
     Reply::new(550, LIST_TOO_LARGE, "Too many recipients, with the members of lists")
 }
@@ -271,21 +260,4 @@ fn keep_from_forwarding(directory: &Directory, address: &str, targets: &mut Vec<
 
 fn leaves_site(directory: &Directory, target: &Target) -> bool {
     !target.is_local() && !directory.downstream(target.address()).is_ok_and(|downstream| downstream.is_some())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_record_depends_on_the_message_alone_and_outlasts_the_handover() {
-        let row = MessageId::new(5, [4; 10]);
-        let record = record_of(row, 5);
-        assert_eq!(record_of(enqueue::sibling(row, 3), 20 * RESUMABLE_FOR_MS), record);
-        assert_ne!(record_of(MessageId::new(5, [6; 10]), 5), record);
-        assert_ne!(record_of(MessageId::new(6, [4; 10]), 5), record);
-        for now in [0, HANDOVER_RECORD_MS + 4, HANDOVER_RECORD_MS + 5, 3 * HANDOVER_RECORD_MS] {
-            assert!(record_of(row, now).millis() > now);
-        }
-    }
 }

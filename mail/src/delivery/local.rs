@@ -3,6 +3,7 @@
 //! the quota; then equal copies are merged (I21).
 
 use super::filing::Filing;
+use super::filtering::unread;
 use super::retries::note_stored;
 use super::room::Rooms;
 use super::{Delivery, filed, unavailable};
@@ -14,11 +15,13 @@ use crate::replication::propose::propose_until;
 use crate::replication::reading::read_until;
 use crate::replication::rules::by_latest_rules;
 use crate::scripts::{Arrival, Copy};
+use cluster::runtime::blocking;
 use cluster::{BodyHold, ProposeError, ReadView};
 use futures::FutureExt as _;
+use model::mailbox::deliver::has_delivered;
 use model::mailbox::{LocalRecipient, MailboxCommand};
 use model::reply::Delivered;
-use model::{GroupId, MessageId, OperationId, Refusal, Reply as Applied};
+use model::{AccountId, GroupId, MessageId, OperationId, Refusal, Reply as Applied};
 use protocols::smtp::{EnhancedCode, Reply};
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -174,6 +177,13 @@ impl Delivery {
         let refused = |error| self.refusal(shard, &error);
         let command = by_latest_rules(cluster, command).await.map_err(refused)?;
         propose_until(cluster, shard, ids::operation(clock.now()), command, ACCEPT_PATIENCE).await.map_err(refused)
+    }
+
+    /// Whether the account has a record under `id` (I7).
+    pub(super) async fn is_recorded(&self, shard: GroupId, id: MessageId, account: AccountId) -> Result<bool, Reply> {
+        let rows = self.rows(shard).await?;
+        let found = blocking(move || has_delivered(&rows, id, account)).await;
+        found.map_err(|error| unread(&error))?.map_err(|error| unread(&error))
     }
 
     pub(super) async fn rows(&self, shard: GroupId) -> Result<ReadView, Reply> {

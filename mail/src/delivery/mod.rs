@@ -27,6 +27,7 @@ mod quota_warning;
 mod readers;
 mod receipt;
 mod reconsider;
+pub(crate) mod record;
 mod release;
 mod rescued;
 mod retries;
@@ -40,6 +41,7 @@ pub(crate) mod wish;
 
 pub use answers::Answers;
 pub(crate) use copy_claim::{Standing, copy_of};
+pub(crate) use enqueue::record_as;
 pub use enqueue::{address_to, bounded, overlaps};
 pub(crate) use handover::Handover;
 pub(crate) use junk_digest::Route as DigestRoute;
@@ -227,12 +229,18 @@ impl Delivery {
         if targets.len() > RECIPIENTS_MAX {
             return Ok(None);
         }
-        let mut shard = None;
+        let (mut shard, mut gone) = (None, None);
         for target in &targets {
-            let here = self.shard_of(target).await?;
-            if *shard.get_or_insert(here) != here {
-                return Ok(None);
+            match self.shard_of(target).await {
+                Ok(here) if shard.is_some_and(|first| first != here) => return Ok(None),
+                Ok(here) => shard = Some(here),
+                Err(reply) if reply.is_permanent() => gone = Some(reply),
+                Err(reply) => return Err(reply),
             }
+        }
+        // A refusal here is for all recipients. If any is left, the queue serves it and reports the others.
+        if let Some(reply) = gone {
+            return if shard.is_some() { Ok(None) } else { Err(reply) };
         }
         Ok(shard.filter(|_| !reports_success).map(|shard| (shard, targets)))
     }

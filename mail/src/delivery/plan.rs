@@ -1,13 +1,13 @@
 //! What is to become of a message for one envelope recipient in one account (I21). Making a plan changes no rows.
 
-use super::Delivery;
 use super::sending::{Redirected, Sent, trace_sent};
+use super::{Delivery, record};
 use crate::TRACE;
 use crate::recipients::LocalTarget;
 use crate::scripts::failures;
 use crate::scripts::{Arrival, Copy, Decision, Sorted, is_spam};
 use crate::trace::TraceEvent;
-use model::{AccountId, MessageId, UnixMillis};
+use model::{AccountId, GroupId, MessageId, UnixMillis};
 use protocols::sieve::{Purpose, RunError};
 use protocols::smtp::Reply;
 use std::collections::BTreeMap;
@@ -22,6 +22,8 @@ pub(super) struct Plan<'a> {
     /// The decision, whose redirects have become `sent` or copies.
     pub sorted: Sorted,
     pub sent: Vec<Arc<Sent>>,
+    /// Records of the redirects in `sent`, by which a retry tells its own redirect from that of a loop.
+    pub intents: Vec<MessageId>,
     pub is_discarded: bool,
 }
 
@@ -42,7 +44,7 @@ impl Plan<'_> {
 impl Delivery {
     pub(super) async fn plan<'a>(
         &self,
-        arrival: &Arrival,
+        (shard, arrival): (GroupId, &Arrival),
         target: &'a LocalTarget,
         decision: Decision,
         redirects: &mut Redirects,
@@ -62,15 +64,20 @@ impl Delivery {
             trace_rejection();
         }
         let is_discarded = sorted.copies.is_empty() && sorted.redirects.is_empty() && !is_rejected;
-        let mut plan = Plan { target, sorted, sent: Vec::new(), is_discarded };
+        let mut plan = Plan { target, sorted, sent: Vec::new(), intents: Vec::new(), is_discarded };
         if !plan.sorted.redirects.is_empty() {
-            self.plan_redirects(&arrival.at(target), &mut plan, redirects).await?;
+            self.plan_redirects((shard, &arrival.at(target)), &mut plan, redirects).await?;
         }
         Ok(plan)
     }
 
     /// A redirect that is not made loses no mail (RFC 5228 section 2.10.6): the message is kept.
-    async fn plan_redirects(&self, arrival: &Arrival, plan: &mut Plan<'_>, known: &mut Redirects) -> Result<(), Reply> {
+    async fn plan_redirects(
+        &self,
+        (shard, arrival): (GroupId, &Arrival),
+        plan: &mut Plan<'_>,
+        known: &mut Redirects,
+    ) -> Result<(), Reply> {
         let (target, lineage) = (plan.target, self.lineage(arrival).await?);
         let mut must_keep = false;
         for redirect in std::mem::take(&mut plan.sorted.redirects) {
@@ -79,15 +86,19 @@ impl Delivery {
                 Entry::Occupied(known) => known.get().clone(),
                 Entry::Vacant(new) => new.insert(self.redirect(arrival, &lineage, target, redirect).await).clone(),
             };
+            let intent = record::of_intent(arrival.id, target.account, &to);
             match redirected {
                 Ok(Redirected::Now(sent)) if is_spam(target) && sent.leads_outside() => {
                     tracing::info!(id = %arrival.id, alias = target.address, "{}", TraceEvent::JunkNotForwarded);
                     must_keep = true;
                 }
-                Ok(Redirected::Now(sent)) => plan.sent.push(sent),
+                Ok(Redirected::Now(sent)) => {
+                    plan.sent.push(sent);
+                    plan.intents.push(intent);
+                }
                 Ok(Redirected::Before { id, may_be_loop }) => {
                     trace_sent(arrival.id, target, (id, &to));
-                    must_keep |= may_be_loop;
+                    must_keep |= may_be_loop && !self.is_recorded(shard, intent, target.account).await?;
                 }
                 Err(reply) if reply.is_permanent() => {
                     let error = origin.error(format!("cannot redirect the message to {to}: {reply}"));

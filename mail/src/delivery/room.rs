@@ -124,11 +124,11 @@ impl Delivery {
         if limited.is_empty() {
             return Ok(Rooms::default());
         }
-        let (rows, message) = (self.rows(shard).await?, arrival.record());
+        let (rows, message, record) = (self.rows(shard).await?, arrival.id, arrival.record());
         let rooms = blocking(move || {
             let mut rooms = Rooms::default();
             for (id, (address, quota, bytes)) in limited {
-                if !has_delivered(&rows, message, id)? {
+                if !(has_delivered(&rows, message, id)? || (record != message && has_delivered(&rows, record, id)?)) {
                     rooms.0.insert(id, Room::read(&rows, Account { id, shard, address }, quota, bytes)?);
                 }
             }

@@ -4,6 +4,7 @@ use super::filing::Filing;
 use super::filtering::unread;
 use super::owner_notice::vacation_failure;
 use super::plan::Plan;
+use super::record;
 use super::sending::{caused_by, id_of_mail};
 use crate::limits::VACATION_NOTICE_INTERVAL_MS;
 use crate::optional::Step;
@@ -23,6 +24,9 @@ use std::collections::BTreeSet;
 /// What the notice of a failed vacation response is remembered by; other keys are hashes.
 const VACATION_NOTICE_KEY: [u8; 32] = [0; 32];
 
+/// The owner's copy of what a script has written, and its own record if the message that caused it has one.
+pub(super) type OwnCopy = (Option<MessageId>, (BodyRef, Copy));
+
 impl Filing<'_> {
     /// Adds what the scripts have written to what the plan sends, and returns the owner's copies of it. `known` has
     /// what other recipients in the account send already.
@@ -30,7 +34,7 @@ impl Filing<'_> {
         &self,
         plan: &mut Plan<'_>,
         known: &mut BTreeSet<MessageId>,
-    ) -> Result<Vec<(BodyRef, Copy)>, Reply> {
+    ) -> Result<Vec<OwnCopy>, Reply> {
         let (delivery, cause, target) = (self.delivery, self.arrival.id, plan.target);
         let mut copies = Vec::new();
         for (number, (mail, copy)) in std::mem::take(&mut plan.sorted.mails).into_iter().enumerate() {
@@ -38,7 +42,7 @@ impl Filing<'_> {
             if known.contains(&id) || !self.may_send(target.account, &mail).await? {
                 continue;
             }
-            let record = self.arrival.recorded_as.map(|record| id_of_mail(record, target, (number, &mail)));
+            let record = self.arrival.recorded_as.map(|cause| record::of_mail(cause, target, (number, &mail)));
             match delivery.write((id, record), target.account, &mail).await {
                 Ok(sent) => plan.sent.push(sent.into()),
                 Err(reply) if !reply.is_permanent() => return Err(reply),
@@ -57,7 +61,9 @@ impl Filing<'_> {
             known.insert(id);
             if let Some(mut copy) = copy {
                 self.make_folder(plan, &mut copy).await?;
-                copies.push((delivery.written(mail.content).await.map_err(|error| unread(&error))?, copy));
+                let record = self.arrival.recorded_as.map(|cause| record::of_own_copy(cause, target, (number, &mail)));
+                let body = delivery.written(mail.content).await.map_err(|error| unread(&error))?;
+                copies.push((record, (body, copy)));
             }
         }
         Ok(copies)
@@ -65,7 +71,7 @@ impl Filing<'_> {
 
     /// Sends and remembers, once the copies are stored.
     pub(super) async fn follow_up(&self, plan: &Plan<'_>, queued: &mut BTreeSet<MessageId>) -> Result<(), Reply> {
-        let Plan { target, sorted, sent, is_discarded } = plan;
+        let Plan { target, sorted, sent, is_discarded, .. } = plan;
         let (delivery, id) = (self.delivery, self.arrival.id);
         if *is_discarded {
             let from = self.arrival.mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
@@ -137,7 +143,8 @@ impl Filing<'_> {
         if !self.remember(account, &entry).await? {
             return Ok(());
         }
-        let [message, record] = [cause, self.arrival.record()].map(|id| caused_by(id, account, "vacation notice"));
+        let root = self.arrival.recorded_as.map_or(cause, |record| record.root);
+        let [message, record] = [cause, root].map(|id| caused_by(id, account, "vacation notice"));
         let text = vacation_failure(&target.address, cause, (message, now));
         self.delivery.notify_owner((self.shard, account), record, text).await
     }

@@ -4,7 +4,7 @@
 use super::filtering::unread;
 use super::lineage::Lineage;
 use super::script_copies::Content;
-use super::{Delivery, Message, enqueue, listed, shard_for, unavailable};
+use super::{Delivery, Message, enqueue, listed, record, shard_for, unavailable};
 use crate::TRACE;
 use crate::directory::fold;
 use crate::limits::ACCEPT_PATIENCE;
@@ -18,6 +18,7 @@ use faults::Fault;
 use model::directory::view::Target;
 use model::mailbox::row::seconds;
 use model::queue::QueueCommand;
+use model::queue::row::Record;
 use model::{AccountId, Command, GroupId, MessageId, Read as _, Reply as Applied, codec, key};
 use protocols::address::Address;
 use protocols::mime::fields;
@@ -33,8 +34,8 @@ use std::sync::Arc;
 /// A message that is ready to be queued.
 pub(super) struct Sent {
     message: Message,
-    /// What mailboxes record it under, if its cause has [`Arrival::recorded_as`].
-    record: Option<MessageId>,
+    /// What mailboxes record it under, if it is a redirect or its cause has [`Arrival::recorded_as`].
+    record: Option<Record>,
     /// Whether the arrived message could vanish without it: a redirect, or the notice of a rejection.
     is_required: bool,
 }
@@ -80,11 +81,13 @@ impl Delivery {
         if self.policy()?.is_removed(&redirect.address)? {
             return Err(Reply::new(550, EnhancedCode::new(5, 1, 1), "No such user here"));
         }
-        let origin = if faults::planted(Fault::RedirectRepeated) { arrival.id } else { lineage.origin };
+        let is_repeated = faults::planted(Fault::RedirectRepeated);
+        let origin = if is_repeated { arrival.id } else { lineage.origin };
         let to = fold(&redirect.address.to_string());
         let id_for = |has_left: bool| id_of_redirect(origin, target.account, (&to, &lineage.message_id, has_left));
         let what = (to.as_str(), &lineage.message_id, lineage.has_left);
-        let record = arrival.recorded_as.map(|record| id_of_redirect(record, target.account, what));
+        let cause = record::of_row(arrival.id, arrival.recorded_as, self.clock.now());
+        let record = (!is_repeated).then(|| record::of_redirect(cause, target.account, what));
         // RFC 6009 sections 6.1 and 7.1: who wants reports gets them.
         let reports = redirect.notify.is_some() || redirect.ret.is_some() || redirect.deliver_by.is_some();
         let (kind, notify) = match target.is_archive_copy && !reports {
@@ -126,7 +129,7 @@ impl Delivery {
     /// A message that a script wrote.
     pub(super) async fn write(
         &self,
-        (id, record): (MessageId, Option<MessageId>),
+        (id, record): (MessageId, Option<Record>),
         account: AccountId,
         mail: &NewMail,
     ) -> Result<Sent, Reply> {
@@ -262,7 +265,7 @@ pub(super) fn caused_by(cause: MessageId, account: AccountId, what: impl Seriali
 }
 
 /// The id of a redirect, by its folded target and what [`Lineage`] knows of the message.
-fn id_of_redirect(cause: MessageId, account: AccountId, what: (&str, &Option<String>, bool)) -> MessageId {
+pub(super) fn id_of_redirect(cause: MessageId, account: AccountId, what: (&str, &Option<String>, bool)) -> MessageId {
     let (to, message_id, has_left) = what;
     caused_by(cause, account, ("redirect", to, message_id, has_left))
 }
@@ -290,16 +293,5 @@ mod tests {
         let id = |account, what| caused_by(cause, AccountId(account), what);
         assert_eq!((id(1, "a"), id(1, "a").millis()), (id(1, "a"), 9));
         assert!(id(1, "a") != id(1, "b") && id(1, "a") != id(2, "a"));
-    }
-
-    #[test]
-    fn each_redirect_of_a_recorded_copy_has_a_record_of_its_own() {
-        let record = MessageId::new(9, [1; 10]);
-        let of = |cause, account, to: &str| id_of_redirect(cause, AccountId(account), (to, &None, false));
-        let first = of(record, 1, "a@example.org");
-        let others = [of(record, 2, "a@example.org"), of(record, 1, "b@example.org"), of(first, 1, "a@example.org")];
-        assert_eq!(BTreeSet::from_iter(others.into_iter().chain([record, first])).len(), 5);
-        assert_eq!(first, caused_by(record, AccountId(1), ("redirect", "a@example.org", None::<String>, false)));
-        assert_eq!(first.millis(), record.millis());
     }
 }

@@ -115,8 +115,6 @@ pub const JUNK_EVICTED_MAX: usize = 5_000;
 pub const EXPANDED_RECIPIENTS_MAX: usize = 40_000;
 /// Bytes of a message's queue recipients. The rest of the entry is for small bodies and a JMAP submission.
 pub const ENVELOPE_BYTES_MAX: usize = 1_700_000;
-/// Encoded queue rows of an entry with the ids under which mailboxes record them. The rest is for its other fields.
-pub const RECORDED_ROWS_BYTES_MAX: usize = cluster::limits::ENTRY_BYTES_MAX - 4096;
 /// Queue rows of a report that go into the entry with the results: four of them fit beside a thousand long replies.
 pub const NOTICE_BYTES_MAX: usize = 200_000;
 /// Queue rows of a message that each carry a small body in the entry: the local, the outside and the held part.

@@ -2,7 +2,7 @@
 
 use super::notice::{self, Occasion};
 use super::plan::{Notice, NoticeKind};
-use super::report_rows::operation_of;
+use super::report_rows::{operation_of, record_of};
 use super::result::Obstacle;
 use super::worker::{Job, Worker};
 use crate::recipients::machine::report_recipient;
@@ -38,6 +38,7 @@ impl Worker {
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
         let failure = Notice { kind: NoticeKind::Failed, results };
         let (directory, operation) = (self.directory.clone(), operation_of(job, &failure, now));
+        let record = record_of((job.message, &job.row), &failure, true, now);
         let composed = blocking(move || -> io::Result<(Option<NewQueued>, Vec<Target>)> {
             let policy = Policy { directory: &directory, hostname: &hostname, now };
             let to = report_recipient(policy, None).map_err(|reply| io::Error::other(reply.to_string()))?;
@@ -47,9 +48,9 @@ impl Worker {
             let occasion =
                 Occasion { hostname: &hostname, domain, row: &row, by: None, body: &body, sender_is_local, now, retry };
             let header = format!("Subject: An archive copy is lost; see: mailnode trace {id}\r\n\r\n").into_bytes();
-            Ok((notice::compose_quoting(&bodies, &occasion, &failure, header, false)?, to.targets))
+            Ok((notice::compose_quoting(&bodies, &occasion, (&failure, record.id), header, false)?, to.targets))
         });
         let (Some(report), targets) = composed.await?? else { return Ok(Vec::new()) };
-        self.report_rows(job, operation, report, &targets).await
+        self.report_rows(job, (operation, record), report, &targets).await
     }
 }

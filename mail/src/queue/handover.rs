@@ -28,7 +28,8 @@ impl Worker {
             }
         }
         let mail = Mail { deliver_by: job.by, ..envelope(&job.row) };
-        let arrival = Arrival { id: job.message, mail, body, submitter: job.submitter, recorded_as: None };
+        let recorded_as = job.row.recorded_as();
+        let arrival = Arrival { id: job.message, mail, body, submitter: job.submitter, recorded_as };
         let policy = Policy { directory: &self.directory, hostname: &self.hostname, now: self.clock.now() };
         let outcomes = self.delivery.hand_over(policy, job.shard, &arrival, copies).await;
         let reply = Reply::new(250, EnhancedCode::new(2, 0, 0), "passed on to the address's new holder");

@@ -15,7 +15,7 @@ use cluster::{Bodies, BodyReader};
 use model::queue::NewQueued;
 use model::queue::deliver_by::DeliverBy;
 use model::queue::row::{Content, Notify, Progress, QueueRecipient, QueueRow};
-use model::{BodyRef, ReadError, UnixMillis};
+use model::{BodyRef, MessageId, ReadError, UnixMillis};
 use protocols::address::Address;
 use protocols::smtp::bounce::{self, Action, Bounce, Original, RecipientStatus, Report};
 use protocols::smtp::header_peek::HeaderPeek;
@@ -43,11 +43,15 @@ pub struct Occasion<'a> {
     pub retry: Retry,
 }
 
-/// Makes the queue message of a report. Blocks on the disk: not for an async worker.
+/// Makes the queue message of a report, given with the id of its record. Blocks on the disk: not for an async worker.
 ///
 /// # Errors
 /// When the original cannot be read or the report cannot be staged. `Ok(None)` when there is nobody to tell.
-pub fn compose(bodies: &Arc<Bodies>, occasion: &Occasion<'_>, notice: &Notice) -> io::Result<Option<NewQueued>> {
+pub fn compose(
+    bodies: &Arc<Bodies>,
+    occasion: &Occasion<'_>,
+    (notice, record): (&Notice, MessageId),
+) -> io::Result<Option<NewQueued>> {
     let row = occasion.row;
     // RFC 3461 section 4.3: the whole message only for failures, and only when it was asked for.
     let whole = notice.kind == NoticeKind::Failed
@@ -55,14 +59,14 @@ pub fn compose(bodies: &Arc<Bodies>, occasion: &Occasion<'_>, notice: &Notice) -
         && row.size <= RETURNED_BYTES_MAX as u64
         && !row.content.binary;
     let original = if whole { beginning(occasion.body, RETURNED_BYTES_MAX)? } else { header(occasion.body)? };
-    compose_quoting(bodies, occasion, notice, original, whole)
+    compose_quoting(bodies, occasion, (notice, record), original, whole)
 }
 
 /// As [`compose`]. The report returns `original`: the `whole` message, or else a header section.
 pub(super) fn compose_quoting(
     bodies: &Arc<Bodies>,
     occasion: &Occasion<'_>,
-    notice: &Notice,
+    (notice, record): (&Notice, MessageId),
     original: Vec<u8>,
     whole: bool,
 ) -> io::Result<Option<NewQueued>> {
@@ -70,8 +74,14 @@ pub(super) fn compose_quoting(
     let Ok(to) = Address::parse(&row.sender) else { return Ok(None) };
     let message = ids::operation(occasion.now);
     let requires_tls = row.dsn.return_full == Some(false) && requires_tls(&original);
-    let unique = message.to_hex();
-    let bounce = report(occasion, notice, (&to, &unique, requires_tls), (!whole).then_some(&original));
+    // A salvage knows the other history's report by its Message-ID, which therefore must not name this node (I7).
+    // The author's domain may do so.
+    let (unique, domain) = match occasion.sender_is_local {
+        true => (record.to_hex(), to.domain()),
+        false => (message.to_hex(), occasion.hostname),
+    };
+    let id = (unique.as_str(), domain);
+    let bounce = report(occasion, notice, (&to, id, requires_tls), (!whole).then_some(&original));
     let body = stage(bodies, occasion, &bounce, whole.then_some(&original))?;
     let content = Content {
         eight_bit: bounce.body != Body::SevenBit,
@@ -117,7 +127,7 @@ fn requires_tls(header: &[u8]) -> bool {
 fn report(
     occasion: &Occasion<'_>,
     notice: &Notice,
-    (to, unique, requires_tls): (&Address, &str, bool),
+    (to, id, requires_tls): (&Address, (&str, &str), bool),
     header: Option<&Vec<u8>>,
 ) -> Bounce {
     let row = occasion.row;
@@ -142,7 +152,7 @@ fn report(
         smtputf8: row.content.smtp_utf8,
         requires_tls,
         time: seconds(occasion.now),
-        unique,
+        id,
         boundary: &random,
     })
 }

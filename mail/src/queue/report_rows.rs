@@ -2,11 +2,12 @@
 
 use super::plan::Notice;
 use super::worker::{Job, Worker};
-use crate::delivery::address_to;
+use crate::delivery::{address_to, record, record_as};
 use crate::limits::queue::NOTICE_BYTES_MAX;
 use model::directory::view::Target;
+use model::queue::row::{QueueRow, Record};
 use model::queue::{NewQueued, QueueCommand};
-use model::{Command, OperationId, Reply as Applied, UnixMillis, codec};
+use model::{Command, MessageId, OperationId, Reply as Applied, UnixMillis, codec};
 use std::io;
 
 impl Worker {
@@ -14,12 +15,13 @@ impl Worker {
     pub(super) async fn report_rows(
         &self,
         job: &Job,
-        operation: OperationId,
+        (operation, record): (OperationId, Record),
         report: NewQueued,
         targets: &[Target],
     ) -> io::Result<Vec<NewQueued>> {
         let rows = address_to(report, targets).map_err(io::Error::other)?;
-        let rows = self.delivery.prepare_rows(rows).await.map_err(|reply| io::Error::other(reply.to_string()))?;
+        let mut rows = self.delivery.prepare_rows(rows).await.map_err(|reply| io::Error::other(reply.to_string()))?;
+        record_as(&mut rows, record);
         if codec::encode(&rows).len() <= NOTICE_BYTES_MAX {
             return Ok(rows);
         }
@@ -37,4 +39,53 @@ pub(super) fn operation_of(job: &Job, notice: &Notice, now: UnixMillis) -> Opera
     let (name, mut random) = (codec::encode(&(job.message, job.row.attempts, notice.kind as u8, places)), [0; 10]);
     blake3::Hasher::new().update(&name).finalize_xof().fill(&mut random);
     OperationId::new(job.row.next_attempt_at.max(job.row.accepted_at).min(now), random)
+}
+
+/// The same for reports that tell the same of the same recipients, in whichever history (I7). `is_of_archive`: it goes
+/// to the postmaster.
+pub(super) fn record_of(
+    (message, row): (MessageId, &QueueRow),
+    notice: &Notice,
+    is_of_archive: bool,
+    now: UnixMillis,
+) -> Record {
+    let mut told = Vec::from_iter(notice.results.iter().filter_map(|result| {
+        let to = row.recipients.get(result.recipient as usize)?;
+        Some((&to.address, &to.original, result.verdict.name(), result.status().to_string()))
+    }));
+    told.sort();
+    record::of_report(record::of_row(message, row.recorded_as(), now), (notice.kind as u8, is_of_archive, told))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::delivery::from_nobody;
+    use crate::queue::plan::NoticeKind;
+    use crate::queue::result::Obstacle;
+    use model::queue::row::{Content, QueueRecipient};
+    use model::{BodyHash, BodyRef};
+    use std::collections::BTreeSet;
+
+    #[test]
+    fn reports_share_a_record_only_if_they_tell_the_same() {
+        let body = BodyRef { hash: BodyHash([0; 32]), size: 0, inline: None };
+        let mut row = from_nobody("a@example.org".into(), &body, Content::default(), 5, 9);
+        row.recipients.push(QueueRecipient { address: "b@example.org".into(), ..row.recipients[0].clone() });
+        let of = |message: u8, kind, places: &[u32], detail, now| {
+            let results = places.iter().map(|place| Obstacle::refused(1, detail, "no").result(*place)).collect();
+            record_of((MessageId::new(5, [message; 10]), &row), &Notice { kind, results }, false, now).id
+        };
+        let (failed, delayed) = (NoticeKind::Failed, NoticeKind::Delayed);
+        assert_eq!(of(1, failed, &[0, 1], 1, 6), of(1, failed, &[1, 0], 1, 1_000_000));
+        let all = [
+            of(1, failed, &[0], 1, 6),
+            of(1, failed, &[1], 1, 6),
+            of(1, failed, &[0, 1], 1, 6),
+            of(1, failed, &[0], 2, 6),
+            of(1, delayed, &[0], 1, 6),
+            of(2, failed, &[0], 1, 6),
+        ];
+        assert_eq!(BTreeSet::from(all).len(), all.len());
+    }
 }

@@ -8,7 +8,7 @@ use super::notice::{self, Occasion};
 use super::pace::Feedback;
 use super::parcel::{Parcel, Surveys};
 use super::plan::{Notice, NoticeKind, Plan};
-use super::report_rows::operation_of;
+use super::report_rows::{operation_of, record_of};
 use super::result::{Obstacle, Protection, RecipientResult, Verdict};
 use super::sorting::Group;
 use super::{ClaimTerms, Outside};
@@ -287,15 +287,16 @@ impl Worker {
         let sender_is_local = targets.iter().flatten().any(Target::is_local);
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
         let (directory, operation) = (self.directory.clone(), operation_of(job, &notice, now));
+        let record = record_of((job.message, &job.row), &notice, false, now);
         let composed = blocking(move || {
             let domain = &notice::author_domain(&directory, &hostname, &row).map_err(io::Error::other)?;
             let occasion =
                 Occasion { hostname: &hostname, domain, row: &row, by, body: &body, sender_is_local, now, retry };
-            notice::compose(&bodies, &occasion, &notice)
+            notice::compose(&bodies, &occasion, (&notice, record.id))
         });
         let Some(report) = composed.await?? else { return Ok(None) };
         let targets = targets.unwrap_or_default();
-        self.report_rows(job, operation, report, &targets).boxed().await.map(Some)
+        self.report_rows(job, (operation, record), report, &targets).boxed().await.map(Some)
     }
 }
 

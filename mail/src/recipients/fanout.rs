@@ -13,8 +13,6 @@ use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 pub const LIST_TOO_LARGE: EnhancedCode = EnhancedCode::new(5, 2, 4);
 /// The most that a queue recipient takes besides its two addresses: lengths, flags and `rfc822;`.
 const RECIPIENT_OVERHEAD_BYTES: usize = 19;
-/// What [`model::queue::row::Progress::PendingAs`] adds to a recipient: an id and two flags.
-const RECORD_BYTES: usize = 18;
 
 /// The limit that is exceeded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -35,18 +33,11 @@ pub enum FanoutLimit {
 pub struct Fanout {
     targets: usize,
     bytes: usize,
-    /// What each account takes in addition.
-    record_bytes: usize,
     /// Hashes of the outside targets: one that is a member of several lists is queued once.
     seen: HashSet<u64>,
 }
 
 impl Fanout {
-    /// For rows whose local recipients get a record.
-    pub fn with_records() -> Fanout {
-        Fanout { record_bytes: RECORD_BYTES, ..Fanout::default() }
-    }
-
     /// Whether a message to this list alone can be queued. `original_bytes` is the length of the list's address.
     ///
     /// # Errors
@@ -92,10 +83,8 @@ impl Fanout {
 
     fn added_bytes(&self, targets: &[Target], original_bytes: usize) -> usize {
         let added = targets.iter().filter(|target| !self.seen.contains(&hash(target))).map(parts);
-        let accounts = targets.iter().filter(|target| matches!(target, Target::Account { .. })).count();
         let overhead = original_bytes + RECIPIENT_OVERHEAD_BYTES;
-        let bytes: usize = added.map(|(address, folder)| address.len() + folder.len() + overhead).sum();
-        bytes + accounts * self.record_bytes
+        added.map(|(address, folder)| address.len() + folder.len() + overhead).sum()
     }
 }
 

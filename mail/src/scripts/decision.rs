@@ -24,6 +24,7 @@ use model::mailbox::deliver::is_filtered;
 use model::mailbox::name::INBOX;
 use model::mailbox::row::{SpecialUse, seconds};
 use model::mailbox::view::folder_by_name;
+use model::queue::row::Record;
 use model::{AccountId, BodyRef, Flags, MessageId, Read, ReadError, UnixMillis};
 use protocols::address::Address;
 use protocols::imap::attributes::system_flag;
@@ -60,14 +61,14 @@ pub struct Arrival {
     pub body: BodyRef,
     /// The account that has submitted it.
     pub submitter: Option<AccountId>,
-    /// For a copy that has waited: see [`model::queue::row::Progress::PendingAs`].
-    pub recorded_as: Option<MessageId>,
+    /// For a copy that has waited, a redirect, a report, and what scripts send because of these.
+    pub recorded_as: Option<Record>,
 }
 
 impl Arrival {
     /// The id under which each mailbox takes it once (I7). It may lie in the future, so it names no operation.
     pub fn record(&self) -> MessageId {
-        self.recorded_as.unwrap_or(self.id)
+        self.recorded_as.map_or(self.id, |record| record.id)
     }
 
     /// The message as this mailbox gets it.

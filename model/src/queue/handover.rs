@@ -3,7 +3,7 @@
 //! Apply derives it from the entries that queue the message and its later copies, so it takes no room there, and lasts
 //! as long as a copy waits. A row has it once, with its first waiting copy.
 
-use super::row::{Progress, QueueRow};
+use super::row::{Progress, QueueRow, Record};
 use super::{NewQueued, deliver_by, enqueue, fits, submitter, view};
 use crate::ids::{AccountId, MessageId};
 use crate::limits::HANDOVER_ROW_BYTES_MAX;
@@ -20,6 +20,8 @@ pub struct Others {
     pub accounts: Vec<(AccountId, String)>,
     /// The outside addresses, as they were queued.
     pub addresses: Vec<String>,
+    /// See [`QueueRow::record_as`].
+    pub record: Option<Record>,
 }
 
 impl Others {
@@ -48,8 +50,13 @@ pub fn others(row: &QueueRow) -> Option<&Others> {
 
 /// Completes the row of `message`, which is among the `new` ones of an entry. A salvaged row is complete.
 pub(super) fn complete(row: &mut QueueRow, message: MessageId, new: &[NewQueued]) {
-    let Some(slot) = slot(row).filter(|slot| slot.is_none()) else { return };
-    let mut others = Others::default();
+    let Some(slot) = slot(row) else { return };
+    let mut others = match slot.as_deref() {
+        None => Others::default(),
+        // As proposed, it has only its record.
+        Some(others) if others.record.is_some() && others.count() == 0 => others.clone(),
+        Some(_) => return,
+    };
     // The rows of one message differ in the last byte of their ids.
     for part in new.iter().filter(|part| part.message.0[..15] == message.0[..15]) {
         others.add(&part.row);
@@ -97,19 +104,67 @@ pub(super) fn apply(
     Ok(Reply::Done)
 }
 
-/// Changes a row, and passes the [`Others`] on to the first copy that still waits.
+/// Changes a row, and passes the [`Others`] on to the first copy that still waits. The row keeps its [`Record`].
 pub(super) fn keeping<T>(row: &mut QueueRow, change: impl FnOnce(&mut QueueRow) -> T) -> T {
+    let record = row.recorded_as();
     let others = slot(row).and_then(Option::take);
     let result = change(row);
     if let Some(slot) = slot(row) {
         *slot = others;
     }
+    if let Some(record) = record {
+        row.record_as(record);
+    }
     result
 }
 
-fn slot(row: &mut QueueRow) -> Option<&mut Option<Box<Others>>> {
+pub(super) fn slot(row: &mut QueueRow) -> Option<&mut Option<Box<Others>>> {
     row.recipients.iter_mut().find_map(|recipient| match &mut recipient.progress {
         Progress::PendingHandover(others) => Some(others),
         _ => None,
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::BodyHash;
+    use crate::queue::row::{Content, DsnEnvelope, Notify, QueueRecipient};
+
+    #[test]
+    fn a_row_keeps_its_record_until_its_last_recipient_is_done() {
+        let record = Record { root: MessageId::new(1, [1; 10]), id: MessageId::new(1, [2; 10]) };
+        let recipient = |progress| QueueRecipient {
+            address: "a@example.org".into(),
+            original: None,
+            notify: Notify::default(),
+            progress,
+            last_text: String::new(),
+        };
+        let all =
+            [Progress::PendingHandover(None), Progress::PendingFor(AccountId(1)), Progress::PendingFor(AccountId(2))];
+        for order in [[0, 1, 2], [1, 2, 0], [0, 2, 1]] {
+            let mut row = QueueRow {
+                sender: String::new(),
+                dsn: DsnEnvelope::default(),
+                content: Content::default(),
+                accepted_at: 0,
+                expires_at: 0,
+                next_attempt_at: 0,
+                attempts: 0,
+                delay_told: false,
+                hash: BodyHash([0; 32]),
+                size: 0,
+                lease: None,
+                recipients: all.iter().cloned().map(recipient).collect(),
+            };
+            row.record_as(record);
+            complete(&mut row, record.id, &[]);
+            for place in order {
+                assert_eq!(row.recorded_as(), Some(record));
+                assert_eq!(row.recipients[place].progress.account(), all[place].account());
+                keeping(&mut row, |row| row.recipients[place].progress = Progress::Delivered);
+            }
+        }
+    }
 }

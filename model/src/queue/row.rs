@@ -1,6 +1,6 @@
 //! Rows of the mail queue.
 
-use super::handover::Others;
+use super::handover::{self, Others};
 use crate::body::BodyHash;
 use crate::ids::{AccountId, MessageId, NodeId, UnixMillis};
 use serde::{Deserialize, Serialize};
@@ -46,20 +46,26 @@ impl QueueRow {
         self.attempts == 0 && self.next_attempt_at != self.accepted_at
     }
 
-    /// Makes the recipients that are pending for an account [`Progress::PendingAs`].
-    pub fn record_as(&mut self, record: MessageId) {
-        for QueueRecipient { progress, .. } in &mut self.recipients {
-            if let account @ Some(_) = progress.account() {
-                let via = progress.via().map(str::to_owned);
-                *progress = Progress::PendingAs { record, account, via };
-            }
+    /// Stores the row's record once: in its [`Others`] while a copy waits, else as [`Progress::PendingAs`].
+    pub fn record_as(&mut self, record: Record) {
+        if let Some(others) = handover::slot(self) {
+            others.get_or_insert_default().record = Some(record);
+            return;
+        }
+        let first = self.recipients.iter_mut().map(|to| &mut to.progress).find(|progress| {
+            progress.is_pending() && !matches!(progress, Progress::PendingOnce { .. } | Progress::PendingWithheld(_))
+        });
+        if let Some(progress) = first {
+            let (account, via) = (progress.account(), progress.via().map(str::to_owned));
+            *progress = Progress::PendingAs { record, account, via };
         }
     }
 
-    /// See [`Progress::PendingAs`].
-    pub fn recorded_as(&self) -> Option<MessageId> {
-        self.recipients.iter().find_map(|recipient| match recipient.progress {
-            Progress::PendingAs { record, .. } => Some(record),
+    /// The record of all its recipients.
+    pub fn recorded_as(&self) -> Option<Record> {
+        self.recipients.iter().find_map(|recipient| match &recipient.progress {
+            Progress::PendingAs { record, .. } => Some(*record),
+            Progress::PendingHandover(Some(others)) => others.record,
             _ => None,
         })
     }
@@ -73,6 +79,15 @@ impl QueueRow {
             }
         }
     }
+}
+
+/// What mailboxes know a row by instead of its id, which diverged histories may choose differently (I7). Format 19.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Record {
+    /// The `id` before the first redirect.
+    pub root: MessageId,
+    /// The id under which each mailbox stores the message once.
+    pub id: MessageId,
 }
 
 /// Parameters of the envelope that travel on (RFC 3461 section 4).
@@ -151,9 +166,9 @@ pub enum Progress {
     PendingOnce { content: [u8; 32], account: Option<AccountId>, via: Option<String> },
     /// As `PendingVia`, for an address elsewhere. Format 19.
     PendingThrough(String),
-    /// Pending, as a copy that has waited. Mailboxes record it under `record` instead of the row's id, which diverged
-    /// histories may choose differently (I7). `account` and `via` are as in `PendingOnce`. Format 19.
-    PendingAs { record: MessageId, account: Option<AccountId>, via: Option<String> },
+    /// Pending, with the record of the whole row, which passes to the next pending recipient when this one is done.
+    /// `account` and `via` are as in `PendingOnce`. Format 19.
+    PendingAs { record: Record, account: Option<AccountId>, via: Option<String> },
 }
 
 impl Progress {

@@ -76,7 +76,7 @@ impl<F: ContentFilter> InboundSession<F> {
             smtputf8: mail.smtputf8,
             requires_tls: false,
             time: seconds(now),
-            unique: &id.to_hex(),
+            id: (&id.to_hex(), &self.services.hostname),
             boundary: &model::hex::encode(&ids::random::<12>()),
         });
         self.stage(id, to, report, whole).await.map(Some)

@@ -247,6 +247,39 @@ async fn a_mailbox_takes_a_waiting_copy_once_however_it_is_handed_over() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_redirect_that_has_passed_through_a_mailbox_does_not_stop_the_copy_that_it_keeps() {
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(Plan::relay(sink.address)).await;
+    let (world, now) = (&node.world, SystemClock.now());
+    let first = mail::ids::operation(now);
+    // Rows of one message, as in three histories.
+    for (number, script, count) in [(0, "discard;", 0), (0x40, "keep;", 1), (0x80, "keep;", 1)] {
+        crate::sieve::filter_for(&node, 0, &format!("redirect \"{}\";", BEN.0)).await;
+        crate::sieve::filter_for(&node, 1, script).await;
+        let list = format!("list{number}@example.org");
+        let alias = DirectoryCommand::SetAlias { address: list.clone(), targets: vec![ANN.0.to_owned()] };
+        world.change_directory(alias).await;
+        world.directory.forget_answers();
+        let mut id = first;
+        id.0[15] ^= number;
+        let targets = vec![Target::Waiting { address: list.clone(), folder: None }];
+        let message = Message {
+            id,
+            accepted_at: now,
+            mail: Mail { sender: Address::parse(ANN.0).ok(), ..Mail::default() },
+            recipients: vec![Resolved::new(Recipient::new(Address::parse(&list).unwrap()), targets)],
+            quarantine: None,
+            local_body: Some(world.body(b"Return-Path: <ann@example.org>\r\nSubject: x\r\n\r\nhello\r\n")),
+            outside_body: None,
+        };
+        world.delivery.queue_once(mail::ids::operation(now), &[&message]).await.unwrap();
+        world.drained().await;
+        assert_eq!([0, 1].map(|account| world.inbox(account).len()), [0, count], "{list}");
+    }
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn a_bounce_reaches_every_member_of_a_large_list() {
     const ALL: &str = "all@example.org";
     // With the longer addresses, the bounce needs an entry of its own.
@@ -262,4 +295,23 @@ async fn a_bounce_reaches_every_member_of_a_large_list() {
         assert_eq!(reached, 1_200);
         world.stop().await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_account_that_is_removed_after_rcpt_costs_the_others_nothing() {
+    let sink = Sink::start(Script::default()).await;
+    let world = World::start(Plan::relay(sink.address)).await;
+    let to = |account, address: &str| {
+        let target = Target::Account { account, address: address.to_owned(), folder: None };
+        Resolved::new(Recipient::new(Address::parse(address).unwrap()), vec![target])
+    };
+    let (ann, gone) = (to(world.accounts[0].0, ANN.0), to(model::AccountId(9_999), "gone@example.org"));
+    let bytes = b"Subject: x\r\n\r\nhello\r\n";
+    for recipients in [vec![ann.clone(), gone.clone()], vec![gone.clone(), ann]] {
+        world.accept(Some("bob@sender.example"), recipients, bytes).await.unwrap();
+    }
+    world.drained().await;
+    assert_eq!(world.inbox(0).len(), 2);
+    assert!(world.accept(Some("bob@sender.example"), vec![gone], bytes).await.unwrap_err().contains("No such mailbox"));
+    world.stop().await;
 }

@@ -98,6 +98,45 @@ async fn a_script_files_redirects_refuses_and_discards() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_retry_keeps_the_message_only_if_its_redirect_was_not_queued() {
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(Plan::relay(sink.address)).await;
+    let (world, (account, _)) = (&node.world, node.world.accounts[0]);
+    let ann = protocols::address::Address::parse(ANN.0).unwrap();
+    let targets = [mail::recipients::LocalTarget::new(account, ANN.0.to_owned(), ann, None)];
+    let now = cluster::Clock::now(&cluster::SystemClock);
+    let [blocked, queued, discarded] = [1, 2, 3].map(|number| model::MessageId::new(now, [number; 10]));
+    // The first redirect cannot be queued, because its operation id has another answer.
+    let (mut random, what) = ([0; 10], ("redirect", BEN.0, None::<String>, false));
+    blake3::Hasher::new().update(&model::codec::encode(&(blocked, account, what))).finalize_xof().fill(&mut random);
+    let operation = model::MessageId::new(now, random);
+    for shard in world.cluster.shards() {
+        let nothing = MailboxCommand::File { message: operation, bodies: Vec::new(), recipients: Vec::new() };
+        world.cluster.propose(shard, operation, model::Command::Mailbox(nothing)).await.unwrap();
+    }
+    let redirect = r#"redirect "ben@example.org";"#;
+    for (id, script, is_done, kept) in [
+        (blocked, redirect, false, 0),
+        (blocked, "keep;", true, 1),
+        (blocked, "keep;", true, 1),
+        (queued, redirect, true, 1),
+        (queued, redirect, true, 1),
+        (queued, "keep;", true, 1),
+        (discarded, "discard;", true, 1),
+        (discarded, "keep;", true, 1),
+    ] {
+        filter(&node, script).await;
+        let (mail, body) = (protocols::smtp::Mail::default(), world.body(b"Subject: once\r\n\r\nhello\r\n"));
+        let arrival = mail::scripts::Arrival { id, mail, body, submitter: None, recorded_as: None };
+        let results = world.delivery.deliver_queued(&arrival, &targets).await;
+        assert_eq!((results[0].is_ok(), world.inbox(0).len()), (is_done, kept), "{script}");
+    }
+    world.drained().await;
+    assert_eq!(world.inbox(1).len(), 1);
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn the_script_of_a_disabled_account_sends_nothing_off_the_site() {
     let sink = Sink::start(Script::default()).await;
     let node = Node::start(Plan::relay(sink.address)).await;

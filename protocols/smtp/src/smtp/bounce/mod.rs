@@ -81,8 +81,8 @@ pub struct Report<'facts> {
     pub requires_tls: bool,
     /// When the report is made, in UTC seconds since 1970.
     pub time: i64,
-    /// The part of the Message-ID before `@`, unique on this host.
-    pub unique: &'facts str,
+    /// The parts of the Message-ID before and behind `@`, in ASCII.
+    pub id: (&'facts str, &'facts str),
     /// MIME boundary, up to 70 letters and digits; random, so that the original cannot hold it.
     pub boundary: &'facts str,
 }
@@ -143,14 +143,14 @@ pub fn compose(report: &Report<'_>) -> Bounce {
 }
 
 fn header(report: &Report<'_>) -> String {
-    let Report { hostname, domain, to, boundary, unique, .. } = report;
+    let Report { domain, to, boundary, .. } = report;
     let bounce = Automatic {
         from: &format!("Mail Delivery System <MAILER-DAEMON@{domain}>"),
         to: Some(&format!("<{to}>")),
         smtputf8: report.smtputf8,
         subject: text::subject(report),
         time: report.time,
-        id: (unique, hostname),
+        id: report.id,
         fields: if report.requires_tls { REQUIRES_TLS } else { "" },
         is_reply: true,
     };
@@ -222,7 +222,7 @@ mod tests {
             smtputf8: false,
             requires_tls: false,
             time: 1_000_000_000,
-            unique: "u1",
+            id: ("u1", "example.org"),
             boundary: "b0",
         }
     }
@@ -240,7 +240,7 @@ mod tests {
             To: <ann@example.org>\r\n\
             Subject: Your message could not be delivered\r\n\
             Date: Sun, 09 Sep 2001 01:46:40 +0000\r\n\
-            Message-ID: <u1@mx.example.org>\r\n\
+            Message-ID: <u1@example.org>\r\n\
             Auto-Submitted: auto-replied\r\n\
             MIME-Version: 1.0\r\n\
             Content-Type: multipart/report; report-type=delivery-status;\r\n\
