@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A rolling upgrade under load, from an earlier release to another one, on three nodes of this machine.
+# A rolling upgrade under load, from an earlier release to another one, on nodes of this machine.
 #   tests/upgrade.sh OLD [NEW]     binaries; without NEW the one that is built from this source
 set -euo pipefail
 export MAILNODE_OLD_BINARY=$(realpath "${1:?the binary of the earlier release}")
@@ -22,4 +22,7 @@ cargo test --locked --workspace --test processes -- --ignored --exact \
 if "$MAILNODE_OLD_BINARY" trace --help >/dev/null 2>&1; then
   cargo test --locked --workspace --test processes -- --ignored --exact \
     trace::upgraded::nodes_of_two_releases_answer_each_other
+  # Every release with `trace` also has POP3 and JMAP.
+  cargo test --locked --workspace --test processes -- --ignored --exact \
+    three_nodes::four_are_upgraded::every_node_serves_every_account_in_each_mix_of_releases
 fi

@@ -21,6 +21,7 @@ mod disks_fail;
 mod distant_nodes;
 mod follower_falls_behind;
 mod forged;
+mod four_are_upgraded;
 mod guesses;
 mod imap_without_the_shard;
 mod jmap_without_the_shard;
