@@ -180,7 +180,7 @@ fn so_has_the_salvage_of_format_19() {
         NewMessage { body: body(6), flags: Flags::SEEN, keywords: vec![], internal_date: Some(5), internal_zone: 0 };
     let items = [
         Salvaged::Counters { uidvalidity: 42 },
-        Salvaged::Message { origin, message, earlier: 0 },
+        Salvaged::Message { origin, message, earlier: 0, deliveries: vec![], unexamined: vec![] },
         Salvaged::Delivery(OperationId::new(LOG_START_MS, [4; 10])),
     ];
     let log = items.map(|item| retaining(MailboxCommand::Salvage { account: ANN, item: item.into() }));
@@ -189,7 +189,7 @@ fn so_has_the_salvage_of_format_19() {
     let mut directory = Group::new(GroupId::DIRECTORY);
     directory.rows.put(&model::directory::row::key::counter("format"), &19_u64.to_be_bytes());
     states += &every_state(&mut directory, [Command::Directory(DirectoryCommand::SkipAccountIds), Command::Noop]);
-    assert_eq!(format!("{:016x}", hash(states.bytes())), "c9d67aa86b2f300b");
+    assert_eq!(format!("{:016x}", hash(states.bytes())), "07dbd85991eacfe4");
 }
 
 /// Every change of accesses, for the first account of a directory.

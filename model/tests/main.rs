@@ -28,6 +28,7 @@ mod resume;
 mod resync;
 mod rules;
 mod salvage;
+mod salvage_queue;
 mod send_as;
 mod spam;
 mod submissions;

@@ -10,7 +10,7 @@ use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::sharing::{Acl, Grant, Grantee, Rights};
 use model::mailbox::thread::ThreadKeys;
-use model::mailbox::{FilingRecipient, LocalRecipient, MailboxCommand, StoreMode, row};
+use model::mailbox::{FilingRecipient, LocalRecipient, MailboxCommand, StoreMode, row, twin};
 use model::queue::QueueCommand;
 use model::salvage::{Comparison, Lost, Owner};
 use model::{AccountId, BodyRef, Command, Entry, Flags, GroupId, NodeId, OperationId, Txn, UidSet, codec};
@@ -68,11 +68,7 @@ fn lost_mail_returns_once_and_what_the_winner_deleted_stays_deleted() {
         [5, 3].into_iter().for_each(|n| deliver(&mut winner, n));
         expunge(&mut winner, 1);
         let found = lost(&loser, &winner, at.filter(|_| is_fork_known));
-        for found in found.iter().chain(&found) {
-            if let Lost::Mailbox(owner, item) = found {
-                winner.mailbox(MailboxCommand::Salvage { account: owner.id, item: item.clone().into() });
-            }
-        }
+        found.iter().chain(&found).for_each(|found| put_back_one(&mut winner, found));
         deliver(&mut winner, 2);
         assert_eq!((bodies(&winner, "INBOX"), bodies(&winner, "Lost")), (vec![5, 3, 2], vec![0, 0]));
         assert_eq!((winner.folder_row("Lost").unseen, winner.folder_row("Lost").keywords), (0, vec!["kept".into()]));
@@ -81,30 +77,127 @@ fn lost_mail_returns_once_and_what_the_winner_deleted_stays_deleted() {
 }
 
 fn put_back(loser: &Group, winner: &mut Group, fork: Option<u64>) {
-    for found in lost(loser, winner, fork) {
+    lost(loser, winner, fork).iter().for_each(|found| put_back_one(winner, found));
+}
+
+/// As the job does. The bodies 1 and 2 stand for one message.
+fn put_back_one(winner: &mut Group, found: &Lost) {
+    let (Lost::Mailbox(Owner { id, .. }, item) | Lost::Reaped(id, item)) = found else { return };
+    let mut item = item.clone();
+    if let Salvaged::Message { message, unexamined, .. } = &mut item {
+        let (own, rows) = (message.body.hash, &winner.rows);
+        let is_same = |other: &BodyRef| other.hash == own || (own.0[0], other.hash.0[0]) == (1, 2);
+        if twin::candidates(rows, *id, unexamined, &own).unwrap().iter().any(is_same) {
+            return;
+        }
+        unexamined.retain(|delivery| !twin::is_stored(rows, *id, *delivery).unwrap());
+    }
+    winner.mailbox(MailboxCommand::Salvage { account: *id, item: item.into() });
+}
+
+#[test]
+fn a_message_is_refused_until_the_winners_copy_is_examined() {
+    let mut loser = Group::shard();
+    let (mut winner, at) = fork(&loser);
+    deliver_as(&mut loser, body(1), &[]);
+    let found = lost(&loser, &winner, at);
+    deliver_as(&mut winner, body(2), &[]);
+    for found in found {
         if let Lost::Mailbox(owner, item) = found {
             winner.mailbox(MailboxCommand::Salvage { account: owner.id, item: item.into() });
+        }
+    }
+    assert_eq!(all_bodies(&winner), [2]);
+}
+
+#[test]
+fn a_record_whose_place_is_gone_comes_first_and_its_message_is_examined() {
+    let mut loser = Group::shard();
+    let (winner, at) = fork(&loser);
+    deliver_as(&mut loser, body(1), &[]);
+    // As after the removal of the folder in which it was stored.
+    loser.rows.put(&model::key::delivered(delivery(), ANN), &codec::encode(&(999_u64, 1_u32)));
+    let found = lost(&loser, &winner, at);
+    for point in 0..=found.len() {
+        let mut winner = winner.clone();
+        found[..point].iter().for_each(|found| put_back_one(&mut winner, found));
+        deliver_as(&mut winner, body(2), &[]);
+        found[point..].iter().for_each(|found| put_back_one(&mut winner, found));
+        assert_eq!(all_bodies(&winner).len(), 1, "before item {point}");
+    }
+}
+
+/// Copies or moves the first message of INBOX.
+fn archive(shard: &mut Group, remove: bool) {
+    let [source, destination] = ["INBOX", "Archive"].map(|name| shard.folder(name));
+    shard.mailbox(MailboxCommand::Copy { account: ANN, source, destination, uids: UidSet::range(1, 1), remove });
+}
+
+fn all_bodies(shard: &Group) -> Vec<u8> {
+    [bodies(shard, "Archive"), bodies(shard, "INBOX")].concat()
+}
+
+#[test]
+fn a_queue_that_delivers_at_any_point_of_a_salvage_adds_no_copy() {
+    for (bytes, is_moved) in [(1, false), (1, true), (2, false), (2, true)] {
+        let mut loser = Group::shard();
+        let (winner, at) = fork(&loser);
+        deliver_as(&mut loser, body(1), &[7]);
+        if is_moved {
+            archive(&mut loser, true);
+        }
+        let found = lost(&loser, &winner, at);
+        for point in 0..=found.len() {
+            let mut winner = winner.clone();
+            found[..point].iter().for_each(|found| put_back_one(&mut winner, found));
+            deliver_as(&mut winner, body(bytes), &[7]);
+            found[point..].iter().chain(&found).for_each(|found| put_back_one(&mut winner, found));
+            assert_eq!(all_bodies(&winner).len(), 1, "body {bytes}, moved: {is_moved}, before item {point}");
         }
     }
 }
 
 #[test]
-fn a_queue_that_delivers_at_any_point_of_a_salvage_adds_no_copy() {
-    let mut loser = Group::shard();
-    let (winner, at) = fork(&loser);
-    deliver(&mut loser, 1);
-    let found = lost(&loser, &winner, at);
-    for point in 0..found.len() {
-        let mut winner = winner.clone();
-        for (place, found) in found.iter().enumerate() {
-            if place == point {
-                deliver(&mut winner, 1);
-            }
-            if let Lost::Mailbox(owner, item) = found {
-                winner.mailbox(MailboxCommand::Salvage { account: owner.id, item: item.clone().into() });
-            }
+fn a_queue_still_delivers_a_message_that_could_not_return() {
+    for is_moved in [false, true] {
+        let mut loser = Group::shard();
+        let (mut winner, at) = fork(&loser);
+        deliver_as(&mut loser, body(1), &[7]);
+        if is_moved {
+            archive(&mut loser, true);
         }
-        assert_eq!(bodies(&winner, "INBOX"), [1], "before item {point}");
+        let found = lost(&loser, &winner, at);
+        found.iter().filter(|found| found.body().is_none()).for_each(|found| put_back_one(&mut winner, found));
+        deliver_as(&mut winner, body(1), &[7]);
+        assert_eq!(all_bodies(&winner), [1], "moved: {is_moved}");
+    }
+}
+
+#[test]
+fn every_copy_of_a_delivery_returns_once_wherever_the_salvage_is_interrupted() {
+    let histories: [fn(&mut Group); 3] = [
+        |_| {},
+        |discarded| {
+            let recipients = vec![FilingRecipient { account: ANN, copies: Vec::new() }];
+            discarded.mailbox(MailboxCommand::File { message: delivery(), bodies: Vec::new(), recipients });
+        },
+        |gone| {
+            deliver_as(gone, body(2), &[7]);
+            expunge(gone, 1);
+        },
+    ];
+    for (case, history) in histories.into_iter().enumerate() {
+        let mut loser = Group::shard();
+        let (mut winner, at) = fork(&loser);
+        deliver_as(&mut loser, body(1), &[7]);
+        archive(&mut loser, false);
+        let found = lost(&loser, &winner, at);
+        history(&mut winner);
+        for point in 0..=found.len() {
+            let mut winner = winner.clone();
+            found[..point].iter().chain(&found).for_each(|found| put_back_one(&mut winner, found));
+            assert_eq!(all_bodies(&winner), [1, 1], "case {case}, before item {point}");
+        }
     }
 }
 
@@ -126,21 +219,19 @@ fn a_delivery_that_both_sides_stored_with_other_bytes_stays_single_wherever_they
         let (mut winner, at) = fork(&loser);
         for (shard, n, is_moved) in [(&mut loser, 1, case & 1 != 0), (&mut winner, 2, case & 2 != 0)] {
             deliver_as(shard, body(n), &[7]);
-            let [source, destination] = ["INBOX", "Archive"].map(|name| shard.folder(name));
             if is_moved {
-                let uids = UidSet::range(1, 1);
-                shard.mailbox(MailboxCommand::Copy { account: ANN, source, destination, uids, remove: true });
+                archive(shard, true);
             }
         }
         deliver(&mut loser, 3);
         (0..2).for_each(|_| put_back(&loser, &mut winner, at.filter(|_| case & 4 != 0)));
-        assert_eq!([bodies(&winner, "Archive"), bodies(&winner, "INBOX")].concat(), [2, 3], "case {case}");
+        assert_eq!(all_bodies(&winner), [2, 3], "case {case}");
     }
 }
 
 #[test]
 fn a_delivery_returns_unless_the_winner_surely_has_its_message() {
-    let histories: [fn(&mut Group); 6] = [
+    let histories: [fn(&mut Group); 4] = [
         |discarded| {
             let recipients = vec![FilingRecipient { account: ANN, copies: Vec::new() }];
             discarded.mailbox(MailboxCommand::File { message: delivery(), bodies: Vec::new(), recipients });
@@ -153,9 +244,7 @@ fn a_delivery_returns_unless_the_winner_surely_has_its_message() {
             deliver_as(gone, body(2), &[7]);
             expunge(gone, 1);
         },
-        |response| deliver_as(response, body(2), &[8, 7]),
-        |unnamed| deliver_as(unnamed, body(2), &[]),
-        |rewritten| deliver_as(rewritten, BodyRef { size: 5000, ..body(2) }, &[7]),
+        |rewritten| deliver_as(rewritten, body(4), &[7]),
     ];
     for (case, history) in histories.into_iter().enumerate() {
         let mut loser = Group::shard();
@@ -278,11 +367,7 @@ fn mail_that_went_with_its_account_returns_at_every_stage_of_the_reaping() {
         both.reap();
         assert!(lost(&loser, &both, None).iter().all(|lost| lost.body().is_none()), "removed on both sides");
         let before = winner.folder_row("INBOX").uidvalidity;
-        for found in lost(&loser, &winner, at.filter(|_| is_fork_known)) {
-            if let Lost::Mailbox(Owner { id, .. }, item) | Lost::Reaped(id, item) = found {
-                winner.mailbox(MailboxCommand::Salvage { account: id, item: item.into() });
-            }
-        }
+        put_back(&loser, &mut winner, at.filter(|_| is_fork_known));
         let mut inbox = bodies(&winner, "INBOX");
         inbox.sort_unstable();
         assert_eq!(inbox, [1, 2, 3], "after {reaps} entries");

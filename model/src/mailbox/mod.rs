@@ -31,6 +31,7 @@ pub mod sharing;
 pub mod store;
 pub mod submission;
 pub mod thread;
+pub mod twin;
 pub mod upgrade;
 pub mod upload;
 pub mod view;

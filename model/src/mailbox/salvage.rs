@@ -6,7 +6,7 @@ use super::owner::Owner;
 use super::retained::{self, Origin, Retained, restore};
 use super::sharing::{self, Acl};
 use super::thread::ThreadKeys;
-use super::{NewMessage, Place, append, deliver, lookup, resync, row};
+use super::{NewMessage, Place, append, deliver, lookup, resync, row, twin};
 use crate::{
     AccountId, BodyRef, FolderId, MessageId, Outcome, Read, ReadError, Refusal, Reply, Touch, Txn, codec, key,
 };
@@ -28,6 +28,11 @@ pub enum Salvaged {
         message: NewMessage,
         /// The number of equal messages before it in that folder.
         earlier: u64,
+        /// The deliveries that are known to have stored it. They are recorded with it (I7).
+        deliveries: Vec<MessageId>,
+        /// Deliveries that may have stored it. It is refused if this history has stored one: the proposer removes that
+        /// from here once it has compared the messages ([`twin`]).
+        unexamined: Vec<MessageId>,
     },
     /// A delivery that a queue must not repeat (I7).
     Delivery(MessageId),
@@ -35,6 +40,8 @@ pub enum Salvaged {
     Deleted(MessageId, Box<Retained>, BodyRef),
     /// Retained items that went with the account, whose removal is undone.
     Removed(Vec<(MessageId, ThreadKeys)>),
+    /// As `Delivery`, but any message of the account may be its own. It waits while one of them is damaged.
+    Untraced(MessageId),
 }
 
 impl Salvaged {
@@ -43,7 +50,7 @@ impl Salvaged {
         match self {
             Salvaged::Message { message, .. } => Some(&message.body),
             Salvaged::Deleted(_, _, body) => Some(body),
-            Salvaged::Counters { .. } | Salvaged::Delivery(_) | Salvaged::Removed(_) => None,
+            Salvaged::Counters { .. } | Salvaged::Delivery(_) | Salvaged::Removed(_) | Salvaged::Untraced(_) => None,
         }
     }
 }
@@ -61,17 +68,19 @@ pub(super) fn apply(
     }
     match item {
         Salvaged::Counters { uidvalidity } => resync::resync_live(txn, place.now, account, *uidvalidity, outcome)?,
-        Salvaged::Delivery(message) => {
-            if !deliver::has_delivered(txn, *message, account)? {
-                txn.put(&key::delivered(*message, account), &codec::encode(&(row::NO_FOLDER.0, 0_u32)));
-            }
-        }
+        Salvaged::Delivery(message) | Salvaged::Untraced(message) => record(txn, *message, account)?,
         Salvaged::Deleted(id, item, _) => {
             retained::put(txn, account, *id, item);
             outcome.touched.push(Touch::Queue(*id));
         }
         Salvaged::Removed(items) => return restore::restore(txn, place, (account, account), false, items, outcome),
-        Salvaged::Message { origin, message, earlier } => {
+        Salvaged::Message { origin, message, earlier, deliveries, unexamined } => {
+            // A queue may have delivered it since the proposer looked.
+            for delivery in unexamined {
+                if twin::is_stored(txn, account, *delivery)? {
+                    return Ok(Reply::Refused(Refusal::Exists));
+                }
+            }
             let origin = unshared(txn, account, origin)?;
             let folder = restore::folder_for(txn, place, account, &origin, outcome)?;
             let Some(folder) = folder.or(unshared_inbox(txn, account)?) else {
@@ -79,13 +88,27 @@ pub(super) fn apply(
             };
             let email = lookup::email(txn, account, EmailId::of(&message.body.hash))?;
             let copies = email.iter().flat_map(|email| &email.locations).filter(|at| at.folder == folder);
-            if copies.count() as u64 <= *earlier {
+            let reply = if copies.count() as u64 <= *earlier {
                 let messages = std::slice::from_ref(message);
-                return append::append(txn, place, (account, folder), (messages, None), keys, outcome);
+                append::append(txn, place, (account, folder), (messages, None), keys, outcome)?
+            } else {
+                Reply::Done
+            };
+            for delivery in deliveries.iter().filter(|_| !matches!(reply, Reply::Refused(_))) {
+                record(txn, *delivery, account)?;
             }
+            return Ok(reply);
         }
     }
     Ok(Reply::Done)
+}
+
+/// Without a place, so that further copies of a returned message do not take it for their twin.
+fn record(txn: &mut dyn Txn, delivery: MessageId, account: AccountId) -> Result<(), ReadError> {
+    if !deliver::has_delivered(txn, delivery, account)? {
+        txn.put(&key::delivered(delivery, account), &codec::encode(&(row::NO_FOLDER.0, 0_u32)));
+    }
+    Ok(())
 }
 
 /// Another folder that has the name now may be shared, and its readers must not get the message.

@@ -1,5 +1,6 @@
 //! The messages that only the loser has, and the accounts whose clients may know its history.
 
+use super::deliveries::Deliveries;
 use super::{Comparison, Lost, Owner, Sink, differing};
 use crate::mailbox::email::{EmailId, Vanished};
 use crate::mailbox::retained::{Cause, Item, Origin, Retained};
@@ -22,23 +23,33 @@ impl Comparison<'_> {
     /// `has_changes` says whether the loser applied any operation that the winner lacks.
     pub(super) fn lost_mail(&self, has_changes: bool, sink: &mut Sink<'_>) -> Result<(), ReadError> {
         let (mut resynced, deliveries) = (BTreeSet::new(), self.own_deliveries()?);
-        let (mut reaped, mut twins) = (self.accounts_with_own_deletions()?, self.twins()?);
+        let (mut reaped, mut records) = (self.accounts_with_own_deletions()?, self.records()?);
         let mut search = |id: AccountId, row: Option<&AccountRow>| {
             let owner = row.map(|row| Owner { shard: self.group, id, address: row.address.clone() });
             let mut find = |item: Salvaged| match &owner {
                 Some(owner) => sink(Lost::Mailbox(owner.clone(), item)),
                 None => sink(Lost::Reaped(id, item)),
             };
-            self.lost_of_account(id, row, has_changes, &twins.remove(&id).unwrap_or_default(), &mut |item| {
-                let is_resync = matches!(item, Salvaged::Counters { .. });
-                find(item)?;
-                if !is_resync {
-                    return Ok(());
+            let stored = self.deliveries(id, records.remove(&id).unwrap_or_default())?;
+            let mut last = Vec::new();
+            self.lost_of_account(id, row, has_changes, &stored, &mut |item| match &item {
+                Salvaged::Counters { .. } => {
+                    resynced.insert(id);
+                    find(item)?;
+                    // Before the messages, or a queue could deliver one that has just returned (I7).
+                    let own = deliveries.get(&id).into_iter().flatten();
+                    own.filter_map(|delivery| stored.alone(*delivery)).try_for_each(&mut find)
                 }
-                resynced.insert(id);
-                // Before the messages, or the winner's queue could deliver one that has just returned (I7).
-                deliveries.get(&id).into_iter().flatten().try_for_each(|message| find(Salvaged::Delivery(*message)))
-            })
+                // Another message may carry the record of its delivery.
+                Salvaged::Message { deliveries: known, unexamined, .. }
+                    if known.is_empty() && !unexamined.is_empty() =>
+                {
+                    last.push(item);
+                    Ok(())
+                }
+                _ => find(item),
+            })?;
+            last.into_iter().try_for_each(find)
         };
         for (key, value) in first_in(self.loser, b"A".as_slice()..b"B".as_slice(), usize::MAX)? {
             // The loser may be a damaged replica, and a row that cannot be read must not prevent its repair.
@@ -93,7 +104,7 @@ impl Comparison<'_> {
         account: AccountId,
         row: Option<&AccountRow>,
         has_changes: bool,
-        twins: &BTreeSet<EmailId>,
+        deliveries: &Deliveries,
         finds: &mut Finds<'_>,
     ) -> Result<(), ReadError> {
         let other = row::account(self.winner, account)?;
@@ -104,7 +115,7 @@ impl Comparison<'_> {
             return Ok(());
         }
         let mut resync = Some(Salvaged::Counters { uidvalidity: row.map_or(0, |row| row.last_uidvalidity) });
-        if !twins.is_empty() || (has_changes && is_in_use && (!is_live || self.differs(account)?)) {
+        if has_changes && is_in_use && (!is_live || self.differs(account)?) {
             resync.take().map_or(Ok(()), &mut *finds)?;
         }
         let mut put_back = |message| resync.take().into_iter().chain([message]).try_for_each(&mut *finds);
@@ -112,9 +123,7 @@ impl Comparison<'_> {
         let expunged = self.expunged_for_good(account)?;
         let is_lost = |row: &MessageRow| -> Result<bool, ReadError> {
             let email = EmailId::of(&row.hash);
-            let is_known = expunged.contains(&email)
-                || twins.contains(&email)
-                || self.winner.get(&key::email(account, email))?.is_some();
+            let is_known = expunged.contains(&email) || self.winner.get(&key::email(account, email))?.is_some();
             Ok(Some(row.file_index) >= self.fork && !(is_same && is_known))
         };
         for folder in view::folders(self.loser, account)? {
@@ -123,13 +132,19 @@ impl Comparison<'_> {
                 match key::trailing_uid(key).zip(codec::decode::<MessageRow>(value).ok()) {
                     Some((uid, row)) if is_lost(&row)? => {
                         let known = origin.clone().map_or_else(|| self.origin(account, &folder), Ok)?;
-                        put_back(self.message(account, (&folder, origin.insert(known).clone()), uid, &row)?)
+                        put_back(self.message(
+                            account,
+                            deliveries,
+                            (&folder, origin.insert(known).clone()),
+                            uid,
+                            &row,
+                        )?)
                     }
                     _ => Ok(()),
                 }
             })?;
         }
-        self.lost_with_account(account, is_lost, &mut put_back)?;
+        self.lost_with_account(account, deliveries, is_lost, &mut put_back)?;
         self.lost_deleted(account, finds)
     }
 
@@ -137,6 +152,7 @@ impl Comparison<'_> {
     fn lost_with_account(
         &self,
         account: AccountId,
+        deliveries: &Deliveries,
         is_lost: impl Fn(&MessageRow) -> Result<bool, ReadError>,
         finds: &mut Finds<'_>,
     ) -> Result<(), ReadError> {
@@ -155,7 +171,9 @@ impl Comparison<'_> {
             }
             let earlier = *copies.entry((origin.folder, row.hash)).and_modify(|earlier| *earlier += 1).or_default();
             let origin = Origin { folder: row::NO_FOLDER, ..origin };
-            finds(Salvaged::Message { origin, message: new_message(&row, flags, keywords), earlier })
+            let (deliveries, unexamined) = self.deliveries_of(account, deliveries, &row)?;
+            let message = new_message(&row, flags, keywords);
+            finds(Salvaged::Message { origin, message, earlier, deliveries, unexamined })
         })
     }
 
@@ -237,6 +255,7 @@ impl Comparison<'_> {
     fn message(
         &self,
         account: AccountId,
+        deliveries: &Deliveries,
         (folder, origin): (&FolderView, Origin),
         uid: Uid,
         row: &MessageRow,
@@ -246,7 +265,8 @@ impl Comparison<'_> {
         let message = new_message(row, flags, keywords.map(|(_, name)| name.clone()).collect());
         let copies = lookup::email(self.loser, account, EmailId::of(&row.hash))?.map(|email| email.locations);
         let earlier = copies.iter().flatten().filter(|at| at.folder == folder.id && at.uid < uid).count() as u64;
-        Ok(Salvaged::Message { origin, message, earlier })
+        let (deliveries, unexamined) = self.deliveries_of(account, deliveries, row)?;
+        Ok(Salvaged::Message { origin, message, earlier, deliveries, unexamined })
     }
 }
 

@@ -1,11 +1,13 @@
 //! Finds what a replica has and the snapshot that replaces it lacks (I19). Not a part of apply.
 
 mod accounts;
+mod deliveries;
+mod finished;
 mod mailboxes;
 mod queue;
 mod recipients;
-mod twins;
 
+pub use finished::{settles_row, spare_operation, split_mark};
 pub use recipients::recipients;
 
 use crate::directory::import::NewAccount;

@@ -1,4 +1,4 @@
-//! The queued messages that only the loser has. One that the winner has sent leaves only its operation id behind.
+//! The queued messages that only the loser has, and that the winner has not [`super::finished`].
 
 use super::{Comparison, Lost, Owner, Sink, differing};
 use crate::limits::PROPOSAL_DELAY_MS_MAX;
@@ -6,9 +6,10 @@ use crate::mailbox::journal::Kind;
 use crate::mailbox::object::ObjectRow;
 use crate::mailbox::row;
 use crate::queue::row::QueueRow;
-use crate::queue::{NewQueued, deliver_by, small_body, submitter};
+use crate::queue::{NewQueued, deliver_by, small_body, submitter, view};
 use crate::txn::first_in;
 use crate::{BodyRef, MessageId, OperationId, Read, ReadError, UnixMillis, codec, key};
+use std::collections::BTreeSet;
 
 impl Comparison<'_> {
     /// The time of the earliest operation that only the loser has applied.
@@ -34,15 +35,21 @@ impl Comparison<'_> {
                 _ => Ok(()),
             }
         })?;
+        let mut lost = BTreeSet::new();
         differing(self.loser, self.winner, b"Q", |key, value| {
             let Some((id, row)) = id_in(key).zip(codec::decode::<QueueRow>(value).ok()) else { return Ok(()) };
-            // Bounces and JMAP submissions are queued under another id than their own, so their time decides.
+            // Bounces and JMAP submissions are queued under another id than their own, so their time counts too.
             let operation = key::operation(id);
             let may_be_new = self.loser.get(&operation)?.is_some()
                 || row.accepted_at.max(id.millis()).saturating_add(PROPOSAL_DELAY_MS_MAX) >= since;
-            if !may_be_new || self.winner.get(key)?.is_some() || self.winner.get(&operation)?.is_some() {
-                return Ok(());
+            if may_be_new && self.winner.get(key)?.is_none() && !self.has_queued(id)? {
+                lost.insert(id);
             }
+            Ok(())
+        })?;
+        self.drop_claimed(&mut lost)?;
+        lost.into_iter().try_for_each(|id| {
+            let Some(row) = view::message(self.loser, id)? else { return Ok(()) };
             if row.was_held() {
                 self.submission(self.loser, id, sink)?;
             }

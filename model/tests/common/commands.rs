@@ -196,8 +196,16 @@ fn salvaged() -> impl Strategy<Value = Salvaged> {
     prop_oneof![
         any::<u16>().prop_map(|uidvalidity| Salvaged::Counters { uidvalidity: uidvalidity.into() }),
         (0u8..20).prop_map(|id| Salvaged::Delivery(OperationId([id; 16]))),
-        (folder(), name(), message(), 0u64..2).prop_map(|(folder, name, message, earlier)| {
-            Salvaged::Message { origin: Origin { folder, name, special_use: None }, message, earlier }
+        (folder(), name(), message(), 0u64..2, 0u8..40).prop_map(|(folder, name, message, earlier, id)| {
+            let deliveries = Vec::from_iter((id < 20).then_some(OperationId([id; 16])));
+            let unexamined = if id < 10 { deliveries.clone() } else { Vec::new() };
+            Salvaged::Message {
+                origin: Origin { folder, name, special_use: None },
+                message,
+                earlier,
+                deliveries,
+                unexamined,
+            }
         }),
     ]
 }

@@ -48,11 +48,13 @@ pub(super) fn encode(encoded: &mut Encoded) {
     let others = model::queue::handover::Others {
         accounts: vec![(model::AccountId(7), "b".into())],
         addresses: vec!["a".into()],
+        record: None,
     };
+    let record = model::queue::row::Record { root: model::OperationId([9; 16]), id: model::OperationId([9; 16]) };
     encoded.add(samples!(Progress: 1 Pending, 1 Delivered, 1 Failed, 19 PendingFor(model::AccountId(7)),
         19 PendingVia(model::AccountId(7), "a".into()), 19 PendingHandover(Some(Box::new(others))),
         19 PendingWithheld(vec!["a".into()]), 19 PendingThrough("a".into()),
-        19 PendingAs { record: model::OperationId([9; 16]), account: Some(model::AccountId(7)), via: Some("a".into()) },
+        19 PendingAs { record, account: Some(model::AccountId(7)), via: Some("a".into()) },
         19 PendingOnce { content: [9; 32], account: Some(model::AccountId(7)), via: Some("a".into()) }));
     encoded.add(samples!(PartOrder: 3 First, 3 Middle, 3 Last));
     encoded.add(samples!(Patch: 5 Replace(vec![1_u8]), 5 Change { add: vec![2], remove: vec![3] }));
@@ -64,11 +66,10 @@ pub(super) fn encode(encoded: &mut Encoded) {
     encoded.add(samples!(Effect: 6 Nothing, 6 Send(queued(1)), 6 Cancel(vec![id(2)]), 17 SendFrom(queued(3))));
     let deleted = Retained { cause: Cause::FolderDeleted, origin: None, item: Item::Folder };
     let origin = Origin { folder: model::FolderId(2), name: "Sent".into(), special_use: Some(SpecialUse::Sent) };
-    encoded.add(
-        samples!(Salvaged: 19 Counters { uidvalidity: 1 }, 19 Message { origin, message: message(3), earlier: 5 },
+    encoded.add(samples!(Salvaged: 19 Counters { uidvalidity: 1 },
+        19 Message { origin, message: message(3), earlier: 5, deliveries: vec![id(4)], unexamined: vec![] },
         19 Delivery(id(4)), 19 Deleted(id(6), Box::new(deleted), body(7)),
-        19 Removed(vec![(id(8), keys(9))])),
-    );
+        19 Removed(vec![(id(8), keys(9))]), 19 Untraced(id(4))));
     encoded.add(samples!(ByMode: 8 Notify, 8 Return));
 }
 

@@ -50,12 +50,13 @@ impl Client {
         &self.world
     }
 
-    /// A new operation id.
+    /// A new operation id. As with random ones, no two differ only in the last three bytes, which derived ids change.
     pub fn operation(&mut self) -> OperationId {
         self.drawn += 1;
         let mut bytes = [0; 10];
         bytes[..2].copy_from_slice(&(self.number as u16).to_be_bytes());
-        bytes[2..].copy_from_slice(&self.drawn.to_be_bytes());
+        bytes[2..7].copy_from_slice(&self.drawn.to_be_bytes()[3..]);
+        bytes[9] = bytes[6];
         OperationId::new(1_800_000_000_000, bytes)
     }
 

@@ -1,6 +1,6 @@
 //! Puts back what this node set aside when a replica was replaced (I19). Runs on every node, leader or not.
 
-mod unrecorded;
+mod twin;
 mod waiting;
 
 pub use waiting::{QUEUE, assign, waiting};
@@ -24,12 +24,12 @@ use model::mailbox::salvage::Salvaged;
 use model::mailbox::{MailboxCommand, lookup, row};
 use model::queue::QueueCommand;
 use model::queue::row::{Progress, QueueRecipient};
-use model::salvage::{Lost, Owner};
+use model::salvage::{Lost, Owner, settles_row, spare_operation, split_mark};
 use model::{AccountId, Command, Feature, GroupId, Imported, OperationId, Read, ReadError, Refusal, Reply};
 use protocols::jmap::scheduled;
 use std::collections::BTreeSet;
 use storage::salvage::Record;
-use unrecorded::Unrecorded;
+use waiting::Damaged;
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
@@ -70,18 +70,20 @@ impl Salvage {
             return Err("the directory is being replaced".into());
         }
         let mut has_new_backup = false;
-        let (mut waiting, mut unrecorded) = (BTreeSet::new(), Unrecorded::default());
+        let (mut waiting, mut damaged) = (BTreeSet::new(), Damaged::default());
         let mut result = Ok(());
         for record in records {
             let reading = record.clone();
             let lost = blocking_with(cluster.store(), move |store| reading.read(store)).await?;
+            if damaged.holds_back(&self.0, &lost).await? {
+                continue;
+            }
             // Accounts keep their ids only in this order.
             let is_ordered = matches!(lost, Lost::Account { .. });
             let owner = match &lost {
                 Lost::Submission(owner, _, value) if waiting.contains(&owner.id) && !scheduled::is_cancelled(value) => {
                     continue;
                 }
-                _ if record.is_message && unrecorded.holds_back(&lost, record.is_adopted()) => continue,
                 Lost::Mailbox(owner, _) | Lost::Submission(owner, ..) => Some(owner.id),
                 // Scheduled mail would be cancelled without its Email, and could not be without its submission.
                 Lost::Queued { message, submitter: Some(id), .. } if message.row.was_held() && waiting.contains(id) => {
@@ -91,9 +93,6 @@ impl Salvage {
                 Lost::Placement(_) | Lost::Removal(_) => None,
             };
             let is_done = self.put_back(&record, lost.clone(), &mut has_new_backup).await;
-            if !matches!(is_done, Ok(true)) {
-                unrecorded.note(&lost, record.is_adopted());
-            }
             waiting.extend(owner.filter(|_| !matches!(is_done, Ok(true))));
             match is_done {
                 Ok(true) => {
@@ -188,7 +187,16 @@ impl Salvage {
                     (None, Some(account)) => QueueCommand::EnqueueFrom { account, small: false, messages },
                     (None, None) => QueueCommand::Enqueue(messages),
                 });
-                Ok(self.stage(record, &lost).await? && self.propose(shard, id, command).await? == Reply::Done)
+                if !self.stage(record, &lost).await? {
+                    return Ok(false);
+                }
+                let _hold = self.0.cluster.hold(&command);
+                self.propose(shard, split_mark(id), Command::Queue(QueueCommand::Enqueue(Vec::new()))).await?;
+                let mut reply = self.propose(shard, id, command.clone()).await?;
+                if !settles_row(&reply) {
+                    reply = self.propose(shard, spare_operation(id), command).await?;
+                }
+                Ok(reply == Reply::Done)
             }
         }
     }
@@ -207,8 +215,11 @@ impl Salvage {
         {
             origin.folder = row::NO_FOLDER;
         }
-        let command = MailboxCommand::Salvage { account: account.id, item: item.into() };
-        self.0.carry_out(account, self.0.operation(), command).await?;
+        for item in self.examined(account, item).await? {
+            // Refused if a queue has delivered the message meanwhile. The next pass examines that copy.
+            let command = MailboxCommand::Salvage { account: account.id, item: item.into() };
+            self.0.carry_out(account, self.0.operation(), command).await?;
+        }
         Ok(true)
     }
 

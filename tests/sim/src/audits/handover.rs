@@ -15,11 +15,9 @@ pub async fn send(client: &mut Client, shard: GroupId, has_mailboxes: bool) {
     if !world.cluster(world.any_machine()).is_some_and(is_ready) {
         return;
     }
-    // The last byte of an id numbers the rows of one message, so the client's counter moves out of it.
+    // The last byte of an id numbers the rows of one message.
     let (mut message, bytes) = (client.operation(), client.write());
-    message.0.copy_within(9.., 8);
     message.0[15] = 0;
-    message.0[8] = u8::MAX;
     let hash = hash_of(&bytes);
     let make = move |cluster: &Cluster| {
         let body = stage(cluster, &bytes)?;
