@@ -111,11 +111,7 @@ impl Mailboxes {
                 Done::Changes(outcomes)
             }
             Work::Shares(shares) => {
-                let mut outcomes = Vec::with_capacity(shares.len());
-                for share in shares {
-                    outcomes.push(self.share(owner, &store.outbox.directory, share).await);
-                }
-                Done::Changes(outcomes)
+                Done::Changes(self.change_shares((owner, user.id), &store.outbox.directory, shares).await)
             }
             Work::Uploads(blobs) => {
                 let mut uploads = Vec::with_capacity(blobs.len());

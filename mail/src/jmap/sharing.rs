@@ -18,7 +18,7 @@ use protocols::imap::store::StoreError;
 use protocols::jmap::guest::{Guest, GuestState};
 use protocols::jmap::{Outcome, SeenChange, Share};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use tokio_util::sync::CancellationToken;
 
 /// The account with this id, or `NonExistent`.
@@ -116,8 +116,28 @@ impl Mailboxes {
         read_view(view, move |from| Guest::read(from, owner, user, &groups)).await
     }
 
-    /// SETACL.
-    pub(super) async fn share(&self, owner: &Account, directory: &Directory, share: Share) -> Outcome {
+    /// SETACL for each, with the outcomes in their order. What may cost a guest the right to do the rest comes last.
+    pub(super) async fn change_shares(
+        &self,
+        (owner, actor): (&Account, AccountId),
+        directory: &Directory,
+        shares: Vec<Share>,
+    ) -> Vec<Outcome> {
+        let mut shares: Vec<(usize, Share)> = shares.into_iter().enumerate().collect();
+        if actor != owner.id {
+            shares.sort_by_key(|(_, share)| {
+                let is_another = matches!(share.grantee, Grantee::Account(id) if id != actor);
+                !is_another && !share.rights.contains(Rights::ADMINISTER)
+            });
+        }
+        let mut outcomes = BTreeMap::new();
+        for (position, share) in shares {
+            outcomes.insert(position, self.share(owner, actor, directory, share).await);
+        }
+        outcomes.into_values().collect()
+    }
+
+    async fn share(&self, owner: &Account, actor: AccountId, directory: &Directory, share: Share) -> Outcome {
         let Share { folder, grantee, rights } = share;
         let other = match &grantee {
             Grantee::Anyone => Other::Anyone,
@@ -128,7 +148,7 @@ impl Mailboxes {
             let before = list.0.get(&grantee).copied().unwrap_or_default();
             list.set(grantee.clone(), Grant { allowed: rights, ..before });
         };
-        self.change_acl(owner, folder, &other, edit).await?;
+        self.change_acl(owner, actor, folder, &other, edit).await?;
         self.note_sharing(owner, &other, folder).await?;
         Ok(Reply::Done)
     }

@@ -47,7 +47,7 @@ impl Mailboxes {
         let differing: Vec<_> = folders.iter().filter(|(_, differs, _)| *differs).map(|(folder, ..)| *folder).collect();
         let guest = Other::Account(colleague.clone());
         for folder in differing {
-            self.change_acl(owner, folder, &guest, |list: &mut Acl| grant(list, other, allowed)).await?;
+            self.change_acl(owner, account, folder, &guest, |list: &mut Acl| grant(list, other, allowed)).await?;
         }
         // Also when no list has changed: an earlier call may have ended before this.
         if let Some((folder, ..)) = folders.first() {

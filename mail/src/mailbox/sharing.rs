@@ -19,7 +19,7 @@ use model::limits::ACL_ENTRIES_MAX;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult, ObjectRow};
-use model::mailbox::sharing::{Acl, Grantee};
+use model::mailbox::sharing::{Acl, Grantee, Rights};
 use model::{AccountId, FolderId, GroupId, ModSeq, Read, ReadError, Reply, codec};
 use protocols::imap::store::StoreError;
 use serde::{Deserialize, Serialize};
@@ -78,13 +78,26 @@ impl Query for StoredAcl {
 }
 
 impl Stored {
+    fn acl(&self) -> Result<Acl, StoreError> {
+        self.row.as_ref().map_or(Ok(Acl::default()), |row| codec::decode(&row.value)).map_err(|error| broken(&error))
+    }
+
+    /// Refuses a guest whom this version of the list does not let change it. [`Self::edited`] replaces no other.
+    fn admit(&self, guest: AccountId, groups: &BTreeSet<String>) -> Result<(), StoreError> {
+        match self.acl()?.rights_of(guest, groups) {
+            rights if rights.contains(Rights::ADMINISTER) => Ok(()),
+            rights if rights.contains(Rights::LOOKUP) => Err(StoreError::NotPermitted),
+            // RFC 4314 section 6.
+            _ => Err(StoreError::NonExistent),
+        }
+    }
+
     /// The changes that store the edited list, and whether they give `grantee` its first right in this folder. If so,
     /// they apply only while no list of the account has changed.
     fn edited(self, grantee: &Grantee, edit: impl Fn(&mut Acl)) -> Result<(ObjectChanges, bool), StoreError> {
+        let mut acl = self.acl()?;
         let Stored { folder, row, gone, state } = self;
         let changed = row.as_ref().map(|row| row.changed);
-        let mut acl: Acl =
-            row.map_or(Ok(Acl::default()), |row| codec::decode(&row.value)).map_err(|error| broken(&error))?;
         let was_allowed = acl.allows(grantee);
         edit(&mut acl);
         if acl.0.len() > ACL_ENTRIES_MAX {
@@ -113,21 +126,24 @@ impl Mailboxes {
     /// grants succeed one at a time.
     ///
     /// # Errors
+    /// `NotPermitted` or `NonExistent` unless `actor` is the owner or has the right `a` in the list that is replaced.
     /// `Limit` when it has too many entries; else as [`Mailboxes::change`].
     pub(crate) async fn change_acl(
         &self,
         owner: &Account,
+        actor: AccountId,
         folder: FolderId,
         other: &Other,
         edit: impl Fn(&mut Acl),
     ) -> Result<(), StoreError> {
-        let changed = timeout(PROPOSAL_DEADLINE, Box::pin(self.retry_change_acl(owner, folder, other, edit))).await;
-        changed.unwrap_or(Err(StoreError::Unavailable))
+        let attempts = Box::pin(self.retry_change_acl(owner, actor, folder, other, edit));
+        timeout(PROPOSAL_DEADLINE, attempts).await.unwrap_or(Err(StoreError::Unavailable))
     }
 
     async fn retry_change_acl(
         &self,
         owner: &Account,
+        actor: AccountId,
         folder: FolderId,
         other: &Other,
         edit: impl Fn(&mut Acl),
@@ -135,6 +151,11 @@ impl Mailboxes {
         let account = owner.id;
         loop {
             let stored = self.delegator.query(owner, StoredAcl { account, folder }).await?;
+            if actor != account {
+                let names_groups = stored.acl()?.names_groups();
+                let groups = if names_groups { self.groups_of(actor).await? } else { BTreeSet::new() };
+                stored.admit(actor, &groups)?;
+            }
             let (changes, is_grant) = stored.edited(&other.grantee(), &edit)?;
             if is_grant {
                 self.renew_hint(owner, other).await?;

@@ -41,7 +41,8 @@ impl MailboxSession {
                     *part = changed(*part, mode, rights);
                     acl.set(grantee.clone(), grant);
                 };
-                self.mailboxes.change_acl(&owner, folder, &other, edit).await?;
+                let actor = self.user()?.id;
+                self.mailboxes.change_acl(&owner, actor, folder, &other, edit).await?;
                 self.mailboxes.note_sharing(&owner, &other, folder).await?;
                 Ok(Reply::Done)
             }

@@ -153,7 +153,7 @@ impl Mailboxes {
         other: &Other,
         folder: FolderId,
     ) -> Result<bool, StoreError> {
-        self.change_acl(owner, folder, other, |_: &mut Acl| {}).await?;
+        self.change_acl(owner, owner.id, folder, other, |_: &mut Acl| {}).await?;
         self.is_shared(owner, other, folder).await
     }
 

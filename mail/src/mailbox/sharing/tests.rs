@@ -1,4 +1,4 @@
-//! Every interleaving of the steps of a grant with those of a hint's removal, on the real rules.
+//! Every interleaving of the steps of a grant with those of a hint's removal or a revocation, on the real rules.
 
 use super::StoredAcl;
 use super::hints::{Removal, renewal};
@@ -9,6 +9,8 @@ use model::mailbox::object::ObjectChanges;
 use model::mailbox::sharing::{Acl, Grant, Grantee, Rights, is_shared_with, owners};
 use model::mailbox::{MailboxCommand, Rules, view};
 use model::{AccountId, FolderId};
+use protocols::imap::store::StoreError;
+use std::collections::BTreeSet;
 
 const BOB: AccountId = AccountId(77);
 const GUEST: Grantee = Grantee::Account(BOB);
@@ -30,6 +32,28 @@ fn setting(sample: &Sample, folder: FolderId, allowed: Rights) -> ObjectChanges 
     let (changes, is_grant) = stored.edited(&GUEST, edit).unwrap();
     assert_eq!(is_grant, allowed != Rights::NONE);
     changes
+}
+
+#[test]
+fn a_guest_cannot_undo_the_revocation_of_its_right_to_administer() {
+    for (left, refusal) in [(Rights::NONE, StoreError::NonExistent), (Rights::LOOKUP, StoreError::NotPermitted)] {
+        let mut sample = Sample::by(Rules::Format5);
+        let account = sample.account;
+        let folder = view::folder_id(sample.rows(), account, "INBOX").unwrap().unwrap();
+        let read = |sample: &Sample| StoredAcl { account, folder }.read(sample.rows()).unwrap();
+        let change = |sample: &Sample, allowed: Rights| {
+            let edit = |acl: &mut Acl| acl.set(GUEST, Grant { allowed, denied: Rights::NONE });
+            Some(read(sample).edited(&GUEST, edit).unwrap().0)
+        };
+        let grant = change(&sample, Rights::LOOKUP | Rights::ADMINISTER);
+        store(&mut sample, account, grant);
+        assert_eq!(read(&sample).admit(BOB, &BTreeSet::new()), Ok(()));
+        let (attempt, revocation) = (change(&sample, Rights::ALL), change(&sample, left));
+        store(&mut sample, account, revocation);
+        store(&mut sample, account, attempt);
+        assert_eq!(read(&sample).acl().unwrap().rights_of(BOB, &BTreeSet::new()), left);
+        assert_eq!(read(&sample).admit(BOB, &BTreeSet::new()), Err(refusal));
+    }
 }
 
 #[test]
