@@ -57,6 +57,12 @@ impl Lineage {
     }
 }
 
+/// What begins a new lineage for the copies of a rescued message. `by` is its account, if a script there redirects it.
+pub(super) fn first_fields(origin: MessageId, by: Option<&str>) -> String {
+    let passed = by.map(|address| format!("{REDIRECTED_FROM}: {address}\r\n")).unwrap_or_default();
+    format!("{passed}{ORIGIN}: {}\r\n", origin.to_hex())
+}
+
 /// Shards forget an operation by the time in its id, and scheduled or held mail can be older than that.
 fn renewed(id: MessageId, now: UnixMillis) -> MessageId {
     let periods = now.saturating_sub(id.millis()) / LINEAGE_PERIOD_MS;
@@ -87,6 +93,16 @@ mod tests {
         assert_eq!(here.fields("bob@example.org"), "X-Sieve-Redirected-From: bob@example.org\r\n");
         let returned = Lineage::of(format!("{received}{fields}").as_bytes(), second, 7);
         assert_eq!((returned.origin, returned.has_left), (first, true));
+    }
+
+    #[test]
+    fn a_rescue_replaces_the_origin_and_has_not_left() {
+        let [old, rescue, row] = [1, 2, 3].map(|number| MessageId::new(5, [number; 10]));
+        let stored = Lineage::of(b"", old, 6).fields("bob@example.org");
+        let header = first_fields(rescue, Some("ann@example.org")) + "Received: x\r\n" + stored.as_str();
+        let here = Lineage::of(header.as_bytes(), row, 7);
+        assert_eq!((here.origin, here.has_left), (rescue, false));
+        assert!(here.has_passed("ann@example.org") && here.has_passed("bob@example.org"));
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use super::copy_claim::{CopyName, Standing};
 use super::filtering::unread;
+use super::lineage::first_fields;
 use super::onward::{Edit, Onward, Scripts};
 use super::own_copy::{Holding, Original};
 use super::script_copies::Content;
@@ -142,18 +143,19 @@ impl Delivery {
         let read = blocking(move || as_wanted(&MessageSource::of(&bodies, &stored))).await;
         let (mail, verdict, scripts) = read.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?;
         // Users can upload anything to Junk. Below this field it is neither signed nor sealed.
-        let lineage = by_script(filters.policy(now).hostname, &id.to_hex(), seconds(now));
-        let content = |body: BodyRef, edited: Option<Arc<Edited>>| Content::Redirected {
+        let received = by_script(filters.policy(now).hostname, &id.to_hex(), seconds(now));
+        let content = |lineage: &str, body: BodyRef, edited: Option<Arc<Edited>>| Content::Redirected {
             body,
-            lineage: lineage.clone(),
+            lineage: format!("{lineage}{received}"),
             edited,
             received: String::new(),
             verdict: verdict.clone(),
         };
-        let whole = content(body, None);
-        let Some(onward) = self.onward(owner, (id, &mail), &whole, scripts).await? else {
+        let Some(onward) = self.onward(owner, (id, &mail), &content("", body.clone(), None), scripts).await? else {
             return Ok(Whereabouts::Inbox);
         };
+        let lineage = lineage_of(id, &owner.address, &onward);
+        let whole = content(&lineage, body, None);
         if !self.cluster.supports_stale(Feature::JunkDigest) {
             return Err(unavailable());
         }
@@ -181,7 +183,9 @@ impl Delivery {
                 // Also if another copy has the claim: that one may still fail.
                 Today::Next(id) if sends => {
                     let (mail, text) = match edited {
-                        Some((body, new)) => (Mail { body: Body::EightBit, ..mail.clone() }, content(body, Some(new))),
+                        Some((body, new)) => {
+                            (Mail { body: Body::EightBit, ..mail.clone() }, content(&lineage, body, Some(new)))
+                        }
                         None => (mail.clone(), whole.clone()),
                     };
                     let message = self.stage(id, mail, recipients, text).await?;
@@ -247,6 +251,11 @@ impl Delivery {
     }
 }
 
+/// All copies of a rescue name one origin, so that each target redirects them once, and its owner not again.
+fn lineage_of(rescue: MessageId, owner: &str, onward: &[Onward]) -> String {
+    first_fields(rescue, onward.iter().any(|way| way.to.is_from_script).then_some(owner))
+}
+
 /// The copies, and whether a target was left out because it waits for its new user. The first way to a target decides
 /// the text of its copy.
 fn by_copy(content: &[u8; 32], onward: Vec<Onward>) -> (Copies, bool) {
@@ -299,6 +308,16 @@ mod tests {
         let body = BodyRef { hash: BodyHash([0; 32]), size: 0, inline: None };
         let edited = header.map(|header| (body, Arc::new(Edited { header: header.into(), body: Vec::new() })));
         Onward { to: Resolved::new(recipient, vec![Target::Outside(address.to_owned())]), edited }
+    }
+
+    #[test]
+    fn the_copies_of_a_rescue_name_it_as_their_origin_and_the_account_that_redirects_them() {
+        let (rescue, mut ways) = (MessageId::new(5, [1; 10]), [way("a@example.net", None), way("b@example.net", None)]);
+        let origin = format!("X-Sieve-Redirect-Origin: {}\r\n", rescue.to_hex());
+        assert_eq!(lineage_of(rescue, "ann@example.org", &ways), origin);
+        ways[1].to.is_from_script = true;
+        let redirected = format!("X-Sieve-Redirected-From: ann@example.org\r\n{origin}");
+        assert_eq!(lineage_of(rescue, "ann@example.org", &ways), redirected);
     }
 
     #[test]
