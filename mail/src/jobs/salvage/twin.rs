@@ -28,11 +28,13 @@ impl Salvage {
             };
             let (left, candidates) = self.read(account.shard, look).await?;
             let (bodies, body) = (self.0.cluster.bodies(), message.body.clone());
+            let known = deliveries.clone();
             let compare = move || -> io::Result<bool> {
                 let own = MessageSource::of(&bodies, &body);
                 for other in candidates.iter().filter(|it| it.size.abs_diff(body.size) <= TRACE_FIELDS_BYTES_MAX as u64)
                 {
-                    match is_same(&mut &own, body.size, &mut &MessageSource::of(&bodies, other), other.size) {
+                    let source = MessageSource::of(&bodies, other);
+                    match is_same((&mut &own, body.size), (&mut &source, other.size), &known) {
                         Ok(false) => {}
                         // A copy that is lost or damaged is none. After any other error it is tried again.
                         Err(error) if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::InvalidData) => {}
@@ -50,10 +52,19 @@ impl Salvage {
     }
 }
 
-/// Whether two messages of these sizes are equal below the fields of their deliveries. Blocks.
-fn is_same(one: &mut dyn ReadAt, size: u64, other: &mut dyn ReadAt, other_size: u64) -> io::Result<bool> {
-    let start = top_bytes(&read_range(one, 0..size, TRACE_FIELDS_BYTES_MAX)?);
-    let other_start = top_bytes(&read_range(other, 0..other_size, TRACE_FIELDS_BYTES_MAX)?);
+/// Whether two messages of these sizes are equal below the fields of their deliveries, or are the report that each
+/// history wrote as one of `deliveries`. Blocks.
+fn is_same(
+    (one, size): (&mut dyn ReadAt, u64),
+    (other, other_size): (&mut dyn ReadAt, u64),
+    deliveries: &[MessageId],
+) -> io::Result<bool> {
+    let header = read_range(one, 0..size, TRACE_FIELDS_BYTES_MAX)?;
+    let other_header = read_range(other, 0..other_size, TRACE_FIELDS_BYTES_MAX)?;
+    if deliveries.iter().any(|delivery| is_report(&header, *delivery) && is_report(&other_header, *delivery)) {
+        return Ok(true);
+    }
+    let (start, other_start) = (top_bytes(&header), top_bytes(&other_header));
     if size - start != other_size - other_start {
         return Ok(false);
     }
@@ -64,6 +75,12 @@ fn is_same(one: &mut dyn ReadAt, size: u64, other: &mut dyn ReadAt, other_size: 
         }
     }
     Ok(true)
+}
+
+/// The Message-ID of a report to a local sender is its record, which follows from what it tells.
+fn is_report(header: &[u8], delivery: MessageId) -> bool {
+    let id = fields(header).find(|field| field.name.eq_ignore_ascii_case(b"Message-ID"));
+    id.is_some_and(|id| id.value.trim_ascii_start().starts_with(format!("<{}@", delivery.to_hex()).as_bytes()))
 }
 
 /// The length of the leading Return-Path, recipient's fields and verdict.
@@ -79,14 +96,25 @@ fn top_bytes(header: &[u8]) -> u64 {
 mod tests {
     use super::*;
 
+    fn are_same(one: &str, other: &str, deliveries: &[MessageId]) -> bool {
+        is_same((&mut one.as_bytes(), one.len() as u64), (&mut other.as_bytes(), other.len() as u64), deliveries)
+            .unwrap()
+    }
+
+    #[test]
+    fn the_reports_of_one_delivery_may_differ_throughout() {
+        let [delivery, another] = [1, 2].map(|random| MessageId::new(5, [random; 10]));
+        let report = |id: MessageId, node| format!("Message-ID: <{}@example.org>\r\n\r\nby {node}", id.to_hex());
+        assert!(are_same(&report(delivery, 1), &report(delivery, 2), &[delivery]));
+        assert!(!are_same(&report(delivery, 1), &report(another, 2), &[delivery]));
+        assert!(!are_same(&report(another, 1), &report(another, 2), &[delivery]));
+    }
+
     #[test]
     fn only_the_fields_of_a_delivery_may_differ() {
         let rest = format!("Received: by us\r\nDelivered-To: list@x\r\n\r\n{}a", "x".repeat(2 * BODY_PIECE_BYTES));
         let own = format!("Return-Path: <>\r\nDelivered-To: a@x\r\n{}: no\r\n{rest}", spam::field::NAME);
-        let is_twin = |rest: &str| {
-            let other = format!("Return-Path: <>\r\n{rest}");
-            is_same(&mut own.as_bytes(), own.len() as u64, &mut other.as_bytes(), other.len() as u64).unwrap()
-        };
+        let is_twin = |rest: &str| are_same(&own, &format!("Return-Path: <>\r\n{rest}"), &[]);
         assert!(is_twin(&rest));
         for edited in [rest.replace("xa", "xb"), rest.replace("list", "team"), format!("X-A: 1\r\n{rest}")] {
             assert!(!is_twin(&edited));
