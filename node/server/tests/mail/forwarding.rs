@@ -2,7 +2,7 @@
 
 use crate::sessions::Node;
 use crate::sink::{Script, Sink};
-use crate::world::{ANN, BEN, Plan, World, until};
+use crate::world::{ANN, BEN, Plan, World, add, until};
 use cluster::{Clock, SystemClock};
 use mail::delivery::{Answers, Handling, Message};
 use mail::recipients::Resolved;
@@ -305,7 +305,13 @@ async fn an_account_that_is_removed_after_rcpt_costs_the_others_nothing() {
         let target = Target::Account { account, address: address.to_owned(), folder: None };
         Resolved::new(Recipient::new(Address::parse(address).unwrap()), vec![target])
     };
-    let (ann, gone) = (to(world.accounts[0].0, ANN.0), to(model::AccountId(9_999), "gone@example.org"));
+    // Really removed: mail for an account that the directory has never known waits for its salvage.
+    let (removed, _) = add(&world.cluster, ("gone@example.org", ANN.1)).await;
+    let (ann, gone) = (to(world.accounts[0].0, ANN.0), to(removed, "gone@example.org"));
+    let removal = Command::Directory(DirectoryCommand::RemoveAccount { address: "gone@example.org".into() });
+    let reply =
+        world.cluster.propose(model::GroupId::DIRECTORY, mail::ids::operation(SystemClock.now()), removal).await;
+    assert_eq!(reply.unwrap(), model::Reply::Account(removed));
     let bytes = b"Subject: x\r\n\r\nhello\r\n";
     for recipients in [vec![ann.clone(), gone.clone()], vec![gone.clone(), ann]] {
         world.accept(Some("bob@sender.example"), recipients, bytes).await.unwrap();
