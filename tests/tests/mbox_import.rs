@@ -37,7 +37,10 @@ impl World {
         fs::create_dir_all(self.path(path).parent().unwrap()).unwrap();
         fs::write(self.path(path), bytes).unwrap();
         // An import waits for a new file with an incomplete end.
-        fs::File::open(self.path(path)).unwrap().set_modified(std::time::UNIX_EPOCH).unwrap();
+        fs::File::open(self.path(path))
+            .unwrap()
+            .set_modified(std::time::SystemTime::now() - std::time::Duration::from_secs(3600))
+            .unwrap();
     }
 
     fn shell(&self, script: &str) {
