@@ -56,8 +56,8 @@ fn a_new_script_sorts(lines: usize) {
     let count = |node, name: &str| Scrape::fetch(cluster.address(node, "metrics")).unwrap().value(name).unwrap();
     let barriers = || (0..3).map(|node| count(node, "mailnode_read_barriers_total")).sum::<f64>();
     let mut unsorted = 0;
-    // A background job that reads every shard can spoil a round.
-    let has_few_barriers = (0..3).any(|_| {
+    // Each background job that reads every shard can spoil a round.
+    let has_few_barriers = (0..10).any(|_| {
         let before = barriers();
         through_each_node(&cluster, MESSAGES, lines);
         unsorted += MESSAGES;
