@@ -22,7 +22,7 @@ pub(super) struct Plan<'a> {
     /// The decision, whose redirects have become `sent` or copies.
     pub sorted: Sorted,
     pub sent: Vec<Arc<Sent>>,
-    /// Records of the redirects in `sent`, by which a retry tells its own redirect from that of a loop.
+    /// Records of the redirects in `sent`, so that a retry does not take its own redirect for a loop.
     pub intents: Vec<MessageId>,
     pub is_discarded: bool,
 }

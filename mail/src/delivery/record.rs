@@ -42,7 +42,7 @@ pub(super) fn of_own_copy(cause: Record, target: &LocalTarget, mail: (usize, &Ne
     caused_by(id_of_mail(cause.id, target, mail), target.account, "own copy")
 }
 
-/// Of a report that tells `facts`. It is a message of its own: its redirects share nothing with those of its cause.
+/// Of a report about `facts`. It is a message of its own: its redirects share nothing with those of its cause.
 pub(crate) fn of_report(cause: Record, facts: impl Serialize) -> Record {
     let root = caused_by(cause.id, AccountId(0), ("report", facts));
     Record { root, id: caused_by(root, AccountId(0), "report") }

@@ -31,7 +31,7 @@ pub(super) async fn warnings(admin: &Admin, addresses: &[String], adverb: &str) 
     fitting(found.into_iter().map(sentence).chain(rest))
 }
 
-/// Also tells whether all scripts were searched: no command fails because a shard is down.
+/// Also returns whether all scripts were searched: no command fails because a shard is down.
 async fn find(admin: &Admin, addresses: &[String]) -> (Vec<(String, Note)>, bool) {
     let mut found = Vec::new();
     let is_complete = addresses.is_empty() || search(admin, addresses, &mut found).await.unwrap_or(false);

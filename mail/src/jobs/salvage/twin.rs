@@ -77,7 +77,7 @@ fn is_same(
     Ok(true)
 }
 
-/// The Message-ID of a report to a local sender is its record, which follows from what it tells.
+/// The Message-ID of a report to a local sender is its record, which is derived from its results.
 fn is_report(header: &[u8], delivery: MessageId) -> bool {
     let id = fields(header).find(|field| field.name.eq_ignore_ascii_case(b"Message-ID"));
     id.is_some_and(|id| id.value.trim_ascii_start().starts_with(format!("<{}@", delivery.to_hex()).as_bytes()))
