@@ -9,6 +9,7 @@ use protocols::smtp::{EnhancedCode, Reply};
 const QUARANTINED: &str = "quarantined:";
 /// Follows [`QUARANTINED`].
 const NOT_FORWARDED: &str = "spam is not forwarded,";
+const SALVAGED: &str = "salvaged from a diverged node; it may have been sent or removed already";
 const TLS_REQUIRED: &str = " (TLS is required for relay authentication)";
 
 /// Why a message is on hold. An operator's hold has no reason.
@@ -22,6 +23,8 @@ pub enum HoldReason<'a> {
     Account,
     /// It was to be sent later, and by then its account was disabled or removed.
     Leaver,
+    /// In quarantine until an operator decides: a salvage has returned it, but it may have been sent or removed.
+    Salvaged,
 }
 
 /// A wrong setting of the relay, for which mail waits.
@@ -41,7 +44,9 @@ impl<'a> HoldReason<'a> {
         // After an attempt the text is that of a remote host.
         let untried = row.recipients.first().filter(|_| row.attempts == 0);
         let quarantine = untried.and_then(|first| Self::parse_quarantine(&first.last_text));
-        quarantine
+        let salvaged = pending_texts(row).any(|text| text == SALVAGED).then_some(Self::Salvaged);
+        salvaged
+            .or(quarantine)
             .or_else(|| pending_texts(row).any(|text| text == QueueItem::LEAVER_TEXT).then_some(Self::Leaver))
             .or_else(|| was_held_with_account(row).then_some(Self::Account))
             .filter(|_| row.next_attempt_at == HELD)
@@ -52,7 +57,8 @@ impl<'a> HoldReason<'a> {
         let untried = item.recipients.first().filter(|_| item.held && item.attempts == 0);
         let quarantine = untried.and_then(|first| Self::parse_quarantine(&first.said));
         let reason = |text: &str| if text == QueueItem::LEAVER_TEXT { Self::Leaver } else { Self::Account };
-        quarantine.or_else(|| item.account_hold().map(reason))
+        let is_salvaged = item.held && item.recipients.iter().any(|to| to.said == SALVAGED);
+        is_salvaged.then_some(Self::Salvaged).or(quarantine).or_else(|| item.account_hold().map(reason))
     }
 
     fn parse_quarantine(last_text: &'a str) -> Option<Self> {
@@ -63,6 +69,9 @@ impl<'a> HoldReason<'a> {
 
     /// The `last_text` of the first pending recipient.
     pub fn last_text(self) -> String {
+        if self == Self::Salvaged {
+            return SALVAGED.to_owned();
+        }
         let of_account = if self == Self::Leaver { QueueItem::LEAVER_TEXT } else { QueueItem::HELD_TEXT };
         self.quarantine_text().map_or_else(|| of_account.to_owned(), |text| format!("{QUARANTINED} {text}"))
     }
@@ -74,8 +83,20 @@ impl<'a> HoldReason<'a> {
             Self::Quarantine(reason) if reason.trim_start().starts_with(NOT_FORWARDED) => Some(format!("\"{reason}\"")),
             Self::Quarantine(reason) => Some(reason.to_owned()),
             Self::WithheldSpam(summary) => Some(format!("{NOT_FORWARDED} {summary}")),
+            Self::Salvaged => Some(SALVAGED.to_owned()),
             Self::Account | Self::Leaver => None,
         }
+    }
+}
+
+/// Holds a row as [`HoldReason::Salvaged`]. It keeps another hold, unless that ends with its account's.
+pub(crate) fn hold_salvaged(row: &mut QueueRow) {
+    if row.next_attempt_at == HELD && HoldReason::of(row) != Some(HoldReason::Account) {
+        return;
+    }
+    row.next_attempt_at = HELD;
+    if let Some(first) = row.recipients.iter_mut().find(|to| to.progress.is_pending()) {
+        first.last_text = HoldReason::Salvaged.last_text();
     }
 }
 
@@ -157,9 +178,22 @@ mod tests {
     }
 
     #[test]
+    fn a_doubtful_row_is_held_until_an_operator_decides() {
+        for (mut row, reason) in [
+            (row(5, 3, "451 4.4.1 connecting"), HoldReason::Salvaged),
+            (row(HELD, 1, QueueItem::HELD_TEXT), HoldReason::Salvaged),
+            (row(HELD, 0, "quarantined: Eicar"), HoldReason::Quarantine("Eicar")),
+        ] {
+            hold_salvaged(&mut row);
+            assert_eq!(HoldReason::of(&row), Some(reason));
+            assert!(reason.quarantine_text().is_some());
+        }
+    }
+
+    #[test]
     fn a_listed_message_has_the_reason_of_its_row() {
-        let spam = HoldReason::WithheldSpam("junk score 9");
-        for reason in [HoldReason::Quarantine("Eicar"), spam, HoldReason::Account, HoldReason::Leaver] {
+        let (spam, salvaged) = (HoldReason::WithheldSpam("junk score 9"), HoldReason::Salvaged);
+        for reason in [HoldReason::Quarantine("Eicar"), spam, HoldReason::Account, HoldReason::Leaver, salvaged] {
             let (address, state, said) = ("bob@example.net".into(), "pending".into(), reason.last_text());
             let recipients = vec![mail_api::admin::RecipientItem { address, state, said, relay: None }];
             let item = QueueItem { held: true, recipients, ..QueueItem::default() };

@@ -4,6 +4,7 @@
 //! |---|---|---|
 //! | `O` | operation id | [`crate::dedupe`] record |
 //! | `O` | message id, `r` | the attempt that may acknowledge it ([`crate::resume`], format 19) |
+//! | `O` | time as an operation id, message id | [`tombstone`] of a queue row (format 19) |
 //! | `A` | account | mailbox account row |
 //! | `N` | account, folder name | folder id; 0: no folder, the name only holds children |
 //! | `F` | account, folder | folder row |
@@ -27,7 +28,7 @@
 //! | `y` | upload | whose |
 //! | `^` | account | totals of its uploads (format 18) |
 //! | `I` | account | UIDVALIDITYs taken over from other servers (format 8) |
-//! | `R` | message id, account | delivered before (folder, uid) |
+//! | `R` | message id, account | delivered before (folder, uid; from format 19 also its Emails) |
 //! | `Q` | message id | queue message |
 //! | `q` | due ms, message id | schedule (empty) |
 //! | `D` | message id | until when a queue message is to be delivered (format 8) |
@@ -318,6 +319,16 @@ pub fn operation(operation: OperationId) -> Vec<u8> {
 /// `O`: the attempt that has resumed a message. It is forgotten with the operations of the message's age.
 pub fn resumed(message: MessageId) -> Vec<u8> {
     Key::table(b'O').bytes(&message.0).bytes(b"r").done()
+}
+
+/// `O`: a queue message that was removed `at` that time. It is forgotten with the operations of that age.
+pub fn tombstone(at: UnixMillis, message: MessageId) -> Vec<u8> {
+    Key::table(b'O').bytes(&OperationId::new(at, [0; 10]).0).bytes(&message.0).done()
+}
+
+/// The message of a [`tombstone`]; `None` for the other rows of its table.
+pub fn message_of_tombstone(key: &[u8]) -> Option<MessageId> {
+    key.get(17..)?.try_into().ok().map(OperationId)
 }
 
 /// `Q`: a queue message.

@@ -118,8 +118,6 @@ pub const UIDS_SKIPPED: u32 = 1_000_000;
 pub const UIDVALIDITY_LEAD_MAX: u32 = 24 * 3600;
 /// Recipients of one queue message (RFC 5321 section 4.5.3.1.8 asks for at least 100).
 pub const RECIPIENTS_MAX: usize = 1_000;
-/// Deliveries without a place that a salvaged message is compared with, the nearest in time: each costs a read.
-pub const UNTRACED_DELIVERIES_MAX: usize = 256;
 /// A queue row with waiting copies, which names all who have a copy of the message: a salvage puts it into one entry.
 pub const HANDOVER_ROW_BYTES_MAX: usize = 1_900_000;
 /// Targets of one alias, and the recipients that it reaches through other aliases and groups: all staff of a large site.

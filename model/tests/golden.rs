@@ -434,3 +434,14 @@ fn rows_of_format_9_keep_their_bytes() {
     let state = model::mailbox::row::MessageState { uid: 1, modseq: 2, flags: Flags::SEEN | Flags::keyword(58) };
     assert_eq!(state.to_bytes(), [2_u64, 1, 4].map(u64::to_be_bytes).concat());
 }
+
+#[test]
+fn rows_of_format_19_keep_their_bytes() {
+    let (mut shard, message) = (Group::shard(), OperationId::new(LOG_START_MS, [4; 10]));
+    shard.mailbox_at(19, MailboxCommand::Deliver { message, body: body(6), recipients: vec![to(ANN)] });
+    // The version, INBOX 1, one Email.
+    let record = [&[2_u8, 1, 1, 1][..], &[6; 20]].concat();
+    assert_eq!(shard.rows.rows().get(&key::delivered(message, ANN)), Some(&record));
+    let tombstone = [&b"O"[..], &OperationId::new(5, [0; 10]).0, &message.0].concat();
+    assert_eq!(key::tombstone(5, message), tombstone);
+}

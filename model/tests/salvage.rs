@@ -10,7 +10,7 @@ use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::sharing::{Acl, Grant, Grantee, Rights};
 use model::mailbox::thread::ThreadKeys;
-use model::mailbox::{FilingRecipient, LocalRecipient, MailboxCommand, StoreMode, row, twin};
+use model::mailbox::{FiledCopy, FilingRecipient, LocalRecipient, MailboxCommand, StoreMode, row, twin};
 use model::queue::QueueCommand;
 use model::salvage::{Comparison, Lost, Owner};
 use model::{AccountId, BodyRef, Command, Entry, Flags, GroupId, NodeId, OperationId, Txn, UidSet, codec};
@@ -125,6 +125,94 @@ fn a_record_whose_place_is_gone_comes_first_and_its_message_is_examined() {
         found[point..].iter().for_each(|found| put_back_one(&mut winner, found));
         assert_eq!(all_bodies(&winner).len(), 1, "before item {point}");
     }
+}
+
+#[test]
+fn a_message_whose_record_is_untraced_names_it_as_unexamined() {
+    let mut loser = Group::shard();
+    let (winner, at) = fork(&loser);
+    deliver_as(&mut loser, body(1), &[]);
+    loser.rows.put(&model::key::delivered(delivery(), ANN), &codec::encode(&(999_u64, 1_u32)));
+    // By that it waits with the record for a damaged message.
+    let named = lost(&loser, &winner, at).into_iter().find_map(|lost| match lost {
+        Lost::Mailbox(_, Salvaged::Message { deliveries, unexamined, .. }) => Some((deliveries, unexamined)),
+        _ => None,
+    });
+    assert_eq!(named, Some((Vec::new(), vec![delivery()])));
+}
+
+#[test]
+fn a_twin_is_found_among_any_number_of_records_whose_place_is_gone() {
+    let mut loser = Group::shard();
+    let (mut winner, at) = fork(&loser);
+    deliver_as(&mut loser, body(1), &[]);
+    deliver_as(&mut winner, body(2), &[]);
+    let others = (0..300).map(|number: u16| {
+        let mut random = [0; 10];
+        random[8..].copy_from_slice(&number.to_be_bytes());
+        OperationId::new(LOG_START_MS, random)
+    });
+    for id in others.chain([delivery()]) {
+        loser.rows.put(&model::key::delivered(id, ANN), &codec::encode(&(999_u64, 1_u32)));
+    }
+    put_back(&loser, &mut winner, at);
+    assert_eq!(all_bodies(&winner), [2]);
+}
+
+#[test]
+fn the_twin_of_a_second_email_is_found_whichever_record_names_it() {
+    for formats in [[18, 18], [18, 19], [19, 18], [19, 19]] {
+        let mut loser = Group::shard();
+        let (mut winner, at) = fork(&loser);
+        for (shard, n, format) in [(&mut loser, 1, formats[0]), (&mut winner, 2, formats[1])] {
+            let copy = |body| FiledCopy { folder: None, body, flags: Flags::NONE, keywords: Vec::new() };
+            let recipients = vec![FilingRecipient { account: ANN, copies: vec![copy(0), copy(1)] }];
+            let file = MailboxCommand::File { message: delivery(), bodies: vec![body(9), body(n)], recipients };
+            shard.apply(Command::mailbox(format, Vec::new(), file));
+        }
+        put_back(&loser, &mut winner, at);
+        assert_eq!(all_bodies(&winner), [9, 2], "{formats:?}");
+    }
+}
+
+#[test]
+fn every_email_of_a_delivery_carries_its_record_although_the_first_is_gone() {
+    let mut loser = Group::shard();
+    let (winner, at) = fork(&loser);
+    let copy = |body| FiledCopy { folder: None, body, flags: Flags::NONE, keywords: Vec::new() };
+    let recipients = vec![FilingRecipient { account: ANN, copies: vec![copy(0), copy(1)] }];
+    let file = MailboxCommand::File { message: delivery(), bodies: vec![body(9), body(1)], recipients };
+    loser.apply(Command::mailbox(model::FORMAT, Vec::new(), file));
+    // Without undelete, nothing but its place is left of the first.
+    let (folder, uids) = (loser.folder("INBOX"), UidSet::range(1, 1));
+    let (mode, flags, keywords) = (StoreMode::Add, Flags::DELETED, Vec::new());
+    loser.mailbox(MailboxCommand::Store { account: ANN, folder, uids, mode, flags, keywords, unchanged_since: None });
+    loser.apply(Command::mailbox(
+        model::FORMAT,
+        Vec::new(),
+        MailboxCommand::Expunge { account: ANN, folder, uids: None },
+    ));
+    let found = lost(&loser, &winner, at);
+    for point in 0..=found.len() {
+        let mut winner = winner.clone();
+        found[..point].iter().for_each(|found| put_back_one(&mut winner, found));
+        deliver_as(&mut winner, body(2), &[]);
+        found[point..].iter().for_each(|found| put_back_one(&mut winner, found));
+        assert_eq!(all_bodies(&winner).len(), 1, "before item {point}");
+    }
+}
+
+#[test]
+fn a_record_without_emails_leads_to_the_twin_by_its_place() {
+    let mut loser = Group::shard();
+    let (mut winner, at) = fork(&loser);
+    for (shard, n) in [(&mut loser, 1), (&mut winner, 2)] {
+        let command = MailboxCommand::Deliver { message: delivery(), body: body(n), recipients: vec![to(ANN)] };
+        shard.apply(Command::mailbox(18, Vec::new(), command));
+        archive(shard, true);
+    }
+    put_back(&loser, &mut winner, at);
+    assert_eq!(all_bodies(&winner), [2]);
 }
 
 /// Copies or moves the first message of INBOX.

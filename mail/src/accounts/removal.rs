@@ -5,11 +5,10 @@ use crate::ids;
 use crate::limits::{ADMIN_PROPOSE_TIMEOUT, READ_PATIENCE};
 use crate::replication::propose::propose_until;
 use crate::replication::reading::read_until;
-use crate::replication::rules::by_latest_rules;
+use crate::replication::rules::{by_latest_rules, queue_removal};
 use cluster::runtime::blocking;
 use cluster::{Clock, Cluster, ProposeError};
 use model::mailbox::MailboxCommand;
-use model::queue::QueueCommand;
 use model::{AccountId, Command, GroupId};
 use protocols::jmap::scheduled::{Cancellation, cancel_all};
 
@@ -34,7 +33,7 @@ pub(crate) async fn remove_from_shard(
         propose(by_latest_rules(cluster, mark).await?).await?;
     }
     for message in messages {
-        propose(Command::Queue(QueueCommand::Remove { message })).await?;
+        propose(Command::Queue(queue_removal(cluster, message).await?)).await?;
         tracing::info!(id = %message, "scheduled message cancelled: its account was removed");
     }
     // Refused only when the shard never had it or has removed it before.

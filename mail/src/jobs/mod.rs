@@ -28,7 +28,10 @@ pub use removed_accounts::remove_mailboxes;
 
 use crate::accounts::Proposer;
 use crate::dkim::KeyManager;
-use crate::limits::jobs::{DKIM_LOOK_INTERVAL, DKIM_ROTATION_INTERVAL, ORPHAN_SCAN_INTERVAL, QUEUE_TIMES_INTERVAL};
+use crate::limits::jobs::{
+    DKIM_LOOK_INTERVAL, DKIM_ROTATION_INTERVAL, ORPHAN_SCAN_INTERVAL, QUEUE_TIMES_INTERVAL, SHARING_HINTS_INTERVAL,
+    SHARING_HINTS_RETRY_WAIT,
+};
 use crate::limits::reports::REPORTS_LOOK_INTERVAL;
 use crate::limits::spam::learning::{JOB_POLL_INTERVAL, JOB_RETRY_WAIT};
 use crate::limits::undelete::EXPIRY_INTERVAL;
@@ -68,7 +71,7 @@ pub struct Jobs {
 /// The pauses of the periodic jobs. The default is that of a node; the simulation has shorter ones.
 #[derive(Clone, Copy, Debug)]
 pub struct Intervals {
-    /// Between scans of the led shards for mailboxes of removed accounts, and for missing sharing hints.
+    /// Between scans of the led shards for mailboxes of removed accounts, and at most for missing sharing hints.
     pub orphan_scan: Duration,
     /// Between scans for domains without DKIM keys.
     pub missing_dkim_keys: Duration,
@@ -110,10 +113,9 @@ impl Jobs {
         runner.repeat("retired-accounts", Directory, scans, proposer.clone(), |proposer, _| {
             retention::forget_accounts(proposer).boxed()
         });
-        let scans = Schedule::every(intervals.orphan_scan).promptly().backing_off(intervals.orphan_scan);
-        runner.repeat("sharing-hints", Shards, scans, proposer.clone(), |proposer, shard| {
-            sharing_hints::round(proposer, shard).boxed()
-        });
+        let checks = Schedule::every(SHARING_HINTS_INTERVAL).promptly().backing_off(SHARING_HINTS_RETRY_WAIT);
+        let hints = sharing_hints::Hints::new(proposer.clone(), intervals.orphan_scan);
+        runner.repeat("sharing-hints", Shards, checks, hints, |hints, shard| hints.round(shard).boxed());
         let scans = Schedule::every(intervals.orphan_scan).promptly().backing_off(intervals.orphan_scan);
         runner.repeat("removed-accounts", Shards, scans, proposer, |proposer, shard| {
             removed_accounts::reap_orphans(proposer, shard).boxed()

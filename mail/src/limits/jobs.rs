@@ -16,6 +16,10 @@ pub const PANIC_MEMORY: Duration = Duration::from_secs(600);
 pub const ERROR_CHARS_MAX: usize = 300;
 /// How often a leader scans its shards for mailboxes of removed accounts: one lookup in the directory per account.
 pub const ORPHAN_SCAN_INTERVAL: Duration = Duration::from_secs(3600);
+/// Between checks whether a shard must be searched for missing sharing hints. A check reads no row.
+pub const SHARING_HINTS_INTERVAL: Duration = Duration::from_secs(10);
+/// The longest pause after a failed search for missing sharing hints: a rollback often ends a long outage.
+pub const SHARING_HINTS_RETRY_WAIT: Duration = Duration::from_secs(30);
 /// Entries that reap one removed account before the rest is left to the next start: a thousand rows each.
 pub const REAP_ENTRIES_MAX: usize = 100_000;
 /// How often the leader of the directory looks for local domains without DKIM keys, which `domain add` makes itself.

@@ -6,11 +6,10 @@ use super::worker::{Job, Worker};
 use crate::directory::Resolution;
 use crate::hold_reason::HoldReason;
 use crate::ids;
-use crate::replication::rules::by_latest_rules;
+use crate::replication::rules::{by_latest_rules, queue_removal};
 use model::directory::import::was_removed;
 use model::directory::view::Target;
 use model::mailbox::MailboxCommand;
-use model::queue::QueueCommand;
 use model::{AccountId, Command, ReadError, Reply};
 use protocols::jmap::scheduled::{Due, due};
 use std::time::Duration;
@@ -47,7 +46,8 @@ impl Worker {
                 if let Some(command) = mark {
                     self.change_account(job, command).await?;
                 }
-                self.propose_in_shard(job, Command::Queue(QueueCommand::Remove { message: job.message })).await?;
+                let removal = queue_removal(&self.cluster, job.message).await?;
+                self.propose_in_shard(job, Command::Queue(removal)).await?;
                 tracing::info!(id = %job.message, "scheduled message cancelled: deleted by its sender");
                 Ok(false)
             }

@@ -6,7 +6,8 @@ use crate::threads;
 use cluster::{Cluster, ProposeError};
 use model::directory::undelete::retention_seconds;
 use model::mailbox::{MailboxCommand, Rules};
-use model::{Command, Feature, GroupId};
+use model::queue::QueueCommand;
+use model::{Command, Feature, GroupId, MessageId};
 
 /// The command as it is proposed now. New messages get the keys of their threads.
 ///
@@ -21,7 +22,7 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
         other => other,
     };
     let needed = command.feature().map_or(1, Feature::since);
-    let format = active_format(cluster, needed.max(Rules::LATEST_FEATURE.since())).await?;
+    let format = active_format(cluster, needed.max(Rules::REQUIRED_FEATURE.since())).await?;
     if format < needed {
         return Err(ProposeError::Unavailable);
     }
@@ -37,6 +38,19 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
         return Ok(Command::Threaded(Rules::of_format(format).retaining(), keys, command));
     }
     Ok(Command::mailbox(format, keys, command))
+}
+
+/// The command that removes a queue message now. It needs the directory's quorum only when a mailbox command does.
+///
+/// # Errors
+/// `Unavailable` when the active format cannot be read.
+pub async fn queue_removal(cluster: &Cluster, message: MessageId) -> Result<QueueCommand, ProposeError> {
+    let format = active_format(cluster, Rules::REQUIRED_FEATURE.since()).await?;
+    Ok(if Feature::SickNodes.is_in(format) {
+        QueueCommand::Discard { message }
+    } else {
+        QueueCommand::Remove { message }
+    })
 }
 
 /// Whether deleted mail is retained at the active `format`. It is when the setting cannot be read: that loses nothing.

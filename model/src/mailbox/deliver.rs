@@ -1,12 +1,13 @@
 //! Delivery of one accepted message into local mailboxes, each at most once (I7).
 
+use super::email::EmailId;
 use super::journal::{self, Kind};
 use super::name;
 use super::owner::Owner;
 use super::row::{self, MessageRow};
 use super::thread::{ThreadKey, ThreadKeys};
 use super::writer::FolderWriter;
-use super::{LocalRecipient, Place};
+use super::{LocalRecipient, Place, Rules};
 use crate::body::BodyRef;
 use crate::codec;
 use crate::flags::Flags;
@@ -17,6 +18,39 @@ use crate::outcome::Outcome;
 use crate::reply::{Delivered, Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn};
 use faults::Fault;
+
+/// The value format of a [`Record`] with Emails.
+const WITH_EMAILS: u8 = 2;
+
+/// What a delivery has stored for an account.
+pub(crate) struct Record {
+    /// Of the first copy. The UID is 0 if the message was discarded, or if a salvage has carried the record over.
+    pub place: (FolderId, Uid),
+    /// Empty by rules before [`Rules::Format19`].
+    pub emails: Vec<EmailId>,
+}
+
+impl Record {
+    pub(crate) fn decode(value: &[u8]) -> Result<Record, ReadError> {
+        let ((folder, uid), emails): ((u64, Uid), Vec<EmailId>) = match value.first() {
+            Some(&WITH_EMAILS) => codec::decode_as(WITH_EMAILS, value)?,
+            _ => (codec::decode(value)?, Vec::new()),
+        };
+        Ok(Record { place: (FolderId(folder), uid), emails })
+    }
+
+    pub(super) fn encode(rules: Rules, (folder, uid): (FolderId, Uid), emails: &[EmailId]) -> Vec<u8> {
+        if rules >= Rules::Format19 {
+            codec::encode_as(WITH_EMAILS, &((folder.0, uid), emails))
+        } else {
+            codec::encode(&(folder.0, uid))
+        }
+    }
+
+    pub(super) fn read(from: &dyn Read, message: MessageId, account: AccountId) -> Result<Option<Record>, ReadError> {
+        from.get(&key::delivered(message, account))?.map(|value| Record::decode(&value)).transpose()
+    }
+}
 
 /// Delivers to every recipient, and answers for each in order; `keys` holds those of the message when it has any.
 pub fn deliver(
@@ -43,13 +77,14 @@ pub fn deliver(
             file_index: place.index,
             file_ordinal: ordinal as u32,
         };
-        results.push(deliver_one(txn, message, recipient, &row, keys, outcome)?);
+        results.push(deliver_one(txn, place.rules, message, recipient, &row, keys, outcome)?);
     }
     Ok(Reply::Delivered(results))
 }
 
 fn deliver_one(
     txn: &mut dyn Txn,
+    rules: Rules,
     message: MessageId,
     recipient: &LocalRecipient,
     row: &MessageRow,
@@ -73,7 +108,7 @@ fn deliver_one(
     let uid = writer.add(txn, &mut owner, row, Flags::NONE, keys, outcome)?;
     writer.finish(txn, &mut owner, outcome)?;
     owner.finish(txn)?;
-    txn.put(&key::delivered(message, account), &codec::encode(&(folder.0, uid)));
+    txn.put(&key::delivered(message, account), &Record::encode(rules, (folder, uid), &[EmailId::of(&row.hash)]));
     Ok(Delivered::In { folder, uid })
 }
 
@@ -94,9 +129,7 @@ pub fn delivered_to(
     message: MessageId,
     account: AccountId,
 ) -> Result<Option<(FolderId, Uid)>, ReadError> {
-    let value = from.get(&key::delivered(message, account))?;
-    let place: Option<(u64, Uid)> = value.map(|value| codec::decode(&value)).transpose()?;
-    Ok(place.map(|(folder, uid)| (FolderId(folder), uid)))
+    Ok(Record::read(from, message, account)?.map(|record| record.place))
 }
 
 /// Where the account has this message already (I7).
@@ -106,8 +139,8 @@ pub(super) fn delivered_before(
     account: AccountId,
 ) -> Result<Option<Delivered>, ReadError> {
     let before = txn.get(&key::delivered(message, account))?.filter(|_| !faults::planted(Fault::DedupOff));
-    let place: Option<(u64, u32)> = before.map(|value| codec::decode(&value)).transpose()?;
-    Ok(place.map(|(folder, uid)| Delivered::In { folder: FolderId(folder), uid }))
+    let record = before.map(|value| Record::decode(&value)).transpose()?;
+    Ok(record.map(|Record { place: (folder, uid), .. }| Delivered::In { folder, uid }))
 }
 
 /// The folder asked for by name when it exists, else INBOX.

@@ -1,6 +1,7 @@
 //! Delivery of one accepted message as the scripts of its recipients decided: in copies with flags, each account at most once (I7).
 
-use super::deliver::{delivered_before, destination};
+use super::deliver::{Record, delivered_before, destination};
+use super::email::EmailId;
 use super::folder::client_flags;
 use super::owner::Owner;
 use super::row::{self, MessageRow};
@@ -8,7 +9,6 @@ use super::thread::ThreadKeys;
 use super::writer::FolderWriter;
 use super::{FilingRecipient, Place};
 use crate::body::BodyRef;
-use crate::codec;
 use crate::flags::Flags;
 use crate::ids::{FolderId, MessageId};
 use crate::key;
@@ -62,7 +62,7 @@ impl Filing<'_> {
         let Some(mut owner) = Owner::open(txn, account)? else { return Ok(Delivered::NoAccount) };
         let mut filed: Vec<(FolderId, u16)> = Vec::new();
         // A message that goes nowhere is remembered like others.
-        let mut first = (FolderId(0), 0);
+        let (mut first, mut emails) = ((FolderId(0), 0), Vec::new());
         for copy in &recipient.copies {
             let Some(folder) = destination(txn, account, copy.folder.as_deref())? else {
                 return Ok(Delivered::NoAccount);
@@ -98,9 +98,13 @@ impl Filing<'_> {
                 first = (folder, uid);
             }
             filed.push((folder, copy.body));
+            let email = EmailId::of(&body.hash);
+            if !emails.contains(&email) {
+                emails.push(email);
+            }
         }
         owner.finish(txn)?;
-        txn.put(&key::delivered(self.message, account), &codec::encode(&(first.0.0, first.1)));
+        txn.put(&key::delivered(self.message, account), &Record::encode(self.place.rules, first, &emails));
         Ok(Delivered::In { folder: first.0, uid: first.1 })
     }
 }

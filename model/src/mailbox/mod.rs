@@ -68,15 +68,21 @@ pub enum Rules {
     Format9,
     /// As `Format9`, and what the command deletes is [`retained`] (format 13). Named only while undelete is on.
     Retaining,
+    /// As `Format9`. A delivery's record names its Emails, and a cancelled queue row leaves a tombstone.
+    Format19,
+    /// As `Format19` and `Retaining`.
+    Retaining19,
 }
 
 impl Rules {
-    /// The feature that introduced the last variant.
-    pub const LATEST_FEATURE: Feature = Feature::Undelete;
+    /// The feature of the last rules that a proposer must not miss. Those of format 19 only add hints for a salvage.
+    pub const REQUIRED_FEATURE: Feature = Feature::Undelete;
 
     /// The latest rules that a format has.
     pub const fn of_format(format: u32) -> Rules {
-        if Feature::MoreKeywords.is_in(format) {
+        if Feature::SickNodes.is_in(format) {
+            Rules::Format19
+        } else if Feature::MoreKeywords.is_in(format) {
             Rules::Format9
         } else if Feature::AccountIndex.is_in(format) {
             Rules::Format5
@@ -90,8 +96,8 @@ impl Rules {
     /// Whether what a command deletes is [`retained`].
     pub const fn retains(self) -> bool {
         match self {
-            Rules::First | Rules::Format4 | Rules::Format5 | Rules::Format9 => false,
-            Rules::Retaining => true,
+            Rules::First | Rules::Format4 | Rules::Format5 | Rules::Format9 | Rules::Format19 => false,
+            Rules::Retaining | Rules::Retaining19 => true,
         }
     }
 
@@ -99,6 +105,7 @@ impl Rules {
     pub const fn retaining(self) -> Rules {
         match self {
             Rules::First | Rules::Format4 | Rules::Format5 | Rules::Format9 | Rules::Retaining => Rules::Retaining,
+            Rules::Format19 | Rules::Retaining19 => Rules::Retaining19,
         }
     }
 }

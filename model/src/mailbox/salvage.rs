@@ -40,7 +40,8 @@ pub enum Salvaged {
     Deleted(MessageId, Box<Retained>, BodyRef),
     /// Retained items that went with the account, whose removal is undone.
     Removed(Vec<(MessageId, ThreadKeys)>),
-    /// As `Delivery`, but any message of the account may be its own. It waits while one of them is damaged.
+    /// As `Delivery`, for a record without Emails whose place is gone: any message of the account may be its own. It
+    /// waits while one of them is damaged.
     Untraced(MessageId),
 }
 

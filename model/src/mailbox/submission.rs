@@ -1,9 +1,9 @@
 //! Submissions of Emails (RFC 8621 section 7): an object of the account and the queued messages that carry it, created and
 //! cancelled together. The queue is that of the account's shard.
 
-use super::Place;
 use super::journal::Kind;
 use super::object::{Changing, ObjectChange, ObjectResult};
+use super::{Place, Rules};
 use crate::ids::{AccountId, MessageId, ModSeq};
 use crate::limits::OBJECTS_PER_ENTRY_MAX;
 use crate::outcome::{Change, Outcome};
@@ -86,7 +86,11 @@ pub fn change(
             }
             Effect::Cancel(messages) => {
                 for message in messages {
-                    queue::remove(txn, *message, outcome)?;
+                    if place.rules >= Rules::Format19 {
+                        queue::discard(txn, place.now, *message, outcome)?;
+                    } else {
+                        queue::remove(txn, *message, outcome)?;
+                    }
                 }
             }
             Effect::Nothing => {}

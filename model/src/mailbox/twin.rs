@@ -1,17 +1,18 @@
 //! Finds what this history may have stored for the delivery of a salvaged message (I7). Only the bytes can tell whether
 //! one of these is that message: each history wrote its own verdict and Delivered-To.
 
+use super::deliver::Record;
 use super::email::{EmailId, Vanished};
 use super::retained::Retained;
-use super::{deliver, lookup, row};
+use super::{lookup, row};
 use crate::txn::scan_prefix;
-use crate::{AccountId, BodyHash, BodyRef, MessageId, Read, ReadError, codec, key};
+use crate::{AccountId, BodyHash, BodyRef, FolderId, MessageId, Read, ReadError, Uid, codec, key};
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
 /// Whether this history has stored a message for `delivery`. Such a record never changes.
 pub fn is_stored(from: &dyn Read, account: AccountId, delivery: MessageId) -> Result<bool, ReadError> {
-    Ok(deliver::delivered_to(from, delivery, account)?.is_some_and(|(_, uid)| uid != 0))
+    Ok(stored(from, account, delivery)?.is_some())
 }
 
 /// The bodies that the account still has, and that `deliveries` may have stored in place of `salvaged`.
@@ -21,14 +22,33 @@ pub fn candidates(
     deliveries: &[MessageId],
     salvaged: &BodyHash,
 ) -> Result<Vec<BodyRef>, ReadError> {
-    let (mut emails, mut dates) = (BTreeSet::<EmailId>::new(), BTreeSet::<i64>::new());
+    let (mut emails, mut firsts) = (BTreeSet::<EmailId>::new(), BTreeSet::<EmailId>::new());
     for delivery in deliveries {
-        emails.extend(stored_by(from, account, *delivery)?);
+        match stored(from, account, *delivery)? {
+            Some(record) if record.emails.is_empty() => firsts.extend(email_at(from, account, record.place)?),
+            Some(record) => emails.extend(record.emails),
+            None => {}
+        }
     }
-    if emails.is_empty() {
-        return Ok(Vec::new());
+    if !firsts.is_empty() {
+        emails.extend(with_siblings(from, account, firsts, salvaged)?);
     }
-    // A record names only the first Email. The others have its date, wherever they were moved.
+    let mut bodies = Vec::new();
+    for id in emails {
+        let email = lookup::email(from, account, id)?;
+        bodies.extend(email.map(|email| BodyRef { hash: email.hash, size: email.size, inline: None }));
+    }
+    Ok(bodies)
+}
+
+/// A record without Emails leads only to the first. The others have its date, wherever they were moved.
+fn with_siblings(
+    from: &dyn Read,
+    account: AccountId,
+    mut emails: BTreeSet<EmailId>,
+    salvaged: &BodyHash,
+) -> Result<BTreeSet<EmailId>, ReadError> {
+    let mut dates = BTreeSet::<i64>::new();
     for id in &emails {
         dates.extend(lookup::email(from, account, *id)?.map(|email| email.received));
     }
@@ -44,23 +64,25 @@ pub fn candidates(
         emails.extend(row.filter(|row| dates.contains(&row.internal_date)).map(|row| EmailId::of(&row.hash)));
         ControlFlow::Continue(())
     })?;
-    let mut bodies = Vec::new();
-    for id in emails {
-        let email = lookup::email(from, account, id)?;
-        bodies.extend(email.map(|email| BodyRef { hash: email.hash, size: email.size, inline: None }));
-    }
-    Ok(bodies)
+    Ok(emails)
 }
 
-/// The first Email that `delivery` stored, which may have moved or gone since.
-pub(crate) fn stored_by(
-    from: &dyn Read,
-    account: AccountId,
-    delivery: MessageId,
-) -> Result<Option<EmailId>, ReadError> {
-    // The record of a discarded message, and one that a salvage has carried over, have no UID.
-    let place = deliver::delivered_to(from, delivery, account)?.filter(|(_, uid)| *uid != 0);
-    let Some((folder, uid)) = place else { return Ok(None) };
+/// The Emails that `delivery` stored, which may have moved or gone since. Only the first if its record names none.
+pub(crate) fn stored_by(from: &dyn Read, account: AccountId, delivery: MessageId) -> Result<Vec<EmailId>, ReadError> {
+    match stored(from, account, delivery)? {
+        Some(record) if record.emails.is_empty() => Ok(Vec::from_iter(email_at(from, account, record.place)?)),
+        Some(record) => Ok(record.emails),
+        None => Ok(Vec::new()),
+    }
+}
+
+/// The record of `delivery`, unless its message was discarded or a salvage has carried it over.
+fn stored(from: &dyn Read, account: AccountId, delivery: MessageId) -> Result<Option<Record>, ReadError> {
+    Ok(Record::read(from, delivery, account)?.filter(|record| record.place.1 != 0))
+}
+
+/// The Email that has or had this place.
+fn email_at(from: &dyn Read, account: AccountId, (folder, uid): (FolderId, Uid)) -> Result<Option<EmailId>, ReadError> {
     if let Some(message) = row::message(from, account, folder, uid)? {
         return Ok(Some(EmailId::of(&message.hash)));
     }

@@ -131,11 +131,13 @@ pub enum QueueCommand {
     RedirectTo { message: MessageId, from: String, to: String, account: AccountId },
     /// As `Retry`, for withheld spam: see [`QueueRow::send_once`]. It is tried until `expires_at` at least. Format 19.
     Release { message: MessageId, content: [u8; 32], expires_at: UnixMillis },
-    /// As `Remove`, but only while the message is on hold and has never been released. Format 19.
+    /// As `Discard`, but only while the message is on hold and has never been released. Format 19.
     Expire { message: MessageId },
     /// Queues `messages` for the targets of waiting copies of `message`, with its submitter and deadline, and adds them
     /// to the [`handover::Others`] of all its rows. `Stale` unless `known` is their count. Format 19.
     HandOver { message: MessageId, known: u64, messages: Vec<NewQueued> },
+    /// As `Remove`, and leaves a [`key::tombstone`]. Format 19.
+    Discard { message: MessageId },
 }
 
 /// The next attempt of a message that is on hold.
@@ -152,7 +154,7 @@ impl QueueCommand {
             EnqueueBy { .. } => Some(Feature::DeliverBy),
             EnqueueSmall(_) => Some(Feature::SmallQueueBodies),
             EnqueueFrom { .. } => Some(Feature::SpamFilter),
-            RedirectTo { .. } | HandOver { .. } => Some(Feature::SickNodes),
+            RedirectTo { .. } | HandOver { .. } | Discard { .. } => Some(Feature::SickNodes),
             Release { .. } | Expire { .. } => Some(Feature::JunkDigest),
         }
     }
@@ -219,9 +221,10 @@ pub fn apply(
             true
         }),
         QueueCommand::Remove { message } => remove(txn, *message, outcome),
+        QueueCommand::Discard { message } => discard(txn, now, *message, outcome),
         QueueCommand::Expire { message } => match view::message(txn, *message)? {
             Some(row) if !may_expire(&row) => Ok(Reply::Refused(Refusal::Cannot)),
-            _ => remove(txn, *message, outcome),
+            _ => discard(txn, now, *message, outcome),
         },
         QueueCommand::Schedule { message, at } => amend(txn, now, *message, outcome, |row| {
             row.next_attempt_at = *at;
@@ -409,6 +412,20 @@ pub fn remove(txn: &mut dyn Txn, message: MessageId, outcome: &mut Outcome) -> R
     txn.delete(&key::due(row.due_at(), message));
     forget(txn, message, outcome);
     Ok(Reply::Done)
+}
+
+/// As [`remove`], and leaves a tombstone, so that no salvage returns the message.
+pub fn discard(
+    txn: &mut dyn Txn,
+    now: UnixMillis,
+    message: MessageId,
+    outcome: &mut Outcome,
+) -> Result<Reply, ReadError> {
+    let reply = remove(txn, message, outcome)?;
+    if reply == Reply::Done {
+        txn.put(&key::tombstone(now, message), &[]);
+    }
+    Ok(reply)
 }
 
 fn forget(txn: &mut dyn Txn, message: MessageId, outcome: &mut Outcome) {

@@ -48,6 +48,8 @@ pub enum Lost {
         by: Option<DeliverBy>,
         /// The account that had logged in.
         submitter: Option<AccountId>,
+        /// Whether the winner may have sent or removed it, and has no proof of that. It returns on hold.
+        is_doubtful: bool,
     },
     /// As `Mailbox`, for a removed account of which only the retained items were left, and no address.
     Reaped(AccountId, Salvaged),
@@ -138,9 +140,10 @@ impl Comparison<'_> {
         let mut has_common = false;
         let mut latest = Ok(None);
         scan_prefix(self.loser, b"O", &mut |key, _| {
+            let Some(id) = queue::id_in(key) else { return ControlFlow::Continue(()) };
             match self.winner.get(key) {
                 Ok(Some(_)) => has_common = true,
-                Ok(None) => latest = Ok(queue::id_in(key).filter(|_| has_common)),
+                Ok(None) => latest = Ok(has_common.then_some(id)),
                 Err(error) => latest = Err(error),
             }
             if latest.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }

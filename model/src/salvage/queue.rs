@@ -47,7 +47,7 @@ impl Comparison<'_> {
             }
             Ok(())
         })?;
-        self.drop_claimed(&mut lost)?;
+        self.drop_finished(&mut lost)?;
         lost.into_iter().try_for_each(|id| {
             let Some(row) = view::message(self.loser, id)? else { return Ok(()) };
             if row.was_held() {
@@ -56,6 +56,7 @@ impl Comparison<'_> {
             let inline = small_body::of(self.loser, id)?.map(Into::into);
             sink(Lost::Queued {
                 shard: self.group,
+                is_doubtful: self.is_doubtful(id, row.accepted_at)?,
                 message: NewQueued { message: id, body: BodyRef { hash: row.hash, size: row.size, inline }, row },
                 by: deliver_by::of(self.loser, id)?,
                 submitter: submitter::of(self.loser, id)?,

@@ -111,9 +111,9 @@ fn every_command_is_gated_by_the_format_that_introduced_it() {
 }
 
 #[test]
-fn the_latest_feature_of_rules_is_that_of_their_last_variant() {
+fn the_required_feature_of_rules_is_that_of_their_last_variant_before_the_hints() {
     let mut encoded = Encoded::default();
     shard::encode(&mut encoded);
     let formats = encoded.0.iter().filter(|(name, _)| name.starts_with("Rules::")).map(|(_, (since, _))| *since);
-    assert_eq!(formats.max(), Some(Rules::LATEST_FEATURE.since()));
+    assert_eq!(formats.filter(|since| *since != 19).max(), Some(Rules::REQUIRED_FEATURE.since()));
 }

@@ -41,7 +41,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
     encoded.add(mailbox_commands());
     encoded.add(queue_commands());
     encoded.add(email_changes());
-    encoded.add(samples!(Rules: 4 First, 4 Format4, 5 Format5, 9 Format9, 13 Retaining));
+    encoded.add(samples!(Rules: 4 First, 4 Format4, 5 Format5, 9 Format9, 13 Retaining, 19 Format19, 19 Retaining19));
     encoded.add(samples!(StoreMode: 1 Replace, 1 Add, 1 Remove));
     encoded.add(samples!(SpecialUse: 1 Archive, 1 Drafts, 1 Junk, 1 Sent, 1 Trash,
         18 All, 18 Flagged, 18 Important, 18 Memos, 18 Scheduled, 18 Snoozed, 18 Templates));
@@ -225,6 +225,7 @@ pub fn queue_commands() -> Vec<Sample<QueueCommand>> {
         19 Release { message, content: [9; 32], expires_at: 5 },
         19 Expire { message },
         19 HandOver { message, known: 5, messages: queued(40) },
+        19 Discard { message },
         1 Remove { message },
     )
 }

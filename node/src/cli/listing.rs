@@ -123,6 +123,7 @@ pub fn queue(items: &[QueueItem], how: Listing) -> Result<Exit, Failure> {
             Some(HoldReason::WithheldSpam(_)) => ": spam, not forwarded",
             Some(HoldReason::Account) => ": account is held",
             Some(HoldReason::Leaver) => ": account was disabled or removed",
+            Some(HoldReason::Salvaged) => ": salvaged, may have been sent or removed",
             None => "",
         };
         let next = next_attempt(item, "now").to_owned() + reason;

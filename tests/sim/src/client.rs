@@ -170,6 +170,18 @@ impl Client {
     /// Gives a message for elsewhere to a shard's queue; its id, once it is accepted.
     pub async fn send_out(&mut self, shard: GroupId, submitter: Option<AccountId>, bytes: Vec<u8>) -> MessageId {
         let message = self.operation();
+        self.send_out_as(message, shard, submitter, bytes).await;
+        message
+    }
+
+    /// As [`Self::send_out`], with this id.
+    pub async fn send_out_as(
+        &mut self,
+        message: MessageId,
+        shard: GroupId,
+        submitter: Option<AccountId>,
+        bytes: Vec<u8>,
+    ) {
         let make = move |cluster: &Cluster| {
             let mut row = queue_row(&["somebody@example.net", crate::world::queue::ROUTED]);
             let body = stage(cluster, &bytes)?;
@@ -192,7 +204,6 @@ impl Client {
             Reply::Done => drop(self.world.elsewhere.lock().accepted.insert(message, shard)),
             reply => self.world.violation(format!("a message was queued and the answer was {reply:?}")),
         }
-        message
     }
 
     /// Proposes the expiry of a message that is not on hold. `checks::outside` misses it if that removes it.

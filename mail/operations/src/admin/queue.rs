@@ -17,6 +17,7 @@ use mail::hold_reason::{HoldReason, RelayFault};
 use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail::queue::holders::readdress;
 use mail::replication::format::supports;
+use mail::replication::rules::queue_removal;
 use mail::retry::Expiry;
 use mail::submissions::SubmissionResults;
 use mail::time::rfc3339;
@@ -138,6 +139,10 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
     let refused = |reason: &str| Err(AdminError::refused(format!("{text}: {reason}")));
     let said = format!("{change:?}");
     let is_release = change == QueueChange::Release;
+    let removal_command = || async move {
+        let command = Box::pin(queue_removal(&admin.services.cluster, message)).await;
+        command.map_err(|error| AdminError::unavailable(error.to_string()))
+    };
     let command = match change {
         QueueChange::Retry if is_held(&row) => {
             return Err(AdminError::refused("the message is on hold")
@@ -150,7 +155,7 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
             let begun = Box::pin(admin.services.delivery.begin_release(shard, message, &row)).await;
             match begun.map_err(|reply| AdminError::unavailable(reply.to_string()))? {
                 Release::By(command) => *command,
-                Release::Replaced => QueueCommand::Remove { message },
+                Release::Replaced => removal_command().await?,
                 Release::Refused(former) => {
                     let reason = format!("none of its aliases leads to {} now; it stays on hold", former.join(", "));
                     return Err(AdminError::refused(reason)
@@ -159,7 +164,7 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
                 }
             }
         }
-        QueueChange::Remove => QueueCommand::Remove { message },
+        QueueChange::Remove => removal_command().await?,
         QueueChange::Hold => QueueCommand::Schedule { message, at: HELD },
         QueueChange::Redirect { from, to } => {
             let command = redirection(admin, message, row.clone(), from, &to).await?;
@@ -175,7 +180,9 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
     }
     let cluster = &admin.services.cluster;
     let removal = match command {
-        QueueCommand::Remove { .. } => SubmissionResults::of_removal(cluster, shard, message).await,
+        QueueCommand::Remove { .. } | QueueCommand::Discard { .. } => {
+            SubmissionResults::of_removal(cluster, shard, message).await
+        }
         _ => None,
     };
     match admin.try_to_propose(shard, Command::Queue(command)).await? {

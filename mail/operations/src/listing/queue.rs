@@ -87,6 +87,7 @@ fn named_by(command: &Command) -> Vec<MessageId> {
             Retry { message }
             | Release { message, .. }
             | Remove { message }
+            | Discard { message }
             | Expire { message }
             | Schedule { message, .. }
             | Redirect { message, .. }

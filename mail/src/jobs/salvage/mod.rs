@@ -1,12 +1,15 @@
 //! Puts back what this node set aside when a replica was replaced (I19). Runs on every node, leader or not.
 
+mod damaged;
 mod twin;
 mod waiting;
 
 pub use waiting::{QUEUE, assign, waiting};
 
+use super::sharing_hints;
 use crate::accounts::{Account, Proposer};
 use crate::directory::login_name;
+use crate::hold_reason::hold_salvaged;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::jobs::{SALVAGE_INTERVAL, SALVAGE_RETRY_WAIT};
 use crate::replication::format::supports;
@@ -15,6 +18,7 @@ use crate::runner::JobHandle;
 use crate::undelete::DeletedMail;
 use cluster::history::Fence;
 use cluster::runtime::{blocking, blocking_with, timeout};
+use damaged::Damaged;
 use faults::Fault;
 use model::directory::import::{NewAccount, substitute_address, successor, was_contested, was_kept};
 use model::directory::members::MemberCommand;
@@ -29,7 +33,6 @@ use model::{AccountId, Command, Feature, GroupId, Imported, OperationId, Read, R
 use protocols::jmap::scheduled;
 use std::collections::BTreeSet;
 use storage::salvage::Record;
-use waiting::Damaged;
 
 type Result<T> = std::result::Result<T, Box<dyn std::error::Error + Send + Sync>>;
 
@@ -39,8 +42,14 @@ pub(super) async fn run(proposer: Proposer, job: JobHandle) {
         return;
     }
     let salvage = Salvage(proposer);
+    let mut needs_hints = false;
     loop {
-        let outcome = salvage.pass().await;
+        let mut outcome = salvage.pass(&mut needs_hints).await;
+        if needs_hints {
+            let restored = sharing_hints::restore_all(&salvage.0).await;
+            needs_hints = restored.is_err();
+            outcome = outcome.and(restored);
+        }
         let wait = if outcome.is_ok() { SALVAGE_INTERVAL } else { SALVAGE_RETRY_WAIT };
         job.report(outcome);
         if let Err(error) = salvage.drop_committed().await {
@@ -53,7 +62,8 @@ pub(super) async fn run(proposer: Proposer, job: JobHandle) {
 struct Salvage(Proposer);
 
 impl Salvage {
-    async fn pass(&self) -> Result<()> {
+    /// Sets `needs_hints` when an account returns: the rights that name it may have outlived their hints.
+    async fn pass(&self, needs_hints: &mut bool) -> Result<()> {
         let cluster = &self.0.cluster;
         let is_directory_replaced = || cluster.history().fenced.get(&GroupId::DIRECTORY) != Some(&Fence::Diverged);
         let was_directory_replaced = is_directory_replaced();
@@ -75,9 +85,6 @@ impl Salvage {
         for record in records {
             let reading = record.clone();
             let lost = blocking_with(cluster.store(), move |store| reading.read(store)).await?;
-            if damaged.holds_back(&self.0, &lost).await? {
-                continue;
-            }
             // Accounts keep their ids only in this order.
             let is_ordered = matches!(lost, Lost::Account { .. });
             let owner = match &lost {
@@ -92,10 +99,11 @@ impl Salvage {
                 Lost::Entries | Lost::Account { .. } | Lost::Queued { .. } | Lost::Reaped(..) => None,
                 Lost::Placement(_) | Lost::Removal(_) => None,
             };
-            let is_done = self.put_back(&record, lost.clone(), &mut has_new_backup).await;
+            let is_done = self.put_back(&record, lost.clone(), &mut has_new_backup, &mut damaged).await;
             waiting.extend(owner.filter(|_| !matches!(is_done, Ok(true))));
             match is_done {
                 Ok(true) => {
+                    *needs_hints |= matches!(lost, Lost::Account { .. } | Lost::Removal(_));
                     let returned = u64::from(record.is_message);
                     blocking_with(cluster.store(), move |store| record.remove(store)).await?;
                     left -= returned;
@@ -122,7 +130,13 @@ impl Salvage {
     }
 
     /// Returns whether the record is done with; otherwise it waits for an operator.
-    async fn put_back(&self, record: &Record, lost: Lost, has_new_backup: &mut bool) -> Result<bool> {
+    async fn put_back(
+        &self,
+        record: &Record,
+        lost: Lost,
+        has_new_backup: &mut bool,
+        damaged: &mut Damaged,
+    ) -> Result<bool> {
         match lost.clone() {
             // An operator has deleted its file.
             _ if !record.is_message && lost.body().is_some() => Ok(true),
@@ -145,7 +159,7 @@ impl Salvage {
                 if account.id == id {
                     DeletedMail::of(self.0.clone(), &account).undo_removal(&account).await?;
                 }
-                self.mail(record, &lost, &account, Salvaged::Counters { uidvalidity: 0 }).await
+                self.mail(record, &lost, &account, Salvaged::Counters { uidvalidity: 0 }, damaged).await
             }
             Lost::Account { id, account, enabled } => self.account(id, account, enabled).await,
             Lost::Mailbox(_, Salvaged::Counters { .. }) if faults::planted(Fault::DivergedUidsKept) => Ok(true),
@@ -156,11 +170,11 @@ impl Salvage {
                     let command = MailboxCommand::Salvage { account: owner.id, item: item.clone().into() };
                     self.propose(owner.shard, self.0.operation(), Command::Mailbox(command)).await?;
                 }
-                self.mail(record, &lost, &account, item).await
+                self.mail(record, &lost, &account, item, damaged).await
             }
             Lost::Reaped(..) if record.is_adopted() => Ok(false),
             Lost::Reaped(id, item) => match self.resolve_id(id).await? {
-                Some(account) => self.mail(record, &lost, &account, item).await,
+                Some(account) => self.mail(record, &lost, &account, item, damaged).await,
                 None => Ok(false),
             },
             Lost::Submission(owner, id, value) => {
@@ -171,7 +185,10 @@ impl Salvage {
                 }
                 Ok(true)
             }
-            Lost::Queued { shard, mut message, by, submitter } => {
+            Lost::Queued { shard, mut message, by, submitter, is_doubtful } => {
+                if is_doubtful {
+                    hold_salvaged(&mut message.row);
+                }
                 // It was not tried while it was missing.
                 let row = &mut message.row;
                 row.expires_at = row.expires_at.saturating_add(self.0.clock.now().saturating_sub(row.accepted_at));
@@ -201,12 +218,22 @@ impl Salvage {
         }
     }
 
-    async fn mail(&self, record: &Record, lost: &Lost, account: &Account, mut item: Salvaged) -> Result<bool> {
+    async fn mail(
+        &self,
+        record: &Record,
+        lost: &Lost,
+        account: &Account,
+        mut item: Salvaged,
+        damaged: &mut Damaged,
+    ) -> Result<bool> {
         if !self.stage(record, lost).await? {
             // A sound copy may have returned from another node.
             let (id, email) = (account.id, lost.body().map(|body| EmailId::of(&body.hash)));
             let find = move |rows: &dyn Read| email.map_or(Ok(None), |email| lookup::email(rows, id, email));
             return Ok(self.read(account.shard, find).await?.is_some());
+        }
+        if damaged.holds_back(&self.0, lost).await? {
+            return Ok(false);
         }
         // The ids of folders mean nothing in another account.
         if let (Lost::Mailbox(Owner { id, .. }, _) | Lost::Reaped(id, _), Salvaged::Message { origin, .. }) =

@@ -6,7 +6,7 @@ use crate::limits::{BODY_PIECE_BYTES, TRACE_FIELDS_BYTES_MAX};
 use crate::mailbox::source::MessageSource;
 use cluster::runtime::blocking;
 use model::mailbox::salvage::Salvaged;
-use model::mailbox::twin;
+use model::mailbox::{deliver, twin};
 use model::{MessageId, Read, ReadError};
 use protocols::mime::{ReadAt, fields, read_range};
 use protocols::smtp::received::RECIPIENT_FIELDS;
@@ -22,7 +22,8 @@ impl Salvage {
             let look = move |rows: &dyn Read| -> std::result::Result<_, ReadError> {
                 let mut left = Vec::<MessageId>::new();
                 for delivery in &all {
-                    left.extend((!twin::is_stored(rows, id, *delivery)?).then_some(*delivery));
+                    // No queue can store one that has a record, so the entry need not name it.
+                    left.extend((!deliver::has_delivered(rows, *delivery, id)?).then_some(*delivery));
                 }
                 Ok((left, twin::candidates(rows, id, &all, &hash)?))
             };

@@ -1,6 +1,6 @@
 //! Set-aside mail that cannot return by itself, and the operator's decision whose it is.
 
-use super::{Result, Salvage};
+use super::{Damaged, Result, Salvage};
 use crate::accounts::{Account, Proposer};
 use cluster::runtime::blocking_with;
 use mail_api::admin::SetAsideItem;
@@ -14,7 +14,7 @@ use storage::Store;
 pub const QUEUE: &str = "queue";
 
 /// How an operator names the owner of an item.
-fn owner_of(lost: &Lost) -> Option<String> {
+pub(super) fn owner_of(lost: &Lost) -> Option<String> {
     match lost {
         Lost::Mailbox(owner, _) | Lost::Submission(owner, ..) | Lost::Removal(owner) => Some(owner.address.clone()),
         Lost::Reaped(id, _) => Some(format!("account-{}", id.0)),
@@ -40,24 +40,6 @@ pub async fn waiting(proposer: &Proposer) -> Result<Vec<SetAsideItem>> {
     Ok(blocking_with(proposer.cluster.store(), list).await?)
 }
 
-/// The owners of damaged messages, once they were needed.
-#[derive(Default)]
-pub(super) struct Damaged(Option<Vec<String>>);
-
-impl Damaged {
-    /// Whether `lost` is a record that could stop a queue from delivering a sound copy of a damaged message.
-    pub(super) async fn holds_back(&mut self, proposer: &Proposer, lost: &Lost) -> Result<bool> {
-        if !matches!(lost, Lost::Mailbox(_, Salvaged::Untraced(_)) | Lost::Reaped(_, Salvaged::Untraced(_))) {
-            return Ok(false);
-        }
-        if self.0.is_none() {
-            let damaged = waiting(proposer).await?.into_iter().filter(|item| !item.damaged_files.is_empty());
-            self.0 = Some(damaged.map(|item| item.owner).collect());
-        }
-        Ok(self.0.as_ref().zip(owner_of(lost)).is_some_and(|(owners, owner)| owners.contains(&owner)))
-    }
-}
-
 /// Puts the sound messages of `owner` into `account`.
 pub async fn assign(proposer: &Proposer, owner: &str, account: &Account) -> Result<()> {
     let salvage = Salvage(proposer.clone());
@@ -66,14 +48,13 @@ pub async fn assign(proposer: &Proposer, owner: &str, account: &Account) -> Resu
     for record in blocking_with(store, |store| store.salvage_records()).await? {
         let reading = record.clone();
         let Ok(lost) = blocking_with(store, move |store| reading.read(store)).await else { continue };
-        let is_held_back = damaged.holds_back(proposer, &lost).await?;
         let is_done = match &lost {
-            _ if is_held_back || owner_of(&lost).as_deref() != Some(owner) => false,
+            _ if owner_of(&lost).as_deref() != Some(owner) => false,
             // These are about the account that is gone.
             Lost::Mailbox(_, Salvaged::Counters { .. }) | Lost::Reaped(_, Salvaged::Counters { .. }) => true,
             Lost::Submission(..) | Lost::Removal(_) => true,
             Lost::Mailbox(_, item) | Lost::Reaped(_, item) => {
-                salvage.mail(&record, &lost, account, item.clone()).await?
+                salvage.mail(&record, &lost, account, item.clone(), &mut damaged).await?
             }
             Lost::Entries | Lost::Account { .. } | Lost::Placement(_) | Lost::Queued { .. } => false,
         };

@@ -6,6 +6,7 @@ use crate::ids;
 use crate::limits::spam::outgoing::{PROPOSE_TIMEOUT, RELEASE_BATCH};
 use crate::replication::propose::propose_until;
 use crate::replication::reading::read_until;
+use crate::replication::rules::queue_removal;
 use crate::spam::SpamFilter;
 use crate::submissions::SubmissionResults;
 use cluster::runtime::blocking;
@@ -76,7 +77,8 @@ impl SpamFilter {
         let (command, removal) = match mail {
             HeldMail::Send => (QueueCommand::Retry { message }, None),
             HeldMail::Discard => {
-                (QueueCommand::Remove { message }, SubmissionResults::of_removal(&self.cluster, shard, message).await)
+                let command = queue_removal(&self.cluster, message).await.map_err(incomplete)?;
+                (command, SubmissionResults::of_removal(&self.cluster, shard, message).await)
             }
         };
         let (operation, command) = (ids::operation(self.clock.now()), Command::Queue(command));

@@ -122,7 +122,8 @@ async fn is_listed(imap: &Network) -> bool {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_right_without_its_hint_is_listed_once_the_jobs_have_started() {
     let sink = Sink::start(Script::default()).await;
-    for is_for_anyone in [false, true] {
+    // Before his first login, ben's shard lacks his mailboxes.
+    for (is_for_anyone, has_logged_in) in [(false, true), (true, true), (false, false)] {
         let node = Node::start(Plan::relay(sink.address)).await;
         let (world, (ann, shard), (ben, bens_shard)) = (&node.world, node.world.accounts[0], node.world.accounts[1]);
         let rows = |group| world.cluster.read_stale(group).unwrap();
@@ -136,7 +137,9 @@ async fn a_right_without_its_hint_is_listed_once_the_jobs_have_started() {
         world.change_mailbox(shard, MailboxCommand::Objects { account: ann, changes }).await;
         let proposer = Proposer { cluster: world.cluster.clone(), clock: Arc::new(SystemClock) };
         let imap = serve_imap(&node, proposer.clone()).await;
-        assert!(!is_listed(&imap).await);
+        if has_logged_in {
+            assert!(!is_listed(&imap).await);
+        }
 
         let stop = CancellationToken::new();
         start_jobs(world, proposer, stop.clone()).await;

@@ -1,4 +1,5 @@
 //! Rules never go back: once a node has picked some for a command, no node picks earlier ones for a later command.
+//! Those of format 19 count as their predecessors: a node whose directory lags may miss them.
 
 use crate::world::World;
 use cluster::{Cluster, ProposeError};
@@ -13,7 +14,8 @@ pub async fn pick(world: &World, cluster: &Cluster, command: MailboxCommand) -> 
     let floor = if command.deletes() { latest } else { latest.min(Rules::Format9) };
     let command = by_latest_rules(cluster, command).await?;
     let picked = match command {
-        Command::MailboxBy(rules, _) | Command::Threaded(rules, ..) => rules,
+        Command::MailboxBy(rules, _) | Command::Threaded(rules, ..) if rules.retains() => Rules::Retaining,
+        Command::MailboxBy(rules, _) | Command::Threaded(rules, ..) => rules.min(Rules::Format9),
         _ => Rules::First,
     };
     if picked < floor {

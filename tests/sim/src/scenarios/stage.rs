@@ -6,11 +6,12 @@ use crate::checks::{liveness, status};
 use crate::client::{Client, hash_of};
 use crate::network::Machine;
 use crate::random::Random;
+use crate::world::host::true_clock;
 use crate::world::{World, groups};
 use cluster::runtime::{Instant, sleep};
 use model::mailbox::MailboxCommand;
 use model::reply::Delivered;
-use model::{AccountId, Reply};
+use model::{AccountId, MessageId, Reply};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -93,7 +94,10 @@ impl Stage {
     pub async fn send_out(&mut self) {
         for shard in groups().skip(1) {
             let bytes = self.client.write();
-            self.client.send_out(shard, None, bytes).await;
+            // By the time in its id, a salvage tells that it was queued after the fork.
+            let drawn = self.client.operation();
+            let message = MessageId::new(true_clock().now(), std::array::from_fn(|at| drawn.0[6 + at]));
+            self.client.send_out_as(message, shard, None, bytes).await;
         }
     }
 
