@@ -5,6 +5,7 @@
 //! recipients in that account, and the entry leaves the account out.
 //!
 //! A message that is only redirected or rejected gets its record once that is queued. Until then a retry can keep it.
+//! The owner's copies of what its scripts have written are in the same entry, where a retry of any release finds them.
 
 use super::filtering::unread;
 use super::merge::{Wanted, merge};
@@ -44,6 +45,8 @@ struct Stored<'a> {
     copies: Vec<(BodyRef, Copy)>,
     /// Copies of what scripts have written, each with a record of its own.
     apart: Vec<(MessageId, (BodyRef, Copy))>,
+    /// Those without such a record, if the message is only passed on. They are stored last.
+    last: Vec<(BodyRef, Copy)>,
     /// What `copies` are recorded under.
     record: MessageId,
     /// See [`Plan::intents`]. None if the message is kept.
@@ -73,6 +76,10 @@ impl<'a> Filing<'a> {
                 Err(reply) => refuse(plans, &reply, |_| true),
             }
         }
+        // What is queued may have the same bytes, and its entry releases them.
+        let last = stored.iter().flat_map(|it| &it.last).filter(|(body, _)| body.inline.is_none());
+        let staged = Vec::from_iter(last.map(|(body, _)| body.hash));
+        let _hold = (!staged.is_empty()).then(|| delivery.cluster.bodies().hold(&staged));
         stored.sort_by_key(|it| (it.record != arrival.id, it.record));
         let (mut operation, mut outcomes) = (Some(operation), Vec::new());
         for alike in Vec::from_iter(stored.chunk_by(|one, other| one.record == other.record)) {
@@ -89,12 +96,26 @@ impl<'a> Filing<'a> {
         let plans = Vec::from_iter(accounts.values().flatten().filter_map(|(_, plan)| plan.as_ref().ok()));
         super::filed::trace((shard, arrival.id), plans.iter().map(|plan| (plan.target, &plan.sorted.copies[..])));
         let mut queued = BTreeSet::new();
-        for plan in plans {
-            self.follow_up(plan, &mut queued).await?;
+        for plans in accounts.values() {
+            for (place, (_, plan)) in plans.iter().enumerate() {
+                if let Ok(plan) = plan {
+                    self.follow_up(plan, place == 0, &mut queued).await?;
+                }
+            }
         }
-        let passed_on = stored.iter().filter(|it| it.record == record::of_passing(arrival.id));
-        let mut done = Vec::from_iter(passed_on.map(|it| it.target.account));
-        done.retain(|account| accounts[account].iter().all(|(_, plan)| plan.is_ok()));
+        let mut done = Vec::new();
+        for Stored { target, last, record, .. } in &stored {
+            let is_passed_on = *record == record::of_passing(arrival.id);
+            let Some(plans) = accounts.get_mut(&target.account).filter(|_| is_passed_on) else { continue };
+            if last.is_empty() {
+                done.extend(plans.iter().all(|(_, plan)| plan.is_ok()).then_some(target.account));
+            } else if plans.iter().any(|(_, plan)| plan.is_ok()) {
+                match self.store_last(target, last).await {
+                    Ok(()) => rooms.note_stored(target.account),
+                    Err(reply) => refuse(plans, &reply, |_| true),
+                }
+            }
+        }
         self.record_passed_on(done).await;
         let mut results = Vec::from_iter(accounts.into_values().flatten().map(|(place, plan)| (place, plan.map(drop))));
         results.sort_by_key(|(place, _)| *place);
@@ -145,19 +166,45 @@ impl<'a> Filing<'a> {
         if record != id && self.delivery.is_recorded(self.shard, id, account).await? {
             record = id;
         }
-        let mut apart = Vec::new();
+        let (mut apart, mut last) = (Vec::new(), Vec::new());
         for (own_record, copy) in own_copies {
             match own_record {
                 Some(own_record) => apart.push((own_record, copy)),
-                None if self.delivery.is_recorded(self.shard, passing, account).await? => {}
+                None if record == passing => last.push(copy),
                 None => copies.push(copy),
             }
         }
         let intents = accepted(plans).filter(|_| record == passing).flat_map(|plan| plan.intents.iter().copied());
         let intents = Vec::from_iter(BTreeSet::from_iter(intents));
-        let is_wanted = !copies.is_empty() || !apart.is_empty() || plans.iter().all(|(_, plan)| plan.is_ok());
+        let has_copies = !copies.is_empty() || !apart.is_empty() || !last.is_empty();
+        let is_wanted = has_copies || plans.iter().all(|(_, plan)| plan.is_ok());
         let first = accepted(plans).next().filter(|_| is_wanted);
-        Ok(first.map(|plan| Stored { target: plan.target, copies, apart, record, intents }))
+        Ok(first.map(|plan| Stored { target: plan.target, copies, apart, last, record, intents }))
+    }
+
+    /// Records a message that has been passed on, with the owner's copies. Those beyond the limit of an entry go first.
+    async fn store_last(&self, target: &LocalTarget, copies: &[(BodyRef, Copy)]) -> Result<(), Reply> {
+        let id = self.arrival.id;
+        for (number, copies) in copies.chunks(FILED_COPIES_MAX).enumerate().rev() {
+            let record = if number == 0 { id } else { caused_by(id, target.account, ("further own copies", number)) };
+            self.store_alone(record, target, copies).await?;
+        }
+        Ok(())
+    }
+
+    /// Stores copies for one account in an entry of their own.
+    async fn store_alone(
+        &self,
+        record: MessageId,
+        target: &LocalTarget,
+        copies: &[(BodyRef, Copy)],
+    ) -> Result<(), Reply> {
+        let command = self.command(record, &[(target.account, copies)]).await?;
+        let entry = (self.shard, ids::operation(self.delivery.clock.now()));
+        match self.delivery.propose_delivery(entry, command, &[target]).await? {
+            Applied::Delivered(outcome) if !outcome.contains(&Delivered::Full) => Ok(()),
+            _ => Err(unavailable()),
+        }
     }
 
     /// Records the message for accounts whose redirects and rejections are queued. A failure loses nothing.
@@ -237,12 +284,7 @@ impl<'a> Filing<'a> {
                 entries.push((caused_by(record, target.account, ("further copies", number)), copies));
             }
             for (message, copies) in entries {
-                let command = self.command(message, &[(target.account, copies)]).await?;
-                let entry = (shard, ids::operation(delivery.clock.now()));
-                match delivery.propose_delivery(entry, command, &[target]).await? {
-                    Applied::Delivered(outcome) if !outcome.contains(&Delivered::Full) => {}
-                    _ => return Err(unavailable()),
-                }
+                self.store_alone(message, target, copies).await?;
             }
         }
         let first = stored.iter().map(|it| (it.target.account, &it.copies[..it.copies.len().min(FILED_COPIES_MAX)]));

@@ -17,6 +17,7 @@ mod lineage;
 mod local;
 mod merge;
 mod new_folder;
+mod numbered;
 mod once;
 mod onward;
 mod own;

@@ -21,7 +21,8 @@ pub(super) struct Plan<'a> {
     pub target: &'a LocalTarget,
     /// The decision, whose redirects have become `sent` or copies.
     pub sorted: Sorted,
-    pub sent: Vec<Arc<Sent>>,
+    /// In the script's order. `None` is a redirect that has been made before.
+    pub sent: Vec<Option<Arc<Sent>>>,
     /// Records of the redirects in `sent`, so that a retry does not take its own redirect for a loop.
     pub intents: Vec<MessageId>,
     pub is_discarded: bool,
@@ -93,11 +94,12 @@ impl Delivery {
                     must_keep = true;
                 }
                 Ok(Redirected::Now(sent)) => {
-                    plan.sent.push(sent);
+                    plan.sent.push(Some(sent));
                     plan.intents.push(intent);
                 }
                 Ok(Redirected::Before { id, may_be_loop }) => {
                     trace_sent(arrival.id, target, (id, &to));
+                    plan.sent.push(None);
                     must_keep |= may_be_loop && !self.is_recorded(shard, intent, target.account).await?;
                 }
                 Err(reply) if reply.is_permanent() => {

@@ -2,10 +2,11 @@
 
 use super::filing::Filing;
 use super::filtering::unread;
+use super::numbered::id_of_vacation_notice;
 use super::owner_notice::vacation_failure;
 use super::plan::Plan;
 use super::record;
-use super::sending::{caused_by, id_of_mail};
+use super::sending::id_of_mail;
 use crate::limits::VACATION_NOTICE_INTERVAL_MS;
 use crate::optional::Step;
 use crate::recipients::LocalTarget;
@@ -44,7 +45,7 @@ impl Filing<'_> {
             }
             let record = self.arrival.recorded_as.map(|cause| record::of_mail(cause, target, (number, &mail)));
             match delivery.write((id, record), target.account, &mail).await {
-                Ok(sent) => plan.sent.push(sent.into()),
+                Ok(sent) => plan.sent.push(Some(sent.into())),
                 Err(reply) if !reply.is_permanent() => return Err(reply),
                 Err(_) if mail.purpose == Purpose::Rejection => return Err(refusal("")),
                 Err(reply) if mail.purpose == Purpose::Notification => {
@@ -69,8 +70,13 @@ impl Filing<'_> {
         Ok(copies)
     }
 
-    /// Sends and remembers, once the copies are stored.
-    pub(super) async fn follow_up(&self, plan: &Plan<'_>, queued: &mut BTreeSet<MessageId>) -> Result<(), Reply> {
+    /// Sends and remembers, once the copies are stored. `is_first` is true for the first recipient in an account.
+    pub(super) async fn follow_up(
+        &self,
+        plan: &Plan<'_>,
+        is_first: bool,
+        queued: &mut BTreeSet<MessageId>,
+    ) -> Result<(), Reply> {
         let Plan { target, sorted, sent, is_discarded, .. } = plan;
         let (delivery, id) = (self.delivery, self.arrival.id);
         if *is_discarded {
@@ -78,7 +84,7 @@ impl Filing<'_> {
             let (to, recipient) = (&target.address, target.other_recipient());
             tracing::info!(%id, from, to, recipient, "{}", TraceEvent::DiscardedByScript);
         }
-        delivery.send(id, target, sent, queued).await?;
+        delivery.send(id, (target, is_first), sent, queued).await?;
         for entry in &sorted.seen {
             if let Err(reply) = delivery.remember_id((self.shard, id), target.account, entry.clone()).await {
                 Step::Script.report_failure(id, reply);
@@ -144,7 +150,7 @@ impl Filing<'_> {
             return Ok(());
         }
         let root = self.arrival.recorded_as.map_or(cause, |record| record.root);
-        let [message, record] = [cause, root].map(|id| caused_by(id, account, "vacation notice"));
+        let [message, record] = [cause, root].map(|id| id_of_vacation_notice(id, account));
         let text = vacation_failure(&target.address, cause, (message, now));
         self.delivery.notify_owner((self.shard, account), record, text).await
     }

@@ -3,14 +3,13 @@
 
 use super::filtering::unread;
 use super::lineage::Lineage;
+use super::numbered::Place;
 use super::script_copies::Content;
 use super::{Delivery, Message, enqueue, listed, record, shard_for, unavailable};
 use crate::TRACE;
 use crate::directory::fold;
-use crate::limits::ACCEPT_PATIENCE;
 use crate::optional::Step;
 use crate::recipients::{ARCHIVE_COPY, Fanout, LocalTarget, Policy, Resolved, Sender, WITHHELD};
-use crate::replication::propose::propose_until;
 use crate::scripts::Arrival;
 use crate::trace::TraceEvent;
 use cluster::runtime::blocking;
@@ -193,40 +192,64 @@ impl Delivery {
         Ok(reply.map_err(|error| unread(&error))?.map_err(|error| unread(&error))? == Some(Applied::Done))
     }
 
+    /// Proposes a command once for each operation id (I8).
+    pub(super) async fn queue_under(&self, operation: MessageId, command: Command) -> Result<(), Reply> {
+        match self.propose_in(self.shard_of_sent(operation), operation, command).await? {
+            Applied::Done => Ok(()),
+            _ => Err(unavailable()),
+        }
+    }
+
+    /// Returns the id that it has in the queue. Afterwards [`Self::is_queued`] is true for its own id too.
+    async fn queue_sent(&self, sent: &Sent, place: Option<Place>) -> Result<MessageId, Reply> {
+        let Sent { message, record, .. } = sent;
+        let id = match place {
+            Some(place) => self.id_at(place, message.id).await?,
+            None => message.id,
+        };
+        let rows = enqueue::rows(&Message { id, ..message.clone() }, None, &self.retry.get());
+        let mut messages = self.prepare_rows(rows).await?;
+        if let Some(record) = record {
+            enqueue::record_as(&mut messages, *record);
+        }
+        let command = Command::Queue(match message.mail.deliver_by {
+            Some(by) => QueueCommand::EnqueueBy { by, messages },
+            None => QueueCommand::Enqueue(messages),
+        });
+        self.queue_under(id, command).await?;
+        if id != message.id {
+            self.mark(message.id).await?;
+        }
+        Ok(id)
+    }
+
     /// Queues what the script of an account sends because of a message, unless `queued` has it. Only required mail can
     /// fail (I16).
     pub(super) async fn send(
         &self,
         cause: MessageId,
-        target: &LocalTarget,
-        sent: &[Arc<Sent>],
+        (target, is_first): (&LocalTarget, bool),
+        sent: &[Option<Arc<Sent>>],
         queued: &mut BTreeSet<MessageId>,
     ) -> Result<(), Reply> {
-        for Sent { message, record, is_required } in sent.iter().map(Arc::as_ref) {
+        for (number, sent) in sent.iter().enumerate() {
+            let Some(sent) = sent.as_deref() else { continue };
+            let message = &sent.message;
             let to = listed(message.recipients.iter().map(|to| to.recipient.address.to_string()));
             if queued.contains(&message.id) {
                 trace_sent(cause, target, (message.id, &to));
                 continue;
             }
-            let mut messages = self.prepare_rows(enqueue::rows(message, None, &self.retry.get())).await?;
-            if let Some(record) = record {
-                enqueue::record_as(&mut messages, *record);
-            }
-            let command = Command::Queue(match message.mail.deliver_by {
-                Some(by) => QueueCommand::EnqueueBy { by, messages },
-                None => QueueCommand::Enqueue(messages),
-            });
-            let shard = self.shard_of_sent(message.id);
-            let refusal = match propose_until(&self.cluster, shard, message.id, command, ACCEPT_PATIENCE).await {
-                Ok(Applied::Done) => {
+            let place = is_first.then_some(Place { cause, account: target.account, number });
+            let refusal = match self.queue_sent(sent, place).await {
+                Ok(id) => {
                     queued.insert(message.id);
-                    trace_sent(cause, target, (message.id, &to));
+                    trace_sent(cause, target, (id, &to));
                     continue;
                 }
-                Ok(_) => unavailable(),
-                Err(error) => self.refusal(shard, &error),
+                Err(refusal) => refusal,
             };
-            if *is_required {
+            if sent.is_required {
                 return Err(refusal);
             }
             Step::Script.report_failure(cause, refusal);

@@ -137,6 +137,53 @@ async fn a_retry_keeps_the_message_only_if_its_redirect_was_not_queued() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn a_redirect_that_is_interrupted_during_an_upgrade_is_finished_once_by_either_release() {
+    use model::{Command, MessageId, Read as _};
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(Plan { format: Some(18), ..Plan::relay(sink.address) }).await;
+    let (world, (account, shard)) = (&node.world, node.world.accounts[0]);
+    let ann = protocols::address::Address::parse(ANN.0).unwrap();
+    let targets = [mail::recipients::LocalTarget::new(account, ANN.0.to_owned(), ann, None)];
+    let now = cluster::Clock::now(&cluster::SystemClock);
+    let [blocked, by_old, by_new] = [1, 2, 3].map(|number| MessageId::new(now, [number; 10]));
+    // The operation id under which a node of format 18 queues what a script sends.
+    let numbered = |cause: MessageId, number: u64| {
+        let (bytes, mut random) = ([&cause.0[..], &account.0.to_be_bytes(), &number.to_be_bytes()].concat(), [0; 10]);
+        blake3::Hasher::new().update(&bytes).finalize_xof().fill(&mut random);
+        MessageId::new(now, random)
+    };
+    for shard in world.cluster.shards() {
+        // One redirect cannot be queued. An old node has queued another, and has failed before its notification.
+        let nothing = MailboxCommand::File { message: blocked, bodies: Vec::new(), recipients: Vec::new() };
+        world.cluster.propose(shard, numbered(blocked, 0), Command::Mailbox(nothing)).await.unwrap();
+        let queued = Command::Queue(model::queue::QueueCommand::Enqueue(Vec::new()));
+        world.cluster.propose(shard, numbered(by_old, 0), queued).await.unwrap();
+    }
+    let script = r#"require ["enotify", "fcc", "mailbox"];
+        redirect "ben@example.org"; notify :fcc "Told" :create "mailto:ann@home.example";"#;
+    filter(&node, script).await;
+    for (id, is_done, redirected, told) in
+        [(blocked, false, 0, 0), (by_old, true, 0, 1), (by_new, true, 1, 2), (by_new, true, 1, 2)]
+    {
+        let sender = protocols::address::Address::parse("bob@sender.example").ok();
+        let mail = protocols::smtp::Mail { sender, ..Default::default() };
+        let body = world.body(b"From: <bob@sender.example>\r\nSubject: once\r\n\r\nhello\r\n");
+        let arrival = mail::scripts::Arrival { id, mail, body, submitter: None, recorded_as: None };
+        assert_eq!(world.delivery.deliver_queued(&arrival, &targets).await[0].is_ok(), is_done);
+        world.drained().await;
+        let copies = [world.inbox(0).len(), world.inbox(1).len(), world.folder(0, "Told").len()];
+        assert_eq!((copies, sink.taken.lock().len()), ([0, redirected, told], told));
+        // An old node stores the `:fcc` copy unless it finds this record.
+        let rows = world.cluster.read_stale(shard).unwrap();
+        assert_eq!(model::mailbox::deliver::has_delivered(&rows, id, account).unwrap(), is_done);
+    }
+    for key in [0, 1].map(|number| model::key::operation(numbered(by_new, number))) {
+        assert!(world.cluster.shards().any(|it| world.cluster.read_stale(it).unwrap().get(&key).unwrap().is_some()));
+    }
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn the_script_of_a_disabled_account_sends_nothing_off_the_site() {
     let sink = Sink::start(Script::default()).await;
     let node = Node::start(Plan::relay(sink.address)).await;

@@ -110,11 +110,20 @@ async fn send_copies(world: &Arc<World>, random: &mut Random, number: u64) {
 
 /// Delivers three messages at once that others have redirected from one origin. The script redirects them again.
 async fn send_redirected(world: &Arc<World>, random: &mut Random, number: u64) {
+    let machines = [(); 3].map(|()| world.any_machine());
+    // Below format 19 only copies that come one after the other are redirected once.
+    let is_upgraded = |machine: Machine| {
+        let mailboxes = world.life(machine).and_then(|life| life.mailboxes.lock().clone());
+        mailboxes.is_none_or(|mailboxes| mailboxes.proposer().cluster.supports_stale(Feature::SickNodes))
+    };
+    if !machines.into_iter().all(is_upgraded) {
+        return;
+    }
     let (origin, to) = (message_id(random).to_hex(), format!("r{number}@{REDIRECT_DOMAIN}"));
     let bytes = format!("X-Sieve-Redirect-Origin: {origin}\r\nSubject: to {to}\r\n\r\ntext\r\n").into_bytes();
-    let copies = [(); 3].map(|()| {
+    let copies = machines.map(|machine| {
         let (id, bytes) = (message_id(random), bytes.clone());
-        let given = at(world, world.any_machine(), move |mailboxes| Box::pin(deliver(mailboxes, id, bytes, &[SORTED])));
+        let given = at(world, machine, move |mailboxes| Box::pin(deliver(mailboxes, id, bytes, &[SORTED])));
         timeout(PATIENCE, given)
     });
     if join_all(copies).await.iter().any(|result| matches!(result, Ok(Some(Ok(all))) if all == &[Ok(())])) {
