@@ -13,6 +13,7 @@ use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
 use model::mailbox::retained::Origin;
 use model::mailbox::salvage::Salvaged;
+use model::mailbox::sharing::Acl;
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::upgrade::IndexPart;
 use model::mailbox::upload::Quota;
@@ -180,7 +181,7 @@ fn so_has_the_salvage_of_format_19() {
         NewMessage { body: body(6), flags: Flags::SEEN, keywords: vec![], internal_date: Some(5), internal_zone: 0 };
     let items = [
         Salvaged::Counters { uidvalidity: 42 },
-        Salvaged::Message { origin, message, earlier: 0, deliveries: vec![], unexamined: vec![] },
+        Salvaged::Message { origin, message, earlier: 0, deliveries: vec![], unexamined: vec![], acl: Acl::default() },
         Salvaged::Delivery(OperationId::new(LOG_START_MS, [4; 10])),
     ];
     let log = items.map(|item| retaining(MailboxCommand::Salvage { account: ANN, item: item.into() }));

@@ -399,6 +399,50 @@ fn lost_mail_follows_its_folder_and_enters_no_other_that_is_shared() {
     assert_eq!(found, [vec![0, 7], vec![], vec![], vec![8]]);
 }
 
+/// Lets only `reader` read the folder.
+fn share(shard: &mut Group, name: &str, reader: Option<&Grantee>) {
+    let grant = Grant { allowed: Rights::LOOKUP | Rights::READ, denied: Rights::NONE };
+    let acl = Acl(reader.map(|reader| (reader.clone(), grant)).into_iter().collect());
+    for action in [ObjectAction::Destroy, ObjectAction::Create(codec::encode(&acl).into())] {
+        let changes = vec![ObjectChange { id: shard.folder(name).0.to_be_bytes().into(), action }];
+        let changes = ObjectChanges { kind: Kind::ACL, if_in_state: None, changes };
+        shard.mailbox(MailboxCommand::Objects { account: ANN, changes });
+    }
+}
+
+#[test]
+fn lost_mail_returns_to_its_own_folder_only_if_it_gains_no_reader() {
+    let [bob, cy] = [8, 9].map(|id| Grantee::Account(AccountId(id)));
+    let sales = Grantee::Group("sales".into());
+    for (of_loser, of_winner, name) in [
+        (Some(&bob), Some(&bob), "INBOX"),
+        (Some(&bob), None, "INBOX"),
+        (None, Some(&bob), "INBOX (salvaged)"),
+        (Some(&cy), Some(&bob), "INBOX (salvaged)"),
+        (Some(&sales), Some(&sales), "INBOX (salvaged)"),
+    ] {
+        let mut loser = Group::shard();
+        let (mut winner, at) = fork(&loser);
+        share(&mut loser, "INBOX", of_loser);
+        [1, 3].into_iter().for_each(|n| deliver(&mut loser, n));
+        expunge(&mut loser, 1);
+        let found = lost(&loser, &winner, at);
+        // After the comparison, as in a race with the proposal.
+        share(&mut winner, "INBOX", of_winner);
+        found.iter().for_each(|found| put_back_one(&mut winner, found));
+        assert_eq!(bodies(&winner, name), [3]);
+        let undelete = winner.undelete_into(ANN);
+        winner.mailbox(undelete);
+        assert_eq!(bodies(&winner, name), [3, 1]);
+        // Another node returns the same after a change of the rights.
+        share(&mut winner, "INBOX", (name == "INBOX").then_some(&cy));
+        found.iter().for_each(|found| put_back_one(&mut winner, found));
+        let is_found = |name: &&str| row::folder_id(&winner.rows, ANN, name).unwrap().is_some();
+        let folders = ["INBOX", "INBOX (salvaged)"].into_iter().filter(is_found);
+        assert_eq!(Vec::from_iter(folders.flat_map(|name| bodies(&winner, name))), [3, 1]);
+    }
+}
+
 #[test]
 fn a_replica_that_is_only_behind_has_lost_nothing() {
     let mut behind = Group::shard();

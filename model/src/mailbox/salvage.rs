@@ -12,6 +12,9 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 
+/// Ends the name of the folder that takes a message in place of a shared one.
+const SUFFIX: &str = " (salvaged)";
+
 /// A part of an account in a history that the majority does not have.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Salvaged {
@@ -33,11 +36,13 @@ pub enum Salvaged {
         /// Deliveries that may have stored it. It is refused if this history has stored one: the proposer removes that
         /// from here once it has compared the messages ([`twin`]).
         unexamined: Vec<MessageId>,
+        /// The list of its folder in that history. It enters no folder that has other readers.
+        acl: Acl,
     },
     /// A delivery that a queue must not repeat (I7).
     Delivery(MessageId),
-    /// A message that stays [`retained`] under its id.
-    Deleted(MessageId, Box<Retained>, BodyRef),
+    /// A message that stays [`retained`] under its id. The list is as in `Message`.
+    Deleted(MessageId, Box<Retained>, BodyRef, Acl),
     /// Retained items that went with the account, whose removal is undone.
     Removed(Vec<(MessageId, ThreadKeys)>),
     /// As `Delivery`, for a record without Emails whose place is gone: any message of the account may be its own. It
@@ -50,7 +55,7 @@ impl Salvaged {
     pub fn body(&self) -> Option<&BodyRef> {
         match self {
             Salvaged::Message { message, .. } => Some(&message.body),
-            Salvaged::Deleted(_, _, body) => Some(body),
+            Salvaged::Deleted(_, _, body, _) => Some(body),
             Salvaged::Counters { .. } | Salvaged::Delivery(_) | Salvaged::Removed(_) | Salvaged::Untraced(_) => None,
         }
     }
@@ -70,31 +75,41 @@ pub(super) fn apply(
     match item {
         Salvaged::Counters { uidvalidity } => resync::resync_live(txn, place.now, account, *uidvalidity, outcome)?,
         Salvaged::Delivery(message) | Salvaged::Untraced(message) => record(txn, *message, account)?,
-        Salvaged::Deleted(id, item, _) => {
-            retained::put(txn, account, *id, item);
+        Salvaged::Deleted(id, item, _, acl) => {
+            let mut item = Retained::clone(item);
+            if let Some(origin) = &mut item.origin {
+                *origin = destination(txn, account, origin, acl)?;
+            }
+            retained::put(txn, account, *id, &item);
             outcome.touched.push(Touch::Queue(*id));
         }
         Salvaged::Removed(items) => return restore::restore(txn, place, (account, account), false, items, outcome),
-        Salvaged::Message { origin, message, earlier, deliveries, unexamined } => {
+        Salvaged::Message { origin, message, earlier, deliveries, unexamined, acl } => {
             // A queue may have delivered it since the proposer looked.
             for delivery in unexamined {
                 if twin::is_stored(txn, account, *delivery)? {
                     return Ok(Reply::Refused(Refusal::Exists));
                 }
             }
-            let origin = unshared(txn, account, origin)?;
-            let folder = restore::folder_for(txn, place, account, &origin, outcome)?;
-            let Some(folder) = folder.or(unshared_inbox(txn, account)?) else {
-                return Ok(Reply::Refused(Refusal::NoFolder));
-            };
             let email = lookup::email(txn, account, EmailId::of(&message.body.hash))?;
-            let copies = email.iter().flat_map(|email| &email.locations).filter(|at| at.folder == folder);
-            let reply = if copies.count() as u64 <= *earlier {
-                let messages = std::slice::from_ref(message);
-                append::append(txn, place, (account, folder), (messages, None), keys, outcome)?
-            } else {
-                Reply::Done
+            let is_in = |folder: FolderId| {
+                let copies = email.iter().flat_map(|email| &email.locations).filter(|at| at.folder == folder);
+                copies.count() as u64 > *earlier
             };
+            // Another node may have returned it while the rights were different.
+            let substitute = row::folder_id(txn, account, &format!("{}{SUFFIX}", origin.name))?;
+            let mut reply = Reply::Done;
+            if !existing(txn, account, origin)?.into_iter().chain(substitute).any(is_in) {
+                let origin = destination(txn, account, origin, acl)?;
+                let folder = restore::folder_for(txn, place, account, &origin, outcome)?;
+                let Some(folder) = folder.or(safe_inbox(txn, account, acl)?) else {
+                    return Ok(Reply::Refused(Refusal::NoFolder));
+                };
+                if !is_in(folder) {
+                    let messages = std::slice::from_ref(message);
+                    reply = append::append(txn, place, (account, folder), (messages, None), keys, outcome)?;
+                }
+            }
             for delivery in deliveries.iter().filter(|_| !matches!(reply, Reply::Refused(_))) {
                 record(txn, *delivery, account)?;
             }
@@ -112,22 +127,27 @@ fn record(txn: &mut dyn Txn, delivery: MessageId, account: AccountId) -> Result<
     Ok(())
 }
 
-/// Another folder that has the name now may be shared, and its readers must not get the message.
-fn unshared(from: &dyn Read, account: AccountId, origin: &Origin) -> Result<Origin, ReadError> {
-    let mut origin = origin.clone();
+/// The folder itself, or else the one that has its name now.
+fn existing(from: &dyn Read, account: AccountId, origin: &Origin) -> Result<Option<FolderId>, ReadError> {
     let is_garbage = from.get(&key::garbage(account, origin.folder))?.is_some();
-    if origin.name == INBOX || (!is_garbage && row::folder(from, account, origin.folder)?.is_some()) {
-        return Ok(origin);
+    if !is_garbage && row::folder(from, account, origin.folder)?.is_some() {
+        return Ok(Some(origin.folder));
     }
-    while let Some(folder) = row::folder_id(from, account, &origin.name)?
-        && sharing::acl(from, account, folder)? != Acl::default()
+    row::folder_id(from, account, &origin.name)
+}
+
+/// `origin`, or a substitute if somebody could read the message there whom `acl` did not allow to.
+fn destination(from: &dyn Read, account: AccountId, origin: &Origin, acl: &Acl) -> Result<Origin, ReadError> {
+    let mut origin = origin.clone();
+    while let Some(folder) = existing(from, account, &origin)?
+        && sharing::acl(from, account, folder)?.may_add_readers_to(acl)
     {
-        origin.name.push_str(" (salvaged)");
+        origin = Origin { folder: row::NO_FOLDER, name: origin.name + SUFFIX, special_use: None };
     }
     Ok(origin)
 }
 
-fn unshared_inbox(from: &dyn Read, account: AccountId) -> Result<Option<FolderId>, ReadError> {
+fn safe_inbox(from: &dyn Read, account: AccountId, acl: &Acl) -> Result<Option<FolderId>, ReadError> {
     let Some(inbox) = row::folder_id(from, account, INBOX)? else { return Ok(None) };
-    Ok((sharing::acl(from, account, inbox)? == Acl::default()).then_some(inbox))
+    Ok((!sharing::acl(from, account, inbox)?.may_add_readers_to(acl)).then_some(inbox))
 }

@@ -127,6 +127,30 @@ impl Acl {
         allowed & !denied
     }
 
+    /// Whether an account may be able to read by this list and not by `other`, which is of another history. A group may
+    /// have had any members there. Who administers can grant itself the right to read.
+    pub fn may_add_readers_to(&self, other: &Acl) -> bool {
+        let (reading, no_groups) = (Rights::READ | Rights::ADMINISTER, BTreeSet::new());
+        let is_group = |grantee: &Grantee| matches!(grantee, Grantee::Group(_));
+        if self.0.iter().any(|(grantee, grant)| is_group(grantee) && grant.allowed.intersects(reading)) {
+            return true;
+        }
+        let may_be_denied = other.0.iter().any(|(grantee, it)| is_group(grantee) && it.denied.contains(Rights::READ));
+        let unnamed = AccountId(u64::MAX);
+        self.accounts().chain(other.accounts()).chain([unnamed]).any(|user| {
+            self.rights_of(user, &no_groups).intersects(reading)
+                && (may_be_denied || !other.rights_of(user, &no_groups).contains(Rights::READ))
+        })
+    }
+
+    /// The accounts that it names.
+    pub fn accounts(&self) -> impl Iterator<Item = AccountId> {
+        self.0.keys().filter_map(|grantee| match grantee {
+            Grantee::Account(account) => Some(*account),
+            Grantee::Anyone | Grantee::Group(_) => None,
+        })
+    }
+
     /// Replaces what an entry says; one that says nothing is removed.
     pub fn set(&mut self, grantee: Grantee, grant: Grant) {
         if grant == Grant::default() {
@@ -222,6 +246,27 @@ mod tests {
         acl.set(Grantee::Anyone, Grant::default());
         assert!(!acl.allows(&Grantee::Anyone) && acl.allows(&Grantee::Account(BOB)));
         assert_eq!(rights(&acl, AccountId(3)), Rights::NONE);
+    }
+
+    #[test]
+    fn only_certain_readers_of_another_history_are_not_new() {
+        let (read, deny) = (allowed(Rights::READ), Grant { allowed: Rights::NONE, denied: Rights::READ });
+        let list = |grantee, grant| Acl([(grantee, grant)].into());
+        let all_but = |grantee| Acl([(Grantee::Anyone, read), (grantee, deny)].into());
+        let (bob, sales) = (|| Grantee::Account(BOB), || Grantee::Group("sales".into()));
+        for (own, other, adds) in [
+            (Acl::default(), list(bob(), read), false),
+            (list(bob(), allowed(Rights::ALL)), list(bob(), read), false),
+            (list(bob(), read), list(Grantee::Anyone, read), false),
+            (list(bob(), allowed(Rights::INSERT)), Acl::default(), false),
+            (list(bob(), allowed(Rights::ADMINISTER)), Acl::default(), true),
+            (list(Grantee::Anyone, read), list(bob(), read), true),
+            (list(Grantee::Anyone, read), all_but(bob()), true),
+            (list(bob(), read), all_but(sales()), true),
+            (list(sales(), read), list(sales(), read), true),
+        ] {
+            assert_eq!(own.may_add_readers_to(&other), adds, "{own:?}, {other:?}");
+        }
     }
 
     #[test]

@@ -6,6 +6,7 @@ use crate::mailbox::email::{EmailId, Vanished};
 use crate::mailbox::retained::{Cause, Item, Origin, Retained};
 use crate::mailbox::row::{self, AccountRow, MessageRow};
 use crate::mailbox::salvage::Salvaged;
+use crate::mailbox::sharing::Acl;
 use crate::mailbox::view::{self, FolderView};
 use crate::mailbox::{NewMessage, lookup, sharing};
 use crate::txn::{first_in, prefix_end, scan_prefix};
@@ -173,7 +174,7 @@ impl Comparison<'_> {
             let origin = Origin { folder: row::NO_FOLDER, ..origin };
             let (deliveries, unexamined) = self.deliveries_of(account, deliveries, &row)?;
             let message = new_message(&row, flags, keywords);
-            finds(Salvaged::Message { origin, message, earlier, deliveries, unexamined })
+            finds(Salvaged::Message { origin, message, earlier, deliveries, unexamined, acl: Acl::default() })
         })
     }
 
@@ -185,9 +186,15 @@ impl Comparison<'_> {
             let Some((id, item)) = key.last_chunk().zip(item) else { return Ok(()) };
             let Some(row) = item.message().filter(|row| row.file_index >= fork) else { return Ok(()) };
             let body = BodyRef { hash: row.hash, size: row.size, inline: None };
+            let acl = item.origin.as_ref().map(|origin| self.own_acl(account, origin.folder)).unwrap_or_default();
             let origin = item.origin.map(|origin| Origin { folder: row::NO_FOLDER, ..origin });
-            finds(Salvaged::Deleted(OperationId(*id), Box::new(Retained { origin, ..item }), body))
+            finds(Salvaged::Deleted(OperationId(*id), Box::new(Retained { origin, ..item }), body, acl))
         })
+    }
+
+    /// A list that cannot be read allows nothing.
+    fn own_acl(&self, account: AccountId, folder: FolderId) -> Acl {
+        sharing::acl(self.loser, account, folder).unwrap_or_default()
     }
 
     /// Whether either side has changed the account. The rows do not show which one did.
@@ -266,7 +273,8 @@ impl Comparison<'_> {
         let copies = lookup::email(self.loser, account, EmailId::of(&row.hash))?.map(|email| email.locations);
         let earlier = copies.iter().flatten().filter(|at| at.folder == folder.id && at.uid < uid).count() as u64;
         let (deliveries, unexamined) = self.deliveries_of(account, deliveries, row)?;
-        Ok(Salvaged::Message { origin, message, earlier, deliveries, unexamined })
+        let acl = self.own_acl(account, folder.id);
+        Ok(Salvaged::Message { origin, message, earlier, deliveries, unexamined, acl })
     }
 }
 

@@ -11,6 +11,7 @@ use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::retained::Origin;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::salvage::Salvaged;
+use model::mailbox::sharing::Acl;
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::upgrade::IndexPart;
 use model::mailbox::upload::Quota;
@@ -205,6 +206,7 @@ fn salvaged() -> impl Strategy<Value = Salvaged> {
                 earlier,
                 deliveries,
                 unexamined,
+                acl: Acl::default(),
             }
         }),
     ]

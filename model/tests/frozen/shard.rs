@@ -12,6 +12,7 @@ use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::retained::{Cause, Item, Origin, Retained};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::salvage::Salvaged;
+use model::mailbox::sharing::Acl;
 use model::mailbox::submission::{Effect, SubmissionChange, SubmissionChanges};
 use model::mailbox::upgrade::IndexPart;
 use model::mailbox::upload::Quota;
@@ -67,8 +68,9 @@ pub(super) fn encode(encoded: &mut Encoded) {
     let deleted = Retained { cause: Cause::FolderDeleted, origin: None, item: Item::Folder };
     let origin = Origin { folder: model::FolderId(2), name: "Sent".into(), special_use: Some(SpecialUse::Sent) };
     encoded.add(samples!(Salvaged: 19 Counters { uidvalidity: 1 },
-        19 Message { origin, message: message(3), earlier: 5, deliveries: vec![id(4)], unexamined: vec![] },
-        19 Delivery(id(4)), 19 Deleted(id(6), Box::new(deleted), body(7)),
+        19 Message { origin, message: message(3), earlier: 5, deliveries: vec![id(4)], unexamined: vec![],
+            acl: Acl::default() },
+        19 Delivery(id(4)), 19 Deleted(id(6), Box::new(deleted), body(7), Acl::default()),
         19 Removed(vec![(id(8), keys(9))]), 19 Untraced(id(4))));
     encoded.add(samples!(ByMode: 8 Notify, 8 Return));
 }

@@ -73,6 +73,7 @@ mod tests {
     use super::*;
     use model::mailbox::NewMessage;
     use model::mailbox::retained::Origin;
+    use model::mailbox::sharing::Acl;
     use model::{AccountId, BodyHash, BodyRef, Flags, FolderId};
 
     fn id(number: u8) -> MessageId {
@@ -85,7 +86,8 @@ mod tests {
         let message =
             NewMessage { body, flags: Flags::NONE, keywords: Vec::new(), internal_date: None, internal_zone: 0 };
         let [deliveries, unexamined] = [known, unexamined].map(|numbers| numbers.iter().copied().map(id).collect());
-        Lost::Reaped(AccountId(account), Salvaged::Message { origin, message, earlier: 0, deliveries, unexamined })
+        let item = Salvaged::Message { origin, message, earlier: 0, deliveries, unexamined, acl: Acl::default() };
+        Lost::Reaped(AccountId(account), item)
     }
 
     #[test]

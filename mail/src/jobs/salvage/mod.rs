@@ -25,6 +25,7 @@ use model::directory::members::MemberCommand;
 use model::directory::{DirectoryCommand, rename, view};
 use model::mailbox::email::EmailId;
 use model::mailbox::salvage::Salvaged;
+use model::mailbox::sharing::Acl;
 use model::mailbox::{MailboxCommand, lookup, row};
 use model::queue::QueueCommand;
 use model::queue::row::{Progress, QueueRecipient};
@@ -242,12 +243,30 @@ impl Salvage {
         {
             origin.folder = row::NO_FOLDER;
         }
+        if let Salvaged::Message { acl, .. } | Salvaged::Deleted(_, _, _, acl) = &mut item {
+            *acl = self.uncontested(std::mem::take(acl)).await?;
+        }
         for item in self.examined(account, item).await? {
             // Refused if a queue has delivered the message meanwhile. The next pass examines that copy.
             let command = MailboxCommand::Salvage { account: account.id, item: item.into() };
             self.0.carry_out(account, self.0.operation(), command).await?;
         }
         Ok(true)
+    }
+
+    /// An empty list if `acl` names an id that is another account's in this history.
+    async fn uncontested(&self, acl: Acl) -> Result<Acl> {
+        if acl.accounts().next().is_none() {
+            return Ok(acl);
+        }
+        self.read(GroupId::DIRECTORY, move |rows| {
+            let mut is_contested = false;
+            for id in acl.accounts() {
+                is_contested |= was_contested(rows, id)?;
+            }
+            Ok(if is_contested { Acl::default() } else { acl })
+        })
+        .await
     }
 
     /// A salvaged account may have a new id, and its old one be another's.

@@ -54,7 +54,7 @@ impl Salvage {
 }
 
 /// Whether two messages of these sizes are equal below the fields of their deliveries, or are the report that each
-/// history wrote as one of `deliveries`. Blocks.
+/// history wrote as one of `deliveries`. What a script wrote in one of them may differ in its stamp. Blocks.
 fn is_same(
     (one, size): (&mut dyn ReadAt, u64),
     (other, other_size): (&mut dyn ReadAt, u64),
@@ -65,7 +65,12 @@ fn is_same(
     if deliveries.iter().any(|delivery| is_report(&header, *delivery) && is_report(&other_header, *delivery)) {
         return Ok(true);
     }
-    let (start, other_start) = (top_bytes(&header), top_bytes(&other_header));
+    let (mut start, mut other_start) = (top_bytes(&header), top_bytes(&other_header));
+    if let Some((own, other)) = Stamp::at(&header, start).zip(Stamp::at(&other_header, other_start))
+        && own.is_like(&other, !deliveries.is_empty())
+    {
+        (start, other_start) = (own.end, other.end);
+    }
     if size - start != other_size - other_start {
         return Ok(false);
     }
@@ -76,6 +81,32 @@ fn is_same(
         }
     }
     Ok(true)
+}
+
+/// The first fields of a message that a script wrote: Auto-Submitted, and the Date and Message-ID of that run.
+struct Stamp<'a> {
+    auto_submitted: &'a [u8],
+    /// The Message-ID without its node: the queue row, the account and the number in the run, with dots between.
+    id: &'a str,
+    /// The offset behind these fields.
+    end: u64,
+}
+
+impl<'a> Stamp<'a> {
+    fn at(header: &'a [u8], start: u64) -> Option<Self> {
+        let mut all = fields(header.get(usize::try_from(start).ok()?..)?);
+        let mut next = |name: &str| all.next().filter(|field| field.is(name));
+        let (auto, date, id) = (next("Auto-Submitted")?, next("Date")?, next("Message-ID")?);
+        let end = start + (auto.whole.len() + date.whole.len() + id.whole.len()) as u64;
+        Some(Stamp { auto_submitted: auto.value, id: str::from_utf8(id.value).ok()?.trim().split_once('@')?.0, end })
+    }
+
+    /// Each history may have served one delivery from another row.
+    fn is_like(&self, other: &Self, is_same_delivery: bool) -> bool {
+        let places = self.id.split_once('.').zip(other.id.split_once('.'));
+        self.auto_submitted == other.auto_submitted
+            && places.is_some_and(|(own, other)| own.1 == other.1 && (is_same_delivery || own.0 == other.0))
+    }
 }
 
 /// The Message-ID of a report to a local sender is its record, which is derived from its results.
@@ -109,6 +140,20 @@ mod tests {
         assert!(are_same(&report(delivery, 1), &report(delivery, 2), &[delivery]));
         assert!(!are_same(&report(delivery, 1), &report(another, 2), &[delivery]));
         assert!(!are_same(&report(another, 1), &report(another, 2), &[delivery]));
+    }
+
+    #[test]
+    fn what_a_script_wrote_for_one_delivery_may_differ_in_time_and_node() {
+        let written = |second: u8, id: &str, text: &str| {
+            let date = format!("Date: Fri, 1 Jan 2027 19:00:{second} +0000");
+            format!("Auto-Submitted: auto-replied\r\n{date}\r\nMessage-ID: <{id}.example.org>\r\n\r\n{text}")
+        };
+        let (own, known) = (written(10, "a1.7.0@n1", "away"), [MessageId::new(5, [1; 10])]);
+        assert!(are_same(&own, &written(20, "a1.7.0@node2", "away"), &[]));
+        assert!(are_same(&own, &written(20, "b2.7.0@node2", "away"), &known));
+        assert!(!are_same(&own, &written(20, "b2.7.0@node2", "away"), &[]));
+        assert!(!are_same(&own, &written(20, "a1.7.1@node2", "away"), &known));
+        assert!(!are_same(&own, &written(20, "a1.7.0@node2", "back"), &known));
     }
 
     #[test]
