@@ -22,7 +22,9 @@ pub async fn run(world: Arc<World>, steps: u64) {
             let mut numbers = Vec::new();
             loop {
                 match answers.next().await {
-                    Ok(Some(number)) => numbers.push(number),
+                    Ok(Some(number)) if number as usize == numbers.len() => numbers.push(number),
+                    // At once, because this machine may not live to the end of the work.
+                    Ok(Some(number)) => break ([numbers, vec![number]].concat(), None),
                     ended => break (numbers, ended.err()),
                 }
             }
