@@ -136,7 +136,7 @@ fn existing(from: &dyn Read, account: AccountId, origin: &Origin) -> Result<Opti
     row::folder_id(from, account, &origin.name)
 }
 
-/// `origin`, or a substitute if somebody could read the message there whom `acl` did not allow to.
+/// `origin`, or a substitute if that folder has a reader that `acl` does not allow.
 fn destination(from: &dyn Read, account: AccountId, origin: &Origin, acl: &Acl) -> Result<Origin, ReadError> {
     let mut origin = origin.clone();
     while let Some(folder) = existing(from, account, &origin)?

@@ -94,7 +94,7 @@ impl Stage {
     pub async fn send_out(&mut self) {
         for shard in groups().skip(1) {
             let bytes = self.client.write();
-            // By the time in its id, a salvage tells that it was queued after the fork.
+            // The time in its id shows a salvage that it was queued after the fork.
             let drawn = self.client.operation();
             let message = MessageId::new(true_clock().now(), std::array::from_fn(|at| drawn.0[6 + at]));
             self.client.send_out_as(message, shard, None, bytes).await;
