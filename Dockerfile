@@ -16,7 +16,9 @@ ENV MAILNODE_DATA=/var/lib/mailnode MAILNODE_PORT_OFFSET=0 MAILNODE_CLUSTER_MARK
 VOLUME /var/lib/mailnode
 EXPOSE 25 465 587 143 993 110 995 4190 80 443 7025/udp
 STOPSIGNAL SIGTERM
-HEALTHCHECK --interval=5s --timeout=3s --start-period=60s CMD curl -fsS http://127.0.0.1/readyz || exit 1
+# A witness is never ready for clients, and has only the metrics port.
+HEALTHCHECK --interval=5s --timeout=3s --start-period=60s CMD curl -fsS http://127.0.0.1/readyz \
+ || { test -e "$MAILNODE_DATA/witness" && curl -fsS http://127.0.0.1:7024/healthz; } || exit 1
 ENTRYPOINT ["mailnode"]
 
 # The manifests and cargo's settings alone: while they do not change, RocksDB and the other dependencies come from Docker's cache.

@@ -32,6 +32,7 @@ async fn main() {
         decode: Arc::new(cluster::decode_record),
         progress: Box::new(|_, _| ()),
         block_cache_bytes: None,
+        witness: false,
     })
     .unwrap();
     let started = Instant::now();

@@ -36,5 +36,5 @@ pub async fn skip_account_ids(context: &NodeContext, deadline: Instant) -> Resul
 }
 
 async fn may_diverge(context: &NodeContext) -> bool {
-    context.peer_client.lacks_witness() && Feature::SickNodes.is_in(context.directory.active_format().await)
+    context.peer_client.lacks_testimony() && Feature::SickNodes.is_in(context.directory.active_format().await)
 }

@@ -86,7 +86,7 @@ async fn request_reading(context: &NodeContext, node: NodeId) -> Option<(Reading
             let response = context.transport.call(node, Service::Status, Bytes::new(), deadline).await.ok()?;
             let StatusResponse { clock, .. } = codec::decode(&response).ok()?;
             let (trust, leap) = (ClockTrust::Unconfirmed, Leap::default());
-            Reading { system: clock, time: clock, is_steady: true, trust, leap, witnessed: None }
+            Reading { system: clock, time: clock, is_steady: true, trust, leap, observed: None }
         }
     };
     // After a pause of this process, a response may be of any age.

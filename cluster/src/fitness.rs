@@ -18,6 +18,8 @@ pub enum Fitness {
     Fit,
     NearlyFull,
     WrongClock,
+    /// It can lead, but runs no jobs. Not a sickness: [`Vitals::fitness`] never returns it.
+    Witness,
     /// From here on, a node is never handed a leadership.
     Slow,
     Broken,
@@ -33,6 +35,10 @@ pub struct Vitals {
     pub stopped: BTreeSet<GroupId>,
     /// The groups that it leads and that have been unable to commit for [`crate::limits::BLOCKED_AFTER`].
     pub blocked: BTreeSet<GroupId>,
+    /// Its disk is nearly full or full, whatever else is wrong with it.
+    pub lacks_space: bool,
+    /// A shard that it leads commits only with a witness that lacks space.
+    pub defers_mail: bool,
 }
 
 /// How far a replica was at some time.
@@ -51,6 +57,10 @@ pub struct Observed {
     /// The local replicas as of [`crate::limits::REPLICA_LAG_MAX`] ago.
     pub earlier: BTreeMap<GroupId, Position>,
     pub unresponsive: BTreeSet<NodeId>,
+    /// Those in the directory, and this node if it is one.
+    pub witnesses: BTreeSet<NodeId>,
+    /// See [`crate::WitnessReport::bytes_per_day`].
+    pub held_bytes_per_day: u64,
 }
 
 /// The recent vitals of nodes, this one included, and its own observations.
@@ -98,6 +108,31 @@ impl VitalsTable {
         self.nodes.read().get(&node).map_or(Fitness::Fit, |(_, vitals)| vitals.fitness())
     }
 
+    /// As [`Self::fitness`], with regard to the node's role.
+    pub fn rank(&self, node: NodeId) -> Fitness {
+        self.fitness(node).max(if self.is_witness(node) { Fitness::Witness } else { Fitness::Fit })
+    }
+
+    pub fn is_witness(&self, node: NodeId) -> bool {
+        self.observed.read().witnesses.contains(&node)
+    }
+
+    /// The witnesses that lack space.
+    pub fn full_witnesses(&self) -> BTreeSet<NodeId> {
+        let mut witnesses = self.observed.read().witnesses.clone();
+        witnesses.retain(|node| self.nodes.read().get(node).is_some_and(|(_, vitals)| vitals.lacks_space));
+        witnesses
+    }
+
+    /// Whether any node reports [`Vitals::defers_mail`].
+    pub fn defers_mail(&self) -> bool {
+        self.nodes.read().values().any(|(_, vitals)| vitals.defers_mail)
+    }
+
+    pub fn held_bytes_per_day(&self) -> u64 {
+        self.observed.read().held_bytes_per_day
+    }
+
     pub fn disk(&self, node: NodeId) -> DiskReport {
         self.nodes.read().get(&node).map(|(_, vitals)| vitals.disk).unwrap_or_default()
     }
@@ -124,5 +159,35 @@ impl VitalsTable {
     /// The applied index of each of them.
     pub fn applied_earlier(&self) -> BTreeMap<GroupId, u64> {
         self.observed.read().earlier.iter().filter_map(|(group, at)| Some((*group, at.applied?))).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const FULL: NodeId = NodeId(1);
+    const WITNESS: NodeId = NodeId(3);
+
+    fn table() -> VitalsTable {
+        let table = VitalsTable::default();
+        table.observe(Observed { witnesses: [WITNESS].into(), ..Observed::default() });
+        table
+    }
+
+    #[test]
+    fn a_witness_ranks_below_every_full_node_whose_disk_works() {
+        let table = table();
+        table.record(FULL, Vitals { has_wrong_clock: true, ..Vitals::default() });
+        assert!(table.rank(FULL) < table.rank(WITNESS) && table.rank(WITNESS) < Fitness::Slow);
+    }
+
+    #[test]
+    fn only_a_witness_that_lacks_space_counts_as_full() {
+        let table = table();
+        table.record(FULL, Vitals { lacks_space: true, ..Vitals::default() });
+        assert!(table.full_witnesses().is_empty());
+        table.record(WITNESS, Vitals { lacks_space: true, ..Vitals::default() });
+        assert_eq!(table.full_witnesses(), BTreeSet::from([WITNESS]));
     }
 }

@@ -187,11 +187,20 @@ impl Cluster {
             return Push::empty();
         }
         let context = self.context.clone();
-        let quorum_state = move || match context.quorums.has_lost(group) {
-            true => QuorumState::Lost,
-            false => QuorumState::Leader(context.router.leader_of(group)),
+        let mut receivers = others.clone();
+        // Every push would wait a moment for a distant witness. It fetches the body instead.
+        if context.router.spares_witness(group, &others) {
+            receivers.retain(|node| !context.router.vitals.is_witness(*node));
+        }
+        let omits_witness = receivers != others;
+        let quorum_state = move || {
+            let is_short = omits_witness && !context.router.spares_witness(group, &others);
+            match is_short || context.quorums.has_lost(group) {
+                true => QuorumState::Lost,
+                false => QuorumState::Leader(context.router.leader_of(group)),
+            }
         };
-        self.context.peer_client.pushes.begin(&transport, &others).watching(Arc::new(quorum_state))
+        self.context.peer_client.pushes.begin(&transport, &receivers).watching(Arc::new(quorum_state))
     }
 
     /// Waits until it is certain that another process runs as this node, on a copy of its data directory, and that the
@@ -240,13 +249,17 @@ impl Cluster {
         self.context.replicas.groups().into_iter().map(|group| group.context().group)
     }
 
-    /// Whether this node leads a group now.
+    /// Whether this node leads a group now, and so does its leader's work. Never on a witness.
     pub fn leads(&self, group: GroupId) -> bool {
-        self.context.leads(group)
+        !self.context.store.is_witness() && self.context.leads(group)
     }
 
     /// The groups that this node leads now, each with its term. A leadership that was lost and regained has a new term.
+    /// Empty on a witness.
     pub fn leaderships(&self) -> BTreeSet<(GroupId, u64)> {
+        if self.context.store.is_witness() {
+            return BTreeSet::new();
+        }
         let led = |group| {
             let leadership = self.context.group(group)?.replica()?.leadership();
             leadership.here.then_some((group, leadership.term))
@@ -309,6 +322,12 @@ impl Cluster {
         self.context.is_blocked(group)
     }
 
+    /// Whether new mail must be deferred, because a shard needs a witness whose disk is nearly full. What was accepted
+    /// is still stored. Reads memory only.
+    pub fn is_witness_full(&self) -> bool {
+        self.context.router.vitals.defers_mail()
+    }
+
     /// The condition of this node's disk. Reads memory only.
     pub fn disk(&self) -> DiskReport {
         self.context.disk()
@@ -353,7 +372,7 @@ impl Cluster {
         self.context.questions.set_handler(handler);
     }
 
-    /// Asks every other member. Each node's name and its answer, or why there is none.
+    /// Asks every other full node. Each node's name and its answer, or why there is none.
     pub async fn ask_members(&self, question: Bytes) -> Vec<(String, Result<Bytes, String>)> {
         self.call_members(Service::Question, question, QUESTION_TIMEOUT).await
     }
@@ -367,6 +386,7 @@ impl Cluster {
         answer.map_err(|error| error.to_string())
     }
 
+    /// A witness hears notices, but is asked no question: it has no certificate, trace or count.
     async fn call_members(
         &self,
         service: Service,
@@ -375,7 +395,8 @@ impl Cluster {
     ) -> Vec<(String, Result<Bytes, String>)> {
         let context = &self.context;
         let Some(rows) = context.directory.recent_rows().await else { return Vec::new() };
-        let others = rows.members().filter(|(node, _)| *node != context.node);
+        let is_called = |node: NodeId| matches!(service, Service::Notice) || !rows.is_witness(node);
+        let others = rows.members().filter(|(node, _)| *node != context.node && is_called(*node));
         let deadline = Instant::now() + patience;
         let called = others.map(|(node, row)| {
             let (name, request) = (row.facts.name.clone(), request.clone());

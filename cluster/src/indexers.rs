@@ -16,14 +16,14 @@ impl Cluster {
 }
 
 impl DirectoryRows {
-    /// The nodes with a replica of `shard`, the indexer first, whether they are up or not. Empty while the active format
-    /// admits nodes that search only their own index: then every replica indexes.
+    /// The full nodes with a replica of `shard`, the indexer first, whether they are up or not. Empty while the active
+    /// format admits nodes that search only their own index: then every replica indexes.
     pub fn indexers(&self, shard: GroupId) -> Vec<NodeId> {
         let Some(row) = self.groups.get(&shard).filter(|_| Feature::Indexers.is_in(self.active_format)) else {
             return Vec::new();
         };
         let mut order = self.ranking(shard);
-        order.retain(|node| row.replica_on(*node).is_some());
+        order.retain(|node| row.replica_on(*node).is_some() && !self.is_witness(*node));
         order.sort_by_key(|node| !self.zones.is_preferred(*node));
         order
     }
@@ -96,6 +96,13 @@ mod tests {
             new.retain(|node| *node != NodeId(4));
             assert_eq!(old, new);
         }
+    }
+
+    #[test]
+    fn a_witness_is_no_indexer_and_the_full_nodes_share_its_part() {
+        let rows = DirectoryRows { witnesses: [NodeId(3)].into(), ..rows(3, &[1, 2, 3]) };
+        assert!(orders(&rows).iter().all(|order| !order.contains(&NodeId(3))));
+        assert_eq!([1, 2].map(|node| indexed_by(&rows, node)), [SHARDS as usize / 2; 2]);
     }
 
     #[test]

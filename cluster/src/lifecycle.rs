@@ -10,7 +10,7 @@ use crate::compaction;
 use crate::context::NodeContext;
 use crate::delegation_table::DelegationTable;
 use crate::error::StartError;
-use crate::files::Files;
+use crate::files::{FileError, Files};
 use crate::handle::Cluster;
 use crate::identity::Identity;
 use crate::leaderless::LeaderlessTimes;
@@ -135,7 +135,10 @@ impl Cluster {
         runtime::spawn(context.tasks.track_future(compaction));
         members::register_founder(context).await?;
         members::start(context, peers);
-        context.spawn(crate::witness::run(context.clone()));
+        context.spawn(crate::history_monitor::run(context.clone()));
+        if context.store.is_witness() {
+            context.spawn(crate::release::run(context.clone()));
+        }
         if let Some(replicas) = context.replicas.given_up().await {
             context.spawn(scrub::release_lost(context.clone(), replicas));
         }
@@ -185,7 +188,7 @@ impl Cluster {
             Err(_) => tracing::warn!("some proposals did not finish in time; their outcome is unknown"),
         }
         context.in_flight.close();
-        crate::witness::save(context).await;
+        crate::history_monitor::save(context).await;
         members::step_down_all(context).await;
         context.stopping.cancel();
         context.replicas.settle().await;
@@ -221,6 +224,11 @@ fn load_peers(store: &Store) -> Result<BTreeMap<NodeId, Peer>, StartError> {
 async fn identify(options: &StartOptions, facts: &NodeFacts) -> Result<(Identity, Authority), StartError> {
     let store = &options.store;
     let known = blocking_with(store, Identity::load).await?;
+    if known.is_none() {
+        choose_mode(options).await?;
+    } else if options.witness && !store.is_witness() {
+        tracing::warn!("this data directory belongs to a full node, ignoring --witness");
+    }
     if let (None, Some(join)) = (&known, &options.join) {
         return members::join(store, join, facts.clone(), options.network.as_deref()).await;
     }
@@ -242,6 +250,22 @@ async fn identify(options: &StartOptions, facts: &NodeFacts) -> Result<(Identity
             tracing::info!("data directory already belongs to the cluster, ignoring the join token");
         }
         Ok((identity, authority))
+    })
+    .await
+}
+
+/// Makes the mode of a new node durable before it asks to join, so that it is never admitted in another role.
+async fn choose_mode(options: &StartOptions) -> Result<(), StartError> {
+    let is_witness = options.witness;
+    if is_witness && options.join.is_none() {
+        return Err(StartError::Join("a witness cannot found a cluster; add --join ADDRESS --token TOKEN".into()));
+    }
+    if is_witness == options.store.is_witness() {
+        return Ok(());
+    }
+    blocking_with(&options.store, move |store| {
+        let changed = if is_witness { store.become_witness() } else { store.cease_witness() };
+        changed.map_err(|error| StartError::from(FileError::Io { path: storage::WITNESS_FILE.into(), error }))
     })
     .await
 }

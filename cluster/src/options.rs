@@ -36,6 +36,8 @@ pub struct StartOptions {
     pub advertise: Option<String>,
     /// The cluster to join when the data directory is empty; without it, the node becomes a cluster of one.
     pub join: Option<Join>,
+    /// Joins as a witness. Once the data directory belongs to a node, it decides the mode.
+    pub witness: bool,
     /// Supplies the time that is stamped into proposals.
     pub clock: Arc<dyn Clock>,
     /// Rate limit for data that this node sends to lagging replicas, in bytes per second; `None` is
@@ -68,6 +70,7 @@ impl StartOptions {
             socket: None,
             advertise: None,
             join: None,
+            witness: false,
             clock: Arc::new(SystemClock),
             catch_up_bytes_per_second: None,
             shards: SHARDS,

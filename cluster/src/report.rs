@@ -42,6 +42,21 @@ pub struct NodeHealth {
     pub unknown_peers: BTreeSet<IpAddr>,
     /// Its round trip to each peer that has answered.
     pub round_trips: BTreeMap<NodeId, Duration>,
+    /// `None` from a full node.
+    pub witness: Option<WitnessReport>,
+}
+
+/// What a witness holds for the full nodes, and how long its disk will last.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct WitnessReport {
+    /// The bodies that a full node has yet to confirm.
+    pub held_bodies: u64,
+    /// Their size.
+    pub held_bytes: u64,
+    /// What its disk can take until new mail is deferred.
+    pub free_bytes: u64,
+    /// The recent growth of `held_bytes`; 0 if there is none, or it is unknown.
+    pub bytes_per_day: u64,
 }
 
 /// Why a group cannot rely on a replica to commit now.
@@ -53,7 +68,7 @@ pub enum Obstacle {
     Stopped,
     /// It has old or diverged data, and waits to be rebuilt.
     Fenced,
-    /// Its node's disk is slow or worse.
+    /// Its node's disk is slow or worse, or that of a witness is nearly full.
     Disk(DiskCondition),
     /// It has not applied what another replica had applied seconds ago.
     Behind {
@@ -114,8 +129,12 @@ pub fn obstacle(reports: &Reports, group: GroupId, node: NodeId) -> Option<Obsta
         return Some(Obstacle::Behind { entries: most.saturating_sub(own.applied.unwrap_or(0)) });
     }
     // Last, because such a replica may still commit.
-    let condition = report.health.as_ref()?.disk.condition;
-    (condition >= DiskCondition::Slow).then_some(Obstacle::Disk(condition))
+    let health = report.health.as_ref()?;
+    // New mail is deferred as soon as a nearly full witness is needed.
+    let holds_mail = health.witness.is_some() && !group.is_directory();
+    let unfit = if holds_mail { DiskCondition::NearlyFull } else { DiskCondition::Slow };
+    let condition = health.disk.condition;
+    (condition >= unfit).then_some(Obstacle::Disk(condition))
 }
 
 /// A broken link counts against one of its ends: never the leader, and of two followers the one with the higher id.
@@ -198,6 +217,17 @@ mod tests {
         health(&mut reports, 2).disk.condition = DiskCondition::Slow;
         reports.remove(&NodeId(3));
         assert_eq!(obstacles(&reports), [None, Some(Obstacle::Disk(DiskCondition::Slow)), Some(Obstacle::Unreachable)]);
+    }
+
+    #[test]
+    fn a_witness_that_lags_or_is_nearly_full_is_no_reserve() {
+        let mut reports = three([(9, 8), (9, 8), (7, 7)]);
+        health(&mut reports, 3).witness = Some(WitnessReport::default());
+        assert_eq!(obstacles(&reports), [None, None, Some(Obstacle::Behind { entries: 2 })]);
+        reports.get_mut(&NodeId(3)).unwrap().status.groups[0].applied = Some(8);
+        assert_eq!(obstacles(&reports), [None; 3]);
+        health(&mut reports, 3).disk.condition = DiskCondition::NearlyFull;
+        assert_eq!(obstacles(&reports), [None, None, Some(Obstacle::Disk(DiskCondition::NearlyFull))]);
     }
 
     #[test]

@@ -62,6 +62,7 @@ impl Handler for RpcHandler {
                 Service::Usage => members::answer_usage(&context).await,
                 Service::Configure => members::released_replicas(&context, &request).await,
                 Service::Handover => members::take_over_bodies(&context, &request).await,
+                Service::Confirm => crate::release::confirm(&context, &request),
                 Service::Members => members::known_members(&context).await,
                 Service::Notice => {
                     context.notices.handle(&request);

@@ -99,6 +99,7 @@ fn open(data: &Path, fingerprint: [u8; 32]) -> Result<Store, SalvageError> {
         decode: Arc::new(|record: &[u8]| codec::decode_record(record)),
         progress: Box::new(|_, _| ()),
         block_cache_bytes: Some(SALVAGE_CACHE_BYTES),
+        witness: false,
     })?)
 }
 

@@ -5,3 +5,4 @@ mod kill;
 mod members;
 mod one_node;
 mod recovery;
+mod witness_bodies;

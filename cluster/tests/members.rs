@@ -20,10 +20,14 @@ struct Node {
 }
 
 async fn launch(data: &Path, name: &str, join: Option<Join>) -> Result<Cluster, StartError> {
+    launch_as(data, name, join, false).await
+}
+
+async fn launch_as(data: &Path, name: &str, join: Option<Join>, witness: bool) -> Result<Cluster, StartError> {
     let data = data.to_path_buf();
     let store = tokio::task::spawn_blocking(move || open_store(&data)).await.unwrap();
     let kept = store.clone();
-    let started = Cluster::start(StartOptions { join, ..StartOptions::alone(store, name) }).await;
+    let started = Cluster::start(StartOptions { join, witness, ..StartOptions::alone(store, name) }).await;
     if started.is_err() {
         tokio::task::spawn_blocking(move || kept.close()).await.unwrap().unwrap();
     }
@@ -35,7 +39,7 @@ async fn first() -> Node {
     Node { cluster: launch(data.path(), "n1", None).await.unwrap(), data }
 }
 
-async fn invitation(host: &Cluster) -> Join {
+pub async fn invitation(host: &Cluster) -> Join {
     Join { address: host.cluster_address().to_string(), token: host.create_token(HOUR).await.unwrap() }
 }
 
@@ -65,7 +69,7 @@ async fn shape(nodes: &[&Cluster]) -> (BTreeMap<GroupId, BTreeSet<NodeId>>, BTre
     (voters, leads)
 }
 
-async fn until_held_by(nodes: &[&Cluster]) {
+pub async fn until_held_by(nodes: &[&Cluster]) {
     let all: BTreeSet<NodeId> = nodes.iter().map(|node| node.node()).collect();
     until(async || {
         let (voters, _) = shape(nodes).await;
@@ -246,4 +250,52 @@ async fn an_election_is_no_lost_quorum_and_a_lost_one_is_known_until_it_is_back(
     timeout(PATIENCE, one.cluster.quorum_back(SHARD)).await.expect("it is back");
     until(async || again(3).await.map(drop)).await;
     all_stop(vec![two, one]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_witness_joins_a_pair_keeps_its_role_and_is_promoted() {
+    let (one, data) = (first().await, tempfile::tempdir().unwrap());
+    let join = Some(invitation(&one.cluster).await);
+    let error = launch_as(data.path(), "w", join.clone(), true).await.err().unwrap().to_string();
+    assert!(error.contains("two full nodes"), "{error}");
+    let two = joined(&one.cluster, "n2").await;
+    let witness = launch_as(data.path(), "w", join, true).await.unwrap();
+    until_held_by(&[&one.cluster, &two.cluster, &witness]).await;
+    assert_eq!(witness.witnesses(), BTreeSet::from([witness.node()]));
+    assert!(one.cluster.promote().await.is_err());
+    stop(witness).await;
+
+    let witness = launch(data.path(), "w", None).await.unwrap();
+    assert!(witness.is_witness());
+    let examined = cluster::recover::examine(witness.store());
+    assert!(matches!(examined, Err(cluster::recover::RecoverError::Witness)));
+    until(async || witness.promote().await).await;
+    witness.create_token(HOUR).await.expect("the directory still takes entries");
+    stop(witness).await;
+    // The tasks of the stopped node may still hold the lock.
+    until(async || cluster::scrub::Rebuild::prepare(data.path())?.set_aside(0).map(drop)).await;
+
+    let full = launch(data.path(), "w", None).await.unwrap();
+    assert!(!full.is_witness());
+    until(async || Some(one.cluster.witnesses()).filter(|left| !left.is_empty()).map_or(Ok(()), Err)).await;
+    until_held_by(&[&one.cluster, &two.cluster, &full]).await;
+    all_stop(vec![one, two, Node { cluster: full, data }]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_rebuild_of_one_of_a_pair_relies_on_one_full_node() {
+    let (one, data) = (first().await, tempfile::tempdir().unwrap());
+    let two = joined(&one.cluster, "n2").await;
+    let witness = launch_as(data.path(), "w", Some(invitation(&one.cluster).await), true).await.unwrap();
+    until_held_by(&[&one.cluster, &two.cluster, &witness]).await;
+    let saved = two.data.path().join("cluster/witnesses");
+    until(async || saved.metadata().map(drop)).await;
+    stop(two.cluster).await;
+    stop(witness).await;
+    for (path, expected) in [(two.data.path(), true), (data.path(), false)] {
+        // The tasks of the stopped node may still hold the lock.
+        until(async || cluster::scrub::Rebuild::prepare(path).map(drop)).await;
+        assert_eq!(cluster::scrub::Rebuild::prepare(path).unwrap().relies_on_one_full_node().unwrap(), expected);
+    }
+    all_stop(vec![one]).await;
 }

@@ -96,7 +96,7 @@ pub enum Fault {
     /// A replica with less log than it has acknowledged votes all the same (I19).
     OldDataVotes = 40,
     /// A node does not persist the log positions of its peers (I19).
-    WitnessForgets = 41,
+    PeerForgetsMarks = 41,
     /// Replicas whose committed histories differ carry on as if they agreed (I19).
     DivergenceIgnored = 42,
     /// Mail that only an outvoted replica has does not return to its mailbox (I19).
@@ -143,10 +143,12 @@ pub enum Fault {
     ZoneHoldsMajority = 63,
     /// Any pulse of a leader's node keeps its followers from electing, also after that node has restarted.
     AnyPulseVouches = 64,
+    /// A witness releases a body once one full replica has confirmed it (I1).
+    WitnessReleasesEarly = 65,
 }
 
 /// All of them.
-pub const ALL: [Fault; 64] = [
+pub const ALL: [Fault; 65] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -187,7 +189,7 @@ pub const ALL: [Fault; 64] = [
     Fault::DuplicatesUnclaimed,
     Fault::FormatReadsStale,
     Fault::OldDataVotes,
-    Fault::WitnessForgets,
+    Fault::PeerForgetsMarks,
     Fault::DivergenceIgnored,
     Fault::SalvageSkipped,
     Fault::DivergedUidsKept,
@@ -211,6 +213,7 @@ pub const ALL: [Fault; 64] = [
     Fault::ZoneCountsAsOneNode,
     Fault::ZoneHoldsMajority,
     Fault::AnyPulseVouches,
+    Fault::WitnessReleasesEarly,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -276,7 +279,7 @@ impl Fault {
             Fault::DuplicatesUnclaimed => "duplicates-unclaimed",
             Fault::FormatReadsStale => "format-reads-stale",
             Fault::OldDataVotes => "old-data-votes",
-            Fault::WitnessForgets => "witness-forgets",
+            Fault::PeerForgetsMarks => "peer-forgets-marks",
             Fault::DivergenceIgnored => "divergence-ignored",
             Fault::SalvageSkipped => "salvage-skipped",
             Fault::DivergedUidsKept => "diverged-uids-kept",
@@ -300,6 +303,7 @@ impl Fault {
             Fault::ZoneCountsAsOneNode => "zone-counts-as-one-node",
             Fault::ZoneHoldsMajority => "zone-holds-majority",
             Fault::AnyPulseVouches => "any-pulse-vouches",
+            Fault::WitnessReleasesEarly => "witness-releases-early",
         }
     }
 

@@ -38,6 +38,7 @@ async fn main() {
         decode: Arc::new(cluster::decode_record),
         progress: Box::new(|_, _| ()),
         block_cache_bytes: None,
+        witness: false,
     })
     .unwrap();
     let cluster = Cluster::start(StartOptions::alone(store.clone(), "bench")).await.unwrap();

@@ -364,6 +364,7 @@ mod tests {
             decode: Arc::new(cluster::decode_record),
             progress: Box::new(|_, _| {}),
             block_cache_bytes: None,
+            witness: false,
         };
         let store = Store::open(options).unwrap();
         let (bodies, small_pieces) = (store.bodies(), Pieces::new(0, 0, 16 * 1024));

@@ -114,6 +114,8 @@ pub enum Feature {
     Indexers,
     /// One node at a time imports mail into an account, and records the first folder of each message.
     ImportLeases,
+    /// Nodes that vote, and store only the bodies that a full node may still lack.
+    Witness,
 }
 
 impl Feature {
@@ -146,6 +148,7 @@ impl Feature {
             Zones => 19,
             Indexers => 19,
             ImportLeases => 19,
+            Witness => 19,
             SickNodes | AuditSubjects | OnBehalf | AnySender => 19,
         }
     }

@@ -152,6 +152,8 @@ pub const ZONE_NAME_BYTES_MAX: usize = 63;
 pub const NODE_TEXT_BYTES_MAX: usize = 270;
 /// Replicas of one shard, one that is moving included.
 pub const SHARD_REPLICAS_MAX: usize = 7;
+/// Full nodes that a witness needs beside it: it stores no older mail, which must have two copies.
+pub const FULL_NODES_BESIDE_WITNESS_MIN: usize = 2;
 /// Invitations that are remembered at a time.
 pub const TOKENS_MAX: usize = 256;
 /// How long a token is remembered after it ended, so that who comes with it hears why it is refused.

@@ -163,6 +163,10 @@ pub enum Refusal {
     Gone,
     /// The domain would pass its [`crate::directory::caps::Cap`]. From format 19 on.
     Capped,
+    /// A witness would be beside fewer than two full nodes, or beside another witness in a shard. From format 19 on.
+    FullNodes,
+    /// The node was admitted as a witness and comes again as a full node, or the reverse. From format 19 on.
+    OtherRole,
 }
 
 /// What changes about a message in a folder.

@@ -4,8 +4,10 @@ use crate::common::Group;
 use model::codec;
 use model::directory::DirectoryCommand;
 use model::directory::members::MemberCommand::{self, *};
+use model::directory::placement::Placement;
+use model::directory::recovery::Recovery;
 use model::directory::row::{NodeFacts, NodeNames, NodeRow, NodeState, ReplicaPlace, key};
-use model::directory::view;
+use model::directory::{view, witnesses};
 use model::limits::{NODES_BEFORE_FORMAT_10_MAX, NODES_MAX, OPERATION_MEMORY_MS, TOKEN_MEMORY_MS, TOKENS_MAX};
 use model::{Command, Entry, GroupId, NodeId, OperationId, Refusal, Reply, Txn};
 
@@ -243,4 +245,69 @@ fn a_revoked_token_admits_nobody_and_a_used_one_is_not_revoked() {
     assert_eq!(run(&mut directory, Revoke { token: [5; 8] }), Reply::Refused(Refusal::NotFound));
     joined(&mut directory, "two", 6);
     assert_eq!(run(&mut directory, Revoke { token: [6; 8] }), Reply::Refused(Refusal::Used));
+}
+
+fn admit_current(directory: &mut Group, key: u8, is_witness: bool) -> Reply {
+    run(directory, Invite { token: [key; 8], key: [key; 32], expires_at: LATER });
+    let (token, facts) = ([key; 8], NodeFacts { format: model::FORMAT, ..facts(&format!("n{key}"), key) });
+    run(directory, if is_witness { AdmitWitness { token, facts } } else { Admit { token, facts } })
+}
+
+/// Full nodes 1 and 2, and witness 3.
+fn with_witness() -> Group {
+    let mut directory = formed();
+    assert_eq!(admit_current(&mut directory, 3, true), Reply::Refused(Refusal::Outdated));
+    directory.rows.put(&key::counter("format"), &u64::from(model::FORMAT).to_be_bytes());
+    assert_eq!(admit_current(&mut directory, 3, true), Reply::Refused(Refusal::FullNodes));
+    assert_eq!(admit_current(&mut directory, 2, false), Reply::Node(NodeId(2)));
+    assert_eq!(admit_current(&mut directory, 3, true), Reply::Node(NodeId(3)));
+    directory
+}
+
+fn witness_ids(directory: &Group) -> Vec<u64> {
+    witnesses::all(&directory.rows).unwrap().into_iter().map(|node| node.0).collect()
+}
+
+#[test]
+fn only_a_promotion_changes_the_role_of_a_node() {
+    let mut directory = with_witness();
+    assert_eq!(admit_current(&mut directory, 3, true), Reply::Node(NodeId(3)));
+    assert_eq!(admit_current(&mut directory, 3, false), Reply::Refused(Refusal::OtherRole));
+    assert_eq!(admit_current(&mut directory, 2, true), Reply::Refused(Refusal::OtherRole));
+    assert_eq!(witness_ids(&directory), [3]);
+    assert_eq!(run(&mut directory, Promote { node: NodeId(3) }), Reply::Done);
+    assert!(witness_ids(&directory).is_empty());
+}
+
+#[test]
+fn a_witness_stays_only_beside_two_full_nodes() {
+    let mut directory = with_witness();
+    let mut set = |node, state| run(&mut directory, SetState { node: NodeId(node), state });
+    assert_eq!(set(2, NodeState::Draining), Reply::Done);
+    assert_eq!(set(2, NodeState::Leaving), Reply::Refused(Refusal::FullNodes));
+    assert_eq!(set(3, NodeState::Leaving), Reply::Done);
+    assert_eq!(set(2, NodeState::Leaving), Reply::Done);
+    assert_eq!(set(3, NodeState::Active), Reply::Refused(Refusal::FullNodes));
+}
+
+#[test]
+fn a_shard_gets_one_witness_and_only_beside_two_full_nodes() {
+    let (mut directory, refused) = (with_witness(), Reply::Refused(Refusal::FullNodes));
+    assert_eq!(admit_current(&mut directory, 4, true), Reply::Node(NodeId(4)));
+    assert_eq!(place(&mut directory, 1, Some(3), None), refused);
+    assert_eq!(place(&mut directory, 1, Some(2), None), Reply::Done);
+    assert_eq!(place(&mut directory, 2, Some(3), Some(2)), refused);
+    assert_eq!(place(&mut directory, 2, Some(3), None), Reply::Done);
+    assert_eq!(place(&mut directory, 3, Some(4), None), refused);
+    assert_eq!(place(&mut directory, 3, Some(4), Some(3)), Reply::Done);
+}
+
+#[test]
+fn a_salvaged_witness_is_a_witness_and_a_recovered_node_is_none() {
+    let (lost, mut directory) = (Placement::read(&with_witness().rows).unwrap(), formed());
+    assert_eq!(run(&mut directory, Salvage(lost)), Reply::Done);
+    assert_eq!(witness_ids(&directory), [3]);
+    let recovery = Recovery { node: NodeId(3), replicas: Vec::new(), lost: Vec::new(), accounts_skipped: 0 };
+    assert_eq!(run(&mut directory, Recover(recovery)), Reply::Done);
+    assert!(witness_ids(&directory).is_empty());
 }

@@ -50,6 +50,7 @@ fn run(data: &Path, wal: WalKind, size: usize, appenders: u32, time: Duration) {
         decode: Arc::new(|_| Ok(None)),
         progress: Box::new(|_, _| ()),
         block_cache_bytes: None,
+        witness: false,
     };
     let store = match Store::open_with_wal(options, wal) {
         Ok(store) => store,

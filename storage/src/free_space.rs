@@ -22,6 +22,14 @@ pub struct SpaceStatus {
     pub exhausted: bool,
 }
 
+impl SpaceStatus {
+    /// The bytes that may be written until new mail is refused; 0 without a measurement.
+    pub fn room(&self) -> u64 {
+        let space = self.space.filter(|_| !self.full);
+        space.map_or(0, |space| space.free.saturating_sub(space.total / 100 * limits::FREE_PERCENT_MIN))
+    }
+}
+
 /// Measures when told to.
 #[derive(Clone)]
 pub struct SpaceWatch {

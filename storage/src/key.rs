@@ -29,6 +29,8 @@ pub enum Meta {
     History = b'h' as isize,
     /// Which leaders wrote the log, opaque.
     Lineage = b'l' as isize,
+    /// On a witness, the last entry whose bodies it need not hold.
+    Released = b'r' as isize,
 }
 
 /// Kinds of rows in the `local` column.
@@ -46,7 +48,7 @@ pub enum Local {
     Rename = b'P' as isize,
     /// Names changed since the files were last synced.
     Redo = b'T' as isize,
-    /// A body that lost a name, with the entry that took it.
+    /// A body that lost a name, with the entry that took it. On a witness, a body with the entry that it is held for.
     Trash = b'X' as isize,
     /// A body that rows name and this node lacks.
     Missing = b'M' as isize,
@@ -56,6 +58,8 @@ pub enum Local {
     Manifest = b'B' as isize,
     /// A name that could not be brought in line after an error.
     Deferred = b'W' as isize,
+    /// A body that a witness holds, by its hash.
+    Held = b'H' as isize,
 }
 
 /// `group | index`.
@@ -152,6 +156,13 @@ pub fn manifest(group: GroupId, hash: &BodyHash) -> Vec<u8> {
     let mut key = local(group, Local::Manifest);
     key.extend_from_slice(&hash.0);
     key
+}
+
+/// The row of a body that a witness holds for the entry at `index`.
+pub fn held(group: GroupId, hash: &BodyHash, index: u64) -> Vec<u8> {
+    let mut key = local(group, Local::Held);
+    key.extend_from_slice(&hash.0);
+    number(key, index)
 }
 
 /// The row of a missing body.

@@ -54,6 +54,10 @@ pub const PAGE_ROWS: usize = if cfg!(test) { 3 } else { 500 };
 pub const ABANDONED_ROUNDS_MAX: u32 = 3_600;
 /// Bodies of such a snapshot that one round moves to the trash. Apply waits for that batch of rows.
 pub const DISCARDS_PER_ROUND: usize = 4_096;
+/// Background rounds between a witness's searches for files that nothing holds: a minute. Each lists 256 directories.
+pub const STRAY_SWEEP_ROUNDS: u32 = 60;
+/// Files after which such a search pauses until the next: a witness holds many while a full node is away.
+pub const STRAY_FILES_PER_SWEEP: usize = 4_096;
 /// Removed bodies that a group remembers before files are synced early: about 2 MiB.
 pub const REMOVED_UNSYNCED_MAX: usize = 16 * 1024;
 /// Names on disk that a restore creates per batch of rows: under a megabyte of memory.
@@ -95,6 +99,8 @@ pub const TABLE_FILES_OPEN_MAX: i32 = 512;
 pub const TABLE_SYNC_BYTES: u64 = 1024 * 1024;
 /// Write buffers of all columns together, in bytes; the oldest is written to a file when they pass it.
 pub const WRITE_BUFFERS_BYTES: usize = 256 * 1024 * 1024;
+/// The same on a witness, which must fit a machine of 512 MB. Smaller ones would write the log to files more often.
+pub const WITNESS_WRITE_BUFFERS_BYTES: usize = 64 * 1024 * 1024;
 /// Tables of an earlier form are rewritten for this part of the time, so that mail has the processors and the disk.
 pub const REWRITE_TIME_PART: u32 = 4;
 /// The pause after a rewrite that failed, in milliseconds.

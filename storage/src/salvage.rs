@@ -3,9 +3,9 @@
 //! Each replacement has a directory with one numbered record for each [`Lost`] item. A message is beside its record as
 //! `NUMBER.eml`: a copy, since a link would count as a reference to the body.
 
-use crate::bodies::{Bodies, SET_ASIDE, copy_file, is_unusable};
+use crate::bodies::{SET_ASIDE, copy_file, is_unusable};
 use crate::disk::{Disk, DiskFile, Errno, ensure_directory, ensure_tree_removed, ensure_unlinked, read_small};
-use crate::state::{Core, io_error};
+use crate::state::{Core, held, io_error};
 use crate::store::Store;
 use model::salvage::{Comparison, Lost};
 use model::{BodyHash, ReadError, codec};
@@ -26,20 +26,41 @@ enum Loser<'a> {
     /// A replica of this node.
     Replica(&'a Core),
     /// Another data directory. Its nodes do not return, and nothing repairs its bodies.
-    Elsewhere(&'a Bodies),
+    Elsewhere(&'a Core),
 }
 
-impl Loser<'_> {
+impl<'a> Loser<'a> {
+    fn core(self) -> &'a Core {
+        let (Loser::Replica(core) | Loser::Elsewhere(core)) = self;
+        core
+    }
+
+    /// Whether a witness has released the body. Its full replicas had it then, and salvage it if they lose too.
+    fn has_released(self, hash: &BodyHash) -> io::Result<bool> {
+        let core = self.core();
+        Ok(core.is_witness() && !held::is_held(core, hash)? && core.bodies.scrub(hash).is_none())
+    }
+
+    fn add_to(self, batch: &mut Batch<'_>, lost: &Lost) -> io::Result<()> {
+        let file = lost.body().filter(|body| body.inline.is_none()).map(|body| body.hash);
+        let _hold = self.core().bodies.hold(file.as_slice());
+        match file {
+            Some(hash) if self.has_released(&hash)? => {
+                tracing::warn!(body = %hash.to_hex(), "a released message is left to the salvage of a full node");
+                Ok(())
+            }
+            _ => batch.add(lost, |hash, file| self.copy_body(hash, file)),
+        }
+    }
+
     fn copy_body(self, hash: &BodyHash, into: &dyn DiskFile) -> io::Result<()> {
-        let bodies = match self {
-            Loser::Replica(core) => &*core.bodies,
-            Loser::Elsewhere(bodies) => bodies,
-        };
+        let bodies = &*self.core().bodies;
         let copy = || copy_file(&*bodies.open_unverified(hash)?, into).map(drop);
         if bodies.scrub(hash).is_some() {
             return copy();
         }
-        if matches!(self, Loser::Replica(_)) && !bodies.missing().contains(hash) {
+        // A witness never records that a repair has failed.
+        if matches!(self, Loser::Replica(core) if !core.is_witness()) && !bodies.is_missing(hash) {
             bodies.suspect(*hash);
             return Err(io::Error::other("a damaged message is repaired first"));
         }
@@ -107,9 +128,7 @@ fn set_aside(disk: &dyn Disk, loser: Loser<'_>, comparison: &Comparison<'_>) -> 
     Batch::write(disk, &format!("{:02}", comparison.group.0), |batch| {
         let found = comparison.lost(&mut |lost| match (loser, &lost) {
             (Loser::Elsewhere(_), Lost::Placement(_)) => Ok(()),
-            _ => {
-                batch.add(&lost, |hash, file| loser.copy_body(hash, file)).map_err(|error| ReadError(error.to_string()))
-            }
+            _ => loser.add_to(batch, &lost).map_err(|error| ReadError(error.to_string())),
         });
         found.map_err(io_error)
     })
@@ -138,7 +157,7 @@ impl crate::Install {
 impl Store {
     /// Sets aside here what the loser, whose bodies are in `other`, alone has. Returns the number of messages.
     pub fn set_aside_from(&self, other: &Store, comparison: &Comparison<'_>) -> io::Result<u64> {
-        Ok(set_aside(&*self.disk(), Loser::Elsewhere(&other.bodies()), comparison)?.unwrap_or(0))
+        Ok(set_aside(&*self.disk(), Loser::Elsewhere(other.core()), comparison)?.unwrap_or(0))
     }
 
     /// Copies what is still set aside in another data directory. Returns the number of messages that are to return.

@@ -80,7 +80,7 @@ impl Pushes {
 pub enum QuorumState {
     /// The node that leads it, when it is known.
     Leader(Option<NodeId>),
-    /// It has no quorum: no entry will name the body soon.
+    /// It has no quorum among the receivers, so none is worth waiting for.
     Lost,
 }
 

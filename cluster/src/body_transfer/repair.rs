@@ -1,5 +1,7 @@
 //! Repairs bodies that rows name and that are damaged or missing on this node (I2, I15): from a peer, from another file
 //! here, or from the fallback. Those that cannot be repaired are reported and retried.
+//!
+//! A witness repairs only the bodies that it holds, only from peers, and reports none as lost.
 
 use crate::body_transfer::fallback::{self, BodyFallback};
 use crate::body_transfer::fetch::{self, FetchError};
@@ -11,7 +13,7 @@ use crate::limits::{
 use crate::runtime::{Instant, beat, blocking_with};
 use crate::transport::Transport;
 use model::{BodyHash, NodeId};
-use parking_lot::Mutex;
+use parking_lot::{Mutex, RwLock};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
@@ -23,6 +25,8 @@ pub struct BodyRepair {
     store: Store,
     fallback: Mutex<Option<Arc<dyn BodyFallback>>>,
     lost: Mutex<BTreeMap<BodyHash, LostBody>>,
+    /// Read during [`Store::retain_named`], which takes bodies off the list of missing ones until it finds their names.
+    lookups: Arc<RwLock<()>>,
 }
 
 /// A body of which no sound copy was found.
@@ -35,7 +39,7 @@ struct LostBody {
 impl BodyRepair {
     /// Without a fallback.
     pub fn new(store: Store) -> Arc<Self> {
-        Arc::new(BodyRepair { store, fallback: Mutex::default(), lost: Mutex::default() })
+        Arc::new(BodyRepair { store, fallback: Mutex::default(), lost: Mutex::default(), lookups: Arc::default() })
     }
 
     /// Sets or removes the source of last resort.
@@ -46,6 +50,11 @@ impl BodyRepair {
     /// The number of bodies of which no sound copy was found.
     pub fn lost_count(&self) -> u64 {
         self.lost.lock().len() as u64
+    }
+
+    /// All bodies that rows name and that this node lacks; `None` while that list may be incomplete.
+    pub fn missing(&self) -> Option<Vec<BodyHash>> {
+        self.lookups.try_write().map(|_alone| self.store.bodies().missing())
     }
 
     /// The first messages with such bodies.
@@ -85,8 +94,12 @@ impl BodyRepair {
         if hashes.is_empty() {
             return Ok(Duration::ZERO);
         }
-        let (started, wanted) = (Instant::now(), hashes.clone());
-        let named = blocking_with(&self.store, move |store| store.retain_named(&wanted)).await?;
+        let (started, wanted, lookups) = (Instant::now(), hashes.clone(), self.lookups.clone());
+        let look_up = move |store: &Store| {
+            let _lookup = lookups.read();
+            store.retain_named(&wanted)
+        };
+        let named = blocking_with(&self.store, look_up).await?;
         let lookup = started.elapsed();
         self.lost.lock().retain(|hash, _| !hashes.contains(hash) || named.contains_key(hash));
         let _hold = self.store.bodies().hold(&named.keys().copied().collect::<Vec<_>>());
@@ -134,6 +147,9 @@ impl BodyRepair {
     }
 
     async fn stage_named(&self, hash: BodyHash, names: Vec<BodyName>) -> io::Result<bool> {
+        if self.store.is_witness() {
+            return Ok(false);
+        }
         let salvage = move |store: &Store| {
             let sizes = names.iter().filter_map(|name| Some((name.0, describe(store, hash, name)?.size)));
             io::Result::Ok((store.salvage(hash, &names)?, sizes.collect::<BTreeMap<_, _>>()))
@@ -151,6 +167,10 @@ impl BodyRepair {
     }
 
     async fn record_lost(&self, hash: BodyHash, names: Vec<BodyName>, reason: String) -> io::Result<()> {
+        if self.store.is_witness() {
+            tracing::warn!(body = %hash.to_hex(), reason, "damaged message body could not be fetched again");
+            return Ok(());
+        }
         {
             let mut lost = self.lost.lock();
             let attempts = lost.get(&hash).map_or(1, |body| body.attempts.saturating_add(1));
@@ -170,9 +190,9 @@ impl BodyRepair {
     }
 }
 
-/// All peers. One that is not connected may only be slow to respond.
+/// All peers, full nodes before witnesses. One that is not connected may only be slow to respond.
 pub fn connected_first(transport: &Transport) -> Vec<NodeId> {
     let mut peers = transport.peers();
-    peers.sort_by_key(|peer| !peer.connected);
+    peers.sort_by_key(|peer| (!peer.connected, transport.is_witness(peer.node)));
     peers.into_iter().map(|peer| peer.node).collect()
 }

@@ -1,7 +1,7 @@
 //! Decides a node's time and the trust in its system clock, from readings of that clock, of the monotonic clock and of
 //! the peers' clocks. Pure. See `docs/decisions/clocks.md`.
 
-use super::leap::{Leap, Span, unwitnessed};
+use super::leap::{Leap, Span, unobserved};
 use super::trust::ClockTrust;
 use crate::limits::{
     CLOCK_DOUBT_DIVISOR, CLOCK_DOUBT_MAX, CLOCK_DOUBT_MIN, CLOCK_SET_FROM_MS, CLOCK_STOP_PLAUSIBLE_MS,
@@ -25,7 +25,7 @@ pub struct Reading {
     pub trust: ClockTrust,
     pub leap: Leap,
     /// The time that it accounts for: it or a peer was running or briefly stopped, or `leap` has the rest.
-    pub witnessed: Option<Span>,
+    pub observed: Option<Span>,
 }
 
 /// What a run leaves for the next, beside its time.
@@ -48,10 +48,10 @@ pub struct Estimate {
     /// The last confirmed time of the previous run, until this run has one.
     saved: Option<UnixMillis>,
     leap: Leap,
-    /// The beginning of [`Reading::witnessed`].
-    witnessed_from: UnixMillis,
+    /// The beginning of [`Reading::observed`].
+    observed_from: UnixMillis,
     /// A long stop that is part of the node's time. It joins `leap` with the next confirmation, unless a peer saw it.
-    unwitnessed_ms: u64,
+    unobserved_ms: u64,
     trust: ClockTrust,
 }
 
@@ -74,8 +74,8 @@ impl Estimate {
             steady_from: at + doubt,
             saved,
             leap: Leap::default(),
-            witnessed_from: if saved.is_some() { 0 } else { system },
-            unwitnessed_ms: long_stop_ms(gap_ms + correction_ms),
+            observed_from: if saved.is_some() { 0 } else { system },
+            unobserved_ms: long_stop_ms(gap_ms + correction_ms),
             trust,
         }
     }
@@ -91,7 +91,7 @@ impl Estimate {
         let by_ms = difference(jump.to, saved);
         if by_ms > CLOCK_TOLERANCE_MS && self.system >= jump.to {
             self.correction_ms = -by_ms;
-            self.unwitnessed_ms = long_stop_ms(difference(self.system, jump.to));
+            self.unobserved_ms = long_stop_ms(difference(self.system, jump.to));
             self.steady_from = self.read_at + doubt_after(by_ms);
             self.trust = ClockTrust::Jumped { by_ms };
         }
@@ -117,7 +117,7 @@ impl Estimate {
             ClockTrust::Jumped { .. } => Span { from: self.time(), to: self.system },
             ClockTrust::Unconfirmed | ClockTrust::Resumed { .. } | ClockTrust::Disputed { .. } => return None,
         };
-        (self.unwitnessed_ms == 0).then_some((self.time(), Memory { leap: self.leap, jump }))
+        (self.unobserved_ms == 0).then_some((self.time(), Memory { leap: self.leap, jump }))
     }
 
     /// As of the last [`Self::observe`].
@@ -128,7 +128,7 @@ impl Estimate {
             is_steady: self.is_steady(),
             trust: self.trust,
             leap: self.leap(),
-            witnessed: Some(self.witnessed()),
+            observed: Some(self.observed()),
         }
     }
 
@@ -149,9 +149,9 @@ impl Estimate {
         self.correction_ms = -offset_ms;
         if was_unset || is_better_start || offset_ms.abs() <= CLOCK_TOLERANCE_MS {
             let anew = Estimate::start(self.saved, system, at);
-            let unwitnessed_ms = anew.time().saturating_sub(self.witnessed().to);
-            let witnessed_from = self.witnessed_from.min(anew.witnessed_from);
-            *self = Estimate { leap: self.leap, witnessed_from, unwitnessed_ms, ..anew };
+            let unobserved_ms = anew.time().saturating_sub(self.observed().to);
+            let observed_from = self.observed_from.min(anew.observed_from);
+            *self = Estimate { leap: self.leap, observed_from, unobserved_ms, ..anew };
             return;
         }
         self.steady_from = at + doubt_after(offset_ms);
@@ -199,15 +199,15 @@ impl Estimate {
         }
     }
 
-    /// Adopts the leaps of the peers, and adds the part of the way to `time` that nobody has witnessed.
+    /// Adopts the leaps of the peers, and adds the part of the way to `time` that nobody has observed.
     fn account_for(&mut self, time: UnixMillis, peers: &[Reading]) {
         // A peer that is ahead has another past.
         let peers = || peers.iter().filter(|peer| difference(peer.time, time) <= CLOCK_TOLERANCE_MS);
-        let witnessed: Vec<Span> = peers().filter_map(|peer| peer.witnessed).chain([self.witnessed()]).collect();
-        self.witnessed_from = witnessed.iter().map(|span| span.from).fold(time, UnixMillis::min);
-        self.unwitnessed_ms = 0;
+        let observed: Vec<Span> = peers().filter_map(|peer| peer.observed).chain([self.observed()]).collect();
+        self.observed_from = observed.iter().map(|span| span.from).fold(time, UnixMillis::min);
+        self.unobserved_ms = 0;
         let known = peers().flat_map(|peer| peer.leap.spans()).chain(self.leap.spans());
-        self.leap = Leap::of(known.chain(unwitnessed(witnessed, time))).until(time);
+        self.leap = Leap::of(known.chain(unobserved(observed, time))).until(time);
     }
 
     /// A member that was admitted and never started must not suspend expiry for good.
@@ -242,8 +242,8 @@ impl Estimate {
         self.system.saturating_add_signed(self.correction_ms)
     }
 
-    fn witnessed(&self) -> Span {
-        Span { from: self.witnessed_from, to: self.time().saturating_sub(self.unwitnessed_ms) }
+    fn observed(&self) -> Span {
+        Span { from: self.observed_from, to: self.time().saturating_sub(self.unobserved_ms) }
     }
 
     fn is_steady(&self) -> bool {

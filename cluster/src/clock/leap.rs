@@ -1,4 +1,4 @@
-//! The stretches of time that no node has witnessed: jumps ahead and long stops. What was stamped before them may look
+//! The stretches of time that no node has observed: jumps ahead and long stops. What was stamped before them may look
 //! older than it is, and must not expire for that.
 
 use crate::limits::{CLOCK_LEAP_RECENT_MS, CLOCK_LEAP_SPANS_MAX, CLOCK_TOLERANCE_MS};
@@ -73,12 +73,12 @@ impl Leap {
     }
 }
 
-/// What `witnessed` leaves out between its beginning and `time`.
-pub fn unwitnessed(mut witnessed: Vec<Span>, time: UnixMillis) -> Vec<Span> {
-    witnessed.sort_unstable();
-    let mut reached = witnessed.first().map_or(time, |first| first.from);
+/// What `observed` leaves out between its beginning and `time`.
+pub fn unobserved(mut observed: Vec<Span>, time: UnixMillis) -> Vec<Span> {
+    observed.sort_unstable();
+    let mut reached = observed.first().map_or(time, |first| first.from);
     let mut gaps = Vec::new();
-    for span in witnessed.into_iter().chain([Span { from: time, to: time }]) {
+    for span in observed.into_iter().chain([Span { from: time, to: time }]) {
         gaps.push(Span { from: reached, to: span.from.min(time) });
         reached = reached.max(span.to);
     }

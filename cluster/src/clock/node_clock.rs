@@ -58,8 +58,8 @@ impl NodeClock {
         let advance = |(peer, at): (Reading, Instant)| {
             let age_ms = at.elapsed().as_millis() as u64;
             let later = |time: UnixMillis| time.saturating_add(age_ms);
-            let witnessed = peer.witnessed.map(|span| Span { to: later(span.to), ..span });
-            Reading { system: later(peer.system), time: later(peer.time), witnessed, ..peer }
+            let observed = peer.observed.map(|span| Span { to: later(span.to), ..span });
+            Reading { system: later(peer.system), time: later(peer.time), observed, ..peer }
         };
         estimate.compare(members, &peers.map(advance).collect::<Vec<_>>());
     }

@@ -35,7 +35,7 @@ impl Cluster {
     }
 
     /// The other nodes that may take work on `shard`: its leader as far as it is known, then the nearest. Leaves out
-    /// those that do not respond or have another format.
+    /// witnesses, and those that do not respond or have another format.
     pub async fn delegates(&self, shard: GroupId) -> Vec<NodeId> {
         let context = self.context();
         let Some(rows) = context.directory.recent_rows().await else { return Vec::new() };
@@ -44,6 +44,7 @@ impl Cluster {
         let is_alike = |node: NodeId| rows.nodes.get(&node).is_some_and(|row| row.facts.format == context.facts.format);
         let mut nodes: Vec<NodeId> = group.replicas.iter().map(|place| place.node).collect();
         nodes.retain(|node| *node != context.node && is_alike(*node) && !liveness.is_unresponsive(*node));
+        nodes.retain(|node| !rows.is_witness(*node));
         let leader = context.router.leader_of(shard);
         nodes.sort_by_cached_key(|node| (Some(*node) != leader, liveness.round_trip(*node).unwrap_or(Duration::MAX)));
         nodes
@@ -115,7 +116,7 @@ fn accept<'a>(
     head: &[u8],
 ) -> Result<(GroupId, BoxStream<'static, Bytes>, Admitted<'a>), String> {
     let Opening { shard, account, kind, work } = Opening::decode(head)?;
-    if !context.router.is_ready(shard) || context.quorums.has_lost(shard) {
+    if context.store.is_witness() || !context.router.is_ready(shard) || context.quorums.has_lost(shard) {
         return Err(format!("{shard} is not ready on this node"));
     }
     let handler = context.delegations.handler(&kind).ok_or_else(|| format!("{kind} is not served on this node"))?;

@@ -71,3 +71,13 @@ pub const BODY_REPAIR_BACKOFF: Duration = Duration::from_secs(600);
 pub const BODY_FALLBACK_TIMEOUT: Duration = Duration::from_secs(60);
 /// Damaged messages in one node's report, which must fit a frame. The log names the others.
 pub const LOST_MESSAGES_SHOWN_MAX: usize = 100;
+/// Full replicas that must have a body before a witness releases it: acknowledged mail is on two disks (I1).
+pub const FULL_COPIES_MIN: usize = 2;
+/// Interval at which a witness asks for confirmations while something is unreleased; files are synced about as often.
+pub const RELEASE_INTERVAL: Duration = Duration::from_secs(1);
+/// How long a witness waits for a confirmation, which is answered from memory. Longer at a distance.
+pub const CONFIRM_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long entries or a snapshot for a witness wait for confirmations: the round in progress, and the next.
+pub const RELEASE_WAIT_MAX: Duration = Duration::from_secs(3);
+/// Missing bodies in a confirmation: 512 KiB. A node that lacks more confirms nothing until it has repaired them.
+pub const CONFIRM_MISSING_BODIES_MAX: usize = 16_384;

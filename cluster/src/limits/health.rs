@@ -33,11 +33,17 @@ pub const VITALS_INTERVAL: Duration = Duration::from_secs(1);
 pub const VITALS_FRESH_FOR: Duration = Duration::from_secs(4);
 /// How long a group must be without a leader before a sick node stands: the others have had two elections by then.
 pub const SICK_ELECTION_DELAY: Duration = Duration::from_secs(3);
-/// The same while its disk stalls: the leader may only be waiting for an equally slow disk.
+/// The same for a witness: after the full nodes' first election, and early enough to hand over within 3 seconds.
+pub const WITNESS_ELECTION_DELAY: Duration = Duration::from_millis(1_250);
+/// The same for a node whose disk stalls: the leader may only be waiting for an equally slow disk.
 pub const STALLED_ELECTION_DELAY: Duration = Duration::from_secs(8);
 /// How long a group may lack a leader before its nodes are not ready: longer than [`SICK_ELECTION_DELAY`] and an
 /// election. A node that is cut off notices the lost quorum long before.
 pub const LEADERLESS_MAX: Duration = Duration::from_secs(5);
+/// Interval at which a witness notes the size of its held bodies: far longer than it holds one in a healthy cluster.
+pub const HELD_GROWTH_INTERVAL: Duration = Duration::from_secs(60);
+/// The period from which it estimates their growth: long enough to even out bursts of mail.
+pub const HELD_GROWTH_WINDOW: Duration = Duration::from_secs(3_600);
 /// How long a heartbeat waits for the follower's pending syncs before it is acknowledged without them.
 pub const HEARTBEAT_SYNC_WAIT: Duration = Duration::from_millis(75);
 /// How often a node compares its replicas' history with each peer and saves it: a shorter rollback may go unnoticed.

@@ -50,6 +50,10 @@ pub const SHARD_WEIGHT_BYTES_MIN: u64 = 256 * 1024 * 1024;
 pub const IMBALANCE_PERCENT_MIN: u64 = 5;
 /// A node that gets a shard must have room for its mail to grow by this much. It also covers rows and indexes.
 pub const GROWTH_ROOM_PERCENT: u64 = 20;
+/// The room that a witness needs for the rows of a shard, in percent of its mail.
+pub const WITNESS_ROOM_PERCENT: u64 = 3;
+/// How long a promotion waits for the full nodes to confirm what the witness holds: several rounds of confirmations.
+pub const PROMOTION_RELEASE_TIMEOUT: Duration = Duration::from_secs(15);
 /// Interval of the leadership balancer.
 pub const BALANCE_INTERVAL: Duration = Duration::from_millis(500);
 /// Leaderships that a node transfers per round: each transfer interrupts its group for a moment.

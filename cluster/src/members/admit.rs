@@ -9,20 +9,21 @@ use bytes::Bytes;
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeFacts;
 use model::directory::view;
-use model::{GroupId, NodeId, Refusal, Reply, codec};
+use model::{Feature, GroupId, NodeId, Refusal, Reply, codec};
 
 const UNKNOWN: &str =
     "unknown token (mistyped, revoked or expired); create a new one on an existing node: mailnode token create";
 const OUTDATED: &str = "this release is too old for the cluster; install the same release as the other nodes";
+const NO_WITNESSES: &str = "the cluster's format is too old for a witness; upgrade every node first";
 
 /// Handles the request of a joining node on the connection that `binding` belongs to.
 pub async fn admit(context: &NodeContext, binding: [u8; 32], request: &[u8]) -> Result<Bytes, String> {
     if request.is_empty() {
         return Err("it is a probe of `mailnode cluster recover`".into());
     }
-    let request: JoinRequest = codec::decode(request).map_err(|error| error.to_string())?;
+    let (request, is_witness) = JoinRequest::decode(request).map_err(|error| error.to_string())?;
     let name = request.facts.name.clone();
-    let answer = decide(context, binding, request).await;
+    let answer = decide(context, binding, request, is_witness).await;
     match &answer {
         JoinResponse::Admitted(admitted) => {
             tracing::info!(node = admitted.node.0, name, "node joined the cluster");
@@ -34,17 +35,21 @@ pub async fn admit(context: &NodeContext, binding: [u8; 32], request: &[u8]) -> 
     Ok(codec::encode(&answer).into())
 }
 
-async fn decide(context: &NodeContext, binding: [u8; 32], request: JoinRequest) -> JoinResponse {
-    match check(context, binding, &request).await {
+async fn decide(context: &NodeContext, binding: [u8; 32], request: JoinRequest, is_witness: bool) -> JoinResponse {
+    match check(context, binding, &request, is_witness).await {
         Ok(None) => {}
         Ok(Some(reason)) => return JoinResponse::Refused(reason),
         Err(reason) => return JoinResponse::Later(reason),
     }
     let JoinRequest { token, facts, .. } = request;
-    let command = MemberCommand::Admit { token, facts: facts.clone() };
+    let command = if is_witness {
+        MemberCommand::AdmitWitness { token, facts: facts.clone() }
+    } else {
+        MemberCommand::Admit { token, facts: facts.clone() }
+    };
     match context.change_members(command).await {
         Ok(Reply::Node(node)) => admitted(context, node).await,
-        Ok(Reply::Refused(refusal)) => JoinResponse::Refused(explain(refusal, &facts)),
+        Ok(Reply::Refused(refusal)) => JoinResponse::Refused(explain(refusal, &facts, is_witness)),
         Ok(reply) => JoinResponse::Later(format!("unexpected reply: {reply:?}")),
         Err(error @ ProposeError::TooLarge { .. }) => JoinResponse::Refused(error.to_string()),
         Err(error) => JoinResponse::Later(error.to_string()),
@@ -52,7 +57,12 @@ async fn decide(context: &NodeContext, binding: [u8; 32], request: JoinRequest) 
 }
 
 /// The reason to reject the request itself, if there is one. An error when that cannot be decided now.
-async fn check(context: &NodeContext, binding: [u8; 32], request: &JoinRequest) -> Result<Option<String>, String> {
+async fn check(
+    context: &NodeContext,
+    binding: [u8; 32],
+    request: &JoinRequest,
+    is_witness: bool,
+) -> Result<Option<String>, String> {
     let rows = context.read(GroupId::DIRECTORY).await.map_err(|error| error.to_string())?;
     let token = request.token;
     let looked_up = crate::runtime::blocking(move || {
@@ -61,8 +71,11 @@ async fn check(context: &NodeContext, binding: [u8; 32], request: &JoinRequest) 
     let found = looked_up.await.map_err(|error| error.to_string())?;
     let (token, format) = found.map_err(|error| error.to_string())?;
     let Some(token) = token else { return Ok(Some(UNKNOWN.into())) };
-    if !is_proved(&token.key, &binding, &request.facts, &request.proof) {
+    if !is_proved(&token.key, &binding, &request.facts, is_witness, &request.proof) {
         return Ok(Some("invalid token secret".into()));
+    }
+    if is_witness && !Feature::Witness.is_in(format) {
+        return Ok(Some(NO_WITNESSES.into()));
     }
     let is_old = request.facts.format < format;
     Ok(is_old.then(|| OUTDATED.into()))
@@ -83,7 +96,7 @@ async fn admitted(context: &NodeContext, node: NodeId) -> JoinResponse {
     }
 }
 
-fn explain(refusal: Refusal, facts: &NodeFacts) -> String {
+fn explain(refusal: Refusal, facts: &NodeFacts, is_witness: bool) -> String {
     const AGAIN: &str = "create a new one: mailnode token create";
     match refusal {
         Refusal::NotFound => UNKNOWN.into(),
@@ -100,6 +113,9 @@ fn explain(refusal: Refusal, facts: &NodeFacts) -> String {
         Refusal::Cannot => {
             "this node was removed from the cluster; move its data directory aside and join again".into()
         }
+        Refusal::FullNodes => "a witness needs two full nodes; join the second full node first".into(),
+        Refusal::OtherRole if is_witness => "this node was admitted as a full node; start it without --witness".into(),
+        Refusal::OtherRole => "this node was admitted as a witness; start it with --witness".into(),
         other => format!("refused: {other:?}"),
     }
 }

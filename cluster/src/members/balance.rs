@@ -25,8 +25,8 @@ pub async fn run(context: Arc<NodeContext>) {
     loop {
         beat(BALANCE_INTERVAL).await;
         let Some(rows) = context.directory.rows().await else { continue };
-        if context.router.vitals.fitness(context.node) >= Fitness::Slow {
-            // An election may need this node's vote, so `sick_leader` decides.
+        if context.router.vitals.fitness(context.node) >= Fitness::Slow || context.store.is_witness() {
+            // An election may need this node's vote, and a witness cannot wait for a round, so `sick_leader` decides.
             continue;
         }
         let connected = fittest(&context, &rows);
@@ -40,7 +40,7 @@ pub async fn run(context: Arc<NodeContext>) {
         if rows.state(context.node).is_some_and(|state| state != NodeState::Active) {
             transfer_leaderships(&context, &rows, &connected, usize::MAX, &mut BTreeMap::new()).await;
             // Some groups may have no voter among the fittest nodes.
-            let working = working(&context);
+            let working = working(&context, &rows);
             if working != connected {
                 transfer_leaderships(&context, &rows, &working, usize::MAX, &mut BTreeMap::new()).await;
             }
@@ -55,15 +55,16 @@ fn connected(context: &NodeContext) -> BTreeSet<NodeId> {
     peers.filter(|peer| peer.connected).map(|peer| peer.node).chain([context.node]).collect()
 }
 
-/// The connected nodes whose disks work.
-fn working(context: &NodeContext) -> BTreeSet<NodeId> {
-    connected(context).into_iter().filter(|node| context.router.vitals.fitness(*node) < Fitness::Slow).collect()
+/// The connected full nodes whose disks work.
+fn working(context: &NodeContext, rows: &DirectoryRows) -> BTreeSet<NodeId> {
+    let works = |node: &NodeId| !rows.is_witness(*node) && context.router.vitals.fitness(*node) < Fitness::Slow;
+    connected(context).into_iter().filter(works).collect()
 }
 
 /// The same, without those that are less fit to lead than an active one (I19).
 fn fittest(context: &NodeContext, rows: &DirectoryRows) -> BTreeSet<NodeId> {
     let fitness = |node: &NodeId| context.router.vitals.fitness(*node);
-    let mut nodes = working(context);
+    let mut nodes = working(context, rows);
     let active = nodes.iter().filter(|node| rows.state(**node) == Some(NodeState::Active));
     let best = active.map(fitness).min().unwrap_or_default();
     nodes.retain(|node| fitness(node) <= best);
@@ -79,7 +80,7 @@ async fn transfer_leaderships(
     room: usize,
     transferred: &mut BTreeMap<GroupId, Instant>,
 ) {
-    let preferred = preferred(&rows.nodes, &rows.groups, &rows.zones, connected);
+    let preferred = preferred(&rows.nodes, &rows.groups, &rows.zones, &rows.witnesses, connected);
     transferred.retain(|_, at| at.elapsed() < BALANCE_REST);
     let mut moved = 0;
     for group in context.replicas.groups() {
@@ -108,12 +109,15 @@ async fn transfer_leaderships(
 pub async fn step_down_all(context: &NodeContext) {
     let mut connected = Vec::from_iter(connected(context));
     let rows = context.directory.last_rows().unwrap_or_default();
-    connected.sort_by_key(|node| (context.router.vitals.fitness(*node), !rows.zones.is_preferred(*node)));
+    connected.retain(|node| *node != context.node);
+    connected.sort_by_key(|node| (context.router.vitals.rank(*node), !rows.zones.is_preferred(*node)));
     let led = context.replicas.groups().into_iter().filter_map(|group| {
         let replica = group.replica().filter(|replica| replica.leadership().here)?;
+        // Without a quorum, a witness would only be in the way when the full nodes return.
+        let goes_on = replica.is_quorum(|node, _| connected.contains(&node));
         let target = connected
             .iter()
-            .filter(|node| **node != context.node)
+            .filter(|node| goes_on || !rows.is_witness(**node))
             .find_map(|node| transfer_target(context, &replica, *node))?;
         Some((replica, target))
     });

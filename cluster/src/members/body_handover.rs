@@ -1,5 +1,6 @@
 //! Before a replica is erased, those that remain verify its bodies and repair their copies: it may have the last sound
-//! one, above all when a cluster shrinks (I15).
+//! one, above all when a cluster shrinks (I15). A witness verifies nothing, and keeps its own replica until it has
+//! released every body.
 
 use crate::context::NodeContext;
 use crate::limits::REPLACE_TIMEOUT;
@@ -15,6 +16,10 @@ use std::io;
 pub async fn hand_over(context: &NodeContext, group: GroupId) -> io::Result<()> {
     if context.group(group).is_some_and(|held| !held.context().history.is_redundant()) {
         return Err(io::Error::other("it may have entries that its group lacks"));
+    }
+    if context.store.is_witness() {
+        let holds_bodies = context.group(group).is_some_and(|held| held.context().state.holds_bodies());
+        return if holds_bodies { Err(io::Error::other("its bodies are not released yet")) } else { Ok(()) };
     }
     if !Feature::Scrub.is_in(context.directory.active_format().await) {
         return Ok(());
@@ -53,6 +58,9 @@ async fn confirming(context: &NodeContext, peers: Vec<NodeId>, request: Bytes) -
 pub async fn take_over_bodies(context: &NodeContext, request: &[u8]) -> Result<Bytes, String> {
     let (group, hashes): (GroupId, Vec<BodyHash>) = codec::decode(request).map_err(|error| error.to_string())?;
     let rows = context.directory.rows().await.ok_or("the directory cannot be read")?;
+    if context.store.is_witness() || rows.is_witness(context.node) {
+        return Err("a witness keeps no bodies".into());
+    }
     let replica = context.group(group).and_then(|group| group.replica()).ok_or("no replica on this node")?;
     let id = replica.context().replica;
     if rows.has_dropped(group, id) || !replica.members().voters.contains(&id) {
@@ -61,5 +69,7 @@ pub async fn take_over_bodies(context: &NodeContext, request: &[u8]) -> Result<B
     let store = context.store.clone();
     let unsound = blocking(move || store.unsound_among(&hashes)).await.map_err(|error| error.to_string())?;
     context.body_repair.repair(&context.transport, unsound.clone()).await.map_err(|error| error.to_string())?;
-    Ok(codec::encode(&!context.store.bodies().missing().iter().any(|hash| unsound.contains(hash))).into())
+    let missing = context.body_repair.missing();
+    let has_all = missing.is_some_and(|missing| !missing.iter().any(|hash| unsound.contains(hash)));
+    Ok(codec::encode(&has_all).into())
 }

@@ -5,6 +5,7 @@ use crate::context::NodeContext;
 use crate::disk_health::{DiskCondition, DiskJudge, DiskReport, Sample, samples_in};
 use crate::fitness::{Fitness, Observed, Position, Vitals};
 use crate::group::Group;
+use crate::held_growth::HeldGrowth;
 use crate::limits::{
     BLOCKED_AFTER, DISK_OPERATION_SLOW, DISK_PROBE_INTERVAL, HEALTH_SAMPLE_INTERVAL, REPLICA_LAG_MAX, VITALS_INTERVAL,
 };
@@ -49,6 +50,8 @@ pub async fn run(context: Arc<NodeContext>) {
     let mut tracks = Tracks::new();
     let mut sent = Vitals::default();
     let mut sent_at = Instant::now();
+    let mut growth = HeldGrowth::default();
+    let mut led_as_witness = false;
     loop {
         ticks.tick().await;
         let groups = context.replicas.groups();
@@ -58,15 +61,29 @@ pub async fn run(context: Arc<NodeContext>) {
         let sampled = groups.iter().zip(&statuses);
         tracks = sampled.filter_map(|(group, status)| advance(&context, group, status, &mut tracks)).collect();
         let earlier = tracks.iter().filter_map(|((group, _), track)| Some((*group, *track.positions.back()?)));
+        let is_witness = context.store.is_witness();
+        let mut witnesses = context.directory.last_rows().map(|rows| rows.witnesses.clone()).unwrap_or_default();
+        witnesses.extend(is_witness.then_some(context.node));
         context.router.vitals.observe(Observed {
             disk: disk.sample(&context.store),
             earlier: earlier.collect(),
             unresponsive: context.peer_client.liveness.unresponsive(&peers),
+            witnesses,
+            held_bytes_per_day: if is_witness { growth.observe(context.store.held().bytes) } else { 0 },
         });
         let own = own_vitals(&context, &groups, &tracks);
         context.router.vitals.record(context.node, own.clone());
-        let has_changed = own.fitness() != sent.fitness() || own.blocked != sent.blocked;
-        let is_wrong = own.fitness() != Fitness::Fit || !own.blocked.is_empty();
+        // It needs the vitals of the full nodes to choose a successor.
+        let leads_as_witness = is_witness && statuses.iter().any(|status| status.role == Role::Leader);
+        let has_changed = own.fitness() != sent.fitness()
+            || own.blocked != sent.blocked
+            || own.defers_mail != sent.defers_mail
+            || (leads_as_witness && !led_as_witness);
+        led_as_witness = leads_as_witness;
+        let is_wrong = own.fitness() != Fitness::Fit || !own.blocked.is_empty() || own.defers_mail || leads_as_witness;
+        if own.defers_mail && !sent.defers_mail {
+            tracing::warn!("the witness is needed for a quorum and its disk is nearly full, deferring new mail");
+        }
         if has_changed || (is_wrong && sent_at.elapsed() >= VITALS_INTERVAL) {
             exchange(&context, &peers, &own);
             sent = own.clone();
@@ -109,11 +126,15 @@ fn advance(
 fn own_vitals(context: &NodeContext, groups: &[Arc<Group>], tracks: &Tracks) -> Vitals {
     let stopped = groups.iter().filter(|group| group.replica().is_none() || group.context().history.fence().is_some());
     let blocked = tracks.iter().filter(|(_, track)| track.blocked_for >= BLOCKED_AFTER);
+    let shards = groups.iter().filter(|group| !group.context().group.is_directory());
+    let defers_mail = shards.filter_map(|group| group.replica()).any(|at| context.router.needs_full_witness(&at));
     Vitals {
         disk: context.disk(),
         has_wrong_clock: !context.clock.trust().may_lead(),
         stopped: stopped.map(|group| group.context().group).collect(),
         blocked: blocked.map(|((group, _), _)| *group).collect(),
+        lacks_space: context.store.space().full,
+        defers_mail,
     }
 }
 

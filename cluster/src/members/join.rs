@@ -21,6 +21,9 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use storage::Store;
 
+/// The version of a witness's request. A release without witnesses cannot decode it, so it never admits a full node.
+const WITNESS_REQUEST: u8 = 2;
+
 /// How an empty node joins its cluster.
 #[derive(Clone, Debug)]
 pub struct Join {
@@ -39,6 +42,21 @@ pub struct JoinRequest {
     pub proof: [u8; 32],
     /// The node's entry for the directory.
     pub facts: NodeFacts,
+}
+
+impl JoinRequest {
+    fn encode(&self, is_witness: bool) -> Vec<u8> {
+        if is_witness { codec::encode_as(WITNESS_REQUEST, self) } else { codec::encode(self) }
+    }
+
+    /// The request, and whether it is that of a witness.
+    pub fn decode(bytes: &[u8]) -> Result<(Self, bool), model::ReadError> {
+        if bytes.first() == Some(&WITNESS_REQUEST) {
+            Ok((codec::decode_as(WITNESS_REQUEST, bytes)?, true))
+        } else {
+            Ok((codec::decode(bytes)?, false))
+        }
+    }
 }
 
 /// The response to a joining node.
@@ -65,7 +83,8 @@ pub struct Admitted {
     pub peers: BTreeMap<NodeId, Peer>,
 }
 
-/// Retries until the cluster has decided, at most [`JOIN_TIMEOUT`]. `facts` has everything but the key.
+/// Retries until the cluster has decided, at most [`JOIN_TIMEOUT`]. `facts` has everything but the key. The
+/// node asks for the role that its data directory has.
 pub async fn join(
     store: &Store,
     join: &Join,
@@ -78,7 +97,7 @@ pub async fn join(
     }
     let key = blocking_with(store, prepare_node_key).await?;
     let facts = NodeFacts { key, ..facts };
-    let target = JoinTarget { join, token: &token, network };
+    let target = JoinTarget { join, token: &token, network, is_witness: store.is_witness() };
     let admitted = request_until(&target, &facts, Instant::now() + JOIN_TIMEOUT).await?;
     blocking_with(store, move |store| install(store, admitted)).await
 }
@@ -127,6 +146,7 @@ struct JoinTarget<'a> {
     join: &'a Join,
     token: &'a Token,
     network: Option<&'a dyn Network>,
+    is_witness: bool,
 }
 
 async fn request_until(target: &JoinTarget<'_>, facts: &NodeFacts, deadline: Instant) -> Result<Admitted, StartError> {
@@ -135,6 +155,10 @@ async fn request_until(target: &JoinTarget<'_>, facts: &NodeFacts, deadline: Ins
             Ok(JoinResponse::Admitted(admitted)) => return Ok(admitted),
             Ok(JoinResponse::Refused(reason)) => return Err(StartError::Join(reason)),
             Ok(JoinResponse::Later(reason)) => reason,
+            Err(error @ JoinError::Refused(_)) if target.is_witness => {
+                let hint = "its release may be too old for a witness: upgrade every node first";
+                return Err(StartError::Join(format!("{error}; {hint}")));
+            }
             Err(error @ (JoinError::Refused(_) | JoinError::OtherCluster)) => {
                 return Err(StartError::Join(error.to_string()));
             }
@@ -150,10 +174,10 @@ async fn request_until(target: &JoinTarget<'_>, facts: &NodeFacts, deadline: Ins
 }
 
 async fn request(target: &JoinTarget<'_>, facts: &NodeFacts, deadline: Instant) -> Result<JoinResponse, JoinError> {
-    let JoinTarget { join, token, network } = target;
+    let JoinTarget { join, token, network, is_witness } = target;
     let request = |binding| {
-        let proof = prove(&token.key(), &binding, facts);
-        Bytes::from(codec::encode(&JoinRequest { token: token.id, proof, facts: facts.clone() }))
+        let proof = prove(&token.key(), &binding, facts, *is_witness);
+        Bytes::from(JoinRequest { token: token.id, proof, facts: facts.clone() }.encode(*is_witness))
     };
     let answer = match network {
         Some(network) => network.request_join(&join.address, Box::new(request), deadline).await?,
@@ -183,6 +207,16 @@ mod tests {
     use crate::{Cluster, StartOptions, testing};
     use std::time::Duration;
 
+    #[test]
+    fn an_earlier_release_decodes_the_request_of_a_full_node_and_not_that_of_a_witness() {
+        let request = JoinRequest { token: [1; 8], proof: [2; 32], facts: NodeFacts::default() };
+        assert_eq!(request.encode(false), codec::encode(&(request.token, request.proof, &request.facts)));
+        assert!(codec::decode::<JoinRequest>(&request.encode(true)).is_err());
+        for is_witness in [false, true] {
+            assert_eq!(JoinRequest::decode(&request.encode(is_witness)).unwrap().1, is_witness);
+        }
+    }
+
     #[tokio::test(flavor = "multi_thread")]
     async fn a_newcomer_that_cannot_bind_its_port_is_not_admitted() {
         let (here, there) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
@@ -209,7 +243,7 @@ mod tests {
         let key = Authority::prepare_node_key(&Files::open(two_store.disk()).unwrap()).unwrap();
         let facts = NodeFacts { name: "two".into(), key, format: model::FORMAT, ..NodeFacts::default() };
         let token = join.token.parse().unwrap();
-        let target = JoinTarget { join: &join, token: &token, network: None };
+        let target = JoinTarget { join: &join, token: &token, network: None, is_witness: false };
         let admitted = request_until(&target, &facts, Instant::now() + JOIN_TIMEOUT).await.unwrap();
         assert_eq!(admitted.node, NodeId(2));
         // The process ends before it saves the response, and starts again.

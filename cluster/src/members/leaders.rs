@@ -13,6 +13,7 @@ pub fn preferred(
     nodes: &BTreeMap<NodeId, NodeRow>,
     groups: &BTreeMap<GroupId, GroupRow>,
     zones: &Zones,
+    witnesses: &BTreeSet<NodeId>,
     connected: &BTreeSet<NodeId>,
 ) -> BTreeMap<GroupId, NodeId> {
     let able =
@@ -20,7 +21,7 @@ pub fn preferred(
     let mut led: BTreeMap<NodeId, usize> = nodes.keys().filter(|node| able(node)).map(|node| (*node, 0)).collect();
     let mut chosen = BTreeMap::new();
     for (group, row) in groups {
-        let voting = voters(*group, row, nodes, zones);
+        let voting = voters(*group, row, nodes, zones, witnesses);
         let places = row.replicas.iter().filter(|place| voting.contains(&place.replica));
         let rank = |node: NodeId| Some((!zones.is_preferred(node), *led.get(&node)?, node));
         let least = places.filter_map(|place| rank(place.node)).min();
@@ -59,16 +60,19 @@ mod tests {
         let (mut nodes, groups) = three();
         let all = (1..=3).map(NodeId).collect();
         assert_eq!(
-            counts(&preferred(&nodes, &groups, &Zones::default(), &all)),
+            counts(&preferred(&nodes, &groups, &Zones::default(), &BTreeSet::new(), &all)),
             BTreeMap::from([(1, 11), (2, 11), (3, 11)])
         );
         let without_two = BTreeSet::from([NodeId(1), NodeId(3)]);
         assert_eq!(
-            counts(&preferred(&nodes, &groups, &Zones::default(), &without_two)),
+            counts(&preferred(&nodes, &groups, &Zones::default(), &BTreeSet::new(), &without_two)),
             BTreeMap::from([(1, 17), (3, 16)])
         );
         nodes.get_mut(&NodeId(3)).unwrap().state = NodeState::Draining;
-        assert_eq!(counts(&preferred(&nodes, &groups, &Zones::default(), &all)), BTreeMap::from([(1, 17), (2, 16)]));
+        assert_eq!(
+            counts(&preferred(&nodes, &groups, &Zones::default(), &BTreeSet::new(), &all)),
+            BTreeMap::from([(1, 17), (2, 16)])
+        );
     }
 
     #[test]
@@ -77,16 +81,22 @@ mod tests {
         let names = [1, 2].map(|node| (NodeId(node), "a".to_owned())).into();
         let zones = Zones { names, preferred: Some("a".to_owned()) };
         let all = (1..=3).map(NodeId).collect();
-        assert_eq!(counts(&preferred(&nodes, &groups, &zones, &all)), BTreeMap::from([(1, 17), (2, 16)]));
+        assert_eq!(
+            counts(&preferred(&nodes, &groups, &zones, &BTreeSet::new(), &all)),
+            BTreeMap::from([(1, 17), (2, 16)])
+        );
         nodes.get_mut(&NodeId(1)).unwrap().state = NodeState::Draining;
-        assert_eq!(counts(&preferred(&nodes, &groups, &zones, &all)), BTreeMap::from([(2, 33)]));
+        assert_eq!(counts(&preferred(&nodes, &groups, &zones, &BTreeSet::new(), &all)), BTreeMap::from([(2, 33)]));
         let without_two = BTreeSet::from([NodeId(1), NodeId(3)]);
-        assert_eq!(counts(&preferred(&nodes, &groups, &zones, &without_two)), BTreeMap::from([(3, 33)]));
+        assert_eq!(
+            counts(&preferred(&nodes, &groups, &zones, &BTreeSet::new(), &without_two)),
+            BTreeMap::from([(3, 33)])
+        );
     }
 
     #[test]
     fn a_group_that_nobody_should_lead_is_left_alone() {
         let (nodes, groups) = three();
-        assert_eq!(preferred(&nodes, &groups, &Zones::default(), &BTreeSet::new()), BTreeMap::new());
+        assert_eq!(preferred(&nodes, &groups, &Zones::default(), &BTreeSet::new(), &BTreeSet::new()), BTreeMap::new());
     }
 }

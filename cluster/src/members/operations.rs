@@ -58,6 +58,16 @@ impl Cluster {
         nodes.map_err(|error| ReadError::Broken(error.to_string()))
     }
 
+    /// Whether this node's data directory is that of a witness. It never changes while the node runs.
+    pub fn is_witness(&self) -> bool {
+        self.context().store.is_witness()
+    }
+
+    /// The witnesses in the local copy of the directory, removed nodes included. Reads memory only.
+    pub fn witnesses(&self) -> BTreeSet<NodeId> {
+        self.context().directory.last_rows().map(|rows| rows.witnesses.clone()).unwrap_or_default()
+    }
+
     /// Tries to reach a node at an address that the directory does not list, and waits until it responds there. Then it
     /// learns this node's address from the connection, and each registers its own address in the directory.
     ///
@@ -101,7 +111,7 @@ impl Cluster {
         let members: Vec<NodeId> = rows.members().map(|(member, _)| member).collect();
         let mut measurements = Measurements::default();
         let usage = measurements.refresh(self.context(), &rows, members).await;
-        usage.is_some_and(|usage| lacks_room(&rows.groups, &usage, node, shards))
+        usage.is_some_and(|usage| lacks_room(&rows.groups, &usage, &rows.witnesses, node, shards))
     }
 
     /// For each leaving node, its shards that fit on none of the `reachable` nodes. Measures all of those.
@@ -117,6 +127,7 @@ impl Cluster {
             reachable: &measured,
             holding: &measured,
             zones: &rows.zones,
+            witnesses: &rows.witnesses,
             usage: Some(&usage),
         })
     }

@@ -9,15 +9,23 @@ use crate::members::peers;
 use crate::runtime::blocking_with;
 use crate::transport::Peer;
 use model::NodeId;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use storage::Store;
 
 /// Never returns. `peers` are those that are set already.
 pub async fn run(context: Arc<NodeContext>, mut peers: BTreeMap<NodeId, Peer>) {
     let mut watch = context.directory.watch();
+    let mut witnesses = BTreeSet::new();
     loop {
         let rows = context.directory.rows().await;
+        if let Some(rows) = &rows {
+            context.transport.set_witnesses(rows.witnesses.clone());
+            if rows.witnesses != witnesses {
+                witnesses.clone_from(&rows.witnesses);
+                save_witnesses(&context, witnesses.clone()).await;
+            }
+        }
         let known = rows.as_ref().map_or_else(|| peers.clone(), |rows| peers::after(rows, &peers));
         let now = discover_peers(&context, rows.as_deref(), known).await;
         if now != peers {
@@ -38,6 +46,14 @@ pub async fn run(context: Arc<NodeContext>, mut peers: BTreeMap<NodeId, Peer>) {
             tracing::error!(%error, "failed to write the identity record, will retry");
         }
         watch.changed(PEER_SYNC_INTERVAL).await;
+    }
+}
+
+async fn save_witnesses(context: &NodeContext, witnesses: BTreeSet<NodeId>) {
+    let save =
+        move |store: &Store| Ok::<_, StartError>(peers::save_witnesses(&Files::open(store.disk())?, &witnesses)?);
+    if let Err(error) = blocking_with(&context.store, save).await {
+        tracing::error!(%error, "failed to write the list of witnesses");
     }
 }
 

@@ -8,6 +8,8 @@ use model::{NodeId, codec};
 use std::collections::{BTreeMap, BTreeSet};
 
 const FILE: &str = "peers";
+/// Exists only in a cluster that has had a witness. Only used for advice to the operator.
+const WITNESSES_FILE: &str = "witnesses";
 
 /// The members in the directory that can be reached.
 pub fn of(rows: &DirectoryRows) -> BTreeMap<NodeId, Peer> {
@@ -37,6 +39,16 @@ pub fn load(files: &Files) -> Result<BTreeMap<NodeId, Peer>, FileError> {
 /// Saves the peers for the next start. Blocks.
 pub fn save(files: &Files, peers: &BTreeMap<NodeId, Peer>) -> Result<(), FileError> {
     files.write(FILE, &codec::encode(peers))
+}
+
+/// The witnesses that were last saved. Blocks.
+pub fn load_witnesses(files: &Files) -> Result<BTreeSet<NodeId>, FileError> {
+    Ok(files.read(WITNESSES_FILE)?.and_then(|bytes| codec::decode(&bytes).ok()).unwrap_or_default())
+}
+
+/// Saves the witnesses if they have changed. Blocks.
+pub fn save_witnesses(files: &Files, witnesses: &BTreeSet<NodeId>) -> Result<(), FileError> {
+    if load_witnesses(files)? == *witnesses { Ok(()) } else { files.write(WITNESSES_FILE, &codec::encode(witnesses)) }
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ use crate::context::NodeContext;
 use crate::limits::{
     NODE_LOST_AFTER, PLACED_GROUPS_MAX, PLACEMENT_INTERVAL, PLACEMENT_INTERVAL_COMPLETE, PLACEMENT_INTERVAL_IDLE,
 };
+use crate::members::promotion;
 use crate::members::status_poll::{ObservedGroup, StatusResponse, poll_nodes};
 use crate::members::usage::Measurements;
 use crate::quorum::is_majority;
@@ -29,12 +30,15 @@ impl Silence {
     }
 }
 
-/// Never returns.
+/// Never returns. Runs on every node, so it also finishes the promotion of this one.
 pub async fn run(context: Arc<NodeContext>) {
     let mut watch = context.directory.watch();
     let mut silence = Silence::default();
     let mut measurements = Measurements::default();
     loop {
+        if promotion::is_pending(&context) {
+            promotion::finish(&context).await;
+        }
         let leads = context.leads(GroupId::DIRECTORY);
         if !leads {
             silence = Silence::default();
@@ -110,8 +114,16 @@ fn decide<'a>(
     };
     let room = PLACED_GROUPS_MAX.saturating_sub(rows.groups.iter().filter(is_changing).count());
     let (nodes, groups, zones) = (&rows.nodes, &rows.groups, &rows.zones);
-    let input =
-        PlacementInput { nodes, groups, settled: &settled, reachable: &reachable, holding: &holding, zones, usage };
+    let input = PlacementInput {
+        nodes,
+        groups,
+        settled: &settled,
+        reachable: &reachable,
+        holding: &holding,
+        zones,
+        witnesses: &rows.witnesses,
+        usage,
+    };
     // A new node has to be planned for as soon as it is reachable.
     let directory = rows.groups.get(&GroupId::DIRECTORY);
     let is_new = |node: &NodeId| directory.is_some_and(|row| row.replica_on(*node).is_none());

@@ -60,7 +60,7 @@ async fn step(context: &NodeContext, replica: &Replica, desired: &DesiredGroup) 
     if !observed.voters.contains(&replica.context().replica) {
         faults::mark("leader without a vote hands over");
         let (caught_up, vitals) = (live_and_caught_up(context, replica, &observed)?, &context.router.vitals);
-        let fitness = |id: &&u64| observed.nodes.get(*id).map(|node| vitals.fitness(*node)).unwrap_or_default();
+        let fitness = |id: &&u64| observed.nodes.get(*id).map(|node| vitals.rank(*node)).unwrap_or_default();
         return match observed.voters.intersection(&caught_up).min_by_key(fitness) {
             Some(voter) => replica.transfer_leadership(*voter, deadline).await,
             None => Ok(()),
@@ -106,10 +106,10 @@ async fn change_voters(
     if target.contains(&own) {
         return replica.set_voters(target, deadline).await;
     }
-    // A leader that is to lose its vote first transfers leadership to a voter that stays.
-    let fitness = |id: &&u64| observed.nodes.get(*id).map(|node| vitals.fitness(*node)).unwrap_or_default();
+    // A leader that is to lose its vote first transfers leadership to a full voter that stays.
+    let fitness = |id: &&u64| observed.nodes.get(*id).map(|node| vitals.rank(*node)).unwrap_or_default();
     let staying = target.iter().filter(|id| observed.voters.contains(id) && caught_up.contains(id));
-    match staying.filter(|id| fitness(id) < Fitness::Slow).min_by_key(fitness) {
+    match staying.filter(|id| fitness(id) < Fitness::Witness).min_by_key(fitness) {
         Some(target) => replica.transfer_leadership(*target, deadline).await,
         None => {
             let both: BTreeSet<u64> = target.into_iter().chain([own]).collect();

@@ -4,7 +4,7 @@ use crate::context::NodeContext;
 use crate::fitness::Vitals;
 use crate::limits::STATUS_TIMEOUT;
 use crate::replicas::DesiredGroup;
-use crate::report::{NodeHealth, NodeReport};
+use crate::report::{NodeHealth, NodeReport, WitnessReport};
 use crate::runtime::Instant;
 use crate::status::ClusterStatus;
 use crate::transport::Service;
@@ -159,6 +159,17 @@ pub fn local_health(context: &NodeContext) -> NodeHealth {
         unreachable: disconnected.filter(|node| vitals.is_unresponsive(*node)).collect(),
         unknown_peers: context.transport.unknown_peers(),
         round_trips: peers.filter_map(|node| Some((node, context.peer_client.liveness.round_trip(node)?))).collect(),
+        witness: context.store.is_witness().then(|| witness_report(context)),
+    }
+}
+
+fn witness_report(context: &NodeContext) -> WitnessReport {
+    let held = context.store.held();
+    WitnessReport {
+        held_bodies: held.bodies,
+        held_bytes: held.bytes,
+        free_bytes: context.store.space().room(),
+        bytes_per_day: context.router.vitals.held_bytes_per_day(),
     }
 }
 

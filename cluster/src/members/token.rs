@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! MN1.<fingerprint of the cluster's authority>.<id>.<secret>      each in hexadecimal
-//! proof = HMAC-SHA256(key SHA-256(secret), keying material of the connection | the node's facts)
+//! proof = HMAC-SHA256(key SHA-256(secret), keying material of the connection | the node's facts | "witness" if so)
 //! ```
 //!
 //! With the fingerprint the joining node verifies the cluster before it sends anything; the proof is valid only for
@@ -66,16 +66,16 @@ impl FromStr for Token {
 }
 
 /// Proves to a node that knows `key` that the node of these facts, on this connection, knows it too.
-pub fn prove(key: &[u8; 32], binding: &[u8; 32], facts: &NodeFacts) -> [u8; 32] {
-    mac(key, binding, facts).finalize().into_bytes().into()
+pub fn prove(key: &[u8; 32], binding: &[u8; 32], facts: &NodeFacts, is_witness: bool) -> [u8; 32] {
+    mac(key, binding, facts, is_witness).finalize().into_bytes().into()
 }
 
 /// Whether a proof is valid. Takes constant time.
-pub fn is_proved(key: &[u8; 32], binding: &[u8; 32], facts: &NodeFacts, proof: &[u8; 32]) -> bool {
-    mac(key, binding, facts).verify_slice(proof).is_ok()
+pub fn is_proved(key: &[u8; 32], binding: &[u8; 32], facts: &NodeFacts, is_witness: bool, proof: &[u8; 32]) -> bool {
+    mac(key, binding, facts, is_witness).verify_slice(proof).is_ok()
 }
 
-fn mac(key: &[u8; 32], binding: &[u8; 32], facts: &NodeFacts) -> Hmac<Sha256> {
+fn mac(key: &[u8; 32], binding: &[u8; 32], facts: &NodeFacts, is_witness: bool) -> Hmac<Sha256> {
     let mut block = [0; 64];
     // A key shorter than the block is padded with zeroes (RFC 2104 section 2): a key of the block's length is always
     // valid.
@@ -85,6 +85,9 @@ fn mac(key: &[u8; 32], binding: &[u8; 32], facts: &NodeFacts) -> Hmac<Sha256> {
     let mut mac = <Hmac<Sha256> as Mac>::new(&block.into());
     mac.update(binding);
     mac.update(&codec::encode(facts));
+    if is_witness {
+        mac.update(b"witness");
+    }
     mac
 }
 
@@ -107,16 +110,18 @@ mod tests {
     }
 
     #[test]
-    fn a_proof_holds_for_one_secret_connection_and_node() {
+    fn a_proof_holds_for_one_secret_connection_node_and_role() {
         let facts = NodeFacts { name: "two".into(), key: [9; 32], ..NodeFacts::default() };
         let (key, binding) = (token().key(), [7; 32]);
-        let proof = prove(&key, &binding, &facts);
-        assert!(is_proved(&key, &binding, &facts, &proof));
-        assert!(!is_proved(&[0; 32], &binding, &facts, &proof));
-        assert!(!is_proved(&key, &[8; 32], &facts, &proof));
-        assert!(!is_proved(&key, &binding, &NodeFacts { name: "too".into(), ..facts.clone() }, &proof));
-        assert!(!is_proved(&key, &binding, &NodeFacts { key: [8; 32], ..facts.clone() }, &proof));
-        assert!(!is_proved(&key, &binding, &facts, &[0; 32]));
+        let proof = prove(&key, &binding, &facts, false);
+        assert!(is_proved(&key, &binding, &facts, false, &proof));
+        assert!(!is_proved(&[0; 32], &binding, &facts, false, &proof));
+        assert!(!is_proved(&key, &[8; 32], &facts, false, &proof));
+        assert!(!is_proved(&key, &binding, &NodeFacts { name: "too".into(), ..facts.clone() }, false, &proof));
+        assert!(!is_proved(&key, &binding, &NodeFacts { key: [8; 32], ..facts.clone() }, false, &proof));
+        assert!(!is_proved(&key, &binding, &facts, false, &[0; 32]));
+        assert!(!is_proved(&key, &binding, &facts, true, &proof));
+        assert!(!is_proved(&key, &binding, &facts, false, &prove(&key, &binding, &facts, true)));
     }
 
     #[test]
@@ -126,6 +131,6 @@ mod tests {
         let mut plain = <Hmac<Sha256> as Mac>::new_from_slice(&[5; 32]).unwrap();
         plain.update(&[6; 32]);
         plain.update(&codec::encode(&facts));
-        assert_eq!(prove(&[5; 32], &[6; 32], &facts), <[u8; 32]>::from(plain.finalize().into_bytes()));
+        assert_eq!(prove(&[5; 32], &[6; 32], &facts, false), <[u8; 32]>::from(plain.finalize().into_bytes()));
     }
 }

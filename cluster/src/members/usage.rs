@@ -49,6 +49,11 @@ async fn request(context: &NodeContext, node: NodeId) -> Option<Usage> {
 
 /// Handles [`Service::Usage`]. A node that refuses is given no shard.
 pub async fn answer_usage(context: &NodeContext) -> Result<Bytes, String> {
+    Ok(codec::encode(&measure(context).await?).into())
+}
+
+/// Measures this node. A witness reports the mail of its shards too, although it stores only their rows.
+pub async fn measure(context: &NodeContext) -> Result<Usage, String> {
     // Until then it passes for a zone of its own, and could get a second replica of a shard into its real zone.
     if context.unregistered_zone.lock().is_some() {
         return Err("the zone of this node is not registered yet".into());
@@ -69,6 +74,5 @@ pub async fn answer_usage(context: &NodeContext) -> Result<Bytes, String> {
         let shards = sizes.collect();
         disk.space().map(|space| Usage { total_bytes: space.total, free_bytes: space.free, shards })
     });
-    let usage = measured.await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
-    Ok(codec::encode(&usage).into())
+    measured.await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())
 }

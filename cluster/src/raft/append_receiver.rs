@@ -6,6 +6,12 @@
 //! is skipped. A leader may not know yet what earlier leaders have committed, but it accepted none of their uncommitted
 //! entries without the body. If the message still exists, the leader has lost the body, and apply records it as missing
 //! here (I2).
+//!
+//! A witness skips the bodies of released entries, which two full replicas have. So a witness that leads lacks bodies
+//! that still exist, but only of committed entries too: other peers are asked, and repair fetches what is left.
+//!
+//! A new leader repeats entries while it probes a replica's log. Those that are applied here change nothing, so their
+//! bodies are neither fetched nor held again: the search for one would wait for every peer that is down.
 
 use crate::body_transfer::{self, FetchError};
 use crate::limits::APPEND_REJECTED_DELAY;
@@ -14,14 +20,16 @@ use crate::raft::message::AppendRequest;
 use crate::raft::replica::Replica;
 use crate::raft::rpc::PeerClient;
 use crate::raft::types::{LogEntry, TypeConfig};
+use crate::runtime::blocking_with;
 use crate::transport::{CallError, Duplex, FrameReceiver};
 use futures::StreamExt;
 use model::{BodyHash, NodeId};
+use openraft::EntryPayload;
 use openraft::raft::AppendEntriesRequest;
 use std::io;
 use std::sync::Arc;
 use storage::{Bodies, BodyHold};
-use tokio::sync::mpsc;
+use tokio::sync::{OwnedSemaphorePermit, mpsc};
 
 /// Feeds the requests of `duplex` to `replica` and returns a response to each, until either end closes the stream.
 pub async fn run(
@@ -31,9 +39,15 @@ pub async fn run(
     duplex: Duplex,
 ) -> Result<(), CallError> {
     let Duplex { mut sender, receiver } = duplex;
+    let context = replica.context();
+    let is_new = context.log.last_index().is_none() && context.state.applied().is_none();
+    if context.is_witness && is_new && !context.group.is_directory() && context.state.released().is_none() {
+        // Otherwise it would fetch the bodies of the whole log.
+        peer_client.release_trigger.request().await;
+    }
     // One hold per request in consensus, which takes a bounded number of them.
     let (holds, mut held) = mpsc::unbounded_channel();
-    let bodies = replica.context().bodies.clone();
+    let bodies = context.bodies.clone();
     let arriving =
         Arriving { peer_client: peer_client.clone(), from, replica: replica.clone(), bodies, receiver, holds };
     let requests = futures::stream::unfold(arriving, |mut arriving| async move {
@@ -64,7 +78,7 @@ struct Arriving {
     replica: Replica,
     bodies: Arc<Bodies>,
     receiver: FrameReceiver,
-    holds: mpsc::UnboundedSender<Option<BodyHold>>,
+    holds: mpsc::UnboundedSender<(Option<BodyHold>, Option<OwnedSemaphorePermit>)>,
 }
 
 impl Arriving {
@@ -74,31 +88,84 @@ impl Arriving {
             return Ok(None);
         }
         let request = AppendRequest::decode(&frame).map_err(io::Error::from)?;
-        let named: Vec<_> = request.entries.iter().flat_map(codec::staged_bodies).collect();
-        let mut hold = if named.is_empty() { None } else { Some(self.bodies.hold(&named)) };
+        let context = self.replica.context();
+        let mut released = context.state.released().filter(|_| context.is_witness);
+        let applied = context.state.applied().map(|(index, _)| index);
+        if let Some(index) = first_to_hold(&request, applied).filter(|index| Some(*index) <= released) {
+            // The request is outdated, or the full nodes have lost what they confirmed.
+            released = blocking_with(&context.state, move |state| state.hold_from(index)).await?;
+        }
+        let (named, skipped) = split_at_released(&request, applied, released);
+        let all = [named.as_slice(), skipped.as_slice()].concat();
+        let mut hold = if all.is_empty() { None } else { Some(self.bodies.hold(&all)) };
+        hold.iter_mut().for_each(|hold| hold.let_go(&skipped));
         let missing = body_transfer::missing(&self.bodies, named).await?;
         if !missing.is_empty() {
             let gone = self.fetch(missing).await?;
             needed_no_more(&request, &gone)?;
             hold.iter_mut().for_each(|hold| hold.let_go(&gone));
         }
+        let permit = if request.entries.is_empty() { None } else { context.permit_write()? };
         // Fails only when the stream has ended, and then no response is awaited.
-        let _ = self.holds.send(hold);
+        let _ = self.holds.send((hold, permit));
         Ok(Some(request))
     }
 
     /// Stages bodies here; returns those that no longer exist.
     async fn fetch(&self, missing: Vec<BodyHash>) -> Result<Vec<BodyHash>, FetchError> {
         let here = self.replica.context().member.node;
-        let others = self.replica.members().nodes.into_values().filter(|node| *node != self.from && *node != here);
-        body_transfer::fetch_named(&self.peer_client.transport()?, self.from, others, &self.bodies, missing).await
+        let transport = self.peer_client.transport()?;
+        let mut others: Vec<NodeId> = self.replica.members().nodes.into_values().collect();
+        others.retain(|node| *node != self.from && *node != here);
+        others.sort_by_key(|node| transport.is_witness(*node));
+        body_transfer::fetch_named(&transport, self.from, others, &self.bodies, missing).await
     }
 }
 
-/// An uncommitted entry counts on a replica only with its bodies. Only the entries of this leader can be uncommitted.
+/// Only the entries of this leader can be uncommitted.
+fn is_open(request: &AppendEntriesRequest<TypeConfig>, entry: &LogEntry) -> bool {
+    entry.log_id.leader_id.term == request.vote.leader_id.term && Some(entry.log_id) > request.leader_commit
+}
+
+fn unapplied(request: &AppendEntriesRequest<TypeConfig>, applied: Option<u64>) -> impl Iterator<Item = &LogEntry> {
+    request.entries.iter().filter(move |entry| Some(entry.log_id.index) > applied)
+}
+
+/// The first entry with a body that is not known to be committed, whatever its term. A witness may count for it, and so
+/// must hold the body.
+fn first_to_hold(request: &AppendEntriesRequest<TypeConfig>, applied: Option<u64>) -> Option<u64> {
+    let has_bodies = |entry: &LogEntry| match &entry.payload {
+        EntryPayload::Normal(proposal) => !proposal.entry().command.bodies().is_empty(),
+        _ => false,
+    };
+    let first =
+        unapplied(request, applied).find(|entry| Some(entry.log_id) > request.leader_commit && has_bodies(entry));
+    first.map(|entry| entry.log_id.index)
+}
+
+/// The staged bodies that the unapplied entries after `released` name, and those that only earlier ones name.
+fn split_at_released(
+    request: &AppendEntriesRequest<TypeConfig>,
+    applied: Option<u64>,
+    released: Option<u64>,
+) -> (Vec<BodyHash>, Vec<BodyHash>) {
+    let (mut needed, mut skipped) = (Vec::new(), Vec::new());
+    for entry in unapplied(request, applied) {
+        let EntryPayload::Normal(proposal) = &entry.payload else { continue };
+        let command = &proposal.entry().command;
+        if Some(entry.log_id.index) > released {
+            needed.extend(command.staged_bodies());
+        } else {
+            skipped.extend(command.staged_bodies());
+        }
+    }
+    skipped.retain(|hash| !needed.contains(hash));
+    (needed, skipped)
+}
+
+/// An uncommitted entry counts on a replica only with its bodies.
 fn needed_no_more(request: &AppendEntriesRequest<TypeConfig>, gone: &[BodyHash]) -> Result<(), FetchError> {
-    let own = |entry: &LogEntry| entry.log_id.leader_id.term == request.vote.leader_id.term;
-    let open = request.entries.iter().filter(|entry| own(entry) && Some(entry.log_id) > request.leader_commit);
+    let open = request.entries.iter().filter(|entry| is_open(request, entry));
     let needed = open.flat_map(codec::staged_bodies).find(|hash| gone.contains(hash));
     needed.map_or(Ok(()), |hash| Err(FetchError::Absent(hash)))
 }
@@ -112,16 +179,48 @@ mod tests {
     use openraft::entry::RaftEntry;
     use openraft::vote::RaftLeaderId;
 
-    #[test]
-    fn only_a_committed_entry_may_come_without_its_body() {
-        let hash = BodyHash([1; 32]);
+    fn log_id(index: u64) -> LogId {
+        LogId::new(openraft::alias::LeaderIdOf::<TypeConfig>::new(3, 10), index)
+    }
+
+    /// Entry 5, which names `hash` and is not committed.
+    fn request_with(hash: BodyHash) -> AppendEntriesRequest<TypeConfig> {
         let body = BodyRef { hash, size: 100_000, inline: None };
         let command = Command::Mailbox(append_to(FolderId(1), body, model::Flags::NONE));
         let entry = Entry { operation: OperationId::new(1, [0; 10]), proposed_at: 1, command };
-        let log_id = |index| LogId::new(openraft::alias::LeaderIdOf::<TypeConfig>::new(3, 10), index);
         let entries = vec![LogEntry::new_normal(log_id(5), Proposal::new(entry))];
-        let mut request =
-            AppendEntriesRequest { vote: Vote::new(3, 10), prev_log_id: None, entries, leader_commit: None };
+        AppendEntriesRequest { vote: Vote::new(3, 10), prev_log_id: None, entries, leader_commit: None }
+    }
+
+    #[test]
+    fn a_witness_skips_only_the_bodies_of_released_and_committed_entries() {
+        let hash = BodyHash([1; 32]);
+        let mut request = request_with(hash);
+        assert_eq!(first_to_hold(&request, None), Some(5));
+        (request.vote, request.leader_commit) = (Vote::new(4, 10), Some(log_id(4)));
+        assert_eq!(first_to_hold(&request, None), Some(5), "also after another election");
+        request.leader_commit = Some(log_id(5));
+        assert_eq!(first_to_hold(&request, None), None);
+        assert_eq!(split_at_released(&request, None, Some(5)), (vec![], vec![hash]));
+        for released in [None, Some(4)] {
+            assert_eq!(split_at_released(&request, None, released), (vec![hash], vec![]));
+        }
+    }
+
+    #[test]
+    fn a_repeated_entry_that_is_applied_needs_no_body() {
+        let hash = BodyHash([1; 32]);
+        let request = request_with(hash);
+        assert_eq!(first_to_hold(&request, Some(4)), Some(5));
+        assert_eq!(split_at_released(&request, Some(4), None), (vec![hash], vec![]));
+        assert_eq!(first_to_hold(&request, Some(5)), None);
+        assert_eq!(split_at_released(&request, Some(5), None), (vec![], vec![]));
+    }
+
+    #[test]
+    fn only_a_committed_entry_may_come_without_its_body() {
+        let hash = BodyHash([1; 32]);
+        let mut request = request_with(hash);
         for (commit, taken) in [(None, false), (Some(4), false), (Some(5), true), (Some(6), true)] {
             request.leader_commit = commit.map(log_id);
             assert_eq!(needed_no_more(&request, &[hash]).is_ok(), taken, "committed up to {commit:?}");

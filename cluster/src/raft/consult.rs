@@ -20,17 +20,20 @@ impl PeerClient {
         let peers = self.transport().map(|transport| transport.peers()).unwrap_or_default();
         let all = self.histories.all();
         let nodes = BTreeSet::from_iter(peers.iter().map(|peer| peer.node));
+        let is_witness = |node: &NodeId| self.transport().is_ok_and(|transport| transport.is_witness(*node));
+        let witnesses: BTreeSet<NodeId> = nodes.iter().copied().filter(is_witness).collect();
         let is_current = self.histories.get(GroupId::DIRECTORY).is_some_and(|history| history.fence().is_none());
         for (_, history) in &all {
             let mut standing = history.standing();
             standing.peers.retain(|node, _| nodes.contains(node));
             standing.nodes = is_current.then(|| nodes.clone());
+            standing.witnesses.clone_from(&witnesses);
         }
         join_all(peers.iter().map(|peer| self.consult(peer.node, &all))).await;
     }
 
     /// Whether a peer has not confirmed this node's history of the directory, which every node replicates.
-    pub fn lacks_witness(&self) -> bool {
+    pub fn lacks_testimony(&self) -> bool {
         let peers = self.transport().map(|transport| transport.peers()).unwrap_or_default();
         let Some(history) = self.histories.get(GroupId::DIRECTORY) else { return false };
         let standing = history.standing();

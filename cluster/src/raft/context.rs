@@ -48,6 +48,8 @@ pub struct ReplicaContext {
     pub history: Arc<History>,
     /// The bodies on this node.
     pub bodies: Arc<Bodies>,
+    /// Whether this node is a witness, which holds only the bodies that are not released.
+    pub is_witness: bool,
     /// The free space of the disk.
     pub space: SpaceWatch,
     /// Notifies the watchers of the group.
@@ -140,6 +142,7 @@ impl ReplicaContext {
             state,
             history,
             bodies: store.bodies(),
+            is_witness: store.is_witness(),
             space: store.space_watch(),
             changes: Changes::new(),
             checksums: Arc::default(),

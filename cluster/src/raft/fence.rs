@@ -10,7 +10,7 @@ use openraft::raft::VoteRequest;
 impl Replica {
     /// One step, after the peers were consulted.
     pub async fn review_standing(&self) {
-        self.witness_followers();
+        self.record_followers();
         let context = self.context();
         let leads = self.leads();
         let vote = {
@@ -20,18 +20,21 @@ impl Replica {
             }
             if leads && !standing.may_lead() { standing.vote } else { standing.recover(context.log.durable_index()) }
         };
+        if context.history.standing().lifted().is_some() {
+            context.peer_client.histories.urgent.notify_one();
+        }
         if let Some(vote) = vote {
             self.adopt(vote).await;
         }
     }
 
     /// As the leader: records what the followers have acknowledged.
-    pub fn witness_followers(&self) {
+    pub fn record_followers(&self) {
         let metrics = self.metrics().borrow_watched();
         let mut standing = self.context().history.standing();
         for (replica, matched) in metrics.replication.iter().flatten().filter(|(replica, _)| **replica != metrics.id) {
             if let Some(member) = metrics.membership_config.membership().get_node(replica) {
-                standing.witness(member.node, *replica, *matched);
+                standing.record_match(member.node, *replica, *matched);
             }
         }
     }

@@ -143,6 +143,14 @@ impl Replica {
         self.metrics().borrow_watched().last_log_index
     }
 
+    /// The index of the last applied entry, if it is of the current term. On a leader, all that it inherited is then
+    /// committed.
+    pub fn applied_in_term(&self) -> Option<u64> {
+        let metrics = self.metrics().borrow_watched();
+        let applied = metrics.last_applied?;
+        (applied.leader_id.term == metrics.current_term).then_some(applied.index)
+    }
+
     /// Adds a replica that receives the log and does not vote. It is created on its node when the first entries arrive
     /// there.
     pub async fn add_learner(&self, replica: u64, member: Member, deadline: Instant) -> Result<(), ChangeError> {

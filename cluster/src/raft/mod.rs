@@ -9,6 +9,7 @@
 //! both                message
 //! timing              heartbeat_ticker, timing, timers, pace, pulse, rest_call
 //! old data            history, consult, fence, replace, relation
+//! witness             confirmation, release_trigger
 //! ```
 
 mod append_receiver;
@@ -19,6 +20,7 @@ mod compact;
 mod compaction_trigger;
 mod completion;
 mod config;
+mod confirmation;
 mod consult;
 mod context;
 mod fence;
@@ -27,6 +29,7 @@ mod heartbeat_receiver;
 mod heartbeat_ticker;
 mod history;
 pub mod import;
+mod intake;
 mod lease_guard;
 mod log;
 mod log_cache;
@@ -39,6 +42,7 @@ mod pulse;
 mod read_index;
 pub mod recover;
 mod relation;
+mod release_trigger;
 mod replace;
 mod replica;
 mod rest_call;
@@ -59,6 +63,7 @@ pub use checksums::Checksum;
 pub use compaction_trigger::LogBounds;
 #[cfg(test)]
 pub use completion::completed;
+pub use confirmation::Confirmation;
 pub use context::{Origin, Replay, ReplicaContext, SharedContext};
 #[cfg(test)]
 pub use log::waiting_entries;

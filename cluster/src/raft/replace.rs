@@ -79,15 +79,18 @@ async fn receive(context: &ReplicaContext, source: NodeId) -> Result<(), FetchEr
     }
     let any_fork = context.history.standing().lineage.fork(&lineage);
     let fork = any_fork.filter(|fork| has_diverged || Some(fork.index) <= applied);
-    let install = snapshot_receiver::take(context, &mut duplex).await?;
+    // The fork may be earlier. A witness needs no body from in between: a quorum without it has committed those.
+    let first_other = any_fork.map(|fork| fork.index);
+    let install = snapshot_receiver::take(context, source, &meta, first_other, &mut duplex).await?;
     // The source only waits for the end, and needs no vote.
     duplex.sender.send(codec::encode(&SnapshotReply::Installed(Vote::new(0, 0)))).await?;
     duplex.sender.finish()?;
     let (install, has_lost_operation) = snapshot_receiver::has_lost_operation(install).await?;
+    let install = if has_lost_operation && fork.is_none() { install.of_unknown_fork() } else { install };
     if fork.is_some() || has_lost_operation {
         apply_rest(context).await?;
     } else {
-        snapshot_receiver::set_aside_tail(context, any_fork.map(|fork| fork.index)).await?;
+        snapshot_receiver::set_aside_tail(context, first_other).await?;
     }
     let fork = fork.filter(|fork| fork.is_exact).map(|fork| fork.index);
     let set_aside = blocking(move || install.set_aside_lost(fork).map(|has_lost| (install, has_lost)));

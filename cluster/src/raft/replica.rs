@@ -121,6 +121,7 @@ impl Replica {
         if !self.renew_lease(deadline).await {
             return Err(ProposeError::Unavailable);
         }
+        let _permit = self.inner.context.permit_write().map_err(|_| ProposeError::Unavailable)?;
         let written = timeout_at(deadline, self.raft().client_write(proposal)).await;
         match written.map_err(|_| ProposeError::Unknown)? {
             Ok(response) => {

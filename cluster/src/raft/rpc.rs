@@ -6,8 +6,10 @@ use crate::load::Load;
 use crate::peer_liveness::PeerLiveness;
 use crate::raft::codec;
 use crate::raft::history::Histories;
+use crate::raft::intake::Intake;
 use crate::raft::message::{Heartbeat, HeartbeatResponses};
 use crate::raft::pulse::Pulses;
+use crate::raft::release_trigger::ReleaseTrigger;
 use crate::raft::rest_call::{LastInquiries, RestCall};
 use crate::raft::types::TypeConfig;
 use crate::runtime::{Instant, spawn, timeout};
@@ -39,6 +41,10 @@ pub struct PeerClient {
     pub pushes: Pushes,
     /// Bodies that peers are fetching from this node.
     pub active_fetches: ActiveFetches,
+    /// On a witness: asks the full nodes for confirmations.
+    pub release_trigger: ReleaseTrigger,
+    /// On a witness: paused for its promotion.
+    pub intake: Intake,
     /// Rate limit for snapshots and requested bodies.
     pub catch_up: RateLimit,
     /// One permit for each snapshot that this node sends.
@@ -61,6 +67,8 @@ impl Default for PeerClient {
             load: Arc::default(),
             pushes: Pushes::default(),
             active_fetches: ActiveFetches::default(),
+            release_trigger: ReleaseTrigger::default(),
+            intake: Intake::default(),
             catch_up: RateLimit::default(),
             sending: Semaphore::new(SNAPSHOTS_SENT_MAX),
             replacing: Semaphore::new(SNAPSHOTS_RECEIVED_MAX),

@@ -9,6 +9,7 @@ use crate::raft::context::ReplicaContext;
 use crate::raft::message::{SnapshotFrame, SnapshotHeader, SnapshotReply};
 use crate::raft::replica::Replica;
 use crate::raft::snapshot::SnapshotData;
+use crate::raft::types::SnapshotMeta;
 use crate::transport::{CallError, Duplex, FrameReceiver, FrameSender};
 use bytes::Bytes;
 use faults::Fault;
@@ -27,7 +28,8 @@ pub async fn receive(
 ) -> Result<(), FetchError> {
     let context = replica.context();
     let _alone = context.installing.lock().await;
-    let install = take(context, &mut duplex).await?;
+    let _permit = context.permit_write()?;
+    let install = take(context, from, &head.meta, None, &mut duplex).await?;
     let install = check_continuity(context, from, &head, install).await?;
     // A snapshot ends a shorter log without truncating it.
     let fork = context.history.standing().fork_from(from);
@@ -78,12 +80,24 @@ pub async fn has_lost_operation(install: Install) -> io::Result<(Install, bool)>
 }
 
 /// Receives rows and bodies, without installing them. The caller holds [`ReplicaContext::installing`].
-pub async fn take(context: &ReplicaContext, duplex: &mut Duplex) -> Result<Install, FetchError> {
+/// `fork` is the first index at which the snapshot's history is known to differ from the one here.
+pub async fn take(
+    context: &ReplicaContext,
+    from: NodeId,
+    meta: &SnapshotMeta,
+    fork: Option<u64>,
+    duplex: &mut Duplex,
+) -> Result<Install, FetchError> {
+    if context.is_witness && !context.group.is_directory() {
+        // It then needs only the newest bodies, usually none.
+        context.peer_client.release_trigger.request().await;
+    }
     let state = context.state.clone();
-    let install = blocking(move || state.install()).await?;
+    let begin = move || if fork.is_some() { state.install_forked(fork) } else { state.install() };
+    let install = blocking(begin).await?.ending_at(meta.last_log_id.map(|last| last.index));
     let (install, bodies) = take_rows(install, &mut duplex.receiver).await?;
     tracing::info!(group = %context.group, bodies, "received snapshot rows, fetching message bodies");
-    take_bodies(context, install, &mut duplex.sender, &mut duplex.receiver).await
+    take_bodies(context, from, install, &mut duplex.sender, &mut duplex.receiver).await
 }
 
 /// Also returns the number of bodies in the manifest.
@@ -104,6 +118,7 @@ async fn take_rows(mut install: Install, receiver: &mut FrameReceiver) -> Result
 /// Requests the next batch while the last one is still arriving, so that the peer is never idle.
 async fn take_bodies(
     context: &ReplicaContext,
+    from: NodeId,
     install: Install,
     sender: &mut FrameSender,
     receiver: &mut FrameReceiver,
@@ -115,8 +130,13 @@ async fn take_bodies(
         while incoming.waits() {
             incoming = incoming.take(next(receiver).await?).await?;
         }
-        if !incoming.absent().is_empty() {
-            fetch_elsewhere(context, incoming.absent().to_vec()).await?;
+        let mut absent = incoming.absent().to_vec();
+        if context.peer_client.transport().is_ok_and(|transport| transport.is_witness(from)) {
+            // Repair is looking for these already.
+            absent.retain(|hash| !batch.known_missing.contains(hash));
+        }
+        if !absent.is_empty() {
+            fetch_elsewhere(context, from, absent).await?;
         }
         install = blocking(move || install.place(batch).map(|()| install)).await?;
     }
@@ -137,12 +157,20 @@ async fn request(
 }
 
 /// Stages bodies of which the sender has no sound copy.
-async fn fetch_elsewhere(context: &ReplicaContext, hashes: Vec<BodyHash>) -> Result<(), FetchError> {
+async fn fetch_elsewhere(context: &ReplicaContext, from: NodeId, hashes: Vec<BodyHash>) -> Result<(), FetchError> {
     let transport = context.peer_client.transport()?;
-    match fetch(&transport, connected_first(&transport), &context.bodies, hashes).await {
+    let mut peers = connected_first(&transport);
+    // A witness and one full replica are the quorum while the other is away, perhaps for good. Repair fetches the rest
+    // from that one, which is not erased before.
+    if context.is_witness || (transport.is_witness(from) && context.state.applied().is_some()) {
+        let statuses = transport.peers();
+        peers.retain(|node| statuses.iter().any(|peer| peer.node == *node && peer.connected));
+    }
+    match fetch(&transport, peers, &context.bodies, hashes).await {
         // A message that is lost on every node must not keep its shard from getting a replica.
+        Err(FetchError::Absent(_)) if context.is_witness => Ok(()),
         Err(error @ FetchError::Absent(_)) => {
-            tracing::warn!(group = %context.group, %error, "installing a snapshot with lost bodies");
+            tracing::warn!(group = %context.group, %error, "installing a snapshot with missing bodies");
             Ok(())
         }
         // An unreachable node may have the last sound copy, and be released once this replica counts.

@@ -42,6 +42,12 @@ pub enum RecoverError {
     /// The data directory belongs to no node.
     #[error("this data directory is not initialized; there is nothing to recover")]
     Blank,
+    /// A witness has rows, but not their mail.
+    #[error(
+        "this node is a witness and has only the newest mail; recover a full node, or restore the backup: mailnode \
+         restore TARGET"
+    )]
+    Witness,
     /// Without the directory it is unknown what the other groups belong to.
     #[error("this node has no replica of the cluster directory; recover another surviving node")]
     NoDirectory,
@@ -134,6 +140,9 @@ fn forget_peers(store: &Store) -> Result<(), StartError> {
 }
 
 fn identity(store: &Store) -> Result<Identity, RecoverError> {
+    if store.is_witness() {
+        return Err(RecoverError::Witness);
+    }
     Identity::load(store)?.ok_or(RecoverError::Blank)
 }
 

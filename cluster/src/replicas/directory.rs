@@ -7,8 +7,8 @@ use crate::replicas::voters::voters;
 use crate::runtime::{next_beat, sleep, timeout, timeout_at};
 use crate::watch::Subscription;
 use model::directory::row::{GroupRow, NodeRow, NodeState};
-use model::directory::view;
 use model::directory::zones::Zones;
+use model::directory::{view, witnesses};
 use model::{Feature, GroupId, NodeId, ReadError};
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
@@ -34,6 +34,8 @@ pub struct DirectoryRows {
     pub was_recovered: bool,
     /// The zones of the nodes, and the preferred one.
     pub zones: Zones,
+    /// The nodes that are witnesses, removed ones included.
+    pub witnesses: BTreeSet<NodeId>,
 }
 
 /// The desired replicas of one group.
@@ -50,14 +52,27 @@ impl DirectoryRows {
         let (nodes, groups) = (view::nodes(view)?, view::groups(view)?);
         let (drawn, active_format) = (view::counter(view, "replica")?, view::active_format(view)?);
         let (was_recovered, zones) = (view::recovery(view)?.is_some(), Zones::read(view)?);
-        Ok(DirectoryRows { nodes, groups, drawn, active_format, was_recovered, zones })
+        Ok(DirectoryRows {
+            nodes,
+            groups,
+            drawn,
+            active_format,
+            was_recovered,
+            zones,
+            witnesses: witnesses::all(view)?,
+        })
+    }
+
+    /// Whether the directory lists a node as a witness.
+    pub fn is_witness(&self, node: NodeId) -> bool {
+        self.witnesses.contains(&node)
     }
 
     /// The desired replicas of a group; `None` when it has no row.
     pub fn desired(&self, group: GroupId) -> Option<DesiredGroup> {
         let row = self.groups.get(&group)?;
         let places = row.replicas.iter().map(|place| (place.replica, place.node)).collect();
-        Some(DesiredGroup { places, voters: voters(group, row, &self.nodes, &self.zones) })
+        Some(DesiredGroup { places, voters: voters(group, row, &self.nodes, &self.zones, &self.witnesses) })
     }
 
     /// Whether the rows are new enough to know a replica and do not list it.

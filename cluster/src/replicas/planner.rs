@@ -1,11 +1,11 @@
 //! Plans where replicas are placed. Pure: nodes, rows and the observed state of the groups go in, steps come out. Each
 //! step adds at most one replica to a group and removes at most one, so majorities always overlap. A shard's spread
-//! over zones comes first, and the load of the nodes second.
+//! over zones comes first, full nodes before a witness second, and the load of the nodes third.
 
 use super::shares::{Shares, Usage};
-use super::voters::stays;
 use model::directory::row::{GroupRow, NodeRow, NodeState};
 use model::directory::zones::Zones;
+use model::limits::FULL_NODES_BESIDE_WITNESS_MIN;
 use model::{GroupId, NodeId};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,6 +28,8 @@ pub struct PlacementInput<'a> {
     pub holding: &'a BTreeSet<NodeId>,
     /// The zones of the nodes.
     pub zones: &'a Zones,
+    /// The nodes that are witnesses.
+    pub witnesses: &'a BTreeSet<NodeId>,
     /// With measurements, a node that has none is given no shard. Without, replicas are spread by their number.
     pub usage: Option<&'a BTreeMap<NodeId, Usage>>,
 }
@@ -75,7 +77,7 @@ pub fn waiting_for_room(input: PlacementInput<'_>) -> BTreeMap<NodeId, Vec<Group
     let planner = Planner::new(input);
     let mut waiting = BTreeMap::<NodeId, Vec<GroupId>>::new();
     for (group, row) in input.groups.iter().filter(|(group, _)| !group.is_directory()) {
-        if planner.candidates(row).next().is_some() && planner.shard(*group, row).is_none() {
+        if !planner.additions(row).is_empty() && planner.shard(*group, row).is_none() {
             for node in row.nodes().filter(|node| planner.leaves(*node)) {
                 waiting.entry(node).or_default().push(*group);
             }
@@ -87,8 +89,9 @@ pub fn waiting_for_room(input: PlacementInput<'_>) -> BTreeMap<NodeId, Vec<Group
 /// The nodes that a group adds and removes.
 type Change = (Option<NodeId>, Option<NodeId>);
 
-/// In how many zones some nodes are, and whether the preferred one is among them. More is better.
-type Spread = (usize, bool);
+/// In how many zones some nodes are, whether a full one is in the preferred zone, and whether all are full. More is
+/// better.
+type Spread = (usize, bool, bool);
 
 struct Planner<'a> {
     input: PlacementInput<'a>,
@@ -99,8 +102,8 @@ struct Planner<'a> {
 
 impl<'a> Planner<'a> {
     fn new(input: PlacementInput<'a>) -> Self {
-        let staying = input.nodes.iter().filter(|(_, row)| stays(row)).map(|(node, _)| *node).collect();
-        Planner { input, staying, shares: Shares::new(input.groups, input.usage) }
+        let staying = input.nodes.iter().filter(|(_, row)| row.stays()).map(|(node, _)| *node).collect();
+        Planner { input, staying, shares: Shares::new(input.groups, input.usage, input.witnesses) }
     }
 
     fn step(&mut self, group: GroupId, row: &GroupRow, (add, remove): Change) -> Step {
@@ -128,32 +131,80 @@ impl<'a> Planner<'a> {
     }
 
     fn shard(&self, group: GroupId, row: &GroupRow) -> Option<Change> {
-        let leaving = row.nodes().find(|node| self.leaves(*node));
-        let staying = self.holders(row).count();
-        let wanted = SHARD_REPLICAS.min(self.staying.len());
+        let (staying, wanted) = (self.holders(row).count(), self.wanted());
         if staying < wanted {
-            let rank =
-                |to: &NodeId| (Reverse(self.spread(row, Some(*to), None)), self.shares.load_with(*to, group), *to);
-            let roomy = self.candidates(row).filter(|to| self.shares.fits(group, *to)).min_by_key(rank);
+            let rank = |&(to, _): &(NodeId, Option<NodeId>)| {
+                (Reverse(self.spread(row, Some(to), None)), self.shares.load_with(to, group), to)
+            };
+            let additions = self.additions(row);
+            let all = || additions.iter().copied();
+            let roomy = all().filter(|(to, _)| self.shares.fits(group, *to)).min_by_key(rank);
             // A missing replica matters more than room to grow.
-            let tight = || self.candidates(row).filter(|to| self.shares.barely_fits(group, *to)).min_by_key(rank);
-            if let Some(to) = roomy.or_else(tight) {
+            let tight = || all().filter(|(to, _)| self.shares.barely_fits(group, *to)).min_by_key(rank);
+            if let Some((to, leaving)) = roomy.or_else(tight) {
                 return Some((Some(to), leaving));
             }
             // The last replica is removed only when another is added, and none for lack of space.
-            if staying == 0 || self.candidates(row).next().is_some() {
+            if staying == 0 || !additions.is_empty() {
                 return None;
             }
         }
-        if leaving.is_some() {
-            return Some((None, leaving));
+        if staying < row.replicas.len() {
+            return self.next_to_leave(row, None).map(|node| (None, Some(node)));
         }
         if staying > wanted {
             let rank = |from: &NodeId| (self.spread(row, None, Some(*from)), self.shares.load(*from), *from);
-            return Some((None, self.holders(row).max_by_key(rank)));
+            let removable = self.holders(row).filter(|from| self.allows(row, (None, Some(*from))));
+            return removable.max_by_key(rank).map(|from| (None, Some(from)));
         }
         let now = self.spread(row, None, None);
         self.best_move(group, row, |from, to| self.spread(row, Some(to), Some(from)) > now)
+    }
+
+    /// The number of replicas that each shard should have.
+    fn wanted(&self) -> usize {
+        let full = self.staying.iter().filter(|node| !self.is_witness(**node)).count();
+        let has_witness = full >= FULL_NODES_BESIDE_WITNESS_MIN && full < self.staying.len();
+        SHARD_REPLICAS.min(full + usize::from(has_witness))
+    }
+
+    /// The nodes that could fill a shard's missing place, each with the leaving node that it would replace.
+    fn additions(&self, row: &GroupRow) -> Vec<(NodeId, Option<NodeId>)> {
+        let addition = |to: NodeId| {
+            let leaving = self.next_to_leave(row, Some(to));
+            let is_free = row.replicas.len() < SHARD_REPLICAS && self.allows(row, (Some(to), None));
+            (leaving.is_some() || is_free).then_some((to, leaving))
+        };
+        self.candidates(row).filter_map(addition).collect()
+    }
+
+    /// The leaving node that can lose its replica when `add` gets one. A witness goes first, while it can release.
+    fn next_to_leave(&self, row: &GroupRow, add: Option<NodeId>) -> Option<NodeId> {
+        let leaving = row.nodes().filter(|node| self.leaves(*node) && self.allows(row, (add, Some(*node))));
+        leaving.min_by_key(|node| !self.is_witness(*node))
+    }
+
+    /// Whether a change of a shard keeps the rules for witnesses.
+    fn allows(&self, row: &GroupRow, (add, remove): Change) -> bool {
+        let after = row.nodes().filter(|node| Some(*node) != remove).chain(add);
+        let (witnesses, full): (Vec<NodeId>, Vec<NodeId>) = after.partition(|node| self.is_witness(*node));
+        // The witness may have the second copy of what an unreachable full node lacks, and a new one would not get it.
+        let are_reachable = !full.is_empty() && full.iter().all(|node| self.is_reachable(*node));
+        if add.is_some_and(|node| self.is_witness(node)) {
+            let staying = full.iter().filter(|node| !self.leaves(**node)).count();
+            return witnesses.len() == 1 && staying >= FULL_NODES_BESIDE_WITNESS_MIN && are_reachable;
+        }
+        match remove {
+            Some(node) if self.is_witness(node) => are_reachable,
+            Some(node) if !witnesses.is_empty() && !self.leaves(node) => {
+                are_reachable && self.is_reachable(node) && full.len() >= FULL_NODES_BESIDE_WITNESS_MIN
+            }
+            Some(node) if !witnesses.is_empty() && full.len() < FULL_NODES_BESIDE_WITNESS_MIN => {
+                // Down to one node: the quorum needs the witness until the dead full node is out.
+                are_reachable && !self.is_reachable(node) && witnesses.iter().all(|witness| self.leaves(*witness))
+            }
+            _ => true,
+        }
     }
 
     /// Moves one replica from a fuller node to an emptier one, when that balances them and costs no zone.
@@ -162,7 +213,10 @@ impl<'a> Planner<'a> {
         for (group, row) in input.groups.iter().filter(|(group, _)| !group.is_directory()) {
             let now = self.spread(row, None, None);
             let is_good = |from: NodeId, to: NodeId| {
-                self.spread(row, Some(to), Some(from)) >= now && self.shares.is_worth_moving(*group, from, to)
+                !self.is_witness(from)
+                    && !self.is_witness(to)
+                    && self.spread(row, Some(to), Some(from)) >= now
+                    && self.shares.is_worth_moving(*group, from, to)
             };
             let change = if input.settled.contains(group) { self.best_move(*group, row, is_good) } else { None };
             if let Some(change) = change {
@@ -175,6 +229,7 @@ impl<'a> Planner<'a> {
     /// Of the good moves that fit, the one with the best spread, from the fullest node to the emptiest.
     fn best_move(&self, group: GroupId, row: &GroupRow, is_good: impl Fn(NodeId, NodeId) -> bool) -> Option<Change> {
         let moves = self.candidates(row).flat_map(|to| self.holders(row).map(move |from| (from, to)));
+        let moves = moves.filter(|&(from, to)| self.allows(row, (Some(to), Some(from))));
         let best =
             moves.filter(|&(from, to)| is_good(from, to) && self.shares.fits(group, to)).max_by_key(|&(from, to)| {
                 let target = Reverse((self.shares.load_with(to, group), to));
@@ -187,7 +242,8 @@ impl<'a> Planner<'a> {
     fn spread(&self, row: &GroupRow, add: Option<NodeId>, remove: Option<NodeId>) -> Spread {
         let nodes = || self.holders(row).filter(move |node| Some(*node) != remove).chain(add);
         let zones = self.input.zones;
-        (zones.count(nodes()), nodes().any(|node| zones.is_preferred(node)))
+        let is_preferred = nodes().any(|node| zones.is_preferred(node) && !self.is_witness(node));
+        (zones.count(nodes()), is_preferred, nodes().all(|node| !self.is_witness(node)))
     }
 
     /// The nodes that could take a replica of this group, if they have the space.
@@ -213,6 +269,10 @@ impl<'a> Planner<'a> {
 
     fn leaves(&self, node: NodeId) -> bool {
         !self.staying.contains(&node)
+    }
+
+    fn is_witness(&self, node: NodeId) -> bool {
+        self.input.witnesses.contains(&node)
     }
 
     fn is_reachable(&self, node: NodeId) -> bool {

@@ -19,6 +19,7 @@ struct TestCluster {
     unreachable: BTreeSet<NodeId>,
     next_replica: u64,
     zones: Zones,
+    witnesses: BTreeSet<NodeId>,
     /// The size of each disk; without any, nothing is measured.
     disks: BTreeMap<NodeId, u64>,
     shard_bytes: BTreeMap<GroupId, u64>,
@@ -32,6 +33,7 @@ impl TestCluster {
             unreachable: BTreeSet::new(),
             next_replica: 1,
             zones: Zones::default(),
+            witnesses: BTreeSet::new(),
             disks: BTreeMap::new(),
             shard_bytes: BTreeMap::new(),
         };
@@ -79,20 +81,23 @@ impl TestCluster {
         let usage = BTreeMap::from_iter(self.disks.keys().map(|node| (*node, self.usage(*node))));
         let usage = (!usage.is_empty()).then_some(&usage);
         let (settled, reachable, holding) = (&settled, &reachable, &holding);
-        decide(PlacementInput { nodes, groups, settled, reachable, holding, zones, usage })
+        decide(PlacementInput { nodes, groups, settled, reachable, holding, zones, witnesses: &self.witnesses, usage })
     }
 
     fn usage(&self, node: NodeId) -> Usage {
         let mut shards = self.shard_bytes.clone();
         shards.retain(|group, _| self.groups[group].replica_on(node).is_some());
         let total_bytes = self.disks[&node];
-        Usage { total_bytes, free_bytes: total_bytes.saturating_sub(shards.values().sum()), shards }
+        let stored = shards.values().sum::<u64>() / if self.witnesses.contains(&node) { 50 } else { 1 };
+        Usage { total_bytes, free_bytes: total_bytes.saturating_sub(stored), shards }
     }
 
-    /// Nodes in the zones of these letters, which join one by one.
+    /// Nodes in the zones of these letters, which join one by one. A capital marks a witness.
     fn in_zones(layout: &str) -> Self {
         let mut cluster = TestCluster::one();
-        cluster.zones.names = (1..).map(NodeId).zip(layout.chars().map(String::from)).collect();
+        cluster.zones.names = (1..).map(NodeId).zip(layout.to_lowercase().chars().map(String::from)).collect();
+        let capitals = (1..).map(NodeId).zip(layout.chars()).filter(|(_, zone)| zone.is_ascii_uppercase());
+        cluster.witnesses = capitals.map(|(node, _)| node).collect();
         for _ in 1..layout.len() {
             cluster.join();
             cluster.settle();
@@ -133,6 +138,10 @@ impl TestCluster {
                     row.replicas.push(ReplicaPlace { replica, node });
                 }
                 row.revision += 1;
+                if !group.is_directory() && add.is_some_and(|node| self.witnesses.contains(&node)) {
+                    let witnesses = row.nodes().filter(|node| self.witnesses.contains(node)).count();
+                    assert_eq!((witnesses, row.replicas.len()), (1, SHARD_REPLICAS), "one witness, two full nodes");
+                }
                 let kept = row.nodes().filter(|node| before.contains(node)).count();
                 assert!(row.nodes().count() > 0 && kept + 1 >= before.len(), "more than one at a time");
                 if remove.is_some_and(|node| self.nodes[&node].state == NodeState::Active) {
@@ -177,7 +186,7 @@ impl TestCluster {
     }
 
     fn voters(&self, group: GroupId) -> usize {
-        voters(group, &self.groups[&group], &self.nodes, &self.zones).len()
+        voters(group, &self.groups[&group], &self.nodes, &self.zones, &self.witnesses).len()
     }
 }
 
@@ -245,7 +254,8 @@ fn nothing_is_given_to_who_does_not_answer_and_nothing_is_planned_for_a_group_in
     let (settled, reachable) = (BTreeSet::from([GroupId(5)]), BTreeSet::from([NodeId(1), two]));
     let (nodes, groups, holding) = (&cluster.nodes, &cluster.groups, &BTreeSet::new());
     let (settled, reachable, zones) = (&settled, &reachable, &cluster.zones);
-    let steps = plan(PlacementInput { nodes, groups, settled, reachable, holding, zones, usage: None }, 4);
+    let witnesses = &cluster.witnesses;
+    let steps = plan(PlacementInput { nodes, groups, settled, reachable, holding, zones, witnesses, usage: None }, 4);
     assert_eq!(steps, [Step::Place { group: GroupId(5), revision: 1, add: Some(two), remove: None }]);
 }
 
@@ -342,6 +352,66 @@ fn no_disk_is_filled_and_no_replica_is_dropped_for_lack_of_space() {
     assert_eq!(cluster.with_input(|_| true, waiting_for_room), BTreeMap::from([(NodeId(3), left)]));
     cluster.disks.insert(small, 1_000 * GIB);
     assert!(cluster.with_input(|_| true, waiting_for_room).is_empty());
+}
+
+#[test]
+fn a_witness_gets_a_shard_only_for_a_third_vote_or_another_zone() {
+    assert_eq!(TestCluster::in_zones("abC").counts(), [32, 32, 32]);
+    assert_eq!(TestCluster::in_zones("abCd").counts(), [32, 32, 0, 32]);
+    assert_eq!(TestCluster::in_zones("aaAa").counts(), [32, 32, 0, 32]);
+    assert_eq!(TestCluster::in_zones("abCD").counts(), [32, 32, 32, 0]);
+    assert_eq!(TestCluster::in_zones("aabbC").counts(), [16, 16, 16, 16, 32]);
+}
+
+#[test]
+fn a_witness_needs_room_for_rows_only() {
+    let mut cluster = TestCluster::in_zones("aab");
+    let witness = cluster.join();
+    cluster.witnesses.insert(witness);
+    cluster.measure(&[1_000, 1_000, 1_000, 20], 10 * GIB);
+    cluster.settle();
+    assert_eq!(cluster.counts()[2..], [32, 32]);
+}
+
+#[test]
+fn a_witness_is_replaced_or_removed_only_while_both_full_nodes_respond() {
+    for (layout, after) in [("abC", vec![32, 32, 0]), ("abCD", vec![32, 32, 0, 32])] {
+        let mut cluster = TestCluster::in_zones(layout);
+        cluster.unreachable.insert(NodeId(2));
+        cluster.set(NodeId(3), NodeState::Leaving);
+        assert_eq!(cluster.plan(4), []);
+        cluster.unreachable.clear();
+        cluster.settle();
+        assert_eq!((cluster.counts(), cluster.nodes[&NodeId(3)].state), (after, NodeState::Removed));
+    }
+}
+
+#[test]
+fn a_dead_full_node_is_replaced_while_the_witness_keeps_its_vote() {
+    let mut cluster = TestCluster::in_zones("abC");
+    cluster.unreachable.insert(NodeId(2));
+    let new = cluster.join();
+    cluster.settle();
+    assert_eq!(cluster.counts(), [32, 32, 32, 0]);
+    cluster.set(NodeId(2), NodeState::Leaving);
+    cluster.unreachable.insert(new);
+    assert_eq!(cluster.plan(4), [], "no shard is left with one full node");
+    cluster.unreachable.remove(&new);
+    cluster.settle();
+    assert_eq!(cluster.counts(), [32, 0, 32, 32]);
+}
+
+#[test]
+fn a_pair_with_a_witness_shrinks_to_one_node_in_the_order_that_keeps_the_quorum() {
+    for (is_dead, first) in [(false, 3), (true, 2)] {
+        let mut cluster = TestCluster::in_zones("abC");
+        cluster.unreachable.extend(is_dead.then_some(NodeId(2)));
+        cluster.set(NodeId(3), NodeState::Leaving);
+        cluster.set(NodeId(2), NodeState::Leaving);
+        assert!(matches!(cluster.plan(1)[..], [Step::Place { remove: Some(node), .. }] if node == NodeId(first)));
+        cluster.settle();
+        assert_eq!(cluster.counts(), [32, 0, 0]);
+    }
 }
 
 proptest! {

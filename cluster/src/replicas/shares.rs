@@ -1,10 +1,10 @@
 //! How much each node holds for the size of its disk, and whether a shard fits on it. Pure.
 
-use crate::limits::{GROWTH_ROOM_PERCENT, IMBALANCE_PERCENT_MIN, SHARD_WEIGHT_BYTES_MIN};
+use crate::limits::{GROWTH_ROOM_PERCENT, IMBALANCE_PERCENT_MIN, SHARD_WEIGHT_BYTES_MIN, WITNESS_ROOM_PERCENT};
 use model::directory::row::GroupRow;
 use model::{GroupId, NodeId};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use storage::limits::FREE_PERCENT_MIN;
 
 /// A node's measurement of its disk and its replicas.
@@ -16,15 +16,29 @@ pub struct Usage {
     pub shards: BTreeMap<GroupId, u64>,
 }
 
+impl Usage {
+    /// Whether a witness would still accept mail if it stored all bodies of its shards.
+    pub fn has_room_for_bodies(&self) -> bool {
+        let bodies: u128 = self.shards.values().copied().map(u128::from).sum();
+        self.has_room(bodies, bodies, GROWTH_ROOM_PERCENT)
+    }
+
+    fn has_room(&self, coming: u128, held: u128, growth_percent: u64) -> bool {
+        let reserve = u128::from(self.total_bytes) * u128::from(FREE_PERCENT_MIN);
+        u128::from(self.free_bytes) >= coming + (reserve + held * u128::from(growth_percent)) / 100
+    }
+}
+
 /// Whether `node` would stop accepting mail if it received `shards`. `false` if it is not measured.
 pub fn lacks_room(
     groups: &BTreeMap<GroupId, GroupRow>,
     usage: &BTreeMap<NodeId, Usage>,
+    witnesses: &BTreeSet<NodeId>,
     node: NodeId,
     shards: &[GroupId],
 ) -> bool {
     let Some((last, others)) = shards.split_last() else { return false };
-    let mut shares = Shares::new(groups, Some(usage));
+    let mut shares = Shares::new(groups, Some(usage), witnesses);
     others.iter().for_each(|shard| shares.add(node, *shard));
     usage.contains_key(&node) && !shares.barely_fits(*last, node)
 }
@@ -32,14 +46,19 @@ pub fn lacks_room(
 /// The shards of each node. Without measurements, all shards and all disks count alike.
 pub(super) struct Shares<'a> {
     usage: Option<&'a BTreeMap<NodeId, Usage>>,
+    witnesses: &'a BTreeSet<NodeId>,
     /// The largest measurement of each shard.
     sizes: BTreeMap<GroupId, u64>,
     held: BTreeMap<NodeId, Vec<GroupId>>,
 }
 
 impl<'a> Shares<'a> {
-    pub fn new(groups: &BTreeMap<GroupId, GroupRow>, usage: Option<&'a BTreeMap<NodeId, Usage>>) -> Self {
-        let mut shares = Shares { usage, sizes: BTreeMap::new(), held: BTreeMap::new() };
+    pub fn new(
+        groups: &BTreeMap<GroupId, GroupRow>,
+        usage: Option<&'a BTreeMap<NodeId, Usage>>,
+        witnesses: &'a BTreeSet<NodeId>,
+    ) -> Self {
+        let mut shares = Shares { usage, witnesses, sizes: BTreeMap::new(), held: BTreeMap::new() };
         for (group, row) in groups.iter().filter(|(group, _)| !group.is_directory()) {
             let measured = usage.into_iter().flatten().filter_map(|(_, usage)| usage.shards.get(group));
             shares.sizes.insert(*group, measured.copied().max().unwrap_or(0));
@@ -94,8 +113,8 @@ impl<'a> Shares<'a> {
             coming += self.size(group).saturating_sub(usage.shards.get(&group).copied().map_or(0, u128::from));
             held += self.size(group);
         }
-        let reserve = u128::from(usage.total_bytes) * u128::from(FREE_PERCENT_MIN);
-        u128::from(usage.free_bytes) >= coming + (reserve + held * u128::from(growth_percent)) / 100
+        let stored_percent = u128::from(if self.witnesses.contains(&node) { WITNESS_ROOM_PERCENT } else { 100 });
+        usage.has_room(coming * stored_percent / 100, held * stored_percent / 100, growth_percent)
     }
 
     fn load_plus(&self, node: NodeId, extra: u128) -> Option<u128> {
@@ -131,8 +150,10 @@ mod tests {
         let full = Usage { total_bytes: 2000, free_bytes: 800, shards: shards.map(|shard| (shard, 600)).into() };
         let empty = Usage { total_bytes: 1000, free_bytes: 1000, shards: BTreeMap::new() };
         let usage = BTreeMap::from([(source, full), (target, empty)]);
-        assert!(!lacks_room(&groups, &usage, target, &[GroupId(1)]));
-        assert!(lacks_room(&groups, &usage, target, &shards));
-        assert!(!lacks_room(&groups, &usage, NodeId(3), &shards), "not measured");
+        let none = BTreeSet::new();
+        assert!(!lacks_room(&groups, &usage, &none, target, &[GroupId(1)]));
+        assert!(lacks_room(&groups, &usage, &none, target, &shards));
+        assert!(!lacks_room(&groups, &usage, &none, NodeId(3), &shards), "not measured");
+        assert!(!lacks_room(&groups, &usage, &BTreeSet::from([target]), target, &shards), "rows only");
     }
 }

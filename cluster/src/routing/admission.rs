@@ -38,4 +38,16 @@ impl Router {
         (keeps_up(self.node, leader.context().log.durable_index()) && leader.is_quorum(keeps_up))
             || faults::planted(Fault::BlockedShardAppends)
     }
+
+    /// Whether `replica` leads, and has a quorum that keeps up only with a witness that lacks space.
+    pub fn needs_full_witness(&self, replica: &Replica) -> bool {
+        let full = self.vitals.full_witnesses();
+        if full.is_empty() || !replica.leads() {
+            return false;
+        }
+        let due = self.vitals.earlier(replica.context().group).applied;
+        let keeps_up = |node, durable: Option<u64>| durable >= due && !self.vitals.is_unresponsive(node);
+        replica.is_quorum(|node, durable| full.contains(&node) || keeps_up(node, durable))
+            && !replica.is_quorum(|node, durable| !full.contains(&node) && keeps_up(node, durable))
+    }
 }

@@ -26,6 +26,7 @@ mod server;
 #[cfg(test)]
 mod tests;
 mod view_cache;
+mod witnesses;
 
 pub use read_view::ReadView;
 

@@ -49,7 +49,11 @@ impl Router {
     async fn read_remote(&self, group: GroupId) -> Result<ReadView, ReadError> {
         let mut attempts = Attempts::new(Instant::now() + READ_TIMEOUT);
         loop {
-            if let Target::Remote(node) = self.target(group, &mut attempts).await {
+            let sources = match self.target(group, &mut attempts).await {
+                Target::Remote(target) => self.sources(group, target).await,
+                Target::Local(_) | Target::Unknown => Vec::new(),
+            };
+            for node in sources {
                 match self.open_view(node, group).await {
                     Ok(view) => {
                         self.leaders.remember(group, node);

@@ -28,6 +28,7 @@ impl Router {
             attempts = attempts.again(Instant::now() + READ_TIMEOUT);
             let target = self.target(group, &mut attempts).await;
             if let Target::Remote(node) = target {
+                let node = self.sources(group, node).await.first().copied().unwrap_or(node);
                 let heard = self.hear(node, group, &notices).await;
                 tracing::debug!(node = node.0, %group, ?heard, "remote watch ended");
                 self.leaders.forget(group);

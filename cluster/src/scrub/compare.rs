@@ -52,13 +52,16 @@ pub async fn compare(context: &NodeContext, group: GroupId) -> Result<Verdict, S
         if let Checksum::Done(at, hash) = checksum
             && at == index
         {
-            hashes.push(hash);
-            if is_majority(hashes.iter().filter(|other| **other == hash).count(), desired.voters.len()) {
-                return Ok(if hash == own { Verdict::Agreed } else { Verdict::Outvoted(node) });
+            hashes.push((node, hash));
+            let agreeing: Vec<NodeId> = hashes.iter().filter(|(_, other)| *other == hash).map(|(at, _)| *at).collect();
+            if is_majority(agreeing.len(), desired.voters.len()) {
+                // A full node has the bodies too.
+                let source = agreeing.into_iter().rfind(|at| !rows.is_witness(*at)).unwrap_or(node);
+                return Ok(if hash == own { Verdict::Agreed } else { Verdict::Outvoted(source) });
             }
         }
     }
-    let differs = hashes.iter().any(|hash| *hash != own);
+    let differs = hashes.iter().any(|(_, hash)| *hash != own);
     if differs { Ok(Verdict::Disputed) } else { Err("too few replicas responded".into()) }
 }
 

@@ -5,11 +5,13 @@
 //! ```text
 //! pass (schedule, bodies)  →  compare (rows, by checksum)  →  replace (one shard, while the node runs)
 //! rebuild (the whole database, across a restart)           →  replace
+//! promote (a witness becomes a full node)                  →  rebuild
 //! rpc (requests to other nodes), service (their handling)
 //! ```
 
 mod compare;
 mod pass;
+mod promote;
 mod rebuild;
 mod replace;
 mod rpc;

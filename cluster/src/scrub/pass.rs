@@ -117,7 +117,9 @@ impl Pass<'_> {
             progress.groups_done += 1;
             progress.position = Some((GroupId(group.0 + 1), Vec::new()));
         }
-        self.foreign_files().await;
+        if !context.store.is_witness() {
+            self.foreign_files().await;
+        }
         // Messages that were reported as lost may have been deleted since.
         let lost = context.store.bodies().missing().into_iter().collect();
         if let Err(error) = context.body_repair.repair(&context.transport, lost).await {

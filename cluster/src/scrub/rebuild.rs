@@ -9,13 +9,13 @@ use crate::files::{self, FileError, Files};
 use crate::handle::Cluster;
 use crate::identity::Identity;
 use crate::limits::{DAMAGE_CHECK_INTERVAL, QUESTION_TIMEOUT, REBUILD_SPACE_PERCENT};
-use crate::members::load_peers;
+use crate::members::{load_peers, load_witnesses};
 use crate::quorum::is_majority;
 use crate::runtime::{beat, blocking, blocking_with};
 use crate::scrub_state::ScrubProgress;
 use futures::future::join_all;
 use model::{GroupId, NodeId, UnixMillis};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::{fmt, io};
 use storage::disk::ensure_unlinked;
@@ -23,6 +23,15 @@ use storage::{ClosedStore, OpenError};
 
 /// Exists from a node's decision to rebuild itself until its data is set aside.
 const MARKER: &str = "rebuild";
+/// The marker's content if a witness is to become a full node.
+const PROMOTE: &[u8] = b"promote";
+
+/// The mode of a node after its rebuild.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Outcome {
+    Unchanged,
+    Promoted,
+}
 
 /// What the operator of a node with a damaged database can do.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -97,6 +106,11 @@ impl Rebuild {
         data.join(files::path(MARKER)).exists()
     }
 
+    /// Whether the scheduled rebuild makes a witness a full node.
+    pub fn is_promotion(data: &Path) -> bool {
+        std::fs::read(data.join(files::path(MARKER))).is_ok_and(|content| content == PROMOTE)
+    }
+
     /// Locks the data directory and checks that the node can be rebuilt. Changes nothing.
     pub fn prepare(data: &Path) -> Result<Self, RebuildError> {
         let store = ClosedStore::lock(data)?;
@@ -107,9 +121,21 @@ impl Rebuild {
         }
     }
 
+    /// Whether this is a full node whose only peers are one full node and witnesses, as far as it last knew.
+    pub fn relies_on_one_full_node(&self) -> Result<bool, RebuildError> {
+        let files = Files::open(self.store.disk())?;
+        let (nodes, witnesses) = (load_peers(&files)?, load_witnesses(&files)?);
+        let full = nodes.keys().filter(|node| !witnesses.contains(*node)).count();
+        // The peers include this node.
+        Ok(full <= 2 && !self.data.join(storage::WITNESS_FILE).exists())
+    }
+
     /// Sets the node's data aside, and returns where it is now.
     pub fn set_aside(self, now: UnixMillis) -> Result<PathBuf, RebuildError> {
         let (directory, disk) = (self.store.set_aside(&self.identity)?, self.store.disk());
+        if Files::open(self.store.disk())?.read(MARKER)?.as_deref() == Some(PROMOTE) {
+            self.store.cease_witness()?;
+        }
         ensure_unlinked(&*disk, &files::path(MARKER))?;
         // The findings were about the old data. This also syncs the marker's directory.
         ScrubProgress { started_at: now, ..ScrubProgress::default() }.save(&Files::open(disk)?)?;
@@ -119,13 +145,20 @@ impl Rebuild {
 
 impl Cluster {
     /// Waits until the database is damaged and the node can safely be rebuilt, and schedules that for the next start.
-    /// Returns the damage. The caller stops the node.
+    /// Returns the damage. The caller stops the node. The data directory of a promoted node counts as damaged if it
+    /// is a copy from its time as a witness.
     pub async fn rebuild_scheduled(&self) -> String {
         let (context, mut logged, mut stored_bytes) = (self.context(), None, None);
         loop {
             beat(DAMAGE_CHECK_INTERVAL).await;
-            let Some(damage) = context.store.database_damage() else { continue };
-            let Err(obstacle) = schedule(context, &mut stored_bytes).await else { return damage };
+            let (damage, outcome) = match context.store.database_damage() {
+                _ if is_listed_as_full(context) => {
+                    ("the data directory is from before this node's promotion".to_owned(), Outcome::Promoted)
+                }
+                Some(damage) => (damage, Outcome::Unchanged),
+                None => continue,
+            };
+            let Err(obstacle) = schedule(context, outcome, &mut stored_bytes).await else { return damage };
             let obstacle = obstacle.to_string();
             if logged.as_ref() != Some(&obstacle) {
                 let remedy = Remedy::for_nodes(context.transport.peers().len() + 1);
@@ -136,15 +169,36 @@ impl Cluster {
     }
 }
 
-/// A node reports its own damage before it asks, so two damaged nodes never count on each other.
-async fn schedule(context: &NodeContext, stored_bytes: &mut Option<u64>) -> io::Result<()> {
+/// Whether this is a witness that the directory takes for a full node.
+fn is_listed_as_full(context: &NodeContext) -> bool {
+    context.store.is_witness()
+        && context.directory.last_rows().is_some_and(|rows| {
+            let own = rows.nodes.get(&context.node);
+            own.is_some_and(|row| row.facts.key == context.facts.key) && !rows.is_witness(context.node)
+        })
+}
+
+/// Checks that the other nodes can replace every local replica. A node reports its own damage before it asks, so two
+/// damaged nodes never count on each other.
+pub(super) async fn check_peers(context: &NodeContext) -> io::Result<()> {
     let asked = context.transport.peers().into_iter().map(|peer| async move {
         (peer.node, call(context, peer.node, &Request::SoundGroups, QUESTION_TIMEOUT).await.unwrap_or_default())
     });
     let peers: BTreeMap<NodeId, SoundGroups> = join_all(asked).await.into_iter().collect();
-    if let Some(group) = context.replicas.ids().await.into_keys().find(|group| !has_sound_majority(&peers, *group)) {
-        return Err(io::Error::other(format!("{group} has no sound majority on other nodes")));
+    let rows = context.directory.last_rows().unwrap_or_default();
+    for group in context.replicas.ids().await.into_keys() {
+        if !has_sound_majority(&peers, group) {
+            return Err(io::Error::other(format!("{group} has no sound majority on other nodes")));
+        }
+        if !has_sound_full_node(&peers, &rows.witnesses, group) {
+            return Err(io::Error::other(format!("{group} has no sound replica on another full node")));
+        }
     }
+    Ok(())
+}
+
+async fn schedule(context: &NodeContext, outcome: Outcome, stored_bytes: &mut Option<u64>) -> io::Result<()> {
+    check_peers(context).await?;
     let stored = match *stored_bytes {
         Some(bytes) => bytes,
         None => *stored_bytes.insert(blocking_with(&context.store, |store| store.stored_bytes()).await?),
@@ -153,8 +207,19 @@ async fn schedule(context: &NodeContext, stored_bytes: &mut Option<u64>) -> io::
     if status.full || status.space.is_some_and(|space| space.free < stored / 100 * REBUILD_SPACE_PERCENT) {
         return Err(io::Error::other("the disk has no room for a second copy of the data"));
     }
+    write_marker(context, outcome).await
+}
+
+/// Schedules the rebuild for the next start.
+pub(super) async fn write_marker(context: &NodeContext, outcome: Outcome) -> io::Result<()> {
     let disk = context.store.disk();
-    blocking(move || Files::open(disk)?.write(MARKER, &[])).await?.map_err(io::Error::other)
+    let content: &[u8] = if outcome == Outcome::Promoted { PROMOTE } else { &[] };
+    blocking(move || Files::open(disk)?.write(MARKER, content)).await?.map_err(io::Error::other)
+}
+
+/// A witness counts for the majority, but has no older bodies.
+fn has_sound_full_node(peers: &BTreeMap<NodeId, SoundGroups>, witnesses: &BTreeSet<NodeId>, group: GroupId) -> bool {
+    peers.iter().any(|(node, sound)| sound.contains_key(&group) && !witnesses.contains(node))
 }
 
 fn has_sound_majority(peers: &BTreeMap<NodeId, SoundGroups>, group: GroupId) -> bool {

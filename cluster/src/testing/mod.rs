@@ -32,7 +32,13 @@ pub async fn reopen_store(data: &Path) -> Store {
 
 fn try_open(data: &Path) -> Result<Store, OpenError> {
     let decode = Arc::new(crate::decode_record);
-    Store::open(Options { data: data.to_path_buf(), decode, progress: Box::new(|_, _| ()), block_cache_bytes: None })
+    Store::open(Options {
+        data: data.to_path_buf(),
+        decode,
+        progress: Box::new(|_, _| ()),
+        block_cache_bytes: None,
+        witness: false,
+    })
 }
 
 /// The key of a row that this crate does not read.

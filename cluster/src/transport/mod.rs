@@ -95,6 +95,7 @@ pub struct TransportOptions {
 pub struct Transport {
     node: NodeId,
     backend: Backend,
+    witnesses: Arc<Mutex<BTreeSet<NodeId>>>,
 }
 
 #[derive(Clone)]
@@ -109,7 +110,7 @@ impl Transport {
         let TransportOptions { bind, socket, authority, node, handler, network } = options;
         if let Some(network) = network {
             let port = network.bind(bind, node, authority.node_key_hash(), handler)?;
-            return Ok(Transport { node, backend: Backend::Custom(port) });
+            return Ok(Transport { node, backend: Backend::Custom(port), witnesses: Arc::default() });
         }
         let server = settings::server(&authority)?;
         let socket = socket.map_or_else(|| UdpSocket::bind(bind), Ok);
@@ -134,7 +135,7 @@ impl Transport {
         });
         quic.clone().spawn(accept::run(quic.clone()));
         quic.clone().spawn(renew(quic.authority.clone()));
-        Ok(Transport { node, backend: Backend::Quic(quic) })
+        Ok(Transport { node, backend: Backend::Quic(quic), witnesses: Arc::default() })
     }
 
     /// The address of the cluster port.
@@ -235,6 +236,16 @@ impl Transport {
             Backend::Quic(quic) => quic.peer_table.lock().set(peers),
             Backend::Custom(port) => port.set_peers(peers),
         }
+    }
+
+    /// Sets the nodes that the directory lists as witnesses.
+    pub fn set_witnesses(&self, witnesses: BTreeSet<NodeId>) {
+        *self.witnesses.lock() = witnesses;
+    }
+
+    /// Whether a node is known to be a witness, which lacks most bodies.
+    pub fn is_witness(&self, node: NodeId) -> bool {
+        self.witnesses.lock().contains(&node)
     }
 
     /// Sends a request to a peer and waits for its response. Dropping the future leaves the outcome unknown.

@@ -60,6 +60,8 @@ pub enum Service {
     Usage = 28,
     /// A call: a pulse, or the repetition of a `History` call by its fingerprint. Nodes before format 19 refuse it.
     Rest = 29,
+    /// A call of a witness: up to which log index are the node's files synced? Nodes before format 19 refuse it.
+    Confirm = 30,
 }
 
 /// A connection of its own per peer, with its own congestion control.
@@ -72,7 +74,7 @@ pub enum Lane {
 }
 
 impl Service {
-    const ALL: [Service; 28] = [
+    const ALL: [Service; 29] = [
         Service::Vote,
         Service::PreVote,
         Service::Append,
@@ -101,6 +103,7 @@ impl Service {
         Service::Delegate,
         Service::Usage,
         Service::Rest,
+        Service::Confirm,
     ];
 
     /// The service of a number on the wire.
@@ -136,7 +139,7 @@ mod tests {
     #[test]
     fn numbers_name_one_service_each_and_others_none() {
         let known: Vec<u8> = (0..=u8::MAX).filter(|number| Service::of_number(*number).is_some()).collect();
-        assert_eq!(known, (1..=29).filter(|number| *number != 14).collect::<Vec<u8>>());
+        assert_eq!(known, (1..=30).filter(|number| *number != 14).collect::<Vec<u8>>());
         assert!(known.iter().all(|number| Service::of_number(*number).map(|service| service as u8) == Some(*number)));
     }
 

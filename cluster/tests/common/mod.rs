@@ -29,6 +29,7 @@ pub fn open_store(data: &Path) -> Store {
             decode,
             progress: Box::new(|_, _| ()),
             block_cache_bytes: None,
+            witness: false,
         }) {
             Err(_) if Instant::now() < late => std::thread::yield_now(),
             opened => return opened.unwrap(),

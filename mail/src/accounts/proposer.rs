@@ -136,7 +136,9 @@ fn refused(refusal: Refusal) -> StoreError {
         // The account is being indexed.
         Refusal::Outdated => StoreError::Unavailable,
         // Said by the directory alone, about nodes.
-        Refusal::WrongGroup | Refusal::Expired | Refusal::Used => StoreError::Internal,
+        Refusal::WrongGroup | Refusal::Expired | Refusal::Used | Refusal::FullNodes | Refusal::OtherRole => {
+            StoreError::Internal
+        }
     }
 }
 

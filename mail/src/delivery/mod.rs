@@ -363,6 +363,10 @@ impl Delivery {
         if self.cluster.disk().writes_hang || self.cluster.has_unknown_peers() {
             return Err(unavailable());
         }
+        if self.cluster.is_witness_full() {
+            let text = "A server is away and the disk of the witness is full, try again later";
+            return Err(Reply::new(452, EnhancedCode::new(4, 3, 1), text));
+        }
         let lost = self.cluster.lost_quorums();
         let is_any_left = lost.is_empty() || GroupId::shards().any(|shard| !lost.contains_key(&shard));
         if is_any_left { Ok(()) } else { Err(no_quorum()) }

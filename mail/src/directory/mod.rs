@@ -255,12 +255,12 @@ impl Directory {
         self.shared.is_local.get(self.state(), normalised, read)
     }
 
-    /// The host names of all nodes that have ever been members; some may be empty.
+    /// The host names of all full nodes that have ever been members; some may be empty.
     ///
     /// # Errors
     /// When the rows cannot be read.
     pub fn hostnames(&self) -> Result<Arc<[String]>, ReadError> {
-        let read = || Ok(self.with_rows(view::nodes)?.into_values().map(|row| row.facts.hostname).collect());
+        let read = || Ok(self.with_rows(view::full_nodes)?.into_values().map(|row| row.facts.hostname).collect());
         self.shared.hostnames.get(self.state(), "", read)
     }
 

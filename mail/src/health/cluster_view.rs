@@ -14,6 +14,8 @@ pub(super) struct ClusterView<'a> {
     pub here: NodeId,
     /// Every node that ever was.
     pub nodes: &'a BTreeMap<NodeId, NodeRow>,
+    /// Those of them that are witnesses.
+    pub witnesses: &'a BTreeSet<NodeId>,
     /// Where replicas shall be.
     pub groups: &'a BTreeMap<GroupId, GroupRow>,
     /// What the nodes that answer said.
@@ -34,6 +36,20 @@ impl ClusterView<'_> {
         let told = self.reports.values().flat_map(|report| report.status.groups.iter().map(|group| group.group));
         let all: BTreeSet<GroupId> = self.groups.keys().copied().chain(told).collect();
         all.into_iter().map(|group| self.shard(group)).collect()
+    }
+
+    /// As [`Self::shards`], but a voter counts as stopped while its node has not created it, or has replaced it.
+    pub fn running_shards(&self) -> Vec<ShardItem> {
+        let mut shards = self.shards();
+        for ShardItem { shard, replicas, .. } in &mut shards {
+            for node in self.reports.keys() {
+                if matches!(cluster::obstacle(self.reports, GroupId(*shard), *node), Some(Obstacle::Stopped)) {
+                    let name = self.name(*node);
+                    replicas.iter_mut().filter(|at| at.voter && at.node == name).for_each(|at| at.stopped = true);
+                }
+            }
+        }
+        shards
     }
 
     /// Where the members of a group differ from its placement. The directory has permanent learners.
@@ -62,6 +78,7 @@ impl ClusterView<'_> {
             name: row.facts.name.clone(),
             hostname: row.facts.hostname.clone(),
             zone: None,
+            witness: self.witnesses.contains(&node),
             address: row.facts.address.clone(),
             version: row.facts.version.clone(),
             format: row.facts.format,
@@ -95,6 +112,7 @@ impl ClusterView<'_> {
         let replica = |node: NodeId, voter| ReplicaItem {
             node: self.name(node),
             voter,
+            witness: self.witnesses.contains(&node),
             reachable: self.reports.contains_key(&node),
             stopped: self.has_stopped(group, node),
             obstacle: self.obstacle(group, node),
@@ -170,6 +188,7 @@ mod tests {
     use model::directory::row::{NodeFacts, ReplicaPlace};
 
     const GROUP: GroupId = GroupId(7);
+    static NONE: BTreeSet<NodeId> = BTreeSet::new();
 
     fn rows() -> (BTreeMap<NodeId, NodeRow>, BTreeMap<GroupId, GroupRow>) {
         let row = |name: &str, state| NodeRow { facts: NodeFacts { name: name.into(), ..NodeFacts::default() }, state };
@@ -215,7 +234,7 @@ mod tests {
 
     fn picture(reports: &BTreeMap<NodeId, NodeReport>) -> (Vec<NodeItem>, Vec<ShardItem>) {
         let (nodes, groups) = rows();
-        let picture = ClusterView { here: NodeId(1), nodes: &nodes, groups: &groups, reports };
+        let picture = ClusterView { here: NodeId(1), nodes: &nodes, witnesses: &NONE, groups: &groups, reports };
         (picture.nodes(), picture.shards())
     }
 
@@ -224,8 +243,36 @@ mod tests {
         let (nodes, mut groups) = rows();
         groups.values_mut().for_each(|row| row.replicas.retain(|place| place.node != NodeId(2)));
         let reports = BTreeMap::from([report(1, Role::Leader, 5, Some(1), 9)]);
-        let moves = ClusterView { here: NodeId(1), nodes: &nodes, groups: &groups, reports: &reports }.moves();
+        let moves =
+            ClusterView { here: NodeId(1), nodes: &nodes, witnesses: &NONE, groups: &groups, reports: &reports }
+                .moves();
         assert_eq!(moves, [MoveItem { shard: 7, from: Some("b".into()), to: Some("a".into()) }]);
+    }
+
+    #[test]
+    fn a_voter_that_its_node_has_replaced_is_not_running() {
+        let (nodes, groups) = rows();
+        let mut reports =
+            BTreeMap::from([report(1, Role::Leader, 5, Some(1), 9), report(2, Role::Follower, 5, Some(1), 0)]);
+        reports.get_mut(&NodeId(2)).unwrap().status.groups[0].replica = 99;
+        let view = ClusterView { here: NodeId(1), nodes: &nodes, witnesses: &NONE, groups: &groups, reports: &reports };
+        assert_eq!([view.shards(), view.running_shards()].map(|shards| shards[0].replicas[1].stopped), [false, true]);
+    }
+
+    #[test]
+    fn a_witness_without_room_is_no_reserve() {
+        let (nodes, groups) = rows();
+        let mut reports =
+            BTreeMap::from([report(1, Role::Leader, 5, Some(1), 9), report(2, Role::Follower, 5, Some(1), 9)]);
+        let witness = Some(cluster::WitnessReport::default());
+        let mut health = cluster::NodeHealth { witness, ..cluster::NodeHealth::default() };
+        health.disk.condition = DiskCondition::NearlyFull;
+        reports.get_mut(&NodeId(2)).unwrap().health = Some(health);
+        let witnesses = &BTreeSet::from([NodeId(2)]);
+        let view = ClusterView { here: NodeId(1), nodes: &nodes, witnesses, groups: &groups, reports: &reports };
+        assert_eq!(Vec::from_iter(view.nodes().iter().map(|node| node.witness)), [false, true, false]);
+        let replica = view.shards()[0].replicas[1].clone();
+        assert_eq!((replica.witness, replica.obstacle), (true, Some(ReplicaObstacle::Disk)));
     }
 
     #[test]
@@ -252,7 +299,8 @@ mod tests {
         let failed = || Role::Rebuilding { reason: reason.to_owned(), attempt: 3 };
         let reports = BTreeMap::from([report(1, failed(), 5, None, 97), report(2, failed(), 5, None, 97)]);
         let (nodes, groups) = rows();
-        let picture = ClusterView { here: NodeId(1), nodes: &nodes, groups: &groups, reports: &reports };
+        let picture =
+            ClusterView { here: NodeId(1), nodes: &nodes, witnesses: &NONE, groups: &groups, reports: &reports };
         let line = "shard 7 has stopped on b and will be retried: entry 7: no space; on b: mailnode shard repair 7";
         assert_eq!(details(&picture), [line]);
         let stopped: Vec<_> = picture.shards()[0].replicas.iter().map(|at| (at.node.clone(), at.stopped)).collect();
@@ -265,7 +313,8 @@ mod tests {
             BTreeMap::from([report(1, Role::Leader, 5, Some(1), 9), report(2, Role::Follower, 5, None, 9)]);
         reports.values_mut().for_each(|report| report.deferred_names = BTreeMap::from([(GROUP, 4)]));
         let (nodes, groups) = rows();
-        let picture = ClusterView { here: NodeId(1), nodes: &nodes, groups: &groups, reports: &reports };
+        let picture =
+            ClusterView { here: NodeId(1), nodes: &nodes, witnesses: &NONE, groups: &groups, reports: &reports };
         let line = "shard 7: 4 message files could not be created or removed on b; on b: mailnode shard repair 7";
         assert_eq!(details(&picture), [line]);
     }

@@ -2,6 +2,7 @@
 
 use super::Level::{Critical, Notice, Warning};
 use super::quorum::remedy;
+use super::witness::is_one_of_pair;
 use super::{Finding, Kind};
 use faults::Fault;
 use mail_api::admin::{Health, HealthState, NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle, ShardItem};
@@ -12,8 +13,9 @@ const NAMED_MAX: usize = 20;
 
 /// Whether writes work and what can be lost, the most important sentence first; at least one.
 pub fn outlook(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
-    let mut said =
-        Vec::from_iter(quorum_loss(shards).into_iter().flat_map(|loss| [Some(loss.text), loss.remedy]).flatten());
+    let mut said = Vec::from_iter(
+        quorum_loss(nodes, shards).into_iter().flat_map(|loss| [Some(loss.text), loss.remedy]).flatten(),
+    );
     said.extend(stall(shards).map(|stall| stall.text));
     let has_quorum = said.is_empty();
     let leaderless: Vec<u32> =
@@ -56,7 +58,7 @@ pub fn health(nodes: &[NodeItem], shards: &[ShardItem]) -> Health {
 
 /// What is wrong with quorums, members and the progress of replicas.
 pub(super) fn findings(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Finding> {
-    let mut found = Vec::from_iter(quorum_loss(shards).into_iter().chain(stall(shards)));
+    let mut found = Vec::from_iter(quorum_loss(nodes, shards).into_iter().chain(stall(shards)));
     // With fewer than three voters there never was a margin.
     let tight = shards.iter().filter(|shard| margin(shard) == Some(0) && voters(shard).count() >= 3).count();
     if found.is_empty() && tight > 0 {
@@ -68,12 +70,13 @@ pub(super) fn findings(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Finding>
     found
 }
 
-fn quorum_loss(shards: &[ShardItem]) -> Option<Finding> {
+fn quorum_loss(nodes: &[NodeItem], shards: &[ShardItem]) -> Option<Finding> {
     let lost = Vec::from_iter(shards.iter().filter(|shard| !has_quorum(shard)));
     let place = groups(lost.iter().map(|shard| shard.shard));
     let text = format!("quorum lost on {place}: writes are blocked until {} again", come_back(&lost));
     let away = away(&lost);
-    let remedy = (!away.is_empty()).then(|| remedy(&one_of(&away, "and")));
+    let is_witness = nodes.iter().any(|node| node.here && node.witness);
+    let remedy = (!away.is_empty()).then(|| remedy(&one_of(&away, "and"), is_witness));
     let finding = Finding::new(Kind::NoQuorum, Critical, "", text).counting(lost.len() as u64);
     (!lost.is_empty()).then_some(Finding { remedy, ..finding })
 }
@@ -221,8 +224,9 @@ fn away<'a>(lost: &[&'a ShardItem]) -> Vec<&'a str> {
 fn membership(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Finding> {
     let mut said = Vec::new();
     for NodeItem { name, address, .. } in nodes.iter().filter(|node| !node.reachable) {
+        let first = if is_one_of_pair(nodes, name) { ", join another full node, then" } else { "" };
         let remedy = format!(
-            "start it and let UDP pass to {address}, or if it is permanently lost: mailnode node remove {name}"
+            "start it and let UDP pass to {address}, or if it is permanently lost{first}: mailnode node remove {name}"
         );
         said.push(Finding::new(Kind::NodeDown, Warning, name, format!("{name} is unreachable")).remedy(remedy));
     }
@@ -236,7 +240,11 @@ fn membership(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Finding> {
             NodeStanding::Leaving => {
                 let left = member_of(node, shards) as u64;
                 let detail = format!("{name} is leaving: {left} groups to move");
-                said.push(Finding::new(Kind::Leaving, Notice, name, detail).counting(left));
+                let finding = Finding::new(Kind::Leaving, Notice, name, detail).counting(left);
+                let remedy = "a witness leaves once every full node has its newest mail: start, replace or remove any \
+                              that is unreachable; if no groups are left to move and the full nodes have caught up, \
+                              stop the witness";
+                said.push(if node.witness { finding.remedy(remedy) } else { finding });
             }
         }
     }

@@ -18,6 +18,7 @@ mod readiness;
 mod records;
 mod removal;
 mod streaks;
+pub mod witness;
 pub mod zones;
 
 pub use check::{bounded, is_disk_hung};

@@ -36,7 +36,7 @@ pub(super) fn judge(view: &ClusterView, node: NodeId, now: UnixMillis) -> Findin
     }
     if let Some(health) = report.and_then(|report| report.health.as_ref()) {
         findings.found.extend(disk_fault(name, &health.disk));
-        findings.found.extend(disk_space(name, &health.disk));
+        findings.found.extend(disk_space(name, &health.disk, view.witnesses.contains(&node)));
         findings.found.extend(unknown_peers(name, &health.unknown_peers));
         findings.found.extend(fences(view, name, &health.history));
         findings.found.extend(incidents(name, &health.history, now));
@@ -87,11 +87,14 @@ pub(super) fn lacks_space(disk: &DiskReport) -> bool {
     }
 }
 
-fn disk_space(name: &str, disk: &DiskReport) -> Option<Finding> {
+fn disk_space(name: &str, disk: &DiskReport, is_witness: bool) -> Option<Finding> {
     let space = disk.space?;
     let free = free_space(space);
     let (level, state) = match disk.condition {
         DiskCondition::Full => (Critical, "full, and all writes are rejected there"),
+        _ if lacks_space(disk) && is_witness => {
+            (Critical, "nearly full, so the full nodes defer new mail whenever they need this witness")
+        }
         _ if lacks_space(disk) => (Critical, "nearly full, and new mail is rejected there"),
         _ if free.severity == Severity::Ok => return None,
         _ => (Warning, "filling up"),
@@ -219,6 +222,14 @@ mod tests {
         assert_eq!(incidents("c", &history, 5 + INCIDENT_SHOWN_MS).count(), 0);
         history.fenced.insert(GroupId(3), Fence::Diverged);
         assert_eq!(incidents("c", &history, 9).count(), 0);
+    }
+
+    #[test]
+    fn a_witness_without_space_makes_the_full_nodes_defer() {
+        let space = Some(Space { free: 1, total: 1_000, files_free: 0, files: 0 });
+        let disk = DiskReport { condition: DiskCondition::NearlyFull, space, ..DiskReport::default() };
+        let text = |is_witness| disk_space("w", &disk, is_witness).unwrap().text;
+        assert!(text(true).contains("the full nodes defer") && text(false).contains("rejected there"));
     }
 
     #[test]

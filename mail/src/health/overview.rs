@@ -1,7 +1,7 @@
 //! Polls every node for its report and judges them. Needs no quorum, and waits for no node's disk.
 
 use super::cluster_view::ClusterView;
-use super::{Findings, Kind, Level, fault_tolerance, nodes, zones};
+use super::{Findings, Kind, Level, fault_tolerance, nodes, witness, zones};
 use cluster::Cluster;
 use mail_api::admin::{AdminError, DiskSpace, Health, MoveItem, NodeItem, ShardItem, ZoneItem};
 use model::NodeId;
@@ -21,6 +21,8 @@ pub struct ClusterOverview {
     pub disks: BTreeMap<String, DiskSpace>,
     /// The most urgent first.
     pub findings: Findings,
+    /// See [`Cluster::is_witness_full`].
+    pub is_witness_full: bool,
 }
 
 impl ClusterOverview {
@@ -31,7 +33,13 @@ impl ClusterOverview {
     pub async fn poll(cluster: &Cluster) -> Result<ClusterOverview, AdminError> {
         let (rows, reports) = futures::join!(cluster.directory_rows(), cluster.overview());
         let rows = rows.ok_or_else(|| AdminError::unavailable("the directory cannot be read"))?;
-        let view = ClusterView { here: cluster.node(), nodes: &rows.nodes, groups: &rows.groups, reports: &reports };
+        let view = ClusterView {
+            here: cluster.node(),
+            nodes: &rows.nodes,
+            witnesses: &rows.witnesses,
+            groups: &rows.groups,
+            reports: &reports,
+        };
         let nodes = view.nodes();
         let in_zone = |node: NodeItem| NodeItem { zone: rows.zones.name(NodeId(node.id)).map(str::to_owned), ..node };
         let nodes = Vec::from_iter(nodes.into_iter().map(in_zone));
@@ -43,29 +51,43 @@ impl ClusterOverview {
             findings.found.extend(zones::finding(&zones));
         }
         findings.found.extend(zones::unknown_leader_zone(&nodes, rows.zones.preferred.as_deref()));
+        findings.found.extend(witness::hint(&nodes));
         // Lagging or slow replicas often still commit; it is certain only once a leader refuses.
         if cluster.groups().any(|group| cluster.is_blocked(group)) {
             let stalls = findings.found.iter_mut().filter(|finding| finding.kind == Kind::Stalled);
             stalls.for_each(|stall| stall.level = Level::Critical);
         }
+        let is_witness_full = cluster.is_witness_full();
         let mut disks = BTreeMap::new();
         for node in &nodes {
             let id = NodeId(node.id);
+            let health = reports.get(&id).and_then(|report| report.health.as_ref());
+            if node.witness {
+                let report = health.and_then(|health| health.witness);
+                let defers = is_witness_full && health.is_some_and(|health| nodes::lacks_space(&health.disk));
+                findings.found.extend(witness::one_full_copy(node, report, &view.running_shards(), defers));
+            }
             findings.merge(nodes::judge(&view, id, cluster.clock().now()));
-            if let Some(health) = reports.get(&id).and_then(|report| report.health.as_ref())
+            if let Some(health) = health
                 && let Some(space) = health.disk.space
             {
                 let full = nodes::lacks_space(&health.disk);
                 disks.insert(node.name.clone(), DiskSpace { free_bytes: space.free, total_bytes: space.total, full });
             }
         }
-        Ok(ClusterOverview { nodes, shards, zones, moves: view.moves(), disks, findings })
+        Ok(ClusterOverview { nodes, shards, zones, moves: view.moves(), disks, findings, is_witness_full })
     }
 
     /// What the cluster can lose.
     pub fn health(&self) -> Health {
         let deferring = self.findings.found.iter().filter(|finding| finding.defers_mail());
-        let deferring = BTreeSet::from_iter(deferring.map(|finding| finding.subject.clone()));
+        let mut deferring = BTreeSet::from_iter(deferring.map(|finding| finding.subject.clone()));
+        // A witness takes no mail itself. Its full disk makes the others defer, but only while they need it.
+        deferring.retain(|name| !self.nodes.iter().any(|node| node.witness && node.name == *name));
+        if self.is_witness_full {
+            let serving = self.nodes.iter().filter(|node| node.reachable && !node.witness);
+            deferring.extend(serving.map(|node| node.name.clone()));
+        }
         Health { deferring: Vec::from_iter(deferring), ..fault_tolerance::health(&self.nodes, &self.shards) }
     }
 

@@ -33,6 +33,9 @@ pub enum Obstacle {
     /// A required milter is down.
     #[error("a milter does not answer")]
     Milter,
+    /// See [`Cluster::is_witness_full`].
+    #[error("the disk of the witness is full")]
+    WitnessFull,
 }
 
 impl Obstacle {
@@ -57,14 +60,16 @@ impl Obstacle {
             Some(Obstacle::Electing)
         } else if cluster.groups().any(|group| cluster.is_blocked(group)) {
             Some(Obstacle::Stalled)
+        } else if cluster.is_witness_full() {
+            Some(Obstacle::WitnessFull)
         } else {
             outages.get().iter().any(Finding::defers_mail).then_some(Obstacle::Milter)
         }
     }
 
-    /// Whether `/readyz` fails. An election, a shared milter or one stalled shard affects all nodes at once, and must
-    /// not take IMAP and the console off the load balancer.
+    /// Whether `/readyz` fails. An election, a shared milter, a full witness or one stalled shard affects all nodes at
+    /// once, and must not take IMAP and the console off the load balancer.
     pub fn fails_readiness(self) -> bool {
-        !matches!(self, Obstacle::Electing | Obstacle::Stalled | Obstacle::Milter)
+        !matches!(self, Obstacle::Electing | Obstacle::Stalled | Obstacle::Milter | Obstacle::WitnessFull)
     }
 }

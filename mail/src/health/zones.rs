@@ -74,7 +74,7 @@ pub fn removal_warning(nodes: &[NodeItem], name: &str) -> Option<String> {
 pub(super) fn finding(zones: &[ZoneItem]) -> Option<Finding> {
     let needed = zones.iter().filter(|zone| !zone.may_fail).count() as u64;
     let (level, remedy) = if zones.len() < ZONES_MIN {
-        (Notice, "add a node in a third zone")
+        (Notice, "add a node or a witness in a third zone")
     } else {
         (Warning, "if replicas do not spread by themselves, check that each zone has an active node with free space")
     };
@@ -83,8 +83,13 @@ pub(super) fn finding(zones: &[ZoneItem]) -> Option<Finding> {
 
 /// That `leader-zone` has no effect.
 pub(super) fn unknown_leader_zone(nodes: &[NodeItem], preferred: Option<&str>) -> Option<Finding> {
-    let zone = preferred.filter(|zone| nodes.iter().all(|node| node.zone.as_deref() != Some(*zone)))?;
-    let finding = Finding::new(Kind::Other, Notice, "", format!("no node is in the leader-zone {zone}"));
+    let zone = preferred?;
+    let there = Vec::from_iter(nodes.iter().filter(|node| node.zone.as_deref() == Some(zone)));
+    if there.iter().any(|node| !node.witness) {
+        return None;
+    }
+    let who = if there.is_empty() { "no node" } else { "only a witness" };
+    let finding = Finding::new(Kind::Other, Notice, "", format!("{who} is in the leader-zone {zone}"));
     Some(finding.remedy("see: mailnode node list"))
 }
 
@@ -98,12 +103,18 @@ fn members<'a>(nodes: impl Iterator<Item = &'a NodeItem>) -> BTreeMap<(&'a str, 
     zones
 }
 
-/// Why some group could not commit without these nodes.
+/// Why some group could not commit, or would have no copy of its mail, without these nodes.
 fn obstacle(gone: &[String], shards: &[ShardItem]) -> Option<String> {
     let counted = if faults::planted(Fault::ZoneCountsAsOneNode) { 1 } else { gone.len() };
     let remains = |replica: &&ReplicaItem| !gone.iter().take(counted).any(|node| *node == replica.node);
     let is_short = |shard: &ShardItem, left: usize| left <= voters(shard).count() / 2;
     let place = |shards: &[&ShardItem]| groups(shards.iter().map(|shard| shard.shard));
+    let has_only_witness =
+        |shard: &ShardItem| voters(shard).any(|at| at.witness) && voters(shard).filter(remains).all(|at| at.witness);
+    let emptied = Vec::from_iter(shards.iter().filter(|shard| shard.shard != 0 && has_only_witness(shard)));
+    if !emptied.is_empty() {
+        return Some(format!("it has all full copies of {}", place(&emptied)));
+    }
     let held = Vec::from_iter(shards.iter().filter(|shard| is_short(shard, voters(shard).filter(remains).count())));
     if !held.is_empty() {
         return Some(format!("it has half or more of the voters of {}", place(&held)));
@@ -199,5 +210,7 @@ mod tests {
     fn a_leader_zone_without_nodes_is_reported() {
         let found = [None, Some("a"), Some("x")].map(|zone| unknown_leader_zone(&nodes("ab"), zone).is_some());
         assert_eq!(found, [false, false, true]);
+        let witness = NodeItem { witness: true, ..nodes("a").remove(0) };
+        assert!(unknown_leader_zone(&[witness], Some("a")).is_some());
     }
 }

@@ -33,6 +33,9 @@ impl<'a> Staging<'a> {
     /// # Errors
     /// `Limit` when it is too large, `DiskFull`, or `Unavailable` when its bytes cannot be read or kept.
     pub async fn write(&mut self, message: Composition) -> Result<BodyRef, StoreError> {
+        if self.mailboxes.proposer.cluster.is_witness_full() {
+            return Err(StoreError::DiskFull);
+        }
         self.write_within(message, self.mailboxes.message_bytes_max()).await
     }
 

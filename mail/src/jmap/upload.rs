@@ -55,6 +55,9 @@ impl Uploading {
             return Err(StoreError::TooBig);
         }
         let cluster = &self.mailboxes.proposer.cluster;
+        if cluster.is_witness_full() {
+            return Err(StoreError::DiskFull);
+        }
         self.body.write(bytes, || cluster.push(self.owner.shard)).await.map_err(|error| not_kept(&error))
     }
 

@@ -58,8 +58,11 @@ fn grace(is_full: bool, is_alone: bool, alert_delay: Duration) -> Duration {
     }
 }
 
-/// The bytes and inodes that the disk lacks; `None` unless it is low.
+/// The bytes and inodes that the disk lacks; `None` unless it is low, and on a witness: erasing frees nothing there.
 pub fn shortage(cluster: &Cluster) -> Option<(u64, u64)> {
+    if cluster.is_witness() {
+        return None;
+    }
     let lacking = |free: u64, total: u64| (total / 100 * LOW_DISK_PERCENT).saturating_sub(free);
     let space = cluster.store().space().space?;
     Some((lacking(space.free, space.total), lacking(space.files_free, space.files))).filter(|both| *both != (0, 0))

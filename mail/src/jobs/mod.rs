@@ -153,6 +153,17 @@ pub fn start(runner: &Runner, proposer: &Proposer, retry: Live<Retry>, alert_del
     runner.repeat("queue-times", Shards, checks, (proposer.clone(), retry, None), |(proposer, retry, last), shard| {
         queue_times::round(proposer, shard, retry, last).boxed()
     });
+    start_retention(runner, proposer, alert_delay);
+}
+
+/// Starts the jobs of a witness: it salvages its replicas, and purges erased mail from its logs (C7).
+pub fn start_on_witness(runner: &Runner, proposer: &Proposer) {
+    runner.serve("salvage", Node, proposer.clone(), salvage::run);
+    // It never erases early, so it awaits no alert.
+    start_retention(runner, proposer, Live::new(|| Duration::ZERO));
+}
+
+fn start_retention(runner: &Runner, proposer: &Proposer, alert_delay: Live<Duration>) {
     let state = retention::Retention::new(proposer.clone(), alert_delay);
     runner.repeat("retention", Node, Schedule::every(EXPIRY_INTERVAL), state, |state, _| state.round().boxed());
 }

@@ -70,7 +70,7 @@ impl Filling {
         if self.mailboxes.proposer.cluster.disk().writes_hang {
             return Err(StoreError::Unavailable);
         }
-        if self.mailboxes.proposer.cluster.store().space().full {
+        if self.mailboxes.proposer.cluster.store().space().full || self.mailboxes.proposer.cluster.is_witness_full() {
             return Err(StoreError::DiskFull);
         }
         self.appends.start(flags, internal_date);

@@ -34,7 +34,7 @@ pub struct Shares {
 #[derive(Default)]
 struct Known {
     limits: SendingLimits,
-    /// Other nodes that are up.
+    /// Other full nodes that are up.
     others: u32,
     read_at: Option<Instant>,
     /// The state of the directory that has these limits.
@@ -69,7 +69,9 @@ impl Shares {
             return;
         }
         let limits = directory.with_rows(|rows| SendingLimits::read(rows));
-        let others = cluster.peers().iter().filter(|peer| peer.connected || peer.connects_here).count();
+        let (peers, witnesses) = (cluster.peers(), cluster.witnesses());
+        let full = peers.iter().filter(|peer| !witnesses.contains(&peer.node));
+        let others = full.filter(|peer| peer.connected || peer.connects_here).count();
         let mut known = self.known.lock();
         if known.read_at > Some(now) {
             // Another shard has read later rows meanwhile.

@@ -51,6 +51,7 @@ mod tests {
             decode: Arc::new(|record: &[u8]| cluster::decode_record(record)),
             progress: Box::new(|_, _| {}),
             block_cache_bytes: None,
+            witness: false,
         });
         let options =
             StartOptions { format: Feature::SpamFilter.since(), ..StartOptions::alone(store.unwrap(), "one") };

@@ -101,7 +101,9 @@ impl Host for Cluster {
 
     fn is_impaired(&self) -> bool {
         // An obstacle concerns only the groups with a replica here, but jobs also write to the others.
-        !self.lost_quorums().is_empty() || Obstacle::find(self, &Outages::default()).is_some()
+        // A full witness stops only new mail.
+        !self.lost_quorums().is_empty()
+            || Obstacle::find(self, &Outages::default()).is_some_and(|obstacle| obstacle != Obstacle::WitnessFull)
     }
 
     fn now(&self) -> UnixMillis {

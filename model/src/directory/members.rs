@@ -6,7 +6,7 @@
 use super::placement::{self, Placement};
 use super::recovery::{self, FORMAT_COUNTER, Recovery};
 use super::row::{GroupRow, NodeFacts, NodeRow, NodeState, ReplicaPlace, TokenId, TokenRow, key};
-use super::{next, put, refused, view};
+use super::{next, put, refused, view, witnesses};
 use crate::format::Feature;
 use crate::ids::{GroupId, NodeId, UnixMillis};
 use crate::limits::{
@@ -94,6 +94,18 @@ pub enum MemberCommand {
     },
     /// Takes over the placement of a replaced replica, if it [succeeds](Placement::succeeds) the current one.
     Salvage(Placement),
+    /// As `Admit`, for a witness.
+    AdmitWitness {
+        /// The token.
+        token: TokenId,
+        /// The node.
+        facts: NodeFacts,
+    },
+    /// A witness has become a full node. Only that node proposes it, once it stores everything.
+    Promote {
+        /// Which.
+        node: NodeId,
+    },
 }
 
 impl MemberCommand {
@@ -106,6 +118,7 @@ impl MemberCommand {
             Revoke { .. } => Feature::TokenRevocation,
             Found { .. } => Feature::FoundingFormat,
             Salvage(_) => Feature::SickNodes,
+            AdmitWitness { .. } | Promote { .. } => Feature::Witness,
         }
     }
 }
@@ -116,7 +129,7 @@ pub fn apply(txn: &mut dyn Txn, now: UnixMillis, command: &MemberCommand) -> Res
     match command {
         Form { node, replicas } => form(txn, *node, replicas),
         Invite { token, key, expires_at } => invite(txn, now, *token, *key, *expires_at),
-        Admit { token, facts } => admit(txn, now, *token, facts),
+        Admit { token, facts } => admit(txn, now, *token, facts, false),
         Announce { node, facts } => announce(txn, *node, facts),
         SetState { node, state } => set_state(txn, *node, *state),
         Place { group, revision, add, remove } => place(txn, *group, *revision, *add, *remove),
@@ -125,6 +138,8 @@ pub fn apply(txn: &mut dyn Txn, now: UnixMillis, command: &MemberCommand) -> Res
         Revoke { token } => revoke(txn, *token),
         Found { node, replicas, format } => found(txn, *node, replicas, *format),
         Salvage(lost) => placement::salvage(txn, lost),
+        AdmitWitness { token, facts } => admit(txn, now, *token, facts, true),
+        Promote { node } => witnesses::promote(txn, *node),
     }
 }
 
@@ -186,14 +201,23 @@ fn revoke(txn: &mut dyn Txn, token: TokenId) -> Result<Reply, ReadError> {
     }
 }
 
-fn admit(txn: &mut dyn Txn, now: UnixMillis, token: TokenId, facts: &NodeFacts) -> Result<Reply, ReadError> {
+fn admit(
+    txn: &mut dyn Txn,
+    now: UnixMillis,
+    token: TokenId,
+    facts: &NodeFacts,
+    is_witness: bool,
+) -> Result<Reply, ReadError> {
+    if is_witness && !view::supports(txn, Feature::Witness)? {
+        return refused(Refusal::Outdated);
+    }
     let Some(invitation) = view::token(txn, token)? else { return refused(Refusal::NotFound) };
     let nodes = view::nodes(txn)?;
     let same_key = nodes.iter().find(|(_, row)| row.facts.key == facts.key).map(|(node, row)| (*node, row.clone()));
     if let Some(node) = invitation.used_by {
         // Whoever came with it and was cut off before it could write that down comes again.
         return match same_key.filter(|(known, row)| *known == node && row.is_member()) {
-            Some((_, row)) => readmit(txn, node, &row, facts),
+            Some((_, row)) => readmit(txn, node, &row, facts, is_witness),
             None => refused(Refusal::Used),
         };
     }
@@ -202,11 +226,11 @@ fn admit(txn: &mut dyn Txn, now: UnixMillis, token: TokenId, facts: &NodeFacts) 
     }
     let node = match same_key {
         Some((_, row)) if !row.is_member() => return refused(Refusal::Cannot),
-        Some((node, row)) => match readmit(txn, node, &row, facts)? {
+        Some((node, row)) => match readmit(txn, node, &row, facts, is_witness)? {
             Reply::Node(node) => node,
             refusal => return Ok(refusal),
         },
-        None => match newcomer(txn, facts)? {
+        None => match newcomer(txn, facts, is_witness)? {
             Ok(node) => node,
             Err(refusal) => return refused(refusal),
         },
@@ -216,7 +240,16 @@ fn admit(txn: &mut dyn Txn, now: UnixMillis, token: TokenId, facts: &NodeFacts) 
 }
 
 /// A node that comes again may have another address by now, and is reached under no other.
-fn readmit(txn: &mut dyn Txn, node: NodeId, row: &NodeRow, facts: &NodeFacts) -> Result<Reply, ReadError> {
+fn readmit(
+    txn: &mut dyn Txn,
+    node: NodeId,
+    row: &NodeRow,
+    facts: &NodeFacts,
+    is_witness: bool,
+) -> Result<Reply, ReadError> {
+    if witnesses::all(txn)?.contains(&node) != is_witness {
+        return refused(Refusal::OtherRole);
+    }
     if let Err(refusal) = check_facts(txn, Some(node), facts)? {
         return refused(refusal);
     }
@@ -224,7 +257,7 @@ fn readmit(txn: &mut dyn Txn, node: NodeId, row: &NodeRow, facts: &NodeFacts) ->
     Ok(Reply::Node(node))
 }
 
-fn newcomer(txn: &mut dyn Txn, facts: &NodeFacts) -> Result<Result<NodeId, Refusal>, ReadError> {
+fn newcomer(txn: &mut dyn Txn, facts: &NodeFacts, is_witness: bool) -> Result<Result<NodeId, Refusal>, ReadError> {
     if let Err(refusal) = check_facts(txn, None, facts)? {
         return Ok(Err(refusal));
     }
@@ -238,7 +271,13 @@ fn newcomer(txn: &mut dyn Txn, facts: &NodeFacts) -> Result<Result<NodeId, Refus
     if members >= nodes_max(txn)? {
         return Ok(Err(Refusal::Limit));
     }
+    if is_witness && !witnesses::has_full_nodes(txn, |_| true)? {
+        return Ok(Err(Refusal::FullNodes));
+    }
     let node = NodeId(next(txn, NODE_COUNTER)?);
+    if is_witness {
+        witnesses::add(txn, node);
+    }
     let row = NodeRow { facts: facts.clone(), state: NodeState::Active };
     txn.put(&key::node(node), &row.encode());
     Ok(Ok(node))
@@ -277,7 +316,7 @@ fn check_facts(txn: &dyn Txn, node: Option<NodeId>, facts: &NodeFacts) -> Result
 }
 
 fn set_state(txn: &mut dyn Txn, node: NodeId, state: NodeState) -> Result<Reply, ReadError> {
-    let Some(mut row) = view::node(txn, node)? else { return refused(Refusal::NotFound) };
+    let Some(row) = view::node(txn, node)? else { return refused(Refusal::NotFound) };
     if row.state == state {
         return Ok(Reply::Done);
     }
@@ -287,13 +326,15 @@ fn set_state(txn: &mut dyn Txn, node: NodeId, state: NodeState) -> Result<Reply,
     if state == NodeState::Removed && view::groups(txn)?.values().any(|group| group.replica_on(node).is_some()) {
         return refused(Refusal::Cannot);
     }
-    let stays = |row: &NodeRow| matches!(row.state, NodeState::Active | NodeState::Draining);
-    let mut others = view::nodes(txn)?.into_iter().filter(|(other, row)| *other != node && stays(row));
+    let mut others = view::nodes(txn)?.into_iter().filter(|(other, row)| *other != node && row.stays());
     if matches!(state, NodeState::Leaving | NodeState::Removed) && others.next().is_none() {
         return refused(Refusal::Cannot);
     }
-    row.state = state;
-    txn.put(&key::node(node), &row.encode());
+    let changed = NodeRow { state, ..row.clone() };
+    if !witnesses::allows_state(txn, node, &row, &changed)? {
+        return refused(Refusal::FullNodes);
+    }
+    txn.put(&key::node(node), &changed.encode());
     Ok(Reply::Done)
 }
 
@@ -309,8 +350,7 @@ fn place(
         return refused(Refusal::Stale);
     }
     if let Some(node) = add {
-        let stays = |row: NodeRow| matches!(row.state, NodeState::Active | NodeState::Draining);
-        if !view::node(txn, node)?.is_some_and(stays) {
+        if !view::node(txn, node)?.is_some_and(|known| known.stays()) {
             return refused(Refusal::NotFound);
         }
         if row.replica_on(node).is_some() {
@@ -327,6 +367,9 @@ fn place(
         return refused(Refusal::Limit);
     }
     if let Some(node) = add {
+        if !group.is_directory() && !witnesses::allows_place(txn, &row, node)? {
+            return refused(Refusal::FullNodes);
+        }
         row.replicas.push(ReplicaPlace { replica: next(txn, REPLICA_COUNTER)?, node });
     }
     if row.replicas.is_empty() || (add.is_none() && remove.is_none()) {

@@ -35,6 +35,7 @@ pub mod tenants;
 pub mod undelete;
 pub mod view;
 pub mod withheld;
+pub mod witnesses;
 pub mod zones;
 
 use crate::codec;

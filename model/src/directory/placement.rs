@@ -4,12 +4,12 @@
 
 use super::members::{NODE_COUNTER, REPLICA_COUNTER, raise};
 use super::row::{GroupRow, NodeRow, NodeState, ReplicaPlace, key};
-use super::{put, refused, view};
+use super::{put, refused, view, witnesses};
 use crate::ids::{GroupId, NodeId};
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The nodes and replicas of one history.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,13 +20,20 @@ pub struct Placement {
     pub groups: BTreeMap<GroupId, GroupRow>,
     /// The highest replica id that was drawn.
     pub drawn: u64,
+    /// The nodes that are witnesses.
+    pub witnesses: BTreeSet<NodeId>,
 }
 
 impl Placement {
     /// Reads it from the rows of a directory.
     pub fn read(from: &dyn Read) -> Result<Self, ReadError> {
         let drawn = view::counter(from, REPLICA_COUNTER)?;
-        Ok(Placement { nodes: view::nodes(from)?, groups: view::groups(from)?, drawn })
+        Ok(Placement {
+            nodes: view::nodes(from)?,
+            groups: view::groups(from)?,
+            drawn,
+            witnesses: witnesses::all(from)?,
+        })
     }
 
     /// Whether further changes of `earlier` could have led to this placement. Not if both have assigned the same id.
@@ -60,6 +67,10 @@ pub(super) fn salvage(txn: &mut dyn Txn, lost: &Placement) -> Result<Reply, Read
         };
         txn.put(&key::node(*node), &row.encode());
         raise(txn, NODE_COUNTER, node.0)?;
+    }
+    // A witness in either history stays one. If it was promoted, it proposes that again.
+    for node in &lost.witnesses {
+        witnesses::add(txn, *node);
     }
     for (group, row) in &lost.groups {
         put(txn, &key::group(*group), row);

@@ -2,7 +2,7 @@
 
 use super::members::{NODE_COUNTER, REPLICA_COUNTER, raise};
 use super::row::{GroupRow, NodeRow, NodeState, ReplicaPlace, key};
-use super::{account_ids, put, refused, send_as, view};
+use super::{account_ids, put, refused, send_as, view, witnesses};
 use crate::ids::{GroupId, NodeId, UnixMillis};
 use crate::limits::SHARDS;
 use crate::reply::{Refusal, Reply};
@@ -35,6 +35,8 @@ pub fn recover(txn: &mut dyn Txn, now: UnixMillis, recovery: &Recovery) -> Resul
         let state = if node == recovery.node { NodeState::Active } else { NodeState::Removed };
         txn.put(&key::node(node), &NodeRow { state, ..row }.encode());
     }
+    // A witness's data directory is never recovered, but a restore or a promotion may have left the role on this node.
+    witnesses::remove(txn, recovery.node)?;
     for (group, replica) in &recovery.replicas {
         raise(txn, REPLICA_COUNTER, *replica)?;
         if group.0 <= SHARDS {

@@ -82,6 +82,8 @@ registry! {
         LAST_LOGIN: Family<AccountId> = "last-login ";
         /// See [`super::zones`].
         LEADER_ZONE: SettingKey = "leader-zone";
+        /// See [`super::witnesses`]. Only apply writes them.
+        NODE_WITNESS: Family<NodeId> = "node-witness ";
         NODE_ZONE: Family<NodeId> = "node-zone ";
         OUTGOING_HOLD: Family<AccountId> = "outgoing hold ";
         /// By account id, or `@` and a domain.
@@ -238,6 +240,7 @@ mod tests {
             (SPAM_UNLEARNED_AFTER, "spam unlearned-after"),
             (LAST_LOGIN.of(AccountId(7)), "last-login 7"),
             (LEADER_ZONE, "leader-zone"),
+            (NODE_WITNESS.of(NodeId(7)), "node-witness 7"),
             (NODE_ZONE.of(NodeId(7)), "node-zone 7"),
             (OUTGOING_HOLD.of(AccountId(7)), "outgoing hold 7"),
             (QUOTA.of("x"), "quota x"),

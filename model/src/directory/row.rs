@@ -237,6 +237,11 @@ impl NodeRow {
         self.state != NodeState::Removed
     }
 
+    /// Whether it keeps its replicas.
+    pub fn stays(&self) -> bool {
+        matches!(self.state, NodeState::Active | NodeState::Draining)
+    }
+
     /// The row's bytes.
     pub fn encode(&self) -> Vec<u8> {
         codec::encode_as(Self::FORMAT, self)

@@ -216,6 +216,13 @@ pub fn nodes(from: &dyn Read) -> Result<BTreeMap<NodeId, NodeRow>, ReadError> {
     Ok(rows.into_iter().filter_map(|(id, row)| Some((NodeId(number_at(&id, 0)?), row))).collect())
 }
 
+/// The same without the witnesses: the nodes that serve or have served mail.
+pub fn full_nodes(from: &dyn Read) -> Result<BTreeMap<NodeId, NodeRow>, ReadError> {
+    let (mut nodes, witnesses) = (nodes(from)?, super::witnesses::all(from)?);
+    nodes.retain(|node, _| !witnesses.contains(node));
+    Ok(nodes)
+}
+
 /// Where the replicas of a group shall be.
 pub fn group(from: &dyn Read, group: GroupId) -> Result<Option<GroupRow>, ReadError> {
     read(from, &key::group(group))

@@ -146,7 +146,10 @@ pub fn member_commands() -> Vec<Sample<MemberCommand>> {
             nodes: [(NodeId(4), NodeRow { facts: facts("four", 9), state: NodeState::Active })].into(),
             groups: [(GroupId(3), GroupRow { revision: 2, replicas: vec![place] })].into(),
             drawn: 10,
+            witnesses: [NodeId(4)].into(),
         }),
+        19 AdmitWitness { token: [6; 8], facts: facts("two", 8) },
+        19 Promote { node: NodeId(4) },
         2 Recover(Recovery { node: NodeId(1), replicas: replicas(20), lost: vec![GroupId(3)], accounts_skipped: 0 }),
     )
 }

@@ -35,7 +35,7 @@ pub(super) fn encode(encoded: &mut Encoded) {
     encoded.add(samples!(Imported: 3 Made(AccountId(7)), 3 Refused(Refusal::Limit)));
     encoded.add(samples!(Refusal:
         1 WrongGroup, 1 NoAccount, 1 NoFolder, 1 Exists, 1 NotFound, 1 Invalid, 1 Cannot, 1 Limit, 1 UidsExhausted,
-        2 Expired, 2 Used, 2 Stale, 2 Outdated, 4 NameTooLong, 4 Gone, 19 Capped,
+        2 Expired, 2 Used, 2 Stale, 2 Outdated, 4 NameTooLong, 4 Gone, 19 Capped, 19 FullNodes, 19 OtherRole,
     ));
     encoded.add(samples!(ObjectResult:
         5 Done, 5 NotFound, 5 Exists, 5 Stale, 5 Invalid, 5 TooLarge, 5 OverQuota, 5 RateLimited, 6 TooLate,

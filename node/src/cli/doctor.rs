@@ -62,7 +62,7 @@ fn without_node(config: Config, request: DoctorRequest) -> io::Result<Vec<Findin
 /// Binds and releases each port of a node that is not running.
 pub fn ports(config: &Config) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for (service, addresses) in &config.listeners {
+    for (service, addresses) in config.listeners.iter().filter(|(service, _)| config.binds(**service)) {
         for address in addresses {
             let error = if *service == Service::Cluster {
                 UdpSocket::bind(address).err()

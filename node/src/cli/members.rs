@@ -8,7 +8,7 @@ use super::time::parse_validity;
 use super::{consent, waiting};
 use clap::Subcommand;
 use mail::health::fault_tolerance::describe;
-use mail::health::zones::removal_warning;
+use mail::health::{witness, zones};
 use mail::limits::admin::CLOCK_OFFSET_WARNED_MS;
 use mail_api::admin::{DiskState, command};
 use node_server::admin::{Client, InvitationItem, MoveItem, NodeItem, ReplicaItem, ShardItem, group_name, ranges};
@@ -81,6 +81,13 @@ pub enum NodeCommand {
         /// Wait until the old node has left the cluster
         #[arg(long)]
         wait: bool,
+    },
+    /// Make this witness a full node: it restarts and copies all mail from the other nodes
+    #[command(after_help = "Run it on the witness, while all other nodes are running.")]
+    Promote {
+        /// Confirmation
+        #[command(flatten)]
+        consent: Consent,
     },
     /// Set the zone of a node: the site or rack that it may fail with
     #[command(
@@ -196,10 +203,7 @@ pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Fa
             if let Some(reason) = drain.needed.or(drain.with_drained).or(drain.zones_at_risk) {
                 eprintln!("warning: {reason}");
             }
-            consent::ask(
-                consent,
-                &format!("{name} will ask its clients to reconnect and stop accepting new sessions."),
-            )?;
+            consent::ask(consent, &drain_effect(&client.call(command::NodeList)?, &name))?;
             done(client, command::NodeDrain { name: name.clone() })?;
             if wait { waiting::for_drain(client, &name) } else { Ok(Exit::Done) }
         }
@@ -220,6 +224,7 @@ pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Fa
             done(client, command::NodeReplace { old: old.clone(), new })?;
             if wait { waiting::for_removal(client, &old) } else { Ok(Exit::Done) }
         }
+        NodeCommand::Promote { consent } => promote(client, consent),
         NodeCommand::Zone { name, zone, off } => {
             let exit = done(client, command::NodeZone { name: name.clone(), zone: zone.filter(|_| !off) })?;
             eprintln!("note: if {name} is started with --zone, change that too: it applies again at each start");
@@ -230,6 +235,32 @@ pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Fa
             print(&format!("{name} is reachable at {address}\n"))
         }
     }
+}
+
+fn promote(client: &mut Client, consent: Consent) -> Result<Exit, Failure> {
+    consent::ask(consent, "This witness will become a full node for good, and needs the disk space of one.")?;
+    let next = if client.call(command::NodePromote)? {
+        "The node restarts as a full node."
+    } else {
+        "The node stops, and cannot restart by itself because it has given up root. Start it again now."
+    };
+    print(&format!(
+        "{next}\nIt then copies the mail from the other nodes; to follow that: mailnode status\n\
+         Remove --witness from its configuration, and afterwards publish its records: mailnode dns DOMAIN\n"
+    ))
+}
+
+fn drain_effect(nodes: &[NodeItem], name: &str) -> String {
+    if nodes.iter().any(|node| node.witness && node.name == name) {
+        return format!("{name} is a witness and has no clients. While it is stopped, both full nodes are needed.");
+    }
+    let copies =
+        if witness::is_one_of_pair(nodes, name) { " While it is stopped, older mail has one live copy." } else { "" };
+    format!("{name} will ask its clients to reconnect and stop accepting new sessions.{copies}")
+}
+
+fn removal_warning(nodes: &[NodeItem], name: &str) -> Option<String> {
+    witness::removal_warning(nodes, name).or_else(|| zones::removal_warning(nodes, name))
 }
 
 pub(super) fn shard(client: &mut Client, command: ShardCommand) -> Result<Exit, Failure> {
@@ -289,6 +320,10 @@ pub(super) fn node_rows(nodes: &[NodeItem]) -> Vec<Vec<String>> {
     if nodes.iter().any(|node| node.zone.is_some()) {
         let zones = std::iter::once("ZONE").chain(nodes.iter().map(|node| node.zone.as_deref().unwrap_or("-")));
         rows.iter_mut().zip(zones).for_each(|(row, zone)| row.push(zone.to_owned()));
+    }
+    if nodes.iter().any(|node| node.witness) {
+        let roles = nodes.iter().map(|node| if node.witness { "witness" } else { "full" });
+        rows.iter_mut().zip(std::iter::once("ROLE").chain(roles)).for_each(|(row, role)| row.push(role.to_owned()));
     }
     rows
 }
@@ -350,6 +385,9 @@ fn replicas(shard: &ShardItem) -> String {
 
 fn replica(replica: &ReplicaItem) -> String {
     let mut said = Vec::new();
+    if replica.witness {
+        said.push("witness".to_owned());
+    }
     if !replica.reachable {
         said.push("unreachable".to_owned());
     }
@@ -375,6 +413,7 @@ mod tests {
         let replica = |node: &&str| ReplicaItem {
             node: (*node).to_owned(),
             voter: true,
+            witness: false,
             reachable: true,
             stopped: false,
             obstacle: None,

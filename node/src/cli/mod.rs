@@ -141,7 +141,8 @@ fn serve(mut config: Config, setup: Option<Box<dyn FnOnce() -> std::io::Result<(
         Err(error) => return exit::tell_in(format, &error, Exit::NotStarted),
     };
     // Without root it could neither bind its ports nor read its configuration again.
-    if matches!(runs_as, RunsAs::User(_)) && config.hostname_change == HostnameChange::Automatic {
+    config.can_restart = !matches!(runs_as, RunsAs::User(_));
+    if !config.can_restart && config.hostname_change == HostnameChange::Automatic {
         config.hostname_change = HostnameChange::Manual;
     }
     // Read now: once an upgrade has replaced the file, the system no longer reports its path.

@@ -7,10 +7,16 @@ use cluster::scrub::{Rebuild, RebuildError};
 use cluster::{Clock, SystemClock};
 use node_server::boot::privileges;
 use std::path::Path;
-use storage::{IDENTITY_FILE, OpenError};
+use storage::{IDENTITY_FILE, OpenError, WITNESS_FILE};
 
 const CONSEQUENCE: &str = "This node will set its data aside and copy everything from the other nodes.\n\
     The other nodes must be running and sound: `mailnode verify` on one of them should miss only this node.";
+
+const ONE_FULL_NODE: &str = "This rebuild relies on the only other full node: a witness has only the newest mail.\n\
+    If that node is lost or damaged, do not rebuild. Keep the old data until this node has caught up.\n";
+
+const WITNESS: &str = "Mail that this witness still holds may have only one copy after the rebuild, until the other\n\
+    full node has caught up. Keep the old data until then. If a full node is lost, do not rebuild.\n";
 
 /// Without `consents` a person is asked.
 pub(super) fn run(data: &Path, consents: bool) -> Result<Exit, Failure> {
@@ -29,11 +35,39 @@ pub(super) fn run(data: &Path, consents: bool) -> Result<Exit, Failure> {
         }
         Err(error) => return Ok(tell(&error, Exit::Refused)),
     };
+    match rebuild.relies_on_one_full_node() {
+        Ok(relies) => eprint!("{}", warning(data, relies)),
+        Err(error) => return Ok(tell(&error, Exit::Refused)),
+    }
     if !consents && !is_confirmed(CONSEQUENCE)? {
         return Err(Failure::NotConfirmed);
     }
     match rebuild.set_aside(SystemClock.now()) {
         Ok(path) => print(&format!("The old data is in {}. Start the node now.\n", path.display())),
         Err(error) => Ok(tell(&format!("{error}; fix that and run the command again"), Exit::NotStarted)),
+    }
+}
+
+/// What this rebuild risks in a cluster with a witness; empty if nothing.
+fn warning(data: &Path, relies_on_one_full_node: bool) -> &'static str {
+    if data.join(WITNESS_FILE).exists() {
+        WITNESS
+    } else if relies_on_one_full_node {
+        ONE_FULL_NODE
+    } else {
+        ""
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_rebuild_of_a_witness_warns_of_a_single_copy() {
+        let data = tempfile::tempdir().unwrap();
+        assert_eq!([false, true].map(|relies| warning(data.path(), relies)), ["", ONE_FULL_NODE]);
+        std::fs::write(data.path().join(WITNESS_FILE), "").unwrap();
+        assert!(warning(data.path(), false).contains("only one copy"));
     }
 }

@@ -24,7 +24,13 @@ pub(super) fn run(data: &Path, consents: bool) -> Exit {
         return tell(&error, Exit::NotStarted);
     }
     let decode = Arc::new(|record: &[u8]| cluster::decode_record(record));
-    let options = Options { data: data.to_owned(), decode, progress: Box::new(|_, _| ()), block_cache_bytes: None };
+    let options = Options {
+        data: data.to_owned(),
+        decode,
+        progress: Box::new(|_, _| ()),
+        block_cache_bytes: None,
+        witness: false,
+    };
     let store = match Store::open(options) {
         Ok(store) => store,
         Err(error @ OpenError::Locked(_)) => {

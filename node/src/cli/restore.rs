@@ -76,6 +76,10 @@ pub fn run(data: &Path, arguments: RestoreArguments) -> Result<Exit, Failure> {
 }
 
 fn everything(data: &Path, access: &BackupAccess, options: RestoreOptions, how: Listing) -> Result<Exit, Failure> {
+    if data.join(storage::WITNESS_FILE).exists() {
+        let advice = "a restore makes a full node, so name an empty data directory with --data";
+        return Ok(tell(&format!("{} belongs to a witness; {advice}", data.display()), Exit::Refused));
+    }
     if !is_vacant(data).map_err(|error| about(data, &error))? {
         let advice = "name an empty data directory with --data, or restore one account with --account";
         return Ok(tell(&format!("{} is not empty; {advice}", data.display()), Exit::Refused));
@@ -127,7 +131,7 @@ fn fill(
 ) -> Result<RestoreReport, BackupError> {
     let (decode, progress) = (Arc::new(cluster::decode_record), Box::new(|_, _| ()));
     let block_cache_bytes = Some(storage::limits::BLOCK_CACHE_BYTES_MIN);
-    let store = Store::open(Options { data: data.to_owned(), decode, progress, block_cache_bytes })
+    let store = Store::open(Options { data: data.to_owned(), decode, progress, block_cache_bytes, witness: false })
         .map_err(io::Error::other)?;
     // Nobody frees space meanwhile, so a full disk is an error.
     store.give_up_waiting();

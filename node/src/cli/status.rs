@@ -29,7 +29,11 @@ pub fn show_jobs(jobs: &[JobItem], how: Listing) -> Result<Exit, Failure> {
 }
 
 fn text(report: &StatusReport) -> String {
-    let state = if report.available { "accepting mail" } else { "not accepting mail" };
+    let state = match report.available {
+        _ if report.nodes.iter().any(|node| node.here && node.witness) => "a witness",
+        true => "accepting mail",
+        false => "not accepting mail",
+    };
     let mut text = String::new();
     for (number, sentence) in report.outlook.iter().enumerate() {
         let _ = writeln!(text, "{:<9} {sentence}", if number == 0 { "cluster" } else { "" });
@@ -122,6 +126,14 @@ mod tests {
         assert!(!alone.contains("LEADER"));
         report.nodes.push(node("b"));
         assert!(text(&report).contains("LEADER"));
+    }
+
+    #[test]
+    fn a_witness_is_shown_as_one_and_accepts_no_mail() {
+        let witness = NodeItem { witness: true, here: true, ..NodeItem::default() };
+        let nodes = vec![NodeItem::default(), witness];
+        let text = text(&StatusReport { nodes, available: true, ..StatusReport::default() });
+        assert!(text.contains(", a witness\n") && text.contains("ROLE") && !text.contains("accepting"), "{text}");
     }
 
     #[test]

@@ -122,6 +122,10 @@ impl Bodies {
         self.missing.lock().iter().copied().collect()
     }
 
+    pub(crate) fn is_missing(&self, hash: &BodyHash) -> bool {
+        self.missing.lock().contains(hash)
+    }
+
     pub(crate) fn add_missing(&self, hash: BodyHash) {
         self.missing.lock().insert(hash);
     }

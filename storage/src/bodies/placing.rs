@@ -3,8 +3,8 @@
 
 use super::damage::set_aside_path;
 use super::reader::hash_all;
-use super::staging::staged_path;
-use super::{Bodies, place};
+use super::staging::{hash_of, staged_path};
+use super::{Bodies, place, shelf};
 use crate::disk;
 use model::BodyHash;
 use model::limits::INLINE_BODY_BYTES_MAX;
@@ -152,8 +152,25 @@ impl Bodies {
         Ok(hash_all(|offset, into| file.read_at(offset, into))? == *hash)
     }
 
+    /// The placed bodies whose hash begins with `first`, ascending.
+    pub(crate) fn on_shelf(&self, first: u8) -> io::Result<Vec<BodyHash>> {
+        let mut names = self.disk.list(&shelf(&BodyHash([first; 32])))?;
+        names.sort();
+        Ok(names.iter().filter_map(|name| hash_of(name)).collect())
+    }
+
     /// Removes a body that has no other name and that nothing waits for. The caller sees to it that no apply runs.
     pub(crate) fn remove_unreferenced(&self, hash: &BodyHash) -> io::Result<Removal> {
+        self.remove_unless(hash, || Ok(None))
+    }
+
+    /// As [`Self::remove_unreferenced`], unless `keeps` has another outcome. That sees the rows which were written
+    /// under a [`super::BodyHold`], so apply may run if it takes one.
+    pub(crate) fn remove_unless(
+        &self,
+        hash: &BodyHash,
+        keeps: impl FnOnce() -> io::Result<Option<Removal>>,
+    ) -> io::Result<Removal> {
         // Before anything is looked at: see `hold`.
         let _alone = self.lock(hash);
         {
@@ -163,6 +180,9 @@ impl Bodies {
             if waiting.names.contains_key(hash) || waiting.staged.contains_key(hash) {
                 return Ok(Removal::Wanted);
             }
+        }
+        if let Some(kept) = keeps()? {
+            return Ok(kept);
         }
         let mut files = self.copies(hash)?;
         // The last copy first: those that are left have no gap, and the body is read while one is named.

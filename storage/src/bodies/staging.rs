@@ -173,6 +173,20 @@ impl Bodies {
         Ok(())
     }
 
+    /// Gives up a staged name that no record has used, if the body is in its place too. For a witness, which has no
+    /// sessions: a peer sent the body again, and the name would keep it for an hour.
+    pub(crate) fn settle_duplicate(&self, hash: &BodyHash) -> io::Result<()> {
+        let is_fresh = self.waiting.lock().staged.get(hash).is_some_and(|staged| staged.fresh_since.is_some());
+        if is_fresh
+            && self.is_placed(hash)?
+            && let Some(staged) = self.waiting.lock().staged.get_mut(hash)
+        {
+            staged.fresh_since = None;
+            staged.settle();
+        }
+        Ok(())
+    }
+
     /// Bodies whose staged name may go once files are synced, each with its uses so far.
     pub(crate) fn placed_staged(&self) -> Vec<(BodyHash, u64)> {
         let waiting = self.waiting.lock();
@@ -239,6 +253,6 @@ pub(super) fn staged_path(hash: &BodyHash) -> String {
     format!("{STAGING}/{}", hash.to_hex())
 }
 
-fn hash_of(name: &str) -> Option<BodyHash> {
+pub(super) fn hash_of(name: &str) -> Option<BodyHash> {
     hex::decode(name).map(BodyHash)
 }

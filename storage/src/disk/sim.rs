@@ -202,6 +202,19 @@ impl SimDisk {
         Ok(Box::new(SimFile { disk: self.clone(), inode }))
     }
 
+    /// What every power cut would leave of a file; `None` if its name could be lost.
+    pub fn durable(&self, path: &str) -> Option<Vec<u8>> {
+        let tree = self.tree.lock();
+        let inode = path.split('/').try_fold(ROOT, |inode, name| match tree.nodes.get(&inode)? {
+            Node::Directory { durable, .. } => durable.get(name).copied(),
+            Node::File { .. } => None,
+        })?;
+        match tree.nodes.get(&inode)? {
+            Node::File { durable, .. } => Some(durable.clone()),
+            Node::Directory { .. } => None,
+        }
+    }
+
     /// Every path with its kind and links, for comparing with what rows say.
     pub fn paths(&self) -> BTreeMap<String, Inode> {
         let tree = self.tree.lock();

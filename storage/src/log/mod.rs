@@ -7,7 +7,7 @@ mod history;
 mod metrics;
 mod purge;
 mod read;
-mod record;
+pub(crate) mod record;
 mod request;
 mod retention;
 mod simulated;

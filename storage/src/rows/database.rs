@@ -76,8 +76,8 @@ self_cell::self_cell!(
 pub type Moment = RwLock<Option<OwnedSnapshot>>;
 
 impl Database {
-    pub fn open(path: &Path, wal: WalKind, cache_bytes: usize) -> io::Result<Self> {
-        let (cache, options) = (tuning::block_cache(cache_bytes), tuning::database(wal));
+    pub fn open(path: &Path, wal: WalKind, cache_bytes: usize, buffers_bytes: usize) -> io::Result<Self> {
+        let (cache, options) = (tuning::block_cache(cache_bytes), tuning::database(wal, buffers_bytes));
         let db = open(path, &options, &cache)?;
         Ok(Database {
             watermark: Watermark::check(path, db.latest_sequence_number())?,

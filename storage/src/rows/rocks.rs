@@ -29,7 +29,12 @@ impl RocksRows {
     /// Opens or makes the database in `path` with a block cache of `cache_bytes`. Corruption anywhere but at the torn end
     /// of the log is an error.
     pub fn open(path: &Path, wal: WalKind, cache_bytes: usize) -> io::Result<Self> {
-        Ok(RocksRows { database: Arc::new(Database::open(path, wal, cache_bytes)?), cache_bytes })
+        Self::open_sized(path, wal, cache_bytes, crate::limits::WRITE_BUFFERS_BYTES)
+    }
+
+    /// As [`Self::open`], with `buffers_bytes` for all write buffers together.
+    pub fn open_sized(path: &Path, wal: WalKind, cache_bytes: usize, buffers_bytes: usize) -> io::Result<Self> {
+        Ok(RocksRows { database: Arc::new(Database::open(path, wal, cache_bytes, buffers_bytes)?), cache_bytes })
     }
 
     /// Counts the reads and writes in flight. A flush or compaction that hangs shows when it stalls a write.

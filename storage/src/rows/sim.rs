@@ -37,6 +37,13 @@ impl SimRows {
         SimRows { power: self.power.clone(), state: Arc::new(Mutex::new(state)) }
     }
 
+    /// The synced log records of all groups, as they were appended.
+    pub fn durable_records(&self) -> Vec<Vec<u8>> {
+        let state = self.state.lock();
+        let values = state.durable.iter().filter(|((column, _), _)| *column == Column::RaftLog);
+        values.filter_map(|(_, value)| Some(crate::log::record::decode(value).ok()?.bytes.to_vec())).collect()
+    }
+
     /// The power is back: what was synced is there, with a prefix of what was not.
     pub fn recover(&self) {
         let mut state = self.state.lock();

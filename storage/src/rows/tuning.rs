@@ -19,13 +19,13 @@ pub fn block_cache(bytes: usize) -> Cache {
 }
 
 /// Settings of the whole database.
-pub fn database(wal: WalKind) -> Options {
+pub fn database(wal: WalKind, buffers_bytes: usize) -> Options {
     let mut options = Options::default();
     options.create_if_missing(true);
     options.create_missing_column_families(true);
     options.set_max_total_wal_size(limits::WAL_BYTES_MAX);
     // All columns together: each column's own bound alone would let the sum grow to half a gigabyte.
-    options.set_db_write_buffer_size(limits::WRITE_BUFFERS_BYTES);
+    options.set_db_write_buffer_size(buffers_bytes);
     // One flush and one compaction: two processors have mail to serve meanwhile.
     options.set_max_background_jobs(2);
     // Table files are synced while they are written. A sync of the log would otherwise wait for a whole file.

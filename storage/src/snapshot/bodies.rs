@@ -10,6 +10,8 @@ use std::io;
 pub struct BodyBatch {
     /// The bodies to stage before [`Install::place`]. May be empty.
     pub missing: Vec<BodyHash>,
+    /// Those of `missing` that this node had recorded as missing before. The installation need not wait for them.
+    pub known_missing: Vec<BodyHash>,
     /// The next batch starts after this hash.
     pub last: BodyHash,
     /// The missing bodies, and those that are only staged.
@@ -19,14 +21,19 @@ pub struct BodyBatch {
 
 impl Install {
     /// Adds to the manifest. While this installation exists, none of these bodies is removed. Blocks.
+    /// A witness ignores them, and finds those that it needs in the rows.
     pub fn add_to_manifest(&self, hashes: &[BodyHash]) -> io::Result<()> {
         let _latest = self.lock_as_latest()?;
+        if self.shared.core.is_witness() {
+            return Ok(());
+        }
         manifest::add(&self.shared, hashes, Transfer::Latest)
     }
 
     /// The next `count_max` bodies that are not placed; `None` at the end of the manifest. Blocks.
     pub fn batch(&self, mut after: Option<BodyHash>, count_max: usize) -> io::Result<Option<BodyBatch>> {
         let _latest = self.lock_as_latest()?;
+        self.narrow_manifest()?;
         let bodies = &self.shared.core.bodies;
         let mut unplaced = Vec::new();
         while unplaced.len() < count_max {
@@ -46,7 +53,8 @@ impl Install {
                 missing.push(*hash);
             }
         }
-        Ok(Some(BodyBatch { missing, last, unplaced, _hold: hold }))
+        let known_missing = missing.iter().copied().filter(|hash| bodies.is_missing(hash)).collect();
+        Ok(Some(BodyBatch { missing, known_missing, last, unplaced, _hold: hold }))
     }
 
     /// Places the staged bodies of a batch. Any that are still missing are installed as lost. Blocks.

@@ -3,11 +3,13 @@
 
 use super::new_rows::NewRows;
 use super::steps::Steps;
+use super::witness::Fork;
 use super::{Piece, Position, take_piece};
 use crate::key::{self, Generation, Local, Meta};
 use crate::rows::{Batch, Column, Sync};
 use crate::state::{
-    Core, LocalRows, Projection, ReadView, Redo, Shared, Touches, encode_applied, io_error, manifest, when_settled,
+    Core, LocalRows, Projection, ReadView, Redo, Shared, Touches, encode_applied, io_error, manifest, release,
+    when_settled,
 };
 use crate::{Done, limits};
 use model::Touch;
@@ -16,6 +18,7 @@ use model::salvage::Comparison;
 use parking_lot::MutexGuard;
 use std::io;
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 
 /// A snapshot that is arriving. Dropped unfinished it leaves rows that the next installation or start removes.
 pub struct Install {
@@ -23,6 +26,11 @@ pub struct Install {
     pub(super) generation: Generation,
     serial: u64,
     replaces_log: bool,
+    pub(super) fork: Fork,
+    /// See [`Self::ending_at`].
+    pub(super) index: Option<u64>,
+    /// Whether a witness has made its manifest.
+    pub(super) is_narrowed: AtomicBool,
 }
 
 impl Install {
@@ -31,7 +39,15 @@ impl Install {
         *latest += 1;
         let generation = shared.generation() + 1;
         shared.meta.lock().installs += 1;
-        let install = Install { shared: shared.clone(), generation, serial: *latest, replaces_log: false };
+        let install = Install {
+            shared: shared.clone(),
+            generation,
+            serial: *latest,
+            replaces_log: false,
+            fork: Fork::Nowhere,
+            index: None,
+            is_narrowed: AtomicBool::new(false),
+        };
         manifest::restart(shared)?;
         let mut batch = Batch::default();
         for column in [Column::Index, Column::Cache] {
@@ -95,6 +111,7 @@ impl Install {
 
     fn finish_now(&self, position: &Position) -> io::Result<()> {
         let _latest = self.lock_as_latest()?;
+        self.hold_manifest(position.index)?;
         self.change_files(position.index)?;
         manifest::discard_earlier(&self.shared, position.index)?;
         self.shared.core.disk.sync_all()?;
@@ -123,13 +140,14 @@ impl Install {
         let _files = shared.core.files.read();
         let local = LocalRows::new(&*shared.core.rows, shared.group, self.generation);
         let mut intent = touches.keys().map(|touch| intent(rows, &local, touch)).collect::<io::Result<Vec<Redo>>>()?;
-        for touch in touches.keys() {
+        let has_files = !shared.core.is_witness();
+        for touch in touches.keys().filter(|_| has_files) {
             intent.extend(model::backup::body_of(rows, touch).map_err(io_error)?.map(|(hash, _)| Redo::Body(hash)));
         }
         shared.write_with_redo(Batch::default(), &intent, Sync::Yes)?;
         let mut projection = Projection::new(shared, rows, local, thorough, index);
         projection.run(&touches)?;
-        for touch in touches.keys() {
+        for touch in touches.keys().filter(|_| has_files) {
             if let Touch::Message(account, folder, uid) = touch {
                 projection.local.remove_rename((*account, *folder, *uid));
             }
@@ -141,6 +159,7 @@ impl Install {
     }
 
     pub(super) fn flip(&self, position: &Position) -> io::Result<()> {
+        let _marking = self.shared.marking.lock();
         let group = self.shared.group;
         let mut batch = Batch::default();
         batch.put(Column::RaftMeta, key::meta(group, Meta::Generation), self.generation.to_le_bytes().to_vec());
@@ -160,17 +179,20 @@ impl Install {
         for kind in [Local::Incoming, Local::Manifest, Local::Redo] {
             batch.delete_range(Column::Local, key::under(key::local(group, kind)));
         }
-        if self.replaces_log {
-            self.shared.log.restart_with(position.index, &position.position, batch)?;
-        } else {
+        let switch = |mut batch: Batch| {
+            if self.replaces_log {
+                return self.shared.log.restart_with(position.index, &position.position, batch);
+            }
             self.shared.log.purge_into(position.index, &position.position, &mut batch)?;
-            self.shared.core.rows.write(batch, Sync::Yes)?;
-        }
+            self.shared.core.rows.write(batch, Sync::Yes)
+        };
+        release::with_snapshot(&self.shared, position.index, |released| self.fork.released(released), batch, switch)?;
         let mut meta = self.shared.meta.lock();
         meta.generation = self.generation;
         meta.applied = Some((position.index, position.position.clone()));
         meta.membership = position.membership.clone();
         meta.files_synced = Some(position.index);
+        meta.synced_entry = Some((position.index, position.position.clone()));
         meta.redo_first = meta.redo_next;
         let redo = key::under(key::local(group, Local::Redo));
         meta.removed.retain(|row| !redo.contains(row));

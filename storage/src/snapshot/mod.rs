@@ -9,6 +9,7 @@ mod import;
 mod install;
 mod new_rows;
 mod steps;
+mod witness;
 
 pub use bodies::BodyBatch;
 pub use export::{Cursor, Snapshot};
@@ -50,8 +51,21 @@ impl GroupState {
     }
 
     /// Begins to take over a snapshot of another replica. The group goes on with its old rows until it is finished.
+    /// Fails on a witness without a released index, which would have to take every body.
     pub fn install(&self) -> io::Result<Install> {
-        Install::begin(self.shared())
+        let shared = self.shared();
+        if shared.core.is_witness() && !shared.group.is_directory() && self.released().is_none() {
+            return Err(io::Error::other("the full replicas have not confirmed an entry to this witness yet"));
+        }
+        Install::begin(shared)
+    }
+
+    /// As [`Self::install`], for a snapshot of another history. `fork` is the first index at which they differ, if that
+    /// is known. When it is finished, a witness's released index falls below the fork, or is forgotten.
+    pub fn install_forked(&self, fork: Option<u64>) -> io::Result<Install> {
+        let mut install = Install::begin(self.shared())?;
+        install.fork = fork.map_or(witness::Fork::Unknown, witness::Fork::At);
+        Ok(install)
     }
 }
 

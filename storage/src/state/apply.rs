@@ -4,7 +4,7 @@ use super::local::{LocalRows, Redo, Spot};
 use super::overlay::Overlay;
 use super::project::{Projection, Touches};
 use super::view::{encode_applied, io_error};
-use super::{ApplyItem, ReadView, Shared};
+use super::{ApplyItem, ReadView, Shared, held};
 use crate::key::{self, Meta};
 use crate::limits;
 use crate::log::add;
@@ -89,16 +89,21 @@ fn apply_batch(shared: &Shared, items: &[ApplyItem], thorough: bool) -> io::Resu
     if thorough {
         projection.unsure_bodies = named;
     }
-    let touches = touches(shared, &outcomes, thorough, &mut projection.local)?;
+    let is_witness = core.is_witness();
+    let holds = is_witness.then(|| held::hold_entries(shared, items, &mut projection)).transpose()?;
+    let touches: Touches = match is_witness {
+        true => outcomes.iter().flat_map(|outcome| &outcome.touched).map(|touch| (touch.clone(), Vec::new())).collect(),
+        false => touches(shared, &outcomes, thorough, &mut projection.local)?,
+    };
     projection.run(&touches)?;
     let (mut local, redo, deferred) = (projection.local, projection.redo, projection.deferred);
     let flags = |outcome: &Outcome| outcome.touched.iter().any(|touch| matches!(touch, Touch::Flags(..)));
-    let renames = !thorough && outcomes.iter().any(flags);
+    let renames = !thorough && !is_witness && outcomes.iter().any(flags);
     let mut batch = std::mem::take(&mut local.batch);
     drop(local);
     overlay.write_to(&mut batch);
     let membership = items.iter().rev().find_map(|item| item.membership.clone());
-    finish(shared, batch, &redo, last, membership, renames)?;
+    finish(shared, batch, &redo, last, membership, renames, holds)?;
     note_deferred(shared, deferred);
     // The records need their staged bodies no more; their staged names go after the next sync of files.
     core.bodies.forget(shared.group, items.first().map_or(0, |first| first.index), last.index);
@@ -192,6 +197,7 @@ fn finish(
     last: &ApplyItem,
     membership: Option<Bytes>,
     renames: bool,
+    holds: Option<held::Pending>,
 ) -> io::Result<()> {
     let group = shared.group;
     batch.put(Column::RaftMeta, key::meta(group, Meta::Applied), encode_applied(last.index, &last.position));
@@ -199,6 +205,9 @@ fn finish(
         batch.put(Column::RaftMeta, key::meta(group, Meta::Membership), membership.to_vec());
     }
     shared.write_with_redo(batch, redo, Sync::No)?;
+    if let Some(holds) = holds {
+        holds.written(shared);
+    }
     let mut meta = shared.meta.lock();
     meta.applied = Some((last.index, last.position.clone()));
     meta.renames |= renames;

@@ -4,18 +4,21 @@
 use super::idle_memory::IdleMemory;
 use super::local::{LocalRows, Redo, Spot};
 use super::project::Projection;
+use super::strays::Strays;
 use super::view::io_error;
-use super::{Core, Shared, manifest, trash};
+use super::{Core, Shared, manifest, release, trash};
 use crate::executor::Executor;
 use crate::free_space::SpaceWatch;
-use crate::key::{self, Local, Meta};
+use crate::key::{self, Generation, Local, Meta};
 use crate::log::add;
 use crate::rows::{Batch, Column, Sync};
 use crate::{Done, limits};
+use bytes::Bytes;
 use model::mailbox::maildir;
 use parking_lot::{Condvar, Mutex};
+use std::collections::BTreeSet;
 use std::io;
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::{Arc, Weak};
 use std::time::{Duration, Instant};
@@ -25,6 +28,7 @@ use std::time::{Duration, Instant};
 pub(crate) struct Background {
     state: Mutex<BackgroundState>,
     wake: Condvar,
+    strays: Mutex<Strays>,
 }
 
 #[derive(Default)]
@@ -132,6 +136,12 @@ impl Background {
         for done in barriers {
             done(synced.as_ref().copied().map_err(|error| io::Error::new(error.kind(), error.to_string())));
         }
+        if core.is_witness() {
+            // Also after an error: this is what makes room on a full disk.
+            release::sweep(core).and(synced)?;
+            groups.iter().try_for_each(|group| manifest::discard_abandoned(group))?;
+            return self.strays.lock().round(core);
+        }
         synced?;
         groups.iter().for_each(super::defer::tend);
         for group in &groups {
@@ -149,6 +159,15 @@ impl Background {
 
 /// Brings files to disk when there is anything to bring, and moves every group's mark.
 fn sync_files(core: &Core, groups: &[Arc<Shared>], asked: bool) -> io::Result<()> {
+    begin_sync(core, groups, asked)?()
+}
+
+/// Brings files to disk, and returns the step that moves the marks.
+pub(crate) fn begin_sync<'a>(
+    core: &'a Core,
+    groups: &'a [Arc<Shared>],
+    asked: bool,
+) -> io::Result<impl FnOnce() -> io::Result<()> + 'a> {
     let mut marks = Vec::new();
     let mut dirty = asked;
     // A change of files is either wholly before the marks or wholly behind them.
@@ -160,7 +179,8 @@ fn sync_files(core: &Core, groups: &[Arc<Shared>], asked: bool) -> io::Result<()
         let changed = meta.redo_first < meta.redo_next || !removed.is_empty() || meta.files_unsynced;
         dirty |= changed;
         if changed || applied > meta.files_synced {
-            marks.push((group, applied, meta.redo_first..meta.redo_next, removed));
+            let redo = meta.redo_first..meta.redo_next;
+            marks.push(Mark { group, generation: meta.generation, entry: meta.applied.clone(), redo, removed });
         }
     }
     let placed = core.bodies.placed_staged();
@@ -176,19 +196,44 @@ fn sync_files(core: &Core, groups: &[Arc<Shared>], asked: bool) -> io::Result<()
         }
     }
     core.bodies.sweep_staging(&placed)?;
-    for (group, applied, redo, removed) in marks {
+    Ok(move || move_marks(core, marks, asked))
+}
+
+/// How far a group had come when a sync of files began.
+struct Mark<'a> {
+    group: &'a Arc<Shared>,
+    generation: Generation,
+    entry: Option<(u64, Bytes)>,
+    redo: Range<u64>,
+    removed: BTreeSet<Vec<u8>>,
+}
+
+fn move_marks(core: &Core, marks: Vec<Mark<'_>>, asked: bool) -> io::Result<()> {
+    for Mark { group, generation, entry, redo, removed } in marks {
+        let _marking = group.marking.lock();
+        // A snapshot has set its own mark, which is lower if it is of another history.
+        if group.generation() != generation || group.meta.lock().is_erased {
+            continue;
+        }
+        let applied = entry.as_ref().map(|(index, _)| *index);
         let mut batch = Batch::default();
         removed.into_iter().for_each(|row| batch.delete(Column::Local, row));
         redo.clone().for_each(|serial| batch.delete(Column::Local, key::redo(group.group, serial)));
         if let Some(applied) = applied {
             batch.put(Column::RaftMeta, key::meta(group.group, Meta::FilesSynced), applied.to_le_bytes().to_vec());
         }
-        core.rows.write(batch, Sync::No)?;
+        match core.is_witness() && !asked {
+            // It would wait for space that only the rest of this round frees.
+            true => core.rows.try_write(batch, Sync::No)?,
+            false => core.rows.write(batch, Sync::No)?,
+        }
         {
             let mut meta = group.meta.lock();
             meta.redo_first = redo.end;
             meta.files_unsynced = false;
-            meta.files_synced = meta.files_synced.max(applied);
+            if applied >= meta.files_synced {
+                (meta.files_synced, meta.synced_entry) = (applied, entry);
+            }
         }
         group.move_purge_limit();
     }

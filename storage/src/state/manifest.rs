@@ -3,7 +3,7 @@
 //! Received bodies are placed before any file links to them, so their rows are all that knows of them. A row is
 //! removed only when the snapshot is installed, or in exchange for a trash row.
 
-use super::{GroupMeta, Shared};
+use super::{GroupMeta, Shared, held};
 use crate::key::{self, Local};
 use crate::limits::{ABANDONED_ROUNDS_MAX, DISCARDS_PER_ROUND, PAGE_ROWS};
 use crate::rows::{Batch, Column, Sync};
@@ -26,7 +26,10 @@ pub fn add(shared: &Shared, hashes: &[BodyHash], transfer: Transfer) -> io::Resu
     }
     shared.core.rows.write(batch, Sync::Yes)?;
     // Waits for a removal that did not see the rows.
-    drop(shared.core.files.read());
+    match shared.core.is_witness() {
+        true => drop(shared.core.bodies.hold(hashes)),
+        false => drop(shared.core.files.read()),
+    }
     Ok(())
 }
 
@@ -49,7 +52,7 @@ pub fn page(
     Ok(hashes)
 }
 
-fn for_pages(shared: &Shared, transfer: Transfer, visit: impl Fn(&[BodyHash]) -> io::Result<()>) -> io::Result<()> {
+pub fn for_pages(shared: &Shared, transfer: Transfer, visit: impl Fn(&[BodyHash]) -> io::Result<()>) -> io::Result<()> {
     let mut hashes = page(shared, transfer, None, PAGE_ROWS)?;
     while let Some(&last) = hashes.last() {
         visit(&hashes)?;
@@ -65,7 +68,8 @@ pub fn restart(shared: &Shared) -> io::Result<()> {
     for_pages(shared, Transfer::Latest, |hashes| add(shared, hashes, Transfer::Earlier))
 }
 
-/// Whether an installation in progress needs the body. The caller holds `core.files` for writing.
+/// Whether an installation in progress needs the body. The caller holds `core.files` for writing, or on a
+/// witness the body's lock.
 pub fn holds(shared: &Shared, hash: &BodyHash) -> io::Result<bool> {
     let is_installing = shared.meta.lock().installs > 0;
     Ok(is_installing && shared.core.rows.get(Column::Local, &key::manifest(shared.group, hash))?.is_some())
@@ -112,12 +116,18 @@ pub fn discard_abandoned(shared: &Shared) -> io::Result<()> {
     discard(shared, &hashes, index)
 }
 
-/// The trash removes those bodies that have no name, once the entry `index` is purged (C7).
+/// The trash removes those bodies that have no name, once the entry `index` is purged (C7). A witness does not wait.
 fn discard(shared: &Shared, hashes: &[BodyHash], index: u64) -> io::Result<()> {
+    let is_witness = shared.core.is_witness();
+    if is_witness {
+        held::discard(shared, hashes)?;
+    }
     let mut batch = Batch::default();
     for hash in hashes {
         batch.delete(Column::Local, key::manifest(shared.group, hash));
-        batch.put(Column::Local, key::trash(shared.group, index, hash), Vec::new());
+        if !is_witness {
+            batch.put(Column::Local, key::trash(shared.group, index, hash), Vec::new());
+        }
     }
     shared.core.rows.write(batch, Sync::No)
 }

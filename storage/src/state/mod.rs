@@ -8,20 +8,27 @@ mod apply;
 mod background;
 mod cache;
 mod defer;
+pub(crate) mod held;
 mod idle_memory;
 mod local;
 pub(crate) mod manifest;
+mod nameless;
 mod overlay;
 mod project;
 mod recover;
+pub(crate) mod release;
 mod repair;
 mod settle;
+mod strays;
 mod trash;
 mod view;
 
 pub(crate) use background::Background;
+#[cfg(test)]
+pub(crate) use background::begin_sync;
 pub use cache::VisitCache;
 pub use defer::DeferredNames;
+pub use held::Held;
 pub(crate) use local::{LocalRows, Redo};
 pub(crate) use project::{Projection, Touches, path_of};
 pub(crate) use recover::files_synced_at_start;
@@ -43,6 +50,7 @@ use parking_lot::{Mutex, RwLock};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 
 /// One committed log entry.
 #[derive(Clone, Debug)]
@@ -67,6 +75,16 @@ pub(crate) struct Core {
     /// Read while files are brought in line, written while an unreferenced body is removed.
     pub files: RwLock<()>,
     pub background: Background,
+    /// Changes only while the node has no group.
+    pub witness: AtomicBool,
+    /// Held while a witness removes released bodies. Locked before a group's `releasing`.
+    pub sweeping: Mutex<()>,
+}
+
+impl Core {
+    pub fn is_witness(&self) -> bool {
+        self.witness.load(SeqCst)
+    }
 }
 
 /// One group's state. Cheap to clone; all clones are the same state.
@@ -83,6 +101,10 @@ pub(crate) struct Shared {
     pub meta: Mutex<GroupMeta>,
     /// The serial number of the latest installation. Locked while it works, and before `core.files`.
     pub latest_install: Mutex<u64>,
+    /// Held while the released index changes.
+    pub releasing: Mutex<()>,
+    /// Held while the files-synced index or the generation changes. Locked before `core.sweeping`.
+    pub marking: Mutex<()>,
 }
 
 /// How far a group has come.
@@ -93,6 +115,13 @@ pub(crate) struct GroupMeta {
     pub membership: Option<Bytes>,
     /// The last entry whose files are durable.
     pub files_synced: Option<u64>,
+    /// The same with its position, once that is known.
+    pub synced_entry: Option<(u64, Bytes)>,
+    /// See [`GroupState::released`].
+    pub released: Option<u64>,
+    pub holding: held::Holding,
+    /// The group's rows are deleted, or belong to its next replica: no index is written any more.
+    pub is_erased: bool,
     /// Redo rows of this run from `redo_first` to before `redo_next` exist.
     pub redo_first: u64,
     pub redo_next: u64,
@@ -155,7 +184,8 @@ impl GroupState {
     /// See `docs/internals/states.md`.
     pub(crate) fn open(group: GroupId, core: Arc<Core>, log: GroupLog, executor: Arc<Executor>) -> io::Result<Self> {
         let meta = recover::read_meta(&core, group, &log)?;
-        let shared = Shared { group, core, log, executor, meta: Mutex::new(meta), latest_install: Mutex::new(0) };
+        let (meta, latest_install, releasing) = (Mutex::new(meta), Mutex::new(0), Mutex::new(()));
+        let shared = Shared { group, core, log, executor, meta, latest_install, releasing, marking: Mutex::new(()) };
         let state = GroupState { shared: Arc::new(shared) };
         // Whatever happens now, these bodies stay.
         recover::keep_unapplied(&state.shared)?;

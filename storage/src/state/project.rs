@@ -76,7 +76,14 @@ impl<'a> Projection<'a> {
 
     /// Brings everything touched in line: accounts, then folders, then messages and queue messages.
     pub fn run(&mut self, touches: &Touches) -> io::Result<()> {
-        self.accounts(touches)?;
+        if self.core.is_witness() {
+            return self.run_without_files(touches);
+        }
+        for (touch, stale) in touches {
+            if let Touch::Account(account) = touch {
+                self.bring(touch, stale, |this, stale| this.account(*account, stale))?;
+            }
+        }
         self.folders(touches)?;
         for (touch, stale) in touches {
             match touch {
@@ -86,15 +93,6 @@ impl<'a> Projection<'a> {
                 }
                 Touch::Queue(message) => self.bring(touch, stale, |this, _| this.queue(*message))?,
                 Touch::Account(_) | Touch::Folder(..) => {}
-            }
-        }
-        Ok(())
-    }
-
-    fn accounts(&mut self, touches: &Touches) -> io::Result<()> {
-        for (touch, stale) in touches {
-            if let Touch::Account(account) = touch {
-                self.bring(touch, stale, |this, stale| this.account(*account, stale))?;
             }
         }
         Ok(())

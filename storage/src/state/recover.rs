@@ -7,7 +7,7 @@
 use super::repair::named_among;
 use super::settle::{self, Found};
 use super::view::{decode_applied, decode_generation, decode_index, io_error};
-use super::{Core, GroupMeta, Shared};
+use super::{Core, GroupMeta, Shared, held};
 use crate::key::{self, Local, Meta};
 use crate::log::GroupLog;
 use crate::rows::{Batch, Column, Sync};
@@ -34,11 +34,16 @@ pub fn read_meta(core: &Core, group: GroupId, log: &GroupLog) -> io::Result<Grou
             format!("{group}: the log ends at {last} but entry {applied} was applied: the disk lost acknowledged data");
         return Err(io::Error::new(io::ErrorKind::InvalidData, what));
     }
+    let files_synced = decode_index(row(Meta::FilesSynced)?)?;
+    let (released, holding) = held::load(core, group)?;
     Ok(GroupMeta {
         generation: decode_generation(row(Meta::Generation)?)?,
+        synced_entry: applied.clone().filter(|_| applied_index == files_synced),
         applied,
+        released,
+        holding,
         membership: row(Meta::Membership)?.map(Bytes::from),
-        files_synced: decode_index(row(Meta::FilesSynced)?)?,
+        files_synced,
         repeat_until: last.filter(|last| Some(*last) > applied_index),
         deferred: super::defer::count(core, group)?,
         skipped: row(Meta::Skipped)?.map_or(Ok(BTreeSet::new()), |value| codec::decode(&value).map_err(io_error))?,
@@ -115,8 +120,13 @@ fn mend_unapplied(shared: &Shared, applied: Option<u64>) -> io::Result<()> {
     let Some(last) = shared.log.last_index() else { return Ok(()) };
     // Whoever applies a record that cannot be read says so.
     let readable = |bytes: &[u8]| Ok((shared.core.decode)(bytes).unwrap_or(None));
-    let mend = &mut |body: &BodyRef| shared.core.bodies.mend(&body.hash, body.inline.as_deref());
-    for_bodies_in_log(shared, (applied, Some(last)), &readable, mend)
+    let mut unheld = Vec::new();
+    for_bodies_in_log(shared, (applied, Some(last)), &readable, &mut |_, body| {
+        // A release or a snapshot may come before the entry is repeated, and no row knows its file.
+        unheld.extend(shared.core.is_witness().then_some(body.hash));
+        shared.core.bodies.mend(&body.hash, body.inline.as_deref())
+    })?;
+    held::discard(shared, &unheld)
 }
 
 /// Bodies that were missing when the node stopped are still to be fetched, while rows name them.
@@ -152,26 +162,36 @@ fn restore_bodies(
     let _files = shared.core.files.read();
     let mut batch = Batch::default();
     let mut restore = |hash: &BodyHash, inline: Option<&[u8]>| -> io::Result<()> {
-        if shared.core.bodies.restore(hash, inline)? {
+        let bodies = &shared.core.bodies;
+        if shared.core.is_witness() {
+            let is_held = held::first_hold(shared, hash)?.is_some();
+            return if is_held { bodies.restore(hash, inline).map(drop) } else { bodies.mend(hash, inline) };
+        }
+        if bodies.restore(hash, inline)? {
             // Its rows may be gone already: it is removed again if nothing needs it.
             batch.put(Column::Local, key::trash(shared.group, applied.unwrap_or(0), hash), Vec::new());
         }
         Ok(())
     };
-    for_bodies_in_log(shared, (synced, applied), &*shared.core.decode, &mut |body| match unsure.remove(&body.hash) {
-        true => restore(&body.hash, body.inline.as_deref()),
-        false => Ok(()),
-    })?;
+    for_bodies_in_log(
+        shared,
+        (synced, applied),
+        &*shared.core.decode,
+        &mut |_, body| match unsure.remove(&body.hash) {
+            true => restore(&body.hash, body.inline.as_deref()),
+            false => Ok(()),
+        },
+    )?;
     unsure.iter().try_for_each(|hash| restore(hash, None))?;
     if batch.changes.is_empty() { Ok(()) } else { shared.core.rows.write(batch, Sync::No) }
 }
 
-/// Visits every body named by the entries behind `after`, up to `last`.
-fn for_bodies_in_log(
+/// Visits every body named by the entries behind `after`, up to `last`, with its entry's index.
+pub fn for_bodies_in_log(
     shared: &Shared,
     (after, last): (Option<u64>, Option<u64>),
     decode: &dyn Fn(&[u8]) -> io::Result<Option<Entry>>,
-    visit: &mut dyn FnMut(&BodyRef) -> io::Result<()>,
+    visit: &mut dyn FnMut(u64, &BodyRef) -> io::Result<()>,
 ) -> io::Result<()> {
     let skipped = shared.meta.lock().skipped.clone();
     let mut next = after.map_or(0, |after| after + 1);
@@ -179,9 +199,9 @@ fn for_bodies_in_log(
         let records = shared.log.read(next..last.map_or(0, |last| last + 1), READ_BYTES)?;
         let Some((read, _)) = records.last() else { return Ok(()) };
         next = read + 1;
-        for (_, bytes) in records.iter().filter(|(index, _)| !skipped.contains(index)) {
+        for (index, bytes) in records.iter().filter(|(index, _)| !skipped.contains(index)) {
             if let Some(entry) = decode(bytes)? {
-                entry.command.bodies().into_iter().try_for_each(&mut *visit)?;
+                entry.command.bodies().into_iter().try_for_each(|body| visit(*index, body))?;
             }
         }
     }

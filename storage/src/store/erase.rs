@@ -6,11 +6,12 @@ use super::Store;
 use crate::key;
 use crate::log::GroupLog;
 use crate::rows::{Batch, Column, Sync};
-use crate::snapshot::Position;
+use crate::snapshot::{Install, Position};
 use crate::state::GroupState;
 use crate::{Done, key::Local};
 use bytes::Bytes;
 use model::GroupId;
+use std::collections::BTreeSet;
 use std::io;
 use std::ops::ControlFlow;
 use std::sync::mpsc::channel;
@@ -27,13 +28,24 @@ impl Store {
         self.wait(|done| log.save_vote(Bytes::new(), done))?;
         let index = last_index(&log, &state);
         let nothing = Position { index, position: Bytes::new(), membership: None };
-        let install = state.install()?;
+        let install = Install::begin(state.shared())?;
         self.wait(|done| install.finish(nothing, done))?;
         let left = state.deferred()?;
         if let Some((name, reason)) = left.some.into_iter().next() {
             return Err(io::Error::other(format!("cannot remove {name}: {reason}")));
         }
+        if self.is_witness() {
+            state.release(index, &BTreeSet::new())?;
+        }
         self.sweep_bodies(group)?;
+        {
+            // A clone of this state that lives on must not release what the group's next replica holds.
+            let shared = state.shared();
+            let _alone = (shared.marking.lock(), self.inner.core.sweeping.lock(), shared.releasing.lock());
+            let mut meta = shared.meta.lock();
+            meta.is_erased = true;
+            (meta.released, meta.holding) = Default::default();
+        }
         drop((log, state));
         // Held over the write: whoever opens the group meanwhile would read rows that are about to go.
         let mut groups = self.inner.groups.lock();

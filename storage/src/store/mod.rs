@@ -8,12 +8,14 @@ mod probe;
 mod rewrite;
 mod scrub;
 mod set_aside;
+mod witness;
 
 pub use directory::{IDENTITY_FILE, OpenError};
 pub use foreign::ForeignSearch;
 pub use rewrite::RewriteStatus;
 pub use scrub::{BodyName, ScrubStep};
 pub use set_aside::ClosedStore;
+pub use witness::WITNESS_FILE;
 
 use crate::Decode;
 use crate::bodies::Bodies;
@@ -52,6 +54,8 @@ pub struct Options {
     pub progress: Progress,
     /// Memory for the rows' block cache in bytes; `None` takes a part of the machine's.
     pub block_cache_bytes: Option<usize>,
+    /// Sizes the cache and the write buffers for a witness, also before [`Store::become_witness`].
+    pub witness: bool,
 }
 
 /// An open store. Cheap to clone; [`Store::close`] ends it for all clones.
@@ -74,6 +78,26 @@ struct Inner {
     _lock: Option<Lock>,
 }
 
+/// The groups that have rows, ascending.
+pub(crate) fn stored_groups(rows: &dyn Rows) -> io::Result<Vec<GroupId>> {
+    let mut found = Vec::new();
+    for column in [Column::RaftMeta, Column::RaftLog] {
+        let mut next = Some(GroupId(0));
+        while let Some(group) = next {
+            let mut seen = None;
+            rows.scan(column, &group.0.to_be_bytes()..&[0xff; 13], &mut |key, _| {
+                seen = key::group_of(key);
+                ControlFlow::Break(())
+            })?;
+            found.extend(seen);
+            next = seen.and_then(|seen| seen.0.checked_add(1)).map(GroupId);
+        }
+    }
+    found.sort();
+    found.dedup();
+    Ok(found)
+}
+
 impl Store {
     /// Opens the data directory: takes its lock, checks its format, makes bodies whole after a crash. Blocks, after a crash for
     /// as long as it takes to read the bodies of the last second.
@@ -88,11 +112,17 @@ impl Store {
         directory::check_version(&*disk)?;
         // Opening writes a little, and so does whoever comes to remove mail.
         SpaceWatch::new(disk.clone()).make_room().map_err(OpenError::Io)?;
-        let cache_bytes = options.block_cache_bytes.unwrap_or_else(memory::block_cache_bytes);
+        let (cache_bytes, buffers_bytes) = match options.witness || witness::is_marked(&*disk).map_err(OpenError::Io)? {
+            true => (limits::BLOCK_CACHE_BYTES_MIN, limits::WITNESS_WRITE_BUFFERS_BYTES),
+            false => (memory::block_cache_bytes(), limits::WRITE_BUFFERS_BYTES),
+        };
+        let cache_bytes = options.block_cache_bytes.unwrap_or(cache_bytes);
         let rows =
-            RocksRows::open(&options.data.join("rows"), wal, cache_bytes).map_err(|error| match error.kind() {
-                io::ErrorKind::StorageFull => OpenError::Full(error),
-                _ => OpenError::Rows(error),
+            RocksRows::open_sized(&options.data.join("rows"), wal, cache_bytes, buffers_bytes).map_err(|error| {
+                match error.kind() {
+                    io::ErrorKind::StorageFull => OpenError::Full(error),
+                    _ => OpenError::Rows(error),
+                }
             })?;
         let rewrite = Some(Arc::new(Rewrite::find(&*disk, rows.clone()).map_err(OpenError::Io)?));
         let io_watch = rows.io_watch().clone();
@@ -137,6 +167,7 @@ impl Store {
         if matches!(parts.way, Way::Threads) {
             directory::check_file_system(&*parts.disk)?;
         }
+        let is_witness = witness::is_marked(&*parts.disk)?;
         let bodies = Bodies::new(parts.disk.clone());
         let metrics = Arc::new(Metrics::default());
         let mut threads = Vec::new();
@@ -175,6 +206,8 @@ impl Store {
             decode: parts.decode,
             files: RwLock::new(()),
             background: Background::default(),
+            witness: is_witness.into(),
+            sweeping: Mutex::new(()),
         });
         let space = SpaceWatch::new(parts.disk);
         let inner = Inner {
@@ -201,7 +234,7 @@ impl Store {
     }
 
     fn recover(&self, progress: &Progress) -> io::Result<()> {
-        let groups = self.stored_groups()?;
+        let groups = stored_groups(&*self.inner.core.rows)?;
         let mut named = HashSet::new();
         let mut logs = Vec::new();
         for group in &groups {
@@ -221,25 +254,6 @@ impl Store {
         }
         progress(groups.len(), groups.len());
         Ok(())
-    }
-
-    fn stored_groups(&self) -> io::Result<Vec<GroupId>> {
-        let mut found = Vec::new();
-        for column in [Column::RaftMeta, Column::RaftLog] {
-            let mut next = Some(GroupId(0));
-            while let Some(group) = next {
-                let mut seen = None;
-                self.inner.core.rows.scan(column, &group.0.to_be_bytes()..&[0xff; 13], &mut |key, _| {
-                    seen = key::group_of(key);
-                    ControlFlow::Break(())
-                })?;
-                found.extend(seen);
-                next = seen.and_then(|seen| seen.0.checked_add(1)).map(GroupId);
-            }
-        }
-        found.sort();
-        found.dedup();
-        Ok(found)
     }
 
     fn open_group(&self, group: GroupId, log: GroupLog) -> io::Result<(GroupLog, GroupState)> {
@@ -308,6 +322,10 @@ impl Store {
     /// The bodies on this node.
     pub fn bodies(&self) -> Arc<Bodies> {
         self.inner.core.bodies.clone()
+    }
+
+    pub(crate) fn core(&self) -> &Core {
+        &self.inner.core
     }
 
     /// Counters.

@@ -32,6 +32,9 @@ pub struct ScrubStep {
 impl Store {
     /// Checks some bodies of a group, starting at `from` (at first empty). Skips and extends those in `sound`.
     pub fn scrub_bodies(&self, group: GroupId, from: &[u8], sound: &mut BTreeSet<BodyHash>) -> io::Result<ScrubStep> {
+        if self.is_witness() {
+            return self.scrub_held(group, from);
+        }
         let (core, mut names, mut step) = (&self.inner.core, Vec::new(), ScrubStep::default());
         for_names(&*core.rows, group, from, &mut |key, touch, hash| {
             names.push((key.to_vec(), touch, hash));
@@ -83,11 +86,23 @@ impl Store {
     }
 
     /// The first few names of each of `hashes` that rows on this node name. Reads all names.
+    /// A witness lists only the bodies that it holds, also those without a name.
     pub fn names_of(&self, hashes: &BTreeSet<BodyHash>) -> io::Result<BTreeMap<BodyHash, Vec<BodyName>>> {
         let mut found = BTreeMap::<BodyHash, Vec<BodyName>>::new();
+        let is_witness = self.is_witness();
+        if is_witness {
+            for hash in hashes {
+                if self.is_held(hash)? {
+                    found.insert(*hash, Vec::new());
+                }
+            }
+            if found.is_empty() {
+                return Ok(found);
+            }
+        }
         for group in self.groups() {
             for_names(&*self.inner.core.rows, group, &[], &mut |_, touch, hash| {
-                if hashes.contains(&hash) {
+                if hashes.contains(&hash) && (!is_witness || found.contains_key(&hash)) {
                     let names = found.entry(hash).or_default();
                     names.extend((names.len() < SHOWN_NAMES_PER_BODY_MAX).then_some((group, touch)));
                 }
@@ -112,8 +127,11 @@ impl Store {
         names
     }
 
-    /// Adds a body of a group to [`crate::Bodies::missing`], also after a restart.
+    /// Adds a body of a group to [`crate::Bodies::missing`], also after a restart. A witness misses none.
     pub fn record_missing(&self, group: GroupId, hash: BodyHash) -> io::Result<()> {
+        if self.is_witness() {
+            return Ok(());
+        }
         self.inner.core.bodies.add_missing(hash);
         let mut batch = Batch::default();
         batch.put(Column::Local, key::missing(group, &hash), Vec::new());
@@ -144,6 +162,9 @@ impl Store {
     /// Gives staged or sound bodies their place, and their names in every group. `NotFound` when one is neither.
     /// After an error all of them count as missing, so that the repair is retried.
     pub fn repair_bodies(&self, hashes: &[BodyHash]) -> io::Result<()> {
+        if self.is_witness() {
+            return self.repair_held(hashes);
+        }
         self.relink(hashes).inspect_err(|_| hashes.iter().for_each(|hash| self.inner.core.bodies.add_missing(*hash)))
     }
 

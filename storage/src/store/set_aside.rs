@@ -1,7 +1,7 @@
 //! Moves a stopped node's replicated data out of the way, without opening the database and without deleting anything.
 
-use super::Store;
 use super::directory::{self, IDENTITY_FILE, Lock, OpenError};
+use super::{Store, WITNESS_FILE};
 use crate::bodies::{Bodies, SET_ASIDE};
 use crate::disk::{Disk, RealDisk, ensure_directory};
 use bytes::Bytes;
@@ -47,6 +47,9 @@ impl ClosedStore {
         let target = format!("{SET_ASIDE}/{PREFIX}{}", last.unwrap_or(0).saturating_add(1));
         disk.mkdir(&target)?;
         disk.link(IDENTITY_FILE, &format!("{target}/{IDENTITY_FILE}"))?;
+        if self.is_witness()? {
+            disk.link(WITNESS_FILE, &format!("{target}/{WITNESS_FILE}"))?;
+        }
         for name in MOVED {
             if disk.stat(name)?.is_some() {
                 disk.rename(name, &format!("{target}/{name}"))?;

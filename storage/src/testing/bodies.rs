@@ -10,9 +10,14 @@ use std::path::Path;
 use std::sync::Arc;
 
 fn open(data: &Path) -> Driver {
-    let options =
-        Options { data: data.to_path_buf(), decode: decode(), progress: Box::new(|_, _| ()), block_cache_bytes: None };
-    Driver { store: Store::open(options).unwrap(), witness: Arc::default() }
+    let options = Options {
+        data: data.to_path_buf(),
+        decode: decode(),
+        progress: Box::new(|_, _| ()),
+        block_cache_bytes: None,
+        witness: false,
+    };
+    Driver { store: Store::open(options).unwrap(), observer: Arc::default() }
 }
 
 /// A driver with the accounts of every script.

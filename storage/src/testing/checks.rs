@@ -1,6 +1,6 @@
 //! The invariants, checked on an open store from what the world outside knows.
 
-use super::driver::{GROUP, Witness};
+use super::driver::{GROUP, Observer};
 use crate::Store;
 use model::mailbox::{maildir, view};
 use model::memory::MemoryTxn;
@@ -30,17 +30,17 @@ pub fn replay(proposed: &[Entry], upto: u64) -> (MemoryTxn, Vec<Reply>) {
 }
 
 /// I1: every acknowledged entry is there, and replies agree with what is applied again.
-pub fn acknowledged(store: &Store, witness: &Witness) -> Result<(), String> {
+pub fn acknowledged(store: &Store, observer: &Observer) -> Result<(), String> {
     let log = store.log(GROUP).unwrap();
-    let durable = *witness.durable.lock();
-    let proposed = witness.proposed.lock();
+    let durable = *observer.durable.lock();
+    let proposed = observer.proposed.lock();
     let purged = log.purged_index().unwrap_or(0);
     let records = log.read(purged + 1..u64::MAX, usize::MAX).map_err(|error| error.to_string())?;
     let end = purged + records.len() as u64;
     if end < durable {
         return Err(format!("I1: the log ends at {end}, {durable} was durable"));
     }
-    let replied = witness.replied.lock();
+    let replied = observer.replied.lock();
     if replied.last().is_some_and(|(index, _)| *index > end) {
         return Err("I1: an applied entry is gone".into());
     }
@@ -54,15 +54,15 @@ pub fn acknowledged(store: &Store, witness: &Witness) -> Result<(), String> {
 }
 
 /// I3 and I6: the rows are what the same log makes anywhere, so no counter fell.
-pub fn rows_agree(store: &Store, witness: &Witness) -> Result<(), String> {
+pub fn rows_agree(store: &Store, observer: &Observer) -> Result<(), String> {
     let state = store.state(GROUP).unwrap();
     let view = state.read().unwrap();
     let applied = view.applied().unwrap().map_or(0, |(index, _)| index);
-    let (expected, replies) = replay(&witness.proposed.lock(), applied);
+    let (expected, replies) = replay(&observer.proposed.lock(), applied);
     if all_rows(&view) != *expected.rows() {
         return Err(format!("I3: rows at entry {applied} differ from a replay"));
     }
-    let replied = witness.replied.lock();
+    let replied = observer.replied.lock();
     match replied.iter().find(|(index, reply)| *index <= applied && replies[*index as usize - 1] != *reply) {
         Some((index, _)) => Err(format!("I6: entry {index} has another outcome than it was acknowledged with")),
         None => Ok(()),

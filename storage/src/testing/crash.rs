@@ -1,7 +1,7 @@
 //! The crash test: a script of commands, the power cut after every single operation, and the invariants afterwards.
 
 use super::checks;
-use super::driver::{Driver, GROUP, Witness, decode};
+use super::driver::{Driver, GROUP, Observer, decode};
 use super::transfer::transfer;
 use super::workload::{Step, effort, script, seeds};
 use crate::Store;
@@ -16,18 +16,18 @@ pub struct World {
     pub power: Power,
     pub disk: SimDisk,
     rows: SimRows,
-    pub witness: Arc<Witness>,
+    pub observer: Arc<Observer>,
 }
 
 impl World {
     pub fn new(allowed: u64, seed: u64) -> Self {
         let power = Power::new(allowed, seed);
-        World { disk: SimDisk::new(power.clone()), rows: SimRows::new(power.clone()), power, witness: Arc::default() }
+        World { disk: SimDisk::new(power.clone()), rows: SimRows::new(power.clone()), power, observer: Arc::default() }
     }
 
     pub fn open(&self) -> std::io::Result<Driver> {
         let store = Store::open_simulated(Arc::new(self.disk.clone()), Arc::new(self.rows.clone()), decode())?;
-        Ok(Driver { store, witness: self.witness.clone() })
+        Ok(Driver { store, observer: self.observer.clone() })
     }
 
     pub fn crash(&self, allowed: u64) {
@@ -40,8 +40,8 @@ impl World {
     pub fn check(&self, more: &[Step]) -> Result<(), String> {
         let driver = self.open().map_err(|error| format!("the start failed: {error}"))?;
         let store = &driver.store;
-        checks::acknowledged(store, &self.witness)?;
-        checks::rows_agree(store, &self.witness)?;
+        checks::acknowledged(store, &self.observer)?;
+        checks::rows_agree(store, &self.observer)?;
         checks::bodies_whole(store)?;
         let go_on =
             |step: &Step| driver.play(std::slice::from_ref(step)).map_err(|error| format!("going on failed: {error}"));
@@ -53,7 +53,7 @@ impl World {
         checks::files_agree(store, &self.disk.paths())?;
         more.iter().try_for_each(go_on)?;
         [Step::Apply, Step::Tick].iter().try_for_each(go_on)?;
-        checks::rows_agree(store, &self.witness)?;
+        checks::rows_agree(store, &self.observer)?;
         checks::bodies_whole(store)?;
         checks::files_agree(store, &self.disk.paths())?;
         [Step::Purge, Step::Tick, Step::Tick, Step::Tick].iter().try_for_each(go_on)?;
@@ -161,10 +161,10 @@ fn a_snapshot_moves_a_group_to_another_node() {
         target.play(&script(seed, 12)).unwrap();
         target.play(&[Step::Apply]).unwrap();
         transfer(&source, &target).unwrap();
-        *to.witness.proposed.lock() = from.witness.proposed.lock().clone();
-        to.witness.replied.lock().clear();
-        *to.witness.durable.lock() = 0;
-        checks::rows_agree(&target.store, &to.witness).unwrap();
+        *to.observer.proposed.lock() = from.observer.proposed.lock().clone();
+        to.observer.replied.lock().clear();
+        *to.observer.durable.lock() = 0;
+        checks::rows_agree(&target.store, &to.observer).unwrap();
         checks::bodies_whole(&target.store).unwrap();
         checks::files_agree(&target.store, &to.disk.paths()).unwrap();
         drop(target);
@@ -184,8 +184,8 @@ fn a_crash_while_a_snapshot_is_taken_over_leaves_one_state() {
         source.play(&[Step::Apply]).unwrap();
         let mut taken_over = 0;
         for allowed in 0.. {
-            let to = World { witness: from.witness.clone(), ..World::new(ALWAYS, seed ^ allowed) };
-            let lagging = Driver { store: to.open().unwrap().store, witness: Arc::default() };
+            let to = World { observer: from.observer.clone(), ..World::new(ALWAYS, seed ^ allowed) };
+            let lagging = Driver { store: to.open().unwrap().store, observer: Arc::default() };
             lagging.play(script(seed, 40).get(..lag).unwrap()).unwrap();
             lagging.play(&[Step::Apply]).unwrap();
             let old = lagging.store.state(GROUP).unwrap().applied();
@@ -193,7 +193,7 @@ fn a_crash_while_a_snapshot_is_taken_over_leaves_one_state() {
             let finished = transfer(&source, &lagging).is_ok();
             drop(lagging);
             to.crash(ALWAYS);
-            let again = Driver { store: to.open().unwrap().store, witness: Arc::default() };
+            let again = Driver { store: to.open().unwrap().store, observer: Arc::default() };
             let applied = again.store.state(GROUP).unwrap().applied();
             taken_over += u64::from(applied > old);
             assert!(!finished || applied > old, "seed {seed}, {allowed} operations: a finished installation is gone");
@@ -206,7 +206,7 @@ fn a_crash_while_a_snapshot_is_taken_over_leaves_one_state() {
                 transfer(&source, &again).unwrap();
             }
             let paths = to.disk.paths();
-            let checked = checks::rows_agree(&again.store, &Witness::of(&from.witness))
+            let checked = checks::rows_agree(&again.store, &Observer::of(&from.observer))
                 .and_then(|()| checks::bodies_whole(&again.store))
                 .and_then(|()| checks::files_agree(&again.store, &paths));
             assert_eq!(checked, Ok(()), "seed {seed}, power cut after {allowed} operations of the installation");

@@ -21,7 +21,7 @@ pub fn decode() -> Decode {
 
 /// What the world outside knows.
 #[derive(Default)]
-pub struct Witness {
+pub struct Observer {
     /// Every entry that was given to the log, by index; later ones replace retracted ones.
     pub proposed: Mutex<Vec<Entry>>,
     /// Entries the log called durable.
@@ -30,17 +30,17 @@ pub struct Witness {
     pub replied: Mutex<Vec<(u64, Reply)>>,
 }
 
-impl Witness {
+impl Observer {
     /// One who knows what was proposed and nothing of replies.
-    pub fn of(other: &Witness) -> Self {
-        Witness { proposed: Mutex::new(other.proposed.lock().clone()), ..Witness::default() }
+    pub fn of(other: &Observer) -> Self {
+        Observer { proposed: Mutex::new(other.proposed.lock().clone()), ..Observer::default() }
     }
 }
 
 /// A node's part of the play.
 pub struct Driver {
     pub store: Store,
-    pub witness: Arc<Witness>,
+    pub observer: Arc<Observer>,
 }
 
 impl Driver {
@@ -100,15 +100,15 @@ impl Driver {
         let index = log.last_index().max(log.purged_index()).map_or(1, |last| last + 1);
         let bytes = Bytes::from(codec::encode(entry));
         {
-            let mut proposed = self.witness.proposed.lock();
+            let mut proposed = self.observer.proposed.lock();
             proposed.truncate(index as usize - 1);
             proposed.push(entry.clone());
         }
-        let witness = self.witness.clone();
+        let observer = self.observer.clone();
         wait(move |done| {
             let told = Box::new(move |result: io::Result<()>| {
                 if result.is_ok() && wanted {
-                    *witness.durable.lock() = index;
+                    *observer.durable.lock() = index;
                 }
                 done(result);
             });
@@ -131,7 +131,7 @@ impl Driver {
             })
             .collect();
         let outcomes = wait(|done| state.apply(items, done))?;
-        let mut replied = self.witness.replied.lock();
+        let mut replied = self.observer.replied.lock();
         replied.extend(outcomes.into_iter().enumerate().map(|(at, outcome)| (from + at as u64, outcome.reply)));
         Ok(())
     }

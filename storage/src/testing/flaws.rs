@@ -2,7 +2,7 @@
 //! acknowledged is lost, a start succeeds meanwhile, and everything is in line once the disk is well.
 
 use super::checks;
-use super::driver::{Driver, GROUP, Witness, decode, wait};
+use super::driver::{Driver, GROUP, Observer, decode, wait};
 use super::workload::{Step, at_format, body, effort, script, seeds};
 use crate::disk::{Errno, Failure, FlawedDisk, SimDisk};
 use crate::rows::SimRows;
@@ -21,7 +21,7 @@ pub struct World {
     pub disk: SimDisk,
     pub flawed: FlawedDisk,
     rows: SimRows,
-    pub witness: Arc<Witness>,
+    pub observer: Arc<Observer>,
 }
 
 impl World {
@@ -29,13 +29,13 @@ impl World {
         let power = Power::new(u64::MAX, seed);
         let disk = SimDisk::new(power.clone());
         let flawed = FlawedDisk::new(Arc::new(disk.clone()));
-        World { disk, flawed, rows: SimRows::new(power), witness: Arc::default() }
+        World { disk, flawed, rows: SimRows::new(power), observer: Arc::default() }
     }
 
     pub fn open(&self) -> Result<Driver, String> {
         let store = Store::open_simulated(Arc::new(self.flawed.clone()), Arc::new(self.rows.clone()), decode());
         let store = store.map_err(|error| format!("the start failed: {error}"))?;
-        Ok(Driver { store, witness: self.witness.clone() })
+        Ok(Driver { store, observer: self.observer.clone() })
     }
 
     /// Plays as a node does that is killed and started again after each error.
@@ -59,8 +59,8 @@ impl World {
         if deferred.count > 0 || !deferred.some.is_empty() {
             return Err(format!("not in line: {deferred:?}"));
         }
-        checks::acknowledged(&driver.store, &self.witness)?;
-        checks::rows_agree(&driver.store, &self.witness)?;
+        checks::acknowledged(&driver.store, &self.observer)?;
+        checks::rows_agree(&driver.store, &self.observer)?;
         checks::bodies_whole(&driver.store)?;
         checks::files_agree(&driver.store, &self.disk.paths())?;
         driver.play(&[Step::Purge, Step::Tick, Step::Tick, Step::Tick]).map_err(failed)?;
@@ -154,7 +154,7 @@ fn a_name_that_the_disk_refuses_stops_no_entry() {
     world.flawed.limit_names(None);
     (0..3).for_each(|_| driver.play(&[Step::Tick]).unwrap());
     assert_eq!(driver.store.state(GROUP).unwrap().deferred().unwrap().count, 0);
-    checks::rows_agree(&driver.store, &world.witness).unwrap();
+    checks::rows_agree(&driver.store, &world.observer).unwrap();
     let path = format!("mail/example.org/{}~3/cur", "l".repeat(64));
     let files = world.disk.paths().into_keys().filter(|name| name.starts_with(&format!("{path}/"))).count();
     assert_eq!(files, 1);
@@ -198,9 +198,14 @@ pub fn append(account: u64, body: BodyRef) -> MailboxCommand {
 }
 
 fn open_real(data: &Path) -> Driver {
-    let options =
-        Options { data: data.to_path_buf(), decode: decode(), progress: Box::new(|_, _| ()), block_cache_bytes: None };
-    Driver { store: Store::open(options).unwrap(), witness: Arc::default() }
+    let options = Options {
+        data: data.to_path_buf(),
+        decode: decode(),
+        progress: Box::new(|_, _| ()),
+        block_cache_bytes: None,
+        witness: false,
+    };
+    Driver { store: Store::open(options).unwrap(), observer: Arc::default() }
 }
 
 /// More names than ext4 lets a file have, 65,000. The quick run creates most of them outside of the store.
@@ -230,11 +235,11 @@ fn one_message_is_copied_beyond_the_link_limit_of_a_real_disk() {
     let names = std::fs::read_dir(data.path().join("mail/example.org/ann~1/cur")).unwrap().count();
     assert_eq!(names, 1 << doublings);
     driver.store.close().unwrap();
-    let witness = driver.witness.clone();
+    let observer = driver.observer.clone();
     drop((state, driver));
-    let driver = Driver { witness, ..open_real(data.path()) };
+    let driver = Driver { observer, ..open_real(data.path()) };
     driver.play(&[propose(30, append(1, body(1, false))), Step::Apply]).unwrap();
-    checks::rows_agree(&driver.store, &driver.witness).unwrap();
+    checks::rows_agree(&driver.store, &driver.observer).unwrap();
     driver.store.close().unwrap();
 }
 
@@ -319,14 +324,14 @@ fn absurd_commands_are_applied_on_a_real_disk() {
         }
         driver.play(&[Step::Apply]).unwrap();
         assert_eq!(driver.store.state(GROUP).unwrap().deferred().unwrap(), crate::DeferredNames::default());
-        let replied = driver.witness.replied.lock().clone();
+        let replied = driver.observer.replied.lock().clone();
         refused += replied.iter().filter(|(_, reply)| matches!(reply, Reply::Refused(_))).count();
         done += replied.len();
-        checks::rows_agree(&driver.store, &driver.witness).unwrap();
+        checks::rows_agree(&driver.store, &driver.observer).unwrap();
         driver.store.abandon();
-        let witness = driver.witness.clone();
+        let observer = driver.observer.clone();
         drop(driver);
-        let driver = Driver { witness, ..open_real(data.path()) };
+        let driver = Driver { observer, ..open_real(data.path()) };
         driver.play(&[Step::Apply]).unwrap();
         assert_eq!(driver.store.state(GROUP).unwrap().deferred().unwrap(), crate::DeferredNames::default());
         driver.store.close().unwrap();
@@ -355,6 +360,6 @@ fn an_operator_can_have_the_entry_passed_over() {
     drop((state, driver));
     let driver = world.open().unwrap();
     driver.apply().unwrap();
-    let replies: Vec<Reply> = driver.witness.replied.lock().iter().map(|(_, reply)| reply.clone()).collect();
+    let replies: Vec<Reply> = driver.observer.replied.lock().iter().map(|(_, reply)| reply.clone()).collect();
     assert_eq!(replies[2..], [Reply::Refused(model::Refusal::Cannot), Reply::Done]);
 }

@@ -11,4 +11,5 @@ mod order;
 mod real;
 mod start;
 mod transfer;
+mod witness;
 mod workload;

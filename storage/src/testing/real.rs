@@ -1,7 +1,7 @@
 //! The same paths on RocksDB and a real directory, with reopening.
 
 use super::checks;
-use super::driver::{Driver, GROUP, Witness, decode, wait};
+use super::driver::{Driver, GROUP, Observer, decode, wait};
 use super::workload::{Step, script};
 use crate::{GroupLog, LogRecord, OpenError, Options, Store};
 use bytes::Bytes;
@@ -18,6 +18,7 @@ fn open(data: &Path) -> Result<Store, OpenError> {
         decode: decode(),
         progress: Box::new(|_, _| ()),
         block_cache_bytes: None,
+        witness: false,
     })
 }
 
@@ -44,8 +45,8 @@ fn paths(root: &Path) -> BTreeMap<String, u64> {
 }
 
 fn check(driver: &Driver, data: &Path) {
-    checks::acknowledged(&driver.store, &driver.witness).unwrap();
-    checks::rows_agree(&driver.store, &driver.witness).unwrap();
+    checks::acknowledged(&driver.store, &driver.observer).unwrap();
+    checks::rows_agree(&driver.store, &driver.observer).unwrap();
     checks::bodies_whole(&driver.store).unwrap();
     checks::files_agree(&driver.store, &paths(data)).unwrap();
 }
@@ -54,12 +55,12 @@ fn check(driver: &Driver, data: &Path) {
 fn everything_is_there_after_closing_and_after_dropping() {
     for (seed, close) in [(1, true), (2, false), (3, true), (4, false), (5, true), (6, true), (7, true)] {
         let data = tempfile::tempdir().unwrap();
-        let witness = Arc::new(Witness::default());
+        let observer = Arc::new(Observer::default());
         let steps = script(seed, 60);
         for (run, part) in steps.chunks(20).enumerate() {
             let left = paths(data.path());
-            let driver = Driver { store: open(data.path()).unwrap(), witness: witness.clone() };
-            checks::acknowledged(&driver.store, &witness).unwrap();
+            let driver = Driver { store: open(data.path()).unwrap(), observer: observer.clone() };
+            checks::acknowledged(&driver.store, &observer).unwrap();
             if close && run > 0 {
                 checks::files_agree(&driver.store, &left).unwrap();
             }
@@ -72,7 +73,7 @@ fn everything_is_there_after_closing_and_after_dropping() {
                 abandon(&driver);
             }
         }
-        let driver = Driver { store: open(data.path()).unwrap(), witness };
+        let driver = Driver { store: open(data.path()).unwrap(), observer };
         driver.play(&[Step::Apply, Step::Tick]).unwrap();
         // Renames run on the apply thread: an empty apply behind them waits for it.
         wait(|done| driver.store.state(GROUP).unwrap().snapshot(done)).map(drop).unwrap();
@@ -254,7 +255,7 @@ fn derived_records_go_with_their_message() {
 #[test]
 fn a_lost_body_is_reported_and_repaired_from_a_copy() {
     let data = tempfile::tempdir().unwrap();
-    let driver = Driver { store: open(data.path()).unwrap(), witness: Arc::default() };
+    let driver = Driver { store: open(data.path()).unwrap(), observer: Arc::default() };
     driver.play(&script(7, 60)).unwrap();
     driver.play(&[Step::Apply]).unwrap();
     let view = driver.store.state(GROUP).unwrap().read().unwrap();
@@ -328,7 +329,7 @@ fn an_erased_group_leaves_nothing_and_may_come_again_as_new() {
         paths(data).into_keys().filter(|path| kept(path) && !shelf(path)).collect::<Vec<_>>()
     };
     for (seed, reopened) in [(7, false), (8, true), (9, false)] {
-        let driver = Driver { store: open(data.path()).unwrap(), witness: Arc::default() };
+        let driver = Driver { store: open(data.path()).unwrap(), observer: Arc::default() };
         assert_eq!(driver.store.log(GROUP).unwrap().last_index(), None);
         assert!(driver.store.state(GROUP).unwrap().applied().is_none());
         driver.play(&script(seed, 60)).unwrap();

@@ -1,7 +1,7 @@
 //! The start after a kill: its work on the disk before the group serves does not grow with the names that wait, and whatever
 //! happens while they are brought in line, another kill among it, leaves rows, bodies and names right.
 
-use super::driver::{Driver, GROUP, Witness};
+use super::driver::{Driver, GROUP, Observer};
 use super::flaws::{World, append, propose};
 use super::transfer::transfer;
 use super::workload::{Step, body, body_bytes, effort, script};
@@ -71,7 +71,7 @@ fn a_start_does_not_look_at_every_name_that_waits() {
         let driver = world.open().unwrap();
         let operations = world.flawed.operations() - before;
         assert!(driver.store.state(GROUP).unwrap().has_names_due());
-        checks::rows_agree(&driver.store, &world.witness).unwrap();
+        checks::rows_agree(&driver.store, &world.observer).unwrap();
         checks::bodies_whole(&driver.store).unwrap();
         world.check(&driver).unwrap();
         operations
@@ -189,11 +189,11 @@ fn a_group_is_removed_while_names_wait() {
     let left = |path: &String| path.contains("~1") || path.starts_with("bodies/") && path.len() > 60;
     assert_eq!(world.disk.paths().into_keys().find(left), None);
     drop(driver);
-    let driver = Driver { store: world.open().unwrap().store, witness: Arc::default() };
+    let driver = Driver { store: world.open().unwrap().store, observer: Arc::default() };
     assert_eq!(driver.store.groups(), []);
     // It may come again, as new.
     busy_until_the_kill(&driver, 7);
-    checks::rows_agree(&driver.store, &driver.witness).unwrap();
+    checks::rows_agree(&driver.store, &driver.observer).unwrap();
 }
 
 #[test]
@@ -212,7 +212,7 @@ fn a_snapshot_is_taken_over_by_a_group_that_could_not_start() {
     assert!(!target.store.state(GROUP).unwrap().is_recovered());
     to.flawed.heal();
     transfer(&source, &target).unwrap();
-    checks::rows_agree(&target.store, &Witness::of(&from.witness)).unwrap();
+    checks::rows_agree(&target.store, &Observer::of(&from.observer)).unwrap();
     checks::bodies_whole(&target.store).unwrap();
     checks::files_agree(&target.store, &to.disk.paths()).unwrap();
 }

@@ -2,7 +2,7 @@
 
 use super::checks;
 use super::crash::{ALWAYS, World};
-use super::driver::{Driver, GROUP, Witness, wait};
+use super::driver::{Driver, GROUP, Observer, wait};
 use super::flaws::{append, propose};
 use super::workload::{Step, body, effort, script};
 use crate::bodies::place;
@@ -16,8 +16,8 @@ use std::io;
 const BATCH_BODIES: usize = 2;
 const CLEAN_UP: [Step; 5] = [Step::Tick, Step::Purge, Step::Tick, Step::Tick, Step::Tick];
 
-struct Received {
-    install: Install,
+pub struct Received {
+    pub install: Install,
     position: Position,
     fetched: usize,
 }
@@ -41,7 +41,7 @@ fn manifest_pages(snapshot: &Snapshot) -> Vec<Vec<BodyHash>> {
     std::iter::successors(Some(page(None)), |before| before.last().map(|last| page(Some(*last)))).collect()
 }
 
-fn receive(source: &Driver, target: &Driver) -> io::Result<Received> {
+pub fn receive(source: &Driver, target: &Driver) -> io::Result<Received> {
     let (snapshot, install) = (snapshot(source), target.store.state(GROUP)?.install()?);
     let mut cursor = Cursor::default();
     while let Some(chunk) = snapshot.read(&mut cursor)? {
@@ -66,7 +66,7 @@ fn receive(source: &Driver, target: &Driver) -> io::Result<Received> {
 }
 
 /// A node whose INBOX has the bodies with these numbers.
-fn node(numbers: impl IntoIterator<Item = u64>) -> (World, Driver) {
+pub fn node(numbers: impl IntoIterator<Item = u64>) -> (World, Driver) {
     let world = World::new(ALWAYS, 1);
     let driver = world.open().unwrap();
     let mut steps = script(1, 2);
@@ -79,7 +79,7 @@ fn node(numbers: impl IntoIterator<Item = u64>) -> (World, Driver) {
 /// The target has the state of `expected`, and no other file.
 fn assert_has_only(world: &World, target: &Driver, expected: &Driver) {
     target.play(&CLEAN_UP).unwrap();
-    checks::rows_agree(&target.store, &Witness::of(&expected.witness)).unwrap();
+    checks::rows_agree(&target.store, &Observer::of(&expected.observer)).unwrap();
     checks::bodies_whole(&target.store).unwrap();
     checks::files_agree(&target.store, &world.disk.paths()).unwrap();
     checks::nothing_left_over(&target.store, &world.disk.paths()).unwrap();

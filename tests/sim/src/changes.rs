@@ -1,5 +1,6 @@
 //! Machines that come and go for good while things go wrong: an operator invites a new one, takes an old one out, and
 //! tries again until it is done, as an operator does. Ends with as many machines as there were.
+//! A witness is replaced by a witness.
 
 use super::checks::outside::leader;
 use super::network::{Machine, address_of};
@@ -11,7 +12,7 @@ use model::directory::DirectoryCommand;
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeState;
 use model::directory::view;
-use model::{Command, GroupId, NodeId, OperationId, Reply};
+use model::{Command, GroupId, NodeId, OperationId, Refusal, Reply};
 use parking_lot::Mutex;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -55,6 +56,11 @@ impl Changes {
             self.begin(what, async move {
                 sleep(Duration::from_millis(random.range(100, 9_000))).await;
                 let leaving = random.pick(&world.staying()).copied();
+                if leaving.is_some_and(|leaving| world.is_last_witness(leaving)) {
+                    world.plan_witness(machine);
+                }
+                // The removal of a full node is refused until its successor is there.
+                let may_leave_first = !world.has_witness() || leaving.is_some_and(|leaving| world.is_witness(leaving));
                 let (coming, going) = (world.clone(), world.clone());
                 let join = async move { join(&coming, machine).await };
                 let leave = async move {
@@ -67,7 +73,7 @@ impl Changes {
                         join.await;
                         leave.await;
                     }
-                    1 => {
+                    1 if may_leave_first => {
                         leave.await;
                         join.await;
                     }
@@ -93,7 +99,13 @@ pub async fn remove_stranded(world: &Arc<World>) {
     for machine in machines.iter().copied().filter(finds_nobody).collect::<Vec<_>>() {
         world.happened("removal of a stranded machine");
         world.begins_to_leave(machine);
-        if timeout(STRANDED_PATIENCE, remove(world, machine)).await.is_err() {
+        let removal = async {
+            if world.has_witness() && !world.is_witness(machine) && world.full_machines().len() <= 2 {
+                join(world, world.unused_machine()).await;
+            }
+            remove(world, machine).await;
+        };
+        if timeout(STRANDED_PATIENCE, removal).await.is_err() {
             world.violation(format!("liveness: machine {machine}, which finds nobody, cannot be removed"));
         }
     }
@@ -132,6 +144,11 @@ async fn remove(world: &Arc<World>, machine: Machine) {
             None => sleep(LOOK).await,
         }
     };
+    remove_node(world, machine, node).await;
+}
+
+/// As [`remove`], also for a machine that no longer exists.
+pub async fn remove_node(world: &Arc<World>, machine: Machine, node: NodeId) {
     let mut tries = 0;
     loop {
         tries += 1;
@@ -173,16 +190,23 @@ fn mark_outdated_directory(world: &World, machine: Machine, node: NodeId) -> Opt
     Some(())
 }
 
-/// Says that a node leaves; `Some(false)` when that is refused.
+/// Says that a node leaves.
+pub fn leave_command(node: NodeId) -> Command {
+    Command::Directory(DirectoryCommand::Members(MemberCommand::SetState { node, state: NodeState::Leaving }))
+}
+
+/// Proposes [`leave_command`]; `Some(false)` when that is refused for good.
 async fn leave(cluster: Cluster, node: NodeId, machine: Machine, number: u64) -> Option<bool> {
     let mut name = [0xee; 10];
     name[..8].copy_from_slice(&number.to_be_bytes());
     name[8] = machine;
     let operation = OperationId::new(1_800_000_000_002, name);
-    let command = MemberCommand::SetState { node, state: NodeState::Leaving };
-    let command = Command::Directory(DirectoryCommand::Members(command));
-    match cluster.propose(GroupId::DIRECTORY, operation, command).await {
+    match cluster.propose(GroupId::DIRECTORY, operation, leave_command(node)).await {
         Ok(Reply::Done) => Some(true),
+        Ok(Reply::Refused(Refusal::FullNodes)) => {
+            sleep(10 * LOOK).await;
+            None
+        }
         // It may be so far already: an earlier try was carried out and its answer lost.
         Ok(_) => {
             let nodes = cluster.nodes().await.ok()?;

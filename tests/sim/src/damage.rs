@@ -30,15 +30,15 @@ pub async fn run(world: Arc<World>, mut random: Random, length: Duration) {
         sleep(Duration::from_millis(random.range(50, 700))).await;
         let Some(store) = world.life(machine).map(|life| life.store) else { continue };
         let Some(hash) = any_body(&store, &mut random) else { continue };
-        // Two removals can leave this machine with the only copy.
-        let mut others = world.staying().into_iter().filter(|other| *other != machine);
+        // Two removals can leave this machine with the only copy. A witness gives its copy up.
+        let mut others = world.staying().into_iter().filter(|other| *other != machine && !world.is_witness(*other));
         if !others.any(|other| world.life(other).is_none_or(|life| life.store.bodies().open_here(&hash).is_ok())) {
             continue;
         }
         let Ok(name) = damage(&store, &hash, random.below(3), &mut random) else { continue };
         world.happened(name);
         faults::mark("body damaged");
-        if random.chance(50) {
+        if random.chance(50) && !world.is_witness(machine) {
             read(&world, machine, hash).await;
         }
     }
@@ -64,7 +64,8 @@ pub async fn scrub(world: &Arc<World>, mut random: Random) {
         world.violation(format!("I15: the changed replica of {shard} on machine {victim} is not replaced"));
     }
     liveness::check(world).await;
-    lose_all_copies(world, victim, &mut random).await;
+    let reader = if world.is_witness(victim) { world.any_machine() } else { victim };
+    lose_all_copies(world, reader, &mut random).await;
 }
 
 async fn lose_all_copies(world: &Arc<World>, reader: Machine, random: &mut Random) {
@@ -78,7 +79,7 @@ async fn lose_all_copies(world: &Arc<World>, reader: Machine, random: &mut Rando
     cluster.set_body_fallback(Arc::new(Backup(vec![b'?'; bytes.len()].into())));
     read(world, reader, hash).await;
     cluster.set_body_fallback(Arc::new(Backup(bytes.into())));
-    for machine in [reader].into_iter().chain(world.machines()) {
+    for machine in [reader].into_iter().chain(world.full_machines()) {
         if read(world, machine, hash).await.is_none() {
             world.violation(format!("I15: machine {machine} cannot read a body that the backup has"));
         }

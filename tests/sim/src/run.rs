@@ -4,7 +4,7 @@ use super::book::Mail;
 use super::changes::{Changes, remove_stranded};
 use super::checks::{
     accounts, acknowledged, alerts, bodies, certificates, dkim_keys, filed, incidents, index, liveness, outside,
-    replicas, reports, snoozes, status, submissions, zones,
+    replicas, reports, snoozes, status, submissions, witness, zones,
 };
 use super::client::{Client, hash_of};
 use super::executor::{Executor, Stuck};
@@ -93,12 +93,18 @@ fn simulate(seed: u64, settings: Settings) -> Outcome {
     let disks = disks.chance(settings.disk_errors_percent).then_some(disks);
     let mut damage = Random::new(seed ^ 0x6461_6d61_6765);
     let damage = damage.chance(settings.damage_percent).then_some(damage);
+    let mut witness = Random::new(seed ^ 0x0077_6974_6e65_7373);
+    let mut witness = (settings.machines >= 3 && witness.chance(settings.witness_percent)).then_some(witness);
     let mut upgrade = Random::new(seed ^ 0x0075_7067_7261_6465);
-    let upgrade = (!has_admin && upgrade.chance(settings.upgrade_percent)).then_some(upgrade);
+    let upgrade = (!has_admin && witness.is_none() && upgrade.chance(settings.upgrade_percent)).then_some(upgrade);
     let ended = executor.run(async move {
         let world = World::new(random);
         if has_admin {
             world.administration.get_or_init(Administration::new);
+        }
+        // A witness joins two full nodes or more.
+        if let Some(random) = &mut witness {
+            world.plan_witness(random.range(3, u64::from(settings.machines) + 1) as Machine);
         }
         let mut zoned = Random::new(seed ^ 0x007a_6f6e_6573);
         let has_zones = settings.machines >= 5 && upgrade.is_none() && zoned.chance(settings.zones_percent);
@@ -110,7 +116,7 @@ fn simulate(seed: u64, settings: Settings) -> Outcome {
             world.bucket.get_or_init(|| Bucket::new(bucket));
         }
         if !diverges {
-            live(&world, plan, settings, clients, (disks, damage), upgrade, sick).await;
+            live(&world, plan, settings, clients, (disks, damage), upgrade, (sick, witness)).await;
         } else if form(&world, settings.machines, FORMAT).await {
             scenarios::divergence::run(&world, plan, settings.length).await;
         } else {
@@ -144,7 +150,7 @@ async fn live(
     Clients { has_mailboxes, has_sessions, has_jmap }: Clients,
     (disks, mut damage): (Option<Random>, Option<Random>),
     mut upgrade: Option<Random>,
-    mut sick: Option<Random>,
+    (mut sick, witness_random): (Option<Random>, Option<Random>),
 ) {
     // The released formats. Format 2 has no JMAP.
     let format = upgrade.as_mut().map_or(FORMAT, |random| if has_jmap || random.chance(25) { 11 } else { 2 });
@@ -180,7 +186,7 @@ async fn live(
         client.create_old_account(MEMBER, application::owner(MEMBER).address).await;
     }
     if let Some(random) = &mut sick {
-        // New machines and earlier formats are no witnesses, and damage could hit the only other copy of a body.
+        // New machines and earlier formats notice no rollback, and damage could hit the only other copy of a body.
         if settings.machines == 3 && !exchanges && upgrade.is_none() && damage.is_none() {
             sickness::plan_rollback(world, random, settings.length * times).await;
         }
@@ -242,6 +248,7 @@ async fn live(
         loop {
             sleep(Duration::from_millis(700)).await;
             replicas::check(&watching);
+            witness::check(&watching);
         }
     });
     let changes = Changes::default();
@@ -286,8 +293,12 @@ async fn live(
     upgrade::check(world, format).await;
     liveness::clients_end(world, || running.load(Relaxed)).await;
     // Damaged bodies are only repaired at the end, and an administrator's directory lacks the scenarios' accounts.
-    if let Some(random) = sick.filter(|_| administration.is_none() && damage.is_none()) {
+    let has_scenarios = administration.is_none() && damage.is_none();
+    if let Some(random) = sick.filter(|_| has_scenarios) {
         scenarios::run(world, random, has_sessions).await;
+    }
+    if let Some(random) = witness_random.filter(|_| has_scenarios) {
+        scenarios::lost_full_node::run(world, random).await;
     }
     if world.layout.get().is_some() && damage.is_none() {
         zones::check(world).await;
@@ -350,6 +361,7 @@ async fn live(
         filed::check(world);
     }
     bodies::check(world);
+    witness::check_quiet(world).await;
 }
 
 /// Every account whose mailboxes a client may use, but for those of the scenarios.

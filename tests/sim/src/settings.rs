@@ -40,6 +40,9 @@ pub struct Settings {
     pub divergence_percent: u64,
     /// How many seeds in a hundred, with five or more machines and no upgrade, have zones.
     pub zones_percent: u64,
+    /// How many seeds in a hundred, with three or more machines, have a witness and no upgrade. The others are as they
+    /// are with 0.
+    pub witness_percent: u64,
 }
 
 impl Default for Settings {
@@ -61,6 +64,7 @@ impl Default for Settings {
             sickness_percent: 35,
             divergence_percent: 8,
             zones_percent: 60,
+            witness_percent: 0,
         }
     }
 }
@@ -84,6 +88,7 @@ impl Settings {
             "--sickness" => self.sickness_percent = percent()?,
             "--divergence" => self.divergence_percent = percent()?,
             "--zones" => self.zones_percent = percent()?,
+            "--witness" => self.witness_percent = percent()?,
             _ => return None,
         }
         Some(())

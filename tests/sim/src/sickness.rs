@@ -14,7 +14,7 @@ use std::time::Duration;
 /// A day in milliseconds.
 pub const DAY_MS: u64 = 86_400_000;
 /// Peers exchange and persist their log positions about once a second.
-pub const WITNESSED_AFTER: Duration = Duration::from_secs(3);
+pub const NOTED_AFTER: Duration = Duration::from_secs(3);
 
 /// What is wrong with a machine that runs.
 #[derive(Clone, Copy, Debug)]
@@ -99,11 +99,11 @@ pub async fn run(world: Arc<World>, mut random: Random, length: Duration, foundi
 pub async fn outdated_image(world: &Arc<World>, machine: Machine) -> Option<Image> {
     let image = world.with_host(machine, |host| host.image());
     liveness::check(world).await;
-    sleep(WITNESSED_AFTER).await;
+    sleep(NOTED_AFTER).await;
     image
 }
 
-/// Takes an image now, and restores it at some time within `length`. Whichever peer the node then meets is a witness.
+/// Takes an image now, and restores it at some time within `length`. Whichever peer the node then meets notices it.
 pub async fn plan_rollback(world: &Arc<World>, random: &mut Random, length: Duration) {
     let Some(machine) = random.pick(&world.machines()).copied() else { return };
     let Some(image) = outdated_image(world, machine).await else { return };

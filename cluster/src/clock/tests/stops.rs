@@ -104,7 +104,7 @@ fn a_late_node_and_a_new_one_adopt_the_leap() {
 }
 
 #[test]
-fn a_new_node_is_no_witness_of_the_time_before_it() {
+fn a_new_node_does_not_account_for_the_time_before_it() {
     let mut site = Site::new(2, 1);
     site.start(0..2, 60 * DAY);
     assert_eq!([0, 1].map(|node| site.days_left_out(node)), [60; 2]);

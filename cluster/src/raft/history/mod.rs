@@ -61,8 +61,8 @@ impl History {
         // A recovery continues the log under a new id.
         let record = row.map(|(record, _)| record).filter(|record| record.replica == replica);
         let mut record = record.unwrap_or(Record { replica, ..Record::default() });
-        if faults::planted(Fault::WitnessForgets) {
-            record.witnessed.clear();
+        if faults::planted(Fault::PeerForgetsMarks) {
+            record.recorded.clear();
         }
         let standing = Mutex::new(Standing::new(record, lineage));
         let history = History { log, state, standing, saved: Mutex::default(), source: watch::Sender::new(None) };
@@ -109,13 +109,14 @@ impl History {
         standing
     }
 
-    /// Writes what has changed, without a sync, and returns whether there was anything. Blocks.
+    /// Writes what has changed, and returns whether there was anything. Syncs only to lift a fence. Blocks.
     pub(in crate::raft) fn save(&self) -> io::Result<bool> {
         let mut saved = self.saved.lock();
         let standing = self.standing();
         let applied = standing.applied_index();
-        let row = (standing.record.clone(), applied.map_or(0, |applied| applied + 1));
-        if saved.is_suspended || saved.row.as_ref() == Some(&row) {
+        let lifted = standing.lifted();
+        let row = (lifted.as_ref().unwrap_or(&standing.record).clone(), applied.map_or(0, |applied| applied + 1));
+        if saved.is_suspended || (lifted.is_none() && saved.row.as_ref() == Some(&row)) {
             return Ok(false);
         }
         let last_span = applied.and_then(|applied| standing.lineage.span_at(applied)).copied();
@@ -127,6 +128,10 @@ impl History {
         drop(standing);
         self.log.write_history(model::codec::encode(&row), spans)?;
         *saved = Saved { row: Some(row), last_span, is_suspended: false };
+        if let Some(lifted) = lifted {
+            self.log.sync_histories()?;
+            self.standing.lock().lift(&lifted);
+        }
         Ok(true)
     }
 

@@ -99,7 +99,7 @@ impl Histories {
         let _ = self.saved_incidents.subscribe().wait_for(|saved| saved.iter().any(names_it)).await;
     }
 
-    /// One replica has old data. The others share its disk, and may lack what only an absent peer has witnessed.
+    /// One replica has old data. The others share its disk, and may lack what only an absent peer has recorded.
     pub(in crate::raft) fn fence_all(&self) {
         for (group, history) in self.all() {
             let mut standing = history.standing();

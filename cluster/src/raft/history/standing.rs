@@ -16,7 +16,7 @@ pub struct Record {
     pub incarnation: u64,
     /// Why the replica may lack something that it acknowledged.
     pub fenced: Option<IncidentKind>,
-    pub witnessed: BTreeMap<NodeId, Mark>,
+    pub recorded: BTreeMap<NodeId, Mark>,
     /// Unapplied entries up to this one count as committed, since a lost history may have acknowledged them. The
     /// evidence for that is in another group, whose replica may be replaced first.
     pub presumed: Option<u64>,
@@ -44,11 +44,15 @@ pub struct Standing {
     pub without_replica: BTreeSet<NodeId>,
     /// All other nodes of the cluster; `None` while the directory here may be too old to tell.
     pub nodes: Option<BTreeSet<NodeId>>,
+    /// The peers that are witnesses.
+    pub witnesses: BTreeSet<NodeId>,
     /// The peer whose entries or snapshot were last admitted.
     pub sender: Option<NodeId>,
     /// The last leader that has testified under its vote.
     leader: Option<(NodeId, LeaderId)>,
     floor: Option<Floor>,
+    /// The replica has reached its floor. It stays fenced until that is on disk.
+    has_recovered: bool,
 }
 
 impl Standing {
@@ -75,27 +79,27 @@ impl Standing {
 
     /// For `node`, which has applied up to `applied`.
     pub fn testify(&self, node: NodeId, applied: Option<u64>) -> Testimony {
-        let Record { replica, incarnation, fenced, ref witnessed, .. } = self.record;
+        let Record { replica, incarnation, fenced, ref recorded, .. } = self.record;
         Testimony {
             own: Mark { replica, incarnation, vote: self.vote, committed: self.applied },
             lineage: self.lineage.since(applied.min(self.applied_index())),
             electorate: self.electorate.clone(),
             is_fenced: fenced.is_some(),
-            witnessed: witnessed.get(&node).copied(),
+            recorded: recorded.get(&node).copied(),
         }
     }
 
     /// Returns whether the testimony has just shown this replica's data to be old.
     pub fn receive(&mut self, node: NodeId, testimony: Testimony) -> bool {
-        let witnessed = testimony.witnessed.filter(|mark| mark.replica == self.record.replica);
-        let is_old = self.record.fenced.is_none() && witnessed.is_some_and(|mark| self.is_below(mark));
+        let recorded = testimony.recorded.filter(|mark| mark.replica == self.record.replica);
+        let is_old = self.record.fenced.is_none() && recorded.is_some_and(|mark| self.is_below(mark));
         // It is too late for a fence then, which would only take the quorum from one side.
         if !self.conflicts(&testimony) {
-            self.record.witnessed.entry(node).or_default().merge(testimony.own);
+            self.record.recorded.entry(node).or_default().merge(testimony.own);
             if is_old {
                 self.raise_fence(IncidentKind::OldData);
             }
-            self.record.incarnation = self.record.incarnation.max(witnessed.map_or(0, |mark| mark.incarnation));
+            self.record.incarnation = self.record.incarnation.max(recorded.map_or(0, |mark| mark.incarnation));
         }
         self.peers.insert(node, Some(testimony));
         is_old
@@ -107,8 +111,8 @@ impl Standing {
     }
 
     /// As the leader: the replica on `node` has acknowledged the log up to `matched`.
-    pub fn witness(&mut self, node: NodeId, replica: u64, matched: Option<LogId>) {
-        let mark = self.record.witnessed.entry(node).or_default();
+    pub fn record_match(&mut self, node: NodeId, replica: u64, matched: Option<LogId>) {
+        let mark = self.record.recorded.entry(node).or_default();
         let incarnation = if mark.replica == replica { mark.incarnation } else { 0 };
         mark.merge(Mark { replica, incarnation, vote: None, committed: matched.min(self.applied) });
     }
@@ -120,6 +124,7 @@ impl Standing {
         }
         self.record.fenced = Some(cause);
         self.floor = None;
+        self.has_recovered = false;
         self.nodes = None;
         self.peers.clear();
     }
@@ -129,7 +134,7 @@ impl Standing {
         self.lineage = lineage;
         self.leader = None;
         self.record.presumed = None;
-        self.record.witnessed.clear();
+        self.record.recorded.clear();
         self.raise_fence(IncidentKind::Diverged);
     }
 
@@ -189,7 +194,7 @@ impl Standing {
         })
     }
 
-    /// A peer whose history contradicts this one and is that of a quorum.
+    /// A peer whose history contradicts this one and is that of a quorum; a full node rather than a witness.
     ///
     /// After a change of voters, both can have one. The later voters prevail then, and also if neither has one
     /// although all nodes have responded.
@@ -212,7 +217,7 @@ impl Standing {
             let yields = is_stuck && self.electorate.newest() < winner.electorate.newest() && self.conflicts(winner);
             yields || (winner.electorate.is_quorum(supports) && !is_outgrown && !prevails)
         };
-        self.testimonies().find(wins).map(|(node, _)| node)
+        self.testimonies().filter(wins).map(|(node, _)| node).min_by_key(|node| self.witnesses.contains(node))
     }
 
     /// The peers that share this replica's history.
@@ -269,12 +274,25 @@ impl Standing {
         if self.vote < floor.vote {
             return floor.vote;
         }
-        if durable.and_then(|index| self.lineage.id_at(index)) >= floor.log {
-            self.record.fenced = None;
-            self.record.incarnation += 1;
-            self.floor = None;
-        }
+        self.has_recovered |= durable.and_then(|index| self.lineage.id_at(index)) >= floor.log;
         None
+    }
+
+    /// The record that ends the fence, once the replica has recovered.
+    pub fn lifted(&self) -> Option<Record> {
+        let lifted = || Record { fenced: None, incarnation: self.record.incarnation + 1, ..self.record.clone() };
+        self.has_recovered.then(lifted)
+    }
+
+    /// Ends the fence, now that `durable` from [`Self::lifted`] is on disk. Any earlier, a crash would bring it back
+    /// after others have counted on the replica, and it would wait for voters that may be lost by then.
+    pub fn lift(&mut self, durable: &Record) {
+        if self.has_recovered && durable.incarnation > self.record.incarnation {
+            self.record.fenced = None;
+            self.record.incarnation = durable.incarnation;
+            self.floor = None;
+            self.has_recovered = false;
+        }
     }
 
     /// Whether the replica may acknowledge anything to `node`.

@@ -75,7 +75,7 @@ pub struct Testimony {
     /// Its own data is old.
     pub is_fenced: bool,
     /// The most that it has seen of the caller's replica.
-    pub witnessed: Option<Mark>,
+    pub recorded: Option<Mark>,
 }
 
 impl Testimony {

@@ -101,8 +101,10 @@ fn old_data_takes_no_part_until_both_other_voters_have_responded() {
     assert!(c.may_follow(A) && !c.may_lead() && !c.may_vote_for(A, a.lineage.last()));
     c.lineage = lineage("1a2b");
     c.recover(Some(2));
-    assert!(!c.may_lead(), "the last entry is not durable");
+    assert!(c.lifted().is_none(), "the last entry is not durable");
     c.recover(Some(3));
+    assert!(c.fence().is_some() && !c.may_lead(), "a crash would bring the fence back");
+    c.lift(&c.lifted().unwrap());
     assert!(!consult(&mut c, &a) && c.may_lead());
 }
 
@@ -110,7 +112,7 @@ fn old_data_takes_no_part_until_both_other_voters_have_responded() {
 fn of_two_voters_the_one_with_old_data_elects_only_the_complete_log() {
     let mut a = replica(A, "1ab");
     a.electorate.voters[0].remove(&B.0);
-    a.witness(C, C.0, a.applied);
+    a.record_match(C, C.0, a.applied);
     let mut c = replica(C, "1a");
     consult(&mut c, &a);
     c.recover(Some(1));
@@ -166,7 +168,7 @@ fn unapplied_entries_are_overwritten_only_without_evidence_of_a_lost_history() {
 #[test]
 fn old_data_from_before_a_fork_decides_between_its_sides() {
     let mut a = replica(A, "1abc");
-    a.witness(C, C.0, a.applied);
+    a.record_match(C, C.0, a.applied);
     let b = replica(B, "1a2x");
     let mut c = replica(C, "1a");
     consult(&mut c, &a);
@@ -208,7 +210,21 @@ fn old_data_waits_for_all_nodes_in_place_of_a_voter_without_a_replica() {
     assert_eq!(a.fence(), Some(Fence::OldData { waits_for: [D].into() }));
     consult(&mut a, &replica(D, "1a"));
     a.recover(Some(1));
+    a.lift(&a.lifted().unwrap());
     assert_eq!(a.fence(), None);
+}
+
+#[test]
+fn a_fence_that_is_raised_while_the_last_one_is_being_lifted_stays() {
+    let mut a = replica(A, "1a");
+    a.raise_fence(crate::history::IncidentKind::OldData);
+    consult(&mut a, &replica(B, "1a"));
+    consult(&mut a, &replica(C, "1a"));
+    a.recover(Some(1));
+    let written = a.lifted().unwrap();
+    a.restart(lineage("1a"));
+    a.lift(&written);
+    assert_eq!((a.fence(), a.lifted()), (Some(Fence::Diverged), None));
 }
 
 #[test]

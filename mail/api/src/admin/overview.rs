@@ -181,6 +181,10 @@ pub enum AttentionKind {
     Distance,
     /// The loss of any one of `count` zones would stop writes.
     Zone,
+    /// In `count` shards of the witness `subject`, older mail has fewer than two live copies.
+    OneFullCopy,
+    /// The cluster has two nodes, and a witness would let either fail.
+    TwoNodes,
     /// Only the detail says what it is.
     #[serde(other)]
     Other,

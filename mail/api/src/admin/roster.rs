@@ -101,6 +101,9 @@ pub struct NodeItem {
     /// Without one, it is a zone of its own.
     #[serde(default)]
     pub zone: Option<String>,
+    /// Whether it is a witness: it votes, but serves no client and holds only mail that a full node still lacks.
+    #[serde(default)]
+    pub witness: bool,
     /// Where the others reach it, `host:port` (UDP).
     pub address: String,
     /// Its release.
@@ -199,6 +202,9 @@ pub struct ReplicaItem {
     pub node: String,
     /// Whether it votes; else it is still catching up, or only listens.
     pub voter: bool,
+    /// Whether its node is a witness, so that it is no copy of the mail.
+    #[serde(default)]
+    pub witness: bool,
     /// Whether its node answers.
     pub reachable: bool,
     /// Whether it has stopped, because it cannot apply its log.

@@ -67,7 +67,7 @@ impl Snapshot {
         for domain in view::domains(rows)?.iter().filter_map(|(domain, _)| ascii(domain)) {
             roles.extend(DISCOVERY_LABELS.map(|label| (format!("{label}.{domain}"), Role::Discovery)));
         }
-        let members = view::nodes(rows)?.into_values().filter(|node| node.is_member());
+        let members = view::full_nodes(rows)?.into_values().filter(|node| node.is_member());
         let hosts = members.map(|node| node.facts.hostname).chain(public_hostname);
         roles.extend(hosts.filter_map(|host| Some((ascii(&host)?, Role::Host))));
         for (name, role) in roles {

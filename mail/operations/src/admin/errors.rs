@@ -107,6 +107,8 @@ pub(super) fn refusal_words(refusal: Refusal) -> &'static str {
         Refusal::Expired => "the token has expired",
         Refusal::Used => "the token was used by another node",
         Refusal::Outdated => "the node's release is too old for the cluster",
+        Refusal::FullNodes => "a shard can have one witness, and only beside two full nodes",
+        Refusal::OtherRole => "the node has another role; see: mailnode node list",
         Refusal::Stale => "modified concurrently; try again",
     }
 }

@@ -21,7 +21,7 @@ macro_rules! local_commands {
     };
 }
 
-local_commands!(AlertList, AlertTest, DnsRecords, Doctor, ReportList, ShardRepair, Status, Trace, Verify);
+local_commands!(AlertList, AlertTest, DnsRecords, Doctor, NodePromote, ReportList, ShardRepair, Status, Trace, Verify);
 
 /// The machine that [`Admin`] runs on.
 pub trait LocalNode: LocalCommands + Send + Sync {

@@ -5,6 +5,7 @@ use super::Admin;
 use super::errors::{about, accepted, unreadable};
 use cluster::{Step, TokenError};
 use mail::health::ClusterOverview;
+use mail::health::witness::GUIDE;
 use mail::limits::admin::{STALE_PLANS_MAX, TOKEN_VALID_SECONDS_MAX};
 use mail::time::rfc3339;
 use mail_api::admin::{AdminError, ErrorKind, InvitationItem, MoveItem, TokenItem};
@@ -12,7 +13,7 @@ use mail_api::execute;
 use model::directory::members::MemberCommand;
 use model::directory::row::{GroupRow, NodeRow, NodeState, TokenId, TokenRow};
 use model::directory::zones::{self, Zones};
-use model::directory::{DirectoryCommand, registry, view};
+use model::directory::{DirectoryCommand, registry, view, witnesses};
 use model::{Feature, GroupId, NodeId, Refusal, Reply, hex};
 use std::time::Duration;
 
@@ -113,9 +114,9 @@ async fn set_zone(admin: &Admin, name: &str, zone: Option<&str>) -> Result<(), A
     Ok(())
 }
 
-/// Draining the last node that serves would be stopping it.
+/// Draining the last node that serves would be stopping it. A witness serves nobody.
 async fn drain(admin: &Admin, name: &str) -> Result<(), AdminError> {
-    let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
+    let nodes = admin.services.directory.with_rows(view::full_nodes).map_err(unreadable)?;
     let others = |row: &NodeRow| row.state == NodeState::Active && row.facts.name != name;
     if !nodes.values().any(others) {
         return Err(AdminError::refused(format!("{name}: no other active node can take over")));
@@ -127,6 +128,7 @@ async fn set_state(admin: &Admin, name: &str, state: NodeState) -> Result<(), Ad
     let (node, _) = find(admin, name)?;
     if state == NodeState::Leaving {
         super::salvage::check_removable(admin, node, name).await?;
+        check_witness_removable(admin, node, name)?;
     }
     let command = MemberCommand::SetState { node, state };
     let refused = |error: AdminError| match (error.kind, state) {
@@ -135,8 +137,32 @@ async fn set_state(admin: &Admin, name: &str, state: NodeState) -> Result<(), Ad
         }
         _ => about(name)(error),
     };
-    admin.change_directory(DirectoryCommand::Members(command)).await.map_err(refused)?;
-    Ok(())
+    match admin.try_to_change_directory(DirectoryCommand::Members(command)).await.map_err(refused)? {
+        Reply::Refused(Refusal::FullNodes) => Err(too_few_full_nodes(name)),
+        reply => accepted(reply).map(drop).map_err(refused),
+    }
+}
+
+/// The last witness of a pair is half of the quorum while a full node is away, so its removal could not finish.
+fn check_witness_removable(admin: &Admin, node: NodeId, name: &str) -> Result<(), AdminError> {
+    let (cluster, directory) = (&admin.services.cluster, &admin.services.directory);
+    let mut nodes = directory.with_rows(view::nodes).map_err(unreadable)?;
+    nodes.retain(|other, row| *other != node && row.stays());
+    if nodes.len() != 2 || !cluster.witnesses().contains(&node) {
+        return Ok(());
+    }
+    let mut away = cluster.peers().into_iter().filter(|peer| !peer.connected);
+    let Some(away) = away.find_map(|peer| nodes.remove(&peer.node)).map(|row| row.facts.name) else { return Ok(()) };
+    let error = AdminError::refused(format!("{name}: the witness is needed while {away} is away"));
+    Err(error.remedy(format!("bring {away} back or replace it first; see {GUIDE}")))
+}
+
+fn too_few_full_nodes(name: &str) -> AdminError {
+    AdminError::refused(format!("{name}: a witness needs two full nodes, or mail would have one copy")).remedy(format!(
+        "join another full node first, or remove the witness first while both full nodes are up; if {name} is \
+         permanently lost and has no replacement, stop the other full node and run there: mailnode cluster recover; \
+         see {GUIDE}"
+    ))
 }
 
 /// What `old` holds goes to `new` where that is possible, elsewhere to where the planner puts it.
@@ -147,6 +173,11 @@ async fn replace(admin: &Admin, old: &str, new: &str) -> Result<(), AdminError> 
     }
     if successor.state != NodeState::Active {
         return Err(AdminError::refused(format!("{new}: must be active to receive replicas")));
+    }
+    let witnesses = admin.services.directory.with_rows(witnesses::all).map_err(unreadable)?;
+    if witnesses.contains(&to) && !witnesses.contains(&from) {
+        let error = AdminError::refused(format!("{new}: a witness cannot replace a full node"));
+        return Err(error.remedy(format!("promote it first; on {new}: mailnode node promote")));
     }
     super::salvage::check_removable(admin, from, old).await?;
     check_room(admin, None, from, (to, new)).await?;

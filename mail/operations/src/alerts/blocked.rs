@@ -79,10 +79,11 @@ impl Alerts {
         self.cluster.has_lost_quorum(GroupId::DIRECTORY).then(|| lost_quorum(&self.cluster, &self.directory))?
     }
 
-    /// Of the nodes that still reach each other, the one with the lowest id reports a lost quorum.
+    /// Of the full nodes that still reach each other, the one with the lowest id reports a lost quorum.
     fn is_reporter(&self) -> bool {
-        self.has_unusable_disk()
-            || self.cluster.peers().iter().all(|peer| !peer.connected || peer.node > self.cluster.node())
+        let (peers, witnesses) = (self.cluster.peers(), self.cluster.witnesses());
+        let mut rivals = peers.iter().filter(|peer| peer.connected && !witnesses.contains(&peer.node));
+        !self.cluster.is_witness() && (self.has_unusable_disk() || rivals.all(|peer| peer.node > self.cluster.node()))
     }
 
     async fn pass_on(&self, local: &mut State, is_blocked: bool) -> Result<(), String> {

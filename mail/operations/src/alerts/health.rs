@@ -46,6 +46,7 @@ impl Sensor for HealthSensor {
             Kind::DnsList,
             Kind::ErasedEarly,
             Kind::StoppedMail,
+            Kind::OneFullCopy,
         ]
     }
 
@@ -86,6 +87,7 @@ fn alert_kind(found: Found) -> Option<Kind> {
         Found::DnsList => Kind::DnsList,
         Found::ErasedEarly => Kind::ErasedEarly,
         Found::StoppedMail => Kind::StoppedMail,
+        Found::OneFullCopy => Kind::OneFullCopy,
         // These come from the alerts of other sensors.
         Found::Dns | Found::BlockList => return None,
         Found::Draining
@@ -95,6 +97,7 @@ fn alert_kind(found: Found) -> Option<Kind> {
         | Found::NoBackup
         | Found::Quarantine
         | Found::Listener
+        | Found::TwoNodes
         | Found::Other => return None,
     })
 }

@@ -47,6 +47,7 @@ pub enum Kind {
     ErasedEarly,
     StoppedMail,
     Distance,
+    OneFullCopy,
     WritesBlocked,
     Test,
 }
@@ -125,6 +126,7 @@ impl Kind {
             Kind::ErasedEarly => "erased-early",
             Kind::StoppedMail => "stopped-mail",
             Kind::Distance => "distance",
+            Kind::OneFullCopy => "one-full-copy",
             Kind::WritesBlocked => "writes-blocked",
             Kind::Test => "test",
         }

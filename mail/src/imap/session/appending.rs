@@ -41,7 +41,7 @@ impl MailboxSession {
         if self.mailboxes.proposer.cluster.disk().writes_hang {
             return Err(StoreError::Unavailable);
         }
-        if self.mailboxes.proposer.cluster.store().space().full {
+        if self.mailboxes.proposer.cluster.store().space().full || self.mailboxes.proposer.cluster.is_witness_full() {
             return Err(StoreError::DiskFull);
         }
         let owner = self.owner()?;

@@ -51,6 +51,7 @@ const SETTINGS: &[(&str, Owner)] = {
         ("import-lease ", Account(Holding::State)),
         ("last-login ", Account(Holding::State)),
         ("leader-zone", Cluster),
+        ("node-witness ", Cluster),
         ("node-zone ", Cluster),
         ("outgoing hold ", Account(Holding::SendingHold)),
         ("quota", Cluster),

@@ -18,23 +18,28 @@ pub(super) async fn check(node: &NodeAdmin, admin: &Admin, request: DoctorReques
     let services = &node.services;
     let here = services.config.name.as_str();
     let values = if is_disk_hung(&services.cluster) { services.settings.last() } else { services.settings.current() };
+    let is_witness = services.cluster.is_witness();
+    let serves = || !is_witness && !is_disk_hung(&services.cluster);
     let (mut findings, survey, records, traps) = tokio::join!(
         crate::doctor::check(&services.config, &values, request),
         admin.survey(Depth::Full),
-        async { if is_disk_hung(&services.cluster) { Ok(Vec::new()) } else { records(node, admin).await } },
+        async { if serves() { records(node, admin).await } else { Ok(Vec::new()) } },
         bounded(&services.cluster, mail_operations::admin::spam_findings(admin).map(Ok)),
     );
     let Survey { cluster, figures } = survey?;
     let found = &cluster.findings.found;
     let has = |kind| found.iter().any(|finding| finding.kind == kind && [here, ""].contains(&finding.subject.as_str()));
     findings.extend((!has(Kind::Listener)).then(|| Finding::ok("ports", "the node listens on all its ports")));
-    findings.extend(doctor::smtp_port(&node.facts.listeners));
+    if !is_witness {
+        findings.extend(doctor::smtp_port(&node.facts.listeners));
+    }
     findings.extend(found.iter().filter_map(|finding| doctor::of_survey(finding, here)));
     findings.push(match obstacle(services) {
         Some(obstacle) => Severity::Problem.finding("node", status::not_accepting(obstacle), "see: mailnode status"),
+        None if is_witness => Finding::ok("node", "running as a witness"),
         None => Finding::ok("node", "running and accepting mail"),
     });
-    if !has(Kind::Certificate) && !is_disk_hung(&services.cluster) {
+    if !has(Kind::Certificate) && serves() {
         findings.push(certificate(node).await);
     }
     findings.extend(records?);

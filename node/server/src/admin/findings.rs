@@ -25,6 +25,8 @@ pub(super) async fn of_machine(NodeAdmin { services, facts }: &NodeAdmin) -> Fin
     let values = if is_disk_hung(cluster) { services.settings.last() } else { services.settings.current() };
     all.found.extend(trusted_balancers(name, &values.trusted_networks, &services.config.proxy_protocol_from));
     match certificates {
+        // It shows its certificate to nobody.
+        _ if cluster.is_witness() => {}
         Ok(texts) => all.found.extend(texts.iter().map(|text| Finding::new(Kind::Certificate, Warning, name, text))),
         Err(_) => all.skip(&[Kind::Certificate], Some(name)),
     }

@@ -21,6 +21,7 @@ mod status;
 mod trace;
 mod transfer;
 mod verify;
+mod witness;
 
 pub use client::{Client, ClientError};
 pub use dns_check::check as check_dns;
@@ -38,6 +39,7 @@ pub use server::serve;
 pub use service::{NodeFacts, commands};
 pub use socket::bind;
 pub use transfer::{Connections, TransferClient, Transfers};
+pub use witness::OnWitness;
 
 /// The socket's name in the data directory.
 pub const SOCKET_NAME: &str = "admin.sock";

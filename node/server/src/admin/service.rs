@@ -1,6 +1,6 @@
 //! Executes the admin commands about this machine, for [`mail_operations::admin::Admin`].
 
-use super::{ListenerItem, dns, repair, reports, status, trace, verify};
+use super::{ListenerItem, dns, repair, reports, status, trace, verify, witness};
 use crate::context::Services;
 use crate::discovery::servers;
 use crate::net::Permits;
@@ -85,6 +85,7 @@ execute! { node: NodeAdmin, admin: Admin;
     AlertTest => node.facts.alerts.test().await,
     Doctor(request) => super::doctor::check(node, admin, request).await,
     ShardRepair { shard, write, skip_entry } => repair::repair(node, shard, write, skip_entry).await,
+    NodePromote => witness::promote(node).await,
 }
 
 impl LocalNode for NodeAdmin {

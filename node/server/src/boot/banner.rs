@@ -17,6 +17,10 @@ To set up this server in a browser, open this link within an hour. It works once
 The browser will warn about the certificate while that is self-signed.
 If the browser cannot reach this address, replace it with one that leads to this server:";
 
+const WITNESS_HINT: &str = "\
+A witness serves no clients and sends no mail. It sees all mail and keys, so protect it like a full node.
+To see the cluster:";
+
 /// Prints it to standard output: text for people or, where the log is JSON, one line like those of the log, since both
 /// streams of a service often end in one journal. `domain` is one that is local.
 pub fn print(
@@ -46,6 +50,7 @@ fn json_banner(
         ("version".to_owned(), env!("CARGO_PKG_VERSION").into()),
         ("node".to_owned(), config.name.as_str().into()),
         ("data".to_owned(), config.data.display().to_string().into()),
+        ("witness".to_owned(), config.witness.into()),
         ("listeners".to_owned(), json!(listeners)),
         ("unavailable_listeners".to_owned(), json!(unavailable)),
     ]);
@@ -65,13 +70,18 @@ fn compose(
     first: Option<&FirstAccount>,
 ) -> String {
     let (version, data) = (env!("CARGO_PKG_VERSION"), config.data.display());
-    let mut text = format!("mailnode {version} is ready: node {}, data in {data}\n\n", config.name);
+    let role = if config.witness { "witness" } else { "node" };
+    let mut text = format!("mailnode {version} is ready: {role} {}, data in {data}\n\n", config.name);
     let rows: Vec<_> = listeners.iter().map(row).collect();
     for line in table(&rows).lines() {
         let _ = writeln!(text, "  {line}");
     }
     for listener in unavailable {
         let _ = writeln!(text, "\nWarning: {listener}");
+    }
+    if config.witness {
+        let _ = writeln!(text, "\n{WITNESS_HINT}\n\n  {program} status{}", data_flag(config));
+        return text;
     }
     match first {
         Some(FirstAccount { address, password: Password::Plain(password), .. }) => {
@@ -196,6 +206,9 @@ mod tests {
             assert!(text.contains(expected), "{expected} is not in:\n{text}");
         }
         assert!(!compose("mailnode", &config, "example.net", &listeners, &[], None).contains("password"));
+        let witness = Config { witness: true, ..config.clone() };
+        let text = compose("mailnode", &witness, "example.net", &[], &[], None);
+        assert!(text.contains("is ready: witness mail,") && !text.contains("account add"), "{text}");
         first.password = Password::In("/srv/my mail/initial-password".into());
         let text = compose("mailnode", &config, "example.net", &listeners, &[], Some(&first));
         assert!(text.contains("admin@example.org") && text.contains("\n  /srv/my mail/initial-password\n"), "{text}");

@@ -51,6 +51,9 @@ pub enum BootError {
     /// The database is damaged, and the other nodes have everything.
     #[error("{0}. The other nodes have sound replicas: start this node again, and it rebuilds itself from them")]
     Damaged(String),
+    /// The process has given up root, without which it cannot bind its ports again.
+    #[error("this node cannot restart by itself, because it has given up root: start it again")]
+    StartAgain,
     /// A peer says that the node was removed, by an operator or by a recovery.
     #[error(
         "another node reports that this one was removed from the cluster. Keep {data}: it may hold the only copy of \

@@ -3,6 +3,7 @@
 use crate::admin::obstacle;
 use crate::context::Services;
 use crate::metrics::Page;
+use mail::health::Obstacle;
 use mail_api::Health;
 
 /// See the module.
@@ -13,14 +14,23 @@ pub struct NodeHealth {
     pub page: Page,
 }
 
+impl NodeHealth {
+    fn obstacle(&self) -> Option<Obstacle> {
+        obstacle(&self.services).filter(|obstacle| obstacle.fails_readiness())
+    }
+}
+
 impl Health for NodeHealth {
     fn ready(&self) -> Result<(), String> {
-        let obstacle = obstacle(&self.services).filter(|obstacle| obstacle.fails_readiness());
-        obstacle.map_or(Ok(()), |obstacle| Err(obstacle.to_string()))
+        if self.services.cluster.is_witness() {
+            return Err("a witness serves no clients".to_owned());
+        }
+        self.obstacle().map_or(Ok(()), |obstacle| Err(obstacle.to_string()))
     }
 
     fn metrics(&self) -> String {
-        self.page.write(self.ready().is_ok())
+        // A sound witness must not raise an alert.
+        self.page.write(self.obstacle().is_none())
     }
 
     fn legacy_metrics(&self) -> String {

@@ -67,21 +67,27 @@ pub fn start(
 /// The jobs that need the listeners to be up, or this machine's files and sockets.
 pub fn start_local(services: &Services, files: &CertificateFiles) -> Result<(), BootError> {
     let runner = &services.runner;
-    services.cluster.start_scrubbing(services.config.scrub_interval);
+    watch_replicas(services);
     services.acme.start(runner);
     if let Some(options) = services.config.acme.clone() {
         runner.serve("acme-options", Node, services.acme.clone(), move |acme, _| acme::turn_on(acme, options.clone()));
     }
     runner.serve("certificate-files", Node, (services.tls.clone(), files.clone()), tls::reload_when_changed);
     runner.serve("revocation", Node, services.clone(), revocation::watch);
-    runner.serve("node-state", Node, services.clone(), node_state::watch);
-    runner.serve("quorum-log", Node, services.clone(), node_state::watch_quorums);
     runner.serve("milter-probes", Node, services.clone(), probes::watch_milters);
     runner.serve("relay-probes", Node, (services.clone(), resolver(&services.config)?), probes::watch_relays);
     runner.serve("list-probes", Node, (services.clone(), resolver(&services.config)?), probes::watch_lists);
+    Ok(())
+}
+
+/// The jobs about this node's replicas and membership, which a witness runs too.
+pub fn watch_replicas(services: &Services) {
+    let runner = &services.runner;
+    services.cluster.start_scrubbing(services.config.scrub_interval);
+    runner.serve("node-state", Node, services.clone(), node_state::watch);
+    runner.serve("quorum-log", Node, services.clone(), node_state::watch_quorums);
     let looks = Schedule::every(ARRIVAL_LOOK_INTERVAL).promptly();
     runner.repeat("replication-log", Node, looks, (services.clone(), None), |(services, told), _| {
         replication_progress::tell(services, told).boxed()
     });
-    Ok(())
 }

@@ -25,14 +25,14 @@ pub fn spec(
     ListenerSpec { name: service.name(), sockets, security, protocol, balancers: Balancers::new(balancers) }
 }
 
-/// Where everything really listens; `cluster` is the port for the other nodes.
-pub fn table(network: &Network, web: &[(Service, BoundListener)], cluster: SocketAddr) -> Vec<ListenerItem> {
+/// Where everything really listens; `cluster` is the port for the other nodes. A witness has no `network`.
+pub fn table(network: Option<&Network>, web: &[(Service, BoundListener)], cluster: SocketAddr) -> Vec<ListenerItem> {
     let item = |name: &str, address: SocketAddr, tls: &str| ListenerItem {
         name: name.to_owned(),
         address: address.to_string(),
         tls: tls.to_owned(),
     };
-    let protocols = network.bound().iter().map(|bound| {
+    let protocols = network.into_iter().flat_map(Network::bound).map(|bound| {
         let tls = match bound.security {
             Security::Plain => "none",
             Security::StartTls => "starttls",

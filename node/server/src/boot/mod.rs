@@ -20,6 +20,7 @@ mod push;
 mod reports;
 mod signals;
 mod sockets;
+mod witness;
 
 pub use banner::SETUP_LINK_HINT;
 pub use error::BootError;
@@ -41,7 +42,7 @@ use crate::observe::trace;
 use crate::outbound::queue::Queue;
 use crate::reports::{Received, Reports};
 use crate::sources::NodeConnector;
-use crate::tls::{self, CertificateFiles, Tls, TlsError};
+use crate::tls::{CertificateFiles, Tls};
 use crate::{http_client, net, runtime};
 use cluster::{Clock, Cluster, StartOptions, SystemClock};
 use futures::FutureExt;
@@ -75,7 +76,7 @@ use tokio_util::sync::CancellationToken;
 pub enum AfterStop {
     /// It ends.
     Exit,
-    /// It executes its program again, which reads the new host name.
+    /// It executes its program again, for a new host name or after a promotion.
     Restart,
 }
 
@@ -98,7 +99,7 @@ pub async fn run(config: Config, sockets: Sockets, is_setup: bool) -> Result<Aft
     let restart = started.running.restart.cancelled().then(|()| tokio::time::sleep(RESTART_DELAY));
     let (reason, outcome) = tokio::select! {
         reason = signals.next() => (reason, Ok(AfterStop::Exit)),
-        () = restart => ("restart with a new host name", Ok(AfterStop::Restart)),
+        () = restart => ("restart", config.can_restart.then_some(AfterStop::Restart).ok_or(BootError::StartAgain)),
         why = cluster.evicted() => {
             // Sessions are not waited for: what they ask is the other process's to answer.
             return Err(BootError::Displaced(why));
@@ -126,15 +127,17 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Re
     make_data_directory(&config.data)?;
     raise_file_limit();
     damage::rebuild_if_scheduled(&config.data).await?;
-    let store = open_store(&config.data, config.block_cache_bytes).await;
+    let store = open_store(config).await;
     let store = store.map_err(|error| damage::with_remedy(error, false, &config.data))?;
     let with_remedy = |error| damage::with_remedy(error, store.database_damage().is_some(), &config.data);
-    let files = certificate_files(config)?;
+    let files = certificates::files(config)?;
     let tls = Tls::load(&files)?;
     let socket = admin::bind(&config.data)
         .map_err(|error| BootError::File { path: config.data.join(admin::SOCKET_NAME), error })?;
     let was_member = config.data.join(storage::IDENTITY_FILE).exists();
-    if !was_member && config.join.is_some() {
+    if config.witness {
+        witness::close_spool(&config.data, was_member).await?;
+    } else if !was_member && config.join.is_some() {
         // Joining may take long. The pickup tries again, and reports a failure.
         let data = config.data.clone();
         let _ = tokio::task::spawn_blocking(move || crate::spool::Spool::open_for_node(&data)).await;
@@ -145,10 +148,15 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Re
         let authorities = Arc::new(http_client::authorities());
         let services = start_services(config, cluster.clone(), tls, authorities.clone()).await?;
         services.settings.catch_up(was_member).await;
+        let bound = Bound { sockets, admin: socket };
+        if cluster.is_witness() {
+            let running = witness::serve(&services, bound, started).await?;
+            return Ok((services, None, running));
+        }
         let first = first_start::prepare(&services, &config.domain, shown(config.log_format, is_setup))
             .await
             .map_err(BootError::FirstStart)?;
-        let running = serve(&services, &files, authorities, Bound { sockets, admin: socket }, started).await?;
+        let running = serve(&services, &files, authorities, bound, started).await?;
         Ok::<_, BootError>((services, first, running))
     };
     let (services, mut first, running) = tokio::select! {
@@ -205,10 +213,11 @@ fn raise_file_limit() {
 }
 
 /// Opens the data directory of a node; fails when one runs there.
-pub(crate) async fn open_store(data: &Path, block_cache_bytes: Option<usize>) -> Result<Store, BootError> {
+async fn open_store(config: &Config) -> Result<Store, BootError> {
     let options = storage::Options {
-        data: data.to_owned(),
-        block_cache_bytes,
+        data: config.data.clone(),
+        block_cache_bytes: config.block_cache_bytes,
+        witness: config.witness,
         decode: Arc::new(|record: &[u8]| cluster::decode_record(record)),
         progress: Box::new(|done, of| match of {
             0 => {}
@@ -218,30 +227,6 @@ pub(crate) async fn open_store(data: &Path, block_cache_bytes: Option<usize>) ->
     };
     let opened = tokio::task::spawn_blocking(move || Store::open(options)).await;
     Ok(opened.map_err(|error| BootError::Other(error.to_string()))??)
-}
-
-/// The operator's certificate, else the one in the data directory, made at the first start.
-fn certificate_files(config: &Config) -> Result<CertificateFiles, TlsError> {
-    if let Some(files) = &config.certificate {
-        return Ok(files.clone());
-    }
-    let directory = config.data.join("tls");
-    let files = CertificateFiles {
-        certificate: directory.join("self-signed.pem"),
-        private_key: directory.join("self-signed.key"),
-    };
-    if files.modified().contains(&None) {
-        tls::write_self_signed(&files, &self_signed_names(config))?;
-    }
-    Ok(files)
-}
-
-fn self_signed_names(config: &Config) -> Vec<String> {
-    let mut names = vec![config.hostname.clone()];
-    if config.hostname != "localhost" {
-        names.push("localhost".to_owned());
-    }
-    names
 }
 
 async fn start_cluster(config: &Config, store: &Store, sockets: &mut Sockets) -> Result<Cluster, BootError> {
@@ -258,6 +243,7 @@ async fn start_cluster(config: &Config, store: &Store, sockets: &mut Sockets) ->
             .join
             .as_ref()
             .map(|join| cluster::Join { address: join.address.to_string(), token: join.token.0.clone() }),
+        witness: config.asks_for_witness,
         clock: Arc::new(SystemClock),
         catch_up_bytes_per_second: config.catch_up_bytes_per_second,
         shards: model::limits::SHARDS,
@@ -338,8 +324,8 @@ async fn start_services(
 }
 
 struct Running {
-    network: Network,
-    queue: Queue,
+    /// `None` on a witness.
+    mail: Option<(Network, Queue)>,
     admin: Arc<mail_operations::admin::Admin>,
     /// Cancelled when the node is to restart.
     restart: CancellationToken,
@@ -348,7 +334,7 @@ struct Running {
     /// Serves to the very end, so that `status` and `/healthz` answer while sessions say goodbye.
     last: CancellationToken,
     /// The work of other nodes is served while this lives.
-    _kinds: [mail::delegation::Kinds; 2],
+    _kinds: Vec<mail::delegation::Kinds>,
 }
 
 /// Where the node is to be reached.
@@ -394,7 +380,7 @@ async fn serve(
     let alerts = crate::alerts::new(services, delivery.clone(), protocols::resolver(&services.config)?);
     let (directory, hostname) = (services.directory.clone(), services.config.hostname.clone());
     let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending: services.sending.clone() };
-    let kinds = [kinds, mail::jmap::kinds(&mailboxes, &outbox)];
+    let kinds = vec![kinds, mail::jmap::kinds(&mailboxes, &outbox)];
     let policies = outbound.policies.clone();
     broadcast::hear(services, policies.clone());
     let own_policy = OwnPolicy {
@@ -404,7 +390,7 @@ async fn serve(
         authorities,
     };
     let queue = outbound::start_queue(services, delivery, outbound).await?;
-    let listeners = listeners::table(&network, &web, services.cluster.cluster_address());
+    let listeners = listeners::table(Some(&network), &web, services.cluster.cluster_address());
     listeners::write(&services.config.data, &listeners)
         .map_err(|error| BootError::File { path: services.config.data.join(listeners::FILE), error })?;
     let documents = Documents { policy: own_policy, services: services.clone(), listeners: listeners.clone() };
@@ -451,8 +437,8 @@ async fn serve(
     }
     mta_sts_sync::start(services, policies);
     jobs::start_local(services, files)?;
-    let unavailable = sockets.unavailable;
-    Ok(Running { network, queue, admin: commands, restart, listeners, unavailable, last, _kinds: kinds })
+    let (mail, unavailable) = (Some((network, queue)), sockets.unavailable);
+    Ok(Running { mail, admin: commands, restart, listeners, unavailable, last, _kinds: kinds })
 }
 
 /// Sessions by the limit of open files, which [`raise_file_limit`] has raised.
@@ -477,8 +463,11 @@ fn web_listeners(sockets: &Sockets) -> Result<Vec<(Service, BoundListener)>, Net
 /// Sessions are told and awaited, background work ends, groups drain, the store is synced and closed.
 async fn stop(node: Node) -> Result<(), BootError> {
     let Node { store, services, running } = node;
-    tokio::join!(running.network.stop(), running.queue.stop());
-    services.backup.stop().await;
+    if let Some((network, queue)) = running.mail {
+        tokio::join!(network.stop(), queue.stop());
+        services.backup.stop().await;
+    }
+    services.stop.cancel();
     let tasks = &services.runner.tasks;
     tasks.close();
     if tokio::time::timeout(STOP_TIMEOUT, tasks.wait()).await.is_err() {

@@ -96,10 +96,10 @@ pub async fn start_queue(services: &Services, delivery: Delivery, outbound: Outb
     Queue::start(worker, &services.runner).await.map_err(not_started)
 }
 
-/// The host names of the nodes and the public one. The name of a removed node may be another server's by now.
+/// The host names of the full nodes and the public one. That of a removed node or a witness may be another server's.
 fn cluster_names(directory: Directory, public: Option<String>) -> Live<Vec<String>> {
     Live::new(move || {
-        let nodes = directory.with_rows(view::nodes).unwrap_or_default().into_values();
+        let nodes = directory.with_rows(view::full_nodes).unwrap_or_default().into_values();
         let members = nodes.filter(|node| !matches!(node.state, NodeState::Removed));
         members.map(|node| node.facts.hostname).chain(public.clone()).collect()
     })

@@ -26,7 +26,8 @@ impl Sockets {
     /// The first required socket that cannot be bound, with what to do.
     pub fn bind(config: &Config) -> Result<Sockets, BootError> {
         let addresses = |service: Service| config.listeners.get(&service).map_or(&[][..], Vec::as_slice);
-        let tcp_services = services().into_iter().filter(|service| *service != Service::Cluster);
+        let tcp_services =
+            services().into_iter().filter(|service| *service != Service::Cluster && config.binds(*service));
         let (optional, required): (Vec<_>, Vec<_>) = tcp_services.partition(|service| config.is_optional(*service));
         let mut tcp = BTreeMap::new();
         // Required ones first: the operator may have given one of them the default port of an optional one.

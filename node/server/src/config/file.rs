@@ -30,6 +30,7 @@ const KEYS: &[&str] = &[
     "join",
     "token",
     "token-file",
+    "witness",
     "advertise",
     "zone",
     "cluster-marker",
@@ -166,6 +167,7 @@ fn set(settings: &mut Settings, name: &str, at: usize, value: &Spanned<DeValue<'
         "join" => settings.join = Some(one(name, value, parse::host_port)?),
         "token" => settings.token = Some(secret(name, value, parse::token)?),
         "token-file" => settings.token_file = Some(one(name, value, path)?),
+        "witness" => settings.witness = one(name, value, parse::boolean)?,
         "cluster-marker" => settings.cluster_marker = Some(one(name, value, path)?),
         "pam-socket" => settings.pam_socket = Some(one(name, value, path)?),
         "zone" => settings.zone = Some(one(name, value, parse::zone)?),
@@ -348,6 +350,7 @@ mod tests {
             join = "mail.example.org:7025"
             token = "MN1.00.11.22"
             token-file = "/t"
+            witness = true
             advertise = "[2001:db8::1]:7025"
             pam-socket = "/run/pam.socket"
             cluster-marker = "/var/lib/mailnode-cluster/marker"

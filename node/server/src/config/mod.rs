@@ -13,6 +13,7 @@ mod settings;
 mod setup_file;
 mod shared;
 mod suggest;
+mod witness;
 
 pub use acme::AcmeFlags;
 pub use defaults::{SERVICE_DATA, domain as default_domain, hostname as default_hostname};
@@ -25,6 +26,7 @@ pub use secrets::login_item;
 pub use settings::Settings;
 pub use setup_file::SetupFile;
 pub use shared::{read_logins, shared_setting};
+pub use witness::starts_as_witness;
 
 use crate::tls::CertificateFiles;
 use ipnet::IpNet;
@@ -63,6 +65,12 @@ pub struct Config {
     pub junk_training: Option<PathBuf>,
     /// The cluster to join, when the data directory belongs to none yet.
     pub join: Option<Join>,
+    /// Whether the node starts as a witness.
+    pub witness: bool,
+    /// Whether the operator has set `witness`, which counts only for a join.
+    pub asks_for_witness: bool,
+    /// Whether the process can execute its program again, which it cannot after giving up root.
+    pub can_restart: bool,
     /// An empty data directory becomes a new cluster, whatever `cluster_marker` says.
     pub new_cluster: bool,
     /// The file that says that this machine belongs to a cluster.
@@ -166,6 +174,7 @@ impl Config {
         }
         let data = settings.data.unwrap_or_else(defaults::data);
         let join = join(settings.join, settings.token, settings.token_file, &data)?;
+        let witness = witness::settle(&data, settings.witness, join.is_some())?;
         // Only the first start creates the domain. The release of format 2 allowed more names, such as `my_lab.test`.
         if let Some(domain) = settings.domain.as_ref().filter(|_| !data.join(storage::IDENTITY_FILE).exists()) {
             parse::new_domain(domain)
@@ -180,6 +189,9 @@ impl Config {
         }
         Ok(Config {
             join,
+            witness,
+            asks_for_witness: settings.witness,
+            can_restart: true,
             new_cluster: settings.new_cluster,
             cluster_marker: settings.cluster_marker,
             pam_socket: settings.pam_socket.unwrap_or_else(|| "/run/mailnode-pam.socket".into()),

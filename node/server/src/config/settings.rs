@@ -107,6 +107,11 @@ pub struct Settings {
     #[arg(help_heading = CLUSTER)]
     #[arg(long, value_name = "FILE", env = "MAILNODE_TOKEN_FILE", hide_env = true, conflicts_with = "token")]
     pub token_file: Option<PathBuf>,
+    /// Join as a witness, which votes and holds mail only until the full nodes have it; ignored if the data directory
+    /// already belongs to a cluster
+    #[arg(help_heading = CLUSTER)]
+    #[arg(long, env = "MAILNODE_WITNESS", hide_env = true)]
+    pub witness: bool,
     /// Address at which other nodes reach this node's cluster port [default: detected when connecting]
     #[arg(help_heading = CLUSTER)]
     #[arg(long, value_name = "HOST:PORT", env = "MAILNODE_ADVERTISE", hide_env = true, value_parser = parse::host_port)]
@@ -187,6 +192,7 @@ impl Settings {
             // One source says both or neither: a file named on the command line stands over a token in the file.
             token: if self.token_file.is_some() { None } else { self.token.clone().or(base.token) },
             token_file: if self.token.is_some() { None } else { self.token_file.or(base.token_file) },
+            witness: self.witness || base.witness,
             new_cluster: self.new_cluster,
             cluster_marker: self.cluster_marker.or(base.cluster_marker),
             pam_socket: self.pam_socket.or(base.pam_socket),

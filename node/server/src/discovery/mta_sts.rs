@@ -38,9 +38,9 @@ impl OwnPolicy {
     }
 }
 
-/// The names of the hosts that take mail: those of the nodes, each once.
+/// The names of the hosts that take mail: those of the full nodes, each once.
 pub fn host_names(directory: &Directory) -> Result<Vec<String>, ReadError> {
-    let nodes = directory.with_rows(|rows| view::nodes(rows))?;
+    let nodes = directory.with_rows(|rows| view::full_nodes(rows))?;
     let members = nodes.into_values().filter(|row| row.is_member());
     let mut names: Vec<String> = members.map(|row| row.facts.hostname.to_ascii_lowercase()).collect();
     names.retain(|name| name.contains('.'));

@@ -22,7 +22,7 @@ use storage::disk::Space;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-/// Checks the network, the disk and the clock.
+/// Checks the disk, the clock and, except on a witness, the network.
 pub async fn check(config: &Arc<Config>, values: &Values, request: DoctorRequest) -> Vec<Finding> {
     let data = config.data.clone();
     let (mut findings, disk, is_synchronized) = tokio::join!(
@@ -39,6 +39,9 @@ pub async fn check(config: &Arc<Config>, values: &Values, request: DoctorRequest
 }
 
 async fn network(config: &Arc<Config>, values: &Values, request: DoctorRequest) -> Vec<Finding> {
+    if config.witness {
+        return Vec::new();
+    }
     let own = Arc::clone(config);
     let prepared =
         spawn_blocking(move || (Dns::configured(own.dns), Dns::without_hosts_file(own.dns), local_addresses(&own)))

@@ -36,3 +36,15 @@ pub fn hear(services: &Services, policies: Policies) {
         }
     }));
 }
+
+/// As [`hear`], on a witness: its `status` shows the backup, and the other notices are about clients.
+pub fn hear_backup(services: &Services) {
+    let backup = services.backup.clone();
+    services.cluster.set_notice_handler(Arc::new(move |notice: &[u8]| {
+        if Broadcast::of(notice) == Some(Broadcast::Backup)
+            && let Err(error) = backup.hear(notice)
+        {
+            tracing::debug!(%error, "a notice of another node cannot be read");
+        }
+    }));
+}

@@ -276,6 +276,10 @@ impl Page {
     }
 
     fn disk(&self, out: &mut Exposition) {
+        let held = self.services.cluster.store().held();
+        let help = "Message files that this witness holds until the full nodes have them; 0 on a full node.";
+        out.gauge("mailnode_witness_held_bodies", help, held.bodies);
+        out.gauge("mailnode_witness_held_bytes", "Size of the message files that this witness holds.", held.bytes);
         let status = self.services.cluster.store().space();
         let help = "1 if new mail is rejected because the disk is nearly full.";
         out.gauge("mailnode_disk_full", help, u8::from(status.full));

@@ -104,6 +104,7 @@ impl Node {
             decode: Arc::new(cluster::decode_record),
             progress: Box::new(|_, _| {}),
             block_cache_bytes: None,
+            witness: false,
         };
         let store = Store::open(options).unwrap();
         let options = StartOptions::alone(store.clone(), "test");

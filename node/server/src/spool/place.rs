@@ -94,6 +94,11 @@ impl Places {
     }
 
     pub fn for_sender(&self) -> io::Result<Directory> {
+        // Users who cannot look into the data directory find the spool closed.
+        if self.data.join(storage::WITNESS_FILE).exists() {
+            let text = "this machine's node is a witness, which sends no mail; run the command on a full node";
+            return Err(io::Error::new(io::ErrorKind::NotFound, text));
+        }
         let directory = self.first()?;
         check_open(&directory.path)?;
         Ok(directory)
@@ -177,7 +182,8 @@ pub(super) fn check_open(spool: &Path) -> io::Result<()> {
         return Ok(());
     }
     let path = spool.display();
-    let text = format!("{path} is closed, because this machine's node is leaving or was removed from its cluster");
+    let reason = "this machine's node is a witness, or is leaving or was removed from its cluster";
+    let text = format!("{path} is closed, because {reason}");
     Err(io::Error::new(io::ErrorKind::NotFound, text))
 }
 

@@ -199,6 +199,7 @@ impl World {
             decode: Arc::new(|record: &[u8]| cluster::decode_record(record)),
             progress: Box::new(|_, _| {}),
             block_cache_bytes: None,
+            witness: false,
         });
         let clock: Arc<dyn Clock> = Arc::new(SystemClock);
         let options = StartOptions { clock: clock.clone(), ..StartOptions::alone(store.unwrap(), "one") };

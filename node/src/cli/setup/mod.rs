@@ -80,6 +80,11 @@ pub fn run(settings: Settings, arguments: SetupArguments) -> Result<Exit, Failur
         status => Some(status?),
     };
     let operator = config::with_file(Settings { data: Some(data.clone()), ..settings }).map_err(io::Error::other)?;
+    if config::starts_as_witness(&data, operator.witness) {
+        let text =
+            "a witness needs no setup: start it with --witness, --join and --token, and run setup on a full node";
+        return Ok(super::exit::tell(&text, Exit::Refused));
+    }
     let plan = Plan::new(&data, operator, arguments, running.as_ref())?;
     if running.is_none() && !(is_service && systemd::is_running()) && !can_start(&plan.config)? {
         return Ok(Exit::NotStarted);

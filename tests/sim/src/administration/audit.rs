@@ -31,7 +31,7 @@ pub async fn run(world: Arc<World>) {
             |node| async move { timeout(patience, node.admin.handle(first, add(round))).await },
         )
         .await;
-        for machine in world.machines() {
+        for machine in world.full_machines() {
             if on(&world, machine, |node| async move { lacks_record(&node, round) }).await == Some(true) {
                 world.violation(format!("audit: machine {machine} has {} without its record", alias(round)));
             }

@@ -120,7 +120,7 @@ fn counts_agree(mailboxes: &Value, emails: &Emails) -> bool {
 
 /// Looks at an account on every machine once everything is healed and no client writes.
 pub async fn check(world: &Arc<World>, account: AccountId) {
-    for machine in world.machines() {
+    for machine in world.full_machines() {
         if let Err(difference) = compare(world, machine, account).await {
             world.violation(format!("same mail: account {} on machine {machine}: {difference}", account.0));
         }

@@ -62,7 +62,7 @@ pub async fn check(world: &Arc<World>) {
 
 async fn is_held_everywhere(world: &World, account: AccountId) -> bool {
     let mut answers = Vec::new();
-    for machine in world.machines() {
+    for machine in world.full_machines() {
         let is_held = on(world, machine, move |node| async move {
             node.spam.is_on() && node.spam.held_accounts().is_ok_and(|all| all.iter().any(|it| it.account == account))
         });

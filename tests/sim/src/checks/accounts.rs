@@ -26,7 +26,7 @@ const ACCOUNT_TABLES: &[u8] = b"ANFBMUCXGPKELTJWVSHYI";
 pub async fn check(world: &Arc<World>, administration: &Administration) {
     let histories = administration.accounts.lock().clone();
     for history in histories {
-        for machine in world.machines() {
+        for machine in world.full_machines() {
             let compared = on(world, machine, |node| compare(node, history.clone())).await;
             if let Err(difference) = compared.unwrap_or_else(|| Err("the node does not run".to_owned())) {
                 world.violation(format!("admin: {} on machine {machine}: {difference}", history.address));

@@ -1,4 +1,4 @@
-//! I2: every replica that has the row of a message, deleted or not, can read the whole body.
+//! I2: every full replica that has the row of a message, deleted or not, can read the whole body.
 
 use crate::world::{World, groups};
 use model::mailbox::retained;
@@ -9,7 +9,7 @@ use std::ops::ControlFlow;
 
 /// Looks at every body that rows of a machine name.
 pub fn check(world: &World) {
-    for machine in world.machines() {
+    for machine in world.full_machines() {
         let Some(store) = world.life(machine).map(|life| life.store) else { continue };
         let mut named = BTreeSet::new();
         for group in store.groups().into_iter().filter(|group| groups().any(|known| known == *group)) {

@@ -32,7 +32,7 @@ pub async fn check(world: &World, ca: &Ca) {
 async fn is_renewed_everywhere(world: &World, ca: &Ca, name: &'static str) -> bool {
     let issued: Vec<_> = ca.state.lock().issued.iter().filter(|(of, ..)| of == name).cloned().collect();
     let [_, .., (_, key, at)] = &issued[..] else { return false };
-    for machine in world.machines() {
+    for machine in world.full_machines() {
         let read = on(world, machine, move |node| async move {
             node.directory.with_rows(|rows| mail_operations::acme::keys(rows, name))
         });

@@ -26,7 +26,7 @@ pub async fn check(world: &Arc<World>, administration: &Administration) {
         }
         complete_rotation(world, administration, domain).await;
         let keys = keys_on(world, world.any_machine(), domain).await;
-        for machine in world.machines() {
+        for machine in world.full_machines() {
             let there = keys_on(world, machine, domain).await;
             let states = there.iter().zip(states(&there, true_clock().now()));
             let signing = states.filter(|(_, state)| *state == KeyState::Signing);

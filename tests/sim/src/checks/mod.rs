@@ -32,4 +32,5 @@ pub mod told_flags;
 pub mod told_marks;
 pub mod uids;
 pub mod vanishing;
+pub(crate) mod witness;
 pub(crate) mod zones;

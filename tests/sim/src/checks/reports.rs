@@ -22,7 +22,8 @@ pub async fn check(world: &Arc<World>, administration: &Administration, founders
         administration.reports.stop_waiting();
         world.until(PATIENCE, are_sent).await;
     }
-    let survivors: u64 = world.machines().into_iter().filter(|machine| *machine <= founders).map(sessions_of).sum();
+    let survivors = world.full_machines().into_iter().filter(|machine| *machine <= founders);
+    let survivors: u64 = survivors.map(sessions_of).sum();
     for domain in domains() {
         let mailed = internet.mailed.lock().get(&domain).cloned().unwrap_or_default();
         let ids: BTreeSet<_> = mailed.iter().map(|(id, _)| id).collect();

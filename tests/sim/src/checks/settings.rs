@@ -39,7 +39,7 @@ pub async fn check(world: &World, administration: &Administration) {
         }
     }
     let changed = |all: &Values| (all.greylist, all.junk_score, all.reject_score, all.recipients_per_hour);
-    for machine in world.machines() {
+    for machine in world.full_machines() {
         let in_force = || on(world, machine, move |node| async move { changed(&node.settings.current()) });
         let converged = async {
             while in_force().await != Some(changed(&expected)) {

@@ -17,7 +17,7 @@ const TIMEOUT_SECONDS: u32 = 20;
 
 /// To be called after the faults.
 pub async fn check(world: &World) {
-    for machine in world.machines() {
+    for machine in world.full_machines() {
         if let Some(Err(ReadError(difference))) = on(world, machine, converge).await {
             world.violation(format!("spam: machine {machine}: {difference}"));
         }

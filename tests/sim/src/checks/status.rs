@@ -42,10 +42,10 @@ pub async fn check(world: &Arc<World>, random: &mut Random) {
     world.start(victim);
 }
 
-/// The groups that take no write through any machine in time.
+/// The groups that take no write through any full node in time.
 pub async fn blocked_groups(world: &World) -> Vec<GroupId> {
     let blocked = |group| async move {
-        let writes = world.machines().into_iter().map(|machine| Box::pin(write(world, machine, group)));
+        let writes = world.full_machines().into_iter().map(|machine| Box::pin(write(world, machine, group)));
         timeout(RESUMED_WITHIN, select_all(writes)).await.is_err().then_some(group)
     };
     join_all(groups().map(blocked)).await.into_iter().flatten().collect()

@@ -38,7 +38,10 @@ pub async fn check(world: &Arc<World>) {
 
 /// Every leader moves to the zone of `leader-zone`, and stays there.
 pub async fn check_leaders(world: &Arc<World>, random: &mut Random) {
-    let Some(zone) = random.pick(&world.zones()).cloned() else { return };
+    let mut zones = world.zones();
+    // There a group may have no replica but the witness's, which does not lead.
+    zones.retain(|zone| !world.machines_in(zone).into_iter().any(|machine| world.is_witness(machine)));
+    let Some(zone) = random.pick(&zones).cloned() else { return };
     prefer(world, Some(zone.clone())).await;
     let machines = world.machines_in(&zone);
     let are_there = || groups().all(|group| leader(world, group).is_some_and(|at| machines.contains(&at)));

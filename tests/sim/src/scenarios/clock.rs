@@ -85,12 +85,13 @@ async fn delete_mail(stage: &mut Stage) {
         stage.client.store((account, INBOX), uids.clone(), StoreMode::Add, Flags::DELETED).await;
         let expunge = MailboxCommand::Expunge { account, folder: INBOX, uids: Some(uids) };
         // Only the proposer of a node retains what is expunged.
-        let life = stage.world.life(stage.sick);
+        let machine = if stage.world.is_witness(stage.sick) { stage.peers[0] } else { stage.sick };
+        let life = stage.world.life(machine);
         let Some(proposer) = life.and_then(|life| Some(life.mailboxes.lock().as_ref()?.proposer().clone())) else {
             return;
         };
         let shard = crate::world::shard_of(account);
-        stage.world.ask(stage.sick, |_| async move { proposer.propose(shard, expunge).await }).await;
+        stage.world.ask(machine, |_| async move { proposer.propose(shard, expunge).await }).await;
     }
 }
 

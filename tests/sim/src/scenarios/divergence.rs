@@ -2,9 +2,9 @@
 //! returns to its mailbox once, no UID names two messages, and the incident is reported (I1, I6, I19).
 
 use super::SCENARIO_TIMEOUT;
-use super::stage::{ACCOUNTS, Stage};
+use super::stage::{ACCOUNTS, CLIENT, Stage};
 use crate::checks::uids::Seen;
-use crate::checks::{acknowledged, bodies, incidents, liveness, outside, replicas};
+use crate::checks::{acknowledged, bodies, incidents, liveness, outside, replicas, witness};
 use crate::client::look;
 use crate::network::Machine;
 use crate::random::Random;
@@ -53,7 +53,7 @@ enum Evidence {
 /// A whole seed, from a cluster that has just formed. In half of them the nemesis strikes for `length` as they meet.
 pub async fn run(world: &Arc<World>, random: Random, length: Duration) {
     let scenario = async {
-        let Some(mut stage) = Stage::prepare(world, random).await else { return };
+        let Some(mut stage) = Stage::prepare(world, random, CLIENT).await else { return };
         let has_joins = stage.random.chance(30);
         let histories = if has_joins { diverge_with_joins(&mut stage).await } else { diverge(&mut stage).await };
         let Some(histories) = histories else { return };
@@ -115,7 +115,8 @@ async fn diverge_with_joins(stage: &mut Stage) -> Option<[History; 2]> {
     take_mail(stage).await;
     world.crash(other);
     let mut images = vec![(stage.sick, world.with_host(stage.sick, |host| host.image())?)];
-    if stage.random.chance(50) {
+    // Mail that both full nodes have confirmed has no third copy on a witness.
+    if stage.random.chance(50) && !world.is_witness(holder) {
         images.push((other, world.with_host(other, |host| host.image())?));
         world.start(other);
     }
@@ -238,6 +239,7 @@ async fn check(stage: &mut Stage, histories: &[History]) {
     replicas::check(&world);
     acknowledged::check(&world);
     bodies::check(&world);
+    witness::check_quiet(&world).await;
 }
 
 /// A shard that has not diverged would have mail and rights under these ids.

@@ -4,6 +4,7 @@ mod behind;
 mod clock;
 mod disk;
 pub mod divergence;
+pub mod lost_full_node;
 mod old_data;
 mod retry;
 mod stage;
@@ -23,7 +24,7 @@ const SCENARIO_TIMEOUT: Duration = Duration::from_secs(600);
 /// Runs one scenario. The checks at the end of the seed cover its mail too.
 pub async fn run(world: &Arc<World>, random: Random, has_sessions: bool) {
     let scenario = async {
-        let Some(mut stage) = Stage::prepare(world, random).await else { return };
+        let Some(mut stage) = Stage::prepare(world, random, stage::CLIENT).await else { return };
         match stage.random.below(if has_sessions { 10 } else { 7 }) {
             0..2 => disk::run(&mut stage).await,
             2..4 if stage.random.chance(15) => clock::boot_ahead(&mut stage).await,

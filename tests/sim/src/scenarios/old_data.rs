@@ -1,9 +1,9 @@
-//! A node with old data meets a witness of its later state, and must not help to elect a leader that lacks
-//! acknowledged mail (I1, I19). The witness has restarted meanwhile.
+//! A node with old data meets a peer that knows its later state, and must not help to elect a leader that lacks
+//! acknowledged mail (I1, I19). The peer has restarted meanwhile.
 
 use super::stage::{ACCOUNTS, Stage};
 use crate::checks::status;
-use crate::sickness::{WITNESSED_AFTER, outdated_image};
+use crate::sickness::{NOTED_AFTER, outdated_image};
 use cluster::runtime::{sleep, timeout};
 use std::time::Duration;
 
@@ -15,18 +15,18 @@ pub async fn run(stage: &mut Stage) {
     let world = stage.world.clone();
     world.happened("scenario: old data");
     let [holder, absent] = stage.peers;
-    let is_absent_witness = stage.random.chance(50);
-    let image = if is_absent_witness { outdated_image(&world, stage.sick).await } else { None };
+    let absent_knows = stage.random.chance(50);
+    let image = if absent_knows { outdated_image(&world, stage.sick).await } else { None };
     world.crash(absent);
     let Some(image) = image.or_else(|| world.with_host(stage.sick, |host| host.image())) else { return };
     stage.deliver(3).await;
-    sleep(WITNESSED_AFTER).await;
+    sleep(NOTED_AFTER).await;
     world.crash(holder);
     world.roll_back(stage.sick, image);
-    if !is_absent_witness {
+    if !absent_knows {
         world.start(holder);
         world.start(stage.sick);
-        sleep(WITNESSED_AFTER + Duration::from_millis(stage.random.below(5_000))).await;
+        sleep(NOTED_AFTER + Duration::from_millis(stage.random.below(5_000))).await;
         world.crash(holder);
         if stage.random.chance(50) {
             world.crash(stage.sick);

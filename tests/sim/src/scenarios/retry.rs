@@ -4,7 +4,7 @@
 use super::stage::Stage;
 use crate::checks::outside::leader;
 use crate::sessions::{Sender, Sent};
-use crate::sickness::{Sickness, WITNESSED_AFTER, cure};
+use crate::sickness::{NOTED_AFTER, Sickness, cure};
 use crate::world::application::accounts;
 use crate::world::shard_of;
 use cluster::runtime::sleep;
@@ -16,7 +16,7 @@ pub async fn run(stage: &mut Stage) {
     world.happened("scenario: retry");
     let [_, account] = accounts();
     let shard = shard_of(account);
-    let Some(leader) = leader(&world, shard) else { return };
+    let Some(leader) = leader(&world, shard).filter(|leader| !world.is_witness(*leader)) else { return };
     let followers = world.machines().into_iter().filter(|machine| *machine != leader);
     followers.for_each(|machine| Sickness::Syncs(Duration::MAX).strike(&world, machine));
     let mut sender = Sender::new(&world, stage.client.number);
@@ -27,9 +27,9 @@ pub async fn run(stage: &mut Stage) {
 
     world.machines().into_iter().for_each(|machine| cure(&world, machine));
     stage.recover().await;
-    sleep(WITNESSED_AFTER).await;
+    sleep(NOTED_AFTER).await;
     world.book.lock().letters.begin(account, number, &bytes);
-    for machine in stage.peers {
+    for machine in stage.peers.map(|peer| if world.is_witness(peer) { stage.sick } else { peer }) {
         replies.push(sender.attempt(machine, account, &bytes).await);
         world.book.lock().letters.acknowledged(account, number);
     }

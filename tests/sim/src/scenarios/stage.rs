@@ -18,7 +18,7 @@ use std::time::Duration;
 /// One in each shard.
 pub const ACCOUNTS: [AccountId; 2] = [AccountId(9_000), AccountId(9_001)];
 /// A number that no other client has.
-const CLIENT: u64 = 900;
+pub const CLIENT: u64 = 900;
 /// A disk that has relapsed counts as sick for 40 s more, and replicas are rebuilt one at a time.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -34,14 +34,17 @@ pub struct Stage {
 }
 
 impl Stage {
-    /// `None` unless there are three machines.
-    pub async fn prepare(world: &Arc<World>, mut random: Random) -> Option<Self> {
+    /// `None` unless there are three machines. Each stage of a seed needs a `client` number of its own.
+    pub async fn prepare(world: &Arc<World>, mut random: Random, client: u64) -> Option<Self> {
         let mut machines: [Machine; 3] = world.machines().try_into().ok()?;
         machines.sort_by_cached_key(|_| random.number());
         // A node that leads nothing has nothing to hand over.
         machines.sort_by_key(|machine| !groups().any(|group| leader(world, group) == Some(*machine)));
+        if world.has_witness() && random.chance(30) {
+            machines.sort_by_key(|machine| !world.is_witness(*machine));
+        }
         let [sick, peers @ ..] = machines;
-        let mut client = Client::new(world, CLIENT);
+        let mut client = Client::new(world, client);
         for account in ACCOUNTS {
             let address = format!("s{}@example.org", account.0);
             client.command(account, MailboxCommand::CreateAccount { account, address }).await;

@@ -12,7 +12,7 @@ const PATIENCE: Duration = Duration::from_secs(30);
 
 /// Reads everything on every machine.
 pub async fn read_everywhere(world: &Arc<World>) {
-    for machine in world.machines() {
+    for machine in world.full_machines() {
         for account in accounts() {
             let mut user = User::on(world, machine, account);
             let deadline = Instant::now() + PATIENCE;

@@ -18,7 +18,8 @@ const REPLY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Reports what is wrong as a violation.
 pub async fn check(world: &World) {
-    let [first, .., last] = world.staying()[..] else { return };
+    let serving = Vec::from_iter(world.staying().into_iter().filter(|machine| !world.is_witness(*machine)));
+    let [first, .., last] = serving[..] else { return };
     for peer in NETWORKS.map(unlisted) {
         let replies = (recipient_reply(world, first, BLOCKED).await, recipient_reply(world, first, peer).await);
         let (Some(blocked), Some(unknown)) = replies else { continue };

@@ -40,6 +40,8 @@ pub struct Host {
     pub format: u32,
     /// The zone that its node is started with.
     pub zone: Option<String>,
+    /// Whether its node is started as a witness.
+    pub is_witness: bool,
     /// Its node's limit for lagging replicas from the next start on.
     pub catch_up_bytes_per_second: Option<u64>,
     /// Delays all blocking work of its node.
@@ -149,6 +151,7 @@ impl Host {
             machine,
             format,
             zone: None,
+            is_witness: false,
             catch_up_bytes_per_second: None,
             read_latency: Latency::default(),
             flawed: FlawedDisk::new(Arc::new(disk.clone())),
@@ -183,6 +186,11 @@ impl Host {
     /// A snapshot of its disk as a power cut would leave it.
     pub fn image(&self) -> Image {
         Image { disk: self.disk.image(), rows: self.rows.image() }
+    }
+
+    /// Its files and rows, also while it is off. Reading them cannot fail, and its node does not notice.
+    pub fn media(&self) -> (SimDisk, SimRows) {
+        (self.disk.clone(), self.rows.clone())
     }
 
     /// Replaces its disk while it is off.
@@ -268,6 +276,7 @@ impl Host {
             catch_up_bytes_per_second: self.catch_up_bytes_per_second,
             format: self.format,
             zone: self.zone.clone(),
+            witness: self.is_witness,
             log_bounds: self.log_bounds,
             // Every other machine is always busy.
             busy_proposals: if self.machine.is_multiple_of(2) { 0 } else { cluster::limits::BUSY_PROPOSALS },

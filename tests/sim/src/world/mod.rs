@@ -15,6 +15,7 @@ mod latency;
 pub mod login_source;
 pub mod queue;
 pub mod reports;
+mod witnesses;
 pub mod zones;
 
 use super::book::Book;
@@ -25,6 +26,7 @@ use administration::Administration;
 use cluster::runtime::{Instant, sleep};
 use cluster::{Cluster, Join, LogBounds};
 use host::{Host, Image, Life, Started};
+use mail::accounts::Proposer;
 use mail::directory::{Directory, LocalDirectory};
 use mail::runner::Runner;
 use model::{AccountId, FORMAT, GroupId};
@@ -63,6 +65,7 @@ pub struct World {
     /// When the last fault was over; no more come.
     pub healed: Mutex<Option<Instant>>,
     leaving: Mutex<BTreeSet<Machine>>,
+    witnesses: Mutex<BTreeSet<Machine>>,
     /// How long the logs of groups may become.
     log_bounds: LogBounds,
     violations: Mutex<Vec<String>>,
@@ -85,6 +88,7 @@ impl World {
             random: Mutex::new(random),
             healed: Mutex::default(),
             leaving: Mutex::default(),
+            witnesses: Mutex::default(),
             violations: Mutex::default(),
             me: me.clone(),
         })
@@ -113,6 +117,7 @@ impl World {
     pub fn add_at_format(&self, machine: Machine, join: Option<Join>, format: u32) {
         let mut host = Host::new(machine, join, format, self.log_bounds, &mut self.random.lock());
         host.zone = self.zone_of(machine);
+        host.is_witness = self.is_witness(machine);
         self.hosts.lock().insert(machine, host);
         self.links.machine_comes();
         self.start(machine);
@@ -169,6 +174,13 @@ impl World {
                     }
                 };
                 let clock = cluster.clock();
+                if world.is_witness(machine) {
+                    let stop = CancellationToken::new();
+                    let runner = Runner::new(cluster.clone(), stop.clone());
+                    mail::jobs::start_on_witness(&runner, &Proposer { cluster, clock });
+                    *life.jobs.lock() = Some(stop.drop_guard());
+                    return;
+                }
                 let directory = || Directory::new(LocalDirectory(cluster.clone()));
                 let spam = world.administration.get().map(|_| admin_node::idle_spam_filter(&cluster, &directory()));
                 let tallies = spam.as_ref().map(|spam| spam.tallies().clone()).unwrap_or_default();
@@ -350,9 +362,15 @@ impl World {
         self.leaving.lock().len()
     }
 
-    /// A machine drawn by chance.
+    /// A number above those of all machines so far, also of removed ones.
+    pub fn unused_machine(&self) -> Machine {
+        let removed = self.leaving.lock().last().copied();
+        self.machines().into_iter().chain(removed).max().unwrap_or(0) + 1
+    }
+
+    /// A machine that serves clients, drawn by chance.
     pub fn any_machine(&self) -> Machine {
-        let machines = self.machines();
+        let machines = self.full_machines();
         self.random.lock().pick(&machines).copied().unwrap_or(1)
     }
 }

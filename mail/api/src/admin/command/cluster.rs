@@ -61,6 +61,12 @@ commands! { Cluster:
         rights: admins(), effect: Changes(Directory, Steps), risk: Dangerous, redact: nothing,
     }
 
+    /// Makes this witness a full node, for which it stops. The reply says whether it starts again by itself.
+    "node-promote" NodePromote -> "promoted" bool {
+        text: "node promote",
+        rights: admins(), effect: Changes(Node, Atomic), risk: Dangerous, redact: nothing,
+    }
+
     /// Groups by number, the directory first.
     "shard-list" ShardList -> "shards" Vec<ShardItem> {
         text: "shard list",

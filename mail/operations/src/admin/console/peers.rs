@@ -28,7 +28,7 @@ pub enum Question {
     },
 }
 
-/// Other members of the cluster.
+/// The other full nodes. A witness has no history, queue or jobs to show.
 pub struct Peers<'a> {
     pub admin: &'a Admin,
     pub nodes: BTreeMap<NodeId, NodeRow>,
@@ -36,7 +36,7 @@ pub struct Peers<'a> {
 
 impl<'a> Peers<'a> {
     pub async fn all(admin: &'a Admin) -> Result<Peers<'a>, AdminError> {
-        let mut nodes = admin.read_directory(view::nodes).await?;
+        let mut nodes = admin.read_directory(view::full_nodes).await?;
         nodes.remove(&admin.services.cluster.node());
         nodes.retain(|_, row| row.is_member());
         Ok(Peers { admin, nodes })

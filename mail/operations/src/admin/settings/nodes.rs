@@ -8,7 +8,7 @@ use mail_api::admin::{AdminError, SettingOverride, SettingSource};
 use model::directory::view;
 use std::collections::BTreeMap;
 
-/// By the names of the members, then by those of the settings.
+/// By the names of the full nodes, then by those of the settings.
 pub(super) struct Nodes(BTreeMap<String, BTreeMap<String, Summary>>);
 
 impl Nodes {
@@ -16,7 +16,7 @@ impl Nodes {
         let (here, own) = (admin.services.cluster.node(), admin.services.settings.overrides().summaries());
         let nodes = admin.read_directory(move |rows| {
             let mut nodes = BTreeMap::new();
-            for (node, row) in view::nodes(rows)?.into_iter().filter(|(_, row)| row.is_member()) {
+            for (node, row) in view::full_nodes(rows)?.into_iter().filter(|(_, row)| row.is_member()) {
                 let recorded = if node == here { Some(own.clone()) } else { stored::overrides(rows, node)? };
                 nodes.extend(recorded.map(|overrides| (row.facts.name, overrides)));
             }

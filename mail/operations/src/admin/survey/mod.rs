@@ -73,7 +73,8 @@ impl Admin {
 /// Adds the result of polling the nodes. Its failure leaves unchecked what nodes report.
 pub(crate) fn with_nodes(mut findings: Findings, nodes: Result<Findings, AdminError>) -> Findings {
     use Kind::*;
-    let replicas = [NoMargin, NodeDown, Lag, ReplicaStopped, OldData, Rollback, Divergence, SetAside, Damage];
+    let replicas =
+        [NoMargin, NodeDown, Lag, ReplicaStopped, OldData, Rollback, Divergence, SetAside, Damage, OneFullCopy];
     let machines = [Disk, DiskFault, Clock, Distance, Certificate, Milter, RelayDown, DnsList, Job];
     let nodes = findings.checked(&[&replicas[..], &machines].concat(), nodes);
     findings.merge(nodes.unwrap_or_default());

@@ -31,7 +31,7 @@ pub fn restore_cluster(
 ) -> Result<RestoreReport> {
     let mut directory = point.replay(GroupId::DIRECTORY)?;
     let mut report = RestoreReport { accounts: view::count_accounts(&directory.rows, None)?, ..Default::default() };
-    for row in view::nodes(&directory.rows)?.into_values().filter(|row| row.is_member()) {
+    for row in view::full_nodes(&directory.rows)?.into_values().filter(|row| row.is_member()) {
         if !row.facts.hostname.is_empty() && !report.hostnames.contains(&row.facts.hostname) {
             report.hostnames.push(row.facts.hostname);
         }

@@ -21,9 +21,9 @@
   <div class="stack">
     <p class="muted">{t("addHint")}</p>
     <JoinCommand spent={[...revoked, ...closed.map(({ id }) => id)]} />
-    {#each cluster.nodes.filter(({ name }) => !known.includes(name)) as { name } (name)}<Notice tone="good"
-        >{t("joined", { name })}</Notice
-      >{/each}
+    {#each cluster.nodes.filter(({ name }) => !known.includes(name)) as { name, witness } (name)}
+      <Notice tone="good">{t(witness ? "witnessJoined" : "joined", { name })}</Notice>
+    {/each}
     {#if unused.length > 0}
       <Table
         label={t("openTokens")}

@@ -33,6 +33,7 @@
     <td>
       <strong>{name}</strong>
       <Badge tone={node.outdated ? "warning" : "plain"}>{node.version}</Badge>
+      {#if node.witness}<Badge tone="info">{t("witness")}</Badge>{/if}
       {#if node.zone}<Badge tone="info">{node.zone}</Badge>{/if}
       <p class="muted small">{node.address}</p>
     </td>

@@ -13,7 +13,8 @@
     cluster.shards.some((shard) => holds(shard, node.name) && !holds(shard, name));
   const others = $derived(
     cluster.nodes.filter(
-      ({ name, reachable, standing }) => lacksShard(name) && reachable && standing === "active",
+      ({ name, reachable, standing, witness }) =>
+        lacksShard(name) && reachable && standing === "active" && (!witness || node.witness),
     ),
   );
   let successor = $state("");

@@ -9,23 +9,26 @@ const quorumWarning = ({ health }: Cluster, name: string) =>
 const zoneWarning = ({ zones }: Cluster, name: string) =>
   zones?.some((zone) => zone.may_fail && !zone.nodes.includes(name)) ? t("zonesAtRisk", { name }) : "";
 
-export const drain = (cluster: Cluster, { name }: Node) =>
+export const drain = (cluster: Cluster, { name, witness }: Node) =>
   confirmDanger({
     title: t("drainTitle", { name }),
-    text: `${t("drainText", { name })} ${quorumWarning(cluster, name) || zoneWarning(cluster, name)}`,
+    text: [
+      t(witness ? "drainWitness" : "drainText", { name }),
+      quorumWarning(cluster, name) || zoneWarning(cluster, name),
+    ].join(" "),
     submit: t("drain"),
     run: () => api.post("/nodes/{name}/drain", { path: { name } }),
   });
 
 export const undrain = ({ name }: Node) => act(() => api.post("/nodes/{name}/undrain", { path: { name } }));
 
-export function removalText(cluster: Cluster, { name, member_of }: Node): string {
+export function removalText(cluster: Cluster, { name, member_of, witness }: Node): string {
   const remaining = cluster.nodes.filter((node) => node.name !== name && node.standing !== "leaving");
   const zones = cluster.zones ?? [];
   const zonesLeft = zones.filter(({ nodes }) => remaining.some((node) => nodes.includes(node.name))).length;
   return [
     t("removeText", { name, count: member_of }),
-    t("removeRecords"),
+    witness ? "" : t("removeRecords"),
     remaining.length < 3 ? t("removeLast") : "",
     remaining.length >= 3 && zones.length > 2 && zonesLeft === 2 ? t("removeLastOfZone") : "",
     quorumWarning(cluster, name),

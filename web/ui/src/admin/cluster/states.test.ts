@@ -11,7 +11,8 @@ const drained = { standing: "draining", leads: 0 } as const;
 const upgraded = { version: "1.1" };
 
 test("a replica that could not commit is no reserve", () => {
-  const replicas = ["a", "b", "c"].map((node) => ({ node, voter: true, reachable: true, stopped: false }));
+  const sound = { voter: true, witness: false, reachable: true, stopped: false };
+  const replicas = ["a", "b", "c"].map((node) => ({ node, ...sound }));
   expect(margin({ shard: 1, term: 1, replicas })).toBe(1);
   const shard = {
     shard: 1,

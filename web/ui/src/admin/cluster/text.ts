@@ -4,6 +4,7 @@ export const t = texts({
   title: ["Cluster", "Cluster"],
   nodes: ["Nodes", "Knoten"],
   node: ["Node", "Knoten"],
+  witness: ["Witness", "Zeuge"],
   zones: ["Zones", "Zonen"],
   zone: ["Zone", "Zone"],
   mayFail: ["May fail", "Darf ausfallen"],
@@ -65,6 +66,10 @@ export const t = texts({
     "{name} has joined. Add it to your DNS records or load balancer.",
     "{name} ist beigetreten. Tragen Sie den Knoten im DNS oder im Load-Balancer ein.",
   ],
+  witnessJoined: [
+    "{name} has joined as a witness. It needs no mail records in the DNS.",
+    "{name} ist als Zeuge beigetreten. Er braucht keine Mail-Einträge im DNS.",
+  ],
   openTokens: ["Unused tokens", "Unbenutzte Tokens"],
   expires: ["Expires", "Läuft ab"],
   revoke: ["Revoke", "Widerrufen"],
@@ -73,6 +78,10 @@ export const t = texts({
   drainText: [
     "{name} hands over its leaderships and asks its clients to reconnect to other nodes. It keeps its mail.",
     "{name} gibt die Führung seiner Gruppen ab und verweist seine Clients an andere Knoten. Seine E-Mails bleiben erhalten.",
+  ],
+  drainWitness: [
+    "{name} is a witness and has no clients. While it is stopped, both full nodes are needed.",
+    "{name} ist ein Zeuge und hat keine Clients. Solange er angehalten ist, sind beide vollen Knoten nötig.",
   ],
   drainingProgress: [
     "Draining {name}. Leaderships left: {count}",

@@ -98,6 +98,11 @@ export const problem = texts({
   stalled: ["Too few replicas can commit", "Zu wenige Replikate können schreiben"],
   "no-margin": ["One more failure would block writes", "Ein weiterer Ausfall blockiert das Schreiben"],
   zone: ["Losing a zone would block writes", "Der Ausfall einer Zone blockiert das Schreiben"],
+  "one-full-copy": [
+    "Older mail has fewer than two live copies",
+    "Von älteren E-Mails sind weniger als zwei Kopien verfügbar",
+  ],
+  "two-nodes": ["A witness would let either node fail", "Mit einem Zeugen dürfte ein Knoten ausfallen"],
   lag: ["{subject} is not keeping up", "{subject} ist im Rückstand"],
   distance: ["{subject} is too far from other nodes", "{subject} ist zu weit von anderen Knoten entfernt"],
   learners: ["New replicas are catching up", "Neue Replikate holen auf"],

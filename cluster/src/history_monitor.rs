@@ -1,4 +1,4 @@
-//! The background work on the history of a node's replicas: consulting the peers, acting on what they have witnessed,
+//! The background work on the history of a node's replicas: consulting the peers, acting on what they have recorded,
 //! and keeping it on disk (I19).
 
 use crate::absence;
@@ -52,7 +52,7 @@ pub async fn run(context: Arc<NodeContext>) {
 
 /// Before the node gives up its leaderships and stops. A disk that hangs does not hold up the shutdown.
 pub async fn save(context: &NodeContext) {
-    replicas(context).iter().for_each(Replica::witness_followers);
+    replicas(context).iter().for_each(Replica::record_followers);
     let _ = timeout(HISTORY_INTERVAL, write(context)).await;
 }
 
@@ -76,7 +76,7 @@ async fn consult(context: &NodeContext) {
 async fn keep_saving(context: &NodeContext) {
     loop {
         let _ = timeout_at(next_beat(HISTORY_INTERVAL), context.peer_client.histories.urgent.notified()).await;
-        replicas(context).iter().for_each(Replica::witness_followers);
+        replicas(context).iter().for_each(Replica::record_followers);
         if let Err(error) = write(context).await {
             tracing::debug!(%error, "failed to save the history of the replicas, will retry");
         }
