@@ -31,7 +31,7 @@ pub struct Plan {
     pub workloads: Vec<String>,
     /// How long clients worked.
     pub length_ms: i64,
-    /// How many nodes there were.
+    /// How many nodes served clients.
     pub nodes: usize,
 }
 

@@ -78,6 +78,9 @@ struct RunArguments {
     /// How many zones the nodes are in, in rotation; the faults of the group `zone` need three or more
     #[arg(long, default_value_t = 0)]
     zones: usize,
+    /// Make the last node a witness, to which no client connects
+    #[arg(long)]
+    witness: bool,
     /// Clients per workload
     #[arg(long, default_value_t = 3)]
     clients: usize,
@@ -124,6 +127,7 @@ fn go(arguments: &RunArguments) -> Result<Exit> {
     let mut kinds = nemesis::chosen(&arguments.nemesis)?;
     kinds.retain(|kind| !without.contains(kind));
     anyhow::ensure!(arguments.zones <= arguments.nodes, "there are more --zones than --nodes");
+    anyhow::ensure!(!arguments.witness || arguments.nodes >= 3, "--witness needs --nodes 3 or more");
     if arguments.zones < ZONES_MIN {
         let is_named = arguments.nemesis.iter().any(|name| nemesis::needs_zones(name));
         anyhow::ensure!(!is_named, "a zone can fail only with --zones {ZONES_MIN} or more");
@@ -143,6 +147,7 @@ fn go(arguments: &RunArguments) -> Result<Exit> {
         world: Options {
             binary: binary()?,
             nodes: arguments.nodes.max(1),
+            witness: arguments.witness,
             zones: arguments.zones,
             disks: kinds.iter().any(|kind| nemesis::needs_disks(kind)),
             clocks: kinds.iter().any(|kind| kind.starts_with("clock")),

@@ -307,10 +307,11 @@ impl Run<'_> {
 
     fn judged_plan(&self) -> judge::Plan {
         let Plan { seed, clients, length, .. } = self.plan;
-        let (nodes, minutes) = (self.world.size(), length.as_secs_f64() / 60.0);
+        let (nodes, minutes) = (self.world.full_nodes(), length.as_secs_f64() / 60.0);
+        let cluster = format!("{nodes} nodes{}", if self.world.has_witness() { " and a witness" } else { "" });
         judge::Plan {
             command: self.plan.command.clone(),
-            circumstances: format!("{nodes} nodes, {minutes:.1} minutes, seed {seed}, {clients} clients per workload"),
+            circumstances: format!("{cluster}, {minutes:.1} minutes, seed {seed}, {clients} clients per workload"),
             kinds: self.plan.kinds.iter().map(|kind| (*kind).to_owned()).collect(),
             workloads: self.workloads.iter().map(|workload| workload.name().to_owned()).collect(),
             length_ms: i64::try_from(length.as_millis()).unwrap_or(i64::MAX),

@@ -46,6 +46,7 @@ fn bad_input_is_an_error_with_or_without_root() {
         ("run --nemesis sloth", "", "no nemesis sloth"),
         ("run --nemesis zone --zones 2", "", "only with --zones 3"),
         ("run --zones 4", "", "more --zones than --nodes"),
+        ("run --witness --nodes 2", "", "--witness needs --nodes 3"),
         ("run --workload sett", "", "no workload sett"),
         ("check missing.edn", "", "missing.edn"),
         ("check history.edn", "{:cut", "line 1"),

@@ -5,6 +5,7 @@
 #   cluster.sh --binary FILE    puts a built binary into the runtime image
 #   cluster.sh --image NAME     takes an image as it is
 # COMPOSE='docker compose' or COMPOSE=docker-compose chooses between the two.
+# WITNESS=yes adds docker/two-servers.yml, in which node3 is a witness.
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$0")/library.sh"
 
@@ -23,7 +24,9 @@ export MAIL_NETWORK=${MAIL_NETWORK:-10.217.26}
 if [ -z "${COMPOSE:-}" ]; then
   if docker compose version >/dev/null 2>&1; then COMPOSE='docker compose'; else COMPOSE=docker-compose; fi
 fi
-compose() { $COMPOSE --project-name "$project" --file "$root/docker-compose.yml" --file "$here/loopback.yml" "$@"; }
+files=(--file "$root/docker-compose.yml" --file "$here/loopback.yml")
+if [ "${WITNESS:-no}" = yes ]; then files+=(--file "$root/docker/two-servers.yml"); fi
+compose() { $COMPOSE --project-name "$project" "${files[@]}" "$@"; }
 
 clean_up() {
   local code=$?
@@ -92,6 +95,9 @@ compose up -d --no-build
 for service in node1 node2 node3 haproxy; do up_and_healthy "$service"; done
 can_lose_any_node
 cli node3 status
+if [ "${WITNESS:-no}" = yes ]; then
+  [[ $(cli node1 node list --json) =~ \"witness\":\ ?true ]] || fail "the cluster has no witness"
+fi
 MAIL_PASSWORD=$(python3 -c 'import secrets; print(secrets.token_hex(16))')
 export MAIL_PASSWORD
 cli node1 domain add example.net

@@ -49,4 +49,5 @@ mod sources;
 mod spam;
 mod three_nodes;
 mod trace;
+mod two_servers;
 mod undelete;

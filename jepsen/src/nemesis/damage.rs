@@ -17,9 +17,9 @@ struct Damage {
     files: u64,
 }
 
-/// Always the last node: damage outlasts the fault, and must not add up to all copies of a message.
+/// Always the last full node: damage outlasts the fault, and must not add up to all copies of a message.
 pub fn bodies(world: &World) -> Box<dyn Fault> {
-    Box::new(Damage { node: world.size() - 1, files: 0 })
+    Box::new(Damage { node: world.full_nodes() - 1, files: 0 })
 }
 
 impl Fault for Damage {

@@ -73,10 +73,12 @@ impl Fault for Rolling {
     }
 }
 
-/// Removed for good; forgets all and joins as a new node.
+/// Removed for good; forgets all and joins as a new node of the same role.
 pub fn exchange(world: &mut World, random: &mut Rng) -> Result<Box<dyn Fault>> {
-    let node = random.usize(0..world.size());
-    let asked = (node + 1) % world.size();
+    // The cluster refuses to leave a witness with one full node.
+    let first = if world.has_witness() && world.full_nodes() == 2 { world.full_nodes() } else { 0 };
+    let node = random.usize(first..world.size());
+    let asked = (node + 1) % world.full_nodes();
     let name = world.name(node).to_owned();
     let removed = (0..5).any(|_| tell(world, asked, &["node", "remove", &name]));
     if !removed {

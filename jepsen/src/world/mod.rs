@@ -38,6 +38,8 @@ pub struct Options {
     pub binary: PathBuf,
     /// How many nodes.
     pub nodes: usize,
+    /// Whether the last of them is a witness.
+    pub witness: bool,
     /// How many zones they are in, in rotation; 0 gives them none.
     pub zones: usize,
     /// Whether each has a small disk of its own.
@@ -73,7 +75,7 @@ struct Member {
 #[derive(Clone, Debug)]
 pub struct Doors {
     base: PathBuf,
-    /// How many nodes there are.
+    /// How many nodes serve clients: all but the witness.
     pub nodes: usize,
 }
 
@@ -107,7 +109,7 @@ impl World {
 
     fn open_doors(&mut self) -> Result<()> {
         let doors = self.doors();
-        for node in 0..self.options.nodes {
+        for node in 0..doors.nodes {
             let ports = [
                 ("smtp", 25),
                 ("submission", 587),
@@ -150,6 +152,7 @@ impl World {
             data: home.join("data"),
             log: self.options.store.join(format!("n{}.log", node + 1)),
             flags: Vec::new(),
+            is_witness: node >= self.full_nodes(),
             clock,
         };
         self.members.push(Member { name: String::new(), place, process: None, lives: 0, holder: None });
@@ -173,12 +176,13 @@ impl World {
             member.name
         );
         member.place.flags = flags.split_whitespace().map(str::to_owned).collect();
-        let more = match &invitation {
+        let mut more = match &invitation {
             Some((host, token)) => vec!["--join", host.as_str(), "--token", token.as_str()],
             None => Vec::new(),
         };
+        more.extend(member.place.is_witness.then_some("--witness"));
         let mut process = member.place.start(&more)?;
-        let ready = process.ready();
+        let ready = process.ready(&member.place);
         member.process = Some(process);
         ready.with_context(|| format!("n{}", node + 1))
     }
@@ -204,6 +208,16 @@ impl World {
         self.members.len()
     }
 
+    /// Whether the last node is a witness.
+    pub fn has_witness(&self) -> bool {
+        self.options.witness
+    }
+
+    /// How many nodes are not a witness. They come first.
+    pub fn full_nodes(&self) -> usize {
+        self.options.nodes - usize::from(self.options.witness)
+    }
+
     /// How many zones there are.
     pub fn zones(&self) -> usize {
         self.options.zones
@@ -216,7 +230,7 @@ impl World {
 
     /// Where clients go.
     pub fn doors(&self) -> Doors {
-        Doors { base: self.base.clone(), nodes: self.options.nodes }
+        Doors { base: self.base.clone(), nodes: self.full_nodes() }
     }
 
     /// The name of a node.
@@ -304,8 +318,8 @@ impl World {
 
     /// Waits until a started node serves.
     pub fn ready(&mut self, node: usize) -> Result<()> {
-        let process = self.members.get_mut(node).and_then(|member| member.process.as_mut());
-        process.context("it does not run")?.ready()
+        let member = self.members.get_mut(node).context("a node")?;
+        member.process.as_mut().context("it does not run")?.ready(&member.place)
     }
 
     /// Stops a node where it stands; whether it does.

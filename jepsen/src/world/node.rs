@@ -25,6 +25,8 @@ pub struct Place {
     pub log: PathBuf,
     /// Its flags but `--data`.
     pub flags: Vec<String>,
+    /// Whether it joins as a witness.
+    pub is_witness: bool,
     /// The file that says how far its clock is off, when clocks are played with.
     pub clock: Option<PathBuf>,
 }
@@ -71,10 +73,17 @@ pub fn without_settings(command: &mut Command) {
 }
 
 impl Process {
-    /// Waits until it has said that it is ready.
-    pub fn ready(&mut self) -> Result<()> {
+    fn is_ready(&self, place: &Place) -> bool {
+        if place.is_witness {
+            return place.cli(&["status", "--json"], "").is_some_and(|output| output.status.success());
+        }
+        fs::read_to_string(&self.output).unwrap_or_default().contains("Try next:")
+    }
+
+    /// Waits until it has said that it is ready, or as a witness answers `status`.
+    pub fn ready(&mut self, place: &Place) -> Result<()> {
         let end = Instant::now() + START_PATIENCE;
-        while !fs::read_to_string(&self.output).unwrap_or_default().contains("Try next:") {
+        while !self.is_ready(place) {
             if let Some(status) = self.child.try_wait()? {
                 bail!("the node ended: {status}");
             }

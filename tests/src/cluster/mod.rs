@@ -7,6 +7,7 @@
 mod permit;
 mod talk;
 mod wait;
+mod witness;
 
 pub use clients::View;
 pub use wait::wait_until;
@@ -65,6 +66,7 @@ struct Member {
     elsewhere: Option<SocketAddr>,
     /// How far its clock is ahead, in hours.
     hours_ahead: u32,
+    is_witness: bool,
     node: Option<Node>,
     /// What earlier processes of this node logged.
     past: String,
@@ -122,7 +124,7 @@ impl Cluster {
         cluster
     }
 
-    /// One node more, ready, joined through the first living one. Returns its number; groups may still be on their way.
+    /// One node more, ready, joined through a living one. Returns its number; groups may still be on their way.
     ///
     /// # Panics
     /// When it does not join.
@@ -139,7 +141,7 @@ impl Cluster {
     /// # Panics
     /// When there is none to be had.
     pub fn invitation(&self) -> (String, String) {
-        let host = self.living().next().expect("a living node");
+        let host = self.serving().next().expect("a living full node");
         let output = self.cli(host, &["token", "create", "--json"]);
         assert!(output.status.success(), "no token: {}", String::from_utf8_lossy(&output.stderr));
         let answer: Value = serde_json::from_slice(&output.stdout).expect("the token is JSON");
@@ -158,8 +160,8 @@ impl Cluster {
         let advertised = self.relays.as_ref().map_or(real, |relays| relays.add(number, real, front).expect("a relay"));
         let name = format!("n{}", number + 1);
         let data = self.directory.path().join(&name);
-        let (elsewhere, hours_ahead, node, past) = (None, 0, None, String::new());
-        self.members.push(Member { name, home, data, advertised, elsewhere, hours_ahead, node, past });
+        let (elsewhere, hours_ahead, is_witness, node, past) = (None, 0, false, None, String::new());
+        self.members.push(Member { name, home, data, advertised, elsewhere, hours_ahead, is_witness, node, past });
         number
     }
 
@@ -256,6 +258,9 @@ impl Cluster {
     /// # Panics
     /// When it does not.
     pub fn ready(&mut self, node: usize) {
+        if self.members[node].is_witness {
+            return self.witness_ready(node);
+        }
         let process = self.members[node].node.as_mut().expect("it was started");
         if let Err(error) = process.ready() {
             panic!("{}: {error}", self.members[node].name);
@@ -320,6 +325,11 @@ impl Cluster {
     /// The nodes whose processes run, paused ones too.
     pub fn living(&self) -> impl Iterator<Item = usize> + '_ {
         (0..self.members.len()).filter(|node| self.members[*node].node.is_some())
+    }
+
+    /// The living nodes that serve clients: all but witnesses.
+    pub fn serving(&self) -> impl Iterator<Item = usize> + '_ {
+        self.living().filter(|node| !self.members[*node].is_witness)
     }
 
     /// Everything a node logged, in all its lives.

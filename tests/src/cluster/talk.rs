@@ -87,7 +87,7 @@ impl Cluster {
     /// # Panics
     /// When that is refused.
     pub fn add_account(&self, address: &str) {
-        let node = self.living().next().expect("a living node");
+        let node = self.serving().next().expect("a living full node");
         self.node(node).add_account(address, PASSWORD);
     }
 

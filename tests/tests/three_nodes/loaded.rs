@@ -24,9 +24,9 @@ impl Loaded {
         Loaded { cluster, users, history: Arc::default() }
     }
 
-    /// Clients begin to work on the nodes that live.
+    /// Clients begin to work on the full nodes that live.
     pub fn work(&self) -> Load {
-        let nodes = self.cluster.living().map(|node| self.cluster.endpoints(node)).collect();
+        let nodes = self.cluster.serving().map(|node| self.cluster.endpoints(node)).collect();
         Load::start(nodes, self.users.clone(), Arc::clone(&self.history))
     }
 

@@ -27,7 +27,7 @@ mod imap_without_the_shard;
 mod jmap_without_the_shard;
 mod leader_is_killed;
 mod leader_is_paused;
-mod loaded;
+pub mod loaded;
 mod lost_for_good;
 mod metrics;
 mod no_quorum;
