@@ -39,6 +39,10 @@ field() { sed -n 's/.*"'"$1"'" *: *"\([^"]*\)".*/\1/p' "$mine.token"; }
 # again and again must not fill the cluster with tokens.
 be_invited() {
   find "$mine.token" -mmin +50 -exec rm -f {} + 2>/dev/null || true
+  if [ -n "${JOIN_AFTER:-}" ]; then
+    echo "waiting until $JOIN_AFTER is ready"
+    until curl -fs -m 3 -o /dev/null "http://$JOIN_AFTER/readyz"; do sleep 1; done
+  fi
   echo "waiting for a join token from a running node"
   until [ -s "$mine.token" ]; do
     : > "$mine.request"

@@ -7,12 +7,11 @@ import signal
 import tempfile
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack, closing, contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
-from http.client import HTTPConnection
 from pathlib import Path
 
-from clients import TIMEOUT_S, Imap, Smtp
+from clients import Imap, Smtp
 from columns import executable, positive
 from links import Links
 from mix import Message, address
@@ -79,10 +78,7 @@ class LinkedCluster(Cluster):
         """The sum of all groups' terms, each from the node that knows the latest. Causes no traffic between nodes."""
         terms: dict[str, int] = {}
         for node in self.living():
-            with closing(HTTPConnection("127.0.0.1", self.ports["metrics"][node], TIMEOUT_S)) as connection:
-                connection.request("GET", "/metrics")
-                page = connection.getresponse().read().decode()
-            for group, term in re.findall(r"^mailnode_group_term\{(.*)\} (\d+)", page, re.MULTILINE):
+            for group, term in re.findall(r"^mailnode_group_term\{(.*)\} (\d+)", self.metrics(node), re.MULTILINE):
                 terms[group] = max(terms.get(group, 0), int(term))
         if not terms:
             raise RuntimeError(f"{self.name} reports no terms")

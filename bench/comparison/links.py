@@ -1,4 +1,4 @@
-"""Links between nodes that delay and count datagrams, without root: a UDP relay in front of each node.
+"""Links between nodes that delay, limit and count datagrams, without root: a UDP relay in front of each node.
 
 Each node has its own loopback address, by which the relay tells senders apart. The relay is a process of its own, so
 that the clients do not delay it.
@@ -26,6 +26,8 @@ IP_AND_UDP_BYTES = 28
 BUFFER_BYTES = 8 << 20
 # Read from one socket before the others and the due datagrams get their turn.
 BATCH = 32
+# A line of limited bandwidth drops a datagram that would wait longer than this.
+QUEUE_S_MAX = 0.1
 PROCESSES = multiprocessing.get_context("spawn")
 
 
@@ -49,6 +51,8 @@ class Shared:
     jitter_s: MutableSequence[float]
     sent_bytes: MutableSequence[float]
     packets: MutableSequence[float]
+    # By node, for each direction of its line; 0 is unlimited.
+    bytes_per_s: MutableSequence[float]
 
 
 class Relay:
@@ -60,6 +64,7 @@ class Relay:
         self.sockets = list(shared.fronts)
         self.waiting: list[tuple[float, int, bytes, socket.socket, Address]] = []
         self.last_due = [0.0] * len(shared.delay_s)
+        self.busy_until: dict[tuple[int, str], float] = {}
         self.order = count()
 
     def connect(self, front: socket.socket, source: Address) -> None:
@@ -72,6 +77,17 @@ class Relay:
         self.routes[front, source] = there, back, self.shared.nodes[receiver]
         self.routes[back, self.shared.nodes[receiver]] = home, front, source
 
+    def transmit(self, link: int, size: int) -> float | None:
+        """When a datagram has passed the lines of its sender and its receiver, or None if it is dropped."""
+        at = time.monotonic()
+        for line in zip(divmod(link, len(self.numbers)), ("out", "in")) if link >= 0 else ():
+            if rate := self.shared.bytes_per_s[line[0]]:
+                start = max(at, self.busy_until.get(line, 0))
+                if start - at > QUEUE_S_MAX:
+                    return None
+                at = self.busy_until[line] = start + size / rate
+        return at
+
     def receive(self, inlet: socket.socket) -> None:
         data, source = inlet.recvfrom(DATAGRAM_BYTES_MAX, socket.MSG_DONTWAIT)
         if (inlet, source) not in self.routes:
@@ -79,9 +95,11 @@ class Relay:
                 return
             self.connect(inlet, source)
         link, outlet, target = self.routes[inlet, source]
+        if (sent := self.transmit(link, len(data) + IP_AND_UDP_BYTES)) is None:
+            return
         self.shared.sent_bytes[link] += len(data) + IP_AND_UDP_BYTES
         self.shared.packets[link] += 1
-        due = time.monotonic() + self.shared.delay_s[link] - self.shared.jitter_s[link] * random.random()
+        due = sent + self.shared.delay_s[link] - self.shared.jitter_s[link] * random.random()
         # A link keeps the order of its datagrams.
         self.last_due[link] = max(due, self.last_due[link])
         heapq.heappush(self.waiting, (self.last_due[link], next(self.order), data, outlet, target))
@@ -117,7 +135,7 @@ class Links:
                 nodes.append(free.getsockname())
         self.listening = [f"{host}:{port}" for host, port in nodes]
         self.advertised = [f"{host}:{front.getsockname()[1]}" for host, front in zip(hosts, fronts)]
-        self.shared = Shared(nodes, fronts, *(per_link(size) for _ in range(4)))
+        self.shared = Shared(nodes, fronts, *(per_link(size) for _ in range(5)))
         process = PROCESSES.Process(target=relay, args=(self.shared,))
         process.start()
         cleanup.callback(process.join)
@@ -129,6 +147,10 @@ class Links:
         for link, pair in enumerate(product(range(self.size), repeat=2)):
             delay_s = ms / 2000 if nodes & set(pair) else 0
             self.shared.jitter_s[link], self.shared.delay_s[link] = delay_s * jitter, delay_s
+
+    def set_bandwidth(self, node: int, megabits_per_s: float) -> None:
+        """In each direction, shared by all links of the node. 0 is unlimited."""
+        self.shared.bytes_per_s[node] = megabits_per_s * 1e6 / 8
 
     def received_bytes(self, node: int) -> float:
         return sum(self.shared.sent_bytes[node : -1 : self.size])

@@ -12,6 +12,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 TOPICS = ("invoice", "meeting", "report", "question", "order")
+# Older attachments are not sent again, so that a long run does not keep gigabytes.
+ATTACHMENTS_KEPT = 1000
 HEAD = """\
 From: s{number}@outside.test
 To: {recipient}
@@ -94,6 +96,7 @@ class Mix:
             return self.random.choice(self.attachments)
         size = min(int(self.random.lognormvariate(12.6, 1)), 6_000_000)
         self.attachments.append(base64.encodebytes(self.random.randbytes(size)))
+        del self.attachments[:-ATTACHMENTS_KEPT]
         return self.attachments[-1]
 
     def vocabulary(self) -> Vocabulary:

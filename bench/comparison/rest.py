@@ -18,7 +18,7 @@ from table import Table, progress
 
 NODES, USERS = 3, 20
 CPU, TRAFFIC = "idle node, % of a core", "idle node, kB sent per second"
-FAILOVER = "failover of the median account, ms"
+FAILOVER, SLOWEST = "failover of the median account, ms", "failover of the slowest account, ms"
 IDLE_SHARE_MAX = 1 / 3
 # Election timeouts are random, so equal binaries differ by this much.
 FAILOVER_RATIO_MAX = 1.15
@@ -69,7 +69,8 @@ def fail_over(cluster: LinkedCluster, table: Table) -> int:
     """Returns the node that it has killed: the one that led the most accounts."""
     leaders = [place.leader for place in cluster.places()]
     [(victim, _)] = Counter(leaders).most_common(1)
-    users, node = [user for user, leader in enumerate(leaders) if leader == victim], (victim + 1) % NODES
+    users = [user for user, leader in enumerate(leaders) if leader == victim]
+    node = (victim + 1) % len(cluster.ports["smtp"])
     with ExitStack() as cleanup, ThreadPoolExecutor(len(users)) as pool:
         sessions = [cleanup.enter_context(cluster.smtp_at(node)) for _ in users]
         time.sleep(QUIET_S)
@@ -77,7 +78,7 @@ def fail_over(cluster: LinkedCluster, table: Table) -> int:
         cluster.kill(victim)
         ends = pool.map(lambda user, smtp: accepted_at(cluster, node, user, smtp), users, sessions)
         times_ms = [(end - start) * 1000 for end in ends]
-    figures = {FAILOVER: median(times_ms), "failover of the slowest account, ms": max(times_ms)}
+    figures = {FAILOVER: median(times_ms), SLOWEST: max(times_ms)}
     progress(cluster.name, figures)
     table.add(cluster.name, figures)
     return victim

@@ -9,7 +9,8 @@ from abc import ABC, abstractmethod
 from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack, closing, suppress
+from http.client import HTTPConnection
 from pathlib import Path
 from typing import TypeVar
 
@@ -88,8 +89,8 @@ class Server(ABC):
         concurrently(session, range(SMTP_SESSIONS))
         self.delivered.update(message.user for message in messages)
 
-    def cpu_s(self) -> float:
-        """CPU time of the server's processes and their descendants, including those that have ended."""
+    def cpu_s(self, pids: list[int] | None = None) -> float:
+        """CPU time of `pids` or all the server's processes, and their descendants, including those that have ended."""
         children, ticks = defaultdict(list), {}
         for pid in map(int, filter(str.isdigit, os.listdir("/proc"))):
             with suppress(FileNotFoundError, ProcessLookupError), open(f"/proc/{pid}/stat", "rb") as stat:
@@ -100,7 +101,7 @@ class Server(ABC):
         def with_descendants(pid: int) -> int:
             return ticks[pid] + sum(map(with_descendants, children[pid]))
 
-        return sum(map(with_descendants, self.pids)) / os.sysconf("SC_CLK_TCK")
+        return sum(map(with_descendants, pids or self.pids)) / os.sysconf("SC_CLK_TCK")
 
     def rest(self) -> None:
         """Waits until background work has ended. On a busy machine, a starved merge can pass for rest."""
@@ -148,6 +149,8 @@ class Cluster(Server):
         self.binary, self.size, self.has_defaults = binary, size, has_defaults
         self.has_filter = self.name.startswith("filter")
         self.processes: dict[int, subprocess.Popen[bytes]] = {}
+        # By node: a command that executes the node's command.
+        self.launchers: dict[int, list[str]] = {}
 
     def start(self, users: int, cleanup: ExitStack) -> None:
         self.directory.mkdir()
@@ -170,6 +173,7 @@ class Cluster(Server):
         flags = f"--name n{node} --hostname n{node}.bench.test --domain bench.test --bind 127.0.0.1 --ephemeral-ports"
         dns, relay = closed_address(socket.SOCK_DGRAM, cleanup), closed_address(socket.SOCK_STREAM, cleanup)
         command = self.command(node, *flags.split(), "--dns", dns, "--relay", relay, *self.network_flags(node))
+        command = [*self.launchers.get(node, []), *command]
         if self.name == "scan1":
             command += ["--search-index", "false"]
         if node and node not in self.processes:
@@ -226,13 +230,20 @@ class Cluster(Server):
             raise RuntimeError(f"{self.name}, {' '.join(arguments)}: {done.stdout}{done.stderr}")
         return done.stdout
 
+    def metrics(self, node: int) -> str:
+        with closing(HTTPConnection("127.0.0.1", self.ports["metrics"][node], TIMEOUT_S)) as connection:
+            connection.request("GET", "/metrics")
+            return connection.getresponse().read().decode()
+
     def is_balanced(self) -> bool:
         shards = json.loads(self.cli("status", "--json"))["shards"]
         voters = {sum(replica["voter"] and replica["lag"] == 0 for replica in shard["replicas"]) for shard in shards}
         leaders = Counter(str(shard["leader"]) for shard in shards)
+        return min(voters) >= min(self.size, REPLICAS) and self.is_even(leaders)
+
+    def is_even(self, leaders: Counter[str]) -> bool:
         # With more nodes than replicas, a node can lead only some of the shards.
-        is_even = self.size > REPLICAS or max(leaders.values()) <= len(shards) // self.size + 1
-        return min(voters) >= min(self.size, REPLICAS) and is_even
+        return self.size > REPLICAS or max(leaders.values()) <= leaders.total() // self.size + 1
 
     def has_backlog(self) -> bool:
         return any("search index:" in self.cli("status", node=node) for node in self.living())

@@ -5,7 +5,7 @@ from collections import defaultdict
 from statistics import median
 
 RATIOS = [(f"new{nodes}", other) for nodes in (1, 3) for other in ("dovecot", "xapian", f"old{nodes}")]
-RATIOS += [("filter1", "new1"), ("filter3", "new3")]
+RATIOS += [("filter1", "new1"), ("filter3", "new3"), ("witness", "full"), ("far", "near")]
 
 
 def cell(samples: list[float]) -> str:
