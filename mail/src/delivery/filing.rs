@@ -37,7 +37,7 @@ pub(super) struct Filing<'a> {
 }
 
 /// A recipient's place among the targets, and its plan or why it is refused.
-type Planned<'a> = (usize, Result<Plan<'a>, Reply>);
+pub(super) type Planned<'a> = (usize, Result<Plan<'a>, Reply>);
 
 /// What an entry stores for an account.
 struct Stored<'a> {
@@ -95,13 +95,8 @@ impl<'a> Filing<'a> {
         }
         let plans = Vec::from_iter(accounts.values().flatten().filter_map(|(_, plan)| plan.as_ref().ok()));
         super::filed::trace((shard, arrival.id), plans.iter().map(|plan| (plan.target, &plan.sorted.copies[..])));
-        let mut queued = BTreeSet::new();
-        for plans in accounts.values() {
-            for (place, (_, plan)) in plans.iter().enumerate() {
-                if let Ok(plan) = plan {
-                    self.follow_up(plan, place == 0, &mut queued).await?;
-                }
-            }
+        for (account, plans) in &accounts {
+            self.follow_up(*account, plans).await?;
         }
         let mut done = Vec::new();
         for Stored { target, last, record, .. } in &stored {
@@ -188,6 +183,22 @@ impl<'a> Filing<'a> {
         for (number, copies) in copies.chunks(FILED_COPIES_MAX).enumerate().rev() {
             let record = if number == 0 { id } else { caused_by(id, target.account, ("further own copies", number)) };
             self.store_alone(record, target, copies).await?;
+        }
+        Ok(())
+    }
+
+    /// Stores the message as addressed, unless some attempt has stored a copy in the account.
+    pub(super) async fn keep(&self, target: &LocalTarget) -> Result<(), Reply> {
+        let Filing { delivery, shard, arrival } = *self;
+        let (id, account) = (arrival.id, target.account);
+        let copies = [(arrival.at(target).body.clone(), Copy::as_addressed(target))];
+        if delivery.has_stored(shard, arrival.record(), account).await? {
+            return Ok(());
+        }
+        self.store_alone(id, target, &copies).await?;
+        // A node of format 18 records the message before it sends, even without a copy.
+        if !delivery.has_stored(shard, id, account).await? {
+            self.store_alone(caused_by(id, account, "kept"), target, &copies).await?;
         }
         Ok(())
     }
@@ -338,7 +349,7 @@ impl<'a> Filing<'a> {
     }
 }
 
-fn accepted<'p, 'a>(plans: &'p [Planned<'a>]) -> impl Iterator<Item = &'p Plan<'a>> {
+pub(super) fn accepted<'p, 'a>(plans: &'p [Planned<'a>]) -> impl Iterator<Item = &'p Plan<'a>> {
     plans.iter().filter_map(|(_, plan)| plan.as_ref().ok())
 }
 

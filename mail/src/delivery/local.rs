@@ -18,7 +18,7 @@ use crate::scripts::{Arrival, Copy};
 use cluster::runtime::blocking;
 use cluster::{BodyHold, ProposeError, ReadView};
 use futures::FutureExt as _;
-use model::mailbox::deliver::has_delivered;
+use model::mailbox::deliver::{delivered_to, has_delivered};
 use model::mailbox::{LocalRecipient, MailboxCommand};
 use model::reply::Delivered;
 use model::{AccountId, GroupId, MessageId, OperationId, Refusal, Reply as Applied};
@@ -184,6 +184,13 @@ impl Delivery {
         let rows = self.rows(shard).await?;
         let found = blocking(move || has_delivered(&rows, id, account)).await;
         found.map_err(|error| unread(&error))?.map_err(|error| unread(&error))
+    }
+
+    /// Whether it has such a record, and a copy was stored with it.
+    pub(super) async fn has_stored(&self, shard: GroupId, id: MessageId, account: AccountId) -> Result<bool, Reply> {
+        let rows = self.rows(shard).await?;
+        let place = blocking(move || delivered_to(&rows, id, account)).await;
+        Ok(place.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?.is_some_and(|(_, uid)| uid != 0))
     }
 
     pub(super) async fn rows(&self, shard: GroupId) -> Result<ReadView, Reply> {

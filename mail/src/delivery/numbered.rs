@@ -1,68 +1,133 @@
-//! The ids by which nodes of format 18 and later ones each recognise what the others' scripts have sent (I8).
+//! The ids by which nodes of format 18 and later ones each recognise what the others' scripts have sent (I7, I8).
 //!
-//! Such a node runs an account's scripts for its first recipient only, and derives the id of what they send
-//! from its number. Below format 19 all nodes use that id. Later they still look for it, since a retry may come late.
+//! Such a node runs an account's scripts for its first recipient only, and derives the id of what they send from its
+//! number. All nodes do so for a message that was accepted before format 19, whenever they deliver it.
+//!
+//! A number does not say what was sent. So an attempt first reserves the numbers for its list of messages, and then
+//! looks for other reservations: of two different lists, at most one finds none.
 
-use super::Delivery;
-use super::sending::caused_by;
+use super::filtering::unread;
+use super::sending::{caused_by, is_done};
+use super::{Delivery, unavailable};
+use crate::limits::{NUMBERED_MARGIN_MS, NUMBERED_PLACES_MAX};
+use cluster::ReadView;
+use cluster::runtime::blocking;
+use model::directory::recovery::format_19_since;
+use model::limits::OPERATION_MEMORY_MS;
 use model::queue::QueueCommand;
-use model::{AccountId, Command, Feature, MessageId, OperationId};
+use model::{AccountId, Command, GroupId, MessageId, OperationId, Read, ReadError, UnixMillis, key};
 use protocols::smtp::Reply;
+use std::ops::ControlFlow;
 
-/// The place of a message among those that an account's scripts send because of `cause`.
-#[derive(Clone, Copy)]
-pub(super) struct Place {
-    pub cause: MessageId,
-    pub account: AccountId,
-    pub number: usize,
+/// The bytes that all reservations for a cause and an account share. The rest names the list.
+const RESERVATION_PREFIX_BYTES: usize = 11;
+
+/// The ids under which an attempt queues what an account's scripts send.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) enum Scheme {
+    Own,
+    /// Those of [`Places::id`] for the first recipient.
+    Numbered,
+    /// None: another attempt has begun to send, and may have had another script.
+    Contested,
 }
 
-impl Place {
-    fn id(self) -> MessageId {
+/// The numbers of the messages that an account's scripts send because of `cause`. One shard has all their operations.
+#[derive(Clone, Copy)]
+pub(super) struct Places {
+    pub cause: MessageId,
+    pub account: AccountId,
+}
+
+impl Places {
+    pub fn id(self, number: usize) -> MessageId {
         let (mut hash, mut random) = (blake3::Hasher::new(), [0; 10]);
-        hash.update(&self.cause.0).update(&self.account.0.to_be_bytes()).update(&(self.number as u64).to_be_bytes());
+        hash.update(&self.cause.0).update(&self.account.0.to_be_bytes()).update(&(number as u64).to_be_bytes());
         hash.finalize_xof().fill(&mut random);
         MessageId::new(self.cause.millis(), random)
     }
 
-    /// The operation that shows the place to be reserved for the message `by`, or for any.
-    fn reservation(self, by: Option<MessageId>) -> OperationId {
-        caused_by(self.cause, self.account, ("place", self.number, by))
+    /// The operation that shows all of a reserved list to be queued, and its own ids to be used up.
+    pub fn completion(self) -> OperationId {
+        caused_by(self.cause, self.account, "numbers completed")
+    }
+
+    fn reservation(self, list: OperationId) -> OperationId {
+        let mut id = caused_by(self.cause, self.account, "numbers reserved");
+        id.0[RESERVATION_PREFIX_BYTES..].copy_from_slice(&list.0[RESERVATION_PREFIX_BYTES..]);
+        id
+    }
+
+    /// `None` if the numbers are free.
+    fn scheme(self, rows: &dyn Read, own: OperationId) -> Result<Option<Scheme>, ReadError> {
+        if is_done(rows, self.completion())? {
+            return Ok(Some(Scheme::Own));
+        }
+        let [first, end] = [0, u8::MAX].map(|byte| key::operation(self.reservation(OperationId([byte; 16]))));
+        let mut reserved = Vec::new();
+        rows.scan(first.as_slice()..end.as_slice(), &mut |row, _| {
+            reserved.push(row.to_vec());
+            if reserved.len() < 2 { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+        })?;
+        if !reserved.is_empty() {
+            return Ok(Some(if reserved == [key::operation(own)] { Scheme::Numbered } else { Scheme::Contested }));
+        }
+        for number in 0..NUMBERED_PLACES_MAX {
+            if is_done(rows, self.id(number))? {
+                return Ok(Some(Scheme::Contested));
+            }
+        }
+        Ok(None)
     }
 }
 
 /// The id of the owner's notice of a failed vacation response, in every format.
 pub(super) fn id_of_vacation_notice(cause: MessageId, account: AccountId) -> MessageId {
-    Place { cause, account, number: usize::MAX - 1 }.id()
+    Places { cause, account }.id(usize::MAX - 1)
 }
 
 impl Delivery {
-    /// The id under which to queue the message whose own id is `id`.
-    pub(super) async fn id_at(&self, place: Place, id: MessageId) -> Result<MessageId, Reply> {
-        let numbered = place.id();
-        // An attempt that has reserved the place may still have its proposal under way.
-        let is_in_use = !self.cluster.supports_stale(Feature::SickNodes)
-            || self.is_queued(place.reservation(None)).await?
-            || self.is_queued(numbered).await?;
-        let is_numbered = is_in_use && !self.is_queued(id).await? && self.reserve(place, id).await?;
-        Ok(if is_numbered { numbered } else { id })
-    }
-
-    /// False if the place is that of another message: a retry may have another script or another first recipient.
-    async fn reserve(&self, place: Place, id: MessageId) -> Result<bool, Reply> {
-        let [own, any] = [Some(id), None].map(|by| place.reservation(by));
-        if self.is_queued(any).await? {
-            return self.is_queued(own).await;
+    /// `list` has the own ids of what is to be sent, for each recipient in the account.
+    pub(super) async fn scheme(&self, places: Places, list: &[Vec<MessageId>]) -> Result<Scheme, Reply> {
+        if !self.is_numbered(places.cause).await? {
+            return Ok(Scheme::Own);
+        }
+        let own = places.reservation(caused_by(places.cause, places.account, list));
+        if let Some(scheme) = self.read_scheme(places, own).await? {
+            return Ok(scheme);
         }
         self.mark(own).await?;
-        self.mark(any).await?;
-        Ok(true)
+        self.read_scheme(places, own).await?.ok_or_else(unavailable)
+    }
+
+    async fn read_scheme(&self, places: Places, own: OperationId) -> Result<Option<Scheme>, Reply> {
+        let rows = self.rows(self.shard_of_sent(own)).await?;
+        let scheme = blocking(move || places.scheme(&rows, own)).await;
+        scheme.map_err(|error| unread(&error))?.map_err(|error| unread(&error))
+    }
+
+    /// Whether a node of format 18 may have had the message, and shards still remember its numbers.
+    async fn is_numbered(&self, cause: MessageId) -> Result<bool, Reply> {
+        let mut since = match self.cluster.read_stale(GroupId::DIRECTORY).ok() {
+            Some(rows) => activation(rows).await?,
+            None => None,
+        };
+        if since.is_none() {
+            since = activation(self.rows(GroupId::DIRECTORY).await?).await?;
+        }
+        let is_remembered = self.clock.now().saturating_sub(cause.millis()) < OPERATION_MEMORY_MS;
+        Ok(since.is_none_or(|since| since > 0 && is_remembered && cause.millis() < since + NUMBERED_MARGIN_MS))
     }
 
     /// Uses an operation id up, and queues nothing.
     pub(super) async fn mark(&self, operation: OperationId) -> Result<(), Reply> {
         self.queue_under(operation, Command::Queue(QueueCommand::Enqueue(Vec::new()))).await
     }
+}
+
+async fn activation(directory: ReadView) -> Result<Option<UnixMillis>, Reply> {
+    let since = blocking(move || format_19_since(&directory)).await;
+    since.map_err(|error| unread(&error))?.map_err(|error| unread(&error))
 }
 
 #[cfg(test)]

@@ -21,8 +21,8 @@ pub(super) struct Plan<'a> {
     pub target: &'a LocalTarget,
     /// The decision, whose redirects have become `sent` or copies.
     pub sorted: Sorted,
-    /// In the script's order. `None` is a redirect that has been made before.
-    pub sent: Vec<Option<Arc<Sent>>>,
+    /// In the script's order, with their own ids. `None` is a redirect that has been made before.
+    pub sent: Vec<(MessageId, Option<Arc<Sent>>)>,
     /// Records of the redirects in `sent`, so that a retry does not take its own redirect for a loop.
     pub intents: Vec<MessageId>,
     pub is_discarded: bool,
@@ -32,6 +32,11 @@ impl Plan<'_> {
     /// Whether it needs room in the mailbox.
     pub fn stores(&self) -> bool {
         !self.sorted.copies.is_empty() || self.sorted.mails.iter().any(|(_, copy)| copy.is_some())
+    }
+
+    /// What has yet to be queued.
+    pub fn to_send(&self) -> impl Iterator<Item = &Sent> {
+        self.sent.iter().filter_map(|(_, sent)| sent.as_deref())
     }
 
     /// Logs an action that has failed, and keeps the first such error for the script's owner.
@@ -94,12 +99,12 @@ impl Delivery {
                     must_keep = true;
                 }
                 Ok(Redirected::Now(sent)) => {
-                    plan.sent.push(Some(sent));
+                    plan.sent.push((sent.id(), Some(sent)));
                     plan.intents.push(intent);
                 }
                 Ok(Redirected::Before { id, may_be_loop }) => {
                     trace_sent(arrival.id, target, (id, &to));
-                    plan.sent.push(None);
+                    plan.sent.push((id, None));
                     must_keep |= may_be_loop && !self.is_recorded(shard, intent, target.account).await?;
                 }
                 Err(reply) if reply.is_permanent() => {

@@ -1,12 +1,12 @@
 //! What scripts cause besides copies: the messages that they write, what they remember, and notes of their failures.
 
-use super::filing::Filing;
+use super::filing::{Filing, Planned, accepted};
 use super::filtering::unread;
-use super::numbered::id_of_vacation_notice;
+use super::numbered::{Places, Scheme, id_of_vacation_notice};
 use super::owner_notice::vacation_failure;
 use super::plan::Plan;
 use super::record;
-use super::sending::id_of_mail;
+use super::sending::{Sent, id_of_mail};
 use crate::limits::VACATION_NOTICE_INTERVAL_MS;
 use crate::optional::Step;
 use crate::recipients::LocalTarget;
@@ -24,6 +24,10 @@ use std::collections::BTreeSet;
 
 /// What the notice of a failed vacation response is remembered by; other keys are hashes.
 const VACATION_NOTICE_KEY: [u8; 32] = [0; 32];
+
+/// What the owner of a script is told in [`Scheme::Contested`].
+const CONTESTED: &str =
+    "the message is kept: its delivery was interrupted during an upgrade, and it may not have been sent to everybody";
 
 /// The owner's copy of what a script has written, and its own record if the message that caused it has one.
 pub(super) type OwnCopy = (Option<MessageId>, (BodyRef, Copy));
@@ -45,7 +49,7 @@ impl Filing<'_> {
             }
             let record = self.arrival.recorded_as.map(|cause| record::of_mail(cause, target, (number, &mail)));
             match delivery.write((id, record), target.account, &mail).await {
-                Ok(sent) => plan.sent.push(Some(sent.into())),
+                Ok(sent) => plan.sent.push((id, Some(sent.into()))),
                 Err(reply) if !reply.is_permanent() => return Err(reply),
                 Err(_) if mail.purpose == Purpose::Rejection => return Err(refusal("")),
                 Err(reply) if mail.purpose == Purpose::Notification => {
@@ -70,21 +74,55 @@ impl Filing<'_> {
         Ok(copies)
     }
 
-    /// Sends and remembers, once the copies are stored. `is_first` is true for the first recipient in an account.
-    pub(super) async fn follow_up(
-        &self,
-        plan: &Plan<'_>,
-        is_first: bool,
-        queued: &mut BTreeSet<MessageId>,
-    ) -> Result<(), Reply> {
-        let Plan { target, sorted, sent, is_discarded, .. } = plan;
+    /// Sends and remembers for the recipients in an account, once the copies are stored.
+    pub(super) async fn follow_up(&self, account: AccountId, plans: &[Planned<'_>]) -> Result<(), Reply> {
+        let (delivery, cause) = (self.delivery, self.arrival.id);
+        let (places, mut scheme) = (Places { cause, account }, Scheme::Own);
+        if accepted(plans).any(|plan| plan.to_send().next().is_some()) {
+            let mut list = Vec::new();
+            for (_, plan) in plans {
+                list.push(plan.as_ref().map_or(Vec::new(), |plan| Vec::from_iter(plan.sent.iter().map(|it| it.0))));
+            }
+            scheme = delivery.scheme(places, &list).await?;
+        }
+        if scheme == Scheme::Contested {
+            tracing::warn!(id = %cause, account = account.0, "script mail not sent: another attempt may have sent it");
+            let needed = accepted(plans).find(|plan| plan.to_send().any(Sent::is_required));
+            if let Some(plan) = needed {
+                self.keep(plan.target).await?;
+                let (script, now) = (plan.sorted.script.as_ref(), delivery.clock.now());
+                if let Some(failure) = script.and_then(|it| it.failure(&it.error(CONTESTED), (cause, now))) {
+                    self.note(account, &failure).await;
+                }
+            }
+        }
+        let (mut queued, mut is_complete) = (BTreeSet::new(), true);
+        for (place, (_, plan)) in plans.iter().enumerate() {
+            let Ok(plan) = plan else { continue };
+            if scheme != Scheme::Contested {
+                let places = (scheme == Scheme::Numbered && place == 0).then_some(places);
+                is_complete &= delivery.send(cause, (plan.target, places), &plan.sent, &mut queued).await?;
+            }
+            self.conclude(plan).await;
+        }
+        if scheme == Scheme::Numbered
+            && is_complete
+            && let Err(reply) = delivery.mark(places.completion()).await
+        {
+            Step::Script.report_failure(cause, reply);
+        }
+        Ok(())
+    }
+
+    /// Logs, remembers and notifies for one recipient.
+    async fn conclude(&self, plan: &Plan<'_>) {
+        let Plan { target, sorted, is_discarded, .. } = plan;
         let (delivery, id) = (self.delivery, self.arrival.id);
         if *is_discarded {
             let from = self.arrival.mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
             let (to, recipient) = (&target.address, target.other_recipient());
             tracing::info!(%id, from, to, recipient, "{}", TraceEvent::DiscardedByScript);
         }
-        delivery.send(id, (target, is_first), sent, queued).await?;
         for entry in &sorted.seen {
             if let Err(reply) = delivery.remember_id((self.shard, id), target.account, entry.clone()).await {
                 Step::Script.report_failure(id, reply);
@@ -98,7 +136,6 @@ impl Filing<'_> {
         if let Some(failure) = &sorted.failure {
             self.note(target.account, failure).await;
         }
-        Ok(())
     }
 
     /// Whether a message that a script wrote may go: an answer goes to each sender once within its time (RFC 5230 section 4.2).

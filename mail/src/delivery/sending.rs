@@ -3,7 +3,7 @@
 
 use super::filtering::unread;
 use super::lineage::Lineage;
-use super::numbered::Place;
+use super::numbered::Places;
 use super::script_copies::Content;
 use super::{Delivery, Message, enqueue, listed, record, shard_for, unavailable};
 use crate::TRACE;
@@ -18,7 +18,7 @@ use model::directory::view::Target;
 use model::mailbox::row::seconds;
 use model::queue::QueueCommand;
 use model::queue::row::Record;
-use model::{AccountId, Command, GroupId, MessageId, Read as _, Reply as Applied, codec, key};
+use model::{AccountId, Command, GroupId, MessageId, Read, ReadError, Reply as Applied, codec, key};
 use protocols::address::Address;
 use protocols::mime::fields;
 use protocols::sieve::{NewMail, Purpose, Redirect};
@@ -51,6 +51,14 @@ pub(super) enum Redirected {
 }
 
 impl Sent {
+    pub(super) fn id(&self) -> MessageId {
+        self.message.id
+    }
+
+    pub(super) fn is_required(&self) -> bool {
+        self.is_required
+    }
+
     pub(super) fn leads_outside(&self) -> bool {
         self.message.outside_body.is_some()
     }
@@ -188,8 +196,8 @@ impl Delivery {
 
     pub(super) async fn is_queued(&self, id: MessageId) -> Result<bool, Reply> {
         let rows = self.rows(self.shard_of_sent(id)).await?;
-        let reply = blocking(move || rows.get(&key::operation(id))?.map(|row| codec::decode(&row)).transpose()).await;
-        Ok(reply.map_err(|error| unread(&error))?.map_err(|error| unread(&error))? == Some(Applied::Done))
+        let found = blocking(move || is_done(&rows, id)).await;
+        found.map_err(|error| unread(&error))?.map_err(|error| unread(&error))
     }
 
     /// Proposes a command once for each operation id (I8).
@@ -200,13 +208,9 @@ impl Delivery {
         }
     }
 
-    /// Returns the id that it has in the queue. Afterwards [`Self::is_queued`] is true for its own id too.
-    async fn queue_sent(&self, sent: &Sent, place: Option<Place>) -> Result<MessageId, Reply> {
+    /// Queues it under `id`. Afterwards [`Self::is_queued`] is true for its own id too.
+    async fn queue_sent(&self, sent: &Sent, id: MessageId) -> Result<(), Reply> {
         let Sent { message, record, .. } = sent;
-        let id = match place {
-            Some(place) => self.id_at(place, message.id).await?,
-            None => message.id,
-        };
         let rows = enqueue::rows(&Message { id, ..message.clone() }, None, &self.retry.get());
         let mut messages = self.prepare_rows(rows).await?;
         if let Some(record) = record {
@@ -220,19 +224,20 @@ impl Delivery {
         if id != message.id {
             self.mark(message.id).await?;
         }
-        Ok(id)
+        Ok(())
     }
 
     /// Queues what the script of an account sends because of a message, unless `queued` has it. Only required mail can
-    /// fail (I16).
+    /// fail (I16); false if other mail has. With `places` the ids are numbered.
     pub(super) async fn send(
         &self,
         cause: MessageId,
-        (target, is_first): (&LocalTarget, bool),
-        sent: &[Option<Arc<Sent>>],
+        (target, places): (&LocalTarget, Option<Places>),
+        sent: &[(MessageId, Option<Arc<Sent>>)],
         queued: &mut BTreeSet<MessageId>,
-    ) -> Result<(), Reply> {
-        for (number, sent) in sent.iter().enumerate() {
+    ) -> Result<bool, Reply> {
+        let mut is_complete = true;
+        for (number, (_, sent)) in sent.iter().enumerate() {
             let Some(sent) = sent.as_deref() else { continue };
             let message = &sent.message;
             let to = listed(message.recipients.iter().map(|to| to.recipient.address.to_string()));
@@ -240,9 +245,9 @@ impl Delivery {
                 trace_sent(cause, target, (message.id, &to));
                 continue;
             }
-            let place = is_first.then_some(Place { cause, account: target.account, number });
-            let refusal = match self.queue_sent(sent, place).await {
-                Ok(id) => {
+            let id = places.map_or(message.id, |places| places.id(number));
+            let refusal = match self.queue_sent(sent, id).await {
+                Ok(()) => {
                     queued.insert(message.id);
                     trace_sent(cause, target, (id, &to));
                     continue;
@@ -253,9 +258,16 @@ impl Delivery {
                 return Err(refusal);
             }
             Step::Script.report_failure(cause, refusal);
+            is_complete = false;
         }
-        Ok(())
+        Ok(is_complete)
     }
+}
+
+/// Whether a shard remembers that it has carried an operation out.
+pub(super) fn is_done(rows: &dyn Read, operation: MessageId) -> Result<bool, ReadError> {
+    let reply: Option<Applied> = rows.get(&key::operation(operation))?.map(|row| codec::decode(&row)).transpose()?;
+    Ok(reply == Some(Applied::Done))
 }
 
 /// The verdict on a redirected message. Of the account's own reasons only the decisive ones have an effect.

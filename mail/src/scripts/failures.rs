@@ -34,6 +34,11 @@ impl OwnScript {
         OwnScript { id: own.id.clone(), text_id: own.text_id.clone(), position }
     }
 
+    /// An error of the whole run.
+    pub fn error(&self, text: &str) -> RunError {
+        RunError { script: self.position, line: 1, text: text.to_owned() }
+    }
+
     /// What its owner is shown of an error; `None` when the error is that of another script.
     pub fn failure(&self, error: &RunError, (message, now): (MessageId, UnixMillis)) -> Option<Failure> {
         let description = error.text[..error.text.floor_char_boundary(SIEVE_FAILURE_TEXT_BYTES_MAX)].to_owned();

@@ -134,7 +134,7 @@ pub fn apply(txn: &mut dyn Txn, now: UnixMillis, command: &MemberCommand) -> Res
         SetState { node, state } => set_state(txn, *node, *state),
         Place { group, revision, add, remove } => place(txn, *group, *revision, *add, *remove),
         Recover(recovery) => recovery::recover(txn, now, recovery),
-        Activate { format } => recovery::activate(txn, *format),
+        Activate { format } => recovery::activate(txn, now, *format),
         Revoke { token } => revoke(txn, *token),
         Found { node, replicas, format } => found(txn, *node, replicas, *format),
         Salvage(lost) => placement::salvage(txn, lost),

@@ -3,14 +3,17 @@
 use super::members::{NODE_COUNTER, REPLICA_COUNTER, raise};
 use super::row::{GroupRow, NodeRow, NodeState, ReplicaPlace, key};
 use super::{account_ids, put, refused, send_as, view, witnesses};
+use crate::format::Feature;
 use crate::ids::{GroupId, NodeId, UnixMillis};
 use crate::limits::SHARDS;
 use crate::reply::{Refusal, Reply};
-use crate::txn::{ReadError, Txn};
+use crate::txn::{Read, ReadError, Txn};
 use serde::{Deserialize, Serialize};
 
 /// The counter that holds the active format.
 pub const FORMAT_COUNTER: &str = "format";
+/// The counter that holds the time of [`format_19_since`].
+const FORMAT_19_COUNTER: &str = "format 19 since";
 
 /// A cluster that lost its quorum for good goes on with one of its nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,7 +64,7 @@ pub fn recover(txn: &mut dyn Txn, now: UnixMillis, recovery: &Recovery) -> Resul
 }
 
 /// From now on what `format` brought may be proposed. Never taken back: a node that does not speak it cannot read the log.
-pub fn activate(txn: &mut dyn Txn, format: u32) -> Result<Reply, ReadError> {
+pub fn activate(txn: &mut dyn Txn, now: UnixMillis, format: u32) -> Result<Reply, ReadError> {
     let active = view::active_format(txn)?;
     if format <= active {
         return Ok(Reply::Done);
@@ -70,6 +73,14 @@ pub fn activate(txn: &mut dyn Txn, format: u32) -> Result<Reply, ReadError> {
         return refused(Refusal::Outdated);
     }
     send_as::keep_mode(txn, active, format)?;
+    if Feature::Filing.is_in(active) && !Feature::SickNodes.is_in(active) && Feature::SickNodes.is_in(format) {
+        raise(txn, FORMAT_19_COUNTER, now)?;
+    }
     raise(txn, FORMAT_COUNTER, u64::from(format))?;
     Ok(Reply::Done)
+}
+
+/// When format 19 became active; `None` until then. 0 if the cluster never ran Sieve scripts in an earlier format.
+pub fn format_19_since(from: &dyn Read) -> Result<Option<UnixMillis>, ReadError> {
+    view::supports(from, Feature::SickNodes)?.then(|| view::counter(from, FORMAT_19_COUNTER)).transpose()
 }

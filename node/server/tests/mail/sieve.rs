@@ -137,7 +137,7 @@ async fn a_retry_keeps_the_message_only_if_its_redirect_was_not_queued() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_redirect_that_is_interrupted_during_an_upgrade_is_finished_once_by_either_release() {
+async fn a_redirect_that_is_interrupted_during_an_upgrade_is_sent_once_or_kept() {
     use model::{Command, MessageId, Read as _};
     let sink = Sink::start(Script::default()).await;
     let node = Node::start(Plan { format: Some(18), ..Plan::relay(sink.address) }).await;
@@ -146,24 +146,18 @@ async fn a_redirect_that_is_interrupted_during_an_upgrade_is_finished_once_by_ei
     let targets = [mail::recipients::LocalTarget::new(account, ANN.0.to_owned(), ann, None)];
     let now = cluster::Clock::now(&cluster::SystemClock);
     let [blocked, by_old, by_new] = [1, 2, 3].map(|number| MessageId::new(now, [number; 10]));
-    // The operation id under which a node of format 18 queues what a script sends.
-    let numbered = |cause: MessageId, number: u64| {
-        let (bytes, mut random) = ([&cause.0[..], &account.0.to_be_bytes(), &number.to_be_bytes()].concat(), [0; 10]);
-        blake3::Hasher::new().update(&bytes).finalize_xof().fill(&mut random);
-        MessageId::new(now, random)
-    };
     for shard in world.cluster.shards() {
         // One redirect cannot be queued. An old node has queued another, and has failed before its notification.
         let nothing = MailboxCommand::File { message: blocked, bodies: Vec::new(), recipients: Vec::new() };
-        world.cluster.propose(shard, numbered(blocked, 0), Command::Mailbox(nothing)).await.unwrap();
+        world.cluster.propose(shard, numbered(&node, blocked, 0), Command::Mailbox(nothing)).await.unwrap();
         let queued = Command::Queue(model::queue::QueueCommand::Enqueue(Vec::new()));
-        world.cluster.propose(shard, numbered(by_old, 0), queued).await.unwrap();
+        world.cluster.propose(shard, numbered(&node, by_old, 0), queued).await.unwrap();
     }
     let script = r#"require ["enotify", "fcc", "mailbox"];
         redirect "ben@example.org"; notify :fcc "Told" :create "mailto:ann@home.example";"#;
     filter(&node, script).await;
-    for (id, is_done, redirected, told) in
-        [(blocked, false, 0, 0), (by_old, true, 0, 1), (by_new, true, 1, 2), (by_new, true, 1, 2)]
+    for (id, is_done, kept, redirected, told) in
+        [(blocked, false, 0, 0, 0), (by_old, true, 1, 0, 0), (by_new, true, 1, 1, 1), (by_new, true, 1, 1, 1)]
     {
         let sender = protocols::address::Address::parse("bob@sender.example").ok();
         let mail = protocols::smtp::Mail { sender, ..Default::default() };
@@ -172,14 +166,109 @@ async fn a_redirect_that_is_interrupted_during_an_upgrade_is_finished_once_by_ei
         assert_eq!(world.delivery.deliver_queued(&arrival, &targets).await[0].is_ok(), is_done);
         world.drained().await;
         let copies = [world.inbox(0).len(), world.inbox(1).len(), world.folder(0, "Told").len()];
-        assert_eq!((copies, sink.taken.lock().len()), ([0, redirected, told], told));
+        assert_eq!((copies, sink.taken.lock().len()), ([kept, redirected, told], told));
         // An old node stores the `:fcc` copy unless it finds this record.
         let rows = world.cluster.read_stale(shard).unwrap();
         assert_eq!(model::mailbox::deliver::has_delivered(&rows, id, account).unwrap(), is_done);
     }
-    for key in [0, 1].map(|number| model::key::operation(numbered(by_new, number))) {
+    for key in [0, 1].map(|number| model::key::operation(numbered(&node, by_new, number))) {
         assert!(world.cluster.shards().any(|it| world.cluster.read_stale(it).unwrap().get(&key).unwrap().is_some()));
     }
+    node.stop().await;
+}
+
+/// The operation id under which a node of format 18 queues what ann's script sends.
+fn numbered(node: &Node, cause: model::MessageId, number: u64) -> model::MessageId {
+    let (account, mut random) = (node.world.accounts[0].0, [0; 10]);
+    let bytes = [&cause.0[..], &account.0.to_be_bytes(), &number.to_be_bytes()].concat();
+    blake3::Hasher::new().update(&bytes).finalize_xof().fill(&mut random);
+    model::MessageId::new(cause.millis(), random)
+}
+
+/// Tries a queued message for ann under a script. Returns whether that succeeds, and the sizes of both inboxes.
+async fn attempt(node: &Node, id: model::MessageId, script: &str) -> (bool, [usize; 2]) {
+    let (world, ann) = (&node.world, protocols::address::Address::parse(ANN.0).unwrap());
+    let targets = [mail::recipients::LocalTarget::new(world.accounts[0].0, ANN.0.to_owned(), ann, None)];
+    filter(node, script).await;
+    let (mail, body) = (protocols::smtp::Mail::default(), world.body(b"Subject: once\r\n\r\nhello\r\n"));
+    let arrival = mail::scripts::Arrival { id, mail, body, submitter: None, recorded_as: None };
+    let is_done = world.delivery.deliver_queued(&arrival, &targets).await[0].is_ok();
+    world.drained().await;
+    (is_done, [world.inbox(0).len(), world.inbox(1).len()])
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_time_of_a_message_and_not_of_the_attempt_decides_whether_its_redirect_is_numbered() {
+    use model::directory::members::MemberCommand::{Activate, Announce};
+    use model::{Command, GroupId, MessageId, Read as _};
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(Plan { format: Some(18), ..Plan::relay(sink.address) }).await;
+    let (cluster, now) = (&node.world.cluster, cluster::Clock::now(&cluster::SystemClock));
+    let directory = || cluster.read_stale(GroupId::DIRECTORY).unwrap();
+    let mut operations = (0..).map(|number| MessageId::new(now - number, [9; 10]));
+    // The node may announce its own format again in between.
+    while model::directory::view::active_format(&directory()).unwrap() < 19 {
+        let mut facts = model::directory::view::node(&directory(), cluster.node()).unwrap().unwrap().facts;
+        facts.format = 19;
+        for command in [Announce { node: cluster.node(), facts }, Activate { format: 19 }] {
+            let command = Command::Directory(DirectoryCommand::Members(command));
+            cluster.propose(GroupId::DIRECTORY, operations.next().unwrap(), command).await.unwrap();
+        }
+    }
+    for (at, is_numbered, redirected) in [(now, true, 1), (now + 2 * mail::limits::NUMBERED_MARGIN_MS, false, 2)] {
+        let id = MessageId::new(at, [1; 10]);
+        assert_eq!(attempt(&node, id, r#"redirect "ben@example.org";"#).await, (true, [0, redirected]));
+        // An overlapping attempt that began before the activation proposes this operation.
+        let key = model::key::operation(numbered(&node, id, 0));
+        assert_eq!(
+            cluster.shards().any(|it| cluster.read_stale(it).unwrap().get(&key).unwrap().is_some()),
+            is_numbered
+        );
+    }
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_numbered_redirect_is_not_repeated_when_an_edit_gives_it_another_number() {
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(Plan { format: Some(18), ..Plan::relay(sink.address) }).await;
+    let (world, now) = (&node.world, cluster::Clock::now(&cluster::SystemClock));
+    let id = model::MessageId::new(now, [1; 10]);
+    // The redirect is queued, and then its own id cannot be marked.
+    let (mut random, what) = ([0; 10], (id, world.accounts[0].0, ("redirect", BEN.0, None::<String>, false)));
+    blake3::Hasher::new().update(&model::codec::encode(&what)).finalize_xof().fill(&mut random);
+    let own = model::MessageId::new(now, random);
+    for shard in world.cluster.shards() {
+        let nothing = MailboxCommand::File { message: own, bodies: Vec::new(), recipients: Vec::new() };
+        world.cluster.propose(shard, own, model::Command::Mailbox(nothing)).await.unwrap();
+    }
+    assert_eq!(attempt(&node, id, r#"redirect "ben@example.org";"#).await, (false, [0, 1]));
+    let edited = r#"redirect "ann@home.example"; redirect "ben@example.org";"#;
+    for script in [edited, edited, "keep;"] {
+        assert_eq!(attempt(&node, id, script).await, (true, [1, 1]), "{script}");
+    }
+    assert!(sink.taken.lock().is_empty());
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_message_is_kept_once_if_an_older_node_has_recorded_it_and_used_a_number() {
+    let sink = Sink::start(Script::default()).await;
+    let node = Node::start(Plan { format: Some(18), ..Plan::relay(sink.address) }).await;
+    let (world, (account, home)) = (&node.world, node.world.accounts[0]);
+    let id = model::MessageId::new(cluster::Clock::now(&cluster::SystemClock), [1; 10]);
+    filter(&node, r#"redirect "ann@home.example";"#).await;
+    let recipients = vec![model::mailbox::FilingRecipient { account, copies: Vec::new() }];
+    world.change_mailbox(home, MailboxCommand::File { message: id, bodies: Vec::new(), recipients }).await;
+    for shard in world.cluster.shards() {
+        let queued = model::Command::Queue(model::queue::QueueCommand::Enqueue(Vec::new()));
+        world.cluster.propose(shard, numbered(&node, id, 0), queued).await.unwrap();
+    }
+    let reordered = r#"redirect "ben@example.org"; redirect "ann@home.example";"#;
+    for script in [r#"redirect "ben@example.org";"#, reordered, "keep;"] {
+        assert_eq!(attempt(&node, id, script).await, (true, [1, 0]), "{script}");
+    }
+    assert!(sink.taken.lock().is_empty());
     node.stop().await;
 }
 

@@ -111,12 +111,13 @@ async fn send_copies(world: &Arc<World>, random: &mut Random, number: u64) {
 /// Delivers three messages at once that others have redirected from one origin. The script redirects them again.
 async fn send_redirected(world: &Arc<World>, random: &mut Random, number: u64) {
     let machines = [(); 3].map(|()| world.any_machine());
-    // Below format 19 only copies that come one after the other are redirected once.
-    let is_upgraded = |machine: Machine| {
+    // During an upgrade, and for longer than a run lasts, only copies that come one after the other share a redirect.
+    let is_founded_on_19 = |machine: Machine| {
         let mailboxes = world.life(machine).and_then(|life| life.mailboxes.lock().clone());
-        mailboxes.is_none_or(|mailboxes| mailboxes.proposer().cluster.supports_stale(Feature::SickNodes))
+        let rows = mailboxes.and_then(|mailboxes| mailboxes.proposer().cluster.read_stale(GroupId::DIRECTORY).ok());
+        rows.is_some_and(|rows| matches!(model::directory::recovery::format_19_since(&rows), Ok(Some(0))))
     };
-    if !machines.into_iter().all(is_upgraded) {
+    if !machines.into_iter().any(is_founded_on_19) {
         return;
     }
     let (origin, to) = (message_id(random).to_hex(), format!("r{number}@{REDIRECT_DOMAIN}"));
