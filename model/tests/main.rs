@@ -28,7 +28,6 @@ mod resume;
 mod resync;
 mod rules;
 mod salvage;
-mod salvage_queue;
 mod send_as;
 mod spam;
 mod submissions;

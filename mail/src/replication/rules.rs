@@ -22,7 +22,9 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
         other => other,
     };
     let needed = command.feature().map_or(1, Feature::since);
-    let format = active_format(cluster, needed.max(Rules::REQUIRED_FEATURE.since())).await?;
+    let is_undelete = matches!(command, MailboxCommand::Undelete { .. });
+    let rules = if is_undelete { Feature::SickNodes } else { Rules::REQUIRED_FEATURE };
+    let format = active_format(cluster, needed.max(rules.since())).await?;
     if format < needed {
         return Err(ProposeError::Unavailable);
     }

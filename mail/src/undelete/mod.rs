@@ -30,6 +30,10 @@ use model::{AccountId, FolderId, GroupId, MessageId, Read, ReadError, Reply, Uid
 use protocols::imap::store::StoreError;
 use reads::{List, Oldest, ReapingStep, Returned, Skip, Threading};
 
+/// The note of a page of which a message stays retained.
+const NO_FOLDER: &str = "some messages stay deleted because no folder can take them; remove unused folders or stop \
+                         sharing INBOX, and try again";
+
 /// The retained mail of an account.
 ///
 /// Every method fails with `Cannot` for a malformed id or cursor, and otherwise as [`Proposer::carry_out`].
@@ -101,6 +105,7 @@ impl DeletedMail {
         self.check_quota(&found, into).await?;
         let notes = if is_same_person { Vec::new() } else { self.sift(&mut found, into).await? };
         let page = self.put_back(found, into, |items| MailboxCommand::Undelete { account, source, items }).await?;
+        let notes = [notes, page.notes].concat();
         Ok(DeletedPage { skipped, notes, next: page.next.map(|next| present::with_start(next, start)), ..page })
     }
 
@@ -134,8 +139,12 @@ impl DeletedMail {
         if found.items.is_empty() {
             return Ok(DeletedPage { next, ..DeletedPage::default() });
         }
+        let returns = |item: &Retained| self.account == account || item.cause == Cause::AccountRemoved;
+        let expected = found.items.iter().filter(|(_, item)| item.message().is_some() && returns(item)).count();
         let items = self.call(Threading(found)).await?;
-        counted(&self.proposer.carry_out(into, self.proposer.operation(), command(items)).await?, next)
+        let mut page = counted(&self.proposer.carry_out(into, self.proposer.operation(), command(items)).await?, next)?;
+        page.notes.extend((page.count < expected as u64).then(|| NO_FOLDER.to_owned()));
+        Ok(page)
     }
 
     /// Erases a page. An empty one is proposed too, so that the files of mail that has expired leave the disks as well.

@@ -68,14 +68,16 @@ pub enum Rules {
     Format9,
     /// As `Format9`, and what the command deletes is [`retained`] (format 13). Named only while undelete is on.
     Retaining,
-    /// As `Format9`. A delivery's record names its Emails, and a cancelled queue row leaves a tombstone.
+    /// As `Format9`. A delivery's record names its Emails, a cancelled queue row leaves a tombstone, and an undelete
+    /// does not fall back to a shared INBOX.
     Format19,
     /// As `Format19` and `Retaining`.
     Retaining19,
 }
 
 impl Rules {
-    /// The feature of the last rules that a proposer must not miss. Those of format 19 only add hints for a salvage.
+    /// The feature of the last rules that a proposer must not miss. An undelete must not miss those of format 19
+    /// either; for other commands they only add hints for a salvage.
     pub const REQUIRED_FEATURE: Feature = Feature::Undelete;
 
     /// The latest rules that a format has.
@@ -250,7 +252,9 @@ pub fn apply(
         Resync { is_first } => resync::resync(txn, place.now, *is_first),
         Salvage { account, item } => salvage::apply(txn, place, *account, item, keys, outcome),
         Undelete { account, source, items } => {
-            retained::restore::restore(txn, place, (*source, *account), source == account, items, outcome)
+            use retained::restore::{Lookup, restore};
+            let lookup = if source == account { Lookup::Id } else { Lookup::Name };
+            restore(txn, place, (*source, *account), lookup, items, outcome)
         }
         PurgeRetained { account, ids } => retained::erase::purge(txn, place, *account, ids, outcome),
         ExpireRetained { before, is_urgent } => retained::erase::expire(txn, place, *before, *is_urgent, outcome),

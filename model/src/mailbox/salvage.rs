@@ -1,19 +1,24 @@
 //! Puts back what only a replaced replica had (I19); [`crate::salvage`] finds it.
 
 use super::email::EmailId;
+use super::folder::{self, NewFolder};
 use super::name::INBOX;
 use super::owner::Owner;
-use super::retained::{self, Origin, Retained, restore};
+use super::retained::restore::{self, Lookup};
+use super::retained::{self, Origin, Retained};
 use super::sharing::{self, Acl};
 use super::thread::ThreadKeys;
 use super::{NewMessage, Place, append, deliver, lookup, resync, row, twin};
 use crate::{
-    AccountId, BodyRef, FolderId, MessageId, Outcome, Read, ReadError, Refusal, Reply, Touch, Txn, codec, key,
+    AccountId, BodyRef, Change, FolderId, MessageId, Outcome, Read, ReadError, Refusal, Reply, Touch, Txn, codec, key,
 };
 use serde::{Deserialize, Serialize};
 
 /// Ends the name of the folder that takes a message in place of a shared one.
 const SUFFIX: &str = " (salvaged)";
+
+/// The folder of [`last_resort`].
+const LAST_RESORT: &str = "Salvaged";
 
 /// A part of an account in a history that the majority does not have.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -43,7 +48,7 @@ pub enum Salvaged {
     Delivery(MessageId),
     /// A message that stays [`retained`] under its id. The list is as in `Message`.
     Deleted(MessageId, Box<Retained>, BodyRef, Acl),
-    /// Retained items that went with the account, whose removal is undone.
+    /// Retained items that went with the account, whose removal is undone. They enter no shared folder.
     Removed(Vec<(MessageId, ThreadKeys)>),
     /// As `Delivery`, for a record without Emails whose place is gone: any message of the account may be its own. It
     /// waits while one of them is damaged.
@@ -83,7 +88,9 @@ pub(super) fn apply(
             retained::put(txn, account, *id, &item);
             outcome.touched.push(Touch::Queue(*id));
         }
-        Salvaged::Removed(items) => return restore::restore(txn, place, (account, account), false, items, outcome),
+        Salvaged::Removed(items) => {
+            return restore::restore(txn, place, (account, account), Lookup::UnsharedName, items, outcome);
+        }
         Salvaged::Message { origin, message, earlier, deliveries, unexamined, acl } => {
             // A queue may have delivered it since the proposer looked.
             for delivery in unexamined {
@@ -137,7 +144,12 @@ fn existing(from: &dyn Read, account: AccountId, origin: &Origin) -> Result<Opti
 }
 
 /// `origin`, or a substitute if that folder has a reader that `acl` does not allow.
-fn destination(from: &dyn Read, account: AccountId, origin: &Origin, acl: &Acl) -> Result<Origin, ReadError> {
+pub(super) fn destination(
+    from: &dyn Read,
+    account: AccountId,
+    origin: &Origin,
+    acl: &Acl,
+) -> Result<Origin, ReadError> {
     let mut origin = origin.clone();
     while let Some(folder) = existing(from, account, &origin)?
         && sharing::acl(from, account, folder)?.may_add_readers_to(acl)
@@ -147,7 +159,30 @@ fn destination(from: &dyn Read, account: AccountId, origin: &Origin, acl: &Acl) 
     Ok(origin)
 }
 
-fn safe_inbox(from: &dyn Read, account: AccountId, acl: &Acl) -> Result<Option<FolderId>, ReadError> {
+/// INBOX, unless it has a reader that `acl` does not allow.
+pub(super) fn safe_inbox(from: &dyn Read, account: AccountId, acl: &Acl) -> Result<Option<FolderId>, ReadError> {
     let Some(inbox) = row::folder_id(from, account, INBOX)? else { return Ok(None) };
     Ok((!sharing::acl(from, account, inbox)?.may_add_readers_to(acl)).then_some(inbox))
+}
+
+/// An unshared folder for mail that no other can take and that would expire. It may exceed the limit of folders.
+pub(super) fn last_resort(
+    txn: &mut dyn Txn,
+    place: Place,
+    account: AccountId,
+    outcome: &mut Outcome,
+) -> Result<Option<FolderId>, ReadError> {
+    let mut name = LAST_RESORT.to_owned();
+    while let Some(folder) = row::named(txn, account, &name)? {
+        if folder != row::NO_FOLDER && !sharing::acl(txn, account, folder)?.may_add_readers_to(&Acl::default()) {
+            return Ok(Some(folder));
+        }
+        name += SUFFIX;
+    }
+    let Some(mut owner) = Owner::open(txn, account)? else { return Ok(None) };
+    let (folder, _) = folder::insert(txn, place, &mut owner, NewFolder { name: &name, special_use: None }, outcome)?;
+    owner.finish(txn)?;
+    outcome.changes.push(Change::FolderList(account));
+    folder::subscribe(txn, place, account, &name, true, outcome)?;
+    Ok(Some(folder))
 }

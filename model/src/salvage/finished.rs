@@ -6,6 +6,7 @@ use super::{Comparison, differing};
 use crate::limits::{OPERATION_MEMORY_MS, PROPOSAL_DELAY_MS_MAX, RESUMABLE_FOR_MS};
 use crate::mailbox::journal::{Kind, Logged};
 use crate::mailbox::object::ObjectRow;
+use crate::queue::row::QueueRow;
 use crate::queue::submitter;
 use crate::txn::{first_in, scan_prefix};
 use crate::{AccountId, MessageId, ModSeq, OperationId, Read, ReadError, Reply, UnixMillis, codec, key};
@@ -48,12 +49,16 @@ impl Comparison<'_> {
 
     /// Whether the winner may have had a row of which it has no proof: proofs expire, and a removal below format 19
     /// leaves none.
-    pub(super) fn is_doubtful(&self, message: MessageId, accepted_at: UnixMillis) -> Result<bool, ReadError> {
+    pub(super) fn is_doubtful(&self, message: MessageId, row: &QueueRow) -> Result<bool, ReadError> {
         if is_settled_by(self.loser, &siblings(message))? {
             return self.may_have_forgotten(message.millis());
         }
-        // It was queued under another id. Any operation of that time that both sides have may be the one.
-        let at = accepted_at.max(message.millis());
+        // It was queued under another id. That of a report may be of any earlier time, so nothing rules it out.
+        if row.sender.is_empty() {
+            return Ok(true);
+        }
+        // Any operation of its time that both sides have may be the one.
+        let at = row.accepted_at.max(message.millis());
         let (start, end) = (operations_from(at), operations_from(at.saturating_add(PROPOSAL_DELAY_MS_MAX)));
         for (key, _) in first_in(self.loser, start.as_slice()..end.as_slice(), usize::MAX)? {
             if self.winner.get(&key)?.is_some() {

@@ -56,7 +56,7 @@ impl Comparison<'_> {
             let inline = small_body::of(self.loser, id)?.map(Into::into);
             sink(Lost::Queued {
                 shard: self.group,
-                is_doubtful: self.is_doubtful(id, row.accepted_at)?,
+                is_doubtful: self.is_doubtful(id, &row)?,
                 message: NewQueued { message: id, body: BodyRef { hash: row.hash, size: row.size, inline }, row },
                 by: deliver_by::of(self.loser, id)?,
                 submitter: submitter::of(self.loser, id)?,

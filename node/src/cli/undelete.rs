@@ -176,7 +176,7 @@ impl Undelete<'_> {
         if skipped > 0 {
             let messages = status::count(skipped, "message that its folder has", "messages that their folders have");
             eprintln!("mailnode: note: skipped {messages} already; --id with an ID from --list restores one anyway");
-        } else if done.is_ok() && count == 0 {
+        } else if done.is_ok() && count == 0 && self.total.notes.is_empty() {
             eprintln!("mailnode: note: no deleted message matches; --list without a selection shows what there is");
             eprintln!("mailnode: note: deleted mail is erased early when a disk runs low; the node logs that");
         }

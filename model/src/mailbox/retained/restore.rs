@@ -10,21 +10,33 @@ use crate::mailbox::name::INBOX;
 use crate::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
 use crate::mailbox::owner::Owner;
 use crate::mailbox::row::{self, MessageRow};
+use crate::mailbox::salvage::{destination, last_resort, safe_inbox};
+use crate::mailbox::sharing::Acl;
 use crate::mailbox::thread::ThreadKeys;
-use crate::mailbox::{Place, copy, folder};
+use crate::mailbox::{Place, Rules, copy, folder};
 use crate::outcome::Outcome;
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
 use bytes::Bytes;
 
-/// Restores those of `items` that `source` has into `account`. An item for which there is no room stays retained.
-///
-/// `has_same_folders` unless the account is another one or was created again: the ids of folders mean others then.
+/// How an item finds its folder.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Lookup {
+    /// By its id, and by its name if that folder is gone.
+    Id,
+    /// By its name: in another account, the ids of folders mean others.
+    Name,
+    /// As `Name`, with a substitute for a shared folder. For an account that was created again, when nobody has chosen
+    /// to restore its mail.
+    UnsharedName,
+}
+
+/// Restores those of `items` that `source` has into `account`. An item that has no room or no folder stays retained.
 pub fn restore(
     txn: &mut dyn Txn,
     place: Place,
     (source, account): (AccountId, AccountId),
-    has_same_folders: bool,
+    lookup: Lookup,
     items: &[(MessageId, ThreadKeys)],
     outcome: &mut Outcome,
 ) -> Result<Reply, ReadError> {
@@ -34,11 +46,16 @@ pub fn restore(
     if Owner::open(txn, account)?.is_none() {
         return Ok(Reply::Refused(Refusal::NoAccount));
     }
-    let mut target = Target { txn, place, account, outcome, messages: 0 };
+    let mut target = Target { txn, place, account, lookup, outcome, messages: 0 };
     for (id, keys) in items {
         let Some(mut retained) = super::get(target.txn, source, *id)? else { continue };
-        if !has_same_folders {
-            retained.origin.iter_mut().for_each(|origin| origin.folder = row::NO_FOLDER);
+        if let Some(origin) = &mut retained.origin {
+            if lookup != Lookup::Id {
+                origin.folder = row::NO_FOLDER;
+            }
+            if lookup == Lookup::UnsharedName {
+                *origin = destination(target.txn, account, origin, &Acl::default())?;
+            }
         }
         if source != account && retained.cause != Cause::AccountRemoved {
             // Its owner had deleted it before the account was removed, so it stays deleted.
@@ -56,6 +73,7 @@ struct Target<'a> {
     txn: &'a mut dyn Txn,
     place: Place,
     account: AccountId,
+    lookup: Lookup,
     outcome: &'a mut Outcome,
     messages: u32,
 }
@@ -68,7 +86,7 @@ impl Target<'_> {
         let folder = folder.transpose()?.flatten();
         match retained.item {
             Item::Folder => Ok(folder.is_some()),
-            Item::Message { row, flags, keywords } => match folder.or(row::folder_id(self.txn, self.account, INBOX)?) {
+            Item::Message { row, flags, keywords } => match self.or_fallback(folder)? {
                 Some(folder) => self.message(folder, row, (flags, &keywords), keys),
                 None => Ok(false),
             },
@@ -77,6 +95,19 @@ impl Target<'_> {
                 None => Ok(false),
             },
             Item::Object { kind, id, value } => self.object(kind, id, value),
+        }
+    }
+
+    /// The folder for a message whose own may not exist. From format 19 on, a fallback must have no other reader.
+    fn or_fallback(&mut self, own: Option<FolderId>) -> Result<Option<FolderId>, ReadError> {
+        if own.is_some() {
+            Ok(own)
+        } else if self.lookup == Lookup::UnsharedName {
+            last_resort(self.txn, self.place, self.account, self.outcome)
+        } else if self.place.rules >= Rules::Format19 {
+            safe_inbox(&*self.txn, self.account, &Acl::default())
+        } else {
+            row::folder_id(&*self.txn, self.account, INBOX)
         }
     }
 
@@ -122,7 +153,7 @@ impl Target<'_> {
     }
 }
 
-/// The folder itself, the one that has its name now, or a new one; `None` when the account has too many.
+/// The folder itself, the one that has its name now, or a new one; `None` when that cannot be created.
 pub fn folder_for(
     txn: &mut dyn Txn,
     place: Place,

@@ -45,10 +45,11 @@
 
   async function bringBack(one?: DeletedMessage) {
     isBusy = true;
-    const { count, failure } = await recover(one ? { ids: [one.id] } : { since });
+    const { count, isPartial, failure } = await recover(one ? { ids: [one.id] } : { since });
     isBusy = false;
-    if (count > 0 || !failure) showToast(t("deleted.recovered", { count }));
+    if (count > 0 || !(failure || isPartial)) showToast(t("deleted.recovered", { count }));
     if (failure) showToast(failure, { kind: "error" });
+    else if (isPartial) showToast(t("deleted.noFolder"), { kind: "error" });
     if (one && count > 0) {
       list = { ...list, count: list.count - 1, messages: list.messages.filter(({ id }) => id !== one.id) };
     } else loading = load(null);

@@ -13,6 +13,8 @@ export interface DeletedPage {
   messages: DeletedMessage[];
   /** The messages of all pages of a list, or those that one request recovered. */
   count: number;
+  /** Present if a message of the request stays deleted. */
+  notes?: string[];
   next: string | null;
 }
 
@@ -23,12 +25,14 @@ export const listDeleted = (since: number, cursor: string | null) =>
 /** Recovers page after page. Returns how many messages are back, and why the others are not. */
 export async function recover(selection: { since: number } | { ids: string[] }) {
   let count = 0;
+  let isPartial = false;
   let cursor: string | null = null;
   do {
     const answer: Answer<DeletedPage> = await ask("POST", "/deleted", { ...selection, cursor });
-    if (answer.failure !== null) return { count, failure: answer.failure };
+    if (answer.failure !== null) return { count, isPartial, failure: answer.failure };
     count += answer.value.count;
+    if (answer.value.notes?.length) isPartial = true;
     cursor = answer.value.next;
   } while (cursor);
-  return { count, failure: null };
+  return { count, isPartial, failure: null };
 }

@@ -39,6 +39,8 @@ export const settings = {
   "deleted.week": "In den letzten 7 Tagen",
   "deleted.all": "Jederzeit",
   "deleted.none": "Es gibt nichts wiederherzustellen.",
+  "deleted.noFolder":
+    "Einige E-Mails bleiben gelöscht: Ihr Ordner lässt sich nicht anlegen, und der Posteingang ist freigegeben.",
   "deleted.recoverOne": "{subject} wiederherstellen",
   "deleted.recoverAll": "Alle zurückholen",
   "deleted.more": "Mehr anzeigen",

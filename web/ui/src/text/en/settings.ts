@@ -40,6 +40,7 @@ export const settings = {
   "deleted.week": "In the last 7 days",
   "deleted.all": "At any time",
   "deleted.none": "There is nothing to recover.",
+  "deleted.noFolder": "Some mail stays deleted: its folder cannot be created, and the inbox is shared.",
   "deleted.recoverOne": "Recover {subject}",
   "deleted.recoverAll": "Recover all",
   "deleted.more": "Show more",

@@ -39,6 +39,8 @@ export const settings = {
   "deleted.week": "En los últimos 7 días",
   "deleted.all": "En cualquier momento",
   "deleted.none": "No hay nada que recuperar.",
+  "deleted.noFolder":
+    "Parte del correo sigue eliminado: no se puede crear su carpeta y la bandeja de entrada está compartida.",
   "deleted.recoverOne": "Recuperar {subject}",
   "deleted.recoverAll": "Recuperar todo",
   "deleted.more": "Mostrar más",

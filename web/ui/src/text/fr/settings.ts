@@ -40,6 +40,8 @@ export const settings = {
   "deleted.week": "Depuis 7 jours",
   "deleted.all": "À tout moment",
   "deleted.none": "Il n’y a rien à récupérer.",
+  "deleted.noFolder":
+    "Des messages restent supprimés : leur dossier ne peut pas être créé et la boîte de réception est partagée.",
   "deleted.recoverOne": "Récupérer {subject}",
   "deleted.recoverAll": "Tout récupérer",
   "deleted.more": "Afficher plus",

@@ -39,6 +39,8 @@ export const settings = {
   "deleted.week": "Negli ultimi 7 giorni",
   "deleted.all": "In qualsiasi momento",
   "deleted.none": "Non c’è nulla da recuperare.",
+  "deleted.noFolder":
+    "Alcuni messaggi restano eliminati: la loro cartella non può essere creata e la posta in arrivo è condivisa.",
   "deleted.recoverOne": "Recupera {subject}",
   "deleted.recoverAll": "Recupera tutto",
   "deleted.more": "Mostra altri",

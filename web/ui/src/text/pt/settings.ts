@@ -40,6 +40,8 @@ export const settings = {
   "deleted.week": "Nos últimos 7 dias",
   "deleted.all": "Em qualquer data",
   "deleted.none": "Não há nada para recuperar.",
+  "deleted.noFolder":
+    "Algumas mensagens continuam excluídas: não é possível criar a pasta, e a caixa de entrada está compartilhada.",
   "deleted.recoverOne": "Recuperar {subject}",
   "deleted.recoverAll": "Recuperar tudo",
   "deleted.more": "Mostrar mais",

@@ -1,5 +1,6 @@
 //! Two histories of one queue: a row returns unless the winner has had it.
 
+use super::lost;
 use crate::common::{ANN, Group, LOG_START_MS, body, queued, to};
 use model::limits::OPERATION_MEMORY_MS;
 use model::mailbox::MailboxCommand;
@@ -76,6 +77,19 @@ fn a_row_that_may_have_been_removed_without_a_tombstone_returns_on_hold() {
     apply_as(&mut loser, own, queue(own));
     loser.apply(queue(later));
     assert_eq!(doubts(&loser, &winner), [(id(0), true), (own, false), (later, false)]);
+}
+
+#[test]
+fn a_report_that_was_queued_under_an_older_operation_returns_on_hold() {
+    let mut loser = Group::shard();
+    let mut report = NewQueued { message: id(0), ..queued(1, 5) };
+    report.row.sender.clear();
+    report.row.accepted_at += 5;
+    let attempt = OperationId::new(LOG_START_MS - 600_000, [1; 10]);
+    apply_as(&mut loser, attempt, Command::Queue(QueueCommand::Enqueue(vec![report])));
+    let mut winner = fork(&mut loser);
+    remove(&mut winner, 0);
+    assert_eq!(doubts(&loser, &winner), [(id(0), true)]);
 }
 
 #[test]
@@ -194,4 +208,20 @@ fn scheduled_mail_does_not_return_once_the_winner_has_cancelled_it() {
         let has_tombstone = winner.rows.rows().keys().any(|key| key[0] == b'O' && key[17..] == id(0).0);
         assert_eq!(has_tombstone, format == 19);
     }
+}
+
+#[test]
+fn queued_mail_is_lost_unless_the_winner_has_had_it() {
+    let enqueue = |shard: &mut Group, n| {
+        let entry = shard.entry(Command::Queue(QueueCommand::Enqueue(vec![queued(n, 5)])));
+        shard.apply_entry(&Entry { operation: OperationId([n; 16]), ..entry });
+    };
+    let mut loser = Group::shard();
+    enqueue(&mut loser, 2);
+    enqueue(&mut loser, 3);
+    let (mut winner, at) = super::fork(&loser);
+    enqueue(&mut loser, 4);
+    winner.apply(Command::Queue(QueueCommand::Remove { message: OperationId([2; 16]) }));
+    let found = Vec::from_iter(lost(&loser, &winner, at).iter().filter_map(|lost| Some(lost.body()?.hash)));
+    assert_eq!(found, [body(4).hash]);
 }
