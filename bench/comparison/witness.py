@@ -1,5 +1,5 @@
-"""Measures two full nodes and a witness: the witness's memory, disk and CPU time with many messages; delivery while it
-is far away; and failover. Exits with 1 if a figure misses its bar."""
+"""Measures two full nodes and a witness: the witness's memory with many messages; its disk and CPU time with mail of
+real sizes; delivery while it is far away; and failover. Exits with 1 if a figure misses its bar."""
 
 import argparse
 import json
@@ -36,8 +36,10 @@ MEMORY_MB_MAX, DISK_SHARE_MAX, CPU_SHARE_MAX = 512, 0.03, 1 / 3
 RATE_RATIO_MIN, FAILOVER_MS_MAX = 0.9, 3000
 # Generated at once. The nodes rest after every few batches, so that no backlog outlasts a timeout.
 BATCH, BATCHES_PER_REST = 2000, 5
+# The witness keeps no bodies, so its memory depends on the number of messages rather than their size.
+SMALL_TEXT_BYTES = 1000
 # Two copies and an index.
-DISK_BYTES_PER_MESSAGE = 250_000
+DISK_BYTES_PER_MESSAGE, DISK_BYTES_PER_SMALL_MESSAGE = 250_000, 25_000
 # Twice REPLICA_LAG_MAX, which leaves time for the nodes' reports.
 OVERDUE_S = 6
 STATUS_INTERVAL_S = 1
@@ -88,18 +90,21 @@ def footprint(pair: Pair, node: int) -> dict[str, float]:
     # The two logs may have the same entries, so only the larger is taken off.
     write_ahead = sum(file.stat().st_blocks * 512 for file in data.glob("rows/*.log"))
     log = max(write_ahead, pair.metric(node, "mailnode_log_bytes"))
-    whole = disk_bytes(data)
+    whole, ballast = disk_bytes(data), sum(file.stat().st_blocks * 512 for file in data.rglob("ballast"))
     peak_kb = int(Path(f"/proc/{pid}/status").read_text().split("VmHWM:")[1].split()[0])
     return {
         MEMORY: peak_kb * 1024 / 1e6,
         "disk, MB": whole / 1e6,
         DISK: (whole - log) / 1e6,
+        "the same without the ballast, MB": (whole - log - ballast) / 1e6,
         CPU: pair.cpu_s([pid]) * 1000 / pair.delivered.total(),
     }
 
 
-def size(directory: Path, options: argparse.Namespace, bars: Bars, cleanup: ExitStack) -> Table:
-    """Without the relay, which would take most of the time."""
+def fill(
+    directory: Path, options: argparse.Namespace, bars: Bars, cleanup: ExitStack, count: int, text_bytes: int | None
+) -> Table:
+    """Under the memory limit, and without the relay, which would take most of the time."""
     pair, mix = Pair(directory, options.binary, NODES, has_defaults=True), Mix(options.corpus, USERS)
     try:
         pair.launchers[WITNESS], limit = memory_limit.limited(MEMORY_MB_MAX * 10**6, cleanup), "enforced"
@@ -107,13 +112,14 @@ def size(directory: Path, options: argparse.Namespace, bars: Bars, cleanup: Exit
         limit = "NOT ENFORCED"
         print(f"the memory limit is {limit}; it needs root and a writable cgroup: {error}", file=sys.stderr)
     pair.start(USERS, cleanup)
-    for number, first in enumerate(range(0, options.messages, BATCH), 1):
-        pair.deliver(mix.take(min(BATCH, options.messages - first)))
+    start = time.monotonic()
+    for number, first in enumerate(range(0, count, BATCH), 1):
+        pair.deliver(mix.take(min(BATCH, count - first), text_bytes))
         if (code := pair.processes[WITNESS].poll()) is not None:
             raise RuntimeError(f"the witness ended with {code} (-9 at its memory limit) after {mix.count} messages")
         if number % BATCHES_PER_REST == 0:
             pair.rest()
-            progress(f"witness after {mix.count} messages", footprint(pair, WITNESS))
+            progress(f"witness at {mix.count} messages, {time.monotonic() - start:.0f} s", footprint(pair, WITNESS))
     pair.check_inboxes()
     wait_for("the witness to catch up", pair.is_balanced, 0.5)
     pair.release()
@@ -122,6 +128,15 @@ def size(directory: Path, options: argparse.Namespace, bars: Bars, cleanup: Exit
     table.add("full", {row: sum(figures[row] for figures in full) / len(full) for row in full[0]})
     table.add("witness", footprint(pair, WITNESS))
     bars.at_most(f"witness, {MEMORY} (limit {limit})", table.rows[MEMORY]["witness"][0], MEMORY_MB_MAX)
+    return table
+
+
+def memory(directory: Path, options: argparse.Namespace, bars: Bars, cleanup: ExitStack) -> Table:
+    return fill(directory, options, bars, cleanup, options.small_messages, SMALL_TEXT_BYTES)
+
+
+def size(directory: Path, options: argparse.Namespace, bars: Bars, cleanup: ExitStack) -> Table:
+    table = fill(directory, options, bars, cleanup, options.messages, None)
     for row, bar in ((DISK, DISK_SHARE_MAX), (CPU, CPU_SHARE_MAX)):
         bars.at_most(f"witness/full, {row}", table.ratios(row, "witness", "full")[0], bar)
     return table
@@ -214,30 +229,37 @@ def failover(directory: Path, options: argparse.Namespace, bars: Bars, cleanup: 
     return table
 
 
-PARTS = {part.__name__: part for part in (size, distance, failover)}
+PARTS = {part.__name__: part for part in (memory, size, distance, failover)}
 
 
 def main() -> int:
     parser = linked.new_parser("witness", __doc__, pairs=5)
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=list(PARTS), help="what to measure")
-    parser.add_argument("--messages", type=positive, default=200_000, help="for size")
+    parser.add_argument("--small-messages", type=positive, default=200_000, metavar="N", help="for memory")
+    parser.add_argument("--messages", type=positive, default=60_000, metavar="N", help="for size")
     parser.add_argument("--round-messages", type=positive, default=1000, metavar="N", help="in a round of distance")
     parser.add_argument("--round-trip", type=positive, default=80, metavar="MS", help="to the far witness")
     parser.add_argument("--megabits", type=positive, default=20, help="per second, to and from the far witness")
     columns.add_corpus(parser)
-    options, bars = parser.parse_args(), Bars()
+    options, code = parser.parse_args(), 0
     if set(options.parts) != {"failover"}:
         columns.check_corpus(parser, options.corpus)
-    needed = options.messages * DISK_BYTES_PER_MESSAGE
-    if "size" in options.parts and shutil.disk_usage(tempfile.gettempdir()).free < needed:
-        parser.error(f"size needs {needed / 1e9:.0f} GB in {tempfile.gettempdir()}: set TMPDIR, or lower --messages")
+    for name, needed in (
+        ("memory", options.small_messages * DISK_BYTES_PER_SMALL_MESSAGE),
+        ("size", options.messages * DISK_BYTES_PER_MESSAGE),
+    ):
+        if name in options.parts and shutil.disk_usage(tempfile.gettempdir()).free < needed:
+            parser.error(f"{name} needs {needed / 1e9:.0f} GB in {tempfile.gettempdir()}: set TMPDIR, or send less")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     for name in options.parts:
         with tempfile.TemporaryDirectory(prefix="bench") as directory, ExitStack() as cleanup:
+            bars = Bars()
             table = PARTS[name](Path(directory, name), options, bars, cleanup)
-            print()
+            print(f"\n{name}:")
             table.print()
-    return bars.report()
+            code |= bars.report()
+            sys.stdout.flush()
+    return code
 
 
 if __name__ == "__main__":
