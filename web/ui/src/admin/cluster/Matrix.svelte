@@ -4,8 +4,17 @@
   import { groupName, t } from "./text";
 
   let { cluster }: { cluster: Cluster } = $props();
-  const LEGEND = ["leader", "follower", "lagging", "learner", "down", "stopped"] as const;
-  const SIGNS: Partial<Record<ReplicaState, string>> = { leader: "•", lagging: "~", down: "×", stopped: "!" };
+  const LEGEND = ["leader", "follower", "witness", "lagging", "learner", "down", "stopped"] as const;
+  const legend = $derived(
+    LEGEND.filter((state) => state !== "witness" || cluster.nodes.some(({ witness }) => witness)),
+  );
+  const SIGNS: Partial<Record<ReplicaState, string>> = {
+    leader: "•",
+    witness: "○",
+    lagging: "~",
+    down: "×",
+    stopped: "!",
+  };
 </script>
 
 {#snippet cell(state: ReplicaState, title?: string)}
@@ -36,7 +45,7 @@
     {/each}
   </div>
   <ul class="inline muted small">
-    {#each LEGEND as state (state)}<li class="inline">{@render cell(state)}{t(state)}</li>{/each}
+    {#each legend as state (state)}<li class="inline">{@render cell(state)}{t(state)}</li>{/each}
   </ul>
 </div>
 
@@ -79,6 +88,9 @@
   }
   i::after {
     content: attr(data-sign);
+  }
+  .witness {
+    color: var(--ink);
   }
   .learner {
     border: 1.5px dashed var(--color);

@@ -1,6 +1,7 @@
 <!-- The nodes on a circle, each as a dial with a segment for every replica. Lines join nodes that share a shard.
      The tables have the same facts for screen readers. -->
 <script lang="ts">
+  import Eye from "@lucide/svelte/icons/eye";
   import Pause from "@lucide/svelte/icons/pause";
   import Server from "@lucide/svelte/icons/server";
   import Unplug from "@lucide/svelte/icons/unplug";
@@ -70,7 +71,13 @@
     />
   {/each}
   {#each places as { node, x, y } (node.name)}
-    {@const Icon = !node.reachable ? Unplug : node.standing === "active" ? Server : Pause}
+    {@const Icon = !node.reachable
+      ? Unplug
+      : node.standing !== "active"
+        ? Pause
+        : node.witness
+          ? Eye
+          : Server}
     <g transform="translate({x} {y})" class="tone-{NODE_TONES[nodeState(node)]}">
       <circle r={radius + 4} fill="var(--surface)" />
       <circle r={radius * 0.62} fill="var(--tone-back)" />

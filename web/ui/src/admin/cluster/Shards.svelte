@@ -17,7 +17,8 @@
   }
   function describe(shard: Schema["ShardItem"], { node, lag }: Schema["ReplicaItem"]): string {
     const state = replicaState(shard, node);
-    if (state === "down" || state === "stopped" || state === "learner") return `${node} (${t(state)})`;
+    if (state === "down" || state === "stopped" || state === "learner" || state === "witness")
+      return `${node} (${t(state)})`;
     return state === "lagging" ? `${node} (${t("behind", { count: lag ?? 0 })})` : node;
   }
 </script>

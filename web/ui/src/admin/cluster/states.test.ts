@@ -22,6 +22,13 @@ test("a replica that could not commit is no reserve", () => {
   expect([margin(shard), replicaState(shard, "a")]).toEqual([0, "stopped"]);
 });
 
+test("a witness is not drawn as a copy of the mail", () => {
+  const replica = { node: "w", voter: true, witness: true, reachable: true, stopped: false };
+  const state = (change: object) =>
+    replicaState({ shard: 1, term: 1, replicas: [{ ...replica, ...change }] }, "w");
+  expect([{}, { witness: false }, { reachable: false }].map(state)).toEqual(["witness", "follower", "down"]);
+});
+
 test("an upgrade finishes one node before it begins the next", () => {
   expect(next([{}, {}, {}])).toBe("drain n1");
   expect(next([{ ...drained, leads: 2 }, {}, {}])).toBe("drain n1");

@@ -16,6 +16,7 @@ export const NODE_TONES = {
 export const REPLICA_COLORS = {
   leader: "var(--accent-ink)",
   follower: "color-mix(in srgb, var(--accent-ink) 36%, var(--surface))",
+  witness: "color-mix(in srgb, var(--ink) 22%, var(--surface))",
   lagging: "var(--warning)",
   learner: "var(--line-strong)",
   down: "var(--danger)",
@@ -37,7 +38,8 @@ export function replicaState({ replicas, leader }: Shard, name: string): Replica
   if (replica.obstacle === "behind") return "lagging";
   if (replica.stopped || replica.obstacle) return "stopped";
   if (leader === name) return "leader";
-  return replica.voter ? "follower" : "learner";
+  if (!replica.voter) return "learner";
+  return replica.witness ? "witness" : "follower";
 }
 
 /** How many more voters the group can lose; negative when no majority could commit. */
