@@ -32,7 +32,7 @@ pub fn remedy(who: &str, is_witness: bool) -> String {
     let last_resort = if is_witness {
         "ask a remaining full node for its status, or restore a backup: a witness cannot continue alone"
     } else {
-        "stop this node and run: mailnode cluster recover"
+        "stop the node that has most shards and run there: mailnode cluster recover"
     };
     format!(
         "start mailnode on {who}, then check: mailnode status (if it is running at a new address: mailnode node \
