@@ -13,8 +13,8 @@ use futures::future::join_all;
 use model::{BodyHash, GroupId, NodeId, codec};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
-use std::io;
 use std::sync::Arc;
+use storage::Release;
 
 /// For each group, the last entry that the witness has applied.
 type Request = BTreeMap<GroupId, Option<u64>>;
@@ -80,14 +80,17 @@ async fn round(context: &NodeContext, rows: &DirectoryRows, is_requested: bool) 
     let terms = Vec::from_iter(due.iter().map(|(replica, _)| replica.term()));
     let asked = requests.iter().map(|(node, request)| async move { (*node, ask(context, *node, request).await) });
     let responses: BTreeMap<NodeId, Response> = join_all(asked).await.into_iter().collect();
-    for ((replica, full), before) in due.iter().zip(terms) {
-        // An election may mean that the full nodes were rolled back after they had responded.
-        if replica.term() != before {
-            continue;
-        }
-        if let Err(error) = release(replica, full, copies_min(rows, replica), &responses).await {
-            tracing::warn!(group = %replica.group, %error, "failed to release message bodies, will retry");
-        }
+    // An election may mean that the full nodes were rolled back after they had responded.
+    let releases: Vec<Release> = due
+        .iter()
+        .zip(terms)
+        .filter(|((replica, _), before)| replica.term() == *before)
+        .filter_map(|((replica, full), _)| next_release(replica, full, copies_min(rows, replica), &responses))
+        .collect();
+    if !releases.is_empty()
+        && let Err(error) = blocking_with(&context.store, move |store| store.release(releases)).await
+    {
+        tracing::warn!(%error, "failed to release message bodies, will retry");
     }
 }
 
@@ -127,26 +130,24 @@ fn copies_min(rows: &DirectoryRows, replica: &ReplicaContext) -> usize {
     if is_removed && rows.has_dropped(replica.group, replica.replica) { 1 } else { FULL_COPIES_MIN }
 }
 
-async fn release(
+/// `None` when the released index would not rise.
+fn next_release(
     replica: &ReplicaContext,
     full: &Places,
     copies_min: usize,
     responses: &BTreeMap<NodeId, Response>,
-) -> io::Result<()> {
+) -> Option<Release> {
     let confirmed = |(id, node): (&u64, &NodeId)| {
         let confirmation = responses.get(node)?.confirmations.get(&replica.group)?;
         (confirmation.replica == *id).then(|| replica.confirmed_index(confirmation))
     };
     let confirmed: Vec<Option<u64>> = full.iter().map(confirmed).collect();
-    let Some(upto) = releasable(&confirmed, copies_min) else { return Ok(()) };
+    let upto = releasable(&confirmed, copies_min).filter(|upto| Some(*upto) > replica.state.released())?;
     let mut missed = BTreeSet::<BodyHash>::new();
     for response in full.values().filter_map(|node| responses.get(node)) {
         missed.extend(&response.missing);
     }
-    if Some(upto) > replica.state.released() {
-        blocking_with(&replica.state, move |state| state.release(upto, &missed)).await?;
-    }
-    Ok(())
+    Some(Release { state: replica.state.clone(), upto, missed })
 }
 
 /// The index that may be released, given what each full replica of a group has confirmed.

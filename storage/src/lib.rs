@@ -28,7 +28,7 @@ pub use io_watch::{Access, IoGuard, IoWatch};
 pub use log::{Bounds, GroupLog, LogRecord, LogSize, Metrics, SyncClock};
 pub use rows::RowsFigures;
 pub use snapshot::{Install, Snapshot};
-pub use state::{ApplyItem, DeferredNames, GroupState, Held, ReadView};
+pub use state::{ApplyItem, DeferredNames, GroupState, Held, ReadView, Release};
 pub use store::{
     BodyName, ClosedStore, ForeignSearch, IDENTITY_FILE, OpenError, Options, Progress, RewriteStatus, Store,
     WITNESS_FILE,

@@ -40,7 +40,7 @@ pub use peer_discovery::known_members;
 pub use peers::{load as load_peers, load_witnesses, save as save_peers};
 pub use registration::register_founder;
 pub use replica_gc::released_replicas;
-pub use status_poll::{StatusResponse, answer_health, deferred_names, local_status};
+pub use status_poll::{StatusResponse, answer_health, deferred_names, local_status, poll_nodes};
 pub use usage::{answer_usage, measure};
 
 use crate::context::NodeContext;

@@ -10,17 +10,20 @@
 //! A witness skips the bodies of released entries, which two full replicas have. So a witness that leads lacks bodies
 //! that still exist, but only of committed entries too: other peers are asked, and repair fetches what is left.
 //!
+//! A witness that lags stops fetching for a request once that is released. Queued requests have an old commit index, so
+//! it could not skip their bodies: it ends the stream instead, and the leader sends the entries again.
+//!
 //! A new leader repeats entries while it probes a replica's log. Those that are applied here change nothing, so their
 //! bodies are neither fetched nor held again: the search for one would wait for every peer that is down.
 
 use crate::body_transfer::{self, FetchError};
-use crate::limits::APPEND_REJECTED_DELAY;
+use crate::limits::{APPEND_REJECTED_DELAY, RELEASE_INTERVAL};
 use crate::raft::codec;
 use crate::raft::message::AppendRequest;
 use crate::raft::replica::Replica;
 use crate::raft::rpc::PeerClient;
 use crate::raft::types::{LogEntry, TypeConfig};
-use crate::runtime::blocking_with;
+use crate::runtime::{beat, blocking_with};
 use crate::transport::{CallError, Duplex, FrameReceiver};
 use futures::StreamExt;
 use model::{BodyHash, NodeId};
@@ -47,9 +50,15 @@ pub async fn run(
     }
     // One hold per request in consensus, which takes a bounded number of them.
     let (holds, mut held) = mpsc::unbounded_channel();
-    let bodies = context.bodies.clone();
-    let arriving =
-        Arriving { peer_client: peer_client.clone(), from, replica: replica.clone(), bodies, receiver, holds };
+    let arriving = Arriving {
+        peer_client: peer_client.clone(),
+        from,
+        replica: replica.clone(),
+        bodies: context.bodies.clone(),
+        receiver,
+        holds,
+        released_before: context.state.released(),
+    };
     let requests = futures::stream::unfold(arriving, |mut arriving| async move {
         match arriving.next().await {
             Ok(request) => request.map(|request| (request, arriving)),
@@ -79,6 +88,19 @@ struct Arriving {
     bodies: Arc<Bodies>,
     receiver: FrameReceiver,
     holds: mpsc::UnboundedSender<(Option<BodyHold>, Option<OwnedSemaphorePermit>)>,
+    /// The released index when the stream began, or when it last lowered that.
+    released_before: Option<u64>,
+}
+
+/// What a witness does about a request with an entry that has a body and is not known to be committed.
+#[derive(Debug, PartialEq, Eq)]
+enum Step {
+    /// The entry is not released.
+    Take,
+    /// It was released while the request waited, so a new request would show it as committed.
+    EndStream,
+    /// The full nodes may have lost what they confirmed.
+    HoldFrom(u64),
 }
 
 impl Arriving {
@@ -88,27 +110,57 @@ impl Arriving {
             return Ok(None);
         }
         let request = AppendRequest::decode(&frame).map_err(io::Error::from)?;
-        let context = self.replica.context();
-        let mut released = context.state.released().filter(|_| context.is_witness);
-        let applied = context.state.applied().map(|(index, _)| index);
-        if let Some(index) = first_to_hold(&request, applied).filter(|index| Some(*index) <= released) {
-            // The request is outdated, or the full nodes have lost what they confirmed.
-            released = blocking_with(&context.state, move |state| state.hold_from(index)).await?;
-        }
-        let (named, skipped) = split_at_released(&request, applied, released);
-        let all = [named.as_slice(), skipped.as_slice()].concat();
-        let mut hold = if all.is_empty() { None } else { Some(self.bodies.hold(&all)) };
-        hold.iter_mut().for_each(|hold| hold.let_go(&skipped));
-        let missing = body_transfer::missing(&self.bodies, named).await?;
-        if !missing.is_empty() {
-            let gone = self.fetch(missing).await?;
-            needed_no_more(&request, &gone)?;
-            hold.iter_mut().for_each(|hold| hold.let_go(&gone));
-        }
-        let permit = if request.entries.is_empty() { None } else { context.permit_write()? };
+        let hold = loop {
+            let state = &self.replica.context().state;
+            let mut released = state.released().filter(|_| self.replica.context().is_witness);
+            let applied = state.applied().map(|(index, _)| index);
+            let next = step(first_to_hold(&request, applied), released, self.released_before);
+            // After `HoldFrom` the same release would interrupt a slow fetch in every stream.
+            let may_stop = next == Step::Take;
+            match next {
+                Step::Take => {}
+                Step::EndStream => return Ok(None),
+                Step::HoldFrom(index) => {
+                    released = blocking_with(state, move |state| state.hold_from(index)).await?;
+                    self.released_before = released;
+                }
+            }
+            let (named, skipped) = split_at_released(&request, applied, released);
+            let all = [named.as_slice(), skipped.as_slice()].concat();
+            let mut hold = if all.is_empty() { None } else { Some(self.bodies.hold(&all)) };
+            hold.iter_mut().for_each(|hold| hold.let_go(&skipped));
+            let missing = body_transfer::missing(&self.bodies, named).await?;
+            if !missing.is_empty() {
+                let last = request.entries.last().map(|entry| entry.log_id.index);
+                let gone = tokio::select! {
+                    biased;
+                    gone = self.fetch(missing) => gone?,
+                    () = self.until_released(last), if may_stop => continue,
+                };
+                needed_no_more(&request, &gone)?;
+                hold.iter_mut().for_each(|hold| hold.let_go(&gone));
+            }
+            break hold;
+        };
+        let permit = if request.entries.is_empty() { None } else { self.replica.context().permit_write()? };
         // Fails only when the stream has ended, and then no response is awaited.
         let _ = self.holds.send((hold, permit));
         Ok(Some(request))
+    }
+
+    /// Never returns on a full node. A witness asks by itself only about entries that are in its log.
+    async fn until_released(&self, index: Option<u64>) {
+        let context = self.replica.context();
+        if !context.is_witness {
+            return std::future::pending().await;
+        }
+        loop {
+            beat(RELEASE_INTERVAL).await;
+            self.peer_client.release_trigger.request().await;
+            if context.state.released() >= index {
+                return;
+            }
+        }
     }
 
     /// Stages bodies here; returns those that no longer exist.
@@ -141,6 +193,15 @@ fn first_to_hold(request: &AppendEntriesRequest<TypeConfig>, applied: Option<u64
     let first =
         unapplied(request, applied).find(|entry| Some(entry.log_id) > request.leader_commit && has_bodies(entry));
     first.map(|entry| entry.log_id.index)
+}
+
+/// `first` is from [`first_to_hold`].
+fn step(first: Option<u64>, released: Option<u64>, released_before: Option<u64>) -> Step {
+    match first.filter(|index| Some(*index) <= released) {
+        None => Step::Take,
+        Some(index) if Some(index) > released_before => Step::EndStream,
+        Some(index) => Step::HoldFrom(index),
+    }
 }
 
 /// The staged bodies that the unapplied entries after `released` name, and those that only earlier ones name.
@@ -205,6 +266,16 @@ mod tests {
         for released in [None, Some(4)] {
             assert_eq!(split_at_released(&request, None, released), (vec![hash], vec![]));
         }
+    }
+
+    #[test]
+    fn an_entry_that_was_released_while_it_waited_is_sent_again_and_only_then_held() {
+        assert_eq!(step(Some(5), Some(4), Some(2)), Step::Take);
+        assert_eq!(step(Some(5), None, None), Step::Take);
+        assert_eq!(step(Some(5), Some(9), Some(4)), Step::EndStream);
+        assert_eq!(step(Some(5), Some(9), None), Step::EndStream);
+        assert_eq!(step(None, Some(9), Some(9)), Step::Take, "the next stream shows it as committed");
+        assert_eq!(step(Some(5), Some(9), Some(9)), Step::HoldFrom(5), "or it does not");
     }
 
     #[test]

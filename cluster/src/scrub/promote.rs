@@ -21,10 +21,10 @@ impl Cluster {
         if !self.is_witness() {
             return Err(io::Error::other("this node is not a witness"));
         }
+        check_peers(context).await?;
         if !measure(context).await.map_err(io::Error::other)?.has_room_for_bodies() {
             return Err(io::Error::other("the disk has no room for the mail of its shards; add disk space"));
         }
-        check_peers(context).await?;
         // The shards may need this vote, so it is withheld only once the full nodes keep up.
         wait_for_release(context).await?;
         let intake = &context.peer_client.intake;

@@ -8,8 +8,8 @@ use crate::context::NodeContext;
 use crate::files::{self, FileError, Files};
 use crate::handle::Cluster;
 use crate::identity::Identity;
-use crate::limits::{DAMAGE_CHECK_INTERVAL, QUESTION_TIMEOUT, REBUILD_SPACE_PERCENT};
-use crate::members::{load_peers, load_witnesses};
+use crate::limits::{DAMAGE_CHECK_INTERVAL, FULL_COPIES_MIN, QUESTION_TIMEOUT, REBUILD_SPACE_PERCENT};
+use crate::members::{load_peers, load_witnesses, poll_nodes};
 use crate::quorum::is_majority;
 use crate::runtime::{beat, blocking, blocking_with};
 use crate::scrub_state::ScrubProgress;
@@ -113,9 +113,18 @@ impl Rebuild {
 
     /// Locks the data directory and checks that the node can be rebuilt. Changes nothing.
     pub fn prepare(data: &Path) -> Result<Self, RebuildError> {
-        let store = ClosedStore::lock(data)?;
+        Self::check(ClosedStore::lock(data)?, data)
+    }
+
+    /// [`Self::is_scheduled`] and [`Self::prepare`] for a data directory without a path, as in the simulation.
+    pub fn scheduled_in(store: ClosedStore) -> Result<Option<Self>, RebuildError> {
+        let marker = store.disk().stat(&files::path(MARKER))?;
+        marker.map(|_| Self::check(store, Path::new(""))).transpose()
+    }
+
+    fn check(store: ClosedStore, data: &Path) -> Result<Self, RebuildError> {
         let identity = Identity::without_replicas(&store.identity()?.unwrap_or_default())?;
-        match Remedy::for_directory(data)? {
+        match Remedy::for_nodes(load_peers(&Files::open(store.disk())?)?.len()) {
             Remedy::Rebuild => Ok(Rebuild { data: data.to_owned(), store, identity }),
             other => Err(RebuildError::TooFewNodes(other)),
         }
@@ -182,23 +191,63 @@ fn is_listed_as_full(context: &NodeContext) -> bool {
 /// damaged nodes never count on each other.
 pub(super) async fn check_peers(context: &NodeContext) -> io::Result<()> {
     let asked = context.transport.peers().into_iter().map(|peer| async move {
-        (peer.node, call(context, peer.node, &Request::SoundGroups, QUESTION_TIMEOUT).await.unwrap_or_default())
+        (peer.node, call::<SoundGroups>(context, peer.node, &Request::SoundGroups, QUESTION_TIMEOUT).await)
     });
-    let peers: BTreeMap<NodeId, SoundGroups> = join_all(asked).await.into_iter().collect();
+    let responses = join_all(asked).await;
     let rows = context.directory.last_rows().unwrap_or_default();
+    let silent = responses.iter().filter(|(_, response)| response.is_err()).filter_map(|(at, _)| rows.nodes.get(at));
+    let silent = Vec::from_iter(silent.map(|row| row.facts.name.as_str()));
+    let peers: BTreeMap<NodeId, SoundGroups> =
+        responses.into_iter().filter_map(|(node, response)| Some((node, response.ok()?))).collect();
     for group in context.replicas.ids().await.into_keys() {
         if !has_sound_majority(&peers, group) {
-            return Err(io::Error::other(format!("{group} has no sound majority on other nodes")));
+            return Err(refusal(&silent, format!("{group} has no sound majority on other nodes")));
         }
         if !has_sound_full_node(&peers, &rows.witnesses, group) {
-            return Err(io::Error::other(format!("{group} has no sound replica on another full node")));
+            return Err(refusal(&silent, format!("{group} has no sound replica on another full node")));
         }
     }
     Ok(())
 }
 
+/// Names the nodes that did not respond, if any.
+fn refusal(silent: &[&str], reason: String) -> io::Error {
+    io::Error::other(match silent {
+        [] => reason,
+        [name] => format!("{name} is unreachable, and {reason}"),
+        names => format!("{} are unreachable, and {reason}", names.join(" and ")),
+    })
+}
+
+/// Checks that a witness has the second copy of no entry. It cannot wait for their release, which writes to its
+/// database.
+async fn check_full_copies(context: &NodeContext) -> io::Result<()> {
+    let groups = context.replicas.groups();
+    let ends = Vec::from_iter(groups.iter().map(|group| (group.context().group, group.context().log.last_index())));
+    let rows = context.directory.last_rows().unwrap_or_default();
+    let mut full = poll_nodes(context).await;
+    full.retain(|node, _| *node != context.node && !rows.is_witness(*node));
+    for (group, end) in ends.into_iter().filter(|(group, _)| !group.is_directory()) {
+        let replicas = full.values().flat_map(|(response, _)| &response.status.groups).filter(|at| at.group == group);
+        let longest = replicas.clone().map(|at| at.last_log.max(at.applied)).max().flatten();
+        if !is_on_full_nodes(end, longest, &Vec::from_iter(replicas.map(|at| at.applied))) {
+            return Err(io::Error::other(format!("{group} has mail that a full node still lacks")));
+        }
+    }
+    Ok(())
+}
+
+/// By the ends of the witness's log and of the longest full one: an entry that no full node has was never acknowledged.
+/// Only `applied` entries count as copies, since the rest of a log may be of another term.
+fn is_on_full_nodes(end: Option<u64>, longest: Option<u64>, applied: &[Option<u64>]) -> bool {
+    applied.iter().filter(|other| **other >= end.min(longest)).count() >= FULL_COPIES_MIN
+}
+
 async fn schedule(context: &NodeContext, outcome: Outcome, stored_bytes: &mut Option<u64>) -> io::Result<()> {
     check_peers(context).await?;
+    if context.store.is_witness() {
+        check_full_copies(context).await?;
+    }
     let stored = match *stored_bytes {
         Some(bytes) => bytes,
         None => *stored_bytes.insert(blocking_with(&context.store, |store| store.stored_bytes()).await?),
@@ -227,4 +276,26 @@ fn has_sound_majority(peers: &BTreeMap<NodeId, SoundGroups>, group: GroupId) -> 
     views
         .first()
         .is_some_and(|voters| views.iter().all(|other| other == voters) && is_majority(views.len(), voters.len()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_witness_is_rebuilt_only_when_two_full_nodes_have_its_entries() {
+        assert!(is_on_full_nodes(Some(7), Some(9), &[Some(9), Some(7)]));
+        assert!(is_on_full_nodes(Some(9), Some(7), &[Some(7), Some(7)]), "the last two are not committed");
+        assert!(!is_on_full_nodes(Some(7), Some(9), &[Some(9), Some(6)]), "one is catching up");
+        assert!(!is_on_full_nodes(Some(7), Some(9), &[Some(9), None]));
+        assert!(!is_on_full_nodes(Some(7), Some(9), &[Some(9)]), "one is away");
+    }
+
+    #[test]
+    fn a_refusal_names_the_nodes_that_are_down() {
+        let text = |silent: &[&str]| refusal(silent, "reason".to_owned()).to_string();
+        assert_eq!(text(&[]), "reason");
+        assert_eq!(text(&["b"]), "b is unreachable, and reason");
+        assert_eq!(text(&["a", "b"]), "a and b are unreachable, and reason");
+    }
 }

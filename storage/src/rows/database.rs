@@ -27,6 +27,7 @@ pub struct Database {
     pub cache: Cache,
     /// Those the database is opened with: they hold its counters.
     pub options: Options,
+    buffers_bytes: usize,
     /// `None` while there is no room to open it. Held for writing only by [`Self::revive`].
     open: RwLock<Option<Arc<DB>>>,
     unsynced: Mutex<Unsynced>,
@@ -78,12 +79,13 @@ pub type Moment = RwLock<Option<OwnedSnapshot>>;
 impl Database {
     pub fn open(path: &Path, wal: WalKind, cache_bytes: usize, buffers_bytes: usize) -> io::Result<Self> {
         let (cache, options) = (tuning::block_cache(cache_bytes), tuning::database(wal, buffers_bytes));
-        let db = open(path, &options, &cache)?;
+        let db = open(path, &options, &cache, buffers_bytes)?;
         Ok(Database {
             watermark: Watermark::check(path, db.latest_sequence_number())?,
             path: path.to_owned(),
             cache,
             options,
+            buffers_bytes,
             open: RwLock::new(Some(Arc::new(db))),
             unsynced: Mutex::default(),
             views: Mutex::default(),
@@ -243,7 +245,7 @@ impl Database {
 
     /// The database with every batch that was ever taken.
     fn open_again(&self) -> io::Result<DB> {
-        let db = open(&self.path, &self.options, &self.cache)?;
+        let db = open(&self.path, &self.options, &self.cache, self.buffers_bytes)?;
         let mut unsynced = self.unsynced.lock();
         for batch in unsynced.iter() {
             db.write_opt(encoded(&db, batch)?, &WriteOptions::default()).map_err(|error| broken(&error))?;
@@ -264,8 +266,9 @@ impl Database {
     }
 }
 
-fn open(path: &Path, options: &Options, cache: &Cache) -> io::Result<DB> {
-    let describe = |column: Column| Ok(ColumnFamilyDescriptor::new(column.name(), tuning::column(column, cache)?));
+fn open(path: &Path, options: &Options, cache: &Cache, buffers_bytes: usize) -> io::Result<DB> {
+    let describe =
+        |column: Column| Ok(ColumnFamilyDescriptor::new(column.name(), tuning::column(column, cache, buffers_bytes)?));
     let columns: Result<Vec<_>, rocksdb::Error> = Column::ALL.into_iter().map(describe).collect();
     let columns = columns.map_err(|error| broken(&error))?;
     DB::open_cf_descriptors(options, path, columns).map_err(|error| broken(&error))

@@ -52,7 +52,7 @@ pub fn database(wal: WalKind, buffers_bytes: usize) -> Options {
 }
 
 /// Settings of one column.
-pub fn column(column: Column, cache: &Cache) -> Result<Options, rocksdb::Error> {
+pub fn column(column: Column, cache: &Cache, buffers_bytes: usize) -> Result<Options, rocksdb::Error> {
     let mut table = BlockBasedOptions::default();
     let mut options = with_insert_hints(column)?;
     table.set_block_cache(cache);
@@ -64,6 +64,10 @@ pub fn column(column: Column, cache: &Cache) -> Result<Options, rocksdb::Error> 
             // Message bytes hardly compress and are purged before they are read twice.
             options.set_compression_type(DBCompressionType::None);
             options.set_write_buffer_size(limits::LOG_BUFFER_BYTES);
+            if buffers_bytes < limits::LOG_BUFFER_BYTES {
+                // A witness. Its files of purged records would pile up to more than all its rows.
+                options.set_level_zero_file_num_compaction_trigger(1);
+            }
             // Records are read in order, many at a time, and never looked up one by one: large blocks, no filter.
             table.set_block_size(limits::LOG_BLOCK_BYTES);
         }

@@ -28,33 +28,58 @@ pub struct Held {
 }
 
 /// A summary of trash rows on a witness.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy)]
 pub struct Holding {
     pub held: Held,
     /// No row is before this index; `None` when there is none.
     pub first: Option<u64>,
     /// No hold is after this index.
     pub last: u64,
+    /// The same for the bodies whose hash begins with each byte. Without it, each removal scans every group's rows.
+    last_by_shelf: [u64; 256],
+}
+
+impl Default for Holding {
+    fn default() -> Self {
+        Holding { held: Held::default(), first: None, last: UNHELD, last_by_shelf: [UNHELD; 256] }
+    }
 }
 
 impl Holding {
     /// Takes note of rows, once they are written.
-    pub fn add(&mut self, other: Holding) {
+    pub fn add(&mut self, other: &Holding) {
         self.held.bodies += other.held.bodies;
         self.held.bytes += other.held.bytes;
         self.first = self.first.into_iter().chain(other.first).min();
         self.last = self.last.max(other.last);
+        for (last, other) in self.last_by_shelf.iter_mut().zip(&other.last_by_shelf) {
+            *last = (*last).max(*other);
+        }
     }
 
     /// As [`Self::add`], for rows from `index` on that are counted already or hold nothing.
     pub fn add_index(&mut self, index: u64) {
-        self.add(Holding { first: Some(index), ..Holding::default() });
+        self.first = Some(self.first.map_or(index, |first| first.min(index)));
     }
 
     fn add_row(&mut self, row: &Row) {
-        let held = row.size.map_or_else(Held::default, |bytes| Held { bodies: 1, bytes });
-        self.add(Holding { held, first: Some(row.index), last: row.index });
+        self.held.bodies += u64::from(row.size.is_some());
+        self.held.bytes += row.size.unwrap_or(0);
+        self.add_index(row.index);
+        self.last = self.last.max(row.index);
+        if let Some(last) = self.last_by_shelf.get_mut(shelf_of(&row.hash)) {
+            *last = row.index.max(*last);
+        }
     }
+
+    fn may_hold_after(&self, hash: &BodyHash, index: u64) -> bool {
+        self.last > index && self.last_by_shelf.get(shelf_of(hash)).is_none_or(|last| *last > index)
+    }
+}
+
+fn shelf_of(hash: &BodyHash) -> usize {
+    let [first, ..] = hash.0;
+    usize::from(first)
 }
 
 /// A trash row of a witness.
@@ -135,7 +160,7 @@ pub fn load(core: &Core, group: GroupId) -> io::Result<(Option<u64>, Holding)> {
 pub fn first_hold(shared: &Shared, hash: &BodyHash) -> io::Result<Option<u64>> {
     let released = {
         let meta = shared.meta.lock();
-        if !meta.holds_bodies() {
+        if !meta.holding.may_hold_after(hash, meta.released_or_none_held()) {
             return Ok(None);
         }
         meta.released_or_none_held()
@@ -167,7 +192,7 @@ pub struct Pending {
 
 impl Pending {
     pub fn written(self, shared: &Shared) {
-        shared.meta.lock().holding.add(self.holding);
+        shared.meta.lock().holding.add(&self.holding);
     }
 }
 
@@ -206,6 +231,8 @@ pub fn hold_entries(shared: &Shared, items: &[ApplyItem], projection: &mut Proje
 
 /// Holds those bodies of the snapshot at `index` that are placed. The manifest keeps them meanwhile.
 pub fn hold_received(shared: &Shared, hashes: &[BodyHash], index: u64) -> io::Result<()> {
+    // Waits for a sweep that did not see the manifest: it may delete the same rows, of another history.
+    drop(shared.core.sweeping.lock());
     let mut rows = Vec::new();
     for &hash in hashes {
         rows.extend(shared.core.disk.stat(&place(&hash))?.map(|stat| Row { index, hash, size: Some(stat.size) }));
@@ -228,6 +255,6 @@ fn write(shared: &Shared, rows: &[Row]) -> io::Result<()> {
         holding.add_row(row);
     }
     shared.core.rows.write(batch, Sync::No)?;
-    shared.meta.lock().holding.add(holding);
+    shared.meta.lock().holding.add(&holding);
     Ok(())
 }

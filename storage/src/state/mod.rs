@@ -32,6 +32,7 @@ pub use held::Held;
 pub(crate) use local::{LocalRows, Redo};
 pub(crate) use project::{Projection, Touches, path_of};
 pub(crate) use recover::files_synced_at_start;
+pub use release::Release;
 pub(crate) use repair::for_names;
 pub(crate) use settle::when_settled;
 pub use view::ReadView;

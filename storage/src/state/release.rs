@@ -15,6 +15,16 @@ use std::io;
 use std::ops::ControlFlow;
 use std::sync::Arc;
 
+/// The arguments of one [`GroupState::release`].
+pub struct Release {
+    /// The witness's replica.
+    pub state: GroupState,
+    /// The last entry that all full replicas have confirmed.
+    pub upto: u64,
+    /// The bodies that one of them lacks all the same.
+    pub missed: BTreeSet<BodyHash>,
+}
+
 impl GroupMeta {
     /// The last index for which no body is held.
     pub fn released_or_none_held(&self) -> u64 {
@@ -49,22 +59,7 @@ impl GroupState {
     /// Raises the released index to `upto`, or to just below the first entry with a body of `missed` that is here.
     /// Durable, except on a full disk, where it makes room instead. Blocks.
     pub fn release(&self, upto: u64, missed: &BTreeSet<BodyHash>) -> io::Result<()> {
-        let shared = &*self.shared;
-        if !shared.core.is_witness() {
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, "only a witness releases bodies"));
-        }
-        let releasing = shared.releasing.lock();
-        let upto = below_missed(shared, upto, missed)?;
-        if Some(upto) <= self.released() || shared.meta.lock().is_erased {
-            return Ok(());
-        }
-        let mut batch = Batch::default();
-        batch.put(Column::RaftMeta, key::meta(shared.group, Meta::Released), upto.to_le_bytes().to_vec());
-        let is_written = unless_full(shared.core.rows.try_write(batch, Sync::Yes))?;
-        shared.meta.lock().released = Some(upto);
-        drop(releasing);
-        // The background thread may be waiting for space.
-        if is_written { Ok(()) } else { sweep(&shared.core) }
+        raise(&self.shared.core, vec![Release { state: self.clone(), upto, missed: missed.clone() }])
     }
 
     /// Lowers the released index below the entry at `index`, unless it is there already, and returns it. Durable. Blocks.
@@ -81,6 +76,38 @@ impl GroupState {
         }
         Ok(self.released())
     }
+}
+
+/// Carries out the releases of several groups with one sync. One that fails does not keep the others back.
+pub fn raise(core: &Core, mut releases: Vec<Release>) -> io::Result<()> {
+    if !core.is_witness() {
+        return Err(io::Error::new(io::ErrorKind::InvalidInput, "only a witness releases bodies"));
+    }
+    // The order of the locks.
+    releases.sort_by_key(|release| release.state.shared.group);
+    releases.dedup_by_key(|release| release.state.shared.group);
+    let (mut batch, mut raised, mut result) = (Batch::default(), Vec::new(), Ok(()));
+    for Release { state, upto, missed } in &releases {
+        let shared = &*state.shared;
+        let releasing = shared.releasing.lock();
+        match below_missed(shared, *upto, missed) {
+            Ok(upto) if Some(upto) <= state.released() || shared.meta.lock().is_erased => {}
+            Ok(upto) => {
+                batch.put(Column::RaftMeta, key::meta(shared.group, Meta::Released), upto.to_le_bytes().to_vec());
+                raised.push((shared, upto, releasing));
+            }
+            Err(error) => result = Err(io::Error::new(error.kind(), format!("{}: {error}", shared.group))),
+        }
+    }
+    if raised.is_empty() {
+        return result;
+    }
+    let is_written = unless_full(core.rows.try_write(batch, Sync::Yes))?;
+    for (shared, upto, _releasing) in raised {
+        shared.meta.lock().released = Some(upto);
+    }
+    // The background thread may be waiting for space.
+    if is_written { result } else { sweep(core).and(result) }
 }
 
 /// Whether the rows were written.

@@ -6,6 +6,7 @@ use crate::key;
 use crate::limits::{STRAY_FILES_PER_SWEEP, STRAY_SWEEP_ROUNDS};
 use crate::rows::Column;
 use crate::store::stored_groups;
+use model::GroupId;
 use std::io;
 
 /// Where the search stands.
@@ -27,7 +28,9 @@ impl Strays {
         let _alone = core.sweeping.lock();
         // Only an open group tells what it holds. These stay open meanwhile, also if the store is dropped.
         let (open, stored) = (core.background.groups(), stored_groups(&*core.rows)?);
-        if !stored.iter().all(|group| open.iter().any(|open| open.group == *group && !open.meta.lock().is_erased)) {
+        let is_open = |group: &GroupId| open.iter().any(|open| open.group == *group && !open.meta.lock().is_erased);
+        // Bodies without any rows mean that `rows/` is lost or not mounted.
+        if stored.is_empty() || !stored.iter().all(is_open) {
             return Ok(());
         }
         let (first, mut files) = (self.shelf, 0);

@@ -17,7 +17,7 @@ const MOVED: [&str; 6] = ["rows", "TABLES", "bodies", "staging", "mail", "queue"
 /// A locked data directory whose database is not open.
 pub struct ClosedStore {
     disk: Arc<dyn Disk>,
-    _lock: Lock,
+    _lock: Option<Lock>,
 }
 
 impl ClosedStore {
@@ -26,7 +26,12 @@ impl ClosedStore {
         let lock = Lock::take(data)?;
         let disk = Arc::new(RealDisk::open(data).map_err(OpenError::Io)?);
         directory::check_version(&*disk)?;
-        Ok(ClosedStore { disk, _lock: lock })
+        Ok(ClosedStore { disk, _lock: Some(lock) })
+    }
+
+    /// For the simulation: a disk that nothing else uses. Its rows are not files, so the caller sets them aside.
+    pub fn on_disk(disk: Arc<dyn Disk>) -> Self {
+        ClosedStore { disk, _lock: None }
     }
 
     /// The disk, for the small files of other parts of the node.

@@ -3,8 +3,7 @@
 use super::{ClosedStore, ScrubStep, Store};
 use crate::disk::{Disk, ensure_unlinked, replace_durably};
 use crate::limits::{SCRUB_STEP_BYTES, SCRUB_STEP_NAMES};
-use crate::state::Held;
-use crate::state::held;
+use crate::state::{Held, Release, held, release};
 use model::{BodyHash, GroupId};
 use std::io;
 use std::sync::atomic::Ordering::SeqCst;
@@ -52,6 +51,11 @@ impl Store {
         mark(&*core.disk)?;
         core.witness.store(is_witness, SeqCst);
         Ok(())
+    }
+
+    /// As [`crate::GroupState::release`] for several groups, with one sync. Blocks.
+    pub fn release(&self, releases: Vec<Release>) -> io::Result<()> {
+        release::raise(&self.inner.core, releases)
     }
 
     /// What this witness holds, roughly. Does not read the disk.

@@ -9,7 +9,7 @@ use super::workload::{Step, body, body_bytes, script, seeds};
 use crate::bodies::place;
 use crate::disk::Disk;
 use crate::snapshot::Position;
-use crate::{GroupState, Held};
+use crate::{GroupState, Held, Release};
 use model::{BodyHash, GroupId};
 use std::collections::BTreeSet;
 use std::io;
@@ -44,6 +44,10 @@ fn hash(number: u64) -> BodyHash {
 fn release(driver: &Driver, upto: u64) {
     state(driver).release(upto, &BTreeSet::new()).unwrap();
     driver.play(&TICKS).unwrap();
+}
+
+fn search_strays(driver: &Driver) {
+    (0..=crate::limits::STRAY_SWEEP_ROUNDS).for_each(|_| driver.store.tick().unwrap());
 }
 
 /// Asserts that these are all the files of mail on the disk.
@@ -138,8 +142,70 @@ fn a_release_removes_bodies_before_the_log_is_purged_and_stops_below_a_missed_on
 fn a_file_that_no_row_leads_to_is_removed() {
     let (world, driver) = witness([0]);
     world.disk.create(&place(&hash(1))).unwrap().write_at(0, &body_bytes(1)).unwrap();
-    (0..=crate::limits::STRAY_SWEEP_ROUNDS).for_each(|_| driver.store.tick().unwrap());
+    search_strays(&driver);
     assert_has_only(&world, [0]);
+}
+
+#[test]
+fn no_file_is_a_stray_while_there_are_no_rows() {
+    let (world, driver) = empty_witness(1);
+    world.disk.create(&place(&hash(1))).unwrap().write_at(0, &body_bytes(1)).unwrap();
+    search_strays(&driver);
+    assert_has_only(&world, [1]);
+}
+
+#[test]
+fn the_body_of_an_unapplied_entry_is_no_stray_after_a_restart() {
+    let (world, driver) = witness([0]);
+    // The body is in its place already, so nothing is staged.
+    driver.play(&[propose(2, append(1, body(0, false)))]).unwrap();
+    release(&driver, 3);
+    drop(driver);
+    world.crash(ALWAYS);
+    let driver = world.open().unwrap();
+    search_strays(&driver);
+    driver.apply().unwrap();
+    search_strays(&driver);
+    assert_has_only(&world, [0]);
+}
+
+#[test]
+fn the_bodies_of_an_arriving_snapshot_are_no_strays() {
+    let ((_, source), (world, driver)) = (node(0..3), empty_witness(1));
+    release(&driver, 3);
+    let _received = receive(&source, &driver).unwrap();
+    search_strays(&driver);
+    assert_has_only(&world, 1..3);
+}
+
+#[test]
+fn the_releases_of_several_groups_cost_as_much_as_one_and_are_durable() {
+    let (world, driver) = empty_witness(1);
+    let operations = |groups: &[GroupId], upto: u64| {
+        let release = |group: &GroupId| {
+            let state = driver.store.state(*group).unwrap();
+            Release { state, upto, missed: BTreeSet::new() }
+        };
+        let (releases, before) = (Vec::from_iter(groups.iter().map(release)), world.power.used());
+        driver.store.release(releases).unwrap();
+        world.power.used() - before
+    };
+    let groups = [GroupId(5), GROUP, GroupId(4)];
+    assert_eq!(operations(&[GROUP], 2), operations(&groups, 7));
+    drop(driver);
+    world.crash(ALWAYS);
+    let driver = world.open().unwrap();
+    assert_eq!(groups.map(|group| driver.store.state(group).unwrap().released()), [Some(7); 3]);
+}
+
+#[test]
+fn a_lowered_index_survives_a_power_cut() {
+    let (world, driver) = witness([0]);
+    release(&driver, 9);
+    state(&driver).hold_from(4).unwrap();
+    drop(driver);
+    world.crash(ALWAYS);
+    assert_eq!(state(&world.open().unwrap()).released(), Some(3));
 }
 
 #[test]

@@ -15,6 +15,7 @@ use model::directory::row::{GroupRow, NodeRow, NodeState, TokenId, TokenRow};
 use model::directory::zones::{self, Zones};
 use model::directory::{DirectoryCommand, registry, view, witnesses};
 use model::{Feature, GroupId, NodeId, Refusal, Reply, hex};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 execute! { admin: Admin;
@@ -145,16 +146,22 @@ async fn set_state(admin: &Admin, name: &str, state: NodeState) -> Result<(), Ad
 
 /// The last witness of a pair is half of the quorum while a full node is away, so its removal could not finish.
 fn check_witness_removable(admin: &Admin, node: NodeId, name: &str) -> Result<(), AdminError> {
-    let (cluster, directory) = (&admin.services.cluster, &admin.services.directory);
-    let mut nodes = directory.with_rows(view::nodes).map_err(unreadable)?;
-    nodes.retain(|other, row| *other != node && row.stays());
-    if nodes.len() != 2 || !cluster.witnesses().contains(&node) {
+    let cluster = &admin.services.cluster;
+    if !cluster.witnesses().contains(&node) {
         return Ok(());
     }
-    let mut away = cluster.peers().into_iter().filter(|peer| !peer.connected);
-    let Some(away) = away.find_map(|peer| nodes.remove(&peer.node)).map(|row| row.facts.name) else { return Ok(()) };
+    let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
+    let away = Vec::from_iter(cluster.peers().into_iter().filter(|peer| !peer.connected).map(|peer| peer.node));
+    let Some(away) = away_of_pair(nodes, node, &away) else { return Ok(()) };
     let error = AdminError::refused(format!("{name}: the witness is needed while {away} is away"));
     Err(error.remedy(format!("bring {away} back or replace it first; see {GUIDE}")))
+}
+
+/// The name of one of `away`, if it is one of two nodes that would be left without `witness`.
+fn away_of_pair(mut nodes: BTreeMap<NodeId, NodeRow>, witness: NodeId, away: &[NodeId]) -> Option<String> {
+    nodes.retain(|node, row| *node != witness && row.stays());
+    let row = away.iter().find_map(|node| nodes.get(node))?;
+    (nodes.len() == 2).then(|| row.facts.name.clone())
 }
 
 fn too_few_full_nodes(name: &str) -> AdminError {
@@ -285,4 +292,29 @@ fn find(admin: &Admin, name: &str) -> Result<(NodeId, NodeRow), AdminError> {
     let nodes = admin.services.directory.with_rows(view::nodes).map_err(unreadable)?;
     let found = nodes.into_iter().find(|(_, row)| row.is_member() && row.facts.name == name);
     found.ok_or_else(|| AdminError::not_found(format!("{name}: no such node")).see("mailnode node list"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::directory::row::NodeFacts;
+    use model::directory::row::NodeState::{Active, Draining, Leaving};
+
+    /// The nodes are numbered from 0, which is the witness.
+    fn waits_for(states: &[NodeState], away: u64) -> Option<String> {
+        let node = |(id, state): (u64, &NodeState)| {
+            let facts = NodeFacts { name: format!("n{id}"), ..NodeFacts::default() };
+            (NodeId(id), NodeRow { facts, state: *state })
+        };
+        away_of_pair((0..).zip(states).map(node).collect(), NodeId(0), &[NodeId(away)])
+    }
+
+    #[test]
+    fn the_witness_of_a_pair_stays_while_a_full_node_is_away() {
+        assert_eq!(waits_for(&[Active; 3], 2).as_deref(), Some("n2"));
+        assert_eq!(waits_for(&[Active, Active, Draining], 2).as_deref(), Some("n2"));
+        assert_eq!(waits_for(&[Active; 3], 0), None, "the witness itself is lost");
+        assert_eq!(waits_for(&[Active; 4], 2), None, "three nodes are left");
+        assert_eq!(waits_for(&[Active, Active, Leaving, Active], 2), None, "it is being replaced");
+    }
 }
