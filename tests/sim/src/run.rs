@@ -298,7 +298,7 @@ async fn live(
         scenarios::run(world, random, has_sessions).await;
     }
     if let Some(random) = witness_random.filter(|_| has_scenarios) {
-        scenarios::lost_full_node::run(world, random).await;
+        scenarios::run_with_witness(world, random).await;
     }
     if world.layout.get().is_some() && damage.is_none() {
         zones::check(world).await;

@@ -122,6 +122,14 @@ fn a_witness_keeps_mail_for_an_absent_full_node_and_has_one_trace() {
 }
 
 #[test]
+fn a_promoted_witness_gets_every_body_and_has_one_trace() {
+    let few_clients = Settings { sessions_percent: 0, jmap_percent: 0, admin_percent: 0, ..without_sick_nodes() };
+    let outcome = twice(2, Settings { witness_percent: 100, damage_percent: 0, changes_percent: 0, ..few_clients });
+    assert_eq!(outcome.violations, Vec::<String>::new());
+    assert!(outcome.faults.contains_key("witness promoted"));
+}
+
+#[test]
 fn seeds_break_no_promise() {
     // Two threads: the machines that check this have two cores, and a seed has one.
     let half = |remainder: u64| {

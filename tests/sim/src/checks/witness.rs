@@ -24,10 +24,11 @@ const LOSSES: [&str; 2] = ["rollback", "destroyed disk"];
 
 /// What holds at any moment.
 pub fn check(world: &World) {
-    if !world.has_witness() {
+    let has_happened = |faults: &[&str]| faults.iter().any(|fault| world.book.lock().faults.contains_key(*fault));
+    // Also after its promotion.
+    if !has_happened(&["witness"]) {
         return;
     }
-    let has_happened = |faults: &[&str]| faults.iter().any(|fault| world.book.lock().faults.contains_key(*fault));
     check_copies(world, if has_happened(&DAMAGE) || has_happened(&LOSSES) { 1 } else { 2 });
     for machine in world.witness_machines() {
         if let Some(name) = paths(world, machine).into_iter().find(|path| is_name(path)) {

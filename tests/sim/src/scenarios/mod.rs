@@ -4,8 +4,9 @@ mod behind;
 mod clock;
 mod disk;
 pub mod divergence;
-pub mod lost_full_node;
+mod lost_full_node;
 mod old_data;
+mod promotion;
 mod retry;
 mod stage;
 mod timing;
@@ -20,6 +21,22 @@ use std::time::Duration;
 
 /// Its clients retry for ever.
 const SCENARIO_TIMEOUT: Duration = Duration::from_secs(600);
+/// How many scenarios with a witness in a hundred are its promotion.
+const PROMOTION_PERCENT: u64 = 15;
+
+/// Runs one scenario of a witness. Does nothing unless the machines are two full nodes and a witness.
+pub async fn run_with_witness(world: &Arc<World>, random: Random) {
+    let scenario = async {
+        if random.clone().fork().chance(PROMOTION_PERCENT) {
+            promotion::play(world, random).await
+        } else {
+            lost_full_node::play(world, random).await
+        }
+    };
+    if timeout(SCENARIO_TIMEOUT, scenario).await.is_err() {
+        world.violation(format!("liveness: the witness's scenario does not end; {}", liveness::replicas(world)));
+    }
+}
 
 /// Runs one scenario. The checks at the end of the seed cover its mail too.
 pub async fn run(world: &Arc<World>, random: Random, has_sessions: bool) {

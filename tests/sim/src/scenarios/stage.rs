@@ -2,7 +2,7 @@
 
 use crate::book::Mail;
 use crate::checks::outside::leader;
-use crate::checks::{liveness, status};
+use crate::checks::{acknowledged, bodies, liveness, status};
 use crate::client::{Client, hash_of};
 use crate::network::Machine;
 use crate::random::Random;
@@ -21,6 +21,8 @@ pub const ACCOUNTS: [AccountId; 2] = [AccountId(9_000), AccountId(9_001)];
 pub const CLIENT: u64 = 900;
 /// A disk that has relapsed counts as sick for 40 s more, and replicas are rebuilt one at a time.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
+/// Too large to travel in an entry.
+const LARGE_BYTES: usize = 40_000;
 
 /// See the module.
 pub struct Stage {
@@ -79,6 +81,26 @@ impl Stage {
             let bytes = self.client.write();
             self.deliver_to(account, bytes).await;
         }
+    }
+
+    /// Delivers a small and a large message to each account.
+    pub async fn deliver_both_sizes(&mut self) {
+        self.deliver(1).await;
+        for account in ACCOUNTS {
+            let mut bytes = self.client.write();
+            bytes.resize(LARGE_BYTES, b'x');
+            self.deliver_to(account, bytes).await;
+        }
+    }
+
+    /// Every replica has all acknowledged mail, and every full one the bodies too.
+    pub async fn check_mail(&mut self) {
+        for account in ACCOUNTS {
+            self.client.read(account, "INBOX").await;
+        }
+        liveness::check(&self.world).await;
+        acknowledged::check(&self.world);
+        bodies::check(&self.world);
     }
 
     /// Retries until the message is acknowledged.

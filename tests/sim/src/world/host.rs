@@ -8,6 +8,7 @@ use crate::network::{Links, Machine, address_of};
 use crate::random::Random;
 use cluster::runtime::simulation::Simulation;
 use cluster::runtime::{sleep, spawn};
+use cluster::scrub::{Rebuild, RebuildError};
 use cluster::{Clock, Cluster, Join, LogBounds, StartOptions};
 use futures::FutureExt;
 use mail::delegation::Kinds;
@@ -22,7 +23,7 @@ use std::time::Duration;
 use storage::disk::{Disk, Failure, FlawedDisk, SimDisk};
 use storage::rows::{self, Batch, Column, Rows, RowsRead, SimRows};
 use storage::sim::Power;
-use storage::{Access, Store, SyncClock};
+use storage::{Access, ClosedStore, Store, SyncClock};
 use tokio_util::sync::DropGuard;
 
 /// When the simulated world begins, in milliseconds since 1970.
@@ -265,6 +266,7 @@ impl Host {
         if self.disk.space().is_ok_and(|space| space.free == 0) {
             self.set_free_percent(Some(1));
         }
+        self.set_aside().map_err(|error| format!("machine {}: the data is not set aside: {error}", self.machine))?;
         let (disk, rows) = (Arc::new(self.flawed.clone()), Arc::new(self.rows.clone()));
         let store = Store::open_with_clock(disk, rows, Arc::new(cluster::decode_record), self.syncs.clone());
         let store = store.map_err(|error| format!("machine {}: the store does not open: {error}", self.machine))?;
@@ -316,6 +318,15 @@ impl Host {
             }
         };
         executor.spawn_for(owner, Box::pin(background));
+        Ok(())
+    }
+
+    /// Begins a scheduled rebuild, as a real node does before it opens its store.
+    fn set_aside(&mut self) -> Result<(), RebuildError> {
+        if let Some(rebuild) = Rebuild::scheduled_in(ClosedStore::on_disk(Arc::new(self.disk.clone())))? {
+            rebuild.set_aside(self.clock.now())?;
+            self.rows = SimRows::new(self.power.clone());
+        }
         Ok(())
     }
 

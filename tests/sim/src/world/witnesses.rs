@@ -10,12 +10,18 @@ impl World {
         self.happened("witness");
     }
 
-    /// Whether the seed has a witness.
+    /// A witness that is switched off will start as a full node. It keeps its `--witness`, which must have no effect.
+    pub fn promote(&self, machine: Machine) {
+        self.witnesses.lock().remove(&machine);
+        self.happened("witness promoted");
+    }
+
+    /// Whether the seed has a witness that was not promoted.
     pub fn has_witness(&self) -> bool {
         !self.witnesses.lock().is_empty()
     }
 
-    /// Whether a machine is, was or will be a witness.
+    /// Whether a machine is, was or will be a witness, and was not promoted.
     pub fn is_witness(&self, machine: Machine) -> bool {
         self.witnesses.lock().contains(&machine)
     }
