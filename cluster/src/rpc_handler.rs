@@ -63,6 +63,7 @@ impl Handler for RpcHandler {
                 Service::Configure => members::released_replicas(&context, &request).await,
                 Service::Handover => members::take_over_bodies(&context, &request).await,
                 Service::Confirm => crate::release::confirm(&context, &request),
+                Service::Placement => crate::release::placement(&context, from, &request).await,
                 Service::Members => members::known_members(&context).await,
                 Service::Notice => {
                     context.notices.handle(&request);

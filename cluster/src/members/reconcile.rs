@@ -9,6 +9,7 @@ use crate::limits::{
 };
 use crate::quorum::is_majority;
 use crate::raft::{ChangeError, Member, Members, Replica};
+use crate::release::has_confirmed_joining;
 use crate::replicas::{DesiredGroup, DirectoryRows};
 use crate::runtime::Instant;
 use futures::StreamExt;
@@ -37,7 +38,7 @@ async fn round(context: &NodeContext, rows: &DirectoryRows) -> bool {
     });
     let steps = futures::stream::iter(led.map(|(replica, desired)| async move {
         let group = replica.context().group;
-        match step(context, &replica, &desired).await {
+        match step(context, &replica, &desired, &rows.witnesses).await {
             Ok(()) => {}
             Err(ChangeError::NotLeader) => tracing::debug!(%group, "another replica leads now"),
             Err(error) => tracing::info!(%group, %error, "group does not match the directory yet, will retry"),
@@ -50,7 +51,12 @@ fn matches(observed: &Members, desired: &DesiredGroup) -> bool {
     observed.settled && observed.nodes == desired.places && observed.voters == desired.voters
 }
 
-async fn step(context: &NodeContext, replica: &Replica, desired: &DesiredGroup) -> Result<(), ChangeError> {
+async fn step(
+    context: &NodeContext,
+    replica: &Replica,
+    desired: &DesiredGroup,
+    witnesses: &BTreeSet<NodeId>,
+) -> Result<(), ChangeError> {
     let (observed, deadline) = (replica.members(), Instant::now() + CHANGE_TIMEOUT);
     if !observed.settled {
         // A previous leader may have left a joint configuration; repeating a finished change does nothing.
@@ -80,7 +86,28 @@ async fn step(context: &NodeContext, replica: &Replica, desired: &DesiredGroup) 
     if observed.voters == desired.voters {
         return Ok(());
     }
-    change_voters(context, replica, &observed, desired, deadline).await
+    let (group, mut unconfirmed) = (replica.context().group, BTreeSet::new());
+    for (id, node) in to_confirm(group, &observed, desired, witnesses) {
+        if !is_live(context, group, node) || !has_confirmed_joining(context, replica.context(), id).await {
+            unconfirmed.insert(id);
+        }
+    }
+    change_voters(context, replica, &observed, desired, &unconfirmed, deadline).await
+}
+
+/// The learners that need a confirmation to get a vote: full ones beside a witness. A small lag is not enough there,
+/// because the voter that one replaces has one of only two copies of released bodies (I1).
+fn to_confirm(
+    group: GroupId,
+    observed: &Members,
+    desired: &DesiredGroup,
+    witnesses: &BTreeSet<NodeId>,
+) -> Vec<(u64, NodeId)> {
+    if group.is_directory() || !observed.nodes.values().any(|node| witnesses.contains(node)) {
+        return Vec::new();
+    }
+    let learners = desired.places.iter().filter(|(id, _)| !observed.voters.contains(id));
+    learners.filter(|(_, node)| !witnesses.contains(node)).map(|(id, node)| (*id, *node)).collect()
 }
 
 /// The learners that the directory does not list. A voter becomes one only after those in its place have caught up.
@@ -94,10 +121,11 @@ async fn change_voters(
     replica: &Replica,
     observed: &Members,
     desired: &DesiredGroup,
+    unconfirmed: &BTreeSet<u64>,
     deadline: Instant,
 ) -> Result<(), ChangeError> {
     let (own, vitals) = (replica.context().replica, &context.router.vitals);
-    let caught_up = live_and_caught_up(context, replica, observed)?;
+    let caught_up = &live_and_caught_up(context, replica, observed)? - unconfirmed;
     let target = next_voters(&observed.voters, &desired.voters, &caught_up);
     if target == observed.voters {
         // The new replicas are still catching up, or too many of the next voters are away.
@@ -184,6 +212,18 @@ mod tests {
         let observed = Members { nodes, voters: [2, 5, 11].into(), settled: true };
         let desired = DesiredGroup { places: places(&[(2, 1), (11, 4), (13, 3)]), voters: [2, 11, 13].into() };
         assert_eq!(left_over(&observed, &desired), [8].into());
+    }
+
+    #[test]
+    fn a_full_learner_beside_a_witness_must_confirm_before_it_votes() {
+        let places = |ids: &[u64]| ids.iter().map(|id| (*id, NodeId(*id))).collect();
+        let observed = Members { nodes: places(&[1, 2, 3, 4]), voters: [1, 2, 3].into(), settled: true };
+        let desired = DesiredGroup { places: places(&[2, 3, 4]), voters: [2, 3, 4].into() };
+        let asked = |group, witness| to_confirm(group, &observed, &desired, &[NodeId(witness)].into());
+        assert_eq!(asked(GroupId(1), 3), [(4, NodeId(4))]);
+        assert!(asked(GroupId(1), 4).is_empty(), "a witness confirms nothing");
+        assert!(asked(GroupId(1), 9).is_empty(), "the shard has no witness");
+        assert!(asked(GroupId::DIRECTORY, 3).is_empty(), "no bodies");
     }
 
     #[test]

@@ -18,6 +18,8 @@ use std::io;
 pub struct Confirmation {
     /// The id of the replica.
     pub replica: u64,
+    /// The highest replica id in its membership, as of `index` or later.
+    pub newest_member: u64,
     index: u64,
     /// Ends with `index`.
     lineage: Lineage,
@@ -48,7 +50,9 @@ impl Replica {
         }
         let mut lineage = context.history.standing().lineage.since(applied.min(Some(index)));
         lineage.truncate_after(Some(index));
-        (lineage.last() == Some(position)).then_some(Confirmation { replica: context.replica, index, lineage })
+        let newest_member = context.applied_members().ok()?.1.into_keys().max()?;
+        let is_same = lineage.last() == Some(position);
+        is_same.then_some(Confirmation { replica: context.replica, newest_member, index, lineage })
     }
 }
 
@@ -63,12 +67,12 @@ impl ReplicaContext {
         confirmation.index_in(&self.history.standing().lineage)
     }
 
-    /// The voters of the last applied membership with their nodes; of both sets during a change.
-    pub fn applied_voters(&self) -> io::Result<BTreeMap<u64, NodeId>> {
-        let Some(bytes) = self.state.membership() else { return Ok(BTreeMap::new()) };
+    /// The index of the last applied membership, and its voters and learners with their nodes.
+    pub fn applied_members(&self) -> io::Result<(u64, BTreeMap<u64, NodeId>)> {
+        let Some(bytes) = self.state.membership() else { return Ok((0, BTreeMap::new())) };
         let stored: StoredMembership = codec::decode(&bytes)?;
-        let membership = stored.membership();
-        Ok(membership.voter_ids().filter_map(|voter| Some((voter, membership.get_node(&voter)?.node))).collect())
+        let members = stored.membership().nodes().map(|(replica, member)| (*replica, member.node)).collect();
+        Ok((stored.log_id().as_ref().map_or(0, |log_id| log_id.index), members))
     }
 }
 
@@ -91,7 +95,7 @@ mod tests {
 
     #[test]
     fn a_confirmation_counts_only_as_far_as_the_histories_agree() {
-        let confirmation = Confirmation { replica: 1, index: 4, lineage: log(&[1, 1, 1, 3, 3]) };
+        let confirmation = Confirmation { replica: 1, newest_member: 3, index: 4, lineage: log(&[1, 1, 1, 3, 3]) };
         assert_eq!(confirmation.index_in(&log(&[])), 4, "an empty replica");
         assert_eq!(confirmation.index_in(&log(&[1, 1])), 4, "a lagging one");
         assert_eq!(confirmation.index_in(&log(&[1, 1, 1, 3, 3, 3, 4])), 4);

@@ -125,9 +125,14 @@ impl<'a> Planner<'a> {
             // it loses the directory last, when every shard has released it.
             None => row
                 .nodes()
-                .find(|node| self.leaves(*node) && !self.may_hold_shards(*node))
+                .find(|node| self.leaves(*node) && !self.may_hold_shards(*node) && !self.is_last_full(row, *node))
                 .map(|node| (None, Some(node))),
         }
+    }
+
+    /// Whether only witnesses, which run no placement controller, would be left in a group without `node`.
+    fn is_last_full(&self, row: &GroupRow, node: NodeId) -> bool {
+        row.replicas.len() > 1 && row.nodes().all(|other| other == node || self.is_witness(other))
     }
 
     fn shard(&self, group: GroupId, row: &GroupRow) -> Option<Change> {

@@ -402,6 +402,25 @@ fn a_dead_full_node_is_replaced_while_the_witness_keeps_its_vote() {
 }
 
 #[test]
+fn the_directory_is_never_left_to_a_witness_alone() {
+    let mut cluster = TestCluster::in_zones("abC");
+    let new = [cluster.join(), cluster.join()];
+    cluster.set(NodeId(1), NodeState::Leaving);
+    cluster.set(NodeId(2), NodeState::Leaving);
+    assert_eq!(cluster.voters(GroupId::DIRECTORY), 3, "the successors have no replica of it yet");
+    for _ in 0..2 {
+        let steps = cluster.plan_while(|group| !group.is_directory(), usize::MAX);
+        steps.into_iter().for_each(|step| cluster.carry_out(step));
+    }
+    cluster.unreachable.extend(new);
+    cluster.settle();
+    assert_eq!(cluster.replicas_of(GroupId::DIRECTORY), [NodeId(2), NodeId(3)]);
+    cluster.unreachable.clear();
+    cluster.settle();
+    assert_eq!(cluster.replicas_of(GroupId::DIRECTORY), [NodeId(3), new[0], new[1]]);
+}
+
+#[test]
 fn a_pair_with_a_witness_shrinks_to_one_node_in_the_order_that_keeps_the_quorum() {
     for (is_dead, first) in [(false, 3), (true, 2)] {
         let mut cluster = TestCluster::in_zones("abC");

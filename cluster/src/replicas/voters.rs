@@ -22,8 +22,11 @@ pub fn voters(
     let staying = row.replicas.iter().filter(|place| nodes.get(&place.node).is_some_and(NodeRow::stays));
     let chosen =
         if group.is_directory() { directory_voters(staying.copied().collect(), zones, witnesses) } else { Vec::new() };
-    let voting = if chosen.is_empty() { &row.replicas } else { &chosen };
-    voting.iter().map(|place| place.replica).collect()
+    // Leaving full nodes vote until a staying one has a replica: a witness alone would never place that replica.
+    let is_full = |place: &ReplicaPlace| !witnesses.contains(&place.node);
+    let has_full = chosen.iter().any(is_full);
+    let votes = |place: &&ReplicaPlace| chosen.is_empty() || chosen.contains(place) || (!has_full && is_full(place));
+    row.replicas.iter().filter(votes).map(|place| place.replica).collect()
 }
 
 /// Keeps one witness: the oldest of those that share their zone with the fewest full nodes.

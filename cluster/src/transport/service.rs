@@ -62,6 +62,8 @@ pub enum Service {
     Rest = 29,
     /// A call of a witness: up to which log index are the node's files synced? Nodes before format 19 refuse it.
     Confirm = 30,
+    /// A call of a witness: which full replicas remain where it was dropped? Nodes before format 19 refuse it.
+    Placement = 31,
 }
 
 /// A connection of its own per peer, with its own congestion control.
@@ -74,7 +76,7 @@ pub enum Lane {
 }
 
 impl Service {
-    const ALL: [Service; 29] = [
+    const ALL: [Service; 30] = [
         Service::Vote,
         Service::PreVote,
         Service::Append,
@@ -104,6 +106,7 @@ impl Service {
         Service::Usage,
         Service::Rest,
         Service::Confirm,
+        Service::Placement,
     ];
 
     /// The service of a number on the wire.
@@ -139,7 +142,7 @@ mod tests {
     #[test]
     fn numbers_name_one_service_each_and_others_none() {
         let known: Vec<u8> = (0..=u8::MAX).filter(|number| Service::of_number(*number).is_some()).collect();
-        assert_eq!(known, (1..=30).filter(|number| *number != 14).collect::<Vec<u8>>());
+        assert_eq!(known, (1..=31).filter(|number| *number != 14).collect::<Vec<u8>>());
         assert!(known.iter().all(|number| Service::of_number(*number).map(|service| service as u8) == Some(*number)));
     }
 

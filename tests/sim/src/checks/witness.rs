@@ -29,7 +29,8 @@ pub fn check(world: &World) {
     if !has_happened(&["witness"]) {
         return;
     }
-    check_copies(world, if has_happened(&DAMAGE) || has_happened(&LOSSES) { 1 } else { 2 });
+    let is_one_enough = has_happened(&DAMAGE) || has_happened(&LOSSES) || world.may_have_been_one_node();
+    check_copies(world, if is_one_enough { 1 } else { 2 });
     for machine in world.witness_machines() {
         if let Some(name) = paths(world, machine).into_iter().find(|path| is_name(path)) {
             world.violation(format!("witness: machine {machine} has the name {name}"));

@@ -65,6 +65,7 @@ pub struct World {
     /// When the last fault was over; no more come.
     pub healed: Mutex<Option<Instant>>,
     leaving: Mutex<BTreeSet<Machine>>,
+    may_have_been_one_node: Mutex<bool>,
     witnesses: Mutex<BTreeSet<Machine>>,
     /// How long the logs of groups may become.
     log_bounds: LogBounds,
@@ -88,6 +89,7 @@ impl World {
             random: Mutex::new(random),
             healed: Mutex::default(),
             leaving: Mutex::default(),
+            may_have_been_one_node: Mutex::default(),
             witnesses: Mutex::default(),
             violations: Mutex::default(),
             me: me.clone(),
@@ -349,7 +351,18 @@ impl World {
 
     /// A machine is to be taken out; false when that was begun before.
     pub fn begins_to_leave(&self, machine: Machine) -> bool {
-        self.leaving.lock().insert(machine)
+        let is_new = self.leaving.lock().insert(machine);
+        let staying = self.staying();
+        // Beside a witness that stays, the removal of a full node is refused until its successor is there.
+        if staying.len() <= 1 && !staying.iter().any(|other| self.is_witness(*other)) {
+            *self.may_have_been_one_node.lock() = true;
+        }
+        is_new
+    }
+
+    /// Whether all machines but one were asked to leave before a successor had joined.
+    pub fn may_have_been_one_node(&self) -> bool {
+        *self.may_have_been_one_node.lock()
     }
 
     /// Acts on a machine, unless it is retired.

@@ -1,50 +1,25 @@
 //! A witness asks the full nodes up to which log index their files are synced, and releases the bodies that all of them
 //! have (I1). What a leader has matched proves less: a replica accepts a committed entry without its body.
 
+mod confirm;
+mod confirmers;
+
+pub use confirm::{confirm, has_confirmed_joining};
+pub use confirmers::placement;
+
 use crate::context::NodeContext;
-use crate::limits::{CONFIRM_MISSING_BODIES_MAX, CONFIRM_TIMEOUT, FULL_COPIES_MIN, RELEASE_INTERVAL};
-use crate::raft::{Confirmation, ReplicaContext};
+use crate::limits::RELEASE_INTERVAL;
+use crate::raft::ReplicaContext;
 use crate::replicas::DirectoryRows;
-use crate::runtime::{Instant, beat, blocking_with};
-use crate::transport::Service;
-use bytes::Bytes;
+use crate::runtime::{beat, blocking_with};
+use confirm::{Request, Response, ask};
+use confirmers::Confirmers;
 use faults::Fault;
 use futures::future::join_all;
-use model::{BodyHash, GroupId, NodeId, codec};
-use serde::{Deserialize, Serialize};
+use model::{BodyHash, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use storage::Release;
-
-/// For each group, the last entry that the witness has applied.
-type Request = BTreeMap<GroupId, Option<u64>>;
-
-/// Replicas and their nodes.
-type Places = BTreeMap<u64, NodeId>;
-
-#[derive(Debug, Default, Serialize, Deserialize)]
-struct Response {
-    confirmations: BTreeMap<GroupId, Confirmation>,
-    /// The bodies that the node lacks all the same.
-    missing: BTreeSet<BodyHash>,
-}
-
-/// Handles [`Service::Confirm`]. Reads memory only.
-pub fn confirm(context: &NodeContext, request: &[u8]) -> Result<Bytes, String> {
-    let request: Request = codec::decode(request).map_err(|error| error.to_string())?;
-    if context.store.is_witness() || context.store.database_damage().is_some() {
-        return Err("this node has no full and sound copy".into());
-    }
-    let confirm = |(group, applied): (GroupId, Option<u64>)| {
-        let confirmation = context.group(group)?.replica()?.confirm(applied)?;
-        Some((group, confirmation))
-    };
-    let confirmations = request.into_iter().filter_map(confirm).collect();
-    // After the indexes: apply records a missing body before its entry counts as applied.
-    let missing = context.body_repair.missing().filter(|missing| missing.len() <= CONFIRM_MISSING_BODIES_MAX);
-    let missing = missing.ok_or("this node is repairing its bodies")?.into_iter().collect();
-    Ok(codec::encode(&Response { confirmations, missing }).into())
-}
 
 /// The loop of a witness; never returns. It sends nothing while everything is released.
 pub async fn run(context: Arc<NodeContext>) {
@@ -67,13 +42,16 @@ pub async fn run(context: Arc<NodeContext>) {
 
 async fn round(context: &NodeContext, rows: &DirectoryRows, is_requested: bool) {
     let replicas = context.replicas.groups().into_iter().map(|group| group.context().clone());
-    let due: Vec<(ReplicaContext, Places)> = replicas
-        .filter(|replica| is_due(replica, is_requested))
-        .filter_map(|replica| full_replicas(rows, &replica).map(|full| (replica, full)))
-        .collect();
+    let replicas: Vec<ReplicaContext> = replicas.filter(|replica| is_due(replica, is_requested)).collect();
+    let mut newer = confirmers::from_peers(context, rows, &replicas).await;
+    let with_confirmers = |replica: ReplicaContext| {
+        let confirmers = newer.remove(&replica.group).or_else(|| confirmers::local(rows, &replica))?;
+        Some((replica, confirmers))
+    };
+    let due: Vec<(ReplicaContext, Confirmers)> = replicas.into_iter().filter_map(with_confirmers).collect();
     let mut requests = BTreeMap::<NodeId, Request>::new();
-    for (replica, full) in &due {
-        for node in full.values() {
+    for (replica, confirmers) in &due {
+        for node in confirmers.full.values() {
             requests.entry(*node).or_default().insert(replica.group, applied(replica));
         }
     }
@@ -85,7 +63,7 @@ async fn round(context: &NodeContext, rows: &DirectoryRows, is_requested: bool) 
         .iter()
         .zip(terms)
         .filter(|((replica, _), before)| replica.term() == *before)
-        .filter_map(|((replica, full), _)| next_release(replica, full, copies_min(rows, replica), &responses))
+        .filter_map(|((replica, by), _)| next_release(replica, by, &responses))
         .collect();
     if !releases.is_empty()
         && let Err(error) = blocking_with(&context.store, move |store| store.release(releases)).await
@@ -104,47 +82,17 @@ fn is_due(replica: &ReplicaContext, is_requested: bool) -> bool {
     !replica.group.is_directory() && (is_requested || lags || replica.state.holds_bodies())
 }
 
-/// The replicas that must confirm: those that the directory lists, and the voters that it may have dropped already.
-fn full_replicas(rows: &DirectoryRows, replica: &ReplicaContext) -> Option<Places> {
-    let mut places = rows.desired(replica.group)?.places;
-    // A dropped replica learns of no later membership, and would wait for voters that are gone. So may one without a
-    // released index, which accepts no snapshot.
-    if !rows.has_dropped(replica.group, replica.replica) && replica.state.released().is_some() {
-        places.extend(replica.applied_voters().ok()?);
-    }
-    places.retain(|_, node| *node != replica.member.node && !rows.is_witness(*node));
-    Some(places)
-}
-
-/// A node that does not respond confirms nothing.
-async fn ask(context: &NodeContext, node: NodeId, request: &Request) -> Response {
-    let deadline = Instant::now() + context.peer_client.liveness.timeout(node, CONFIRM_TIMEOUT);
-    let response = context.transport.call(node, Service::Confirm, codec::encode(request).into(), deadline).await;
-    response.ok().and_then(|response| codec::decode(&response).ok()).unwrap_or_default()
-}
-
-/// A removed witness loses its place beside a single full node only when the cluster shrinks to that node. It would
-/// wait forever for a second copy.
-fn copies_min(rows: &DirectoryRows, replica: &ReplicaContext) -> usize {
-    let is_removed = rows.nodes.get(&replica.member.node).is_some_and(|row| !row.stays());
-    if is_removed && rows.has_dropped(replica.group, replica.replica) { 1 } else { FULL_COPIES_MIN }
-}
-
 /// `None` when the released index would not rise.
-fn next_release(
-    replica: &ReplicaContext,
-    full: &Places,
-    copies_min: usize,
-    responses: &BTreeMap<NodeId, Response>,
-) -> Option<Release> {
+fn next_release(replica: &ReplicaContext, by: &Confirmers, responses: &BTreeMap<NodeId, Response>) -> Option<Release> {
     let confirmed = |(id, node): (&u64, &NodeId)| {
         let confirmation = responses.get(node)?.confirmations.get(&replica.group)?;
-        (confirmation.replica == *id).then(|| replica.confirmed_index(confirmation))
+        (confirmation.replica == *id && by.know(confirmation.newest_member))
+            .then(|| replica.confirmed_index(confirmation))
     };
-    let confirmed: Vec<Option<u64>> = full.iter().map(confirmed).collect();
-    let upto = releasable(&confirmed, copies_min).filter(|upto| Some(*upto) > replica.state.released())?;
+    let confirmed: Vec<Option<u64>> = by.full.iter().map(confirmed).collect();
+    let upto = releasable(&confirmed, by.copies_min).filter(|upto| Some(*upto) > replica.state.released())?;
     let mut missed = BTreeSet::<BodyHash>::new();
-    for response in full.values().filter_map(|node| responses.get(node)) {
+    for response in by.full.values().filter_map(|node| responses.get(node)) {
         missed.extend(&response.missing);
     }
     Some(Release { state: replica.state.clone(), upto, missed })
@@ -161,6 +109,7 @@ fn releasable(confirmed: &[Option<u64>], copies_min: usize) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::limits::FULL_COPIES_MIN;
 
     #[test]
     fn a_removed_witness_releases_what_the_last_full_node_has_confirmed() {
