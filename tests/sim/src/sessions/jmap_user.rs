@@ -147,12 +147,15 @@ impl JmapUser {
         let Some(blob) = client.upload(bytes, patience).await else { return };
         let email = json!({ "blobId": blob, "mailboxIds": { self.mailbox("Archive"): true } });
         let Some(answer) = self.call("Email/import", json!({ "emails": { "e": email } })).await else { return };
+        let has_disk_filled = self.world.book.lock().faults.contains_key("full disk");
         match answer {
             Ok(answer) if answer["created"]["e"]["id"] == json!(id) => {
                 self.world.book.lock().emails.acknowledge(self.account, &id);
                 self.own.insert(id);
             }
             Ok(answer) if answer["notCreated"]["e"]["type"] == "serverUnavailable" => {}
+            // A full disk refuses new mail, also that of a witness which a quorum needs.
+            Ok(answer) if answer["notCreated"]["e"]["type"] == "overQuota" && has_disk_filled => {}
             other => self.violation(&format!("letter {id} was uploaded as {blob}, and its import gave {other:?}")),
         }
     }
