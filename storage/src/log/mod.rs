@@ -183,13 +183,18 @@ impl GroupLog {
     }
 
     /// Brings the log back to what is durable when a write has failed, so that nothing counts as kept that is not; `done`
-    /// when no record behind that is on disk. Does nothing otherwise. Nobody may append meanwhile.
+    /// when no record behind that is on disk. Otherwise `done` when every record is durable, since a new replica
+    /// acknowledges all that it finds (C1). Nobody may append meanwhile.
     pub fn recover(&self, done: Done<()>) {
         let durable = {
             let state = self.shared.state.lock();
             if !state.failed {
+                let unsynced = state.last.map(|(last, _)| last).filter(|last| Some(*last) > state.durable);
                 drop(state);
-                return done(Ok(()));
+                return match unsynced {
+                    Some(last) => self.flush(last, done),
+                    None => done(Ok(())),
+                };
             }
             state.durable
         };
@@ -205,6 +210,17 @@ impl GroupLog {
         let log = self.clone();
         let truncated = move |written: io::Result<()>| done(written.and_then(|()| log.reload()));
         self.send(Work::Truncate { after: durable }, Box::new(truncated));
+    }
+
+    /// `done` when the queued records are durable, of which `last` is the last; an error if one was not written.
+    fn flush(&self, last: u64, done: Done<()>) {
+        let log = self.clone();
+        let flushed = move |written: io::Result<()>| {
+            let failed = log.shared.state.lock().failed;
+            done(written.and_then(|()| if failed { Err(io::Error::other("a record was not written")) } else { Ok(()) }))
+        };
+        // Removes nothing, and completes after everything before it.
+        self.send(Work::Truncate { after: Some(last) }, Box::new(flushed));
     }
 
     /// Takes over what the rows hold: a purge that was not written has not happened.

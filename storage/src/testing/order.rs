@@ -51,3 +51,22 @@ fn apply_waits_until_the_log_is_durable() {
     told.sort_unstable();
     assert_eq!(told, [("appended", true), ("applied", true)]);
 }
+
+#[test]
+fn a_log_is_recovered_only_when_its_queued_records_are_durable() {
+    let (power, syncs) = (Power::new(u64::MAX, 1), Arc::new(Syncs::default()));
+    let (disk, rows) = (SimDisk::new(power.clone()), SimRows::new(power));
+    let store = Store::open_with_clock(Arc::new(disk), Arc::new(rows), decode(), syncs.clone()).unwrap();
+    let (log, _state) = store.group(GROUP).unwrap();
+    let record = LogRecord { index: 1, bytes: Bytes::from_static(b"entry"), bodies: Vec::new() };
+    log.append(vec![record], Box::new(drop));
+
+    let recovered = Arc::new(Mutex::new(None));
+    let told = recovered.clone();
+    log.recover(Box::new(move |done| *told.lock() = Some(done.is_ok())));
+    assert_eq!(*recovered.lock(), None);
+
+    syncs.end_all();
+    syncs.end_all();
+    assert_eq!((*recovered.lock(), log.last_index(), log.durable_index()), (Some(true), Some(1), Some(1)));
+}
