@@ -30,9 +30,19 @@ pub async fn receive(
     let _alone = context.installing.lock().await;
     let _permit = context.permit_write()?;
     let install = take(context, from, &head.meta, None, &mut duplex).await?;
-    let install = check_continuity(context, from, &head, install).await?;
+    // One unanswered inquiry during the transfer discards the sender's testimony, and the checks depend on that.
+    context.peer_client.meet(from, context.group, &context.history).await;
+    let (testifies, fork) = {
+        let standing = context.history.standing();
+        (standing.peers.get(&from).map(Option::is_some), standing.fork_from(from))
+    };
+    let install = match testifies {
+        Some(true) => check_continuity(context, from, &head, install).await?,
+        // An earlier release cannot serve a replacement.
+        Some(false) => install,
+        None => return Err(io::Error::other("the history of the sender is not confirmed").into()),
+    };
     // A snapshot ends a shorter log without truncating it.
-    let fork = context.history.standing().fork_from(from);
     set_aside_tail(context, fork).await?;
     let snapshot = Snapshot { meta: head.meta, snapshot: SnapshotData::Received(Box::new(install)) };
     let installed = replica.raft().install_full_snapshot(head.vote, snapshot).await;
@@ -49,8 +59,7 @@ async fn check_continuity(
     head: &SnapshotHeader,
     install: Install,
 ) -> io::Result<Install> {
-    // An earlier release cannot serve a replacement.
-    if context.history.standing().testimony(from).is_none() || faults::planted(Fault::SnapshotUnchecked) {
+    if faults::planted(Fault::SnapshotUnchecked) {
         return Ok(install);
     }
     let (install, has_lost) = has_lost_operation(install).await?;
