@@ -272,7 +272,9 @@ async fn a_witness_joins_a_pair_keeps_its_role_and_is_promoted() {
     until(async || witness.promote().await).await;
     witness.create_token(HOUR).await.expect("the directory still takes entries");
     stop(witness).await;
-    // The tasks of the stopped node may still hold the lock.
+    // Opening waits until the stopped node's tasks have closed its database, which would delete files of the next one.
+    let path = data.path().to_path_buf();
+    tokio::task::spawn_blocking(move || open_store(&path).close()).await.unwrap().unwrap();
     until(async || cluster::scrub::Rebuild::prepare(data.path())?.set_aside(0).map(drop)).await;
 
     let full = launch(data.path(), "w", None).await.unwrap();
