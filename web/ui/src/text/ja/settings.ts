@@ -39,7 +39,8 @@ export const settings = {
   "deleted.week": "過去7日間",
   "deleted.all": "全期間",
   "deleted.none": "復元できるメールはありません。",
-  "deleted.noFolder": "フォルダーを作成できず、受信トレイが共有されているため、一部のメールは復元されませんでした。",
+  "deleted.noFolder":
+    "フォルダーを作成できず、受信トレイが共有されているため、一部のメールは復元されませんでした。",
   "deleted.recoverOne": "{subject}を復元",
   "deleted.recoverAll": "すべて復元",
   "deleted.more": "さらに表示",

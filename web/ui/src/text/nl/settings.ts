@@ -39,7 +39,8 @@ export const settings = {
   "deleted.week": "Afgelopen 7 dagen",
   "deleted.all": "Ongeacht wanneer",
   "deleted.none": "Er is niets te herstellen.",
-  "deleted.noFolder": "Sommige e-mail blijft verwijderd: de map kan niet worden gemaakt en de inbox is gedeeld.",
+  "deleted.noFolder":
+    "Sommige e-mail blijft verwijderd: de map kan niet worden gemaakt en de inbox is gedeeld.",
   "deleted.recoverOne": "{subject} herstellen",
   "deleted.recoverAll": "Alles herstellen",
   "deleted.more": "Meer tonen",
