@@ -8,6 +8,7 @@ pub mod bodies;
 pub mod disk;
 mod executor;
 mod free_space;
+mod groups;
 mod histogram;
 mod io_watch;
 pub mod key;

@@ -18,7 +18,7 @@ use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use storage::{Bodies, GroupLog, GroupState, SpaceWatch, Store};
-use tokio::sync::{Mutex, Notify};
+use tokio::sync::{Mutex, Notify, OwnedSemaphorePermit};
 
 /// How a replica was created; decides what an empty log means.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -168,5 +168,10 @@ impl ReplicaContext {
     /// An error of this replica's start.
     pub fn failed(&self, error: impl std::fmt::Display) -> StartError {
         StartError::Group { group: self.group, reason: error.to_string() }
+    }
+
+    /// Permits a write to the log. The caller keeps the result until consensus has responded.
+    pub(in crate::raft) fn permit_write(&self) -> io::Result<Option<OwnedSemaphorePermit>> {
+        (self.is_witness && !self.group.is_directory()).then(|| self.peer_client.intake.enter()).transpose()
     }
 }

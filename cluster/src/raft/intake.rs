@@ -1,8 +1,6 @@
 //! Lets a witness stop taking entries of shards before its promotion. What it acknowledged after its last check would
 //! be left on one full node. The directory goes on: its entries name no body.
 
-use crate::raft::context::ReplicaContext;
-use crate::raft::replica::Replica;
 use std::io;
 use std::sync::Arc;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
@@ -36,23 +34,9 @@ impl Intake {
         self.0.is_closed() || self.0.available_permits() == 0
     }
 
-    fn enter(&self) -> io::Result<OwnedSemaphorePermit> {
+    /// Permits one write, unless writes are refused.
+    pub fn enter(&self) -> io::Result<OwnedSemaphorePermit> {
         self.0.clone().try_acquire_owned().map_err(|_| io::Error::other("this witness is being promoted"))
-    }
-}
-
-impl ReplicaContext {
-    /// Permits a write to the log. The caller keeps the result until consensus has responded.
-    pub(in crate::raft) fn permit_write(&self) -> io::Result<Option<OwnedSemaphorePermit>> {
-        (self.is_witness && !self.group.is_directory()).then(|| self.peer_client.intake.enter()).transpose()
-    }
-}
-
-impl Replica {
-    /// The last index of the log, once consensus has handled all that was sent to it; `None` if it has stopped.
-    pub async fn settled_log_end(&self) -> Option<u64> {
-        self.raft().with_raft_state(|_| ()).await.ok()?;
-        self.last_log_id().map(|last| last.index).max(self.last_log())
     }
 }
 

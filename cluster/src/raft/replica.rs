@@ -262,6 +262,12 @@ impl Replica {
         let voters = membership.get_joint_config().iter().map(|voters| voters.iter().filter_map(place).collect());
         self.inner.context.history.standing().electorate = Electorate { voters: voters.collect() };
     }
+
+    /// The last index of the log, once consensus has handled all that was sent to it; `None` if it has stopped.
+    pub async fn settled_log_end(&self) -> Option<u64> {
+        self.raft().with_raft_state(|_| ()).await.ok()?;
+        self.last_log_id().map(|last| last.index).max(self.last_log())
+    }
 }
 
 impl Ticked for Inner {

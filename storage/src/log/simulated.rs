@@ -1,8 +1,9 @@
 //! Log writers without a thread: for tests, and for a simulation, where a sync takes simulated time.
 
+use super::record;
 use super::request::Request;
 use super::writer::{Batches, Queue};
-use crate::rows::Sync;
+use crate::rows::{Column, SimRows, Sync};
 use faults::Fault;
 use parking_lot::Mutex;
 use std::sync::Arc;
@@ -114,5 +115,12 @@ impl Queue for Simulated {
         self.state.lock().is_blocking = true;
         ask();
         self.state.lock().is_blocking = false;
+    }
+}
+
+impl SimRows {
+    /// The synced log records of all groups, as they were appended.
+    pub fn durable_records(&self) -> Vec<Vec<u8>> {
+        self.read_durable(Column::RaftLog, |value| Some(record::decode(value).ok()?.bytes.to_vec()))
     }
 }

@@ -37,11 +37,10 @@ impl SimRows {
         SimRows { power: self.power.clone(), state: Arc::new(Mutex::new(state)) }
     }
 
-    /// The synced log records of all groups, as they were appended.
-    pub fn durable_records(&self) -> Vec<Vec<u8>> {
+    /// What `read` makes of each synced value of a column.
+    pub(crate) fn read_durable<T>(&self, column: Column, read: impl Fn(&[u8]) -> Option<T>) -> Vec<T> {
         let state = self.state.lock();
-        let values = state.durable.iter().filter(|((column, _), _)| *column == Column::RaftLog);
-        values.filter_map(|(_, value)| Some(crate::log::record::decode(value).ok()?.bytes.to_vec())).collect()
+        state.durable.iter().filter(|((at, _), _)| *at == column).filter_map(|(_, value)| read(value)).collect()
     }
 
     /// The power is back: what was synced is there, with a prefix of what was not.

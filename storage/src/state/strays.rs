@@ -2,10 +2,10 @@
 
 use super::{Core, held};
 use crate::bodies::Removal;
+use crate::groups::stored_groups;
 use crate::key;
 use crate::limits::{STRAY_FILES_PER_SWEEP, STRAY_SWEEP_ROUNDS};
 use crate::rows::Column;
-use crate::store::stored_groups;
 use model::GroupId;
 use std::io;
 

@@ -22,11 +22,11 @@ use crate::bodies::Bodies;
 use crate::disk::{Disk, RealDisk, WatchedDisk};
 use crate::executor::Executor;
 use crate::free_space::{SpaceStatus, SpaceWatch};
+use crate::groups::stored_groups;
 use crate::io_watch::IoWatch;
-use crate::key;
 use crate::limits;
 use crate::log::{Batches, GroupLog, Inline, LogWriter, Metrics, MetricsView, Simulated, SyncClock};
-use crate::rows::{Column, RocksRows, Rows, RowsFigures, WalKind};
+use crate::rows::{RocksRows, Rows, RowsFigures, WalKind};
 use crate::state::{Background, Core, GroupState};
 use bytes::Bytes;
 use directory::Lock;
@@ -36,7 +36,6 @@ use probe::{Prober, WatchedClock};
 use rewrite::Rewrite;
 use std::collections::{BTreeMap, HashSet};
 use std::io;
-use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::thread::JoinHandle;
@@ -76,26 +75,6 @@ struct Inner {
     rewrite: Option<Arc<Rewrite>>,
     data: PathBuf,
     _lock: Option<Lock>,
-}
-
-/// The groups that have rows, ascending.
-pub(crate) fn stored_groups(rows: &dyn Rows) -> io::Result<Vec<GroupId>> {
-    let mut found = Vec::new();
-    for column in [Column::RaftMeta, Column::RaftLog] {
-        let mut next = Some(GroupId(0));
-        while let Some(group) = next {
-            let mut seen = None;
-            rows.scan(column, &group.0.to_be_bytes()..&[0xff; 13], &mut |key, _| {
-                seen = key::group_of(key);
-                ControlFlow::Break(())
-            })?;
-            found.extend(seen);
-            next = seen.and_then(|seen| seen.0.checked_add(1)).map(GroupId);
-        }
-    }
-    found.sort();
-    found.dedup();
-    Ok(found)
 }
 
 impl Store {

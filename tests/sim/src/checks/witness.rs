@@ -4,7 +4,6 @@
 use super::liveness;
 use super::outside::leader;
 use crate::book::Mail;
-use crate::client::hash_of;
 use crate::network::Machine;
 use crate::world::{World, groups};
 use model::BodyHash;
@@ -96,7 +95,7 @@ impl Synced {
 
     fn has_file(&self, hash: &BodyHash) -> bool {
         let paths = [place(hash), format!("staging/{}", hash.to_hex())];
-        paths.iter().any(|path| self.disk.durable(path).is_some_and(|bytes| hash_of(&bytes) == *hash))
+        paths.iter().any(|path| self.disk.durable(path).is_some_and(|bytes| blake3::hash(&bytes) == hash.0))
     }
 
     fn has_inline(&self, hash: &BodyHash) -> bool {
