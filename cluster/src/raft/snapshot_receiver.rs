@@ -169,7 +169,7 @@ async fn request(
 async fn fetch_elsewhere(context: &ReplicaContext, from: NodeId, hashes: Vec<BodyHash>) -> Result<(), FetchError> {
     let transport = context.peer_client.transport()?;
     let mut peers = connected_first(&transport);
-    // A witness and one full replica are the quorum while the other is away, perhaps for good. Repair fetches the rest
+    // A witness and one full replica are the quorum while the other is away or lost. Repair fetches the rest
     // from that one, which is not erased before.
     if context.is_witness || (transport.is_witness(from) && context.state.applied().is_some()) {
         let statuses = transport.peers();
