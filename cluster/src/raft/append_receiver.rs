@@ -58,6 +58,7 @@ pub async fn run(
         receiver,
         holds,
         released_before: context.state.released(),
+        term: None,
     };
     let requests = futures::stream::unfold(arriving, |mut arriving| async move {
         match arriving.next().await {
@@ -90,6 +91,8 @@ struct Arriving {
     holds: mpsc::UnboundedSender<(Option<BodyHold>, Option<OwnedSemaphorePermit>)>,
     /// The released index when the stream began, or when it last lowered that.
     released_before: Option<u64>,
+    /// The term of the last request.
+    term: Option<u64>,
 }
 
 /// What a witness does about a request with an entry that has a body and is not known to be committed.
@@ -110,6 +113,10 @@ impl Arriving {
             return Ok(None);
         }
         let request = AppendRequest::decode(&frame).map_err(io::Error::from)?;
+        let term = request.vote.leader_id.term;
+        if self.term.replace(term) != Some(term) && self.replica.context().is_witness {
+            self.peer_client.seen_terms.record(self.replica.context().group, term).await;
+        }
         let hold = loop {
             let state = &self.replica.context().state;
             let mut released = state.released().filter(|_| self.replica.context().is_witness);

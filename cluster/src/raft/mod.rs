@@ -9,7 +9,7 @@
 //! both                message
 //! timing              heartbeat_ticker, timing, timers, pace, pulse, rest_call
 //! old data            history, consult, fence, replace, relation
-//! witness             confirmation, release_trigger
+//! witness             confirmation, release_trigger, seen_terms
 //! ```
 
 mod append_receiver;
@@ -48,6 +48,7 @@ mod replica;
 mod rest_call;
 mod rpc;
 mod runtime;
+mod seen_terms;
 mod service;
 mod snapshot;
 mod snapshot_receiver;

@@ -11,6 +11,7 @@ use crate::raft::message::{Heartbeat, HeartbeatResponses};
 use crate::raft::pulse::Pulses;
 use crate::raft::release_trigger::ReleaseTrigger;
 use crate::raft::rest_call::{LastInquiries, RestCall};
+use crate::raft::seen_terms::SeenTerms;
 use crate::raft::types::TypeConfig;
 use crate::runtime::{Instant, spawn, timeout};
 use crate::transport::{CallError, Service, Transport};
@@ -43,6 +44,8 @@ pub struct PeerClient {
     pub active_fetches: ActiveFetches,
     /// On a witness: asks the full nodes for confirmations.
     pub release_trigger: ReleaseTrigger,
+    /// Used on a witness only.
+    pub seen_terms: SeenTerms,
     /// On a witness: paused for its promotion.
     pub intake: Intake,
     /// Rate limit for snapshots and requested bodies.
@@ -68,6 +71,7 @@ impl Default for PeerClient {
             pushes: Pushes::default(),
             active_fetches: ActiveFetches::default(),
             release_trigger: ReleaseTrigger::default(),
+            seen_terms: SeenTerms::default(),
             intake: Intake::default(),
             catch_up: RateLimit::default(),
             sending: Semaphore::new(SNAPSHOTS_SENT_MAX),

@@ -16,7 +16,7 @@ use confirm::{Request, Response, ask};
 use confirmers::Confirmers;
 use faults::Fault;
 use futures::future::join_all;
-use model::{BodyHash, NodeId};
+use model::{BodyHash, GroupId, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use storage::Release;
@@ -55,14 +55,20 @@ async fn round(context: &NodeContext, rows: &DirectoryRows, is_requested: bool) 
             requests.entry(*node).or_default().insert(replica.group, applied(replica));
         }
     }
-    let terms = Vec::from_iter(due.iter().map(|(replica, _)| replica.term()));
+    let seen_terms = &context.peer_client.seen_terms;
+    let term =
+        |replica: &ReplicaContext, seen: &BTreeMap<GroupId, u64>| replica.term().max(seen.get(&replica.group).copied());
+    let seen = seen_terms.freeze().await;
+    let terms = Vec::from_iter(due.iter().map(|(replica, _)| term(replica, &seen)));
+    drop(seen);
     let asked = requests.iter().map(|(node, request)| async move { (*node, ask(context, *node, request).await) });
     let responses: BTreeMap<NodeId, Response> = join_all(asked).await.into_iter().collect();
     // An election may mean that the full nodes were rolled back after they had responded.
+    let seen = seen_terms.freeze().await;
     let releases: Vec<Release> = due
         .iter()
         .zip(terms)
-        .filter(|((replica, _), before)| replica.term() == *before)
+        .filter(|((replica, _), before)| term(replica, &seen) == *before)
         .filter_map(|((replica, by), _)| next_release(replica, by, &responses))
         .collect();
     if !releases.is_empty()
