@@ -1,10 +1,10 @@
 #!/bin/sh
 # shellcheck disable=SC2086  # A fault's options are meant to be split into words.
 # Shows that the simulation's checks can speak: builds it with faults that can be planted, then lets each one run over seeds
-# until a check speaks, at most SEEDS of them (1000), and nothing planted over CONTROL of them (200). Prints a
-# table; fails when a fault is not caught, or when something is found without one. The seed that last caught a fault is
-# tried first: UPDATE_SEEDS=1 writes those to tests/planted-seeds.txt. Options behind a seed there make a fault's rare
-# circumstances common.
+# until a check speaks, at most SEEDS of them (1000), and nothing planted over CONTROL of them (200), and a fifth as
+# many with DAV clients. Prints a table; fails when a fault is not caught, or when something is found without one. The
+# seed that last caught a fault is tried first: UPDATE_SEEDS=1 writes those to tests/planted-seeds.txt. Options behind a
+# seed there make a fault's rare circumstances common.
 set -u
 cd "$(dirname "$0")/.." || exit 2
 # With another profile for `faults`, cargo keeps it beside the ordinary build. Naming `node` selects the features of
@@ -26,7 +26,7 @@ violations() {
     done
 }
 
-"$sim" --seeds "0..$control" >&2 &
+{ "$sim" --seeds "0..$control" && "$sim" --seeds "0..$(((control + 4) / 5))" --dav 100 --witness 25; } >&2 &
 unplanted=$!
 
 echo '| fault | seed that caught it | what spoke |'

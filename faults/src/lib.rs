@@ -145,10 +145,12 @@ pub enum Fault {
     AnyPulseVouches = 64,
     /// A witness releases a body once one full replica has confirmed it (I1).
     WitnessReleasesEarly = 65,
+    /// A resource is replaced or removed although it has changed since the proposer read it (I3).
+    DavIgnoresCondition = 66,
 }
 
 /// All of them.
-pub const ALL: [Fault; 65] = [
+pub const ALL: [Fault; 66] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -214,6 +216,7 @@ pub const ALL: [Fault; 65] = [
     Fault::ZoneHoldsMajority,
     Fault::AnyPulseVouches,
     Fault::WitnessReleasesEarly,
+    Fault::DavIgnoresCondition,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -304,6 +307,7 @@ impl Fault {
             Fault::ZoneHoldsMajority => "zone-holds-majority",
             Fault::AnyPulseVouches => "any-pulse-vouches",
             Fault::WitnessReleasesEarly => "witness-releases-early",
+            Fault::DavIgnoresCondition => "dav-ignores-condition",
         }
     }
 

@@ -6,6 +6,7 @@ pub mod alerts;
 pub mod backup;
 pub mod callout;
 pub mod console;
+pub mod dav;
 pub mod expiry;
 pub mod health;
 pub mod inbound;

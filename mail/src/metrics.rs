@@ -181,6 +181,12 @@ pub struct Metrics {
     pub pushes_deferred: Counter,
     /// Push subscriptions that a push service did not know any more.
     pub pushes_gone: Counter,
+    /// CalDAV and CardDAV requests, by method and class of status.
+    pub dav_requests: Labelled<(&'static str, &'static str)>,
+    /// From the header of such a request to that of its response.
+    pub dav_duration: Histogram,
+    /// Scheduling mail for each account, by what it did to the calendar.
+    pub scheduling_messages: Labelled<&'static str>,
     /// What waits in the queues of the shards led here.
     pub queue: QueueGauges,
     /// Sessions that have ended.

@@ -26,6 +26,8 @@ pub enum Step {
     Report,
     /// Adding Delivered-To to a recipient's copy.
     DeliveredTo,
+    /// Applying an invitation, a cancellation or a reply to a calendar.
+    Scheduling,
 }
 
 /// Per process, like the panics that it counts.
@@ -33,8 +35,16 @@ static FAILURES: LazyLock<[Counter; Step::ALL.len()]> = LazyLock::new(Default::d
 
 impl Step {
     /// All, in the order of their numbers.
-    pub const ALL: [Step; 7] =
-        [Step::Script, Step::Preview, Step::Threading, Step::Index, Step::Score, Step::Report, Step::DeliveredTo];
+    pub const ALL: [Step; 8] = [
+        Step::Script,
+        Step::Preview,
+        Step::Threading,
+        Step::Index,
+        Step::Score,
+        Step::Report,
+        Step::DeliveredTo,
+        Step::Scheduling,
+    ];
 
     /// Its name in logs and on `/metrics`.
     pub fn name(self) -> &'static str {
@@ -46,6 +56,7 @@ impl Step {
             Step::Score => "score",
             Step::Report => "report",
             Step::DeliveredTo => "delivered-to",
+            Step::Scheduling => "scheduling",
         }
     }
 

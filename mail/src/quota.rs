@@ -3,7 +3,7 @@
 
 use cluster::{Cluster, DirectoryState, ReadView};
 use model::directory::quota::{Scope, Usage};
-use model::mailbox::row;
+use model::mailbox::{dav, row};
 use model::{AccountId, GroupId, Read, ReadError};
 use parking_lot::Mutex;
 use std::sync::Arc;
@@ -39,10 +39,11 @@ impl Unlimited {
     }
 }
 
-/// What an account stores, by the rows of its shard.
+/// What an account stores, by the rows of its shard. Events and cards count as bytes, but not as messages.
 ///
 /// # Errors
 /// When they cannot be read.
 pub fn usage_of(from: &dyn Read, account: AccountId) -> Result<Usage, ReadError> {
-    Ok(row::account(from, account)?.map(|row| row.usage()).unwrap_or_default())
+    let mail = row::account(from, account)?.map(|row| row.usage()).unwrap_or_default();
+    Ok(Usage { bytes: mail.bytes.saturating_add(dav::used_bytes(from, account)?), ..mail })
 }

@@ -6,6 +6,8 @@ use crate::mailbox::Mailboxes;
 /// Serves them until the result is dropped.
 pub fn kinds(mailboxes: &Mailboxes) -> Kinds {
     let mut kinds = Kinds::new(mailboxes.delegator());
+    crate::dav::add_kinds(&mut kinds);
+    crate::dav_service::add_kinds(&mut kinds, mailboxes);
     crate::imap::add_kinds(&mut kinds, mailboxes);
     crate::mailbox::add_kinds(&mut kinds, &mailboxes.proposer.cluster);
     crate::pop3::add_kinds(&mut kinds, mailboxes);

@@ -12,7 +12,7 @@ use crate::{FORMAT, Read, ReadError, Txn, UnixMillis, held_body, key};
 use bytes::Bytes;
 
 /// The tables of a shard whose rows have a name on disk, directories first.
-pub const PROJECTED_TABLES: [u8; 6] = *b"AFMQuy";
+pub const PROJECTED_TABLES: [u8; 7] = *b"AFMQuy=";
 
 /// The keys of the directory's rows that backups omit.
 pub fn omitted_rows() -> Vec<Vec<u8>> {
@@ -37,7 +37,7 @@ pub fn touch_of(key: &[u8]) -> Option<Touch> {
         b'A' => Some(Touch::Account(account?)),
         b'F' => Some(Touch::Folder(account?, folder?)),
         b'M' => Some(Touch::Message(account?, folder?, key::trailing_uid(key)?)),
-        b'Q' | b'u' | b'y' => Some(Touch::Queue(OperationId(*key.last_chunk()?))),
+        b'Q' | b'u' | b'y' | b'=' => Some(Touch::Queue(OperationId(*key.last_chunk()?))),
         _ => None,
     }
 }

@@ -132,6 +132,9 @@ impl Command {
             Command::Queue(QueueCommand::EnqueueSmall(messages) | QueueCommand::EnqueueFrom { messages, .. }) => {
                 messages.iter().map(|new| &new.body).collect()
             }
+            Command::Mailbox(MailboxCommand::Dav { transaction, .. })
+            | Command::MailboxBy(_, MailboxCommand::Dav { transaction, .. })
+            | Command::Threaded(_, _, MailboxCommand::Dav { transaction, .. }) => transaction.all_bodies(),
             command => command.bodies(),
         }
     }

@@ -116,6 +116,8 @@ pub enum Feature {
     ImportLeases,
     /// Nodes that vote, and store only the bodies that a full node may still lack.
     Witness,
+    /// Calendars, and the resources of CalDAV and CardDAV. Single cards are retained.
+    Dav,
 }
 
 impl Feature {
@@ -149,6 +151,7 @@ impl Feature {
             Indexers => 19,
             ImportLeases => 19,
             Witness => 19,
+            Dav => 19,
             SickNodes | AuditSubjects | OnBehalf | AnySender => 19,
         }
     }

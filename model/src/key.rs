@@ -38,6 +38,8 @@
 //! | `j` | retained id | whose |
 //! | `b` | | log index of the latest urgent erasure |
 //! | `v` | | the shard's latest recovery |
+//! | `~` | account, section, … | index of [`crate::mailbox::dav`] resources (rows `~` and `=`: format 19) |
+//! | `=` | id of a hold | account, type and id of the resource whose file it holds |
 //! | `#` | inverted id | [`crate::audit`] record, in any group (rows `#` to `&`: format 15) |
 //! | `$` | idempotency key | key of its audit record |
 //! | `&` | account, inverted id | key of an audit record that opened the account's mail |
@@ -294,6 +296,21 @@ pub fn retained_owner(id: MessageId) -> Vec<u8> {
 /// `j`: the prefix of all retained items, the oldest first.
 pub fn retained_owners() -> Vec<u8> {
     Key::table(b'j').done()
+}
+
+/// `~`: the start of a key in a section of an account's index of resources.
+pub fn resource_index(account: AccountId, section: u8) -> Key {
+    Key::table(b'~').number(account.0).bytes(&[section])
+}
+
+/// `=`: the resource that holds its file under this id.
+pub fn resource_file(hold: MessageId) -> Vec<u8> {
+    Key::table(b'=').bytes(&hold.0).done()
+}
+
+/// `=`: the prefix of all files of resources.
+pub fn resource_files() -> Vec<u8> {
+    Key::table(b'=').done()
 }
 
 /// `b`: the log index of the latest urgent erasure.

@@ -77,6 +77,21 @@ kinds! {
     RETENTION_START = 61, State, Silent;
     /// The folder in which imports first saw each message, in chunks. It follows the mail, so it is content.
     FIRST_FOLDERS = 62, Content("records of imports", ImportLeases), Silent;
+    CALENDAR = 70, Content("calendars", Dav), Silent;
+    /// Any resource of a calendar. This and the next two are [`Kind::is_resource`].
+    EVENT = 71, Content("events", Dav), Silent;
+    /// A card as CardDAV serves it, by the id of its `CONTACT_CARD`.
+    VCARD = 72, Content("vCards", Dav), Silent;
+    /// Messages in the scheduling inbox (RFC 6638).
+    ITIP = 73, State, Silent;
+    /// The access control list and secret link of one calendar or address book.
+    DAV_SHARING = 74, State, Silent;
+    /// A guest's own properties of one of this account's collections.
+    DAV_GUEST = 75, State, Silent;
+    /// Other accounts that share collections with this one.
+    DAV_SHARED_BY = 76, State, Silent;
+    /// Dead properties of the homes and the principal, and how far vCards mirror the cards.
+    DAV_STATE = 77, State, Silent;
     /// The first of 256 types for what users have read in mailboxes of others ([`crate::mailbox::seen`]).
     FIRST_SEEN = 256, State, Silent;
 }
@@ -89,6 +104,11 @@ impl Kind {
 
     pub fn number(self) -> u16 {
         self.0
+    }
+
+    /// Whether its objects are resources, which only [`crate::mailbox::dav`] reads and writes.
+    pub fn is_resource(self) -> bool {
+        matches!(self, Kind::EVENT | Kind::VCARD | Kind::ITIP)
     }
 
     /// The kinds that undelete and account restore bring back, with their plurals.
@@ -116,6 +136,8 @@ impl Kind {
     pub(crate) fn feature(self) -> Feature {
         match TABLE.iter().find(|(kind, ..)| *kind == self) {
             Some((_, Lifetime::Content(_, feature), _)) => *feature,
+            // Earlier releases would apply these differently.
+            Some((Kind::ITIP | Kind::DAV_SHARING, ..)) => Feature::Dav,
             Some((_, Lifetime::State, _)) | None => Feature::AccountIndex,
         }
     }

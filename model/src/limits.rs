@@ -92,6 +92,24 @@ pub const SEEN_RANGES_MAX: usize = 10_000;
 /// Changes of one type that are remembered, one per object: more than objects, so that all of them can be destroyed and
 /// reported.
 pub const CHANGES_PER_KIND_MAX: u64 = 50_000;
+/// Events, vCards or scheduling messages of an account, each: ten events a working day for a century.
+pub const RESOURCES_PER_KIND_MAX: u64 = 250_000;
+/// Their bytes, whatever the quota: 20,000 cards with a picture of 200 KB fit.
+pub const RESOURCE_BYTES_PER_KIND_MAX: u64 = 4 * 1024 * 1024 * 1024;
+/// Resources that one entry changes: a few milliseconds.
+pub const RESOURCES_PER_ENTRY_MAX: usize = 250;
+/// A resource's name in bytes. Clients use the UID, which can have several hundred.
+pub const RESOURCE_NAME_BYTES_MAX: usize = 1_024;
+/// What a resource's row has beside its body, in bytes: the alarms of its guests and the replies of its attendees.
+pub const RESOURCE_DETAILS_BYTES_MAX: usize = 64 * 1024;
+/// Objects that one transaction changes: a card for each of its resources, and as many others.
+pub const TRANSACTION_OBJECTS_MAX: usize = 2 * RESOURCES_PER_ENTRY_MAX;
+/// Conditions of one transaction: a few for each resource, and a row or two to check each.
+pub const TRANSACTION_CONDITIONS_MAX: usize = 8 * RESOURCES_PER_ENTRY_MAX;
+/// Removed names of one kind of resources that are remembered. A client that has missed an older one syncs anew.
+pub const REMOVALS_PER_KIND_MAX: u64 = 50_000;
+/// Characters of a collection's display name that each retained member keeps.
+pub const RESTORED_NAME_CHARACTERS_MAX: usize = 255;
 /// How long an upload stays: a long letter is written meanwhile (RFC 8620 section 6.1 asks for an hour at least).
 pub const UPLOAD_LIFETIME_MS: u64 = 24 * 3600 * 1000;
 /// Uploads of an account before the oldest are evicted: many batches of a migration that wait for their import.

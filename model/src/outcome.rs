@@ -27,7 +27,7 @@ pub enum Touch {
     Message(AccountId, FolderId, Uid),
     /// As `Message`, but only its flags changed: the rename may be done behind the acknowledgement.
     Flags(AccountId, FolderId, Uid),
-    /// The hold of a queue message, an upload or a retained message on its body: [`crate::held_body::body_of`].
+    /// The hold of a queue message, upload, resource or retained item on its body: [`crate::held_body::body_of`].
     Queue(MessageId),
 }
 

@@ -190,7 +190,7 @@ fn so_has_the_salvage_of_format_19() {
     let mut directory = Group::new(GroupId::DIRECTORY);
     directory.rows.put(&model::directory::row::key::counter("format"), &19_u64.to_be_bytes());
     states += &every_state(&mut directory, [Command::Directory(DirectoryCommand::SkipAccountIds), Command::Noop]);
-    assert_eq!(format!("{:016x}", hash(states.bytes())), "c602e67a7e1595cc");
+    assert_eq!(format!("{:016x}", hash(states.bytes())), "1990b382fcb83d4b");
 }
 
 /// Every change of accesses, for the first account of a directory.

@@ -8,6 +8,7 @@ mod common;
 mod copy_part;
 mod corpus;
 mod costs;
+mod dav;
 mod directory;
 mod emails;
 mod filing;

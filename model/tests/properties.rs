@@ -6,7 +6,7 @@ use crate::frozen;
 use model::Flags;
 use model::mailbox::row::{self, MessageState};
 use model::mailbox::salvage::Salvaged;
-use model::mailbox::{MailboxCommand, view};
+use model::mailbox::{MailboxCommand, dav, view};
 use model::{FORMAT, FolderId, OperationId, Reply, codec, key};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
@@ -58,9 +58,9 @@ fn check_held_bodies(shard: &Group) {
     assert_eq!(ids(shard, b'Y'), ids(shard, b'y'));
     assert_eq!(ids(shard, b'u'), ids(shard, b'j'));
     for (id, item) in shard.retained(ANN) {
-        assert_eq!(model::held_body::body_of(&shard.rows, id).unwrap(), item.message().map(|row| (row.hash, row.size)));
+        assert_eq!(model::held_body::body_of(&shard.rows, id).unwrap(), item.file());
     }
-    for id in ids(shard, b'Q').into_iter().chain(ids(shard, b'Y')) {
+    for id in [b'Q', b'Y', b'='].into_iter().flat_map(|table| ids(shard, table)) {
         assert!(model::held_body::body_of(&shard.rows, id).unwrap().is_some());
     }
 }
@@ -70,6 +70,13 @@ fn with_retained_ids(shard: &Group, command: MailboxCommand) -> MailboxCommand {
         MailboxCommand::Undelete { .. } => shard.undelete_into(ANN),
         MailboxCommand::PurgeRetained { account, .. } => {
             MailboxCommand::PurgeRetained { account, ids: ids(shard, b'u').into_iter().step_by(2).collect() }
+        }
+        MailboxCommand::Dav { account, mut transaction } => {
+            for change in &mut transaction.resources {
+                let stored = dav::resource(&shard.rows, account, change.kind, &change.id).unwrap();
+                change.unchanged_since = stored.map(|stored| stored.changed);
+            }
+            MailboxCommand::Dav { account, transaction }
         }
         other => other,
     }

@@ -5,6 +5,8 @@
 pub use protocols_auth::{authentication, dkim, mta_sts, reports, tlsa};
 pub use protocols_base::store::{Indexed, Limit, StoreError};
 pub use protocols_base::{address, mbox, mime, passkey, sasl, script_name, x509};
+pub use protocols_dav::dav;
+pub use protocols_ical::ical;
 pub use protocols_imap::{imap, managesieve, pop3};
 pub use protocols_jmap::{invitation, jmap, unpack, vcard};
 pub use protocols_sieve::sieve;
@@ -14,6 +16,8 @@ pub use protocols_smtp::{milter, smtp};
 pub mod limits {
     pub use protocols_auth::limits::*;
     pub use protocols_base::limits::*;
+    pub use protocols_dav::limits::*;
+    pub use protocols_ical::limits::*;
     pub use protocols_imap::limits::*;
     pub use protocols_jmap::limits::*;
     pub use protocols_sieve::limits::*;

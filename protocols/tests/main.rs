@@ -1,6 +1,8 @@
 //! The protocol machines tested from outside: transcripts, properties, odd input and the fuzz corpus.
 #![forbid(unsafe_code)]
 
+mod calendar_corpus;
+mod calendar_input;
 mod imap;
 mod imap_codec;
 mod imap_input;

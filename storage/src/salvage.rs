@@ -1,7 +1,7 @@
 //! What a replaced replica alone had, kept in files until it is back in the cluster (I19). Everything here blocks.
 //!
 //! Each replacement has a directory with one numbered record for each [`Lost`] item. A message is beside its record as
-//! `NUMBER.eml`: a copy, since a link would count as a reference to the body.
+//! `NUMBER.eml`: a copy, since a link would count as a reference to the body. Events and contacts count as messages.
 
 use crate::bodies::{SET_ASIDE, copy_file, is_unusable};
 use crate::disk::{Disk, DiskFile, Errno, ensure_directory, ensure_tree_removed, ensure_unlinked, read_small};
@@ -111,12 +111,13 @@ impl<'a> Batch<'a> {
     fn add(&mut self, lost: &Lost, copy: impl FnOnce(&BodyHash, &dyn DiskFile) -> io::Result<()>) -> io::Result<()> {
         self.records += 1;
         let path = format!("{}{UNFINISHED}/{:010}", self.prefix, self.records);
-        if let Some(body) = lost.body() {
+        if lost.is_content() {
             self.messages += 1;
             let file = self.disk.create(&format!("{path}{MESSAGE}"))?;
-            match &body.inline {
-                Some(bytes) => file.write_at(0, bytes)?,
-                None => copy(&body.hash, &*file)?,
+            match lost.body().map(|body| (&body.inline, &body.hash)) {
+                Some((Some(bytes), _)) => file.write_at(0, bytes)?,
+                Some((None, hash)) => copy(hash, &*file)?,
+                None => file.write_at(0, lost.card().unwrap_or_default())?,
             }
         }
         self.disk.create(&path)?.write_at(0, &codec::encode(lost))
@@ -172,7 +173,7 @@ impl Store {
                 };
                 match record.read(other) {
                     Ok(Lost::Placement(_)) => {}
-                    Ok(lost) if lost.body().is_some() && !record.is_message => {}
+                    Ok(lost) if lost.is_content() && !record.is_message => {}
                     Ok(lost) => batch.add(&lost, copy)?,
                     Err(error) => tracing::error!(path = record.path, %error, "unreadable record is not salvaged"),
                 }

@@ -16,6 +16,8 @@ pub struct Sink {
 struct Shared {
     counts: Mutex<Counts>,
     changed: Condvar,
+    /// `None` unless they are kept.
+    messages: parking_lot::Mutex<Option<Vec<String>>>,
 }
 
 /// What it has seen.
@@ -70,6 +72,16 @@ impl Sink {
         self.shared.lock().clone()
     }
 
+    /// Keeps the messages of all later connections.
+    pub fn keep_messages(&self) {
+        *self.shared.messages.lock() = Some(Vec::new());
+    }
+
+    /// Those that it has kept, with their dots still doubled.
+    pub fn messages(&self) -> Vec<String> {
+        self.shared.messages.lock().clone().unwrap_or_default()
+    }
+
     /// From now on messages get no reply at their end.
     pub fn close(&self) {
         self.shared.change(|counts| counts.is_closed = true);
@@ -95,10 +107,17 @@ impl Shared {
         let (mut lines, mut output) = (BufReader::new(stream), stream);
         output.write_all(b"220 host ESMTP\r\n")?;
         let (mut is_content, mut line) = (false, Vec::new());
+        let (is_keeping, mut content) = (self.messages.lock().is_some(), String::new());
         while lines.read_until(b'\n', &mut line)? > 0 {
+            if is_keeping && is_content {
+                content.push_str(&String::from_utf8_lossy(&line));
+            }
             let reply = match line.trim_ascii_end() {
                 b"." if is_content => {
                     is_content = false;
+                    if let Some(messages) = self.messages.lock().as_mut() {
+                        messages.push(std::mem::take(&mut content));
+                    }
                     let open = self.changed.wait_while(self.lock(), |counts| counts.is_closed);
                     open.unwrap_or_else(PoisonError::into_inner).taken += 1;
                     "250 taken\r\n"

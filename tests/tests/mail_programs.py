@@ -71,20 +71,31 @@ def check_profile() -> None:
     ids = set()
     for address in ADDRESSES * 2:
         outer = plistlib.loads(profile(address))
-        (mail,) = outer["PayloadContent"]
+        mail, *dav = outer["PayloadContent"]
         assert (outer["PayloadType"], mail["PayloadType"]) == ("Configuration", "com.apple.mail.managed")
         assert (mail["EmailAccountType"], mail["EmailAddress"]) == ("EmailTypeIMAP", address)
         for direction, port in [("Incoming", IMAPS), ("Outgoing", SUBMISSIONS)]:
             found = [mail[f"{direction}MailServer{key}"] for key in ["HostName", "PortNumber", "UseSSL", "Username"]]
             assert found == [HOST, int(port), True, address], found
-        ids |= {uuid.UUID(payload["PayloadUUID"]) for payload in (outer, mail)}
-    assert len(ids) == 2 * len(ADDRESSES), "the same in each download, and different for each payload"
+        for protocol, payload in zip(["CalDAV", "CardDAV"], dav, strict=True):
+            assert payload["PayloadType"] == f"com.apple.{protocol.lower()}.account"
+            found = [payload[f"{protocol}{key}"] for key in ["HostName", "Port", "UseSSL", "Username"]]
+            assert found == [HOST, int(HTTPS), True, address], found
+        ids |= {uuid.UUID(payload["PayloadUUID"]) for payload in (outer, mail, *dav)}
+    assert len(ids) == 4 * len(ADDRESSES), "the same in each download, and different for each payload"
     assert len({re.sub(rb"[0-9A-F-]{36}|\w+@", b"", profile(address)) for address in (KNOWN, UNKNOWN)}) == 1
     for address in ["", "ann", "a\x01b@example.org"]:
         profile(address, status=400)
 
 
+def check_autoconfig() -> None:
+    document = ElementTree.fromstring(fetch("/mail/config-v1.1.xml"))
+    assert document.findtext(".//hostname") == HOST
+    for server in ["addressBook[@type='carddav']", "calendar[@type='caldav']"]:
+        assert document.findtext(f"{server}/serverURL") == f"https://{HOST}:{HTTPS}/dav/", server
+
+
 check_pox()
 check_json()
 check_profile()
-assert ElementTree.fromstring(fetch("/mail/config-v1.1.xml")).findtext(".//hostname") == HOST
+check_autoconfig()

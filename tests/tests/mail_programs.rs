@@ -12,6 +12,10 @@ fn assert_announces(node: &Node, host: &str) {
         ("_imaps._tcp", format!("0 1 {imaps} {host}.")),
         ("_submissions._tcp", format!("0 1 {submissions} {host}.")),
         ("_autodiscover._tcp", format!("0 1 {https} {host}.")),
+        ("_caldavs._tcp", format!("0 1 {https} {host}.")),
+        ("_caldavs._tcp", "TXT \"path=/dav/\"".to_owned()),
+        ("_carddavs._tcp", format!("0 1 {https} {host}.")),
+        ("_carddavs._tcp", "TXT \"path=/dav/\"".to_owned()),
         ("autoconfig", format!("{host}.")),
         ("autodiscover", format!("{host}.")),
     ];
@@ -35,6 +39,9 @@ fn records_and_documents_name_the_servers_and_reveal_no_account() {
     let node = Node::start_with(data.path(), &["--dns", &dns.address.to_string(), "--relay", "127.0.0.1:9"]).unwrap();
     node.add_account("ann@example.org", PASSWORD);
     assert_announces(&node, "mail.example.org");
+    let checked = String::from_utf8(node.cli(&["dns", "example.org", "--check"]).stdout).unwrap();
+    let of_dav = Vec::from_iter(checked.lines().filter(|line| line.contains("davs._tcp")));
+    assert!(of_dav.len() == 4 && of_dav.iter().all(|line| line.starts_with("optional")), "{checked}");
     assert!(node.cli(&["settings", "set", "public-hostname", "post.example.org"]).status.success());
     assert_announces(&node, "post.example.org");
 }

@@ -1,9 +1,12 @@
 //! What the handlers of the HTTPS port share: their state, and helpers for requests and responses.
 
+use axum::body::Body;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode, header};
 use axum::response::{IntoResponse, Response};
-use mail_api::mail::{Answer, MailService};
+use futures::StreamExt;
+use mail_api::mail::{Answer, Content, MailService};
+use std::io;
 use std::sync::Arc;
 
 /// Who answers.
@@ -17,6 +20,11 @@ pub fn respond(answer: Answer) -> Response {
     let challenge =
         (status == StatusCode::UNAUTHORIZED).then_some([(header::WWW_AUTHENTICATE, "Bearer realm=\"mail\"")]);
     (status, headers, challenge, answer.body).into_response()
+}
+
+/// The body of a request as it arrives.
+pub fn content(body: Body) -> Content {
+    body.into_data_stream().map(|piece| piece.map(Into::into).map_err(io::Error::other)).boxed()
 }
 
 /// The address under which the client reached this server; it goes back to this client only.

@@ -4,6 +4,7 @@
 
 mod api;
 mod auth;
+mod dav;
 mod handler;
 mod health;
 mod jmap;

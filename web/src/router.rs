@@ -5,12 +5,13 @@ use crate::auth::{account, login, openings, password_link, sign_on};
 use crate::limits::REQUEST_BYTES_MAX;
 use crate::server::request_drain::read_rest;
 use crate::site::{discovery, junk_link, page};
-use crate::{jmap, message};
+use crate::{dav, jmap, message};
 use axum::extract::DefaultBodyLimit;
 use axum::http::{HeaderValue, header};
 use axum::response::Response;
 use axum::routing::get;
 use axum::{Router, middleware};
+use mail_api::dav::DavService;
 use mail_api::mail::{Discovery, MailService, RemoteContent};
 use mail_api::password_link::PasswordLinks;
 use mail_api::sign_on::SignOnService;
@@ -21,6 +22,8 @@ use std::sync::Arc;
 pub struct MailServices {
     /// Logins and JMAP.
     pub mail: Arc<dyn MailService>,
+    /// CalDAV and CardDAV.
+    pub dav: Arc<dyn DavService>,
     /// Settings for mail programs, and the MTA-STS policy.
     pub discovery: Arc<dyn Discovery>,
     /// Remote images and unsubscribing.
@@ -35,10 +38,11 @@ pub struct MailServices {
 
 /// The routes of the port.
 pub fn router(services: MailServices) -> Router {
-    let MailServices { mail, discovery, remote, links, sign_on, api } = services;
+    let MailServices { mail, dav, discovery, remote, links, sign_on, api } = services;
     Router::new()
         .route("/healthz", get(|| async { "ok\n" }))
         .merge(jmap::routes(mail.clone()))
+        .merge(dav::routes(dav))
         .merge(login::routes())
         .merge(sign_on::routes(sign_on))
         .merge(account::routes())
@@ -103,7 +107,8 @@ pub mod tests {
     pub fn services(mail: Mail) -> MailServices {
         let fake = Arc::new(FakeNode::default());
         let api = ApiServices { admin: fake.clone(), gate: fake.clone() };
-        MailServices { mail, discovery: fake.clone(), remote: fake.clone(), links: fake.clone(), sign_on: fake, api }
+        let (dav, discovery) = (fake.clone(), fake.clone());
+        MailServices { mail, dav, discovery, remote: fake.clone(), links: fake.clone(), sign_on: fake, api }
     }
 
     async fn ask(

@@ -10,6 +10,7 @@ pub mod queue;
 pub mod registers;
 pub mod set;
 pub mod uids;
+pub mod updates;
 
 use std::collections::BTreeMap;
 

@@ -1,6 +1,7 @@
 //! Clients with time limits that say how each operation ended, and the mail server of the outside world. They know SMTP,
-//! IMAP, POP3, ManageSieve, JMAP and the CLI, nothing of the node.
+//! IMAP, POP3, ManageSieve, JMAP, CalDAV and the CLI, nothing of the node.
 
+pub mod calendar;
 pub mod jmap;
 pub mod mailbox;
 pub mod maildrop;

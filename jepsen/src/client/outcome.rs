@@ -59,6 +59,16 @@ pub fn of_data(code: u16, text: &str) -> Outcome<()> {
     }
 }
 
+/// What the status of a CalDAV request that changes something means.
+pub fn of_http(status: u16) -> Outcome<()> {
+    match status {
+        200..300 => Outcome::Ok(()),
+        412 => Outcome::Fail("nothing: HTTP 412".to_owned()),
+        400..500 => Outcome::Fail(format!("HTTP {status}")),
+        _ => Outcome::Unknown(format!("HTTP {status}")),
+    }
+}
+
 /// What a broken connection means after a command that changes something was sent.
 pub fn of_broken<T>(error: &io::Error) -> Outcome<T> {
     Outcome::Unknown(match error.kind() {
@@ -81,6 +91,8 @@ mod tests {
         assert_eq!(of_data(250, ""), Outcome::Ok(()));
         assert!(matches!(of_data(451, ""), Outcome::Unknown(_)));
         assert!(matches!(of_data(552, ""), Outcome::Fail(_)));
+        assert_eq!(of_http(204), Outcome::Ok(()));
+        assert!(matches!((of_http(412), of_http(503)), (Outcome::Fail(_), Outcome::Unknown(_))));
         assert!(matches!(of_broken::<()>(&io::ErrorKind::UnexpectedEof.into()), Outcome::Unknown(_)));
     }
 }

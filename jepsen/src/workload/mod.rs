@@ -4,6 +4,7 @@
 mod absurd;
 mod bank;
 mod copies;
+mod dav;
 mod directory;
 mod flags;
 mod jmap;
@@ -45,12 +46,26 @@ pub trait Workload: Send + Sync {
 }
 
 /// The names of all workloads.
-pub const NAMES: [&str; 12] =
-    ["set", "flags", "uids", "bank", "queue", "directory", "jmap", "pop3", "sorted", "rights", "copies", "absurd"];
+pub const NAMES: [&str; 13] = [
+    "set",
+    "flags",
+    "uids",
+    "bank",
+    "queue",
+    "directory",
+    "jmap",
+    "pop3",
+    "sorted",
+    "rights",
+    "dav",
+    "copies",
+    "absurd",
+];
 
 /// What `all` means. Not `copies`: each of its operations leaves hundreds of messages, and its end may wait for minutes. Not
 /// `absurd`, which fills the directory with accounts.
-pub const ALL: [&str; 10] = ["set", "flags", "uids", "bank", "queue", "directory", "jmap", "pop3", "sorted", "rights"];
+pub const ALL: [&str; 11] =
+    ["set", "flags", "uids", "bank", "queue", "directory", "jmap", "pop3", "sorted", "rights", "dav"];
 
 /// A workload by name; `minutes` of work are coming.
 pub fn by_name(name: &str, minutes: f64, sink: &Sink) -> Result<Box<dyn Workload>> {
@@ -64,6 +79,7 @@ pub fn by_name(name: &str, minutes: f64, sink: &Sink) -> Result<Box<dyn Workload
         "pop3" => Box::new(pop3::MailPop3::default()),
         "sorted" => Box::new(sorted::MailSorted::default()),
         "rights" => Box::new(rights::Rights::new(minutes)),
+        "dav" => Box::new(dav::Dav::default()),
         "copies" => Box::new(copies::MailCopies::default()),
         "absurd" => Box::new(absurd::Absurd::default()),
         "directory" => Box::new(directory::Directory::default()),

@@ -1,5 +1,6 @@
 //! A node in memory, for the tests of who calls one: domains, accounts and aliases are kept, and its health is what it is told.
 
+mod dav;
 mod gate;
 mod sign_on;
 

@@ -4,6 +4,7 @@
 
 pub mod account;
 pub mod admin;
+pub mod dav;
 pub mod fake;
 pub mod gate;
 pub mod junk_link;

@@ -9,7 +9,7 @@ pub struct Servers {
     pub host: String,
     /// Within a protocol, implicit TLS comes first (RFC 8314 section 3).
     pub ports: Vec<Port>,
-    /// The origin of webmail and JMAP, such as `https://mail.example.org`.
+    /// The origin of webmail, JMAP and DAV, such as `https://mail.example.org`.
     pub https: Option<String>,
 }
 
@@ -28,6 +28,12 @@ impl Servers {
     /// The best port for reading mail: POP3 only if IMAP is off.
     pub fn incoming(&self) -> Option<Port> {
         self.preferred("imap").or_else(|| self.preferred("pop3"))
+    }
+
+    /// The port of [`Servers::https`].
+    pub fn https_port(&self) -> Option<u16> {
+        let port = self.https.as_ref()?.rsplit_once(':').and_then(|(_, port)| port.parse().ok());
+        Some(port.unwrap_or(443))
     }
 
     /// The best port for a protocol.

@@ -12,10 +12,12 @@ use super::merge::{Wanted, merge};
 use super::plan::{Plan, Redirects};
 use super::record;
 use super::room::Rooms;
+use super::scheduling::keeper;
 use super::sending::caused_by;
 use super::{Delivery, unavailable};
 use crate::accounts::Account;
 use crate::ids;
+use crate::imip::Scheduling;
 use crate::limits::{DELIVERED_TO_COPIES_BYTES_MAX, FILED_INLINE_BYTES_MAX};
 use crate::recipients::{JUNK, LocalTarget};
 use crate::scripts::{Arrival, Copy, is_spam};
@@ -28,6 +30,7 @@ use model::{AccountId, BodyRef, Flags, GroupId, MessageId, OperationId, Reply as
 use protocols::sieve::Piece;
 use protocols::smtp::Reply;
 use std::collections::{BTreeMap, BTreeSet, HashSet};
+use std::sync::Arc;
 
 /// A delivery in one shard.
 pub(super) struct Filing<'a> {
@@ -59,6 +62,7 @@ impl<'a> Filing<'a> {
         &self,
         operation: OperationId,
         targets: &'a [LocalTarget],
+        scheduling: Option<Arc<Scheduling>>,
         rooms: &mut Rooms,
     ) -> Result<Vec<Result<(), Reply>>, Reply> {
         let Filing { delivery, shard, arrival } = *self;
@@ -80,6 +84,10 @@ impl<'a> Filing<'a> {
         let last = stored.iter().flat_map(|it| &it.last).filter(|(body, _)| body.inline.is_none());
         let staged = Vec::from_iter(last.map(|(body, _)| body.hash));
         let _hold = (!staged.is_empty()).then(|| delivery.cluster.bodies().hold(&staged));
+        if let Some(message) = &scheduling {
+            let keepers = Vec::from_iter(accounts.values().filter_map(|plans| keeper(shard, plans)));
+            delivery.schedule((shard, arrival.id), message, keepers).await?;
+        }
         stored.sort_by_key(|it| (it.record != arrival.id, it.record));
         let (mut operation, mut outcomes) = (Some(operation), Vec::new());
         for alike in Vec::from_iter(stored.chunk_by(|one, other| one.record == other.record)) {

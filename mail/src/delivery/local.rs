@@ -90,7 +90,9 @@ impl Delivery {
         let _revised_hold = self.hold_bodies(arrival, targets);
         let targets = &*self.with_folders(shard, arrival.submitter, targets).await?;
         let (mut rooms, mut results) = (self.rooms(shard, arrival, targets).await?, None);
-        if is_one_copy_each(targets) && rooms.suffice() && self.expects_no_scripts(targets)? {
+        // Calendars change before the entry, so the scripts must have decided by then.
+        let scheduling = self.find_scheduling(arrival).await;
+        if scheduling.is_none() && is_one_copy_each(targets) && rooms.suffice() && self.expects_no_scripts(targets)? {
             results = self.deliver_unfiltered((shard, operation), arrival, targets, &mut rooms).await?;
             if results.is_none() {
                 // The shard remembers its refusal under the first id (I8).
@@ -99,7 +101,10 @@ impl Delivery {
         }
         let results = match results {
             Some(results) => results,
-            None => Filing { delivery: self, shard, arrival }.run(operation, targets, &mut rooms).boxed().await?,
+            None => {
+                let filing = Filing { delivery: self, shard, arrival };
+                filing.run(operation, targets, scheduling, &mut rooms).boxed().await?
+            }
         };
         if !rooms.0.is_empty() {
             self.warn_owners(rooms).boxed().await;

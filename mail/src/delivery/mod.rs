@@ -33,6 +33,7 @@ mod release;
 mod rescued;
 mod retries;
 mod room;
+mod scheduling;
 mod script_copies;
 mod script_effects;
 mod sending;
@@ -52,6 +53,7 @@ pub use release::Release;
 pub use retries::Transmitted;
 
 use crate::directory::Directory;
+use crate::imip::Calendars;
 use crate::limits::queue::{INLINE_ROWS_MAX, QUEUE_SHARD_TURN_MS};
 use crate::limits::{ACCEPT_PATIENCE, LISTED_BYTES_MAX};
 use crate::live::Live;
@@ -65,6 +67,7 @@ use crate::spam::SpamFilter;
 use crate::{TRACE, ids};
 use cluster::limits::ENTRY_BYTES_MAX;
 use cluster::{Clock, Cluster, ProposeError, Push};
+use futures::FutureExt as _;
 use model::directory::view::Target;
 use model::limits::RECIPIENTS_MAX;
 use model::queue::{NewQueued, QueueCommand, small_body};
@@ -127,6 +130,7 @@ pub struct Delivery {
     metrics: Arc<Metrics>,
     filters: Option<Arc<Filters>>,
     spam: Option<Arc<SpamFilter>>,
+    calendars: Option<Arc<Calendars>>,
     unlimited: Unlimited,
     placements: Option<Directory>,
 }
@@ -142,6 +146,7 @@ impl Delivery {
             metrics,
             filters: None,
             spam: None,
+            calendars: None,
             unlimited: Unlimited::default(),
             placements: None,
         }
@@ -155,6 +160,11 @@ impl Delivery {
     /// Has the spam filter judge incoming mail while it is switched on.
     pub fn judged_by(self, spam: SpamFilter) -> Self {
         Delivery { spam: Some(Arc::new(spam)), ..self }
+    }
+
+    /// Has invitations, cancellations and replies change calendars.
+    pub fn scheduling_in(self, calendars: Calendars) -> Self {
+        Delivery { calendars: Some(Arc::new(calendars)), ..self }
     }
 
     /// The spam filter, whether on or off.
@@ -283,6 +293,10 @@ impl Delivery {
             // own id, because the earlier attempt may have queued other recipients under `id`.
             let entry = (self.queue_shard(message.id), ids::operation(self.clock.now()));
             self.enqueue(&Message { recipients: rest, ..message.clone() }, entry, handling).await?;
+        }
+        let is_sent = results.iter().any(Result::is_ok);
+        if let Some(account) = submitter.filter(|_| is_sent && self.may_be_reply(message.id, body.size)) {
+            self.follow_reply(account, message.id, body).boxed().await;
         }
         Ok(results)
     }

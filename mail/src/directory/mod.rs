@@ -9,6 +9,7 @@ pub mod claims;
 mod known;
 mod local_replica;
 mod names;
+mod own_addresses;
 mod reference_index;
 pub mod references;
 pub mod routing;
@@ -76,6 +77,7 @@ struct Shared {
     oldest_domain: Known<DirectoryState, Option<String>>,
     main_domains: Known<DirectoryState, Option<String>>,
     renamed: Known<(DirectoryState, Arc<Routing>), Renamed>,
+    aliases: Known<DirectoryState, Arc<own_addresses::Aliases>>,
     references: Follower<ReferenceIndex>,
 }
 
@@ -116,6 +118,7 @@ impl Directory {
             oldest_domain: Known::default(),
             main_domains: Known::default(),
             renamed: Known::default(),
+            aliases: Known::default(),
             references: Follower::default(),
         };
         Directory { shared: Arc::new(shared), routing: Arc::new(Routing::default()).into() }

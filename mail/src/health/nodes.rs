@@ -193,7 +193,8 @@ fn incidents(name: &str, history: &HistoryReport, now: UnixMillis) -> impl Itera
                 let text = format!(
                     "at {time}, {name} had diverged on {place}, and took over the majority's data; messages that only \
                      it had and that are back in their mailboxes or the queue: {returned}; other changes that only it \
-                     had (flags, moves, removals, passwords, settings) are undone, and mail programs resynchronise"
+                     had (flags, moves, removals, passwords, settings) are undone, and mail programs resynchronise; \
+                     the audit log names each event or contact that could not return"
                 );
                 Finding::new(Kind::Divergence, Warning, name, text).counting(*returned)
             }

@@ -16,6 +16,7 @@ use crate::recipients::{Fanout, Resolved, end_loops};
 use crate::trace::{RECEIVING, TraceEvent};
 use model::MessageId;
 use model::limits::RECIPIENTS_MAX;
+use protocols::mime::CalendarSearch;
 use protocols::smtp::header_peek::HeaderFacts;
 use protocols::smtp::server::{Service, Verdict};
 use protocols::smtp::{EnhancedCode, Envelope, Reply};
@@ -61,6 +62,7 @@ pub struct InboundSession<F> {
     pub(super) message_bytes: Option<u64>,
     pub(super) names: HeaderNames,
     digest: ContentDigest,
+    calendar: CalendarSearch,
     pub(super) is_refusal_logged: bool,
     /// Why the message under way is not taken although it is still coming.
     failure: Option<Reply>,
@@ -102,6 +104,7 @@ impl<F: ContentFilter> InboundSession<F> {
             message_bytes: None,
             names: HeaderNames::default(),
             digest: ContentDigest::default(),
+            calendar: CalendarSearch::default(),
             is_refusal_logged: false,
             failure: None,
             accepted: 0,
@@ -148,6 +151,7 @@ impl<F: ContentFilter> InboundSession<F> {
         (self.message, self.message_bytes, self.is_refusal_logged) = (Some(id), None, false);
         self.names = HeaderNames::default();
         self.digest = ContentDigest::default();
+        self.calendar = CalendarSearch::default();
         tracing::debug!(target: RECEIVING, %id, "receiving a message");
         self.filter.begin(id.to_string()).await?;
         let begun = Spool::begin(&self.services, id, envelope, recipients, peer, !self.filter.is_empty(), now).await;
@@ -159,6 +163,7 @@ impl<F: ContentFilter> InboundSession<F> {
     pub async fn push(&mut self, bytes: &[u8]) {
         self.names.push(bytes);
         self.digest.push(bytes);
+        self.calendar.push(bytes);
         self.store(bytes).await;
         self.filter.take(bytes).await;
     }
@@ -230,6 +235,9 @@ impl<F: ContentFilter> InboundSession<F> {
                 return vec![Verdict::Refuse(not_stored(&error)); RECIPIENTS_MAX];
             }
         };
+        if !self.calendar.is_found() {
+            self.services.delivery.note_ordinary(id);
+        }
         let digest = std::mem::take(&mut self.digest).finish();
         let transmitted = Some(Transmitted { digest, has_message_id: self.names.message_id.is_some() });
         let handling = Handling { submitter: self.client.account(), withheld: judged.withheld.take(), transmitted };

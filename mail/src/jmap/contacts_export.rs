@@ -3,8 +3,13 @@
 use crate::accounts::Account;
 use crate::delegation::{Out, Work};
 use crate::mailbox::Mailboxes;
+use crate::mailbox::source::MessageSource;
+use bytes::Bytes;
+use cluster::Bodies;
+use model::{BodyRef, ReadError};
 use protocols::imap::store::StoreError;
 use protocols::jmap::contacts::export::{self, Part};
+use protocols::mime::read_range;
 use serde::{Deserialize, Serialize};
 
 /// See the module.
@@ -28,10 +33,36 @@ impl Work for ExportContacts {
     async fn run(self, mailboxes: Mailboxes, out: Out<Part>) -> Result<(), StoreError> {
         let ExportContacts { owner: Account { id, shard, .. }, is_version_4, mut after } = self;
         loop {
-            let read = mailboxes.read(shard, move |rows| export::part(rows, id, after.as_deref(), is_version_4));
-            let Some(part) = read.await? else { return Ok(()) };
+            let bodies = mailboxes.proposer.cluster.bodies();
+            let read = mailboxes.read(shard, move |rows| {
+                match export::part::<Unread>(rows, id, after.as_deref(), is_version_4, &|body| content(&bodies, body)) {
+                    Ok(part) => Ok(Ok(part)),
+                    Err(Unread::Body) => Ok(Err(StoreError::Unavailable)),
+                    Err(Unread::Rows(error)) => Err(error),
+                }
+            });
+            let Some(part) = read.await?? else { return Ok(()) };
             after = Some(part.last.clone());
             out.send(part).await;
         }
     }
+}
+
+enum Unread {
+    Rows(ReadError),
+    Body,
+}
+
+impl From<ReadError> for Unread {
+    fn from(error: ReadError) -> Unread {
+        Unread::Rows(error)
+    }
+}
+
+fn content(bodies: &Bodies, body: &BodyRef) -> Result<Bytes, Unread> {
+    let source = MessageSource::of(bodies, body);
+    read_range(&mut &source, 0..body.size, usize::MAX).map(Bytes::from).map_err(|error| {
+        tracing::warn!(%error, hash = body.hash.to_hex(), "failed to read a vCard");
+        Unread::Body
+    })
 }

@@ -6,7 +6,6 @@ mod blob;
 mod blob_stream;
 mod contacts_export;
 mod failed_paths;
-mod outbox;
 mod preferences;
 pub mod push;
 mod request;
@@ -21,7 +20,7 @@ mod store;
 mod submitted;
 mod upload;
 
-pub use outbox::Outbox;
+pub use crate::outbox::Outbox;
 pub use served::kinds;
 pub use service::{HostKeys, JmapOptions, JmapService};
 pub use state_watch::StateWatch;

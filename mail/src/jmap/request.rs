@@ -12,7 +12,7 @@ use crate::mailbox::{Mailboxes, blocking_io, broken};
 use futures::FutureExt;
 use model::mailbox::MailboxCommand;
 use model::mailbox::name::SEPARATOR;
-use model::{AccountId, Reply};
+use model::{AccountId, Feature, Reply};
 use protocols::imap::store::StoreError;
 use protocols::jmap::{Done, Exchange, Outcome, Owner, Want, Work};
 use std::sync::Arc;
@@ -172,6 +172,7 @@ impl Mailboxes {
             outbox,
             message_bytes_max: self.message_bytes_max(),
             redirects_max: self.redirects_max(),
+            has_dav: Feature::Dav.is_in(cluster.active_format_stale()),
             now,
             cancelled,
         })

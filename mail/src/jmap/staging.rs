@@ -1,10 +1,10 @@
 //! Messages that methods write: their pieces become staged bodies, chunk by chunk.
 
-use super::outbox::Stage;
 use super::store::AccountStore;
 use crate::body::BodyWriter;
 use crate::limits::APPEND_INLINE_BYTES_MAX;
 use crate::mailbox::{Mailboxes, blocking_io};
+use crate::outbox::Stage;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use model::{BodyRef, GroupId};

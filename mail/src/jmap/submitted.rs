@@ -2,7 +2,7 @@
 //! that event.
 
 use crate::accounts::Account;
-use crate::delivery::listed;
+use crate::outbox::record_queued;
 use crate::replication::format::supports_if_known;
 use crate::spam::SpamFilter;
 use crate::trace::TraceEvent;
@@ -43,23 +43,10 @@ impl Submitted {
     /// Records those that the reply says were queued, and their recipients as correspondents.
     pub(super) fn record(self, owner: &Account, reply: &Reply, spam: Option<&SpamFilter>) {
         let Reply::Objects { results, .. } = reply else { return };
-        for (place, NewQueued { message: id, row, .. }) in self.0 {
-            if results.get(place) != Some(&ObjectResult::Done) {
-                continue;
+        for (place, new) in self.0 {
+            if results.get(place) == Some(&ObjectResult::Done) {
+                record_queued(owner, &new, spam, TraceEvent::AcceptedViaJmap);
             }
-            if let Some(spam) = spam {
-                let named = row.recipients.iter().filter(|to| to.original.is_none());
-                spam.record_correspondents(owner.id, named.map(|to| to.address.clone()));
-            }
-            let (account, from, recipients) = (&owner.address, &row.sender, row.recipients.len());
-            let to = listed(row.recipients.iter().map(|to| &to.address));
-            let members = listed(row.recipients.iter().filter(|to| to.original.is_some()).map(|to| &to.address));
-            let expanded = (!members.is_empty()).then_some(members);
-            let waits_seconds = row.next_attempt_at.saturating_sub(row.accepted_at) / 1000;
-            tracing::info!(
-                %id, account, from, to, expanded, recipients, bytes = row.size, waits_seconds,
-                "{}", TraceEvent::AcceptedViaJmap
-            );
         }
     }
 }

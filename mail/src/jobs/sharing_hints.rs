@@ -5,23 +5,18 @@
 //! is back. So a scan follows each change of [`Signs`], and more follow at doubling pauses while other nodes settle.
 //! A salvage can return an account at any time, and calls [`restore_all`].
 
-use crate::accounts::{Account, Proposer};
-use crate::limits::PROPOSAL_DEADLINE;
-use crate::replication::propose::propose_until;
+use crate::accounts::Proposer;
+use crate::mailbox::sharing::{DAV_HINTS, FOLDER_HINTS};
 use crate::runner::Outcome;
-use bytes::Bytes;
 use cluster::history::HistoryReport;
 use cluster::runtime::{Instant, blocking};
 use cluster::{Cluster, ReadView};
-use model::directory::registry::{self, SettingKey};
-use model::directory::{DirectoryCommand, view};
-use model::mailbox::MailboxCommand;
 use model::mailbox::journal::Kind;
-use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges};
+use model::mailbox::object;
 use model::mailbox::sharing::{Grantee, acls};
 use model::txn::scan_prefix;
-use model::{AccountId, Command, GroupId, NodeId, Read, ReadError, key};
-use protocols::imap::store::StoreError;
+use model::{AccountId, GroupId, NodeId, Read, ReadError, key};
+use protocols::dav;
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::time::Duration;
@@ -106,87 +101,50 @@ pub(super) async fn restore_all(proposer: &Proposer) -> Outcome {
 async fn restore_shard(proposer: &Proposer, rows: ReadView) -> Outcome {
     let granted = blocking(move || grants(&rows)).await??;
     let mut outcome: Outcome = Ok(());
-    for (owner, grantee) in granted {
-        let restored = restore(proposer, owner, grantee).await;
-        outcome = outcome.and(restored);
+    for (hints, grants) in [(FOLDER_HINTS, granted.folders), (DAV_HINTS, granted.collections)] {
+        for (owner, grantee) in grants {
+            let restored = hints.ensure(proposer, owner, grantee).await;
+            outcome = outcome.and(restored);
+        }
     }
     outcome
 }
 
 /// Each owner with each grantee that has a right.
-fn grants(rows: &dyn Read) -> Result<BTreeSet<(AccountId, Grantee)>, ReadError> {
-    let (mut owners, mut found) = (Vec::new(), BTreeSet::new());
+#[derive(Default)]
+struct Grants {
+    folders: BTreeSet<(AccountId, Grantee)>,
+    /// Calendars and address books.
+    collections: BTreeSet<(AccountId, Grantee)>,
+}
+
+fn grants(rows: &dyn Read) -> Result<Grants, ReadError> {
+    let (mut owners, mut found) = (Vec::new(), Grants::default());
     scan_prefix(rows, b"A", &mut |row, _| {
         owners.extend(key::number_at(row, 1).map(AccountId));
         ControlFlow::Continue(())
     })?;
     for owner in owners {
         for (_, acl) in acls(rows, owner)? {
-            found.extend(acl.0.keys().filter(|grantee| acl.allows(grantee)).map(|grantee| (owner, grantee.clone())));
+            let allowed = acl.0.keys().filter(|grantee| acl.allows(grantee));
+            found.folders.extend(allowed.map(|grantee| (owner, grantee.clone())));
+        }
+        for (_, row) in object::objects(rows, owner, Kind::DAV_SHARING, None, usize::MAX)? {
+            found.collections.extend(dav::sharing::readers(&row.value).into_iter().map(|grantee| (owner, grantee)));
         }
     }
     Ok(found)
-}
-
-async fn restore(proposer: &Proposer, owner: AccountId, grantee: Grantee) -> Outcome {
-    if find_account(proposer, owner).await?.is_none() {
-        return Ok(());
-    }
-    let name = match grantee {
-        Grantee::Account(guest) => return restore_in_account(proposer, owner, guest).await,
-        Grantee::Anyone => registry::SHARED_WITH_ANYONE.of(owner),
-        Grantee::Group(name) => registry::shared_with_group(&name).of(owner),
-    };
-    restore_in_directory(proposer, name).await
-}
-
-/// `None` for a removed account.
-async fn find_account(
-    proposer: &Proposer,
-    id: AccountId,
-) -> Result<Option<Account>, Box<dyn std::error::Error + Send + Sync>> {
-    let directory = proposer.cluster.read(GroupId::DIRECTORY).await?;
-    let row = blocking(move || view::account(&directory, id)).await??;
-    Ok(row.map(|row| Account { id, shard: row.shard, address: row.address }))
-}
-
-async fn restore_in_account(proposer: &Proposer, owner: AccountId, guest: AccountId) -> Outcome {
-    let Some(account) = find_account(proposer, guest).await? else { return Ok(()) };
-    let (kind, id) = (Kind::SHARED_BY, owner.0.to_be_bytes());
-    let rows = proposer.cluster.read(account.shard).await?;
-    let hint = blocking(move || object::object(&rows, guest, kind, &id)).await??;
-    if hint.is_none() {
-        let changes = vec![ObjectChange { id: id.to_vec(), action: ObjectAction::Create(Bytes::new()) }];
-        let changes = ObjectChanges { kind, if_in_state: None, changes };
-        let command = MailboxCommand::Objects { account: guest, changes };
-        // The shard may have lost the guest's mailboxes too. It refuses to create those of a removed account.
-        match proposer.carry_out(&account, proposer.operation(), command).await {
-            Ok(_) | Err(StoreError::NotPermitted) => {}
-            Err(error) => return Err(error.into()),
-        }
-    }
-    Ok(())
-}
-
-async fn restore_in_directory(proposer: &Proposer, name: SettingKey) -> Outcome {
-    let (directory, wanted) = (proposer.cluster.read(GroupId::DIRECTORY).await?, name.clone());
-    let hint = blocking(move || view::setting(&directory, &wanted)).await??;
-    if hint.is_none() {
-        let operation = proposer.operation();
-        let version = u128::from_be_bytes(operation.0).to_string();
-        let command = Command::Directory(DirectoryCommand::SetSetting { name, value: Some(version.into()) });
-        propose_until(&proposer.cluster, GroupId::DIRECTORY, operation, command, PROPOSAL_DEADLINE).await?;
-    }
-    Ok(())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::mailbox::sample::Sample;
+    use bytes::Bytes;
     use model::codec;
-    use model::mailbox::Rules;
+    use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
     use model::mailbox::sharing::{Acl, Grant, Rights};
+    use model::mailbox::{MailboxCommand, Rules};
 
     #[test]
     fn a_returning_node_starts_scans_at_doubling_pauses() {
@@ -213,6 +171,6 @@ mod tests {
         let changes = vec![ObjectChange { id: 1_u64.to_be_bytes().to_vec(), action }];
         let changes = ObjectChanges { kind: Kind::ACL, if_in_state: None, changes };
         sample.apply(MailboxCommand::Objects { account, changes });
-        assert_eq!(grants(sample.rows()).unwrap(), BTreeSet::from([(account, Grantee::Anyone)]));
+        assert_eq!(grants(sample.rows()).unwrap().folders, BTreeSet::from([(account, Grantee::Anyone)]));
     }
 }

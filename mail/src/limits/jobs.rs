@@ -44,3 +44,5 @@ pub const QUEUE_TIMES_BATCH: usize = 256;
 pub const SALVAGE_INTERVAL: Duration = Duration::from_secs(60);
 /// The same after a temporary failure.
 pub const SALVAGE_RETRY_WAIT: Duration = Duration::from_secs(2);
+/// How far back a salvage looks for the item that its entry has retained: far longer than a proposal takes.
+pub const SALVAGE_RETAINED_LOOKBACK_MS: u64 = 3600 * 1000;

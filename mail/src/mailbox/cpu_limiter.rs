@@ -36,6 +36,12 @@ impl Turns {
         Turn { _permit: semaphore.acquire_owned().await.ok() }
     }
 
+    /// Waits until the account has no other turn, and keeps it so. Those who ask later wait behind it.
+    pub async fn take_all(&self, account: AccountId) -> Turn {
+        let all = u32::try_from(self.share).unwrap_or(u32::MAX);
+        Turn { _permit: self.of(account).acquire_many_owned(all).await.ok() }
+    }
+
     fn of(&self, account: AccountId) -> Arc<Semaphore> {
         let mut accounts = self.accounts.lock();
         if accounts.len() >= TURNS_SWEEP_MIN {
@@ -71,6 +77,16 @@ mod tests {
         assert!(turns.take(other).now_or_never().is_some());
         drop(held.0);
         assert!(turns.take(one).now_or_never().is_some());
+    }
+
+    #[tokio::test]
+    async fn who_waits_for_all_turns_is_not_overtaken() {
+        let (turns, account) = (Turns::new(2), AccountId(1));
+        let (held, mut all) = (turns.take(account).await, Box::pin(turns.take_all(account)));
+        assert!(all.as_mut().now_or_never().is_none() && turns.take(account).now_or_never().is_none());
+        drop(held);
+        let _all = all.await;
+        assert!(turns.take(account).now_or_never().is_none());
     }
 
     #[tokio::test]

@@ -36,6 +36,7 @@ pub mod write_queue;
 
 pub use body_stream::BodyStream;
 pub use bulk_append::Filling;
+pub(crate) use cpu_limiter::{Turn, Turns};
 pub use download::Download;
 pub use fanout::Listener;
 pub use full_text::{FullText, Matches, texts_of};
@@ -47,13 +48,13 @@ use crate::accounts::{Account, Proposer};
 use crate::body::Pieces;
 use crate::delegation::{Delegator, Kinds, Query, is_delegate};
 use crate::limits::READ_PATIENCE;
+use crate::limits::dav::WRITES_PER_ACCOUNT_MAX;
 use crate::live::Live;
 use crate::replication::audit::AuditScope;
 use crate::replication::following::follow;
 use crate::replication::reading::read_until;
 use cluster::runtime::{blocking, spawn};
 use cluster::{Cluster, Notice, ReadView};
-use cpu_limiter::Turns;
 use email_indexes::EmailIndexes;
 use fanout::Fanout;
 use futures::FutureExt as _;
@@ -82,6 +83,7 @@ pub struct Mailboxes {
     pub(crate) fanout: Fanout,
     pub(crate) snapshots: Snapshots,
     pub(crate) turns: Turns,
+    pub(crate) dav_writes: Turns,
     pub(crate) pieces: Pieces,
     pub(crate) email_indexes: EmailIndexes,
     pub(crate) contact_queries: QueryCache,
@@ -107,6 +109,7 @@ impl Mailboxes {
             fanout: Fanout::default(),
             snapshots: Snapshots::default(),
             turns: Turns::new((processors / 2).max(1)),
+            dav_writes: Turns::new(WRITES_PER_ACCOUNT_MAX),
             pieces,
             email_indexes: EmailIndexes::default(),
             contact_queries: QueryCache::default(),

@@ -1,9 +1,12 @@
 //! Changes the access control lists of mailboxes, and finds the owners who may share with a user. The lists are the
 //! truth ([`model::mailbox::sharing`]); a hint (`hints`) only says where to look.
 
+mod hint_rows;
 mod hints;
 #[cfg(test)]
 mod tests;
+
+pub(crate) use hint_rows::{DAV_HINTS, FOLDER_HINTS, HintRows};
 
 use super::metadata::{id, orphans};
 use super::{Mailboxes, broken};
@@ -14,7 +17,7 @@ use crate::quota::read_directory;
 use bytes::Bytes;
 use cluster::runtime::timeout;
 use faults::Fault;
-use model::directory::{groups, registry, tenants};
+use model::directory::{groups, tenants};
 use model::limits::ACL_ENTRIES_MAX;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::{self, Kind};
@@ -192,11 +195,22 @@ impl Mailboxes {
         groups: &BTreeSet<String>,
         count: usize,
     ) -> Result<BTreeSet<AccountId>, ReadError> {
+        self.hinted_owners(&FOLDER_HINTS, user, groups, count)
+    }
+
+    /// As [`Self::owners_for`], for any kind of sharing.
+    pub(crate) fn hinted_owners(
+        &self,
+        rows: &HintRows,
+        user: AccountId,
+        groups: &BTreeSet<String>,
+        count: usize,
+    ) -> Result<BTreeSet<AccountId>, ReadError> {
         let directory = read_directory(&self.proposer.cluster)?;
         let (has_tenants, tenant) = (tenants::exist(&directory)?, tenants::of_account(&directory, user)?);
-        let groups = groups.iter().map(|name| registry::shared_with_group(name));
+        let groups = Vec::from_iter(groups.iter().map(|name| (rows.group)(name)));
         let mut owners = BTreeSet::new();
-        for hints in groups.chain([registry::SHARED_WITH_ANYONE]) {
+        for hints in groups.iter().chain([&rows.anyone]) {
             // The owners of other tenants must not use up `count`.
             let hinted = hints.first(&directory, if has_tenants { usize::MAX } else { count })?;
             let mut found = Vec::new();

@@ -168,6 +168,11 @@ impl Worker {
         known: &mut Known,
         noting: &mut Option<Noting<'a>>,
     ) -> Ending {
+        if let Some(account) = job.submitter.filter(|_| job.row.attempts == 0)
+            && self.delivery.may_be_reply(job.message, job.row.size)
+        {
+            self.follow_reply(job, account).boxed().await;
+        }
         if job.submitter.is_some() && self.must_hold(job).boxed().await {
             return Ending::Held;
         }

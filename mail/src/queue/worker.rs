@@ -148,6 +148,13 @@ impl Worker {
         local.iter().map(result).collect()
     }
 
+    /// Not at submission, because a reply can be cancelled until it is sent. The attempt reports an unreadable body.
+    pub(super) async fn follow_reply(&self, job: &Job, submitter: AccountId) {
+        let Ok(body) = self.open(job).await else { return };
+        let Ok(body) = body_ref(body, &job.row).await else { return };
+        self.delivery.follow_reply(submitter, job.message, &body).await;
+    }
+
     /// Sends to one destination, when there is a place in `at_once` and a turn. A destination that takes long gives both to
     /// others.
     pub(super) async fn send(&self, errand: Errand<'_>, group: Group, turn: Option<Turn>) -> Vec<RecipientResult> {

@@ -22,8 +22,11 @@ pub async fn by_latest_rules(cluster: &Cluster, command: MailboxCommand) -> Resu
         other => other,
     };
     let needed = command.feature().map_or(1, Feature::since);
-    let is_undelete = matches!(command, MailboxCommand::Undelete { .. });
-    let rules = if is_undelete { Feature::SickNodes } else { Rules::REQUIRED_FEATURE };
+    let rules = match &command {
+        MailboxCommand::Undelete { .. } => Feature::SickNodes,
+        MailboxCommand::Objects { changes, .. } if changes.destroys_content() => Feature::Dav,
+        _ => Rules::REQUIRED_FEATURE,
+    };
     let format = active_format(cluster, needed.max(rules.since())).await?;
     if format < needed {
         return Err(ProposeError::Unavailable);

@@ -39,6 +39,8 @@ events! {
     Accepted = "message accepted",
     SubmittedViaJmap = "message submitted via JMAP",
     AcceptedViaJmap = "message accepted via JMAP" | "message accepted by JMAP",
+    SubmittedViaCalDav = "message submitted via CalDAV",
+    AcceptedViaCalDav = "message accepted via CalDAV",
     Aborted = "message aborted",
     DiscardedByMilter = "message discarded by a milter",
     Trapped = "message caught by a spam trap",
@@ -59,6 +61,8 @@ events! {
     RejectedByScript = "rejected by a Sieve script",
     ScriptFailed = "Sieve script failed, keeping the message",
     SentByScript = "a script sends a message",
+    CalendarChanged = "calendar changed",
+    CalendarNotChanged = "calendar not changed",
     Filed = "in the mailbox, on a majority of its replicas",
     DeliveryAttempt = "delivery attempt",
     ChangedByOperator = "changed by an operator",
@@ -70,7 +74,7 @@ impl TraceEvent {
     pub fn is_envelope(self, details: &BTreeMap<String, String>) -> bool {
         use TraceEvent::*;
         match self {
-            Accepted | AcceptedViaJmap => true,
+            Accepted | AcceptedViaJmap | AcceptedViaCalDav => true,
             // Up to release 0.4.0 these lack the client and its envelope.
             ConnectionRefused | SenderRefused | RecipientRefused | MessageRefused | Aborted | DiscardedByMilter
             | Trapped => details.contains_key("peer"),

@@ -1,12 +1,14 @@
-//! Lists, restores and erases the retained mail of one account, a page per call, for administrators and owners alike.
-//! The caller decides whose mail it is. `jobs::retention` erases by age.
+//! Lists, restores and erases the retained mail, events and contacts of one account, a page per call, for
+//! administrators and owners alike. The caller decides whose they are. `jobs::retention` erases by age.
 
 mod filter;
 mod first_folders;
 mod headers;
 pub mod other_person;
+mod pending;
 mod present;
 mod reads;
+mod resources;
 mod returned;
 
 pub(crate) use reads::add_kinds;
@@ -20,21 +22,32 @@ use cluster::runtime::Instant;
 use filter::{Filter, Found};
 use mail_api::undelete::{DeletedPage, Selection};
 use model::directory::quota::{Quota, Usage};
+use model::directory::undelete::retention_seconds;
 use model::limits::RETAINED_PER_ENTRY_MAX;
+use model::mailbox::dav::Transaction;
 use model::mailbox::journal::Kind;
 use model::mailbox::retained::{Cause, Item, Retained};
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::thread::ThreadKeys;
 use model::mailbox::{MailboxCommand, lookup, object};
 use model::{AccountId, FolderId, GroupId, MessageId, Read, ReadError, Reply, Uid};
+use pending::{FindPending, Pending};
 use protocols::imap::store::StoreError;
-use reads::{List, Oldest, ReapingStep, Returned, Skip, Threading};
+use reads::{List, NextPage, ReapingStep, Returned, Skip, Threading};
+use resources::is_resource;
 
 /// The note of a page of which a message stays retained.
 const NO_FOLDER: &str = "some messages stay deleted because no folder can take them; remove unused folders or stop \
                          sharing INBOX, and try again";
 
-/// The retained mail of an account.
+/// The note of a page of which an event or a contact stays retained, although the account has no version of it.
+const NO_ROOM: &str = "some events or contacts stay deleted because the account has reached a limit on their number \
+                       or size; new contacts are also limited by the hour";
+
+/// The note for those of which it has one, where they are not counted.
+const TAKEN: &str = "some events or contacts stay deleted because the account has a version of them";
+
+/// The retained mail, events and contacts of an account.
 ///
 /// Every method fails with `Cannot` for a malformed id or cursor, and otherwise as [`Proposer::carry_out`].
 pub struct DeletedMail {
@@ -54,26 +67,27 @@ impl DeletedMail {
         DeletedMail { proposer, shard: owner.shard, account: owner.id, is_removed: false }
     }
 
-    /// A page of messages, the oldest deletion first.
+    /// A page of one kind, the oldest deletion first.
     pub async fn list(&self, selection: &Selection) -> Result<DeletedPage, StoreError> {
-        let filter = Filter::new(self.account, selection)?;
+        let filter = Filter::new(self.account, selection)?.or_mail();
         if !self.settle().await? {
             return Ok(DeletedPage { next: Some(filter.start().to_hex()), ..DeletedPage::default() });
         }
         self.describe(filter, false).await
     }
 
-    /// A page of messages, the latest deletion first, and the number of all. A large folder that is still being reaped
+    /// A page of one kind, the latest deletion first, and the number of all. A large folder that is still being reaped
     /// is there in part.
     pub async fn list_latest(&self, selection: &Selection) -> Result<DeletedPage, StoreError> {
-        let filter = Filter::new(self.account, selection)?;
+        let filter = Filter::new(self.account, selection)?.or_mail();
         self.settle().await?;
         self.describe(filter, true).await
     }
 
     /// Restores a page into an account of the same shard. `OverQuota` when it has no room for the page.
     ///
-    /// Skips a message that its folder had before the first page, unless the selection names ids.
+    /// Skips a message that its folder had before the first page, and an event or a contact of which the account has a
+    /// version, unless the selection names ids. That version is then deleted in its place. No mail is sent.
     pub async fn restore(&self, selection: &Selection, into: &Account) -> Result<DeletedPage, StoreError> {
         self.restore_for(selection, into, true).await
     }
@@ -87,14 +101,13 @@ impl DeletedMail {
     ) -> Result<DeletedPage, StoreError> {
         let (source, account, mut selection) = (self.account, into.id, selection.clone());
         let mut start = present::take_start(&mut selection.cursor)?;
-        let filter = Filter::new(source, &selection)?;
+        let filter = self.to_restore(&selection)?;
         let may_skip = selection.ids.is_none() && self.proposer.cluster.active_format_stale() >= present::FORMAT_MIN;
-        if may_skip && selection.cursor.is_none() {
+        if may_skip && selection.cursor.is_none() && !selection.is_of_resources() {
             start = self.read(move |rows| lookup::index(rows, account)).await?.map(|index| index.modseq);
         }
-        let is_first_page = filter.is_at_first_page();
-        // Superseded drafts pass to the new account like all that was deleted before the removal.
-        let found = self.next_page(if self.is_removed { filter.with_superseded() } else { filter }).await?;
+        let is_first_page = filter.is_at_first_page() && !selection.is_of_resources();
+        let found = self.next_page(filter).await?;
         if self.is_removed && is_first_page && !found.items.is_empty() {
             self.copy_first_folders(into).await?;
         }
@@ -102,11 +115,51 @@ impl DeletedMail {
             Some(start) => self.query(Skip { source, into: account, start, found }).await?,
             None => (found, 0),
         };
-        self.check_quota(&found, into).await?;
+        let returning = found.items.iter().filter(|(_, item)| !self.is_removed || item.cause == Cause::AccountRemoved);
+        let ids = Vec::from_iter(returning.filter(|(_, item)| is_resource(&item.item)).map(|(id, _)| *id));
+        let before = self.pending(&ids, into).await?;
+        self.check_quota(&found, before.bytes, into).await?;
+        let mut doubles = before.doubles;
+        if let Some(removal) = before.removal.filter(|_| selection.ids.is_some() && !self.is_removed) {
+            self.make_way(removal, into).await?;
+            doubles = self.pending(&ids, into).await?.doubles;
+        }
+        found.items.retain(|(id, _)| !doubles.contains(id));
         let notes = if is_same_person { Vec::new() } else { self.sift(&mut found, into).await? };
         let page = self.put_back(found, into, |items| MailboxCommand::Undelete { account, source, items }).await?;
-        let notes = [notes, page.notes].concat();
-        Ok(DeletedPage { skipped, notes, next: page.next.map(|next| present::with_start(next, start)), ..page })
+        let (mut notes, left) = ([notes, page.notes].concat(), self.pending(&ids, into).await?);
+        notes.extend((left.count > left.taken).then(|| NO_ROOM.to_owned()));
+        notes.extend((left.taken > 0 && !selection.is_of_resources()).then(|| TAKEN.to_owned()));
+        let skipped = if selection.is_of_resources() { left.taken } else { skipped };
+        let page = DeletedPage { skipped, notes, next: page.next.map(|next| present::with_start(next, start)), ..page };
+        Ok(with_resources(page, &selection, before.count.saturating_sub(left.count)))
+    }
+
+    fn to_restore(&self, selection: &Selection) -> Result<Filter, StoreError> {
+        let filter = Filter::new(self.account, selection)?;
+        let filter = if selection.is_of_resources() { filter.newest_first() } else { filter };
+        Ok(match (self.is_removed, &selection.ids) {
+            // Superseded drafts pass to the new account like all that was deleted before the removal.
+            (true, _) => filter.with_superseded(),
+            (false, Some(_)) => filter,
+            (false, None) => filter.or_mail(),
+        })
+    }
+
+    async fn pending(&self, ids: &[MessageId], into: &Account) -> Result<Pending, StoreError> {
+        if ids.is_empty() {
+            return Ok(Pending::default());
+        }
+        self.query(FindPending { source: self.account, into: into.id, ids: ids.to_vec() }).await
+    }
+
+    /// Does nothing while undelete is off, since the removed versions would be lost.
+    async fn make_way(&self, removal: Transaction, into: &Account) -> Result<(), StoreError> {
+        if reads::read(&self.proposer.cluster, GroupId::DIRECTORY, retention_seconds).await? > 0 {
+            let command = MailboxCommand::Dav { account: into.id, transaction: Box::new(removal) };
+            self.proposer.carry_out(into, self.proposer.operation(), command).await?;
+        }
+        Ok(())
     }
 
     /// Restores all that went with the account, whose removal the directory has undone. No quota applies.
@@ -152,7 +205,9 @@ impl DeletedMail {
         let found = self.next_page(Filter::new(self.account, selection)?.with_superseded()).await?;
         let ids = found.items.iter().map(|(id, _)| *id).collect();
         let command = MailboxCommand::PurgeRetained { account: self.account, ids };
-        counted(&self.proposer.propose(self.shard, command).await?, found.cursor())
+        let page = counted(&self.proposer.propose(self.shard, command).await?, found.cursor())?;
+        let resources = found.items.iter().filter(|(_, item)| is_resource(&item.item)).count();
+        Ok(with_resources(page, selection, resources as u64))
     }
 
     /// Ends the retention of the messages that `folder` has got back from a backup, under UIDs from `first` on.
@@ -176,7 +231,7 @@ impl DeletedMail {
         if !self.settle().await? {
             return Ok(Found { items: Vec::new(), next: Some(filter.start()) });
         }
-        self.query(Oldest(filter)).await
+        self.query(NextPage(filter)).await
     }
 
     /// The mail of deleted folders and removed accounts is retained as it is reaped. Helps with that for a while, and
@@ -201,13 +256,13 @@ impl DeletedMail {
         Ok(true)
     }
 
-    async fn check_quota(&self, found: &Found, into: &Account) -> Result<(), StoreError> {
+    async fn check_quota(&self, found: &Found, resource_bytes: u64, into: &Account) -> Result<(), StoreError> {
         let returning = found.items.iter().filter(|(_, item)| !self.is_removed || item.cause == Cause::AccountRemoved);
         let sizes: Vec<u64> = returning.filter_map(|(_, item)| Some(item.message()?.size)).collect();
-        if sizes.is_empty() {
+        if sizes.is_empty() && resource_bytes == 0 {
             return Ok(());
         }
-        let more = Usage { bytes: sizes.iter().sum(), messages: sizes.len() as u64 };
+        let more = Usage { bytes: sizes.iter().sum::<u64>() + resource_bytes, messages: sizes.len() as u64 };
         let (cluster, into) = (self.proposer.cluster.clone(), into.clone());
         let has_room = self.read(move |rows| {
             let quota = Quota::of(&read_directory(&cluster)?, into.id, &into.address)?;
@@ -253,6 +308,11 @@ fn is_active_script(retained: &Retained) -> bool {
 
 fn is_active(script: &[u8]) -> bool {
     serde_json::from_slice::<serde_json::Value>(script).is_ok_and(|script| script["isActive"] == true)
+}
+
+/// Adds the number of events and contacts to a page that has counted messages.
+fn with_resources(page: DeletedPage, selection: &Selection, count: u64) -> DeletedPage {
+    if selection.is_of_resources() { DeletedPage { count, ..page } } else { DeletedPage { resources: count, ..page } }
 }
 
 fn counted(reply: &Reply, next: Option<String>) -> Result<DeletedPage, StoreError> {

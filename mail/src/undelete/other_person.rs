@@ -22,7 +22,7 @@ pub const SCRIPTS_ARE_INACTIVE: &str = "the Sieve scripts are inactive, since th
 /// The value with which an object comes to another person, if it does. A kind that is not named here does not.
 pub fn for_other_person(kind: Kind, value: &Bytes) -> Option<Bytes> {
     match kind {
-        Kind::ADDRESS_BOOK | Kind::CONTACT_CARD | Kind::FIRST_FOLDERS => Some(value.clone()),
+        Kind::ADDRESS_BOOK | Kind::CONTACT_CARD | Kind::CALENDAR | Kind::FIRST_FOLDERS => Some(value.clone()),
         // "Never" is 0 days. A limit would also remove the other person's mail.
         Kind::RETENTION => value.iter().all(|byte| *byte == 0).then(|| value.clone()),
         Kind::SIEVE_SCRIPT => {

@@ -106,7 +106,7 @@ mod tests {
         let start = now(&sample);
         sample.append("News", &["twin"]);
         let skipped = |start| {
-            let found = Filter::new(account, &Selection::default()).unwrap().oldest(sample.rows()).unwrap();
+            let found = Filter::new(account, &Selection::default()).unwrap().page(sample.rows()).unwrap();
             skip(sample.rows(), (account, account), start, found).unwrap().1
         };
         assert_eq!([skipped(start), skipped(now(&sample))], [1, 2]);

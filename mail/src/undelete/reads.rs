@@ -2,7 +2,8 @@
 
 use super::filter::{Filter, Found};
 use super::first_folders::NextChunk;
-use super::{headers, present, returned};
+use super::pending::FindPending;
+use super::{headers, present, resources, returned};
 use crate::delegation::{Call, Kinds, Query};
 use crate::limits::{FILES_PER_ENTRY, READ_PATIENCE};
 use crate::replication::reading::read_until;
@@ -19,7 +20,8 @@ use serde::{Deserialize, Serialize};
 pub(crate) fn add_kinds(kinds: &mut Kinds, cluster: &Cluster) {
     kinds.call::<List>(cluster);
     kinds.call::<Threading>(cluster);
-    kinds.query::<Oldest>();
+    kinds.query::<NextPage>();
+    kinds.query::<FindPending>();
     kinds.query::<Skip>();
     kinds.query::<NextChunk>();
     kinds.query::<Returned>();
@@ -39,7 +41,7 @@ pub(super) async fn read<T: Send + 'static>(
     })
 }
 
-/// A page of messages, the next cursor, and with `is_latest_first` the number of all.
+/// A page of messages, events or contacts, the next cursor, and with `is_latest_first` the number of all.
 #[derive(Serialize, Deserialize)]
 pub(super) struct List {
     pub shard: GroupId,
@@ -55,8 +57,10 @@ impl Call for List {
     async fn run(self, cluster: Cluster) -> Result<Self::Answer, StoreError> {
         let (List { shard, filter, is_latest_first }, bodies) = (self, cluster.bodies());
         read(&cluster, shard, move |rows| {
-            let (found, count) = if is_latest_first { filter.latest(rows)? } else { (filter.oldest(rows)?, 0) };
-            Ok((headers::describe(&bodies, &found), found.cursor(), count))
+            let (found, count) = if is_latest_first { filter.latest(rows)? } else { (filter.page(rows)?, 0) };
+            let mut listed = headers::describe(&bodies, &found);
+            listed.extend(resources::describe(rows, filter.account, &found)?);
+            Ok((listed, found.cursor(), count))
         })
         .await
     }
@@ -77,16 +81,16 @@ impl Call for Threading {
     }
 }
 
-/// See [`Filter::oldest`].
+/// See [`Filter::page`].
 #[derive(Serialize, Deserialize)]
-pub(super) struct Oldest(pub Filter);
+pub(super) struct NextPage(pub Filter);
 
-impl Query for Oldest {
-    const KIND: &'static str = "undelete.oldest";
+impl Query for NextPage {
+    const KIND: &'static str = "undelete.page";
     type Answer = Found;
 
     fn read(self, rows: &dyn Read) -> Result<Found, ReadError> {
-        self.0.oldest(rows)
+        self.0.page(rows)
     }
 }
 

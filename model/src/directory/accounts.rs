@@ -101,6 +101,7 @@ fn erase(txn: &mut dyn Txn, holding: Holding, account: AccountId) -> Result<(), 
         Passkey | ApiToken | Alias | ListMember | ListSender | CatchAll | ForwardTarget | SendAsByOthers | Group => {}
         Route | Quota | SharedMark | Script | Redirect | Vacation | Contacts | Identities | Preferences | State => {}
         PushSubscription | ShareGiven | ShareReceived | ScheduledMail | QueuedMail | RedirectTarget => {}
+        Calendars | CalendarLink => {}
     }
     Ok(())
 }

@@ -49,6 +49,10 @@ registry! {
         AUTH_STATUS: Family<str> = "auth status ";
         /// By address: the login source that has given it to a user who could not get it, and who has it instead.
         AUTH_WITHHELD: Family<str> = "auth withheld ";
+        /// Marks an account that may share a calendar or an address book with everybody.
+        DAV_SHARED_WITH_ANYONE: Family<AccountId> = "dav-shared-with-anyone/";
+        /// See [`dav_shared_with_group`].
+        DAV_SHARED_WITH_GROUP: Family<Nested> = "dav-shared-with-group/";
         /// See [`detached_from`].
         DETACHED: Family<Nested> = "detached ";
         DKIM_KEYS: Family<str> = "dkim-keys/";
@@ -152,6 +156,11 @@ pub fn shared_with_group(group: &str) -> Family<AccountId> {
     Family(format!("{}{group}/", SHARED_WITH_GROUP.0).into(), PhantomData)
 }
 
+/// Marks the accounts that may share a calendar or an address book with a group.
+pub fn dav_shared_with_group(group: &str) -> Family<AccountId> {
+    Family(format!("{}{group}/", DAV_SHARED_WITH_GROUP.0).into(), PhantomData)
+}
+
 /// The name of one row.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
@@ -223,6 +232,8 @@ mod tests {
             (AUTH_SOURCE.of("x"), "auth source x"),
             (AUTH_STATUS.of("x"), "auth status x"),
             (AUTH_WITHHELD.of("x"), "auth withheld x"),
+            (DAV_SHARED_WITH_ANYONE.of(AccountId(7)), "dav-shared-with-anyone/7"),
+            (dav_shared_with_group("x").of(AccountId(7)), "dav-shared-with-group/x/7"),
             (DKIM_KEYS.of("x"), "dkim-keys/x"),
             (DOMAIN_CAP.of("x"), "domain-cap x"),
             (DOMAIN_TALLY.of("x"), "domain-tally x"),

@@ -1,6 +1,7 @@
 //! The mailbox commands as they are logged, and what each one needs.
 
 use super::copy_part::{CopyPart, PartOrder};
+use super::dav::Transaction;
 use super::email_set::{EmailChange, EmailChanges};
 use super::kept_uids::Adoption;
 use super::object::ObjectChanges;
@@ -321,6 +322,13 @@ pub enum MailboxCommand {
         /// Messages that changed after this stay.
         since: ModSeq,
     },
+    /// Changes resources, objects and the queue together (format 19).
+    Dav {
+        /// Owner.
+        account: AccountId,
+        /// All or nothing.
+        transaction: Box<Transaction>,
+    },
 }
 
 impl MailboxCommand {
@@ -346,6 +354,7 @@ impl MailboxCommand {
             DeliverUnfiltered { .. } => Some(Feature::UnfilteredDelivery),
             Salvage { .. } => Some(Feature::SickNodes),
             ExpungeUnchanged { .. } => Some(Feature::FolderRetention),
+            Dav { .. } => Some(Feature::Dav),
             Resync { .. } => Some(Feature::Resync),
             Undelete { .. } | PurgeRetained { .. } | ExpireRetained { .. } => Some(Feature::Undelete),
         }
@@ -362,6 +371,10 @@ impl MailboxCommand {
                 });
                 queued.flatten().collect()
             }
+            MailboxCommand::Dav { transaction, .. } => transaction.bodies(),
+            MailboxCommand::Salvage { item, .. } if item.is_resource() => {
+                item.body().into_iter().filter(|body| body.inline.is_none()).collect()
+            }
             _ => self.new_messages(),
         }
     }
@@ -370,7 +383,7 @@ impl MailboxCommand {
     pub fn new_messages(&self) -> Vec<&BodyRef> {
         match self {
             MailboxCommand::Deliver { body, .. } | MailboxCommand::DeliverUnfiltered { body, .. } => vec![body],
-            MailboxCommand::Salvage { item, .. } => item.body().into_iter().collect(),
+            MailboxCommand::Salvage { item, .. } if !item.is_resource() => item.body().into_iter().collect(),
             MailboxCommand::File { bodies, .. } => bodies.iter().collect(),
             MailboxCommand::Append { messages, .. }
             | MailboxCommand::AppendAt { messages, .. }
@@ -392,6 +405,8 @@ impl MailboxCommand {
         match self {
             MailboxCommand::Expunge { .. } | MailboxCommand::Reap { .. } | MailboxCommand::ReapPart { .. } => true,
             MailboxCommand::ExpungeUnchanged { .. } => true,
+            MailboxCommand::Objects { changes, .. } => changes.destroys_content(),
+            MailboxCommand::Dav { transaction, .. } => transaction.deletes(),
             MailboxCommand::Emails { changes, .. } => {
                 changes.changes.iter().any(|change| matches!(change, EmailChange::Destroy(_)))
             }

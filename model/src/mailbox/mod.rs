@@ -6,6 +6,7 @@ pub mod changes;
 mod command;
 pub mod copy;
 pub mod copy_part;
+pub mod dav;
 pub mod deliver;
 pub mod email;
 pub mod email_set;
@@ -71,13 +72,13 @@ pub enum Rules {
     /// As `Format9`. A delivery's record names its Emails, a cancelled queue row leaves a tombstone, and an undelete
     /// does not fall back to a shared INBOX.
     Format19,
-    /// As `Format19` and `Retaining`.
+    /// As `Format19` and `Retaining`, and a destroyed contact card is retained too.
     Retaining19,
 }
 
 impl Rules {
-    /// The feature of the last rules that a proposer must not miss. An undelete must not miss those of format 19
-    /// either; for other commands they only add hints for a salvage.
+    /// The feature of the last rules that a proposer must not miss. An undelete or the deletion of a card must
+    /// not miss those of format 19 either; for other commands they only add hints for a salvage.
     pub const REQUIRED_FEATURE: Feature = Feature::Undelete;
 
     /// The latest rules that a format has.
@@ -226,7 +227,8 @@ pub fn apply(
         ReapPart { account, count } => reap::reap_part(txn, place, *account, *count, outcome),
         UndoCopy { account, copy } => copy_part::undo_copy(txn, *account, *copy, outcome),
         Index { account, part } => upgrade::index(txn, *account, part),
-        Objects { account, changes } => object::change(txn, place, *account, changes, outcome),
+        Objects { account, changes } => dav::with(txn, place, *account, outcome, |writer| writer.objects(changes)),
+        Dav { account, transaction } => dav::with(txn, place, *account, outcome, |writer| writer.transact(transaction)),
         LargeScripts { account, changes } => object::change_scripts(txn, place, *account, changes, outcome),
         Emails { account, changes } => email_set::set(txn, place, *account, changes, keys, outcome),
         Upload { account, id, body } => upload::add(txn, *account, *id, body, outcome),

@@ -43,6 +43,12 @@ impl ObjectChanges {
                 || self.sizes().sum::<usize>() > OBJECT_BYTES_PER_ENTRY_MAX)
     }
 
+    /// Whether a card, an address book or a calendar is destroyed. The rules of format 19 retain them all.
+    pub fn destroys_content(&self) -> bool {
+        matches!(self.kind, Kind::CONTACT_CARD | Kind::ADDRESS_BOOK | Kind::CALENDAR)
+            && self.changes.iter().any(|change| change.action == ObjectAction::Destroy)
+    }
+
     fn sizes(&self) -> impl Iterator<Item = usize> {
         self.changes.iter().filter_map(|change| change.action.value()).map(Bytes::len)
     }
@@ -111,7 +117,7 @@ pub fn objects(
     rows.into_iter().map(|(id, value)| Ok((id, codec::decode(&value)?))).collect()
 }
 
-/// Carries out changes of objects.
+/// Carries out changes of objects, without regard to [`super::dav`] resources that belong to them.
 pub fn change(
     txn: &mut dyn Txn,
     place: Place,
@@ -144,7 +150,7 @@ fn change_within(
     batch: &ObjectChanges,
     outcome: &mut Outcome,
 ) -> Result<Reply, ReadError> {
-    if batch.kind < Kind::FIRST_OBJECT {
+    if batch.kind < Kind::FIRST_OBJECT || batch.kind.is_resource() {
         return Ok(Reply::Refused(Refusal::Invalid));
     }
     if batch.changes.len() > OBJECTS_PER_ENTRY_MAX || batch.sizes().sum::<usize>() > entry_bytes_max {

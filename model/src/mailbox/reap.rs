@@ -3,7 +3,7 @@
 use super::email::{self, Location};
 use super::owner::Owner;
 use super::retained::Retainer;
-use super::{Place, row, writer};
+use super::{Place, dav, row, writer};
 use crate::codec;
 use crate::ids::{AccountId, FolderId, Uid};
 use crate::key;
@@ -18,7 +18,7 @@ pub const REST: FolderId = FolderId(u64::MAX);
 /// Where messages of removed folders are remembered: no folder has this id either.
 pub const REMOVED_FOLDERS: FolderId = row::NO_FOLDER;
 /// Tables with rows of an account that belong to no folder (format 5).
-const TABLES_OF_REST: [u8; 11] = [b'E', b'L', b'T', b'J', b'W', b'V', b'S', b'H', b'Y', b'I', b'^'];
+const TABLES_OF_REST: [u8; 12] = *b"ELTJWVSHYI^~";
 
 /// Removes up to a bound of rows of one garbage folder, then the folder, then a removed account.
 pub fn reap(txn: &mut dyn Txn, place: Place, account: AccountId, outcome: &mut Outcome) -> Result<Reply, ReadError> {
@@ -31,7 +31,7 @@ pub fn reap(txn: &mut dyn Txn, place: Place, account: AccountId, outcome: &mut O
 fn reap_rows(txn: &mut dyn Txn, place: Place, account: AccountId, outcome: &mut Outcome) -> Result<Reply, ReadError> {
     if let Some(folder) = first_garbage(txn, account)? {
         if folder == REST {
-            reap_rest(txn, place, account)?;
+            reap_rest(txn, place, account, outcome)?;
         } else if !reap_messages(txn, account, folder, outcome)? {
             Retainer::new(place, account).folder(txn, folder)?;
             reap_folder(txn, account, folder, outcome)?;
@@ -172,12 +172,14 @@ fn reap_folder(
 }
 
 /// Removes a bounded number of rows that belong to no folder, at last the mark that there are any.
-fn reap_rest(txn: &mut dyn Txn, place: Place, account: AccountId) -> Result<(), ReadError> {
+fn reap_rest(txn: &mut dyn Txn, place: Place, account: AccountId, outcome: &mut Outcome) -> Result<(), ReadError> {
     let mut retainer = Retainer::new(place, account);
     let tables = TABLES_OF_REST.iter().map(|table| key::of_account(*table, account));
     for prefix in tables.chain([key::in_folder(b'X', account, REMOVED_FOLDERS)]) {
         let rows = first_rows(txn, &prefix, REAPED_PER_ENTRY)?;
         for row in &rows {
+            let mut resources = dav::Writer { txn: &mut *txn, place, account, retainer: &mut retainer, outcome };
+            resources.reap(row)?;
             retainer.object(txn, row)?;
             txn.delete(row);
         }

@@ -5,7 +5,7 @@
 use super::index::AccountIndex;
 use super::journal::KindRow;
 use super::row::{self, AccountRow};
-use super::{kept_uids, view};
+use super::{dav, kept_uids, view};
 use crate::codec;
 use crate::ids::{AccountId, ModSeq, UnixMillis};
 use crate::key;
@@ -95,7 +95,8 @@ pub(super) fn resync_live(
 ) -> Result<(), ReadError> {
     let Some(mut row) = row::account(txn, account)? else { return Ok(()) };
     row.last_uidvalidity = row.last_uidvalidity.max(uidvalidity);
-    resync_account(txn, &Epoch { at: now, previous: 0, next: account }, account, row)?;
+    let modseq = resync_account(txn, &Epoch { at: now, previous: 0, next: account }, account, row)?;
+    dav::forbid_earlier_positions(txn, account, modseq);
     for folder in view::folders(txn, account)? {
         outcome.changes.push(Change::Folder { account, folder: folder.id, modseq: folder.row.highest_modseq });
     }
@@ -103,7 +104,13 @@ pub(super) fn resync_live(
     Ok(())
 }
 
-fn resync_account(txn: &mut dyn Txn, epoch: &Epoch, account: AccountId, mut row: AccountRow) -> Result<(), ReadError> {
+/// Returns the account's new MODSEQ.
+fn resync_account(
+    txn: &mut dyn Txn,
+    epoch: &Epoch,
+    account: AccountId,
+    mut row: AccountRow,
+) -> Result<ModSeq, ReadError> {
     let modseq = epoch.raise(&mut row);
     let mut folders = view::folders(txn, account)?;
     folders.sort_unstable_by_key(|folder| folder.id);
@@ -121,5 +128,5 @@ fn resync_account(txn: &mut dyn Txn, epoch: &Epoch, account: AccountId, mut row:
     }
     kept_uids::forbid(txn, account);
     row::put_account(txn, account, &row);
-    Ok(())
+    Ok(modseq)
 }

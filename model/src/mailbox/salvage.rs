@@ -5,12 +5,13 @@ use super::folder::{self, NewFolder};
 use super::name::INBOX;
 use super::owner::Owner;
 use super::retained::restore::{self, Lookup};
-use super::retained::{self, Origin, Retained};
+use super::retained::{self, Item, Origin, Retained};
 use super::sharing::{self, Acl};
 use super::thread::ThreadKeys;
-use super::{NewMessage, Place, append, deliver, lookup, resync, row, twin};
+use super::{NewMessage, Place, append, dav, deliver, lookup, resync, row, twin};
 use crate::{
-    AccountId, BodyRef, Change, FolderId, MessageId, Outcome, Read, ReadError, Refusal, Reply, Touch, Txn, codec, key,
+    AccountId, BodyRef, Change, FolderId, MessageId, ModSeq, Outcome, Read, ReadError, Refusal, Reply, Touch, Txn,
+    codec, key,
 };
 use serde::{Deserialize, Serialize};
 
@@ -53,14 +54,34 @@ pub enum Salvaged {
     /// As `Delivery`, for a record without Emails whose place is gone: any message of the account may be its own. It
     /// waits while one of them is damaged.
     Untraced(MessageId),
+    /// An event or a card. It is retained instead if the account has another version of it.
+    Resource {
+        /// As it would be retained.
+        item: Box<Item>,
+        /// Whether that history has deleted it too. It stays retained then.
+        is_deleted: bool,
+        /// The MODSEQ of the account's version, if that is from before the fork. It is retained to make room.
+        replaces: Option<ModSeq>,
+        /// Up to this MODSEQ, the account has shared only what that history has shared too.
+        shared_until: ModSeq,
+    },
 }
 
 impl Salvaged {
-    /// The body, if it is a message.
+    /// Whether it is an event or a card.
+    pub fn is_resource(&self) -> bool {
+        matches!(self, Salvaged::Resource { .. })
+    }
+
+    /// The body, if it is a message or a resource.
     pub fn body(&self) -> Option<&BodyRef> {
         match self {
             Salvaged::Message { message, .. } => Some(&message.body),
             Salvaged::Deleted(_, _, body, _) => Some(body),
+            Salvaged::Resource { item, .. } => match &**item {
+                Item::Resource { resource, .. } => Some(&resource.body),
+                Item::Message { .. } | Item::Folder | Item::Object { .. } => None,
+            },
             Salvaged::Counters { .. } | Salvaged::Delivery(_) | Salvaged::Removed(_) | Salvaged::Untraced(_) => None,
         }
     }
@@ -87,6 +108,9 @@ pub(super) fn apply(
             }
             retained::put(txn, account, *id, &item);
             outcome.touched.push(Touch::Queue(*id));
+        }
+        Salvaged::Resource { item, is_deleted, replaces, shared_until } => {
+            dav::with(txn, place, account, outcome, |dav| dav.salvage(item, *is_deleted, *replaces, *shared_until))?;
         }
         Salvaged::Removed(items) => {
             return restore::restore(txn, place, (account, account), Lookup::UnsharedName, items, outcome);

@@ -120,7 +120,7 @@ impl Comparison<'_> {
             resync.take().map_or(Ok(()), &mut *finds)?;
         }
         let mut put_back = |message| resync.take().into_iter().chain([message]).try_for_each(&mut *finds);
-        let is_same = other.is_some_and(|other| row.is_none_or(|row| other.address == row.address));
+        let is_same = other.as_ref().is_some_and(|other| row.is_none_or(|row| other.address == row.address));
         let expunged = self.expunged_for_good(account)?;
         let is_lost = |row: &MessageRow| -> Result<bool, ReadError> {
             let email = EmailId::of(&row.hash);
@@ -146,6 +146,7 @@ impl Comparison<'_> {
             })?;
         }
         self.lost_with_account(account, deliveries, is_lost, &mut put_back)?;
+        self.lost_resources(account, (other.is_some() && !is_same, has_changes), &mut put_back)?;
         self.lost_deleted(account, finds)
     }
 

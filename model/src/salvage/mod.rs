@@ -6,6 +6,7 @@ mod finished;
 mod mailboxes;
 mod queue;
 mod recipients;
+mod resources;
 
 pub use finished::{settles_row, spare_operation, split_mark};
 pub use recipients::recipients;
@@ -13,6 +14,7 @@ pub use recipients::recipients;
 use crate::directory::import::NewAccount;
 use crate::directory::placement::Placement;
 use crate::limits::{OPERATION_MEMORY_MS, RESUMABLE_FOR_MS};
+use crate::mailbox::retained::Item;
 use crate::mailbox::salvage::Salvaged;
 use crate::queue::NewQueued;
 use crate::queue::deliver_by::DeliverBy;
@@ -36,7 +38,7 @@ pub enum Lost {
         /// Whether its password alone let it log in.
         enabled: bool,
     },
-    /// A part of an account's mail.
+    /// A part of an account's mail, calendars or contacts.
     Mailbox(Owner, Salvaged),
     /// A message of the queue.
     Queued {
@@ -73,7 +75,7 @@ pub struct Owner {
 }
 
 impl Lost {
-    /// The body, if it is a message.
+    /// The body, if it is a message or a resource.
     pub fn body(&self) -> Option<&BodyRef> {
         match self {
             Lost::Mailbox(_, item) | Lost::Reaped(_, item) => item.body(),
@@ -81,6 +83,18 @@ impl Lost {
             Lost::Entries | Lost::Account { .. } | Lost::Submission(..) => None,
             Lost::Placement(_) | Lost::Removal(_) => None,
         }
+    }
+
+    /// The value of a card that has no vCard, and so no body.
+    pub fn card(&self) -> Option<&[u8]> {
+        let (Lost::Mailbox(_, salvaged) | Lost::Reaped(_, salvaged)) = self else { return None };
+        let Salvaged::Resource { item, .. } = salvaged else { return None };
+        if let Item::Object { value, .. } = &**item { Some(&value[..]) } else { None }
+    }
+
+    /// Whether it is a message, an event or a contact. An operator sees these counted, and each as a file.
+    pub fn is_content(&self) -> bool {
+        self.body().is_some() || self.card().is_some()
     }
 }
 

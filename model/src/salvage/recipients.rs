@@ -27,6 +27,9 @@ fn of_queued(messages: &[NewQueued]) -> impl Iterator<Item = String> {
 
 fn of_mailboxes(rows: &dyn Read, command: &MailboxCommand) -> Result<Vec<String>, ReadError> {
     use MailboxCommand::*;
+    let address = |id: AccountId| -> Result<String, ReadError> {
+        Ok(row::account(rows, id)?.map_or(format!("account {}", id.0), |row| row.address))
+    };
     let accounts: Vec<AccountId> = match command {
         Deliver { recipients, .. } | DeliverUnfiltered { recipients, .. } => {
             recipients.iter().map(|recipient| recipient.account).collect()
@@ -40,6 +43,9 @@ fn of_mailboxes(rows: &dyn Read, command: &MailboxCommand) -> Result<Vec<String>
         | Salvage { account, .. }
         | Upload { account, .. }
         | UploadEvicting { account, .. } => vec![*account],
+        Dav { account, transaction } => {
+            return Ok([address(*account)?].into_iter().chain(of_queued(&transaction.messages)).collect());
+        }
         Submissions { changes, .. } => {
             let queued = changes.changes.iter().filter_map(|change| match &change.effect {
                 Effect::Send(messages) | Effect::SendFrom(messages) => Some(messages),
@@ -49,6 +55,5 @@ fn of_mailboxes(rows: &dyn Read, command: &MailboxCommand) -> Result<Vec<String>
         }
         _ => Vec::new(),
     };
-    let address = |id: AccountId| Ok(row::account(rows, id)?.map_or(format!("account {}", id.0), |row| row.address));
     accounts.into_iter().map(address).collect()
 }

@@ -1,8 +1,10 @@
 //! Random mailbox commands.
 
+use super::resources::{removal, resource, with_file};
 use super::{ANN, LOG_START_MS, body, keys, queued, to};
 use model::Flags;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
+use model::mailbox::dav::{ResourceAction, ResourceChange, Transaction};
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
 use model::mailbox::journal::Kind;
@@ -212,6 +214,23 @@ fn salvaged() -> impl Strategy<Value = Salvaged> {
     ]
 }
 
+/// `unchanged_since` depends on the rows, so the test fills it in.
+fn resource_change() -> impl Strategy<Value = ResourceChange> {
+    let put =
+        (prop::sample::select(vec!["a", "b"]), 0u8..3, 0u8..3, any::<bool>()).prop_map(|(at, name, n, is_file)| {
+            let resource = resource(at, &name.to_string(), n);
+            ResourceAction::Put(if is_file { with_file(resource, n) } else { resource })
+        });
+    let action = prop_oneof![4 => put, 2 => Just(removal()), 1 => Just(ResourceAction::Replace)];
+    let kind = prop::sample::select(vec![Kind::EVENT, Kind::VCARD]);
+    (kind, 0u8..2, action).prop_map(|(kind, id, action)| ResourceChange {
+        kind,
+        id: vec![id],
+        unchanged_since: None,
+        action,
+    })
+}
+
 fn any_command() -> impl Strategy<Value = MailboxCommand> {
     let account = ANN;
     let upload = (any::<bool>(), 0u8..9).prop_map(|(is_over, n)| {
@@ -253,6 +272,13 @@ fn any_command() -> impl Strategy<Value = MailboxCommand> {
         1 => (LOG_START_MS..LOG_START_MS + 400, any::<bool>())
             .prop_map(|(before, is_urgent)| MailboxCommand::ExpireRetained { before, is_urgent }),
         2 => salvaged().prop_map(move |item| MailboxCommand::Salvage { account, item: item.into() }),
+        4 => prop::collection::vec(resource_change(), 1..3).prop_map(move |resources| {
+            MailboxCommand::Dav { account, transaction: Transaction { resources, ..Transaction::default() }.into() }
+        }),
+        1 => prop::collection::vec(object_change(), 1..4).prop_map(move |changes| {
+            let changes = ObjectChanges { kind: Kind::CONTACT_CARD, if_in_state: None, changes };
+            MailboxCommand::Objects { account, changes }
+        }),
         1 => Just(MailboxCommand::Resync { is_first: true }),
         2 => (folder(), uids(), prop::sample::select(vec![0, 5, u64::MAX]))
             .prop_map(move |(folder, uids, since)| MailboxCommand::ExpungeUnchanged { account, folder, uids, since }),

@@ -2,6 +2,7 @@
 
 pub mod commands;
 pub mod counting;
+pub mod resources;
 
 use model::Flags;
 use model::mailbox::retained::{self, Retained};

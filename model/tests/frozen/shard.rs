@@ -1,9 +1,11 @@
 //! Samples of the commands of shards. `golden.rs` applies them in this order; add new ones before the removals.
 
 use super::{Encoded, Sample, samples};
+use crate::common::resources::{create, objects, removal, resource};
 use crate::common::{ANN, LOG_START_MS, body, keys};
 use model::directory::DirectoryCommand;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
+use model::mailbox::dav::{Condition, ResourceAction, ResourceChange, Transaction};
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
 use model::mailbox::journal::Kind;
@@ -67,11 +69,27 @@ pub(super) fn encode(encoded: &mut Encoded) {
     encoded.add(samples!(Effect: 6 Nothing, 6 Send(queued(1)), 6 Cancel(vec![id(2)]), 17 SendFrom(queued(3))));
     let deleted = Retained { cause: Cause::FolderDeleted, origin: None, item: Item::Folder };
     let origin = Origin { folder: model::FolderId(2), name: "Sent".into(), special_use: Some(SpecialUse::Sent) };
+    let item = Box::new(Item::Resource {
+        kind: Kind::VCARD,
+        id: vec![5],
+        resource: resource("c", "n", 1),
+        card: Some(vec![6].into()),
+        collection_name: "C".into(),
+        file_index: 7,
+    });
     encoded.add(samples!(Salvaged: 19 Counters { uidvalidity: 1 },
         19 Message { origin, message: message(3), earlier: 5, deliveries: vec![id(4)], unexamined: vec![],
             acl: Acl::default() },
         19 Delivery(id(4)), 19 Deleted(id(6), Box::new(deleted), body(7), Acl::default()),
-        19 Removed(vec![(id(8), keys(9))]), 19 Untraced(id(4))));
+        19 Removed(vec![(id(8), keys(9))]), 19 Untraced(id(4)),
+        19 Resource { item, is_deleted: true, replaces: Some(8), shared_until: 9 }));
+    encoded.add(samples!(ResourceAction:
+        19 Put(resource("c", "n", 1)), 19 Remove { collection_name: "C".into() }, 19 Replace));
+    encoded.add(samples!(Condition:
+        19 Object { kind: Kind::CALENDAR, id: vec![1], changed: Some(2) },
+        19 KindState { kind: Kind::ITIP, state: 3 },
+        19 Collection { kind: Kind::EVENT, collection: "c".into(), state: 4 },
+    ));
     encoded.add(samples!(ByMode: 8 Notify, 8 Return));
 }
 
@@ -110,6 +128,12 @@ pub fn mailbox_commands() -> Vec<Sample<MailboxCommand>> {
     let copy = FiledCopy { body: 1, folder: Some("Junk".into()), flags: Flags(4), keywords: vec!["f".into()] };
     let submission = SubmissionChange { object: object(), effect: Effect::Send(queued(30)) };
     let emails = super::up_to(5, email_changes()).collect();
+    let transaction = Box::new(Transaction {
+        conditions: vec![Condition::KindState { kind: Kind::EVENT, state: 1 }],
+        objects: vec![objects(Kind::CALENDAR, "c", create("{}"))],
+        resources: vec![ResourceChange { kind: Kind::EVENT, id: vec![2], unchanged_since: Some(3), action: removal() }],
+        messages: Vec::new(),
+    });
     samples!(MailboxCommand:
         1 CreateAccount { account, address: "ann@x".into() },
         1 Deliver { message: id(1), body: body(2), recipients: recipients() },
@@ -165,6 +189,7 @@ pub fn mailbox_commands() -> Vec<Sample<MailboxCommand>> {
         },
         19 Salvage { account, item: Salvaged::Counters { uidvalidity: 42 }.into() },
         19 ExpungeUnchanged { account, folder, uids: uids(), since: 24 },
+        19 Dav { account, transaction },
         13 Resync { is_first: true },
         18 UploadEvicting { account, id: id(40), body: body(41), quota: Quota { count: 2, bytes: 300 } },
         18 LargeScripts {

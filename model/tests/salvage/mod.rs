@@ -4,6 +4,7 @@ mod deliveries;
 mod directory;
 mod mailbox;
 mod queue;
+mod resources;
 mod rights;
 
 use crate::common::{ANN, Group, body, retaining, to};

@@ -184,7 +184,7 @@ pub const IMAGES_AT_ONCE_MAX: usize = 64;
 pub const IMAGE_BYTES_MAX: u64 = 10 * 1024 * 1024;
 /// How long an image may take, redirects and all.
 pub const IMAGE_TIMEOUT: Duration = Duration::from_secs(20);
-/// Redirects on the way to an image; senders count readers by one or two.
+/// Redirects on the way to an image or a DAV service; senders count readers by one or two.
 pub const REDIRECTS_MAX: usize = 5;
 /// How long the server of a mailing list may take to answer that somebody leaves.
 pub const UNSUBSCRIBE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -212,8 +212,22 @@ pub const PUSH_KEY_WAIT: Duration = Duration::from_millis(500);
 
 /// One request or reply on the admin socket, in bytes: 4 MiB, a full page of a listing and as much for its last item.
 pub const ADMIN_FRAME_BYTES_MAX: u32 = 2 * mail::limits::admin::ADMIN_PAGE_BYTES_MAX as u32;
+/// Bytes of a JMAP call's arguments in one frame, where their escapes may double them. Only a large vCard needs more.
+pub const JMAP_PIECE_BYTES_MAX: usize = ADMIN_FRAME_BYTES_MAX as usize / 8 * 3;
 /// Bytes of a file of contacts or identities that the command line reads: as many as an account can store.
 pub const PERSONAL_FILE_BYTES_MAX: u64 = model::limits::OBJECT_BYTES_PER_KIND_MAX;
+/// Bytes of an `.ics` file that the command line reads: 100,000 events with long descriptions.
+pub const CALENDAR_FILE_BYTES_MAX: u64 = 1024 * 1024 * 1024;
+/// Bytes of events after which a page of an export ends. With JSON's escapes it still fits a frame.
+pub const TRANSFER_EVENT_BYTES_MAX: usize = 1024 * 1024;
+/// Events or cards that an import asks another server for at a time: cards with photos make about 10 MB.
+pub const DAV_MULTIGET_HREFS_MAX: usize = 100;
+/// Bytes of one response of that server: the listing of the largest calendar, at 1 KiB for each event.
+pub const DAV_RESPONSE_BYTES_MAX: usize = 256 * 1024 * 1024;
+/// Elements and attributes of that listing.
+pub const DAV_RESPONSE_NODES_MAX: usize = 4_000_000;
+/// How long that server may be silent: Radicale reads every event before it lists the first.
+pub const DAV_SILENCE_TIMEOUT: Duration = Duration::from_secs(10 * 60);
 /// Messages in one request of `spam learn`. Each takes a log entry, and all must fit into [`CLI_CHANGE_PATIENCE`].
 pub const SPAM_BATCH_MESSAGES_MAX: usize = 100;
 /// Admin connections at a time; each serves one command after another.

@@ -47,7 +47,7 @@ pub enum AppPasswordCommand {
         address: String,
         /// Label, such as the name of the device
         name: String,
-        /// Restrict to imap, pop3, submission, managesieve or jmap; may be repeated [default: all]
+        /// Restrict to imap, pop3, submission, managesieve, jmap or dav; may be repeated [default: all]
         #[arg(long = "protocol", value_name = "PROTOCOL")]
         protocols: Vec<String>,
     },

@@ -5,6 +5,7 @@ use super::account::AccountCommand;
 use super::address::AliasCommand;
 use super::alert::AlertCommand;
 use super::backup::BackupCommand;
+use super::calendar::CalendarCommand;
 use super::certificate::CertificateCommand;
 use super::doctor::DoctorArguments;
 use super::domain::DomainCommand;
@@ -108,16 +109,19 @@ pub enum Command {
     /// Manage groups for mailbox sharing
     #[command(subcommand)]
     Group(GroupCommand),
+    /// List, share and publish calendars and address books
+    #[command(subcommand)]
+    Calendar(CalendarCommand),
     /// Manage storage quotas
     #[command(subcommand)]
     Quota(QuotaCommand),
     /// Restore, list or erase deleted messages, folders and accounts
     #[command(after_help = undelete::HELP)]
     Undelete(UndeleteArguments),
-    /// Import mail, Sieve scripts, contacts or identities
+    /// Import mail, scripts, contacts, calendars or identities
     #[command(subcommand)]
     Import(ImportKind),
-    /// Export an account's mail, scripts, contacts and identities
+    /// Export an account's mail, scripts, contacts and calendars
     #[command(after_help = mail::EXPORT_HELP)]
     Export(ExportArguments),
     /// Manage webmail sessions

@@ -25,11 +25,7 @@ impl Endpoint {
     pub fn new(data: &Path, options: &ImapOptions) -> io::Result<Endpoint> {
         let (host, port) = host_and_port(&options.server, options.tls)?;
         let tls = options.tls.unwrap_or(if port == IMAP_PORT { Tls::Starttls } else { Tls::Implicit });
-        let certificate = match &options.trust_certificate {
-            Some(file) => Certificate::These(text_file::certificates(file).map_err(|error| about(file, &error))?),
-            None if options.insecure => Certificate::Any,
-            None => Certificate::Known,
-        };
+        let certificate = certificate(options.trust_certificate.as_deref(), options.insecure)?;
         let run = ImapRun { data: Some(data.to_owned()), excluded: options.exclude.clone(), ..ImapRun::default() };
         Ok(Endpoint { host, port, trust: Trust { tls, certificate }, run })
     }
@@ -63,6 +59,15 @@ impl Endpoint {
     pub fn ask_password(&self, user: &str) -> io::Result<String> {
         password::existing(&format!("Password for {user} at {}: ", self.host))
     }
+}
+
+/// By `--trust-certificate` and `--insecure`.
+pub fn certificate(trusted: Option<&Path>, is_insecure: bool) -> io::Result<Certificate> {
+    Ok(match trusted {
+        Some(file) => Certificate::These(text_file::certificates(file).map_err(|error| about(file, &error))?),
+        None if is_insecure => Certificate::Any,
+        None => Certificate::Known,
+    })
 }
 
 /// `host`, `host:port`, `[address]:port` or an IPv6 address alone.

@@ -8,6 +8,7 @@ mod arguments;
 mod auth;
 mod backup;
 mod backup_access;
+mod calendar;
 mod certificate;
 mod consent;
 mod doctor;

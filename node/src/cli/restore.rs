@@ -69,6 +69,7 @@ pub fn run(data: &Path, arguments: RestoreArguments) -> Result<Exit, Failure> {
         (report.accounts > 0).then(|| "the account".to_owned()),
         Some(count(report.messages, "message", "messages")),
         Some(count(report.folders, "folder", "folders")),
+        (report.events > 0).then(|| count(report.events, "event", "events")),
         (report.objects > 0).then(|| count(report.objects, "contact or setting", "contacts and settings")),
     ];
     let parts = parts.into_iter().flatten().collect::<Vec<_>>().join(", ");

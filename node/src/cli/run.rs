@@ -48,6 +48,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         Command::Dns { domain, check, listing: how } => identity::dns(&mut client, domain, check, how),
         Command::Account(command) => super::account::run(&mut client, command),
         Command::Group(command) => group::run(&mut client, command),
+        Command::Calendar(command) => super::calendar::run(&mut client, command),
         Command::Quota(command) => quota::run(&mut client, command),
         Command::Undelete(arguments) => super::undelete::run(data, &mut client, &arguments),
         Command::Session(command) => access::session(&mut client, command),

@@ -25,7 +25,8 @@ pub(super) fn run(data: &Path, directory: &Path, consent: Consent) -> Result<Exi
     }
     print(&format!(
         "Messages that only it had: {messages}. They are being put back; see: mailnode cluster set-aside\n\
-         Its other changes, such as flags, contacts, filters, passwords and settings, are not taken over.\n"
+         So are its events and contacts; for those that both sides have changed, see: mailnode audit\n\
+         Its other changes, such as flags, filters, passwords and settings, are not taken over.\n"
     ))?;
     let damaged: usize =
         call(data, command::SetAside { assign: None })?.iter().map(|item| item.damaged_files.len()).sum();

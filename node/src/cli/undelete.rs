@@ -5,8 +5,11 @@ use super::exit::{Exit, Failure};
 use super::time::parse_time;
 use super::{consent, listing, status};
 use clap::Args;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
 use mail_api::admin::{Command, command};
-use mail_api::undelete::{AddressOwners, DeletedMessage, DeletedPage, RetainedAccount, Selection, UndeleteAction};
+use mail_api::undelete::{
+    AddressOwners, DeletedKind, DeletedMessage, DeletedPage, RetainedAccount, Selection, UndeleteAction,
+};
 use node_server::admin::{AdminError, Client, ClientError};
 use serde_json::json;
 use std::path::Path;
@@ -14,11 +17,13 @@ use std::time::Duration;
 
 pub const HELP: &str = "\
 Messages return to their folders with their flags, under new UIDs.
+Events and contacts return with --kind, and with them a deleted calendar or address book. No mail is sent.
 A removed account is created again, with its aliases and lists, a new password and no role.
 
 Examples:
   mailnode undelete ann@example.org --list
   mailnode undelete ann@example.org --folder INBOX --since 2h
+  mailnode undelete ann@example.org --kind events --folder Work --since 1d
   mailnode undelete ann@example.org --purge
   mailnode undelete --retention 30d";
 
@@ -28,13 +33,16 @@ pub struct UndeleteArguments {
     /// Address of an existing or removed account
     #[arg(required_unless_present_any = ["retention", "list"])]
     pub address: Option<String>,
-    /// Only mail from this folder and its subfolders
+    /// What to list, restore or erase [default: mail; all for --purge and for restoring a removed account]
+    #[arg(long, value_parser = kinds(), requires = "address")]
+    pub kind: Option<DeletedKind>,
+    /// Only mail from this folder and its subfolders; with --kind, only this calendar or address book
     #[arg(long)]
     pub folder: Option<String>,
     /// Only mail deleted since then: 2h, 3d, 2027-01-31 or RFC 3339
     #[arg(long, value_name = "TIME", value_parser = parse_time)]
     pub since: Option<u64>,
-    /// Only this message from --list; can be repeated
+    /// Only this item from --list; can be repeated. An event or a contact replaces its present version
     #[arg(long)]
     pub id: Vec<String>,
     /// List the mail instead of restoring it; without ADDRESS, the removed accounts
@@ -51,7 +59,7 @@ pub struct UndeleteArguments {
     pub into: Option<String>,
     /// Show or set how long deleted mail is kept; 0 is off [default: 14d]
     #[arg(long, value_name = "TIME", value_parser = parse_retention)]
-    #[arg(conflicts_with_all = ["address", "folder", "since", "id", "list", "purge", "removed", "into"])]
+    #[arg(conflicts_with_all = ["address", "kind", "folder", "since", "id", "list", "purge", "removed", "into"])]
     pub retention: Option<Option<u64>>,
     /// Confirmation
     #[command(flatten)]
@@ -59,6 +67,11 @@ pub struct UndeleteArguments {
     /// How the result is shown
     #[command(flatten)]
     pub listing: Listing,
+}
+
+fn kinds() -> impl TypedValueParser<Value = DeletedKind> {
+    PossibleValuesParser::new(["mail", "events", "contacts"])
+        .try_map(|name| serde_json::from_value::<DeletedKind>(name.into()))
 }
 
 fn parse_retention(text: &str) -> Result<u64, String> {
@@ -111,16 +124,29 @@ struct Undelete<'a> {
 impl Undelete<'_> {
     fn list(&mut self, removed: Option<u64>) -> Result<Exit, Failure> {
         self.all_pages(removed, &UndeleteAction::List)?;
-        let row = |item: &DeletedMessage| {
-            let DeletedMessage { id, deleted, folder, size, from, subject } = item.clone();
-            vec![id, deleted, folder, size.to_string(), from, subject]
+        let (items, how) = (&self.total.messages, self.arguments.listing);
+        let [collection, title] = match self.arguments.kind {
+            Some(DeletedKind::Events) => ["CALENDAR", "TITLE"],
+            Some(DeletedKind::Contacts) => ["ADDRESS BOOK", "NAME"],
+            Some(DeletedKind::Mail) | None => {
+                let row = |item: &DeletedMessage| {
+                    let DeletedMessage { id, deleted, folder, size, from, subject } = item.clone();
+                    vec![id, deleted, folder, size.to_string(), from, subject]
+                };
+                return listing::show(items, how, &["ID", "DELETED", "FOLDER", "SIZE", "FROM", "SUBJECT"], row);
+            }
         };
-        let titles = ["ID", "DELETED", "FOLDER", "SIZE", "FROM", "SUBJECT"];
-        listing::show(&self.total.messages, self.arguments.listing, &titles, row)
+        let row = |item: &DeletedMessage| {
+            let DeletedMessage { id, deleted, folder, size, subject, .. } = item.clone();
+            vec![id, deleted, folder, size.to_string(), subject]
+        };
+        listing::show(items, how, &["ID", "DELETED", collection, "SIZE", title], row)
     }
 
     fn purge(&mut self, sources: &[Option<u64>]) -> Result<Exit, Failure> {
-        consent::ask(self.arguments.consent, &format!("Deleted mail of {} will be erased for good.", self.address))?;
+        let mail = self.arguments.folder.as_ref().map(|_| DeletedKind::Mail);
+        let what = self.arguments.kind.or(mail).map_or("mail, events and contacts", DeletedKind::name);
+        consent::ask(self.arguments.consent, &format!("Deleted {what} of {} will be erased for good.", self.address))?;
         let done = sources.iter().try_for_each(|removed| self.all_pages(*removed, &UndeleteAction::Purge));
         self.report("erased", None, done)
     }
@@ -159,25 +185,41 @@ impl Undelete<'_> {
 
     /// Also reports what was done before a failure.
     fn report(&self, verb: &str, password: Option<String>, done: Result<(), Failure>) -> Result<Exit, Failure> {
-        let DeletedPage { count, skipped, .. } = self.total;
-        if done.is_ok() || count > 0 || password.is_some() {
+        let DeletedPage { count, skipped, resources, .. } = self.total;
+        let (one, many) = match self.arguments.kind {
+            Some(DeletedKind::Events) => ("event", "events"),
+            Some(DeletedKind::Contacts) => ("contact", "contacts"),
+            Some(DeletedKind::Mail) | None => ("message", "messages"),
+        };
+        let is_mail = self.arguments.kind.is_none_or(|kind| kind == DeletedKind::Mail);
+        if done.is_ok() || count + resources > 0 || password.is_some() {
             if self.arguments.listing.json {
                 let mut fields = serde_json::Map::from_iter([(verb.to_owned(), json!(count))]);
                 fields.extend(password.map(|password| ("password".to_owned(), json!(password))));
                 fields.extend((skipped > 0).then(|| ("skipped".to_owned(), json!(skipped))));
+                fields.extend((resources > 0).then(|| ("resources".to_owned(), json!(resources))));
                 listing::json(&serde_json::Value::Object(fields))?;
             } else {
-                listing::print(&format!("{verb} {}\n", status::count(count, "message", "messages")))?;
+                listing::print(&format!("{verb} {}\n", status::count(count, one, many)))?;
+                if resources > 0 {
+                    let others = status::count(resources, "event or contact", "events and contacts");
+                    listing::print(&format!("{verb} {others}\n"))?;
+                }
             }
         }
         for note in &self.total.notes {
             eprintln!("mailnode: note: {note}");
         }
-        if skipped > 0 {
+        if skipped > 0 && !is_mail {
+            let items = status::count(skipped, one, many);
+            eprintln!(
+                "mailnode: note: skipped {items} with a present version; --id with an ID from --list replaces it"
+            );
+        } else if skipped > 0 {
             let messages = status::count(skipped, "message that its folder has", "messages that their folders have");
             eprintln!("mailnode: note: skipped {messages} already; --id with an ID from --list restores one anyway");
-        } else if done.is_ok() && count == 0 && self.total.notes.is_empty() {
-            eprintln!("mailnode: note: no deleted message matches; --list without a selection shows what there is");
+        } else if done.is_ok() && count + resources == 0 && self.total.notes.is_empty() {
+            eprintln!("mailnode: note: no deleted {one} matches; --list without a selection shows what there is");
             eprintln!("mailnode: note: deleted mail is erased early when a disk runs low; the node logs that");
         }
         done.map(|()| Exit::Done)
@@ -190,6 +232,7 @@ impl Undelete<'_> {
             self.total.messages.extend(page.messages);
             self.total.count += page.count;
             self.total.skipped += page.skipped;
+            self.total.resources += page.resources;
             for note in page.notes {
                 if !self.total.notes.contains(&note) {
                     self.total.notes.push(note);
@@ -208,9 +251,9 @@ impl Undelete<'_> {
         action: &UndeleteAction,
         cursor: Option<String>,
     ) -> Result<DeletedPage, Failure> {
-        let UndeleteArguments { folder, since, id, .. } = self.arguments;
+        let UndeleteArguments { kind, folder, since, id, .. } = self.arguments;
         let ids = (!id.is_empty()).then(|| id.clone());
-        let selection = Selection { folder: folder.clone(), since: *since, ids, cursor };
+        let selection = Selection { kind: *kind, folder: folder.clone(), since: *since, ids, cursor };
         let (address, action) = (self.address.to_owned(), action.clone());
         Ok(self.client.call(command::Undelete { address, removed, selection, action })?)
     }

@@ -10,7 +10,7 @@ use std::path::{Component, Path};
 pub const FOLDER_LIST: &str = "mailnode-folders.json";
 /// The file that says whose export it is.
 pub const MARK: &str = "mailnode-account.json";
-/// The directory of an export that has its scripts, contacts and identities.
+/// The directory of an export that has its scripts, contacts, identities and calendars.
 pub const PERSONAL: &str = "mailnode-personal";
 
 /// Full names by relative path. The inbox of a Maildir has the empty path.

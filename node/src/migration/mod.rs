@@ -13,6 +13,7 @@
 
 pub mod aliases;
 mod brought;
+mod calendars;
 mod doubles;
 mod export;
 mod first_folders;
@@ -39,6 +40,7 @@ mod report;
 mod source;
 mod tails;
 
+pub use calendars::{CalendarFiles, Target, import_server};
 pub use export::{ExportFormat, Occupant, Unmarked, export, mark};
 pub use imap::{Certificate, Credentials, ImapRun, ImapServer, ImapSource, Tls, Trust, read_token};
 pub use intake::{Intake, Surveyed, Wishes, survey};

@@ -37,6 +37,7 @@ pub struct Account {
     pub owner: Owner,
     /// The time, in milliseconds.
     pub now: u64,
+    pub has_dav: bool,
     random: Cell<u8>,
 }
 
@@ -81,7 +82,7 @@ impl Account {
     }
 
     /// The same bytes are the same body.
-    fn stage(&mut self, message: Vec<u8>) -> BodyRef {
+    pub fn stage(&mut self, message: Vec<u8>) -> BodyRef {
         let known = self.bodies.iter().find(|(_, bytes)| **bytes == message).map(|(hash, _)| *hash);
         let hash = known.unwrap_or_else(|| {
             let mut hash = [0; 32];
@@ -91,6 +92,12 @@ impl Account {
         });
         self.bodies.insert(hash, message.clone());
         BodyRef { hash, size: message.len() as u64, inline: Some(message.into()) }
+    }
+
+    /// The bytes of a resource. Those of files are told apart by their sizes.
+    pub fn content(&self, body: &BodyRef) -> Result<bytes::Bytes, ReadError> {
+        let file = || self.bodies.values().find(|bytes| bytes.len() as u64 == body.size).unwrap().clone().into();
+        Ok(body.inline.clone().unwrap_or_else(file))
     }
 
     /// Keeps bytes that a client has sent; the id of the blob.
@@ -288,6 +295,10 @@ impl Store for Account {
         use protocols::jmap::retention::{Defaults, Selector};
         let folders = vec![(Selector::Role(model::mailbox::row::SpecialUse::Trash), 7 * 86_400)];
         Defaults { is_supported: true, folders, junk_seconds: None }
+    }
+
+    fn has_dav(&self) -> bool {
+        self.has_dav
     }
 
     fn redirects_max(&self) -> usize {

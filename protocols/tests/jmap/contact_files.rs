@@ -73,7 +73,7 @@ fn dates_are_read_in_either_spelling_and_invalid_ones_are_named() {
             assert_eq!(birthday(&cards(file(date))[0]), [0, 12, 21], "{version} {date}");
         }
         for (date, dropped) in [("00000000", ""), ("1973-02-30", "BDAY:1973-02-30")] {
-            let Entry { card, remarks } = first(file(date));
+            let Entry { card, remarks, .. } = first(file(date));
             assert_eq!((card.unwrap().get("anniversaries"), remarks.dropped.concat()), (None, dropped.to_owned()));
         }
     }

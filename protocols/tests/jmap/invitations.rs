@@ -36,6 +36,14 @@ fn times_are_converted_from_outlooks_zones() {
 }
 
 #[test]
+fn zones_whose_law_changed_have_their_new_offsets() {
+    for (zone, hour) in [("America/Vancouver", 17), ("Africa/Casablanca", 10), ("Morocco Standard Time", 10)] {
+        let found = event(&format!("DTSTART;TZID={zone}:20270115T100000"));
+        assert_eq!(found["start"], format!("2027-01-15T{hour}:00:00Z"), "{zone}");
+    }
+}
+
+#[test]
 fn an_unknown_zone_is_named_and_not_guessed() {
     for zone in ["Customized Time Zone", "(UTC+05:30) Somewhere"] {
         let found = event(&format!("DTSTART;TZID=\"{zone}\":20270715T100000"));

@@ -1,7 +1,9 @@
 //! JMAP requests against an account in memory that IMAP's commands change as well.
 
 mod account;
+mod address_books;
 mod blobs;
+mod card_mirror;
 mod contact_files;
 mod contacts;
 mod content;
@@ -19,4 +21,5 @@ mod retention;
 mod set_rules;
 mod sieve_scripts;
 mod vcard;
+mod vcard_versions;
 mod writing;

@@ -1,15 +1,16 @@
 //! vCard files as programs write them.
 
 use super::account::Account;
-use model::AccountId;
+use super::card_mirror::{catch_up, edit, photo, put, with_dav};
+use model::{AccountId, ReadError};
 use proptest::prelude::*;
-use protocols::jmap::contacts::export;
+use protocols::jmap::contacts::export::{self, Part};
 use protocols::jmap::contacts::import::{Failure, Import, Report};
 use protocols::vcard;
 use serde_json::{Value, json};
 
 /// Contacts of macOS and iOS: groups with labels, a picture, a birthday without year.
-const APPLE: &str = "BEGIN:VCARD\r\nVERSION:3.0\r\nPRODID:-//Apple Inc.//macOS 14.5//EN\r\nN:Müller;Jörg;Karl;Dr.;\r\n\
+pub const APPLE: &str = "BEGIN:VCARD\r\nVERSION:3.0\r\nPRODID:-//Apple Inc.//macOS 14.5//EN\r\nN:Müller;Jörg;Karl;Dr.;\r\n\
     FN:Dr. Jörg Karl Müller\r\nORG:Hafen & Söhne\\, GmbH;Einkauf\r\nTITLE:Leiter\r\n\
     EMAIL;type=INTERNET;type=WORK;type=pref:joerg@hafen.example\r\n\
     item1.EMAIL;type=INTERNET:boot@hafen.example\r\nitem1.X-ABLabel:Boot\r\n\
@@ -33,7 +34,7 @@ const OUTLOOK: &str = "BEGIN:VCARD\r\nVERSION:2.1\r\nX-MS-OL-DEFAULT-POSTAL-ADDR
     EMAIL;PREF;INTERNET:eva@firma.example\r\nREV:20240102T030405Z\r\nEND:VCARD\r\n";
 
 /// Thunderbird: vCard 4.0.
-const THUNDERBIRD: &str = "BEGIN:VCARD\r\nVERSION:4.0\r\nEMAIL;PREF=1:ann@x.example\r\nFN:Ann Lee\r\nN:Lee;Ann;;;\r\nNICKNAME:Annie\r\n\
+pub const THUNDERBIRD: &str = "BEGIN:VCARD\r\nVERSION:4.0\r\nEMAIL;PREF=1:ann@x.example\r\nFN:Ann Lee\r\nN:Lee;Ann;;;\r\nNICKNAME:Annie\r\n\
     TEL;VALUE=TEXT;TYPE=work:1\r\nTEL;TYPE=cell;VALUE=URI:tel:+4917\r\nBDAY;VALUE=DATE:--0503\r\nORG:Firm;Sales\r\n\
     UID:4b6b3c0e-0000-4000-8000-000000000001\r\nEND:VCARD\r\n";
 
@@ -108,6 +109,10 @@ fn a_card_is_the_same_after_an_export() {
     }
 }
 
+fn exported(account: &Account, after: Option<&[u8]>, is_version_4: bool) -> Option<Part> {
+    export::part::<ReadError>(&account.rows, AccountId(7), after, is_version_4, &|body| account.content(body)).unwrap()
+}
+
 /// Carries out an import as a node does.
 fn import(account: &mut Account, file: &str) -> Report {
     let mut import = Import::new(AccountId(7), file.as_bytes()).unwrap();
@@ -129,9 +134,9 @@ fn broken_cards_are_named_and_the_others_arrive_once() {
     let failed = failed.map(|(card, name, error)| Failure { card, name: name.to_owned(), error: error.to_owned() });
     assert_eq!(report, Report { cards: 6, created: 2, known: 1, failed: failed.into(), ..Report::default() });
     assert_eq!(import(&mut account, &file).known, 3);
-    let part = export::part(&account.rows, AccountId(7), None, false).unwrap().unwrap();
+    let part = exported(&account, None, false).unwrap();
     assert_eq!((part.text.matches("END:VCARD").count(), part.missing), (2, 0));
-    assert!(export::part(&account.rows, AccountId(7), Some(&part.last), false).unwrap().is_none());
+    assert!(exported(&account, Some(&part.last), false).is_none());
 }
 
 #[test]
@@ -144,6 +149,69 @@ fn cards_that_do_not_fit_one_entry_take_several() {
         format!("BEGIN:VCARD\nVERSION:4.0\nFN:p\nPHOTO:data:image/png;base64,{}\nEND:VCARD\n", "A".repeat(400_000));
     assert_eq!(imported(&picture).get("media"), None);
     assert_eq!(import(&mut account, &picture).incomplete[0].dropped, ["PHOTO"]);
+}
+
+#[test]
+fn an_import_keeps_the_bytes_and_an_export_returns_them() {
+    let mut account = with_dav();
+    let large = format!("BEGIN:VCARD\r\nVERSION:3.0\r\nUID:p\r\nFN:p\r\n{}END:VCARD\r\n", photo(1_500_000));
+    let file = [APPLE, &large, APPLE].concat();
+    let report = import(&mut account, &file);
+    assert_eq!((report.created, report.known, report.failed.len()), (2, 1, 0));
+    assert!(report.incomplete.iter().all(|card| card.name != "p"), "{report:?}");
+    assert_eq!(catch_up(&mut account), 0);
+    assert_eq!(import(&mut account, &file).known, 3);
+    let text = exported(&account, None, false).unwrap().text;
+    assert!(text.contains(APPLE) && text.contains(&large));
+    // No DAV client has made the mirror catch up.
+    edit(&mut account, "p", json!({ "name/full": "q" }));
+    assert!(exported(&account, None, false).unwrap().text.contains(&large.replace("FN:p", "FN:q")));
+    let text = exported(&account, None, true).unwrap().text;
+    assert!(text.matches("VERSION:4.0").count() == 2 && text.len() > 1_500_000 && text.contains("item2.X-ABADR:de"));
+}
+
+#[test]
+fn a_card_whose_bytes_exceed_the_quota_is_imported_without_them() {
+    let mut account = with_dav();
+    account.owner.quota.bytes = Some(100);
+    let report = import(&mut account, APPLE);
+    assert_eq!((report.created, report.incomplete[0].dropped.last().unwrap().as_str()), (1, "VCARD"));
+    assert_eq!(catch_up(&mut account), 1);
+}
+
+#[test]
+fn a_card_that_a_client_has_moved_to_another_book_is_known() {
+    let (mut account, text) = (with_dav(), "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:m\r\nFN:m\r\nEND:VCARD\r\n");
+    for book in ["contacts", "work"] {
+        put(&mut account, book, "m.vcf", text);
+    }
+    account.call("ContactCard/set", json!({ "destroy": [protocols::jmap::contacts::id_of("m")] })).unwrap();
+    assert_eq!(import(&mut account, text).known, 1);
+}
+
+#[test]
+fn files_are_split_into_resources() {
+    let outlook = OUTLOOK.replace("END:", "PHOTO;JPEG;ENCODING=BASE64:\r\n /9j/4AAQ\r\n SkZJRg==\r\n\r\nEND:");
+    let outlook: Vec<u8> = outlook.chars().map(|letter| u8::try_from(u32::from(letter)).unwrap()).collect();
+    let file = [APPLE.as_bytes(), GOOGLE.as_bytes(), outlook.as_slice(), b"BEGIN:VCARD\nFN:cut\n".as_slice()].concat();
+    let mut cards = vcard::as_resources(&file);
+    let (remarks, error) = cards.pop().unwrap().unwrap_err();
+    assert_eq!((remarks.name.as_str(), error.code()), ("cut", "noEnd"));
+    let cards = Vec::from_iter(cards.into_iter().map(|card| String::from_utf8(card.unwrap()).unwrap()));
+    assert_eq!(cards[0], APPLE);
+    let uid = imported(GOOGLE)["uid"].as_str().unwrap().to_owned();
+    assert_eq!(cards[1], GOOGLE.replace("END:", &format!("UID:{uid}\r\nEND:")));
+    for line in [
+        "VERSION:3.0",
+        "FN:Eva Köhler",
+        "TEL;TYPE=CELL;TYPE=VOICE:0171 2",
+        "X-MS-OL-DEFAULT-POSTAL-ADDRESS:0",
+        "PHOTO;TYPE=JPEG;ENCODING=b:/9j/4AAQSkZJRg==",
+    ] {
+        assert!(cards[2].contains(&format!("\n{line}\r")), "{line} in {}", cards[2]);
+    }
+    let row = String::from_utf8(vcard::as_resources(b"Name,Email\nAnn,a@x.example").remove(0).unwrap()).unwrap();
+    assert!(row.contains("UID:urn:uuid:") && row.contains("FN:Ann\r") && row.contains("EMAIL:a@x.example\r"), "{row}");
 }
 
 #[test]
@@ -163,10 +231,11 @@ proptest! {
     fn any_lines_are_read(lines in prop::collection::vec((0..LINES.len(), ".{0,20}"), 0..12)) {
         let lines: String = lines.into_iter().map(|(at, value)| format!("{}{value}\r\n", LINES[at])).collect();
         let file = format!("BEGIN:VCARD\r\nVERSION:4.0\r\nFN:x\r\n{lines}END:VCARD\r\n");
-        let mut account = Account::new();
+        let mut account = with_dav();
         let report = import(&mut account, &file);
+        catch_up(&mut account);
         prop_assert!(report.cards > 0 && report.failed.iter().all(|failure| failure.error != "invalidProperties"));
-        export::part(&account.rows, AccountId(7), None, true).unwrap();
+        exported(&account, None, true);
     }
 }
 

@@ -6,8 +6,8 @@ use super::steps::Steps;
 use crate::key::Local;
 use crate::state::manifest::{self, Transfer};
 use crate::state::{LocalRows, held, io_error};
-use model::mailbox::{retained, row};
-use model::{BodyHash, Touch};
+use model::mailbox::row;
+use model::{BodyHash, Touch, held_body};
 use std::io;
 use std::sync::atomic::Ordering::Relaxed;
 
@@ -90,10 +90,9 @@ impl Install {
                 Ok(row::message(rows, account, folder, uid).map_err(io_error)?.as_ref().and_then(unreleased))
             }
             Touch::Queue(id) => {
-                let Some((hash, _)) = model::held_body::body_of(rows, id).map_err(io_error)? else { return Ok(None) };
-                let item = retained::by_id(rows, id).map_err(io_error)?.map(|(_, item)| item);
-                if let Some(message) = item.as_ref().and_then(|item| item.message()).filter(|row| row.hash == hash) {
-                    return Ok(unreleased(message));
+                let Some((hash, _)) = held_body::body_of(rows, id).map_err(io_error)? else { return Ok(None) };
+                if let Some(index) = held_body::file_index(rows, id, hash).map_err(io_error)? {
+                    return Ok((Some(index) > released).then_some(hash));
                 }
                 // One that this replica knows already is held or released.
                 let local = LocalRows::new(&*self.shared.core.rows, self.shared.group, self.generation);

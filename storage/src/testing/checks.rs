@@ -101,7 +101,7 @@ pub fn expected_files(view: &dyn Read) -> BTreeMap<String, BodyHash> {
         let (hash, _) = model::held_body::body_of(view, upload).unwrap().unwrap();
         files.insert(format!("queue/{}", upload.to_hex()), hash);
     }
-    for id in keys_with(view, &key::retained_owners()) {
+    for id in [keys_with(view, &key::retained_owners()), keys_with(view, &key::resource_files())].concat() {
         let id = OperationId(*id.last_chunk().unwrap());
         let held = model::held_body::body_of(view, id).unwrap();
         files.extend(held.map(|(hash, _)| (format!("queue/{}", id.to_hex()), hash)));

@@ -4,13 +4,13 @@ use super::checks;
 use super::crash::{ALWAYS, World};
 use super::driver::{Driver, GROUP, Observer, wait};
 use super::flaws::{append, propose};
-use super::workload::{Step, body, effort, script};
+use super::workload::{Step, body, destroy_card, effort, put_card, script};
 use crate::bodies::place;
 use crate::disk::Disk;
 use crate::limits::{ABANDONED_ROUNDS_MAX, MANIFEST_PAGE_BODIES, PAGE_ROWS};
 use crate::snapshot::{Cursor, Position};
 use crate::{Install, Snapshot};
-use model::{BodyHash, GroupId};
+use model::{AccountId, BodyHash, GroupId};
 use std::io;
 
 const BATCH_BODIES: usize = 2;
@@ -83,6 +83,29 @@ fn assert_has_only(world: &World, target: &Driver, expected: &Driver) {
     checks::bodies_whole(&target.store).unwrap();
     checks::files_agree(&target.store, &world.disk.paths()).unwrap();
     checks::nothing_left_over(&target.store, &world.disk.paths()).unwrap();
+}
+
+/// A node whose account has cards with the bodies 0 to 3, from entry 3 on.
+pub fn node_with_cards() -> (World, Driver) {
+    let (world, driver) = node([]);
+    let mut steps = Vec::from_iter((0..4).map(|number| propose(1 + number, put_card(AccountId(1), number))));
+    steps.extend([Step::Apply, Step::Tick]);
+    driver.play(&steps).unwrap();
+    (world, driver)
+}
+
+#[test]
+fn the_files_of_resources_come_and_go_with_entries_and_snapshots() {
+    let ((source_world, source), (world, target)) = (node_with_cards(), node([]));
+    let has = |driver: &Driver| [0, 1].map(|number| driver.store.bodies().contains(&body(number, true).hash).unwrap());
+    transfer(&source, &target).unwrap();
+    assert_has_only(&world, &target, &source);
+    assert_eq!(has(&target), [true, true]);
+    source.play(&[propose(5, destroy_card(AccountId(1), 0)), Step::Apply, Step::Tick]).unwrap();
+    transfer(&source, &target).unwrap();
+    assert_has_only(&world, &target, &source);
+    assert_has_only(&source_world, &source, &source);
+    assert_eq!([has(&source), has(&target)], [[false, true]; 2]);
 }
 
 /// Receivers of earlier releases fail on a hash that is listed twice.

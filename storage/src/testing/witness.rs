@@ -4,7 +4,7 @@ use super::checks;
 use super::crash::{ALWAYS, World};
 use super::driver::{Driver, GROUP, wait};
 use super::flaws::{append, propose};
-use super::transfer::{node, receive, transfer};
+use super::transfer::{node, node_with_cards, receive, transfer};
 use super::workload::{Step, body, body_bytes, script, seeds};
 use crate::bodies::place;
 use crate::disk::Disk;
@@ -259,6 +259,15 @@ fn a_snapshot_brings_a_witness_what_a_lagging_full_replica_needs_from_it() {
             break;
         }
     }
+}
+
+#[test]
+fn a_snapshot_brings_a_witness_only_the_unreleased_files_of_resources() {
+    let ((_, source), (world, driver)) = (node_with_cards(), empty_witness(1));
+    release(&driver, 4);
+    transfer(&source, &driver).unwrap();
+    driver.play(&TICKS).unwrap();
+    assert_has_only(&world, 2..4);
 }
 
 #[test]

@@ -5,8 +5,11 @@ use crate::sim::Power;
 use model::Flags;
 use model::command::Command;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
+use model::mailbox::dav::{Resource, ResourceAction, ResourceChange, Transaction};
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, FlagPatch, Patch};
+use model::mailbox::journal::Kind;
+use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
 use model::mailbox::thread::ThreadKeys;
 use model::mailbox::upload::Quota;
 use model::mailbox::{
@@ -66,6 +69,33 @@ pub fn body(number: u64, staged: bool) -> BodyRef {
 pub fn at_format(format: u32, command: MailboxCommand) -> Command {
     let keys = command.new_messages().iter().map(|body| ThreadKeys::new(0, [body.size, body.size / 64])).collect();
     Command::mailbox(format, keys, command)
+}
+
+/// Creates the card `number`, whose vCard is the staged body `number`.
+pub fn put_card(account: AccountId, number: u64) -> MailboxCommand {
+    let vcard = Resource {
+        collection: "contacts".into(),
+        name: number.to_string(),
+        uid: None,
+        body: body(number, true),
+        span: None,
+        title: String::new(),
+        is_generated: false,
+        details: Default::default(),
+    };
+    let (id, action) = (vec![number as u8], ResourceAction::Put(vcard));
+    let resources = vec![ResourceChange { kind: Kind::VCARD, id, unchanged_since: None, action }];
+    let objects = vec![card(number, ObjectAction::Create("{}".into()))];
+    MailboxCommand::Dav { account, transaction: Transaction { objects, resources, ..Transaction::default() }.into() }
+}
+
+pub fn destroy_card(account: AccountId, number: u64) -> MailboxCommand {
+    MailboxCommand::Objects { account, changes: card(number, ObjectAction::Destroy) }
+}
+
+fn card(number: u64, action: ObjectAction) -> ObjectChanges {
+    let changes = vec![ObjectChange { id: vec![number as u8], action }];
+    ObjectChanges { kind: Kind::CONTACT_CARD, if_in_state: None, changes }
 }
 
 /// A script of `length` steps; the first makes two accounts. Every eighth seed has the rules of format 1, as old logs do.
@@ -212,6 +242,8 @@ fn later_command(at: u64, account: AccountId, folder: FolderId, dice: &dyn Fn(u6
             MailboxCommand::CopyPart { account, part }
         }
         1 => MailboxCommand::AppendPart { account, folder, whole, order, messages: vec![message()] },
+        2 | 3 | 8 if at.is_multiple_of(3) => put_card(account, 0),
+        2 | 3 | 8 if at % 6 == 1 => destroy_card(account, 0),
         2 => MailboxCommand::UndoCopy { account, copy: whole },
         3 => MailboxCommand::ReapPart { account, count: 2 },
         4 => emails(EmailChange::Create { message: message(), mailboxes: vec![folder, other] }),

@@ -4,6 +4,8 @@
 #![forbid(unsafe_code)]
 
 pub mod clock;
+pub mod dav;
+pub mod http;
 pub mod imap;
 pub mod pop3;
 mod skip;

@@ -19,7 +19,8 @@ const NOT_FOUND: u8 = 3;
 
 const USAGE: &str = "usage: sim (--seed N | --seeds A..B | --forever [FROM] | --faults) [--twice] [--go-on]
     [--find MARK,...] [--plant FAULT] [--machines COUNT] [--domains COUNT] [--KIND PERCENT]...
-KIND: sessions, jmap, admin, mixed, backup, changes, upgrade, disk-errors, damage, sickness, divergence, zones, witness
+KIND: sessions, jmap, dav, admin, mixed, backup, changes, upgrade, disk-errors, damage, sickness, divergence, zones,
+    witness
 RUST_LOG=info logs what happens";
 
 #[derive(Default)]

@@ -15,7 +15,7 @@ use super::settings::Settings;
 use super::world::{SHARDS, World, shard_of};
 use super::{administration, damage, nemesis, scenarios, sickness, upgrade};
 use crate::administration::users;
-use crate::audits::{backup, delegation, handover, same_mail, send_as, sequential, spam_hold, undelete};
+use crate::audits::{backup, dav, delegation, handover, same_mail, send_as, sequential, spam_hold, undelete};
 use crate::world::administration::Administration;
 use crate::world::application;
 use crate::world::bucket::Bucket;
@@ -88,6 +88,7 @@ fn simulate(seed: u64, settings: Settings) -> Outcome {
     let has_mailboxes = !has_admin || Random::new(seed ^ 0x626f_7468).chance(settings.mixed_percent);
     let has_sessions = has_mailboxes && Random::new(seed ^ 0x0073_6573_7369_6f6e).chance(settings.sessions_percent);
     let has_jmap = has_mailboxes && Random::new(seed ^ 0x6a6d_6170).chance(settings.jmap_percent);
+    let has_dav = has_mailboxes && Random::new(seed ^ 0x0064_6176).chance(settings.dav_percent);
     let clients = Clients { has_mailboxes, has_sessions, has_jmap };
     let mut disks = Random::new(seed ^ 0x6469_736b_6572_726f);
     let disks = disks.chance(settings.disk_errors_percent).then_some(disks);
@@ -99,6 +100,7 @@ fn simulate(seed: u64, settings: Settings) -> Outcome {
     let upgrade = (!has_admin && witness.is_none() && upgrade.chance(settings.upgrade_percent)).then_some(upgrade);
     let ended = executor.run(async move {
         let world = World::new(random);
+        world.book.lock().has_dav = has_dav;
         if has_admin {
             world.administration.get_or_init(Administration::new);
         }
@@ -165,6 +167,10 @@ async fn live(
     let first = u64::from(administration.is_some());
     let accounts: Vec<AccountId> = (first..first + 2 * shards_with_accounts).map(AccountId).collect();
     let mut owners = if has_mailboxes { owners_of(&accounts) } else { Vec::new() };
+    let has_dav = world.book.lock().has_dav;
+    if has_dav {
+        owners.extend(application::SCHEDULING.map(application::owner));
+    }
     if administration.is_some() {
         administration::prepare(world).await;
         users::register(world, &owners).await;
@@ -239,6 +245,9 @@ async fn live(
         begin(&running, guest::run(world.clone(), steps));
         begin(&running, pop3_user::run(world.clone(), steps));
         begin(&running, filed_mail::run(world.clone(), steps));
+    }
+    if has_dav {
+        dav::clients(world, steps).into_iter().for_each(|client| begin(&running, client));
     }
     if let Some(bucket) = world.bucket.get() {
         begin(&running, backup::operate(world.clone(), bucket.clone(), settings.length * times));
@@ -340,6 +349,7 @@ async fn live(
         accounts::check(world, administration).await;
         crate::checks::spam_model::check(world).await;
     }
+    dav::check(world).await;
     index::check(world).await;
     if let Some(bucket) = world.bucket.get() {
         backup::check(world, bucket).await;

@@ -43,6 +43,9 @@ pub struct Settings {
     /// How many seeds in a hundred, with three or more machines, have a witness and no upgrade. The others are as they
     /// are with 0.
     pub witness_percent: u64,
+    /// How many seeds in a hundred, of those with mail clients, have clients of CalDAV and CardDAV too. The others are
+    /// as they are with 0.
+    pub dav_percent: u64,
 }
 
 impl Default for Settings {
@@ -65,6 +68,7 @@ impl Default for Settings {
             divergence_percent: 8,
             zones_percent: 60,
             witness_percent: 0,
+            dav_percent: 0,
         }
     }
 }
@@ -89,6 +93,7 @@ impl Settings {
             "--divergence" => self.divergence_percent = percent()?,
             "--zones" => self.zones_percent = percent()?,
             "--witness" => self.witness_percent = percent()?,
+            "--dav" => self.dav_percent = percent()?,
             _ => return None,
         }
         Some(())

@@ -2,6 +2,7 @@
 
 use crate::named::{run_once, run_twice, twice};
 use sim::{Settings, run};
+use std::collections::BTreeSet;
 
 /// Seeds with the default settings. `sim --seeds` runs more.
 const SEEDS: u64 = 20;
@@ -127,6 +128,28 @@ fn a_promoted_witness_gets_every_body_and_has_one_trace() {
     let outcome = twice(2, Settings { witness_percent: 100, damage_percent: 0, changes_percent: 0, ..few_clients });
     assert_eq!(outcome.violations, Vec::<String>::new());
     assert!(outcome.faults.contains_key("witness promoted"));
+}
+
+#[test]
+fn calendars_and_cards_lose_no_change_and_have_one_trace() {
+    let few_clients = Settings { sessions_percent: 0, jmap_percent: 0, admin_percent: 0, ..without_sick_nodes() };
+    let mut reached = BTreeSet::new();
+    for seed in 0..3 {
+        let outcome = twice(seed, Settings { dav_percent: 100, upgrade_percent: 0, ..few_clients });
+        assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
+        reached.extend(outcome.marks);
+    }
+    let edits = ["conditional PUT", "conditional PUT refused", "card edited by JMAP"];
+    for mark in edits.into_iter().chain(["event moved", "event deleted", "invitation", "sync cut by its limit"]) {
+        assert!(reached.contains(mark), "no seed reaches {mark}");
+    }
+}
+
+#[test]
+fn diverged_histories_lose_no_event_and_mislead_no_sync() {
+    let outcome = run(0, Settings { dav_percent: 100, divergence_percent: 100, ..Settings::default() });
+    assert_eq!(outcome.violations, Vec::<String>::new());
+    assert!(outcome.faults.contains_key("sync token refused"));
 }
 
 #[test]

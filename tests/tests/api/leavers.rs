@@ -1,6 +1,7 @@
 //! What `account leave` does to rights and credentials.
 
 use super::{Client, Server, run};
+use clients::dav::{Dav, If, calendar};
 use clients::imap::Imap;
 use serde_json::{Value, json};
 use tests::cluster::PASSWORD;
@@ -76,4 +77,30 @@ fn a_hand_over_says_what_will_not_work_and_ends_a_temporary_password() {
     run(node, &format!("account enable {LEA}"));
     assert!(login(LEA, temporary.trim()).is_none());
     assert!(login(LEA, run(node, &format!("account access {LEA}")).trim()).is_some());
+}
+
+#[test]
+fn a_leavers_calendar_is_handed_over_and_its_link_ends() {
+    let Server { node, admin, .. } = &Server::start();
+    let [kim, max] = ["kim@example.org", "max@example.org"];
+    [LEA, kim, max].iter().for_each(|user| node.add_account(user, PASSWORD));
+    let event = "BEGIN:VCALENDAR\r\nVERSION:2.0\r\nPRODID:-//Test//EN\r\nBEGIN:VEVENT\r\nUID:a\r\n\
+                 DTSTART:20900104T100000Z\r\nEND:VEVENT\r\nEND:VCALENDAR\r\n";
+    let login = |user: &str| Dav::login(node.address("https"), user, PASSWORD);
+    login(LEA).put(&format!("{}a.ics", calendar(LEA)), If::Absent, event).unwrap().expect(201).unwrap();
+    run(node, &format!("calendar publish {LEA} calendar"));
+    run(node, &format!("calendar share {LEA} calendar {max} --rights read"));
+    let leave = |body: Value| admin.call(&format!("POST /accounts/{LEA}/leave"), body).ok();
+    let is_shown = |user: &str| {
+        let home = login(user).propfind(&format!("/dav/calendars/{user}/"), 1, &["d:displayname"]).unwrap();
+        home.multistatus().unwrap().entries.iter().any(|entry| entry.name().ends_with("~calendar"))
+    };
+
+    let report = leave(json!({ "hand_to": kim })).to_string();
+    for words in ["revoke 1 calendar link", "share 1 calendar with kim", "calendars shared with max"] {
+        assert!(report.contains(words), "{report}");
+    }
+    assert_eq!(leave(json!({ "hand_to": kim }))["steps"], json!([]));
+    leave(json!({ "take_from": max }));
+    assert_eq!([kim, max].map(is_shown), [true, false]);
 }

@@ -16,16 +16,14 @@ use clients::imap::Imap;
 use clients::smtp::Smtp;
 use serde_json::Value;
 use std::fs;
-use std::io::Write;
 use std::net::TcpStream;
 use std::sync::atomic::{AtomicU32, Ordering};
 use tempfile::TempDir;
+use tests::balancer::{PROXY, connect_as};
 use tests::cluster::{PASSWORD, PATIENCE, wait_until};
 use tests::name_server::NameServer;
 use tests::node::Node;
 use tests::sink::Sink;
-use tokio::net::TcpSocket;
-use tokio::runtime::Builder;
 
 const ANN: &str = "ann@example.org";
 const BOB: &str = "bob@example.org";
@@ -60,7 +58,7 @@ impl Site {
         dns.text("sender.example", &format!("v=spf1 ip4:{PUBLIC} -all"));
         dns.text("_dmarc.sender.example", "v=DMARC1; p=none");
         let (dns_at, relay_at) = (dns.address.to_string(), relay.address.to_string());
-        let usual = ["--dns", &dns_at, "--relay", &relay_at, "--proxy-protocol-from", "127.0.0.2/32"];
+        let usual = ["--dns", &dns_at, "--relay", &relay_at, "--proxy-protocol-from", PROXY];
         let node = Node::start_with(data.path(), &[&usual, flags].concat()).unwrap();
         let site = Site { node, dns, relay, data };
         site.node.add_account(ANN, PASSWORD);
@@ -88,18 +86,7 @@ impl Site {
 
     /// A connection through the balancer at 127.0.0.2. Users connect directly, so that they need no TLS.
     fn connect(&self, service: &str, source: &str) -> TcpStream {
-        // The standard library cannot choose a source address.
-        let connect = async {
-            let socket = TcpSocket::new_v4()?;
-            socket.bind(([127, 0, 0, 2], 0).into())?;
-            socket.connect(self.node.address(service)).await?.into_std()
-        };
-        let mut stream = Builder::new_current_thread().enable_io().build().unwrap().block_on(connect).unwrap();
-        stream.set_nonblocking(false).unwrap();
-        stream.set_read_timeout(Some(PATIENCE)).unwrap();
-        stream.set_nodelay(true).unwrap();
-        stream.write_all(format!("PROXY TCP4 {source} 127.0.0.1 40000 25\r\n").as_bytes()).unwrap();
-        stream
+        connect_as(source, self.node.address(service)).unwrap()
     }
 
     /// A session after EHLO.

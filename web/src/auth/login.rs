@@ -55,7 +55,7 @@ impl FromRequestParts<Mail> for Owner {
 }
 
 /// What a request shows.
-enum Credentials {
+pub enum Credentials {
     Password(String, String),
     /// The token of a session, from a program.
     Token(String),
@@ -89,7 +89,7 @@ impl FromRequestParts<Mail> for User {
 }
 
 impl Credentials {
-    fn of(headers: &HeaderMap) -> Option<Credentials> {
+    pub fn of(headers: &HeaderMap) -> Option<Credentials> {
         let Some(value) = headers.get(header::AUTHORIZATION) else {
             return cookie(headers, SESSION_COOKIE).map(Credentials::Cookie);
         };

@@ -1,9 +1,8 @@
 //! Import of mail files. The page sends a file window by window to learn where its messages are, and then each
 //! message. It holds the scanner's state, so the node keeps nothing between requests and any node can continue.
 
-use super::content;
 use crate::auth::login::User;
-use crate::handler::{Mail, respond};
+use crate::handler::{Mail, content, respond};
 use crate::limits::{SCAN_ENTRIES_MAX, SCAN_REQUEST_BYTES_MAX};
 use crate::server::body_limit::BodyLimit;
 use axum::body::{Body, Bytes};

@@ -14,7 +14,7 @@ mod websocket;
 pub use websocket::Stopping;
 
 use crate::auth::login::User;
-use crate::handler::{Mail, respond, server};
+use crate::handler::{Mail, content, respond, server};
 use crate::limits::REQUEST_BYTES_MAX;
 use crate::server::body_limit::too_large;
 use axum::body::{Body, Bytes};
@@ -27,10 +27,7 @@ use axum::routing::{any, get, post};
 use axum::{Router, middleware};
 use download::download;
 use event_source::events;
-use futures::StreamExt;
-use mail_api::mail::Content;
 use serde_json::json;
-use std::io;
 use websocket::websocket;
 
 /// All of them need a login.
@@ -89,8 +86,4 @@ async fn upload(User(account): User, Path(owner): Path<String>, headers: HeaderM
     let media_type = media_type.unwrap_or("application/octet-stream").to_owned();
     let size = headers.get(header::CONTENT_LENGTH).and_then(|value| value.to_str().ok()?.parse().ok());
     respond(account.upload(owner, media_type, size, content(body)).await)
-}
-
-fn content(body: Body) -> Content {
-    body.into_data_stream().map(|piece| piece.map(Into::into).map_err(io::Error::other)).boxed()
 }

@@ -1,5 +1,5 @@
-//! The configuration profile that sets up Mail on iOS and macOS (payload `com.apple.mail.managed`). It has no password,
-//! and the address is repeated but never looked up.
+//! The configuration profile that sets up mail, calendars and contacts on iOS and macOS. It has no password, and the
+//! address is repeated but never looked up.
 
 use axum::extract::{Query, State};
 use axum::http::{StatusCode, header};
@@ -53,6 +53,8 @@ fn profile(servers: &Servers, address: &str) -> Option<String> {
     };
     let (incoming, outgoing) = (server("Incoming", incoming), server("Outgoing", servers.preferred("smtp")?));
     let [profile, account] = ["Configuration", "com.apple.mail.managed"].map(|kind| payload(kind, address));
+    let dav = |port| ["CalDAV", "CardDAV"].map(|protocol| dav_account(protocol, host, port, address)).concat();
+    let dav = servers.https_port().map(dav).unwrap_or_default();
     Some(format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
 <!DOCTYPE plist PUBLIC "-//Apple//DTD PLIST 1.0//EN" "http://www.apple.com/DTDs/PropertyList-1.0.dtd">
@@ -66,10 +68,25 @@ fn profile(servers: &Servers, address: &str) -> Option<String> {
 {incoming}
 {outgoing}
 <key>OutgoingPasswordSameAsIncomingPassword</key><true/>
-</dict></array>
+</dict>{dav}</array>
 </dict></plist>
 "#
     ))
+}
+
+/// Without a principal URL, the device asks the well-known path, as it does for an account that is added by hand.
+fn dav_account(protocol: &str, host: &str, port: u16, address: &str) -> String {
+    let account = payload(&format!("com.apple.{}.account", protocol.to_lowercase()), address);
+    format!(
+        "<dict>
+{account}
+<key>{protocol}AccountDescription</key><string>{address}</string>
+<key>{protocol}HostName</key><string>{host}</string>
+<key>{protocol}Port</key><integer>{port}</integer>
+<key>{protocol}UseSSL</key><true/>
+<key>{protocol}Username</key><string>{address}</string>
+</dict>"
+    )
 }
 
 /// The keys that every payload has. Its identifier depends on the address alone, so that a second download from any
@@ -94,4 +111,21 @@ fn uuid(name: &str) -> String {
         _ => format!("{octet:02X}"),
     };
     digest(&SHA256, name.as_bytes()).as_ref().iter().take(16).enumerate().map(octet).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn calendars_and_contacts_use_the_https_port() {
+        let with = |https: Option<&str>| {
+            let ports = ["imap", "smtp"].map(|protocol| Port { protocol, number: 1, starttls: false }).to_vec();
+            let servers = Servers { host: "mail.example.org".into(), ports, https: https.map(str::to_owned) };
+            profile(&servers, "ann@example.org").unwrap()
+        };
+        assert!(with(Some("https://mail.example.org")).contains("CalDAVPort</key><integer>443<"));
+        assert!(with(Some("https://mail.example.org:8443")).contains("CardDAVPort</key><integer>8443<"));
+        assert!(!with(None).contains("DAV"));
+    }
 }

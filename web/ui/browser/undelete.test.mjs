@@ -35,3 +35,18 @@ test("destroyed messages are listed, the latest first, and recovered one by one 
   await page.getByText("There is nothing to recover.").waitFor();
   assert.equal(await count({}), 52);
 });
+
+test("a destroyed contact is listed apart from mail, and recovered", async () => {
+  const card = { addressBookIds: { contacts: true }, name: { full: "Zoe Berg" } };
+  await world.ann(["ContactCard/set", { create: { card } }]);
+  await world.clear("ContactCard");
+
+  const page = await world.open(await world.context());
+  await page.getByRole("link", { name: "Trash" }).click();
+  await page.getByRole("link", { name: "Recover deleted mail" }).click();
+  await page.getByText("There is nothing to recover.").waitFor();
+  await page.getByLabel("Show", { exact: true }).selectOption("contacts");
+  await page.getByRole("button", { name: "Recover Zoe Berg" }).click();
+  await page.getByText("Recovered: 1").waitFor();
+  assert.equal((await world.ann(["ContactCard/query", {}]))[0].ids.length, 1);
+});

@@ -171,6 +171,9 @@ pub struct RestoreReport {
     pub folders: u64,
     /// Contacts, filters and the like, for one account.
     pub objects: u64,
+    /// Events and tasks, for one account.
+    #[serde(default)]
+    pub events: u64,
     /// Queued messages, all on hold.
     pub held: u64,
     /// The host names of the cluster's nodes, after a restore of everything.

@@ -35,6 +35,7 @@ pub enum LeaveStepKind {
     AppPasswords,
     Passkeys,
     PasswordLink,
+    CalendarLinks,
     Script,
     TakeBack,
     HandOver,

@@ -9,6 +9,7 @@ mod audit;
 mod auth;
 mod backup;
 mod backup_job;
+mod calendar;
 mod caller;
 mod certificate;
 pub mod command;
@@ -54,6 +55,7 @@ pub use backup::{
     BackupStatus, BackupTarget, BackupVerified, RestoreOptions, RestoreReport,
 };
 pub use backup_job::{BackupJob, BackupSaved};
+pub use calendar::{CalendarLink, CollectionGrant, CollectionItem, CollectionKind, CollectionRights};
 pub use caller::{Caller, Credential, Interface, Role, RoleName};
 pub use certificate::{
     AcmeOptions, AcmeStatus, CertificateItem, CertificateList, CertificateState, ChallengeKind, HmacKey,
@@ -102,6 +104,7 @@ pub use summary::{MailSummary, SummaryNode};
 pub use tenancy::Tenancy;
 pub use trace::{TraceItem, TraceReport};
 pub use transfer::{
-    Adopt, FirstFoldersChunk, FolderItem, FolderUse, Labels, MessageItem, TransferReply, TransferRequest,
+    Adopt, CalendarFile, EventItem, FirstFoldersChunk, FolderItem, FolderUse, Labels, MessageItem, ResourceItem,
+    ResourceOutcome, TransferReply, TransferRequest,
 };
 pub use verify::{DamagedMessage, Salvaged, SetAsideItem, VerifyItem};

@@ -1,6 +1,7 @@
 //! Mail that is copied into or out of one mailbox. After [`super::command::Transfer`] the connection carries these requests and
 //! replies, and the bytes of messages between them.
 
+use super::{AdminError, CollectionKind};
 use serde::{Deserialize, Serialize};
 
 /// What the command line asks for, in the mailbox that the connection was opened for.
@@ -74,6 +75,11 @@ pub enum TransferRequest {
         /// A JSON object. The node sets `accountId`.
         arguments: String,
     },
+    /// Text that precedes the `arguments` of the next [`TransferRequest::Jmap`], which do not fit one frame.
+    JmapStart {
+        /// Added to that of earlier such requests.
+        arguments: String,
+    },
     /// Stores a Sieve script. Refused when it has errors, or another script has its name.
     AddScript {
         /// Its name.
@@ -139,6 +145,84 @@ pub enum TransferRequest {
         /// As many as one entry of the log changes.
         ids: Vec<Vec<u8>>,
     },
+    /// Finds a calendar or an address book, or creates it. Without a name and a segment, it is the default one.
+    Collection {
+        /// Which of them.
+        kind: CollectionKind,
+        /// Its display name or id.
+        name: Option<String>,
+        /// The last segment of its URL at its source.
+        segment: Option<String>,
+        /// Its WebDAV properties, each an XML document.
+        properties: Vec<String>,
+    },
+    /// Adds events or cards. Their bytes follow the request, one after the other.
+    Store {
+        /// Of the collection.
+        kind: CollectionKind,
+        /// Its id.
+        collection: String,
+        /// In the order of their bytes.
+        items: Vec<ResourceItem>,
+    },
+    /// Lists the calendars, without a default one that was never used.
+    Calendars,
+    /// Reads some events of a calendar.
+    Events {
+        /// Its id.
+        calendar: String,
+        /// The last name of the previous reply.
+        after: Option<String>,
+    },
+}
+
+/// An event or a card of [`TransferRequest::Store`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ResourceItem {
+    /// Its name on another server.
+    pub name: Option<String>,
+    /// In bytes.
+    pub size: usize,
+}
+
+/// What became of a [`ResourceItem`].
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ResourceOutcome {
+    /// It is stored.
+    Created,
+    /// It was there before.
+    Unchanged,
+    /// Why it is not wanted.
+    LeftOut(String),
+    /// Why it cannot be stored.
+    Refused(String),
+}
+
+/// A calendar of an export.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct CalendarFile {
+    /// Its id.
+    pub id: String,
+    /// Its display name.
+    pub name: String,
+    /// The lines of its file before the first event.
+    pub head: String,
+    /// Its settings that the file lacks, in words.
+    pub omitted: Vec<String>,
+}
+
+/// An event of an export.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct EventItem {
+    /// Its name in the calendar.
+    pub name: String,
+    /// BLAKE3 of its bytes, hexadecimal.
+    pub hash: String,
+    /// Its size in bytes.
+    pub size: u64,
+    /// `None` for a large one, which is read with [`TransferRequest::Read`].
+    pub text: Option<String>,
 }
 
 /// See [`TransferRequest::Adopt`].
@@ -205,6 +289,39 @@ pub enum TransferReply {
     Leased,
     /// `None` at the end.
     FirstFolders(Option<FirstFoldersChunk>),
+    /// In place of [`TransferReply::Contacts`]: one contact whose vCard is read with [`TransferRequest::Read`].
+    ContactFile {
+        /// The `after` of the next request.
+        id: Vec<u8>,
+        /// BLAKE3 of the vCard, hexadecimal.
+        hash: String,
+        /// Its size in bytes.
+        size: u64,
+        /// The contact's JSContact, if it has an edit that the vCard lacks.
+        edit: Option<String>,
+    },
+    /// A calendar or an address book.
+    Collection {
+        /// Its id.
+        id: String,
+        /// Its display name.
+        name: String,
+        /// Whether it was created.
+        is_new: bool,
+        /// The names of the properties that it could not take.
+        refused: Vec<String>,
+    },
+    /// What came of [`TransferRequest::Store`].
+    Stored {
+        /// Of the first items.
+        outcomes: Vec<ResourceOutcome>,
+        /// Why the others have none.
+        stopped: Option<AdminError>,
+    },
+    /// The default one first.
+    Calendars(Vec<CalendarFile>),
+    /// By name; empty at the end.
+    Events(Vec<EventItem>),
 }
 
 /// Part of what one run of an import has recorded.

@@ -16,7 +16,7 @@ use protocols::imap::store::StoreError;
 use protocols::passkey::Passkey;
 
 /// The protocols that an app password can be for, as the password service names them.
-const PROTOCOLS: [&str; 5] = ["imap", "pop3", "submission", "managesieve", "jmap"];
+const PROTOCOLS: [&str; 6] = ["imap", "pop3", "submission", "managesieve", "jmap", "dav"];
 
 execute! { admin: Admin;
     AccessList { address } => {

@@ -78,6 +78,16 @@ pub(super) fn interrupted(error: protocols::StoreError) -> AdminError {
     AdminError::unavailable(format!("not completed ({error})")).remedy("repeat the command")
 }
 
+/// A failure of work on calendars or address books.
+pub fn from_dav(error: protocols::dav::Error) -> AdminError {
+    match error.status() {
+        _ if error == protocols::dav::Error::Unavailable => interrupted(protocols::StoreError::Unavailable),
+        404 => AdminError::not_found(error.to_string()),
+        500 | 503 => AdminError::unavailable(error.to_string()),
+        _ => AdminError::refused(error.to_string()),
+    }
+}
+
 pub(super) fn unavailable(error: &ProposeError) -> AdminError {
     match error {
         ProposeError::Unknown => {

@@ -3,6 +3,7 @@
 
 use super::accounts::existing;
 use super::errors::{interrupted, unreadable};
+use super::leaver_calendars::{self, Collections};
 use super::leaver_mail::submitted;
 use super::leaver_shares::unread_without;
 use super::rights::domain_of;
@@ -19,7 +20,7 @@ use model::directory::{DirectoryCommand, forward, tenants};
 use model::limits::ACL_ENTRIES_MAX;
 use model::mailbox::sharing::Rights;
 use model::{Feature, Read};
-use protocols::StoreError;
+use protocols::{StoreError, dav};
 use serde_json::Value;
 
 execute! { admin: Admin, caller: Caller;
@@ -49,13 +50,16 @@ async fn leave(admin: &Admin, caller: &Caller, request: command::AccountLeave) -
     leaving.end_login(row.enabled).await?;
     leaving.revoke_tokens(caller).await?;
     leaving.end_credentials().await?;
+    leaving.end_calendar_links().await?;
     leaving.deactivate_script().await?;
     if let Some(colleague) = &take_from {
         leaving.share(colleague, Rights::NONE).await?;
+        leaving.take_collections(colleague).await?;
     }
     if let Some(colleague) = &hand_to {
         // Without the right to share it further.
         leaving.share(colleague, !Rights::ADMINISTER).await?;
+        leaving.hand_over_calendars(colleague).await?;
     }
     let has_reply = reply.is_some();
     leaving.set_reply(reply).await?;
@@ -183,6 +187,17 @@ impl Leaving<'_> {
         Ok(())
     }
 
+    /// The person knows them, and they would work again if the account were enabled.
+    async fn end_calendar_links(&mut self) -> Result<(), AdminError> {
+        let ids = Collections::read(self.admin, &self.owner).await?.published();
+        if !ids.is_empty() && self.step(LeaveStepKind::CalendarLinks, counted("revoke", ids.len(), "calendar link")) {
+            for id in ids {
+                leaver_calendars::unpublish(self.admin, &self.owner, id).await?;
+            }
+        }
+        Ok(())
+    }
+
     /// Whatever its targets: it could also discard or reject mail, or answer in place of the reply.
     async fn deactivate_script(&mut self) -> Result<(), AdminError> {
         let scripts = sieve::scripts(self.admin, &self.owner).await?;
@@ -221,6 +236,30 @@ impl Leaving<'_> {
                  hand the mailbox to somebody else, or see: mailnode group list",
                 colleague.address
             ));
+        }
+        Ok(())
+    }
+
+    async fn take_collections(&mut self, colleague: &Account) -> Result<(), AdminError> {
+        let granted = Collections::read(self.admin, &self.owner).await?.granted(colleague.id, dav::Rights::FreeBusy);
+        let text = format!("take calendars and address books from {}: {}", colleague.address, granted.len());
+        if !granted.is_empty() && self.step(LeaveStepKind::TakeBack, text) {
+            for collection in granted {
+                leaver_calendars::share(self.admin, (&self.owner, colleague), collection, None).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// With the right to write, so that the colleague can move or cancel the person's meetings.
+    async fn hand_over_calendars(&mut self, colleague: &Account) -> Result<(), AdminError> {
+        let calendars = Collections::read(self.admin, &self.owner).await?.to_hand_over(colleague.id);
+        let text = format!("{} with {}", counted("share", calendars.len(), "calendar"), colleague.address);
+        if !calendars.is_empty() && self.step(LeaveStepKind::HandOver, text) {
+            for calendar in calendars {
+                let rights = Some(dav::Rights::Write);
+                leaver_calendars::share(self.admin, (&self.owner, colleague), calendar, rights).await?;
+            }
         }
         Ok(())
     }

@@ -57,8 +57,12 @@ impl RecordSensor {
             return None;
         }
         // Mail flows without them, so an operator may withdraw them.
-        records
-            .retain(|record| record.kind != "SRV" && (record.kind != "CNAME" || record.name.starts_with("mta-sts.")));
+        records.retain(|record| match record.kind.as_str() {
+            "SRV" => false,
+            "TXT" => !record.value.starts_with("\"path="),
+            "CNAME" => record.name.starts_with("mta-sts."),
+            _ => true,
+        });
         let known: BTreeSet<String> = stored.iter().flat_map(|text| text.lines()).map(str::to_owned).collect();
         let published = published(&records, &known);
         if published != known {

@@ -96,6 +96,9 @@ fn named_by(command: &Command) -> Vec<MessageId> {
             }
         },
         Command::Mailbox(command) | Command::MailboxBy(_, command) | Command::Threaded(_, _, command) => {
+            if let MailboxCommand::Dav { transaction, .. } = command {
+                return ids(&transaction.messages);
+            }
             let MailboxCommand::Submissions { changes, .. } = command else { return Vec::new() };
             let named = changes.changes.iter().flat_map(|change| match &change.effect {
                 Effect::Send(new) | Effect::SendFrom(new) => ids(new),

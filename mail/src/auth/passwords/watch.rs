@@ -3,11 +3,15 @@
 
 use super::credential::{self, Credential, Grant};
 use super::{Account, AuthError, Passwords, account, unreadable};
+use futures::future::ready;
+use futures::{StreamExt, stream};
+use mail_api::mail::Content;
 use model::AccountId;
 use model::directory::view;
 use parking_lot::Mutex;
 use protocols::sasl::Revocation;
 use std::collections::HashMap;
+use std::io;
 use std::sync::{Arc, OnceLock, Weak};
 use tokio_util::sync::CancellationToken;
 
@@ -40,6 +44,13 @@ impl Watch {
             }
             self.0.revoked.cancelled().await;
         }
+    }
+
+    /// Ends `content` with an error when the login ends, so that a part is never taken for the whole.
+    pub fn guard(self, content: Content) -> Content {
+        let content = content.take_until(self.clone().revoked());
+        let end = stream::once(async move { self.revocation() }).filter_map(ready);
+        content.chain(end.map(|reason| Err(io::Error::new(io::ErrorKind::PermissionDenied, reason.text())))).boxed()
     }
 }
 

@@ -6,6 +6,7 @@ use crate::imap::views;
 use crate::limits::SHARING_OWNERS_MAX;
 use crate::mailbox::metadata::visible;
 use crate::mailbox::seen::Guest;
+use crate::quota::usage_of;
 use model::mailbox::sharing::{Acl, acl, owners};
 use model::mailbox::{name, row};
 use model::{AccountId, FolderId, ModSeq, Read, ReadError};
@@ -25,7 +26,8 @@ impl RowRead for Usage {
     }
 
     fn read(self, Rows { from, account, .. }: Rows<'_>) -> Result<Self::Answer, ReadError> {
-        Ok(row::account(from, account)?.map(|row| (row.usage().bytes, row.usage().messages, row.folders)))
+        let used = usage_of(from, account)?;
+        Ok(row::account(from, account)?.map(|row| (used.bytes, used.messages, row.folders)))
     }
 }
 

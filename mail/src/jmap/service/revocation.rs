@@ -3,11 +3,8 @@
 
 use super::UserMail;
 use super::answers::problem;
-use futures::future::ready;
-use futures::{StreamExt, stream};
 use mail_api::mail::{Answer, Content};
 use protocols::sasl::Revocation;
-use std::io;
 
 /// The HTTP status for a request whose login has ended.
 pub const UNAUTHORIZED: u16 = 401;
@@ -23,11 +20,8 @@ impl UserMail {
         self.revocation().map(|reason| problem(UNAUTHORIZED, "about:blank", reason.text()))
     }
 
-    /// Bytes in either direction. They end with an error when the login does, so that a part is never taken for the whole.
+    /// Bytes in either direction, which end with the login.
     pub(super) fn until_revoked(&self, content: Content) -> Content {
-        let watch = self.backend.passwords.watch(&self.grant);
-        let content = content.take_until(watch.clone().revoked());
-        let end = stream::once(async move { watch.revocation() }).filter_map(ready);
-        content.chain(end.map(|reason| Err(io::Error::new(io::ErrorKind::PermissionDenied, reason.text())))).boxed()
+        self.backend.passwords.watch(&self.grant).guard(content)
     }
 }

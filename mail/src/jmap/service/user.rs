@@ -12,7 +12,7 @@ use futures::stream::BoxStream;
 use futures::{FutureExt, StreamExt};
 use mail_api::account::{AccountCommand, AccountError, AccountReply};
 use mail_api::mail::{Answer, Blob, ByteRange, Content, MailAccount, SocketMessage, StateChange};
-use model::OperationId;
+use model::{Feature, OperationId};
 use protocols::imap::store::StoreError;
 use protocols::jmap::ids::{self, BlobId};
 use protocols::jmap::{NewEmail, Request, RequestError, session, show_outcome, upload_quota_text};
@@ -46,7 +46,9 @@ impl UserMail {
 
     fn limits(&self) -> session::Limits {
         let mailboxes = &self.backend.mailboxes;
-        session::Limits { message_bytes_max: mailboxes.message_bytes_max(), redirects_max: mailboxes.redirects_max() }
+        let (message_bytes_max, redirects_max) = (mailboxes.message_bytes_max(), mailboxes.redirects_max());
+        let has_dav = Feature::Dav.is_in(mailboxes.proposer.cluster.active_format_stale());
+        session::Limits { message_bytes_max, redirects_max, has_dav }
     }
 
     async fn keep(&self, content: Content) -> Result<(OperationId, u64), StoreError> {

@@ -1,6 +1,7 @@
 //! Puts back what this node set aside when a replica was replaced (I19). Runs on every node, leader or not.
 
 mod damaged;
+mod outvoted;
 mod twin;
 mod waiting;
 
@@ -92,6 +93,8 @@ impl Salvage {
                 Lost::Submission(owner, _, value) if waiting.contains(&owner.id) && !scheduled::is_cancelled(value) => {
                     continue;
                 }
+                // No scheduled mail waits for an event or a contact.
+                Lost::Mailbox(_, item) if item.is_resource() => None,
                 Lost::Mailbox(owner, _) | Lost::Submission(owner, ..) => Some(owner.id),
                 // Scheduled mail would be cancelled without its Email, and could not be without its submission.
                 Lost::Queued { message, submitter: Some(id), .. } if message.row.was_held() && waiting.contains(id) => {
@@ -140,7 +143,7 @@ impl Salvage {
     ) -> Result<bool> {
         match lost.clone() {
             // An operator has deleted its file.
-            _ if !record.is_message && lost.body().is_some() => Ok(true),
+            _ if !record.is_message && lost.is_content() => Ok(true),
             Lost::Entries if *has_new_backup => Ok(true),
             Lost::Entries => {
                 self.restart_backup().await?;
@@ -236,22 +239,30 @@ impl Salvage {
         if damaged.holds_back(&self.0, lost).await? {
             return Ok(false);
         }
-        // The ids of folders mean nothing in another account.
-        if let (Lost::Mailbox(Owner { id, .. }, _) | Lost::Reaped(id, _), Salvaged::Message { origin, .. }) =
-            (lost, &mut item)
-            && *id != account.id
-        {
-            origin.folder = row::NO_FOLDER;
+        // The ids of folders and MODSEQs mean nothing in another account.
+        if matches!(lost, Lost::Mailbox(Owner { id, .. }, _) | Lost::Reaped(id, _) if *id != account.id) {
+            match &mut item {
+                Salvaged::Message { origin, .. } => origin.folder = row::NO_FOLDER,
+                Salvaged::Resource { replaces, shared_until, .. } => (*replaces, *shared_until) = (None, 0),
+                _ => {}
+            }
         }
         if let Salvaged::Message { acl, .. } | Salvaged::Deleted(_, _, _, acl) = &mut item {
             *acl = self.uncontested(std::mem::take(acl)).await?;
         }
+        let resource = match &item {
+            Salvaged::Resource { item, is_deleted: false, .. } => Some(item.clone()),
+            _ => None,
+        };
         for item in self.examined(account, item).await? {
             // Refused if a queue has delivered the message meanwhile. The next pass examines that copy.
             let command = MailboxCommand::Salvage { account: account.id, item: item.into() };
             self.0.carry_out(account, self.0.operation(), command).await?;
         }
-        Ok(true)
+        match resource {
+            Some(item) => self.report_if_outvoted(account, item).await,
+            None => Ok(true),
+        }
     }
 
     /// An empty list if `acl` names an id that is another account's in this history.

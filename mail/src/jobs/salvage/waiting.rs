@@ -30,10 +30,11 @@ pub async fn waiting(proposer: &Proposer) -> Result<Vec<SetAsideItem>> {
         for record in store.salvage_records()?.into_iter().filter(|record| record.is_message) {
             // The job may just have put it back.
             let Ok(lost) = record.read(store) else { continue };
-            let Some((owner, body)) = owner_of(&lost).zip(lost.body()) else { continue };
+            let Some(owner) = owner_of(&lost) else { continue };
             let item = items.entry(owner.clone()).or_insert_with(|| SetAsideItem { owner, ..SetAsideItem::default() });
             item.messages += 1;
-            item.damaged_files.extend(body.inline.is_none().then(|| record.damaged_file(store, body.hash)).flatten());
+            let file = lost.body().filter(|body| body.inline.is_none());
+            item.damaged_files.extend(file.and_then(|body| record.damaged_file(store, body.hash)));
         }
         Ok(items.into_values().collect())
     };

@@ -153,6 +153,7 @@ holdings! {
     Redirect "redirect":                  Suspended Retained Kept    Returns  Returns  Mailbox  Untouched;
     Vacation "vacation":                  Stays     Retained Kept    Returns  Returns  Omitted  Untouched;
     Contacts "contacts":                  Stays     Retained Kept    Returns  Returns  Mailbox  Untouched;
+    Calendars "calendars":                Stays     Retained Kept    Returns  Returns  Mailbox  Untouched;
     Identities "identities":              Stays     Retained Kept    Returns  Returns  Mailbox  Untouched;
     /// Saved searches and the webmail's settings.
     Preferences "preferences":            Stays     Retained Kept    Returns  Returns  Omitted  Untouched;
@@ -160,6 +161,8 @@ holdings! {
     State "state":                        Stays     Ends     Kept    Lost     Lost     Omitted  Untouched;
     PushSubscription "push-subscription": Suspended Ends     Kept    Lost     Lost     Omitted  Untouched;
     ShareGiven "share-given":             Stays     Ends     Kept    Lost     Lost     Omitted  Untouched;
+    /// The secret link of a published calendar.
+    CalendarLink "calendar-link":         Suspended Ends     Kept    Lost     Lost     Omitted  Untouched;
     ShareReceived "share-received":       Suspended Ends     Kept    Lost     Lost     Omitted  Untouched;
     ScheduledMail "scheduled-mail":       Suspended Ends     Kept    Lost     Lost     Omitted  Untouched;
     /// What it has sent, and the queue still tries to deliver.

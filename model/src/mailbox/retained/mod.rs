@@ -1,5 +1,5 @@
-//! Deleted messages, folders and objects that can still be restored. They count for no quota. A retained message holds
-//! its body as a queued message does, under an id that begins with the time of its deletion.
+//! Deleted messages, folders, objects and resources that can still be restored. They count for no quota. An item holds
+//! its file as a queued message does, under an id that begins with the time of its deletion.
 
 pub(super) mod erase;
 pub(super) mod restore;
@@ -7,8 +7,10 @@ mod retainer;
 
 pub(super) use retainer::Retainer;
 
+use super::dav::Resource;
 use super::journal::Kind;
 use super::row::{MessageRow, SpecialUse};
+use crate::body::BodyHash;
 use crate::codec;
 use crate::flags::Flags;
 use crate::ids::{AccountId, FolderId, MessageId, OperationId, UnixMillis};
@@ -32,9 +34,9 @@ pub struct Retained {
 /// How something was deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Cause {
-    /// By EXPUNGE, POP3 or `Email/set`.
+    /// By EXPUNGE, POP3, `Email/set`, `ContactCard/set` or DELETE.
     Expunged,
-    /// The same, for a draft that a newer one seems to have replaced.
+    /// The same, for a draft that a newer one seems to have replaced, or a resource that a salvage has replaced.
     Superseded,
     /// With its folder.
     FolderDeleted,
@@ -55,6 +57,7 @@ pub struct Origin {
 
 /// What was deleted.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[allow(clippy::large_enum_variant, reason = "items are read a page at a time")]
 pub enum Item {
     /// A message.
     Message {
@@ -67,7 +70,8 @@ pub enum Item {
     },
     /// The folder itself, so that an empty one comes back too.
     Folder,
-    /// An object of a removed account, or with an origin that folder's [`Kind::RETENTION`].
+    /// An object of a removed account, a card without a vCard, a calendar or an address book; or with an origin that
+    /// folder's [`Kind::RETENTION`].
     Object {
         /// Its type.
         kind: Kind,
@@ -76,12 +80,36 @@ pub enum Item {
         /// Its value.
         value: Bytes,
     },
+    /// An event or a vCard (format 19).
+    Resource {
+        /// [`Kind::EVENT`] or [`Kind::VCARD`].
+        kind: Kind,
+        /// Its id.
+        id: Vec<u8>,
+        /// With its collection and name.
+        resource: Resource,
+        /// The value of a vCard's [`Kind::CONTACT_CARD`].
+        card: Option<Bytes>,
+        /// The display name of its collection; empty when it is unknown.
+        collection_name: String,
+        /// The log index of the entry that stored it.
+        file_index: u64,
+    },
 }
 
 impl Retained {
     /// Its row, if it is a message.
     pub fn message(&self) -> Option<&MessageRow> {
         if let Item::Message { row, .. } = &self.item { Some(row) } else { None }
+    }
+
+    /// The hash and size of the file that it holds.
+    pub fn file(&self) -> Option<(BodyHash, u64)> {
+        match &self.item {
+            Item::Message { row, .. } => Some((row.hash, row.size)),
+            Item::Resource { resource, .. } => resource.file().map(|body| (body.hash, body.size)),
+            Item::Folder | Item::Object { .. } => None,
+        }
     }
 }
 

@@ -1,6 +1,6 @@
 //! Puts retained items back: messages get new UIDs in their folder, which is created again if it is gone.
 
-use super::{Cause, Item, Origin, Retained, erase};
+use super::{Cause, Item, Origin, Retained, Retainer, erase};
 use crate::flags::Flags;
 use crate::ids::{AccountId, FolderId, MessageId};
 use crate::key;
@@ -13,7 +13,7 @@ use crate::mailbox::row::{self, MessageRow};
 use crate::mailbox::salvage::{destination, last_resort, safe_inbox};
 use crate::mailbox::sharing::Acl;
 use crate::mailbox::thread::ThreadKeys;
-use crate::mailbox::{Place, Rules, copy, folder};
+use crate::mailbox::{Place, Rules, copy, dav, folder};
 use crate::outcome::Outcome;
 use crate::reply::{Refusal, Reply};
 use crate::txn::{ReadError, Txn};
@@ -46,7 +46,8 @@ pub fn restore(
     if Owner::open(txn, account)?.is_none() {
         return Ok(Reply::Refused(Refusal::NoAccount));
     }
-    let mut target = Target { txn, place, account, lookup, outcome, messages: 0 };
+    let retainer = Retainer::new(place, account);
+    let mut target = Target { txn, place, account, lookup, retainer, outcome, messages: 0 };
     for (id, keys) in items {
         let Some(mut retained) = super::get(target.txn, source, *id)? else { continue };
         if let Some(origin) = &mut retained.origin {
@@ -74,6 +75,7 @@ struct Target<'a> {
     place: Place,
     account: AccountId,
     lookup: Lookup,
+    retainer: Retainer,
     outcome: &'a mut Outcome,
     messages: u32,
 }
@@ -84,7 +86,11 @@ impl Target<'_> {
         let folder =
             retained.origin.map(|origin| folder_for(self.txn, self.place, self.account, &origin, self.outcome));
         let folder = folder.transpose()?.flatten();
+        // Before format 19, only a removed account's cards are retained, and only an undelete restores them.
+        let is_card_of_19 = retained.cause != Cause::AccountRemoved || self.lookup == Lookup::UnsharedName;
         match retained.item {
+            item @ Item::Resource { .. } => self.resource(&item),
+            item @ Item::Object { kind: Kind::CONTACT_CARD, .. } if is_card_of_19 => self.resource(&item),
             Item::Folder => Ok(folder.is_some()),
             Item::Message { row, flags, keywords } => match self.or_fallback(folder)? {
                 Some(folder) => self.message(folder, row, (flags, &keywords), keys),
@@ -119,6 +125,12 @@ impl Target<'_> {
             return Ok(true);
         }
         self.object(Kind::RETENTION, folder.0.to_be_bytes().to_vec(), days)
+    }
+
+    fn resource(&mut self, item: &Item) -> Result<bool, ReadError> {
+        let (txn, retainer, outcome) = (&mut *self.txn, &mut self.retainer, &mut *self.outcome);
+        let mut writer = dav::Writer { txn, place: self.place, account: self.account, retainer, outcome };
+        writer.restore(item, (self.lookup == Lookup::UnsharedName).then_some(0))
     }
 
     fn object(&mut self, kind: Kind, id: Vec<u8>, value: Bytes) -> Result<bool, ReadError> {

@@ -87,6 +87,13 @@ impl Retainer {
         Ok(())
     }
 
+    /// Retains a resource or a card, whatever the rules.
+    pub fn item(&mut self, txn: &mut dyn Txn, cause: Cause, item: Item, outcome: &mut Outcome) {
+        let retained = Retained { cause, origin: None, item };
+        let id = self.put(txn, &retained);
+        outcome.touched.extend(retained.file().map(|_| Touch::Queue(id)));
+    }
+
     /// Retains the owner's choice of retention ahead of a folder's first message, so that it returns first. Choices
     /// exist only from format 19 on, so no replica of an earlier release applies this otherwise (I3).
     fn retention(
@@ -152,15 +159,19 @@ impl Retainer {
         }
     }
 
-    /// The id names a file in a directory that all shards share, so it has the shard beside the entry and the ordinal.
     fn put(&mut self, txn: &mut dyn Txn, retained: &Retained) -> MessageId {
+        let id = self.next_id();
+        super::put(txn, self.account, id, retained);
+        id
+    }
+
+    /// The id names a file in a directory that all shards share, so it has the shard beside the entry and the ordinal.
+    pub fn next_id(&mut self) -> MessageId {
         let Place { group, index, now, .. } = self.place;
         let unique = u128::from(index) << 40 | u128::from(self.ordinal) << 8 | u128::from(group.0 & 0xff);
         let [_, _, _, _, _, _, unique @ ..] = unique.to_be_bytes();
-        let id = OperationId::new(now, unique);
         self.ordinal += 1;
-        super::put(txn, self.account, id, retained);
-        id
+        OperationId::new(now, unique)
     }
 }
 

@@ -36,6 +36,9 @@ const FOUND_BY_SRV: [(&str, &str, u16); 9] = [
     ("https", "_autodiscover", 0),
 ];
 
+/// CalDAV and CardDAV over TLS (RFC 6764 section 3), and what they serve.
+const DAV_SERVICES: [(&str, &str); 2] = [("_caldavs", "calendars"), ("_carddavs", "contacts")];
+
 /// A host with the addresses that the DNS has for it; none when there is no answer.
 struct Host {
     name: String,
@@ -100,6 +103,7 @@ pub(super) async fn records(
     }
     let for_users = if public.is_empty() { &hosts } else { &public };
     records.extend(service_records(&ascii, for_users, &admin.facts.listeners));
+    records.extend(dav_records(&ascii, for_users, &admin.facts.listeners));
     records.extend(for_users.first().into_iter().flat_map(|host| setup_records(&ascii, host)));
     let is_unresolved = |host: &&Host| host.addresses.is_empty() && hosts.iter().all(|node| node.name != host.name);
     records.extend(public.iter().filter(is_unresolved).flat_map(host_records));
@@ -112,7 +116,7 @@ pub(super) async fn records(
     if must_check {
         let addresses: Vec<IpAddr> = hosts.iter().chain(&public).flat_map(|host| host.addresses.clone()).collect();
         check(&dns, &addresses, &mut records).await;
-        allow_missing_autodiscover(&mut records);
+        allow_other_servers(&mut records, &ascii);
     }
     Ok(records)
 }
@@ -249,6 +253,22 @@ fn service_records(domain: &str, hosts: &[Host], listeners: &[ListenerItem]) -> 
     of_hosts.map(|(name, value)| record(name, "SRV", value, std::mem::take(&mut comment))).collect()
 }
 
+/// The TXT record has the path (RFC 6764 section 4).
+fn dav_records(domain: &str, hosts: &[Host], listeners: &[ListenerItem]) -> Vec<DnsRecordItem> {
+    let Some(port) = port(listeners, "https").filter(|_| !hosts.is_empty()) else { return Vec::new() };
+    let mut records = Vec::new();
+    for (service, content) in DAV_SERVICES {
+        let name = format!("{service}._tcp.{domain}.");
+        let mut comment = format!("Service discovery for {content}: leave out if another server has them");
+        for host in hosts {
+            let value = format!("0 1 {port} {}.", host.name);
+            records.push(record(name.clone(), "SRV", value, &std::mem::take(&mut comment)));
+        }
+        records.push(record(name, "TXT", strings(&format!("path={}", mail_api::dav::ROOT)), ""));
+    }
+    records
+}
+
 fn setup_records(domain: &str, host: &Host) -> [DnsRecordItem; 2] {
     [("autoconfig", "Thunderbird and other clients"), ("autodiscover", "Outlook")].map(|(label, clients)| {
         let comment = format!("Autoconfiguration for {clients}: the certificate must also cover this name");
@@ -256,11 +276,13 @@ fn setup_records(domain: &str, host: &Host) -> [DnsRecordItem; 2] {
     })
 }
 
-/// Outlook needs only one of its two records, and a domain may leave both to an Exchange server.
-fn allow_missing_autodiscover(records: &mut [DnsRecordItem]) {
-    let of_outlook =
-        records.iter_mut().filter(|record| record.name.trim_start_matches('_').starts_with("autodiscover."));
-    for check in of_outlook.filter_map(|record| record.check.as_mut()).filter(|check| check.result == "missing") {
+/// Outlook needs only one of its two records, and a domain may leave both to an Exchange server. Its calendars and
+/// contacts may be on another server too.
+fn allow_other_servers(records: &mut [DnsRecordItem], domain: &str) {
+    let labels = ["autodiscover", "_autodiscover._tcp", "_caldavs._tcp", "_carddavs._tcp"];
+    let names = labels.map(|label| format!("{label}.{domain}."));
+    let optional = records.iter_mut().filter(|record| names.contains(&record.name));
+    for check in optional.filter_map(|record| record.check.as_mut()).filter(|check| check.result == "missing") {
         (check.result, check.remark) = ("optional".to_owned(), "not published, or points elsewhere".to_owned());
     }
 }
@@ -366,6 +388,34 @@ mod tests {
             "b.example.org. A ",
         ];
         assert_eq!(lines, expected);
+    }
+
+    #[test]
+    fn calendars_and_contacts_are_announced_but_may_be_elsewhere() {
+        let hosts = ["a.example.org", "b.example.org"];
+        let hosts = hosts.map(|name| Host { name: name.into(), addresses: Vec::new(), sources: Vec::new() });
+        let https = [ListenerItem { name: "https".into(), address: "[::]:8443".into(), tls: String::new() }];
+        assert!(dav_records("example.org", &hosts, &[]).is_empty());
+        assert!(dav_records("example.org", &[], &https).is_empty());
+        let mut records = dav_records("example.org", &hosts, &https);
+        records.extend(service_records("example.org", &hosts[..1], &https));
+        let missing = crate::admin::DnsCheckItem { result: "missing".into(), remark: String::new(), found: Vec::new() };
+        records.iter_mut().for_each(|record| record.check = Some(missing.clone()));
+        allow_other_servers(&mut records, "example.org");
+        let line = |record: &DnsRecordItem| {
+            format!("{} {} {} {}", mail_operations::doctor::result(record), record.name, record.kind, record.value)
+        };
+        let expected = [
+            "optional _caldavs._tcp.example.org. SRV 0 1 8443 a.example.org.",
+            "optional _caldavs._tcp.example.org. SRV 0 1 8443 b.example.org.",
+            "optional _caldavs._tcp.example.org. TXT \"path=/dav/\"",
+            "optional _carddavs._tcp.example.org. SRV 0 1 8443 a.example.org.",
+            "optional _carddavs._tcp.example.org. SRV 0 1 8443 b.example.org.",
+            "optional _carddavs._tcp.example.org. TXT \"path=/dav/\"",
+            "missing _jmap._tcp.example.org. SRV 0 1 8443 a.example.org.",
+            "optional _autodiscover._tcp.example.org. SRV 0 1 8443 a.example.org.",
+        ];
+        assert_eq!(Vec::from_iter(records.iter().map(line)), expected);
     }
 
     #[test]

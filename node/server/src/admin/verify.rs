@@ -77,7 +77,8 @@ fn item(node: String, report: DamageReport, remedy: Remedy) -> VerifyItem {
 }
 
 fn damaged_message(lost: LostMessage) -> DamagedMessage {
-    let (description, (folder, uid)) = (lost.to_string(), lost.folder.unzip());
+    // An event or a vCard is in no folder.
+    let (description, (folder, uid)) = (lost.to_string(), lost.folder.filter(|(_, uid)| *uid > 0).unzip());
     let address = Some(lost.owner).filter(|owner| !owner.is_empty());
     DamagedMessage {
         description,

@@ -10,6 +10,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::auth::passkeys::Passkeys;
 use mail::auth::{Gate, SingleSignOn};
+use mail::dav_service::{DavBackend, DavServer};
 use mail::jmap::{HostKeys, JmapOptions, JmapService, Outbox};
 use mail::mailbox::Mailboxes;
 use mail_api::AdminAccess;
@@ -37,6 +38,8 @@ pub fn start(
     let keys = Box::new(NodeKeys { tls: services.tls.clone(), push: push::start(services, &mailboxes)? });
     let lenient_using = services.settings.live(|values| values.jmap_lenient_using);
     let cors_origins = services.settings.live(|values| values.cors_origins.clone());
+    let backend = DavBackend { mailboxes: mailboxes.clone(), outbox: outbox.clone() };
+    let dav = DavServer::new(backend, services.passwords.clone(), services.metrics.clone());
     let jmap = JmapService::new(JmapOptions {
         passwords: services.passwords.clone(),
         mailboxes,
@@ -54,6 +57,7 @@ pub fn start(
     });
     Ok(MailServices {
         mail: Arc::new(jmap),
+        dav: Arc::new(dav),
         discovery: Arc::new(documents),
         remote: Arc::new(remote),
         links,

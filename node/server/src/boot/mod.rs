@@ -20,6 +20,7 @@ mod push;
 mod reports;
 mod signals;
 mod sockets;
+mod time_zones;
 mod witness;
 
 pub use banner::SETUP_LINK_HINT;
@@ -126,6 +127,7 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Re
     founding::check(config)?;
     make_data_directory(&config.data)?;
     raise_file_limit();
+    time_zones::load().await;
     damage::rebuild_if_scheduled(&config.data).await?;
     let store = open_store(config).await;
     let store = store.map_err(|error| damage::with_remedy(error, false, &config.data))?;

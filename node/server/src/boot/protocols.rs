@@ -18,6 +18,7 @@ use crate::servers::smtp::{Smtp, SmtpServices};
 use mail::accounts::Proposer;
 use mail::body::Pieces;
 use mail::delivery::Delivery;
+use mail::imip::Calendars;
 use mail::inbound::{Authenticator, DnsList, Inbound, Screening, Thresholds};
 use mail::mailbox::{FullText, Mailboxes, Trainer};
 use mail::queue::Callout;
@@ -39,6 +40,15 @@ pub struct Started {
 pub async fn start(services: &Services, sockets: &Sockets, callout: Callout) -> Result<Started, BootError> {
     let config = &services.config;
     let place = (&**config, sockets);
+    let pieces = Pieces::default();
+    let search = match config.search_index {
+        true => SearchIndex::start(services).map_err(not_started)?,
+        false => SearchIndex::default(),
+    };
+    let imap = Arc::new(imap(services, jmap_session(config, sockets), pieces.clone(), search.clone()).await?);
+    let mailboxes = imap.mailboxes.clone();
+    let (directory, contacts) = (services.directory.clone(), services.spam.contacts());
+    let calendars = Calendars::new(mailboxes.clone(), directory, config.hostname.clone(), contacts);
     let delivery = Delivery::new(
         services.cluster.clone(),
         Arc::clone(&services.clock),
@@ -50,20 +60,14 @@ pub async fn start(services: &Services, sockets: &Sockets, callout: Callout) -> 
             .with_contacts(services.spam.contacts())
             .with_redirects_max(services.settings.live(|values| values.sieve_redirects)),
     )
-    .judged_by(services.spam.clone());
-    let pieces = Pieces::default();
+    .judged_by(services.spam.clone())
+    .scheduling_in(calendars);
     // A resolver of its own: senders choose what is asked, and outgoing mail must not wait for that.
     let dns = Arc::new(resolver(config)?);
     let shared = services.settings.derived({
         let (services, delivery, pieces) = (services.clone(), delivery.clone(), pieces.clone());
         move |values| Arc::new(smtp(&services, values, dns.clone(), delivery.clone(), pieces.clone(), callout.clone()))
     });
-    let search = match config.search_index {
-        true => SearchIndex::start(services).map_err(not_started)?,
-        false => SearchIndex::default(),
-    };
-    let imap = Arc::new(imap(services, jmap_session(config, sockets), pieces, search.clone()).await?);
-    let mailboxes = imap.mailboxes.clone();
     let pop3 = Arc::new(Pop3 {
         hostname: imap.hostname.clone(),
         passwords: services.passwords.clone(),

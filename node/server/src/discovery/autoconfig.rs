@@ -2,6 +2,7 @@
 //! every address, so they do not reveal which accounts exist.
 
 use mail_api::admin::ListenerItem;
+use mail_api::dav::ROOT;
 use mail_api::servers::{Port, Servers};
 use std::net::SocketAddr;
 
@@ -22,6 +23,7 @@ pub fn document(servers: &Servers) -> String {
 "#
         )
     };
+    let dav = servers.https.as_deref().map(dav_servers).unwrap_or_default();
     let servers: String = servers.ports.iter().map(server).collect();
     format!(
         r#"<?xml version="1.0" encoding="UTF-8"?>
@@ -30,9 +32,23 @@ pub fn document(servers: &Servers) -> String {
     <domain>{hostname}</domain>
     <displayName>{hostname}</displayName>
 {servers}  </emailProvider>
-</clientConfig>
+{dav}</clientConfig>
 "#
     )
+}
+
+fn dav_servers(origin: &str) -> String {
+    let server = |(element, protocol): (&str, &str)| {
+        format!(
+            r#"  <{element} type="{protocol}">
+    <username>%EMAILADDRESS%</username>
+    <authentication>http-basic</authentication>
+    <serverURL>{origin}{ROOT}</serverURL>
+  </{element}>
+"#
+        )
+    };
+    [("addressBook", "carddav"), ("calendar", "caldav")].map(server).concat()
 }
 
 /// The port of the listener with this name, if it runs.
@@ -54,5 +70,6 @@ mod tests {
         let ports: Vec<_> =
             text.lines().filter_map(|line| line.trim().strip_prefix("<port>")?.strip_suffix("</port>")).collect();
         assert_eq!(ports, ["10993", "143", "587"]);
+        assert!(!text.contains("serverURL"), "{text}");
     }
 }

@@ -1,4 +1,5 @@
 //! Requests to servers that clients or senders of mail name: to public addresses only, each on a connection of its own.
+//! The operator's webhook and the server of an import may be on any network.
 //!
 //! ```text
 //! destination: addresses that may be connected to → request: one exchange → foreign: redirects, bounds; text: neither redirects nor much
@@ -6,6 +7,7 @@
 
 mod destination;
 mod foreign;
+mod login;
 mod request;
 mod text;
 mod webhook;
@@ -13,5 +15,6 @@ mod webhook_format;
 
 pub use destination::{Destinations, NoAddress};
 pub use foreign::{Failure, Foreign};
+pub use login::{Answer, Login, NoAnswer, Question};
 pub use request::{Response, authorities, connect, exchange, send, tls, tls_trusting};
 pub use webhook::Webhook;

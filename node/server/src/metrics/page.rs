@@ -39,6 +39,7 @@ impl Page {
         self.mail(&mut out);
         self.queue(&mut out);
         self.sessions(&mut out);
+        self.dav(&mut out);
         self.logins(&mut out);
         self.groups(&mut out);
         self.proposals(&mut out);
@@ -137,6 +138,22 @@ impl Page {
             out.counters("mailnode_session_bytes_total", "Bytes received from and sent to clients in closed sessions.");
         bytes.sample(&[("direction", "in")], metrics.session_bytes_in.get());
         bytes.sample(&[("direction", "out")], metrics.session_bytes_out.get());
+    }
+
+    fn dav(&self, out: &mut Exposition) {
+        let metrics = &self.services.metrics;
+        let help = "CalDAV and CardDAV requests, by method and class of status.";
+        let mut requests = out.counters("mailnode_dav_requests_total", help);
+        for ((method, status), count) in metrics.dav_requests.get() {
+            requests.sample(&[("method", method), ("status", status)], count);
+        }
+        let help = "Time from the header of a CalDAV or CardDAV request to that of its response.";
+        out.histogram("mailnode_dav_request_duration_seconds", help, &metrics.dav_duration.view());
+        let help = "Invitations, cancellations and replies for each account, by what they did to its calendar.";
+        let mut scheduling = out.counters("mailnode_scheduling_messages_total", help);
+        for (result, count) in metrics.scheduling_messages.get() {
+            scheduling.sample(&[("result", result)], count);
+        }
     }
 
     fn logins(&self, out: &mut Exposition) {

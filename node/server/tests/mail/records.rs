@@ -89,6 +89,15 @@ async fn the_spf_record_of_a_host_and_its_source_address_are_compared_at_its_own
 }
 
 #[tokio::test]
+async fn the_path_of_another_dav_server_is_not_wrong() {
+    let records = [("_caldavs._tcp.x.example", "TXT", "\"path=/dav/\"")];
+    for (published, expected) in [("path=/dav/", "ok"), ("path=/remote.php/dav/", "missing")] {
+        let zone = Zone::default().text("_caldavs._tcp.x.example", published);
+        assert_eq!(compared(zone, &records).await[0].0, expected);
+    }
+}
+
+#[tokio::test]
 async fn tlsa_and_caa_may_be_absent_but_not_wrong() {
     let key = format!("3 1 1 {}", "07".repeat(32));
     let records = [("_25._tcp.a.x.example", "TLSA", key.as_str()), ("x.example", "CAA", "0 issue \"ca.example\"")];

@@ -1,27 +1,50 @@
 //! Imports contacts with the reader that webmail uses.
 
 use super::{Failure, Report, TransferClient, call, invalid, read};
+use crate::migration::Target;
 use encoding_rs::Encoding;
+use mail_api::admin::CollectionKind;
 use model::AccountId;
 use model::limits::{OBJECT_BYTES_PER_KIND_MAX, OBJECTS_CREATED_PER_HOUR_MAX, OBJECTS_PER_KIND_MAX};
+use protocols::dav::import::Wanted;
 use protocols::jmap::contacts::import::{self, Import};
 use protocols::vcard::Unreadable;
+use serde_json::{Map, Value, json};
 use std::path::Path;
 
 const NO_CONTACTS: &str =
     "no contacts found; expected vCards, or CSV with a header line and a column of names or addresses";
 
+const NO_ROOM: &str = "imported without its original vCard, for which the account has no room; \
+    to keep all of it, make room, delete the contact and import it again";
+
 pub fn import(
     node: &mut TransferClient,
     file: &Path,
     encoding: Option<&'static Encoding>,
+    mut book_name: Option<String>,
     report: &mut Report,
 ) -> Result<(), Failure> {
     let bytes = read(file, report)?;
     let too_many = || invalid(file, format!("more than {OBJECTS_PER_KIND_MAX} contacts"));
     // The node sets the account.
     let mut import = Import::with_encoding(AccountId(0), &bytes, encoding).ok_or_else(too_many)?;
-    while let Some(set) = import.next_request().and_then(|mut request| request.calls.pop()) {
+    let (mut book, mut is_unchecked) = (None, book_name.is_none());
+    while let Some(mut set) = import.next_request().and_then(|mut request| request.calls.pop()) {
+        // Only now: a file without contacts creates no book.
+        if let Some(name) = book_name.take() {
+            book = Some(Target::open(node, CollectionKind::AddressBook, &Wanted::named(Some(&name)), report)?);
+        }
+        // A shared default book is refused. Before CardDAV starts, none is shared.
+        if std::mem::take(&mut is_unchecked)
+            && let Err(error) = Target::open(node, CollectionKind::AddressBook, &Wanted::default(), report)
+            && !error.to_string().contains(::mail::dav::NOT_STARTED)
+        {
+            return Err(error.into());
+        }
+        if let Some(book) = &book {
+            put_into(&book.id, &mut set.arguments);
+        }
         let response = call(node, &set.method, set.arguments.into())?;
         import.done(&response).ok_or_else(|| invalid(file, "incomplete; run the command again to resume"))?;
     }
@@ -36,6 +59,13 @@ pub fn import(
     Ok(())
 }
 
+fn put_into(book: &str, arguments: &mut Map<String, Value>) {
+    let cards = arguments.get_mut("create").and_then(Value::as_object_mut).into_iter().flat_map(Map::values_mut);
+    for card in cards.filter_map(Value::as_object_mut) {
+        card.insert("addressBookIds".to_owned(), json!({ book: true }));
+    }
+}
+
 fn describe(result: import::Report, report: &mut Report) {
     let place =
         |card, name: &str| if name.is_empty() { format!("contact {card}") } else { format!("contact {card} ({name})") };
@@ -43,7 +73,13 @@ fn describe(result: import::Report, report: &mut Report) {
     for failure in result.failed {
         report.problem(place(failure.card, &failure.name), reason(&failure.error));
     }
-    for import::Incomplete { card, name, dropped } in result.incomplete {
+    for import::Incomplete { card, name, mut dropped } in result.incomplete {
+        if dropped.pop_if(|last| last.as_str() == import::OWN_BYTES).is_some() {
+            report.problem(place(card, &name), NO_ROOM.to_owned());
+        }
+        if dropped.is_empty() {
+            continue;
+        }
         let reason = format!("imported without what is invalid, ambiguous or too large: {}", dropped.join(", "));
         report.problem(place(card, &name), reason);
     }

@@ -1,5 +1,6 @@
-//! `import sieve`, `import contacts` and `import identities`. They add to an account and never replace what it has.
+//! The imports of scripts, contacts, identities and calendars. They add to an account and never replace what it has.
 
+mod calendars;
 mod contacts;
 mod identities;
 pub(super) mod scripts;
@@ -12,7 +13,7 @@ use crate::migration::Report;
 use clap::Subcommand;
 use mail_api::admin::{TransferReply, TransferRequest};
 use node_server::admin::TransferClient;
-use node_server::limits::PERSONAL_FILE_BYTES_MAX;
+use node_server::limits::{JMAP_PIECE_BYTES_MAX, PERSONAL_FILE_BYTES_MAX};
 use node_server::table_file::encoding_note;
 use node_server::text_file::{self, Text};
 use serde_json::Value;
@@ -47,7 +48,7 @@ pub enum ImportKind {
     Postfix(super::import_postfix::PostfixArguments),
 }
 
-/// `import sieve|contacts|identities`
+/// `import sieve|contacts|identities|calendar|dav`
 #[derive(Debug, Subcommand)]
 pub enum PersonalImport {
     /// Import Sieve scripts
@@ -71,6 +72,9 @@ pub enum PersonalImport {
         /// Code page of a file that is not UTF-8, such as windows-1250 or shift_jis [default: guessed]
         #[arg(long, value_name = "NAME", value_parser = super::encoding::parse)]
         encoding: Option<&'static encoding_rs::Encoding>,
+        /// Import into the address book with this name or ID, created if missing
+        #[arg(long, value_name = "NAME")]
+        address_book: Option<String>,
         /// How the report is shown
         #[command(flatten)]
         listing: Listing,
@@ -86,27 +90,46 @@ pub enum PersonalImport {
         #[command(flatten)]
         listing: Listing,
     },
+    /// Import events and tasks from .ics files
+    Calendar(calendars::CalendarArguments),
+    /// Import calendars and address books from a CalDAV or CardDAV server
+    Dav(calendars::DavArguments),
 }
-
-type Importer = Box<dyn Fn(&mut TransferClient, &Path, &mut Report) -> Result<(), Failure>>;
 
 /// Imports into an account on the node of `data`, and shows the report.
 pub fn import(data: &Path, command: PersonalImport) -> Result<Exit, Failure> {
-    let (importer, address, path, listing) = match command {
+    match command {
         PersonalImport::Sieve { address, path, listing } => {
-            (Box::new(scripts::import) as Importer, address, path, listing)
+            run(data, &address, listing, |node, report| scripts::import(node, &path, report))
         }
-        PersonalImport::Contacts { address, file, encoding, listing } => {
-            let importer: Importer = Box::new(move |node, file, report| contacts::import(node, file, encoding, report));
-            (importer, address, file, listing)
+        PersonalImport::Contacts { address, file, encoding, address_book, listing } => {
+            run(data, &address, listing, |node, report| contacts::import(node, &file, encoding, address_book, report))
         }
         PersonalImport::Identities { address, file, listing } => {
-            (Box::new(identities::import) as Importer, address, file, listing)
+            run(data, &address, listing, |node, report| identities::import(node, &file, report))
         }
-    };
+        PersonalImport::Calendar(from) => {
+            run(data, &from.address, from.listing, |node, report| calendars::from_files(node, &from, report))
+        }
+        PersonalImport::Dav(from) => {
+            run(data, &from.address, from.listing, |node, report| calendars::from_server(node, &from, report))
+        }
+    }
+}
+
+/// What was copied is shown also when the import ends early.
+fn run(
+    data: &Path,
+    address: &str,
+    listing: Listing,
+    importer: impl FnOnce(&mut TransferClient, &mut Report) -> Result<(), Failure>,
+) -> Result<Exit, Failure> {
     let mut report = Report::default();
-    let done = importer(&mut TransferClient::open(data, &address)?, &path, &mut report);
+    let done = importer(&mut TransferClient::open(data, address)?, &mut report);
     eprint!("{}", report.problem_lines());
+    if done.is_err() && report.copied + report.already_there > 0 {
+        eprintln!("mailnode: incomplete after {}; run the command again to resume", report.summary_without_size());
+    }
     done?;
     if listing.json {
         json(&report)?;
@@ -143,7 +166,13 @@ fn invalid(file: &Path, reason: impl std::fmt::Display) -> Failure {
 
 /// The JMAP response object for one call that succeeded.
 fn call(node: &mut TransferClient, method: &str, arguments: Value) -> Result<Value, Failure> {
-    let request = TransferRequest::Jmap { method: method.to_owned(), arguments: arguments.to_string() };
+    let mut arguments = arguments.to_string();
+    while arguments.len() > JMAP_PIECE_BYTES_MAX {
+        let rest = arguments.split_off(arguments.floor_char_boundary(JMAP_PIECE_BYTES_MAX));
+        node.call(&TransferRequest::JmapStart { arguments })?;
+        arguments = rest;
+    }
+    let request = TransferRequest::Jmap { method: method.to_owned(), arguments };
     let response = match node.call(&request)? {
         TransferReply::Jmap(text) => serde_json::from_str(&text).map_err(io::Error::from)?,
         _ => Value::Null,

@@ -1,5 +1,6 @@
 //! A mailbox into files that other servers and programs read.
 
+mod calendars;
 mod maildir;
 mod mark;
 mod mbox;

@@ -1,11 +1,12 @@
-//! Writes an account's scripts, contacts and identities in the forms that `import sieve`, `import contacts` and
-//! `import identities` read. Each export replaces the files of the previous one, and writes none for what is empty.
+//! Writes an account's scripts, contacts, identities and calendars in the forms that `mailnode import` reads.
+//! Each export replaces the files of the previous one, and writes none for what is empty.
 
 use super::super::folder_list::PERSONAL;
 use super::super::report::Report;
-use mail_api::admin::{TransferReply, TransferRequest};
-use model::directory::inventory::{Export, Holding};
+use mail_api::admin::{MessageItem, TransferReply, TransferRequest};
+use model::directory::inventory::Holding;
 use node_server::admin::{ClientError, TransferClient};
+use protocols::jmap::contacts::export::of_vcard;
 use serde_json::{Value, json};
 use std::collections::HashSet;
 use std::fs::{self, File};
@@ -19,22 +20,30 @@ const STEM_BYTES_MAX: usize = 200;
 type Part = fn(&mut TransferClient, &Path, &mut Report) -> io::Result<Option<String>>;
 
 /// The file or directory of each holding. Redirects are in their scripts.
-const PARTS: [(Holding, &str, Part); 3] = [
+const PARTS: [(Holding, &str, Part); 4] = [
     (Holding::Script, "sieve", scripts),
     (Holding::Contacts, "contacts.vcf", contacts),
     (Holding::Identities, "identities.json", identities),
+    (Holding::Calendars, "calendars", super::calendars::export),
 ];
 
 /// A part that fails is a problem of the report, and keeps its earlier files.
 pub fn export(node: &mut TransferClient, directory: &Path, report: &mut Report) {
-    if node.call(&TransferRequest::Scripts).is_err_and(|error| is_unknown_request(&error)) {
-        let text = "scripts, contacts and identities are not exported: the node has closed the connection, as an \
-            earlier release does; restart it with this release and export again";
-        return report.note(PERSONAL, text);
-    }
-    let exported = Holding::ALL.iter().filter(|holding| holding.decisions().export == Export::Mailbox);
     let directory = directory.join(PERSONAL);
-    for (_, name, part) in exported.filter_map(|holding| PARTS.into_iter().find(|(of, ..)| of == holding)) {
+    for (holding, name, part) in PARTS {
+        // The parts are in the order of the releases that brought them.
+        let first_of_release = match holding {
+            Holding::Script => Some((TransferRequest::Scripts, "scripts, contacts, identities and calendars")),
+            Holding::Calendars => Some((TransferRequest::Calendars, "calendars")),
+            _ => None,
+        };
+        if let Some((request, rest)) = first_of_release
+            && node.call(&request).is_err_and(|error| is_unknown_request(&error))
+        {
+            let reason = "the node has closed the connection, as an earlier release does";
+            let remedy = "restart it with this release and export again";
+            return report.note(PERSONAL, format!("{rest} are not exported: {reason}; {remedy}"));
+        }
         let (path, partial) = (directory.join(name), directory.join(format!("{name}.part")));
         let written = remove(&partial).and_then(|()| part(node, &partial, report)).and_then(|what| {
             remove(&path)?;
@@ -62,16 +71,16 @@ fn remove(path: &Path) -> io::Result<()> {
     }
 }
 
-fn create(path: &Path) -> io::Result<File> {
+pub fn create(path: &Path) -> io::Result<File> {
     fs::create_dir_all(path.parent().unwrap_or(path))?;
     File::create_new(path)
 }
 
-fn call(node: &mut TransferClient, request: &TransferRequest) -> io::Result<TransferReply> {
+pub fn call(node: &mut TransferClient, request: &TransferRequest) -> io::Result<TransferReply> {
     node.call(request).map_err(io::Error::other)
 }
 
-fn unexpected() -> io::Error {
+pub fn unexpected() -> io::Error {
     io::Error::other("unexpected reply from the node")
 }
 
@@ -99,7 +108,7 @@ fn scripts(node: &mut TransferClient, directory: &Path, report: &mut Report) -> 
 }
 
 /// A name that stays within the directory, and differs from the `taken` ones in more than case.
-fn stem(name: &str, taken: &mut HashSet<String>) -> String {
+pub fn stem(name: &str, taken: &mut HashSet<String>) -> String {
     let safe = name.get(..name.floor_char_boundary(STEM_BYTES_MAX)).unwrap_or_default().replace('/', "_");
     let safe = safe.strip_prefix('.').map_or_else(|| safe.clone(), |rest| format!("_{rest}"));
     let (mut stem, mut number) = (safe.clone(), 1);
@@ -113,10 +122,22 @@ fn stem(name: &str, taken: &mut HashSet<String>) -> String {
 fn contacts(node: &mut TransferClient, path: &Path, report: &mut Report) -> io::Result<Option<String>> {
     let (mut after, mut file) = (None, None);
     loop {
-        let TransferReply::Contacts { text, missing, last } = call(node, &TransferRequest::Contacts { after })? else {
-            return Err(unexpected());
+        let (text, missing, last) = match call(node, &TransferRequest::Contacts { after })? {
+            TransferReply::Contacts { text, missing, last } => (text, missing, last),
+            TransferReply::ContactFile { id, hash, size, edit } => {
+                let mut vcard = Vec::new();
+                let item = MessageItem { uid: 0, hash, size, internal_date: 0, flags: 0 };
+                node.read(&item, &mut vcard).map_err(io::Error::other)??;
+                let text = of_vcard(&id, &vcard, edit.as_deref().map(str::as_bytes), true);
+                let missing = u64::from(text.is_none());
+                (text.unwrap_or_default(), missing, Some(id))
+            }
+            _ => return Err(unexpected()),
         };
         if last.is_none() {
+            if file.is_some() && has_several_books(node)? {
+                report.note("contacts", "all address books are in one file, which does not say which has a contact");
+            }
             return Ok(file.map(|_| "the contacts, for `mailnode import contacts`".to_owned()));
         }
         if missing > 0 {
@@ -125,6 +146,19 @@ fn contacts(node: &mut TransferClient, path: &Path, report: &mut Report) -> io::
         let mut open: File = file.map_or_else(|| create(path), Ok)?;
         open.write_all(text.as_bytes())?;
         (after, file) = (last, Some(open));
+    }
+}
+
+/// A node of an earlier release refuses the question, and has one book.
+fn has_several_books(node: &mut TransferClient) -> io::Result<bool> {
+    let request = TransferRequest::Jmap { method: "AddressBook/get".to_owned(), arguments: "{}".to_owned() };
+    match node.call(&request) {
+        Ok(TransferReply::Jmap(text)) => {
+            Ok(serde_json::from_str::<Value>(&text)?.pointer("/methodResponses/0/1/list/1").is_some())
+        }
+        Ok(_) => Err(unexpected()),
+        Err(error) if error.is_refusal() => Ok(false),
+        Err(error) => Err(io::Error::other(error)),
     }
 }
 
@@ -175,6 +209,7 @@ fn address_list(list: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use model::directory::inventory::Export;
 
     #[test]
     fn all_that_the_inventory_promises_is_exported() {

@@ -77,7 +77,7 @@ impl Stream {
     pub fn secure(self, server: &ImapServer) -> io::Result<Stream> {
         let Stream::Plain(mut stream) = self else { return Ok(self) };
         let name = ServerName::try_from(server.host.clone()).map_err(io::Error::other)?;
-        let config = config(&server.trust.certificate).map_err(io::Error::other)?;
+        let config = server.trust.certificate.config().map_err(io::Error::other)?;
         let mut session = ClientConnection::new(Arc::new(config), name).map_err(io::Error::other)?;
         while session.is_handshaking() {
             session.complete_io(&mut stream).map_err(name_timeout)?;
@@ -119,16 +119,22 @@ fn name_timeout(error: io::Error) -> io::Error {
     }
 }
 
-fn config(certificate: &Certificate) -> Result<ClientConfig, Error> {
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
-    let builder = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions()?;
-    let allowed = match certificate {
-        Certificate::Known => return Ok(builder.with_root_certificates(authorities()).with_no_client_auth()),
-        Certificate::These(allowed) => Some(allowed.clone()),
-        Certificate::Any => None,
-    };
-    let verifier = Arc::new(Pinned { provider, allowed });
-    Ok(builder.dangerous().with_custom_certificate_verifier(verifier).with_no_client_auth())
+impl Certificate {
+    /// The TLS of a client that demands this certificate.
+    ///
+    /// # Errors
+    /// When TLS cannot be configured.
+    pub fn config(&self) -> Result<ClientConfig, Error> {
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let builder = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions()?;
+        let allowed = match self {
+            Certificate::Known => return Ok(builder.with_root_certificates(authorities()).with_no_client_auth()),
+            Certificate::These(allowed) => Some(allowed.clone()),
+            Certificate::Any => None,
+        };
+        let verifier = Arc::new(Pinned { provider, allowed });
+        Ok(builder.dangerous().with_custom_certificate_verifier(verifier).with_no_client_auth())
+    }
 }
 
 /// Takes certificates that the operator has named, or any. The handshake itself must be genuine.

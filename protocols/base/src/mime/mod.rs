@@ -8,6 +8,7 @@
 mod address;
 pub mod automatic;
 mod base_subject;
+mod calendar;
 mod charset;
 mod content;
 mod date;
@@ -49,6 +50,7 @@ mod unwrapped;
 pub mod write;
 
 pub use address::{Address, addresses};
+pub use calendar::{CalendarSearch, calendar_text, mentions_calendar, scheduling_part};
 pub use content::{PartText, part_text};
 pub use date::SentDate;
 pub use digest::{Digest, DigestSummary};

@@ -1,7 +1,5 @@
 //! The event of an iCalendar object in a message (RFC 5545, RFC 5546), parsed by `calcard`. It reads foreign files, so
-//! a panic costs one invitation.
-
-mod zone;
+//! a panic costs one invitation. Its zone data is old, so `Zones` resolves the times.
 
 use calcard::common::{IanaString, PartialDateTime};
 use calcard::icalendar::{
@@ -11,6 +9,8 @@ use calcard::icalendar::{
 use calcard::{Entry, Parser};
 use chrono::{Datelike, NaiveDateTime, TimeDelta};
 use protocols_base::mime::unless_panicked;
+use protocols_ical::ical::zone::Zones;
+use protocols_ical::ical::{file, time::civil};
 use serde_json::{Value, json};
 
 /// What a reply repeats of the event (RFC 5546 section 3.2.3).
@@ -48,17 +48,17 @@ pub fn read(text: &str) -> Option<Value> {
         let lines = text.trim_start().lines().map(|line| if is_frame(line) { line.trim_end() } else { line });
         let text: String = lines.filter(|line| !line.is_empty()).flat_map(|line| [line, "\r\n"]).collect();
         match Parser::new(&text).entry() {
-            Entry::ICalendar(calendar) => describe(&calendar),
+            Entry::ICalendar(calendar) => describe(&calendar, &file::zones(&text)),
             _ => None,
         }
     })?
 }
 
-fn describe(calendar: &ICalendar) -> Option<Value> {
+fn describe(calendar: &ICalendar, zones: &Zones) -> Option<Value> {
     let events = || calendar.components.iter().filter(|it| it.component_type == ICalendarComponentType::VEvent);
     // The exceptions of a series may come before it.
     let event = events().find(|event| !event.is_recurrence_override()).or_else(|| events().next())?;
-    let start = time(calendar, event, &Property::Dtstart)?;
+    let start = time(zones, event, &Property::Dtstart)?;
     let format = match start.form {
         Form::Day => "%Y-%m-%d",
         Form::Utc => "%Y-%m-%dT%H:%M:%SZ",
@@ -74,7 +74,7 @@ fn describe(calendar: &ICalendar) -> Option<Value> {
         "summary": text(event, &Property::Summary),
         "location": text(event, &Property::Location),
         "start": start.at.format(format).to_string(),
-        "end": end(calendar, event, &start).unwrap_or(start.at).format(format).to_string(),
+        "end": end(zones, event, &start).unwrap_or(start.at).format(format).to_string(),
         "unknownZone": start.unknown_zone,
         "repeats": repeats,
         "organizer": event.property(&Property::Organizer).and_then(person),
@@ -109,17 +109,17 @@ fn recurrence(event: &ICalendarComponent, rule: &ICalendarRecurrenceRule, start:
     })
 }
 
-fn time(calendar: &ICalendar, event: &ICalendarComponent, name: &Property) -> Option<Time> {
+fn time(zones: &Zones, event: &ICalendarComponent, name: &Property) -> Option<Time> {
     let written = time_value(event, name)?;
     let parsed = written.to_date_time()?;
     let local = parsed.date_time;
     let zone = parameter(event.property(name)?, &Parameter::Tzid);
-    let stated = parsed.offset.map(|offset| TimeDelta::seconds(offset.local_minus_utc().into()));
-    Some(match stated.or_else(|| zone::offset(calendar, zone.as_deref()?, local)) {
+    let stated = parsed.offset.map(|offset| offset.local_minus_utc());
+    Some(match stated.or_else(|| zones.offset(zone.as_deref()?, civil(local.and_utc().timestamp()))) {
         _ if written.hour.is_none() => Time { at: local, form: Form::Day, unknown_zone: None },
         // Outlook writes whole days from midnight to midnight in the organiser's zone.
         _ if stated.is_none() && is_all_day(event) => Time { at: local, form: Form::Day, unknown_zone: None },
-        Some(offset) => Time { at: local - offset, form: Form::Utc, unknown_zone: None },
+        Some(offset) => Time { at: local - TimeDelta::seconds(offset.into()), form: Form::Utc, unknown_zone: None },
         None => Time { at: local, form: Form::Local, unknown_zone: zone },
     })
 }
@@ -129,8 +129,8 @@ fn is_all_day(event: &ICalendarComponent) -> bool {
 }
 
 /// Of whole days the last one, where DTEND is the day after it.
-fn end(calendar: &ICalendar, event: &ICalendarComponent, start: &Time) -> Option<NaiveDateTime> {
-    let end = match (time(calendar, event, &Property::Dtend), value(event, &Property::Duration)) {
+fn end(zones: &Zones, event: &ICalendarComponent, start: &Time) -> Option<NaiveDateTime> {
+    let end = match (time(zones, event, &Property::Dtend), value(event, &Property::Duration)) {
         (Some(end), _) if end.form == start.form => end.at,
         (_, Some(ICalendarValue::Duration(duration))) => start.at.checked_add_signed(duration.to_time_delta()?)?,
         _ => return None,

@@ -1,6 +1,7 @@
 //! The capabilities: their names, and what the session resource announces for each (RFC 8620 section 2).
 
 use super::blob_methods::lookup::TYPES;
+use super::session::Limits;
 use crate::limits::jmap::{
     CALLS_IN_REQUEST_MAX, DATA_SOURCES_MAX, HOLD_SECONDS_MAX, OBJECTS_IN_GET_MAX, OBJECTS_IN_SET_MAX,
     REQUEST_BYTES_MAX, REQUESTS_AT_ONCE_MAX, SIEVE_SCRIPTS_MAX, TEXT_RESERVE_BYTES, UPLOADS_AT_ONCE_MAX,
@@ -109,7 +110,8 @@ pub(super) fn offered(
 }
 
 /// What a capability allows with the account; `None` when it has no methods.
-pub(super) fn permitted(capability: Capability, message_bytes_max: u64, redirects_max: usize) -> Option<Value> {
+pub(super) fn permitted(capability: Capability, limits: Limits) -> Option<Value> {
+    let Limits { message_bytes_max, redirects_max, has_dav } = limits;
     Some(match capability {
         Capability::Mail => json!({
             "maxMailboxesPerEmail": null,
@@ -128,8 +130,7 @@ pub(super) fn permitted(capability: Capability, message_bytes_max: u64, redirect
                 "FUTURERELEASE": [], "DSN": [], "SIZE": [message_bytes_max.to_string()], "8BITMIME": [], "SMTPUTF8": [],
             },
         }),
-        // There is one address book.
-        Capability::Contacts => json!({ "maxAddressBooksPerCard": 1, "mayCreateAddressBook": false }),
+        Capability::Contacts => json!({ "maxAddressBooksPerCard": 1, "mayCreateAddressBook": has_dav }),
         Capability::Sieve => json!({
             "maxSizeScriptName": SCRIPT_NAME_BYTES_MAX,
             // A script arrives as an upload.

@@ -33,11 +33,27 @@ pub trait ObjectType: 'static {
     const PROPERTIES: &'static [&'static str];
     /// Properties that the server sets, `id` first.
     const SERVER_SET: &'static [&'static str];
+    /// Members that are kept and never shown.
+    const HIDDEN: &'static [&'static str] = &[];
     /// There is one object, which is neither created nor destroyed: the type of the error when a client tries.
     const ONLY_ONE: Option<&'static str>;
 
     /// The object that is there though nobody has made it, with its id.
     fn given(store: &dyn Store) -> (&'static str, Members);
+
+    fn may_create(_store: &dyn Store) -> bool {
+        Self::ONLY_ONE.is_none()
+    }
+
+    fn new_id(store: &dyn Store) -> String {
+        hex::encode(&store.random())
+    }
+
+    /// Objects that others refer to, by id. Each exists with this value if it has no row, and its destruction fails
+    /// with this error.
+    fn in_use(_store: &dyn Store) -> Result<BTreeMap<String, (Members, SetError)>, MethodError> {
+        Ok(BTreeMap::new())
+    }
 
     /// Checks an object as it would be.
     fn check(store: &dyn Store, object: &Members, invalid: &mut Invalid);
@@ -55,7 +71,8 @@ pub trait ObjectType: 'static {
 fn all<T: ObjectType>(store: &dyn Store) -> Result<BTreeMap<String, (Members, bool)>, MethodError> {
     let rows = object::objects(store.rows(), store.account(), T::KIND, None, OBJECTS_PER_KIND_MAX as usize)?;
     let (id, given) = T::given(store);
-    let mut all = BTreeMap::from([(id.to_owned(), (given.clone(), false))]);
+    let mut all = BTreeMap::from_iter(T::in_use(store)?.into_iter().map(|(id, (members, _))| (id, (members, false))));
+    all.insert(id.to_owned(), (given.clone(), false));
     for (id, row) in rows {
         let members: Members = serde_json::from_slice(&row.value).unwrap_or_default();
         // What a later release brought has its usual value.
@@ -76,6 +93,7 @@ pub fn find<T: ObjectType>(store: &dyn Store, id: &str) -> Result<Option<Members
 
 fn show<T: ObjectType>(id: &str, members: Members) -> Value {
     let mut shown = members;
+    shown.retain(|name, _| !T::HIDDEN.contains(&name.as_str()));
     shown.insert("id".into(), json!(id));
     shown.extend(T::server_set(id));
     Value::Object(shown)
@@ -340,13 +358,14 @@ pub fn set<T: ObjectType>(store: &dyn Store, arguments: Map<String, Value>, _: &
     attempt::<T>(store, read(arguments)?, 1)
 }
 
-fn attempt<T: ObjectType>(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Step, MethodError> {
+/// A /set, after so many tries.
+pub fn attempt<T: ObjectType>(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Step, MethodError> {
     let state = state::<T>(store)?;
     arguments.check(store, state)?;
     let all = all::<T>(store)?;
     let mut planned = Planned::new(&arguments, state);
     for (name, members) in arguments.create.clone().unwrap_or_default() {
-        let id = hex::encode(&store.random());
+        let id = T::new_id(store);
         match create::<T>(store, members.clone()) {
             Ok(object) => {
                 // RFC 8620 section 5.3: all that the client did not send.
@@ -373,10 +392,13 @@ fn attempt<T: ObjectType>(store: &dyn Store, arguments: SetArguments, tries: u32
             Err(error) => planned.answer.refuse(of, &error),
         }
     }
+    let in_use = if arguments.destroy.is_some() { T::in_use(store)? } else { BTreeMap::new() };
     for id in arguments.destroy.clone().unwrap_or_default() {
         if id == T::given(store).0 {
             let kind = T::ONLY_ONE.unwrap_or("forbidden");
             planned.answer.refuse(Of::Destroy(id), &SetError::new(kind, "this object cannot be destroyed"));
+        } else if let Some((_, error)) = in_use.get(&id) {
+            planned.answer.refuse(Of::Destroy(id), error);
         } else {
             planned.add(Of::Destroy(id), ObjectAction::Destroy);
         }
@@ -396,8 +418,8 @@ pub fn encoded(object: &Members) -> bytes::Bytes {
 }
 
 fn create<T: ObjectType>(store: &dyn Store, mut members: Members) -> Result<Members, SetError> {
-    if let Some(kind) = T::ONLY_ONE {
-        return Err(SetError::new(kind, "only one object of this type can exist"));
+    if !T::may_create(store) {
+        return Err(SetError::new(T::ONLY_ONE.unwrap_or("forbidden"), "only one object of this type can exist"));
     }
     let mut invalid = Invalid::of_create(&mut members, T::PROPERTIES);
     let object = patched::<T>(T::given(store).1, members)?;

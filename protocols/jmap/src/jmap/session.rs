@@ -19,13 +19,15 @@ pub struct SharedAccount {
     pub is_read_only: bool,
 }
 
-/// The limits that follow settings.
+/// The limits that follow settings and the format.
 #[derive(Clone, Copy, Debug)]
 pub struct Limits {
     /// `message-size`.
     pub message_bytes_max: u64,
     /// `sieve-redirects`.
     pub redirects_max: usize,
+    /// See [`super::Store::has_dav`].
+    pub has_dav: bool,
 }
 
 /// The resource for the owner of an account. `server` is where the client reaches this server, `push_key` the public key with which it
@@ -38,14 +40,14 @@ pub fn resource(
     push_key: Option<&str>,
     limits: Limits,
 ) -> Value {
-    let Limits { message_bytes_max, redirects_max } = limits;
+    let message_bytes_max = limits.message_bytes_max;
     let id = ids::account(account);
     let offers =
         |capability: Capability| Some((capability.uri(), offered(capability, server, push_key, message_bytes_max)?));
     let of_server: BTreeMap<_, _> = Capability::ALL.into_iter().filter_map(offers).collect();
     let of_account: BTreeMap<_, _> = Capability::ALL
         .into_iter()
-        .filter_map(|capability| Some((capability.uri(), permitted(capability, message_bytes_max, redirects_max)?)))
+        .filter_map(|capability| Some((capability.uri(), permitted(capability, limits)?)))
         .collect();
     let primary: BTreeMap<_, _> = of_account.keys().map(|name| (*name, id.as_str())).collect();
     let of_shared = Capability::ALL.into_iter().filter(|capability| capability.is_shared()).map(Capability::uri);
@@ -74,13 +76,14 @@ pub fn resource(
 
 /// The state of the resource. It changes with the shared accounts, the limits and the key (RFC 9749 section 5).
 pub fn state(account: AccountId, shared: &[SharedAccount], push_key: Option<&str>, limits: Limits) -> String {
-    let Limits { message_bytes_max, redirects_max } = limits;
+    let Limits { message_bytes_max, redirects_max, has_dav } = limits;
+    let books = if has_dav { "-books" } else { "" };
     // The first octet says that the point is uncompressed, and so the first character is the same in all keys.
     let key: String = push_key.unwrap_or_default().chars().skip(1).take(8).collect();
     let shared: Vec<_> =
         shared.iter().map(|one| format!("{} {} {}", one.id.0, one.is_read_only, one.address)).collect();
     format!(
-        "{}-8{key}-{message_bytes_max:x}-{redirects_max:x}-{:x}",
+        "{}-8{key}-{message_bytes_max:x}-{redirects_max:x}{books}-{:x}",
         ids::account(account),
         fingerprint(&shared.join("\n"))
     )

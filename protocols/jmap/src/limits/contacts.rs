@@ -28,3 +28,24 @@ pub const CSV_COLUMNS_MAX: usize = 500;
 pub const REPORTED_NAME_CHARACTERS_MAX: usize = 60;
 /// Dropped properties that are named for one card. More mean that it is no vCard.
 pub const REPORTED_PROPERTIES_MAX: usize = 10;
+/// Bytes of the JSContact that is derived from a stored vCard. The rest of an object is for what the server adds.
+pub const DERIVED_BYTES_MAX: usize = OBJECT_BYTES_MAX - 16 * 1024;
+/// Lines of a stored vCard that its JSContact shows: a group with as many members as fit into an object.
+pub const DERIVED_LINES_MAX: usize = 5_000;
+/// Bytes of a name that is shown before all shorter lines: more than a real one has.
+pub const SHORT_LINE_BYTES_MAX: usize = 4 * 1024;
+/// Changed lines of one edit that keep their unknown parameters: each is compared with each.
+pub const PAIRED_LINES_MAX: usize = 200;
+/// Bytes of a contact's name in the list of what can be undeleted.
+pub const CARD_TITLE_BYTES_MAX: usize = 200;
+/// Cards that one transaction changes, with room for the objects that change with them.
+pub const CARDS_PER_TRANSACTION: usize = 200;
+/// Bytes of large vCards after which a transaction or a part of an export ends: they are held in memory.
+pub const VCARD_BYTES_PER_STEP: usize = 8 * 1024 * 1024;
+/// Reads of [`CARDS_PER_READ`] ids in one step of the mirror.
+pub const MIRROR_READS_PER_STEP: usize = 16;
+/// Reads, and ids in each, with which a DAV request finds out that the mirror is current. A request after more changes
+/// advances the mirror's mark, which costs an entry.
+pub const MIRROR_CHECK: (usize, usize) = (4, 16);
+/// Edited cards whose vCard files cannot be read while the others still sync. More mean that the disk fails.
+pub const MIRROR_UNREAD_MAX: usize = 64;

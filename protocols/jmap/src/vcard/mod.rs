@@ -2,11 +2,22 @@
 //! says. It reads foreign files, so its input is bounded here, and a panic costs one card.
 
 mod date;
+mod derive;
+mod facts;
 mod file;
+mod patch;
 mod properties;
+mod resource;
 mod table;
 mod tidy;
+pub mod version;
+mod zone;
 
+pub(crate) use derive::derive;
+pub(crate) use facts::name_of;
+pub(crate) use patch::{generate, patch};
+pub use resource::as_resources;
+pub(crate) use resource::{uid, valid};
 pub use tidy::uuid;
 
 use crate::limits::contacts::{
@@ -18,6 +29,8 @@ use encoding_rs::Encoding;
 use model::limits::OBJECT_BYTES_MAX;
 use serde_json::{Map, Value};
 use std::panic::{AssertUnwindSafe, catch_unwind};
+
+type Card = Map<String, Value>;
 
 /// Why a card cannot be imported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -55,6 +68,8 @@ pub enum Unreadable {
 pub struct Entry {
     /// In JSContact's form.
     pub card: Result<Map<String, Value>, Unreadable>,
+    /// As CardDAV serves it; `None` for a row, or where `card` is all that can be kept.
+    pub resource: Option<Vec<u8>>,
     /// For the report.
     pub remarks: Remarks,
 }
@@ -133,7 +148,8 @@ pub fn read_as(file: &[u8], encoding: Option<&'static Encoding>) -> Box<dyn Exac
         return Box::new(table::read(file, header));
     }
     if cards.is_empty() && table::is_too_wide(&file) {
-        return Box::new(std::iter::once(Entry { card: Err(Unreadable::TooWide), remarks: Remarks::default() }));
+        let entry = Entry { card: Err(Unreadable::TooWide), resource: None, remarks: Remarks::default() };
+        return Box::new(std::iter::once(entry));
     }
     if cards.is_empty()
         && let Some(header) = table::Header::above_addresses(&file, code_page)
@@ -141,9 +157,11 @@ pub fn read_as(file: &[u8], encoding: Option<&'static Encoding>) -> Box<dyn Exac
         return Box::new(table::read(file, header));
     }
     Box::new(cards.into_iter().map(move |(range, fault)| {
-        let mut remarks = Remarks::default();
-        let card = parse(&file[range], encoding, &mut remarks);
-        Entry { card: fault.map_or(card, Err), remarks }
+        let (bytes, mut remarks) = (&file[range], Remarks::default());
+        let card = parse(bytes, encoding, &mut remarks);
+        let card = fault.map_or(card, Err);
+        let resource = card.as_ref().ok().and_then(|card| resource::of(bytes, encoding, card));
+        Entry { card, resource, remarks }
     }))
 }
 
@@ -161,26 +179,39 @@ fn parse(
     if text.lines().count() > VCARD_PROPERTIES_MAX {
         return Err(Unreadable::TooLarge);
     }
+    let card = into_jscontact(text).ok_or(Unreadable::Broken)?;
+    // A `uid` comes from the text as written, so that it does not change when the rewriting does.
+    tidy::imported(card, &tidy::text(&file::decode(bytes)), remarks)
+}
+
+fn into_jscontact(text: &str) -> Option<Card> {
     let converted = caught(|| {
         let card: JSContact<'_, String, String> = VCard::parse(text).ok()?.into_jscontact();
         serde_json::to_value(&card).ok()
     });
     match converted {
-        // A `uid` comes from the text as written, so that it does not change when the rewriting does.
-        Some(Value::Object(card)) => tidy::imported(card, &tidy::text(&file::decode(bytes)), remarks),
-        _ => Err(Unreadable::Broken),
+        Some(Value::Object(card)) => Some(card),
+        _ => None,
     }
 }
 
 /// A card as vCard 3.0, which all programs read, or as 4.0, which loses nothing; `None` when it cannot be converted.
 pub fn write(card: &Map<String, Value>, is_version_4: bool) -> Option<String> {
+    render(card, is_version_4, |property| {
+        if !is_version_4 {
+            property.params.retain(|it| !matches!(it.name, VCardParameterName::PropId));
+            reduce(property);
+        }
+    })
+}
+
+fn render(card: &Card, is_version_4: bool, adjust: impl Fn(&mut VCardEntry)) -> Option<String> {
     let version = if is_version_4 { VCardVersion::V4_0 } else { VCardVersion::V3_0 };
-    let json = without_controls(Value::Object(card.clone())).to_string();
+    let json = zone::hide(without_controls(Value::Object(card.clone()))).to_string();
     caught(|| {
         let mut card = JSContact::<String, String>::parse(&json).ok()?.into_vcard()?;
-        if !is_version_4 {
-            card.entries.iter_mut().for_each(reduce);
-        }
+        card.entries.iter_mut().for_each(zone::reveal);
+        card.entries.iter_mut().for_each(adjust);
         let mut text = String::new();
         card.write_to(&mut text, version).ok()?;
         // A URI has no escapes (RFC 6350 section 6.2.4).
@@ -207,18 +238,18 @@ fn without_controls(value: Value) -> Value {
 
 /// Takes away what newer documents have added to a property, and programs of vCard 3.0 stumble over.
 fn reduce(property: &mut VCardEntry) {
-    property.params.retain(|it| !matches!(it.name, VCardParameterName::PropId | VCardParameterName::Jscomps));
+    property.params.retain(|it| !matches!(it.name, VCardParameterName::Jscomps));
     match property.name {
         // RFC 2426 sections 3.1.2 and 3.2.1.
         VCardProperty::N => property.values.truncate(5),
         VCardProperty::Adr => property.values.truncate(7),
         // Version 3.0 has no groups, so programs use Apple's properties.
         VCardProperty::Kind if matches!(property.values[..], [VCardValue::Kind(VCardKind::Group)]) => {
-            property.name = VCardProperty::Other("X-ADDRESSBOOKSERVER-KIND".to_owned());
+            property.name = VCardProperty::Other(version::APPLE_KIND.to_owned());
             property.values = vec![VCardValue::Text("group".to_owned())];
         }
         VCardProperty::Member => {
-            property.name = VCardProperty::Other("X-ADDRESSBOOKSERVER-MEMBER".to_owned());
+            property.name = VCardProperty::Other(version::APPLE_MEMBER.to_owned());
             if let [VCardValue::Text(uid)] = &mut property.values[..]
                 && !uid.contains(':')
             {

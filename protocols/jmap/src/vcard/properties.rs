@@ -9,7 +9,7 @@ use protocols_base::mime::unescape;
 const RENAMED: [(&str, &str); 3] =
     [("X-ADDRESSBOOKSERVER-KIND", "KIND"), ("X-ADDRESSBOOKSERVER-MEMBER", "MEMBER"), ("X-ANNIVERSARY", "ANNIVERSARY")];
 /// Roundcube writes no type for a picture. By the start of its Base64.
-const PICTURES: [(&str, &str); 3] = [("/9j/", ";TYPE=JPEG"), ("iVBOR", ";TYPE=PNG"), ("R0lG", ";TYPE=GIF")];
+pub const PICTURES: [(&str, &str); 3] = [("/9j/", "JPEG"), ("iVBOR", "PNG"), ("R0lG", "GIF")];
 /// Blanks at the start of a line that may be its indentation: two tab stops.
 const INDENT_MAX: usize = 16;
 const QUOTED_PRINTABLE: &str = "QUOTED-PRINTABLE";
@@ -216,7 +216,8 @@ impl Property {
             self.parameters().filter(|parameter| !is_spent(parameter)).flat_map(|parameter| [";", standard(parameter)]),
         );
         if name == "PHOTO" && is_base64 && self.parameter("TYPE").is_none() {
-            line.extend(PICTURES.iter().find(|(start, _)| value.starts_with(start)).map(|(_, kind)| *kind));
+            let picture = PICTURES.iter().find(|(start, _)| value.starts_with(start));
+            line.extend(picture.map(|(_, format)| format!(";TYPE={format}")));
         }
         Some(format!("{line}:{value}\r\n"))
     }
@@ -233,7 +234,7 @@ fn standard(parameter: &str) -> &str {
     }
 }
 
-fn basic_timestamp(text: &str) -> Option<String> {
+pub fn basic_timestamp(text: &str) -> Option<String> {
     let time = chrono::DateTime::parse_from_rfc3339(text.trim()).ok()?;
     Some(time.to_utc().format("%Y%m%dT%H%M%SZ").to_string())
 }

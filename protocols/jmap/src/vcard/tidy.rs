@@ -1,13 +1,11 @@
 //! What programs write beside the standards, brought into the form of RFC 9553; what an imported card cannot keep is taken away.
 
-use super::{Remarks, Unreadable};
+use super::{Card, Remarks, Unreadable};
 use crate::limits::contacts::PICTURE_BYTES_MAX;
 use model::hex;
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use std::borrow::Cow;
-
-type Card = Map<String, Value>;
 
 /// Lists with the text that makes an item worth keeping. Programs write properties without a value.
 const TEXTS: [(&str, &str); 7] = [
@@ -27,7 +25,13 @@ const NO_CONTEXTS: [&str; 2] = ["internet", "pref"];
 const QUIRK_APPLE_NO_YEAR: u64 = 1604;
 
 /// A card made of this text.
-pub fn imported(mut card: Card, text: &str, remarks: &mut Remarks) -> Result<Card, Unreadable> {
+pub fn imported(card: Card, text: &str, remarks: &mut Remarks) -> Result<Card, Unreadable> {
+    let card = tidied(card, text, remarks);
+    if NEEDED.iter().any(|name| card.contains_key(*name)) { Ok(card) } else { Err(Unreadable::Empty) }
+}
+
+/// As [`imported`], even if it says nothing of anybody.
+pub fn tidied(mut card: Card, text: &str, remarks: &mut Remarks) -> Card {
     // The server's own, which `JSPROP` (RFC 9555 section 3.2.1) could set.
     card.remove("id");
     card.remove("addressBookIds");
@@ -73,7 +77,7 @@ pub fn imported(mut card: Card, text: &str, remarks: &mut Remarks) -> Result<Car
         card.insert("uid".into(), json!(uid(text)));
     }
     bare_members(&mut card);
-    if NEEDED.iter().any(|name| card.contains_key(*name)) { Ok(card) } else { Err(Unreadable::Empty) }
+    card
 }
 
 /// Apple writes `urn:uuid:` before the members of a group, but not before a `UID`.

@@ -1,6 +1,7 @@
 //! Checks that run clients of their own, and therefore lie above `client` and `sessions`.
 
 pub mod backup;
+pub mod dav;
 pub mod delegation;
 pub mod handover;
 pub mod same_mail;

@@ -2,13 +2,16 @@
 //! have seen. A time-out is neither: unknown (I8).
 
 mod accounts;
+mod dav;
 mod imap;
 mod jmap;
 mod messages;
 
 pub use accounts::History;
+pub use dav::Replica;
 pub use messages::Number;
 
+use dav::Dav;
 use imap::{Sets, ToldFlags, ToldMarks, Vanishing};
 use jmap::{Emails, Submissions};
 use messages::{Filed, Letters, Marks};
@@ -29,6 +32,10 @@ pub struct Book {
     pub told_marks: ToldMarks,
     /// Whether clients speak JMAP.
     pub has_jmap: bool,
+    /// Whether clients speak CalDAV and CardDAV.
+    pub has_dav: bool,
+    /// What they know.
+    pub dav: Dav,
     /// Flags that sessions told.
     pub told_flags: ToldFlags,
     /// Changes that were made only if nobody else had made one.

@@ -1,9 +1,9 @@
-//! I2: every full replica that has the row of a message, deleted or not, can read the whole body.
+//! I2: every full replica that has the row of a message or resource, deleted or not, can read the whole body.
 
 use crate::world::{World, groups};
 use model::mailbox::retained;
 use model::txn::scan_prefix;
-use model::{BodyHash, UidSet};
+use model::{BodyHash, OperationId, UidSet, held_body};
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
@@ -36,9 +36,14 @@ fn bodies_in(rows: &storage::ReadView) -> BTreeSet<BodyHash> {
     if scanned.is_err() {
         return found;
     }
+    let _ = scan_prefix(rows, &model::key::resource_files(), &mut |key, _| {
+        let body = key.last_chunk().and_then(|id| held_body::body_of(rows, OperationId(*id)).ok()?);
+        found.extend(body.map(|(hash, _)| hash));
+        ControlFlow::Continue(())
+    });
     for account in accounts {
         let _ = retained::visit(rows, account, retained::first_id_at(0), &mut |_, item| {
-            found.extend(item.message().map(|row| row.hash));
+            found.extend(item.file().map(|(hash, _)| hash));
             ControlFlow::Continue(())
         });
         for folder in model::mailbox::view::folders(rows, account).unwrap_or_default() {

@@ -3,6 +3,7 @@
 
 use super::SCENARIO_TIMEOUT;
 use super::stage::{ACCOUNTS, CLIENT, Stage};
+use crate::audits::dav;
 use crate::checks::uids::Seen;
 use crate::checks::{acknowledged, bodies, incidents, liveness, outside, replicas, witness};
 use crate::client::look;
@@ -54,6 +55,7 @@ enum Evidence {
 pub async fn run(world: &Arc<World>, random: Random, length: Duration) {
     let scenario = async {
         let Some(mut stage) = Stage::prepare(world, random, CLIENT).await else { return };
+        dav::visit(world).await;
         let has_joins = stage.random.chance(30);
         let histories = if has_joins { diverge_with_joins(&mut stage).await } else { diverge(&mut stage).await };
         let Some(histories) = histories else { return };
@@ -151,6 +153,7 @@ async fn live(stage: &mut Stage, name: &str) -> History {
             None
         }
     };
+    dav::visit(&stage.world).await;
     sleep(IDLE).await;
     History { cache: take_mail(stage).await, account }
 }
@@ -230,6 +233,7 @@ async fn check(stage: &mut Stage, histories: &[History]) {
         world.violation(format!("I6: UID {uid} of account {} names two messages under {uidvalidity}", account.0));
     }
     check_accounts(&world, histories);
+    dav::check(&world).await;
     incidents::check(&world);
     world.elsewhere.lock().is_down = false;
     if outside::drain(&world).await {

@@ -39,8 +39,10 @@ impl JmapClient {
             arguments.entry("accountId").or_insert(json!(account));
             json!([method, arguments, id.to_string()])
         };
+        let has_cards = calls.iter().any(|(method, _)| method.starts_with("ContactCard/"));
         let calls: Vec<Value> = calls.iter().enumerate().map(call).collect();
-        let using = ["core", "mail", "submission"].map(|name| format!("urn:ietf:params:jmap:{name}"));
+        let names = ["core", "mail", "submission"].into_iter().chain(has_cards.then_some("contacts"));
+        let using = Vec::from_iter(names.map(|name| format!("urn:ietf:params:jmap:{name}")));
         let request = json!({ "using": using, "methodCalls": calls }).to_string();
         let response = self.ask(patience, |mailboxes, owner| {
             Box::pin(async move {
@@ -75,7 +77,7 @@ impl JmapClient {
     }
 
     /// Runs a task of the machine, which ends when nobody waits for its result any more.
-    async fn ask<T: Send + 'static>(
+    pub(super) async fn ask<T: Send + 'static>(
         &self,
         patience: Duration,
         task: impl FnOnce(Mailboxes, Account) -> BoxFuture<'static, Option<T>>,

@@ -5,11 +5,13 @@
 //! ```text
 //! user → imap_client → line ⇄ imap → mail::imap::MailboxSession → cluster
 //! jmap_user, organiser, snoozer → jmap_client → mail::mailbox::Mailboxes::exchange → cluster
+//! dav_client → mail::dav_service::DavBackend → cluster
 //! sender → line ⇄ smtp → mail::inbound::InboundSession → cluster
 //! pop3_user → line ⇄ pop3 → mail::pop3::Inbox → cluster
 //! filed_mail → mail::delivery::Delivery → cluster
 //! ```
 
+pub mod dav_client;
 pub mod filed_mail;
 pub mod guest;
 mod imap;

@@ -77,6 +77,9 @@ pub fn outbox(proposer: &Proposer) -> Outbox {
 /// The owner of shared mailboxes and a guest, in different shards.
 pub const SHARING: [AccountId; 2] = [AccountId(5_001), AccountId(5_002)];
 
+/// The owner of calendars and cards, and an attendee in each shard.
+pub const SCHEDULING: [AccountId; 3] = [AccountId(5_010), AccountId(5_011), AccountId(5_012)];
+
 /// A directory with the accounts that are used through sessions.
 pub struct Owners;
 
@@ -85,7 +88,7 @@ impl DirectorySource for Owners {
         let mut rows = MemoryTxn::new();
         rows.put(&key::domain("example.org"), &codec::encode(&DomainRow { created_at: 0, catch_all: None }));
         rows.put(&key::counter(FORMAT_COUNTER), &u64::from(model::FORMAT).to_be_bytes());
-        for account in accounts().into_iter().chain(SHARING).chain([MEMBER]).map(owner) {
+        for account in accounts().into_iter().chain(SHARING).chain(SCHEDULING).chain([MEMBER]).map(owner) {
             let row = AccountRow {
                 address: account.address.clone(),
                 shard: account.shard,

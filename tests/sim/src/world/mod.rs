@@ -188,9 +188,12 @@ impl World {
                 let tallies = spam.as_ref().map(|spam| spam.tallies().clone()).unwrap_or_default();
                 let stop = CancellationToken::new();
                 let runner = Runner::new(cluster.clone(), stop.clone());
-                queue::run(&world, machine, &cluster, &clock, spam, &runner);
+                // The queue needs them for invitations. Seeds without DAV start them later, which keeps their traces.
+                let has_dav = world.book.lock().has_dav;
+                let early = has_dav.then(|| application::start(cluster.clone(), clock.clone()));
+                queue::run(&world, machine, &cluster, &clock, spam, early.clone(), &runner);
                 let counting = delegation::kinds(&world, cluster.clone());
-                let mailboxes = application::start(cluster, clock);
+                let mailboxes = early.unwrap_or_else(|| application::start(cluster, clock));
                 let jmap = mail::jmap::kinds(&mailboxes, &application::outbox(mailboxes.proposer()));
                 *life.kinds.lock() = vec![counting, mail::served::kinds(&mailboxes), jmap];
                 let backup = bucket::start(world.bucket.get().cloned(), mailboxes.proposer(), &runner);

@@ -14,6 +14,8 @@ use mail::delivery::Delivery;
 use mail::directory::routing::Routing;
 use mail::directory::{Directory, DirectorySource};
 use mail::dkim::SigningKeys;
+use mail::imip::Calendars;
+use mail::mailbox::Mailboxes;
 use mail::queue::destinations::Destinations;
 use mail::queue::parcel::Parcel;
 use mail::queue::result::{RecipientResult, Verdict};
@@ -61,18 +63,25 @@ pub struct Elsewhere {
 }
 
 /// Runs the queues of every shard on a machine for as long as its node lives. Must run as a task of that node.
+/// Invitations reach calendars only through `calendars`.
 pub fn run(
     world: &Arc<World>,
     machine: Machine,
     cluster: &Cluster,
     clock: &Arc<dyn Clock>,
     spam: Option<SpamFilter>,
+    calendars: Option<Mailboxes>,
     runner: &Runner,
 ) {
     let mut delivery =
         Delivery::new(cluster.clone(), clock.clone(), RETRY, Arc::default()).placed_by(Directory::new(Owners));
     if let Some(spam) = spam {
         delivery = delivery.judged_by(spam);
+    }
+    if let Some(mailboxes) = calendars {
+        let hostname = "node.example.org".to_owned();
+        delivery =
+            delivery.scheduling_in(Calendars::new(mailboxes, Directory::new(Owners), hostname, Default::default()));
     }
     let (mut posts, destinations) = (BTreeMap::new(), Destinations::default());
     for shard in (1..=SHARDS).map(GroupId) {

@@ -12,7 +12,7 @@ inputs! {
     }
     struct NewAppPassword {
         name: String,
-        /// `imap`, `pop3`, `submission`, `managesieve` or `jmap`; empty for all.
+        /// `imap`, `pop3`, `submission`, `managesieve`, `jmap` or `dav`; empty for all.
         #[serde(default)]
         protocols: Vec<String>,
     }

@@ -4,6 +4,7 @@ mod accounts;
 mod administrators;
 mod aliases;
 mod backup;
+mod calendars;
 mod certificates;
 mod cluster;
 mod console;
@@ -32,6 +33,7 @@ pub fn all() -> Vec<Route> {
         administrators::routes(),
         aliases::routes(),
         backup::routes(),
+        calendars::routes(),
         certificates::routes(),
         cluster::routes(),
         console::routes(),

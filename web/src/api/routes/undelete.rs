@@ -2,23 +2,28 @@
 
 use super::shared::{AddedAccount, inherited};
 use crate::api::prelude::*;
-use mail_api::undelete::{DeletedMessage, DeletedPage, RetainedAccount, Selection, UndeleteAction};
+use mail_api::undelete::{DeletedKind, DeletedMessage, DeletedPage, RetainedAccount, Selection, UndeleteAction};
 
 inputs! {
     struct DeletedQuery {
         /// The id of a removed account that had the address.
         removed: Option<u64>,
+        kind: Option<DeletedKind>,
+        /// For events and contacts, the name of a calendar or an address book.
         folder: Option<String>,
         /// The earliest deletion, in milliseconds since 1970.
         since: Option<u64>,
         cursor: Option<String>,
     }
-    /// Without `folder`, `since` and `ids`, all deleted mail.
+    /// Without `kind`, `folder`, `since` and `ids`, all deleted mail. A purge then also erases events and contacts, and
+    /// a removed account gets them back.
     struct DeletedSelection {
         /// The id of a removed account that had the address.
         removed: Option<u64>,
         /// Restores the mail of a removed account into this one.
         into: Option<String>,
+        kind: Option<DeletedKind>,
+        /// For events and contacts, the name of a calendar or an address book.
         folder: Option<String>,
         /// The earliest deletion, in milliseconds since 1970.
         since: Option<u64>,
@@ -36,9 +41,12 @@ inputs! {
 
 #[derive(Serialize, ToSchema)]
 struct Progress {
-    /// Messages restored or erased by this request.
+    /// Messages restored or erased by this request; events or contacts if that is its `kind`.
     count: u64,
-    /// Messages that their folder already has, if any. They stay deleted; `ids` restores them anyway.
+    /// Events and contacts that a request without `kind` has restored or erased, if any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    resources: Option<u64>,
+    /// Items that the account already has, if any. They stay deleted; `ids` restores them anyway.
     #[serde(skip_serializing_if = "Option::is_none")]
     skipped: Option<u64>,
     /// What else a restore has left out or switched off, if anything.
@@ -64,7 +72,7 @@ struct Remaining {
 
 pub fn routes() -> Vec<Route> {
     vec![
-        get("/accounts/{address}/deleted", "listDeleted", "List deleted mail", list),
+        get("/accounts/{address}/deleted", "listDeleted", "List deleted mail, events or contacts", list),
         post("/accounts/{address}/deleted/restore", "restoreDeleted", "Restore a page of deleted mail", restore),
         post("/accounts/{address}/deleted/purge", "purgeDeleted", "Erase a page of deleted mail", purge),
         get("/accounts/{address}/owners", "listOwners", "List the accounts that have or had an address", owners),
@@ -81,8 +89,8 @@ pub fn routes() -> Vec<Route> {
 }
 
 async fn list(call: Call, query: DeletedQuery) -> Result<Items<DeletedMessage>, Problem> {
-    let DeletedQuery { removed, folder, since, cursor } = query;
-    let given = DeletedSelection { removed, folder, since, cursor, into: None, ids: None };
+    let DeletedQuery { removed, kind, folder, since, cursor } = query;
+    let given = DeletedSelection { removed, kind, folder, since, cursor, into: None, ids: None };
     page(call, given, UndeleteAction::List).await.map(|page| Items { items: page.messages, next: page.next })
 }
 
@@ -98,13 +106,14 @@ async fn purge(call: Call, given: DeletedSelection) -> Result<Progress, Problem>
     page(call, given, UndeleteAction::Purge).await.map(progress)
 }
 
-fn progress(DeletedPage { count, skipped, notes, next, .. }: DeletedPage) -> Progress {
-    Progress { count, skipped: (skipped > 0).then_some(skipped), notes: (!notes.is_empty()).then_some(notes), next }
+fn progress(DeletedPage { count, resources, skipped, notes, next, .. }: DeletedPage) -> Progress {
+    let [resources, skipped] = [resources, skipped].map(|count| (count > 0).then_some(count));
+    Progress { count, resources, skipped, notes: (!notes.is_empty()).then_some(notes), next }
 }
 
 async fn page(call: Call, given: DeletedSelection, action: UndeleteAction) -> Result<DeletedPage, Problem> {
-    let DeletedSelection { removed, folder, since, ids, cursor, .. } = given;
-    let (address, selection) = (call.path("address"), Selection { folder, since, ids, cursor });
+    let DeletedSelection { removed, kind, folder, since, ids, cursor, .. } = given;
+    let (address, selection) = (call.path("address"), Selection { kind, folder, since, ids, cursor });
     call.run(command::Undelete { address, removed, selection, action }).await
 }
 

@@ -5,6 +5,7 @@
   import { JmapError } from "../jmap/client";
   import { t, type Key } from "../text";
   import Button from "../ui/Button.svelte";
+  import { finishDelayed } from "../ui/delayed";
   import Dialog from "../ui/Dialog.svelte";
   import { book } from "./book.svelte";
   import { clean } from "./card";
@@ -24,6 +25,7 @@
   async function run() {
     failure = null;
     try {
+      await finishDelayed();
       report = await importFile(file, (done) => (share = done));
     } catch (error) {
       const isLarge = error instanceof JmapError && error.type === "tooLarge";

@@ -2,14 +2,16 @@
 import { forgetPeople } from "../compose/people";
 import { JmapError, type EmailAddress, type Id } from "../jmap/client";
 import { go } from "../mail/route.svelte";
+import { beforeLogOut } from "../views/session.svelte";
 import { reasonOf } from "../settings/objects";
 import { t } from "../text";
+import { finishDelayed, unlessUndone } from "../ui/delayed";
 import { showToast } from "../ui/toasts.svelte";
 import { book } from "./book.svelte";
 import { cardName, clean, type Card } from "./card";
 import { changes, toForm, type Form } from "./form";
 import { limitReason } from "./limits";
-import { createCard, destroyCard, findByEmail, readCard, updateCard } from "./server";
+import { createCard, destroyCard, findByEmail, updateCard } from "./server";
 
 export const openCard = (cardId?: Id) => go({ kind: "contacts", cardId });
 
@@ -51,29 +53,26 @@ export function saveGroup(group: Card | undefined, name: string, members: Card["
 const withoutNull = (changed: Record<string, unknown>) =>
   Object.fromEntries(Object.entries(changed).filter(([, value]) => value !== null));
 
-/** Deletes a card; its notice can bring it back as it was. */
-export async function removeCard(id: Id): Promise<void> {
-  let whole: Card | undefined;
-  const failure = await attempt(async () => {
-    whole = await readCard(id);
-    await destroyCard(id);
-    openCard();
-    await book.refresh();
-  });
-  if (failure) return void showToast(failure, { kind: "error" });
-  const undo = whole && { label: t("ui.undo"), run: () => restore(whole!) };
-  showToast(t("contacts.deleted", { name: (whole && cardName(whole)) || t("contacts.unnamed") }), {
-    action: undo,
-  });
-}
-
-async function restore({ id: _id, ...card }: Card): Promise<void> {
-  const failure = await attempt(async () => {
-    const id = await createCard(card);
-    await book.refresh();
+/** Hides a card, and deletes it when its notice ends. The page could not create it again with its vCard. */
+export function removeCard(id: Id): void {
+  const card = book.get(id);
+  const show = book.hide(id);
+  beforeLogOut.add(finishDelayed);
+  openCard();
+  const destroy = async () => {
+    const failure = await attempt(async () => {
+      await destroyCard(id);
+      await book.refresh();
+    });
+    show();
+    if (failure) showToast(failure, { kind: "error" });
+  };
+  const keep = () => {
+    show();
     openCard(id);
-  });
-  if (failure) showToast(failure, { kind: "error" });
+  };
+  const name = (card && cardName(card)) || t("contacts.unnamed");
+  unlessUndone(t("contacts.deleted", { name }), destroy, keep);
 }
 
 /** Adds somebody who wrote a message, unless the address is known. */
@@ -81,6 +80,7 @@ export async function addPerson({ name, email }: EmailAddress): Promise<void> {
   let id: Id | undefined;
   let isKnown = false;
   const failure = await attempt(async () => {
+    await finishDelayed();
     id = await findByEmail(email);
     isKnown = id !== undefined;
     const person = toForm({ name: { full: clean(name) } });

@@ -9,15 +9,24 @@ const GET_MAX = 500;
 
 class Book {
   #cards = $state.raw<Card[]>([]);
+  #hidden = $state.raw<Id[]>([]);
   phase = $state<"loading" | "ready" | "failed">("loading");
   #state = "";
   #running: Promise<void> | undefined;
 
   /** In the order of their names. */
-  readonly cards: Card[] = $derived([...this.#cards].sort(compareCards(language())));
+  readonly cards: Card[] = $derived(
+    this.#cards.filter(({ id }) => !this.#hidden.includes(id)).sort(compareCards(language())),
+  );
 
   get(id: Id | undefined): Card | undefined {
-    return this.#cards.find((card) => card.id === id);
+    return this.cards.find((card) => card.id === id);
+  }
+
+  /** Leaves a card out until the returned function is called. */
+  hide(id: Id): () => void {
+    this.#hidden = [...this.#hidden, id];
+    return () => (this.#hidden = this.#hidden.filter((other) => other !== id));
   }
 
   /** Reads the cards, or what has changed since they were read. A call during another one waits for it and looks again. */

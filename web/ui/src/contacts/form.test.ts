@@ -40,6 +40,8 @@ test("a form that is saved as it was changes nothing", () => {
   expect(toForm(whole)).toMatchObject({ given: "Ann Marie", surname: "Lee" });
   expect(toForm({ name: { full: "Plato" } })).toMatchObject({ given: "Plato", surname: "" });
   expect(changes(whole, toForm(whole))).toEqual({});
+  const synced = { organizations: { o: { name: "", units: [{ name: "Sales" }] } as never } };
+  expect(changes(synced, toForm(synced))).toEqual({});
 });
 
 test("what the form does not show stays", () => {

@@ -121,6 +121,8 @@ function list<L extends { id: Id | null; place: Place }, T extends Labelled>(
 /** The first object of a list with another text, or gone when the text is empty. */
 function first<T extends object>(old: List<T> | undefined, name: keyof T, text: string): List<T> {
   const [id = "1", item] = Object.entries(old ?? {})[0] ?? [];
+  // Phones write a department without a company, and notes that end in blanks.
+  if (item && (item[name] ?? "") === text) return old!;
   const { [id]: _, ...rest } = old ?? {};
   return text.trim() ? { [id]: { ...item, [name]: text.trim() } as T, ...rest } : rest;
 }

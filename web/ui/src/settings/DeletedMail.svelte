@@ -1,4 +1,4 @@
-<!-- Deleted mail that can be recovered: one message, or all of a period. -->
+<!-- Deleted mail, events and contacts that can be recovered: one item, or all of a period. -->
 <script lang="ts">
   import ArchiveRestore from "@lucide/svelte/icons/archive-restore";
   import { mailboxes, mailboxName } from "../mail/mailboxes.svelte";
@@ -6,7 +6,7 @@
   import Button from "../ui/Button.svelte";
   import IconButton from "../ui/IconButton.svelte";
   import { showToast } from "../ui/toasts.svelte";
-  import { listDeleted, recover, type DeletedMessage, type DeletedPage } from "./deleted";
+  import { listDeleted, recover, type DeletedMessage, type DeletedPage, type Kind } from "./deleted";
   import Group from "./Group.svelte";
   import Loading from "./Loading.svelte";
   import Row from "./Row.svelte";
@@ -18,6 +18,13 @@
   const options = $derived(
     (Object.keys(HOURS) as Period[]).map((name): [Period, string] => [name, t(`deleted.${name}`)]),
   );
+  const kinds = $derived<[Kind, string][]>([
+    ["mail", t("deleted.mail")],
+    ["events", t("deleted.events")],
+    ["contacts", t("nav.contacts")],
+  ]);
+  let kind = $state<Kind>("mail");
+  const isMail = $derived(kind === "mail");
   let period = $state<Period>("all");
   let since = 0;
   let list = $state<DeletedPage>({ messages: [], count: 0, next: null });
@@ -25,16 +32,23 @@
   let loading = $state(load(null));
 
   async function load(cursor: string | null) {
-    const asked = since;
-    const { value, failure } = await listDeleted(since, cursor);
+    const asked = { kind, since };
+    const { value, failure } = await listDeleted(kind, since, cursor);
     if (failure !== null) throw new Error(failure);
-    if (asked === since) list = { ...value, messages: [...(cursor ? list.messages : []), ...value.messages] };
+    if (asked.kind === kind && asked.since === since)
+      list = { ...value, messages: [...(cursor ? list.messages : []), ...value.messages] };
   }
 
   function show(next: Period) {
     period = next;
     since = Math.max(0, Date.now() - HOURS[next] * 3_600_000);
     loading = load(null);
+  }
+
+  function choose(next: Kind) {
+    kind = next;
+    list = { messages: [], count: 0, next: null };
+    show(period);
   }
 
   async function showMore() {
@@ -45,12 +59,15 @@
 
   async function bringBack(one?: DeletedMessage) {
     isBusy = true;
-    const { count, isPartial, failure } = await recover(one ? { ids: [one.id] } : { since });
+    const wasMail = isMail;
+    const { count, skipped, isPartial, failure } = await recover(kind, one ? { ids: [one.id] } : { since });
     isBusy = false;
-    if (count > 0 || !(failure || isPartial)) showToast(t("deleted.recovered", { count }));
+    if (count > 0 || !(failure || isPartial))
+      showToast(t(wasMail ? "deleted.recovered" : "deleted.otherRecovered", { count }));
     if (failure) showToast(failure, { kind: "error" });
-    else if (isPartial) showToast(t("deleted.noFolder"), { kind: "error" });
-    if (one && count > 0) {
+    else if (isPartial) showToast(t(wasMail ? "deleted.noFolder" : "deleted.otherLimit"), { kind: "error" });
+    else if (skipped > 0 && !wasMail) showToast(t("deleted.otherPresent", { count: skipped }));
+    if (one && count > 0 && wasMail && isMail) {
       list = { ...list, count: list.count - 1, messages: list.messages.filter(({ id }) => id !== one.id) };
     } else loading = load(null);
   }
@@ -58,26 +75,32 @@
   function details({ from, folder, deleted }: DeletedMessage): string {
     const mailbox =
       folder === "INBOX" ? mailboxes.byRole("inbox") : mailboxes.all.find(({ name }) => name === folder);
-    const parts = [from, mailbox ? mailboxName(mailbox) : folder, mediumDate(deleted)];
+    const parts = [from, mailbox && isMail ? mailboxName(mailbox) : folder, mediumDate(deleted)];
     return parts.map(visible).filter(Boolean).join(" · ");
   }
 </script>
 
-<Group title={t("deleted.title")} hint={t("deleted.hint")}>
-  <Rows><Select label={t("deleted.period")} value={period} {options} change={show} /></Rows>
+<Group
+  title={t(isMail ? "deleted.title" : "deleted.otherTitle")}
+  hint={t(isMail ? "deleted.hint" : "deleted.otherHint")}
+>
+  <Rows>
+    <Select label={t("deleted.kind")} value={kind} options={kinds} change={choose} />
+    <Select label={t("deleted.period")} value={period} {options} change={show} />
+  </Rows>
 </Group>
 <Loading {loading} retry={() => show(period)}>
   {#if list.count === 0}
     <p role="status">{t("deleted.none")}</p>
   {:else}
-    <Group title={t("list.total", { count: list.count })}>
+    <Group title={t(isMail ? "list.total" : "deleted.otherTotal", { count: list.count })}>
       {#snippet action()}
         <Button kind="primary" disabled={isBusy} onclick={() => bringBack()}>{t("deleted.recoverAll")}</Button
         >
       {/snippet}
       <Rows>
         {#each list.messages as message (message.id)}
-          {@const subject = visible(message.subject) || t("mail.noSubject")}
+          {@const subject = visible(message.subject) || t(isMail ? "mail.noSubject" : "contacts.unnamed")}
           <Row title={subject} hint={details(message)}>
             <IconButton
               label={t("deleted.recoverOne", { subject })}

@@ -40,7 +40,7 @@
             {/if}
           {/each}
           {#if servers.https}
-            <dt>JMAP</dt>
+            <dt>JMAP, CalDAV, CardDAV</dt>
             <dd><span>{servers.https}</span></dd>
           {/if}
         </dl>

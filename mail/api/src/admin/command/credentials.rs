@@ -50,7 +50,7 @@ commands! { Credentials:
         effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
     }
 
-    /// `protocols` are `imap`, `pop3`, `submission`, `managesieve` and `jmap`; none stands for all.
+    /// `protocols` are `imap`, `pop3`, `submission`, `managesieve`, `jmap` and `dav`; none stands for all.
     "access/{address}/add-app-password" AppPasswordAdd { address: String, name: String, protocols: Vec<String> }
     -> "password" String {
         text: format!("app-password add {address} {name:?}{}", options("protocol", protocols)),

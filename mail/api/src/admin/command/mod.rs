@@ -7,6 +7,7 @@ mod accounts;
 mod addresses;
 mod auth;
 mod backup;
+mod calendars;
 mod cluster;
 mod console;
 mod credentials;
@@ -36,6 +37,7 @@ declare::areas! {
     Addresses: addresses,
     Auth: auth,
     Backup: backup,
+    Calendars: calendars,
     Cluster: cluster,
     Console: console,
     Credentials: credentials,

@@ -2,7 +2,7 @@
 
 use super::prelude::*;
 use crate::undelete::UndeleteAction::{self, List, Purge, Restore};
-use crate::undelete::{AddressOwners, DeletedPage, RetainedAccount, Selection};
+use crate::undelete::{AddressOwners, DeletedKind, DeletedPage, RetainedAccount, Selection};
 use std::time::{Duration, UNIX_EPOCH};
 
 /// The end of the year 9999, after which RFC 3339 has no times.
@@ -62,7 +62,8 @@ fn flags(address: &str, selection: &Selection, action: &UndeleteAction) -> Strin
     };
     let since = selection.since.and_then(|since| UNIX_EPOCH.checked_add(Duration::from_millis(since.min(LATEST_MS))));
     // The ids are last, since an audit record has a limited length.
-    option("folder", selection.folder.as_ref())
+    option("kind", selection.kind.map(DeletedKind::name))
+        + &option("folder", selection.folder.as_ref())
         + &action
         + &option("since", since.map(humantime::format_rfc3339_seconds))
         + &options("id", selection.ids.iter().flatten())

@@ -18,6 +18,7 @@ use model::directory::{forward, password_link, registry, send_as, shared, spam, 
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::sharing::{self, Grantee};
 use model::{AccountId, Read, ReadError, UnixMillis};
+use protocols::dav::{self, Service};
 use std::collections::BTreeSet;
 
 type Found = Vec<(Holding, Note)>;
@@ -49,7 +50,7 @@ pub(in crate::admin) async fn named(
     Ok(find(admin, account, wanted).await?.into_iter().map(|(_, note)| note).collect())
 }
 
-/// With whom the account shares folders. It needs the shards.
+/// With whom the account shares folders, calendars and address books. It needs the shards.
 pub(in crate::admin) async fn shares_given(admin: &Admin, account: &Account) -> Result<Vec<Note>, AdminError> {
     let found = in_shards(admin, account).await?.into_iter();
     Ok(found.filter(|(holding, _)| *holding == Holding::ShareGiven).map(|(_, note)| note).collect())
@@ -137,8 +138,8 @@ impl Source<'_> {
                 counted(count, "allowed or blocked sender", "allowed or blocked senders")
             }
             // See `in_shards`.
-            Passkey | Script | Redirect | Vacation | Contacts | PushSubscription => Vec::new(),
-            ShareGiven | ShareReceived | ScheduledMail | QueuedMail => Vec::new(),
+            Passkey | Script | Redirect | Vacation | Contacts | Calendars | PushSubscription => Vec::new(),
+            ShareGiven | CalendarLink | ShareReceived | ScheduledMail | QueuedMail => Vec::new(),
             // Every account has them.
             Identities | Preferences | State => Vec::new(),
         })
@@ -198,18 +199,34 @@ fn objects(shard: &dyn Read, directory: &dyn Read, id: AccountId) -> Result<Foun
         (Holding::Passkey, Kind::PASSKEY, "passkey", "passkeys"),
         (Holding::Vacation, Kind::VACATION, "vacation reply, on or off", "vacation replies"),
         (Holding::Contacts, Kind::CONTACT_CARD, "contact", "contacts"),
+        (Holding::Calendars, Kind::EVENT, "event or task", "events and tasks"),
         (Holding::PushSubscription, Kind::PUSH_SUBSCRIPTION, "push subscription", "push subscriptions"),
     ] {
         found.extend(counted(journal::kind(shard, id, kind)?.count, one, many).into_iter().map(|note| (holding, note)));
     }
-    let mut grantees = BTreeSet::new();
+    found.extend(shares(shard, directory, id)?);
+    Ok(found)
+}
+
+fn shares(shard: &dyn Read, directory: &dyn Read, id: AccountId) -> Result<Found, ReadError> {
+    let (mut found, mut grantees, mut links) = (Found::new(), BTreeSet::new(), 0);
     for (folder, acl) in sharing::acls(shard, id)? {
         if model::mailbox::row::folder(shard, id, folder)?.is_some() {
-            grantees.extend(acl.0.keys().filter(|grantee| acl.allows(grantee)).cloned());
+            let allowed = acl.0.keys().filter(|grantee| acl.allows(grantee));
+            grantees.extend(allowed.map(|grantee| ("folders shared with", grantee.clone())));
         }
     }
-    for grantee in grantees {
-        let words = "folders shared with";
+    for shared in dav::sharing::all(shard, id)? {
+        let words = match shared.service {
+            Service::Calendars => "calendars shared with",
+            Service::AddressBooks => "address books shared with",
+        };
+        links += u64::from(shared.is_published);
+        grantees.extend(shared.grants.into_iter().map(|(grantee, _)| (words, grantee)));
+    }
+    let links = counted(links, "secret link to a calendar", "secret links to calendars");
+    found.extend(links.into_iter().map(|note| (Holding::CalendarLink, note)));
+    for (words, grantee) in grantees {
         let note = match grantee {
             Grantee::Anyone => Some(Note::new(format!("{words} anyone"), &[])),
             Grantee::Account(other) => view::account(directory, other)?.map(|row| about(words, &row.address)),
@@ -217,10 +234,14 @@ fn objects(shard: &dyn Read, directory: &dyn Read, id: AccountId) -> Result<Foun
         };
         found.extend(note.map(|note| (Holding::ShareGiven, note)));
     }
-    for other in sharing::owners(shard, id, usize::MAX)? {
-        let note =
-            view::account(directory, other)?.map(|row| about("folders shared, now or formerly, by", &row.address));
-        found.extend(note.map(|note| (Holding::ShareReceived, note)));
+    for (words, owners) in [
+        ("folders shared, now or formerly, by", sharing::owners(shard, id, usize::MAX)?),
+        ("calendars or address books shared, now or formerly, by", dav::sharing::hinted_owners(shard, id)?),
+    ] {
+        for other in owners {
+            let note = view::account(directory, other)?.map(|row| about(words, &row.address));
+            found.extend(note.map(|note| (Holding::ShareReceived, note)));
+        }
     }
     Ok(found)
 }

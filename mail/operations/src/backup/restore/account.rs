@@ -5,9 +5,11 @@ use super::account_history::{Folder, Message, Owner, Source};
 use super::account_holder::Fate;
 use super::account_objects::{recreate, restore_first_folders, restore_objects};
 use super::account_plan::Plan;
+use super::account_resources::Resources;
 use super::point::{Findings, RestorePoint};
 use crate::backup::error::{BackupError, Result};
 use crate::backup::format::{PackReader, Repository};
+use bytes::Bytes;
 use cluster::ReadView;
 use cluster::runtime::Waiter;
 use mail::accounts::Account;
@@ -20,6 +22,7 @@ use mail::undelete::{DeletedMail, other_person};
 use mail_api::admin::{AccountRestore, RestoreReport};
 use model::directory::row::AccountRow;
 use model::directory::{DirectoryCommand, holders};
+use model::mailbox::dav::Transaction;
 use model::mailbox::journal::Kind;
 use model::mailbox::{MailboxCommand, row, view};
 use model::{AccountId, Command, Feature, Flags, FolderId, GroupId, Reply};
@@ -48,6 +51,11 @@ impl Live<'_> {
 
     pub fn change(&self, account: &Account, command: MailboxCommand) -> Result<Reply, StoreError> {
         Waiter::here().wait(self.0.change(account, command)).unwrap_or(Err(StoreError::Unavailable))
+    }
+
+    pub fn commit(&self, account: &Account, transaction: Transaction, large: Vec<Bytes>) -> Result<(), StoreError> {
+        let committed = Waiter::here().wait(mail::dav::commit(self.0, account, transaction, large));
+        committed.unwrap_or(Err(StoreError::Unavailable)).map(drop)
     }
 }
 
@@ -83,10 +91,13 @@ pub fn restore_account(
     source.mail(repository, &owner, |mail, objects, replay| plan.add(&owner, &mail, objects, replay))?;
     let findings = &mut source.point.findings;
     let wanted: BTreeSet<String> = plan.folders.iter().map(|(folder, _)| folder.name.clone()).collect();
+    let resources = find_resources(&live, &plan, (owner.id, existing.as_ref()), findings)?;
+    plan.add_files(&resources.files);
     let mut report = RestoreReport {
         accounts: u64::from(existing.is_none()),
         folders: wanted.difference(&has_folders).count() as u64,
         messages: plan.check_bodies(findings)?,
+        events: resources.events,
         ..RestoreReport::default()
     };
     if !request.dry_run {
@@ -95,14 +106,16 @@ pub fn restore_account(
         live.wait(mailboxes.proposer().create_account(&account))?;
         let link = holders::continuation(&live.read(GroupId::DIRECTORY)?, &account.address, owner.id, account.id)?;
         link.map(|link| live.change_directory(link)).transpose()?;
-        if let Some(rows) = &plan.last_rows {
-            restore_first_folders(&live, (rows, owner.id), &account, findings).map_err(resumable)?;
+        if let Some(saved) = &plan.last {
+            restore_first_folders(&live, (&saved.rows, owner.id), &account, findings).map_err(resumable)?;
         }
         (0..plan.folders.len())
             .try_for_each(|number| restore_folder(&plan, &live, &account, number, &has_folders))
             .map_err(resumable)?;
-        if let Some(rows) = &plan.last_rows {
-            report.objects = restore_objects(&live, (rows, owner.id), &account, is_same_person, findings)?;
+        if let Some(saved) = &plan.last {
+            let objects = restore_objects(&live, (&saved.rows, owner.id), &account, is_same_person, findings)?;
+            let (events, cards) = resources.restore(&live, (saved, owner.id), &account, findings).map_err(resumable)?;
+            (report.objects, report.events) = (objects + cards, events);
         }
         if is_same_person {
             owner.spam.restore(&live, account.id, findings).map_err(resumable)?;
@@ -111,6 +124,26 @@ pub fn restore_account(
         }
     }
     Ok(source.point.finish(report))
+}
+
+/// None while the cluster cannot store them.
+fn find_resources(
+    live: &Live<'_>,
+    plan: &Plan,
+    (former, existing): (AccountId, Option<&Account>),
+    findings: &mut Findings,
+) -> Result<Resources> {
+    let Some(saved) = &plan.last else { return Ok(Resources::default()) };
+    if !model::directory::view::supports(&live.read(GroupId::DIRECTORY)?, Feature::Dav)? {
+        if model::mailbox::dav::used_bytes(&saved.rows, former)? > 0 {
+            findings.problems.add("events and vCards can be restored only when all nodes are upgraded".to_owned());
+        }
+        return Ok(Resources::default());
+    }
+    match existing {
+        Some(account) => Resources::find(saved, former, (&live.read(account.shard)?, account.id), findings),
+        None => Resources::find(saved, former, (&saved.objects.repository.scratch(), former), findings),
+    }
 }
 
 /// The account that has the address, or had it until it was renamed.

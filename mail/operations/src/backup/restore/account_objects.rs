@@ -1,4 +1,4 @@
-//! Restores what an account has beside its mail: its login, contacts, identities and filters.
+//! Restores what an account has beside its mail: its login, collections, contacts, identities and filters.
 
 use super::account::Live;
 use super::account_history::Owner;
@@ -85,7 +85,8 @@ pub fn restore_first_folders(
     Ok(())
 }
 
-/// Creates the objects of a saved account that `account` lacks, and returns their number.
+/// Creates the objects of a saved account that `account` lacks, and returns their number. A card that has a vCard
+/// is left to [`super::account_resources`].
 pub fn restore_objects(
     live: &Live<'_>,
     (saved, former): (&dyn Read, AccountId),
@@ -94,14 +95,18 @@ pub fn restore_objects(
     findings: &mut Findings,
 ) -> Result<u64> {
     let (current, mut restored) = (live.read(account.shard)?, 0);
-    for (kind, name) in Kind::content().filter(|(kind, _)| *kind != Kind::FIRST_FOLDERS) {
+    let has_dav = model::directory::view::supports(&live.read(GroupId::DIRECTORY)?, Feature::Dav)?;
+    let is_plain =
+        |kind: Kind| kind != Kind::FIRST_FOLDERS && !kind.is_resource() && (has_dav || kind != Kind::CALENDAR);
+    for (kind, name) in Kind::content().filter(|(kind, _)| is_plain(*kind)) {
         // Only one script may be active.
         let is_in_use = kind == Kind::SIEVE_SCRIPT && !object::objects(&current, account.id, kind, None, 1)?.is_empty();
         let before = restored;
         let mut after = None::<Vec<u8>>;
         while let Some((id, row)) = object::objects(saved, former, kind, after.as_deref(), 1)?.pop() {
             after = Some(id.clone());
-            if object::object(&current, account.id, kind, &id)?.is_some() {
+            let has_vcard = kind == Kind::CONTACT_CARD && object::object(saved, former, Kind::VCARD, &id)?.is_some();
+            if (has_vcard && has_dav) || object::object(&current, account.id, kind, &id)?.is_some() {
                 continue;
             }
             if is_in_use {

@@ -2,7 +2,7 @@
 
 use super::account_history::{Folder, Mail, Message, Owner};
 use super::point::Findings;
-use super::replay::Replay;
+use super::replay::{Locations, Replay};
 use crate::backup::error::{BackupError, Result};
 use crate::backup::format::{GroupObjects, Location, PackReader, Repository};
 use model::mailbox::email::EmailId;
@@ -27,7 +27,14 @@ pub struct Plan {
     /// Those of them that the account has in the backup.
     pub repairs: Vec<(Location, GroupObjects)>,
     /// The last state in which the account existed.
-    pub last_rows: Option<Scratch>,
+    pub last: Option<Saved>,
+}
+
+/// One state of a shard, and where its bodies are.
+pub struct Saved {
+    pub rows: Scratch,
+    pub locations: Locations,
+    pub objects: GroupObjects,
 }
 
 /// Counts the copies of each message, in one folder and in [`ANY_FOLDER`].
@@ -52,7 +59,7 @@ impl Copies {
 impl Plan {
     pub fn new(repository: &Repository, damaged: BTreeSet<BodyHash>) -> Plan {
         let (present, messages, lost) = (Copies(repository.scratch()), repository.scratch(), repository.scratch());
-        Plan { present, folders: Vec::new(), messages, lost, damaged, repairs: Vec::new(), last_rows: None }
+        Plan { present, folders: Vec::new(), messages, lost, damaged, repairs: Vec::new(), last: None }
     }
 
     /// Counts the messages that the account has, and returns the names of its folders.
@@ -80,7 +87,7 @@ impl Plan {
             }
         })?;
         for (id, folder) in folders {
-            let (number, mut is_wanted) = (self.folders.len(), !folder.is_deleted && self.last_rows.is_none());
+            let (number, mut is_wanted) = (self.folders.len(), !folder.is_deleted && self.last.is_none());
             scan::<BackupError>(&mail.messages, &key::in_folder(b'M', owner.id, *id), |key, value| {
                 let message: Message = codec::decode(value)?;
                 let location = replay.locations.get(&message.hash)?;
@@ -97,9 +104,16 @@ impl Plan {
             self.folders.extend(is_wanted.then(|| (Folder { retention, ..folder.clone() }, objects.clone())));
         }
         if !mail.folders.is_empty() {
-            self.last_rows.get_or_insert(replay.rows);
+            self.last.get_or_insert(Saved { rows: replay.rows, locations: replay.locations, objects: objects.clone() });
         }
         Ok(())
+    }
+
+    /// Notes which of these files of the last state are damaged here.
+    pub fn add_files(&mut self, files: &[Location]) {
+        let Some(saved) = &self.last else { return };
+        let damaged = files.iter().filter(|location| self.damaged.remove(&location.hash));
+        self.repairs.extend(damaged.map(|location| (*location, saved.objects.clone())));
     }
 
     /// A copy that its folder lacks was moved, unless the whole account has fewer too. One that was deleted during the

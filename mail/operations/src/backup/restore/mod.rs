@@ -6,6 +6,7 @@ mod account_history;
 mod account_holder;
 mod account_objects;
 mod account_plan;
+mod account_resources;
 mod account_spam;
 mod cluster;
 mod point;

@@ -186,7 +186,7 @@ pub fn describe(rows: &dyn Read, touch: &Touch) -> Result<String> {
             let name = row::folder(rows, *account, *folder)?.map(|row| row.name).unwrap_or_default();
             format!("UID {uid} in {name} of {address}")
         }
-        Touch::Queue(id) => format!("the queued, uploaded or deleted message {id}"),
+        Touch::Queue(id) => format!("the event, contact, or queued, uploaded or deleted message {id}"),
         _ => "a message".into(),
     })
 }

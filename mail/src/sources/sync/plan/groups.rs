@@ -157,7 +157,8 @@ impl Planner<'_> {
         if let Some(list) = &usage.outside_list {
             return Ok(Some(format!("the list {list} names it")));
         }
-        let owners = registry::shared_with_group(name).all(&self.rows)?;
+        let mut owners = registry::shared_with_group(name).all(&self.rows)?;
+        owners.extend(registry::dav_shared_with_group(name).all(&self.rows)?);
         for owner in owners.keys().filter_map(|id| id.parse().ok().map(AccountId)) {
             if let Some(row) = view::account(&self.rows, owner)?.filter(|row| !self.context.covers(&row.address)) {
                 return Ok(Some(format!("{} has shared a folder with it", row.address)));

@@ -4,7 +4,11 @@ use super::super::client::{Client, ClientError};
 use super::super::{AdminError, frame};
 use super::{END, GIVEN_UP};
 use crate::limits::{CLI_CHANGE_PATIENCE, TRANSFER_PIECE_BYTES_MAX};
-use mail_api::admin::{FirstFoldersChunk, FolderItem, Labels, MessageItem, TransferReply, TransferRequest, command};
+use mail_api::admin::{
+    CollectionKind, FirstFoldersChunk, FolderItem, Labels, MessageItem, ResourceItem, TransferReply, TransferRequest,
+    command,
+};
+use protocols::dav::import::Item;
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::os::unix::net::UnixStream;
 use std::path::Path;
@@ -66,7 +70,22 @@ impl TransferClient {
     /// # Errors
     /// What the node refuses, or that it does not answer.
     pub fn call(&mut self, request: &TransferRequest) -> Result<TransferReply, ClientError> {
-        self.to.write_all(&frame::encode(request)?)?;
+        self.begin(request)?;
+        self.reply()
+    }
+
+    /// Adds events or cards to the collection with this id.
+    ///
+    /// # Errors
+    /// As [`Self::call`].
+    pub fn store(&mut self, kind: CollectionKind, id: &str, items: &[Item]) -> Result<TransferReply, ClientError> {
+        let announced = items.iter().map(|item| ResourceItem { name: item.name.clone(), size: item.bytes.len() });
+        self.begin(&TransferRequest::Store { kind, collection: id.to_owned(), items: announced.collect() })?;
+        items.iter().try_for_each(|item| self.to.write_all(&item.bytes))?;
+        self.reply()
+    }
+
+    fn reply(&mut self) -> Result<TransferReply, ClientError> {
         self.to.flush()?;
         let result: Result<TransferReply, AdminError> = frame::read_blocking(&mut self.from)?;
         Ok(result?)

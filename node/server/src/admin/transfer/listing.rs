@@ -1,6 +1,6 @@
 //! The listings of a transfer, as work for a node that has the account's shard.
 
-use super::{personal, rows};
+use super::{calendars, personal, rows};
 use mail::delegation::Query;
 use mail_api::admin::TransferReply;
 use model::{AccountId, FolderId, Read, ReadError};
@@ -15,6 +15,7 @@ pub(super) enum Of {
     Messages { folder: FolderId, after: u32 },
     Contacts { after: Option<Vec<u8>> },
     FirstFolders { after: Option<Vec<u8>> },
+    Events { calendar: String, after: Option<String> },
 }
 
 impl Query for Listing {
@@ -27,6 +28,7 @@ impl Query for Listing {
             Of::Folders => rows::folders(from, account).map(TransferReply::Folders),
             Of::Messages { folder, after } => rows::messages(from, account, folder, after),
             Of::Contacts { after } => personal::contacts(from, account, after),
+            Of::Events { calendar, after } => calendars::events(from, account, &calendar, after.as_deref()),
             Of::FirstFolders { after } => rows::first_folders(from, account, after.as_deref()),
         }
     }

@@ -5,10 +5,12 @@
 //! Append {…} → piece … → 0             the message is complete
 //!              piece … → 0xFFFFFFFF    it is given up
 //! Settle     → Settled(count)          everything before is stored
+//! Store {…}  → bytes → Stored {…}    events or cards, whose sizes the request has
 //! Read {…}   → Done → piece … → 0
 //!                     piece … → 0xFFFFFFFF → error    the rest cannot be read
 //! ```
 
+mod calendars;
 mod client;
 mod connections;
 mod listing;

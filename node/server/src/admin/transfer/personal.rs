@@ -13,11 +13,12 @@ use model::{AccountId, Read, ReadError};
 use protocols::StoreError;
 use protocols::jmap::contacts::export;
 use protocols::jmap::{Request, ids};
+use protocols::limits::jmap::REQUEST_BYTES_MAX;
 use protocols::managesieve::{ScriptError, Scripts};
 use protocols::script_name::script_name;
 use serde_json::{Map, Value, json};
 
-const METHODS: [&str; 3] = ["ContactCard/set", "Identity/get", "Identity/set"];
+const METHODS: [&str; 4] = ["AddressBook/get", "ContactCard/set", "Identity/get", "Identity/set"];
 
 pub async fn call(
     mailboxes: &Mailboxes,
@@ -36,6 +37,16 @@ pub async fn call(
     let request = Request::parse(request.as_bytes()).map_err(|_| refused("invalid JMAP request"))?;
     let exchange = mailboxes.exchange(owner, None, outbox, request).boxed().await.map_err(in_words)?;
     Ok(TransferReply::Jmap(exchange.response("").to_string()))
+}
+
+/// Adds to the arguments of the next call.
+pub fn start_call(arguments: &mut String, more: &str) -> Result<TransferReply, AdminError> {
+    if arguments.len() + more.len() > REQUEST_BYTES_MAX {
+        arguments.clear();
+        return Err(refused(format!("a call is limited to {REQUEST_BYTES_MAX} bytes")));
+    }
+    arguments.push_str(more);
+    Ok(TransferReply::Done)
 }
 
 pub async fn add_script(scripts: AccountScripts, name: String, text: String) -> Result<TransferReply, AdminError> {
@@ -76,10 +87,24 @@ pub async fn read_script(scripts: AccountScripts, name: String) -> Result<Transf
 pub fn contacts(from: &dyn Read, account: AccountId, after: Option<Vec<u8>>) -> Result<TransferReply, ReadError> {
     let (mut text, mut missing, mut last) = (String::new(), 0, None::<Vec<u8>>);
     while text.len() < OBJECT_BYTES_MAX {
-        let Some(card) = export::cards(from, account, last.as_deref().or(after.as_deref()), true, 1)? else { break };
-        text.push_str(&card.text);
-        missing += card.missing as u64;
-        last = Some(card.last);
+        let Some(card) = export::next(from, account, last.as_deref().or(after.as_deref()))? else { break };
+        if let Some(file) = card.vcard.as_ref().filter(|body| body.inline.is_none()) {
+            if last.is_some() {
+                break;
+            }
+            let edit = card.edit.as_deref().map(|edit| String::from_utf8_lossy(edit).into_owned());
+            return Ok(TransferReply::ContactFile {
+                id: card.id.clone(),
+                hash: file.hash.to_hex(),
+                size: file.size,
+                edit,
+            });
+        }
+        match card.text(card.vcard.as_ref().and_then(|body| body.inline.as_deref()), true) {
+            Some(card) => text.push_str(&card),
+            None => missing += 1,
+        }
+        last = Some(card.id);
     }
     Ok(TransferReply::Contacts { text, missing, last })
 }

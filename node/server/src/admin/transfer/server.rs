@@ -3,7 +3,7 @@
 use super::super::{AdminError, frame};
 use super::connections::Connections;
 use super::listing::{Listing, Of};
-use super::{END, GIVEN_UP, personal, rows};
+use super::{END, GIVEN_UP, calendars, personal, rows};
 use crate::admin::protocol::{Response, VERSION};
 use crate::limits::{TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
 use mail::accounts::Account;
@@ -167,6 +167,7 @@ impl Session {
     }
 
     async fn serve_requests(&mut self, outbox: &Outbox) -> io::Result<()> {
+        let mut started = String::new();
         loop {
             let next = tokio::time::timeout(TRANSFER_IDLE_TIMEOUT, frame::read::<TransferRequest>(&mut self.from));
             let Some(request) = next.await?? else { return Ok(()) };
@@ -179,7 +180,11 @@ impl Session {
                     self.reply(result).await?;
                 }
                 TransferRequest::Read { hash, size } => self.read_body(&hash, size).await?,
+                TransferRequest::JmapStart { arguments } => {
+                    self.reply(personal::start_call(&mut started, &arguments)).await?;
+                }
                 TransferRequest::Jmap { method, arguments } => {
+                    let arguments = std::mem::take(&mut started) + arguments.as_str();
                     let result = personal::call(&self.mailboxes, &self.owner, outbox, &method, &arguments).await;
                     self.reply(result).await?;
                 }
@@ -197,6 +202,20 @@ impl Session {
                 }
                 TransferRequest::Script { name } => {
                     let result = personal::read_script(self.scripts(), name).await;
+                    self.reply(result).await?;
+                }
+                TransferRequest::Collection { kind, name, segment, properties } => {
+                    let account = (&self.mailboxes, &self.owner);
+                    let result = calendars::ensure_collection(account, kind, (name, segment), &properties).await;
+                    self.reply(result).await?;
+                }
+                TransferRequest::Store { kind, collection, items } => {
+                    let items = calendars::receive(&mut self.from, items).await?;
+                    let stored = calendars::store((&self.mailboxes, &self.owner), kind, &collection, items).await;
+                    self.reply(Ok(stored)).await?;
+                }
+                TransferRequest::Calendars => {
+                    let result = calendars::list(&self.mailboxes, &self.owner).await;
                     self.reply(result).await?;
                 }
                 request => {
@@ -221,6 +240,7 @@ impl Session {
             TransferRequest::Folders => self.list(Of::Folders).await,
             TransferRequest::Messages { folder, after } => self.list_messages(FolderId(folder), after).await,
             TransferRequest::Contacts { after } => self.list(Of::Contacts { after }).await,
+            TransferRequest::Events { calendar, after } => self.list(Of::Events { calendar, after }).await,
             TransferRequest::Create { name, special_use } => self.create(name, special_use).await,
             TransferRequest::Subscribe { name } => {
                 self.change(MailboxCommand::Subscribe { account, name, on: true }).await
@@ -265,6 +285,10 @@ impl Session {
             | TransferRequest::Import
             | TransferRequest::Read { .. }
             | TransferRequest::Jmap { .. }
+            | TransferRequest::JmapStart { .. }
+            | TransferRequest::Collection { .. }
+            | TransferRequest::Store { .. }
+            | TransferRequest::Calendars
             | TransferRequest::Scripts
             | TransferRequest::Script { .. }
             | TransferRequest::AddScript { .. }

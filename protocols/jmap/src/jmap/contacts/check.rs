@@ -1,7 +1,6 @@
 //! What a card must be like to be kept: the forms that RFC 9553 gives the properties which programs rely on. Others are kept as they
 //! are.
 
-use super::ADDRESS_BOOK;
 use crate::jmap::object::Members;
 use crate::jmap::properties::Invalid;
 use crate::limits::contacts::UID_BYTES_MAX;
@@ -47,8 +46,8 @@ pub fn card(card: &Members, invalid: &mut Invalid) {
         invalid.add("uid", &format!("the uid must be 1 to {UID_BYTES_MAX} octets long"));
     }
     let books = card.get("addressBookIds").and_then(Value::as_object);
-    if !books.is_some_and(|books| books.len() == 1 && books.contains_key(ADDRESS_BOOK)) {
-        invalid.add("addressBookIds", "cards must be in the account's only address book");
+    if books.is_none_or(|books| books.len() != 1) {
+        invalid.add("addressBookIds", "a card must be in exactly one address book");
     }
 }
 

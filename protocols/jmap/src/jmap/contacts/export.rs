@@ -1,11 +1,15 @@
-//! Contacts as a vCard file.
+//! Contacts as a vCard file. A card that came as a vCard is written with its own bytes.
 
 use super::decode;
-use crate::limits::contacts::CARDS_PER_READ;
+use super::mirror::mirrors;
+use crate::limits::contacts::{CARDS_PER_READ, VCARD_BYTES_PER_STEP};
 use crate::vcard;
+use bytes::Bytes;
+use model::mailbox::dav;
 use model::mailbox::journal::Kind;
-use model::mailbox::object::objects;
-use model::{AccountId, Read, ReadError};
+use model::mailbox::object::{ObjectRow, objects};
+use model::{AccountId, BodyRef, Read, ReadError};
+use protocols_ical::ical::content::{Component, as_text, with_uid};
 use serde::{Deserialize, Serialize};
 
 /// A part of the file.
@@ -19,38 +23,69 @@ pub struct Part {
     pub missing: usize,
 }
 
-/// The cards behind one; `None` when there are no more.
-///
-/// # Errors
-/// When rows cannot be read.
-pub fn part(
-    from: &dyn Read,
-    account: AccountId,
-    after: Option<&[u8]>,
-    is_version_4: bool,
-) -> Result<Option<Part>, ReadError> {
-    cards(from, account, after, is_version_4, CARDS_PER_READ)
+/// A card to be exported.
+pub struct Card {
+    pub id: Vec<u8>,
+    /// Its vCard, unless the server generated that.
+    pub vcard: Option<BodyRef>,
+    /// Its JSContact, if it has an edit that `vcard` lacks.
+    pub edit: Option<Bytes>,
+    row: ObjectRow,
 }
 
-/// As [`part`], with at most `count` cards.
+impl Card {
+    /// `vcard` are the bytes of [`Self::vcard`]. `None` when the card cannot be converted.
+    pub fn text(&self, vcard: Option<&[u8]>, is_version_4: bool) -> Option<String> {
+        let own = vcard.and_then(|vcard| of_vcard(&self.id, vcard, self.edit.as_deref(), is_version_4));
+        own.or_else(|| vcard::write(&decode(&self.row), is_version_4))
+    }
+}
+
+/// The text of a [`Card`] that has a vCard; `None` when that cannot be parsed.
+pub fn of_vcard(id: &[u8], vcard: &[u8], edit: Option<&[u8]>, is_version_4: bool) -> Option<String> {
+    let patched = match edit {
+        Some(edit) => Some(vcard::patch(&Component::parse(vcard).ok()?, &serde_json::from_slice(edit).ok()?).write()),
+        None => None,
+    };
+    let converted = vcard::version::convert(patched.as_deref().unwrap_or(vcard), is_version_4)?;
+    let converted = with_uid(&converted, id).unwrap_or(converted);
+    Some(format!("{}\r\n", as_text(&converted).trim_start_matches('\u{feff}').trim_ascii()))
+}
+
+/// The card behind one; `None` when there are no more.
 ///
 /// # Errors
 /// When rows cannot be read.
-pub fn cards(
+pub fn next(from: &dyn Read, account: AccountId, after: Option<&[u8]>) -> Result<Option<Card>, ReadError> {
+    let Some((id, row)) = objects(from, account, Kind::CONTACT_CARD, after, 1)?.pop() else { return Ok(None) };
+    let stored = dav::resource(from, account, Kind::VCARD, &id)?.filter(|stored| !stored.resource.is_generated);
+    let edit = stored.as_ref().filter(|stored| !mirrors(stored, &row)).map(|_| row.value.clone());
+    Ok(Some(Card { id, vcard: stored.map(|stored| stored.resource.body), edit, row }))
+}
+
+/// The cards behind one; `None` when there are no more. `content` reads a stored vCard.
+///
+/// # Errors
+/// When rows or bytes cannot be read.
+pub fn part<E: From<ReadError>>(
     from: &dyn Read,
     account: AccountId,
     after: Option<&[u8]>,
     is_version_4: bool,
-    count: usize,
-) -> Result<Option<Part>, ReadError> {
-    let rows = objects(from, account, Kind::CONTACT_CARD, after, count)?;
-    let Some((last, _)) = rows.last() else { return Ok(None) };
-    let mut part = Part { text: String::new(), last: last.clone(), missing: 0 };
-    for (_, row) in &rows {
-        match vcard::write(&decode(row), is_version_4) {
-            Some(card) => part.text.push_str(&card),
-            None => part.missing += 1,
+    content: &dyn Fn(&BodyRef) -> Result<Bytes, E>,
+) -> Result<Option<Part>, E> {
+    let (mut text, mut missing, mut last) = (String::new(), 0, None::<Vec<u8>>);
+    for _ in 0..CARDS_PER_READ {
+        let Some(card) = next(from, account, last.as_deref().or(after))? else { break };
+        let vcard = card.vcard.as_ref().map(content).transpose()?;
+        match card.text(vcard.as_deref(), is_version_4) {
+            Some(card) => text.push_str(&card),
+            None => missing += 1,
+        }
+        last = Some(card.id);
+        if text.len() > VCARD_BYTES_PER_STEP {
+            break;
         }
     }
-    Ok(Some(part))
+    Ok(last.map(|last| Part { text, last, missing }))
 }

@@ -1,15 +1,16 @@
 //! Cards of a vCard file that become contacts, by requests of bounded size. A file can be imported again: a card whose `uid` is known
 //! changes nothing, and one without gets the same `uid` each time.
 
-use super::check;
+use super::{check, with_vcards};
 use crate::jmap::capability::Capability;
 use crate::jmap::ids;
 use crate::jmap::request::{Call, Request};
-use crate::limits::jmap::OBJECTS_IN_SET_MAX;
+use crate::limits::contacts::CARDS_PER_TRANSACTION;
 use crate::vcard::{self, Entry, Remarks, Unreadable};
 use encoding_rs::Encoding;
 use model::AccountId;
 use model::limits::{OBJECT_BYTES_MAX, OBJECT_BYTES_PER_ENTRY_MAX, OBJECTS_PER_KIND_MAX};
+use protocols_ical::ical::content::as_text;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,7 +19,20 @@ use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 /// Bytes that the server adds to a card, and some more.
 const ADDED_BYTES: usize = 512;
 
+/// Among [`Incomplete::dropped`]: the account had no room for the card's own bytes.
+pub const OWN_BYTES: &str = "VCARD";
+/// JSContact lacks these when they are large, but the card's own bytes have them.
+const MEDIA: [&str; 3] = ["PHOTO", "LOGO", "SOUND"];
+
 type Card = Map<String, Value>;
+
+/// A card that waits for a request.
+struct Pending {
+    card: Card,
+    vcard: Option<String>,
+    /// Bytes of both.
+    size: usize,
+}
 
 /// See the module.
 pub struct Import {
@@ -26,8 +40,8 @@ pub struct Import {
     cards: Box<dyn ExactSizeIterator<Item = Entry> + Send>,
     /// Of the cards that were read but not yet stored, by number.
     remarks: BTreeMap<usize, Remarks>,
-    /// The last card with its bytes, when the request before had no room for it.
-    left: Option<(Card, usize)>,
+    /// The last card, when the request before had no room for it.
+    left: Option<Pending>,
     /// The hash of the first card with each `uid`, by the hash of that.
     seen: BTreeMap<u64, u64>,
     report: Report,
@@ -94,37 +108,44 @@ impl Import {
 
     /// Reads the next cards, for which a blocking thread is right; `None` after the last one.
     pub fn next_request(&mut self) -> Option<Request> {
-        let (mut create, mut room) = (Map::new(), OBJECT_BYTES_PER_ENTRY_MAX);
-        while create.len() < OBJECTS_IN_SET_MAX
-            && let Some((card, size)) = self.left.take().or_else(|| self.read())
+        let (mut create, mut vcards, mut room) = (Map::new(), Map::new(), OBJECT_BYTES_PER_ENTRY_MAX);
+        while create.len() < CARDS_PER_TRANSACTION
+            && let Some(next) = self.left.take().or_else(|| self.read())
         {
-            let Some(rest) = room.checked_sub(size) else {
-                self.left = Some((card, size));
+            // A large vCard is staged, and so fits an entry of its own.
+            if next.size > room && !create.is_empty() {
+                self.left = Some(next);
                 break;
-            };
-            room = rest;
-            create.insert(self.report.cards.to_string(), Value::Object(card));
+            }
+            room = room.saturating_sub(next.size);
+            vcards.extend(next.vcard.map(|text| (self.report.cards.to_string(), Value::String(text))));
+            create.insert(self.report.cards.to_string(), Value::Object(next.card));
         }
         if create.is_empty() {
             return None;
         }
         let account = json!(ids::account(self.account));
-        let arguments = Map::from_iter([("accountId".to_owned(), account), ("create".to_owned(), create.into())]);
+        let arguments = [("accountId", account), ("create", create.into()), (with_vcards::ARGUMENT, vcards.into())];
+        let arguments = Map::from_iter(arguments.map(|(name, value)| (name.to_owned(), value)));
         let call = Call { method: "ContactCard/set".to_owned(), arguments, id: String::new() };
         Some(Request { using: vec![Capability::Contacts], calls: vec![call], ..Request::default() })
     }
 
-    /// The next card that may become a contact, with its bytes.
-    fn read(&mut self) -> Option<(Card, usize)> {
+    /// The next card that may become a contact.
+    fn read(&mut self) -> Option<Pending> {
         loop {
-            let Entry { card, mut remarks } = self.cards.next()?;
+            let Entry { card, resource, mut remarks } = self.cards.next()?;
             let card = card.map(|card| without_misfits(card, &mut remarks));
             self.report.cards += 1;
             self.remarks.insert(self.report.cards, remarks);
             let size = |card: &Card| serde_json::to_vec(card).map_or(usize::MAX, |text| text.len());
             match card.map(|card| (size(&card).saturating_add(ADDED_BYTES), card)) {
                 Ok((_, card)) if self.is_uid_taken(&card) => self.fail(self.report.cards, Unreadable::SameUid.code()),
-                Ok((size, card)) if size <= OBJECT_BYTES_MAX => return Some((card, size)),
+                Ok((size, card)) if size <= OBJECT_BYTES_MAX => {
+                    let vcard = resource.map(|bytes| as_text(&bytes).into_owned());
+                    let size = size + vcard.as_ref().map_or(0, String::len);
+                    return Some(Pending { card, vcard, size });
+                }
                 Ok(_) => self.fail(self.report.cards, Unreadable::TooLarge.code()),
                 Err(error) => self.fail(self.report.cards, error.code()),
             }
@@ -142,7 +163,7 @@ impl Import {
     pub fn done(&mut self, response: &Value) -> Option<()> {
         let answer = response.pointer("/methodResponses/0/1").filter(|answer| answer.get("newState").is_some())?;
         for (card, _) in answer["created"].as_object().into_iter().flatten() {
-            self.created(card.parse().unwrap_or_default());
+            self.created(card.parse().unwrap_or_default(), answer[with_vcards::ARGUMENT][card.as_str()].as_bool());
         }
         for (card, error) in answer["notCreated"].as_object().into_iter().flatten() {
             match error["type"].as_str().unwrap_or_default() {
@@ -155,9 +176,15 @@ impl Import {
         Some(())
     }
 
-    fn created(&mut self, card: usize) {
-        let Remarks { name, dropped, noted_columns, is_charset_guessed, code_page } =
+    /// `has_bytes` is `None` when it had none to store, or the node stores none.
+    fn created(&mut self, card: usize, has_bytes: Option<bool>) {
+        let Remarks { name, mut dropped, noted_columns, is_charset_guessed, code_page } =
             self.remarks.remove(&card).unwrap_or_default();
+        match has_bytes {
+            Some(true) => dropped.retain(|name| !MEDIA.contains(&name.as_str())),
+            Some(false) => dropped.push(OWN_BYTES.to_owned()),
+            None => {}
+        }
         self.report.created += 1;
         self.report.charset_guessed += usize::from(is_charset_guessed);
         self.report.code_page = self.report.code_page.or(code_page);

@@ -1,13 +1,17 @@
-//! Contacts (RFC 9610): cards in JSContact's form (RFC 9553), which are all in the account's one address book.
+//! Contacts (RFC 9610): cards in JSContact's form (RFC 9553), each in one of the account's address books.
 
 pub(super) mod address_book;
 mod check;
+mod commit;
+mod empty_book;
 pub mod export;
 pub(super) mod get;
 pub mod import;
+pub mod mirror;
 pub(super) mod query;
 mod query_cache;
 pub(super) mod set;
+mod with_vcards;
 
 pub use query_cache::QueryCache;
 
@@ -15,11 +19,16 @@ use super::object::Members;
 use crate::limits::contacts::CARDS_PER_READ;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectRow, objects};
-use model::{AccountId, Read, ReadError, hex};
+use model::{AccountId, ModSeq, Read, ReadError, hex};
+use serde::Deserialize;
+use serde::de::IgnoredAny;
 use sha2::{Digest, Sha256};
+use std::collections::BTreeMap;
 
-/// The id of the address book.
+/// The id of the default address book.
 pub const ADDRESS_BOOK: &str = "contacts";
+
+const UUID_PREFIX: &str = "urn:uuid:";
 
 /// Bytes of a hash that are an id.
 const ID_BYTES: usize = 16;
@@ -32,6 +41,34 @@ pub fn id_of(uid: &str) -> String {
 /// The card in an object's row, without its id.
 pub fn decode(row: &ObjectRow) -> Members {
     serde_json::from_slice(&row.value).unwrap_or_default()
+}
+
+/// The name and the id of the address book of the card with this value.
+pub fn name_and_book(value: &[u8]) -> (String, String) {
+    let card: Members = serde_json::from_slice(value).unwrap_or_default();
+    (crate::vcard::name_of(&card), book_of(&card).to_owned())
+}
+
+/// The id of a card's address book, which may have no object.
+fn book_of(card: &Members) -> &str {
+    let first = card.get("addressBookIds").and_then(|books| books.as_object()?.keys().next());
+    first.map_or(ADDRESS_BOOK, String::as_str)
+}
+
+/// The ids and last changes of all cards, by address book.
+fn by_book(from: &dyn Read, account: AccountId) -> Result<BTreeMap<String, Vec<(String, ModSeq)>>, ReadError> {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Card {
+        address_book_ids: BTreeMap<String, IgnoredAny>,
+    }
+    let mut books = BTreeMap::<String, Vec<_>>::new();
+    each(from, account, |id, row| {
+        let book =
+            serde_json::from_slice::<Card>(&row.value).ok().and_then(|it| it.address_book_ids.into_keys().next());
+        books.entry(book.unwrap_or_else(|| ADDRESS_BOOK.to_owned())).or_default().push((id, row.changed));
+    })?;
+    Ok(books)
 }
 
 /// Reads the rows of all cards of an account in the order of their ids, some at a time: with pictures they are large.

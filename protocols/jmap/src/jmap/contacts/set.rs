@@ -1,6 +1,6 @@
 //! ContactCard/set (RFC 9610 section 3.5).
 
-use super::{ADDRESS_BOOK, check, decode, id_of};
+use super::{ADDRESS_BOOK, address_book, book_of, check, decode, id_of, with_vcards};
 use crate::jmap::arguments::read;
 use crate::jmap::email::header::utc_date;
 use crate::jmap::error::{MethodError, SetError};
@@ -14,13 +14,32 @@ use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::{ObjectAction, object};
 use serde_json::{Map, Value, json};
 
-pub fn set(store: &dyn Store, arguments: Map<String, Value>, _: &Created) -> Result<Step, MethodError> {
-    attempt(store, read(arguments)?, 1)
+pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) -> Result<Step, MethodError> {
+    let mut arguments: SetArguments = read(arguments)?;
+    for card in arguments.create.iter_mut().chain(&mut arguments.update).flat_map(|cards| cards.values_mut()) {
+        resolve_books(card, "addressBookIds/#", created);
+        if let Some(Value::Object(books)) = card.get_mut("addressBookIds") {
+            resolve_books(books, "#", created);
+        }
+    }
+    attempt(store, arguments, 1)
 }
 
-fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Step, MethodError> {
+/// Replaces the creation id after `prefix` in the names of members (RFC 8620 section 5.3).
+fn resolve_books(members: &mut Members, prefix: &str, created: &Created) {
+    let resolve = |(name, value): (String, Value)| match name.strip_prefix(prefix).and_then(|it| created.get(it)) {
+        Some(id) => (format!("{}{id}", prefix.trim_end_matches('#')), value),
+        None => (name, value),
+    };
+    *members = std::mem::take(members).into_iter().map(resolve).collect();
+}
+
+pub(super) fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Step, MethodError> {
     let state = journal::kind(store.rows(), store.account(), Kind::CONTACT_CARD)?.state;
     arguments.check(store, state)?;
+    if let Some(step) = with_vcards::set(store, &arguments, state, tries)? {
+        return Ok(step);
+    }
     let mut planned = Planned::new(&arguments, state);
     for (name, members) in arguments.create.clone().unwrap_or_default() {
         match create(store, members) {
@@ -47,7 +66,7 @@ fn attempt(store: &dyn Store, arguments: SetArguments, tries: u32) -> Result<Ste
 }
 
 /// The id of a new card, the card, and what the server has added to it.
-fn create(store: &dyn Store, mut card: Members) -> Result<(String, Members, Members), SetError> {
+pub(super) fn create(store: &dyn Store, mut card: Members) -> Result<(String, Members, Members), SetError> {
     let mut invalid = Invalid::default();
     if card.contains_key("id") {
         invalid.add("id", "the id is set by the server");
@@ -69,13 +88,26 @@ fn create(store: &dyn Store, mut card: Members) -> Result<(String, Members, Memb
         }
     }
     check::card(&card, &mut invalid);
+    check_book(store, &card, &mut invalid)?;
     invalid.finish()?;
     let id = id_of(card.get("uid").and_then(Value::as_str).unwrap_or_default());
     if object(store.rows(), store.account(), Kind::CONTACT_CARD, id.as_bytes()).map_err(MethodError::from)?.is_some() {
-        return Err(SetError::new("alreadyExists", "a card with this uid already exists").with("existingId", json!(id)));
+        return Err(already_exists(&id));
     }
     shown.insert("id".into(), json!(id));
     Ok((id, card, shown))
+}
+
+pub(super) fn already_exists(id: &str) -> SetError {
+    SetError::new("alreadyExists", "a card with this uid already exists").with("existingId", json!(id))
+}
+
+/// If the book is destroyed before the card arrives, it is listed again as a restored one.
+fn check_book(store: &dyn Store, card: &Members, invalid: &mut Invalid) -> Result<(), MethodError> {
+    if !address_book::exists(store, book_of(card))? {
+        invalid.add("addressBookIds", "no such address book");
+    }
+    Ok(())
 }
 
 /// The changed card, and what the server has set; `None` if nothing changes.
@@ -93,6 +125,9 @@ fn update(store: &dyn Store, id: &str, mut changes: Members) -> Result<Option<(M
         invalid.add("uid", "the uid cannot be changed");
     }
     check::card(&card, &mut invalid);
+    if book_of(&card) != book_of(&old) {
+        check_book(store, &card, &mut invalid)?;
+    }
     invalid.finish()?;
     if card == old {
         return Ok(None);

@@ -10,7 +10,7 @@ use super::standard::{self, Get, GetChanges, Wanted};
 use super::store::Store;
 use model::limits::{FOLDERS_PER_ACCOUNT_MAX, OBJECTS_PER_KIND_MAX};
 use model::mailbox::journal::{self, Kind};
-use model::mailbox::row;
+use model::mailbox::{dav, row};
 use model::{AccountId, Read, ReadError};
 use serde_json::{Map, Value, json};
 
@@ -48,8 +48,10 @@ impl Usage {
     /// # Errors
     /// When rows cannot be read.
     pub fn read(from: &dyn Read, account: AccountId) -> Result<Usage, ReadError> {
-        let (folders, emails) =
+        let (folders, mut emails): (u64, model::directory::quota::Usage) =
             row::account(from, account)?.map_or_else(Default::default, |row| (row.folders, row.usage()));
+        // Events and cards share the storage quota.
+        emails.bytes = emails.bytes.saturating_add(dav::used_bytes(from, account)?);
         let submissions = journal::kind(from, account, Kind::SUBMISSION)?.count;
         Ok(Usage { folders, submissions, identities: journal::kind(from, account, Kind::IDENTITY)?.count, emails })
     }

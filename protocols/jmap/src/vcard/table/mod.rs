@@ -124,7 +124,7 @@ pub fn read(file: Vec<u8>, mut header: Header) -> impl ExactSizeIterator<Item = 
         }
         let is_unclosed = memchr::memchr_iter(b'"', bytes).count() % 2 == 1 && bytes.trim_ascii().contains(&b'\n');
         let is_too_wide = cells.is_empty() || cells.iter().skip(header.columns.len()).any(|cell| !cell.is_empty());
-        Entry { card: if is_unclosed || is_too_wide { Err(Unreadable::BadRow) } else { card }, remarks }
+        Entry { card: if is_unclosed || is_too_wide { Err(Unreadable::BadRow) } else { card }, resource: None, remarks }
     })
 }
 

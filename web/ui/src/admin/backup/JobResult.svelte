@@ -21,8 +21,10 @@
     {t("pruned", { size: fileSize(pruned.bytes) })}
     {#if pruned.versioned}<p class="small">{t("versioned")}</p>{/if}
   {:else if restored}
-    {@const { messages, folders, objects } = restored}
-    {isPreview ? t("wouldRestore", { count: messages }) : t("restored", { messages, folders, objects })}
+    {@const { messages, folders, objects, events = 0 } = restored}
+    {isPreview
+      ? t("wouldRestore", { count: messages })
+      : t("restored", { messages, folders, events, objects })}
   {/if}
   {#each [...problems, ...(restored?.notes ?? [])] as line, index (index)}<p class="small">{line}</p>{/each}
 </Notice>

@@ -33,6 +33,16 @@ export const settings = {
   "deleted.title": "Gelöschte E-Mails wiederherstellen",
   "deleted.hint":
     "Gelöschte Nachrichten werden so lange aufbewahrt, wie Ihre Administration es festlegt, und belegen Ihren Speicher nicht. Sie kehren in den Ordner zurück, aus dem sie gelöscht wurden.",
+  "deleted.kind": "Anzeigen",
+  "deleted.mail": "E-Mails",
+  "deleted.events": "Termine und Aufgaben",
+  "deleted.otherTitle": "Gelöschte Termine und Kontakte wiederherstellen",
+  "deleted.otherHint":
+    "Sie kehren in ihren Kalender oder ihr Adressbuch zurück, und es wird keine Einladung gesendet. Ein einzeln wiederhergestellter Eintrag ersetzt seine aktuelle Fassung, die dann hier erscheint.",
+  "deleted.otherTotal": "Gelöscht: {count}",
+  "deleted.otherRecovered": "Wiederhergestellt: {count}",
+  "deleted.otherPresent": "Nicht wiederhergestellt, weil eine Fassung vorhanden ist: {count}",
+  "deleted.otherLimit": "Einige bleiben gelöscht: Das Konto hat eine Grenze erreicht.",
   "deleted.period": "Gelöscht",
   "deleted.hour": "In der letzten Stunde",
   "deleted.day": "In den letzten 24 Stunden",

@@ -34,6 +34,16 @@ export const settings = {
   "deleted.title": "Recover deleted mail",
   "deleted.hint":
     "Deleted messages are kept for as long as your administrator allows, and use none of your storage. They return to the folder that they were deleted from.",
+  "deleted.kind": "Show",
+  "deleted.mail": "Mail",
+  "deleted.events": "Events and tasks",
+  "deleted.otherTitle": "Recover deleted events and contacts",
+  "deleted.otherHint":
+    "They return to their calendar or address book, and no invitation is sent. One that you recover on its own replaces its present version, which is then listed here.",
+  "deleted.otherTotal": "Deleted: {count}",
+  "deleted.otherRecovered": "Recovered: {count}",
+  "deleted.otherPresent": "Not recovered, because you have a version of them: {count}",
+  "deleted.otherLimit": "Some stay deleted: your account has reached a limit.",
   "deleted.period": "Deleted",
   "deleted.hour": "In the last hour",
   "deleted.day": "In the last 24 hours",

@@ -33,6 +33,16 @@ export const settings = {
   "deleted.title": "Recuperar correo eliminado",
   "deleted.hint":
     "Los mensajes eliminados se conservan el tiempo que permita tu administrador y no ocupan tu espacio. Vuelven a la carpeta de la que se eliminaron.",
+  "deleted.kind": "Mostrar",
+  "deleted.mail": "Correo",
+  "deleted.events": "Eventos y tareas",
+  "deleted.otherTitle": "Recuperar eventos y contactos eliminados",
+  "deleted.otherHint":
+    "Vuelven a su calendario o libreta de direcciones, y no se envía ninguna invitación. Un elemento recuperado por separado sustituye a su versión actual, que aparece entonces aquí.",
+  "deleted.otherTotal": "Eliminados: {count}",
+  "deleted.otherRecovered": "Recuperados: {count}",
+  "deleted.otherPresent": "No recuperados porque ya existe una versión: {count}",
+  "deleted.otherLimit": "Algunos siguen eliminados: la cuenta ha alcanzado un límite.",
   "deleted.period": "Eliminados",
   "deleted.hour": "En la última hora",
   "deleted.day": "En las últimas 24 horas",

@@ -34,6 +34,16 @@ export const settings = {
   "deleted.title": "Récupérer des messages supprimés",
   "deleted.hint":
     "Les messages supprimés sont conservés aussi longtemps que votre administrateur le permet, sans occuper votre espace. Ils retournent dans le dossier d’où ils ont été supprimés.",
+  "deleted.kind": "Afficher",
+  "deleted.mail": "Messages",
+  "deleted.events": "Événements et tâches",
+  "deleted.otherTitle": "Récupérer des événements et des contacts supprimés",
+  "deleted.otherHint":
+    "Ils reviennent dans leur agenda ou leur carnet d’adresses, et aucune invitation n’est envoyée. Un élément récupéré seul remplace sa version actuelle, qui apparaît alors ici.",
+  "deleted.otherTotal": "Supprimés : {count}",
+  "deleted.otherRecovered": "Récupérés : {count}",
+  "deleted.otherPresent": "Non récupérés, car une version existe déjà : {count}",
+  "deleted.otherLimit": "Certains restent supprimés : le compte a atteint une limite.",
   "deleted.period": "Supprimés",
   "deleted.hour": "Depuis une heure",
   "deleted.day": "Depuis 24 heures",

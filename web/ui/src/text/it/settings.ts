@@ -33,6 +33,16 @@ export const settings = {
   "deleted.title": "Recupera posta eliminata",
   "deleted.hint":
     "I messaggi eliminati sono conservati per il tempo stabilito dall’amministratore e non occupano il tuo spazio. Tornano nella cartella da cui sono stati eliminati.",
+  "deleted.kind": "Mostra",
+  "deleted.mail": "Posta",
+  "deleted.events": "Eventi e attività",
+  "deleted.otherTitle": "Recupera eventi e contatti eliminati",
+  "deleted.otherHint":
+    "Tornano nel loro calendario o nella loro rubrica, e non viene inviato alcun invito. Un elemento recuperato singolarmente sostituisce la sua versione attuale, che compare poi qui.",
+  "deleted.otherTotal": "Eliminati: {count}",
+  "deleted.otherRecovered": "Recuperati: {count}",
+  "deleted.otherPresent": "Non recuperati perché ne esiste già una versione: {count}",
+  "deleted.otherLimit": "Alcuni restano eliminati: l’account ha raggiunto un limite.",
   "deleted.period": "Eliminati",
   "deleted.hour": "Nell’ultima ora",
   "deleted.day": "Nelle ultime 24 ore",

@@ -33,6 +33,16 @@ export const settings = {
   "deleted.title": "削除済みメールを復元",
   "deleted.hint":
     "削除したメールは管理者が定めた期間保管され、容量には含まれません。復元すると削除前のフォルダに戻ります。",
+  "deleted.kind": "表示",
+  "deleted.mail": "メール",
+  "deleted.events": "予定とタスク",
+  "deleted.otherTitle": "削除済みの予定と連絡先を復元",
+  "deleted.otherHint":
+    "元のカレンダーまたはアドレス帳に戻ります。招待は送信されません。1件ずつ復元すると現在の版が置き換えられ、その版がここに表示されます。",
+  "deleted.otherTotal": "削除済み: {count}件",
+  "deleted.otherRecovered": "{count}件を復元しました",
+  "deleted.otherPresent": "{count}件は別の版があるため復元しませんでした",
+  "deleted.otherLimit": "アカウントが上限に達したため、一部は削除されたままです。",
   "deleted.period": "削除した時期",
   "deleted.hour": "過去1時間",
   "deleted.day": "過去24時間",

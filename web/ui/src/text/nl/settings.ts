@@ -33,6 +33,16 @@ export const settings = {
   "deleted.title": "Verwijderde e-mail herstellen",
   "deleted.hint":
     "Verwijderde berichten blijven bewaard zolang je beheerder dat toestaat en tellen niet mee voor je opslag. Ze gaan terug naar de map waaruit ze zijn verwijderd.",
+  "deleted.kind": "Tonen",
+  "deleted.mail": "E-mail",
+  "deleted.events": "Afspraken en taken",
+  "deleted.otherTitle": "Verwijderde afspraken en contacten herstellen",
+  "deleted.otherHint":
+    "Ze keren terug naar hun agenda of adresboek, en er wordt geen uitnodiging verzonden. Een afzonderlijk hersteld item vervangt zijn huidige versie, die dan hier verschijnt.",
+  "deleted.otherTotal": "Verwijderd: {count}",
+  "deleted.otherRecovered": "Hersteld: {count}",
+  "deleted.otherPresent": "Niet hersteld, omdat er al een versie van is: {count}",
+  "deleted.otherLimit": "Sommige blijven verwijderd: het account heeft een limiet bereikt.",
   "deleted.period": "Verwijderd",
   "deleted.hour": "Afgelopen uur",
   "deleted.day": "Afgelopen 24 uur",

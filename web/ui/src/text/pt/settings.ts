@@ -34,6 +34,16 @@ export const settings = {
   "deleted.title": "Recuperar e-mails excluídos",
   "deleted.hint":
     "As mensagens excluídas são guardadas pelo tempo que o administrador permitir e não ocupam seu espaço. Elas voltam para a pasta de onde foram excluídas.",
+  "deleted.kind": "Mostrar",
+  "deleted.mail": "E-mails",
+  "deleted.events": "Eventos e tarefas",
+  "deleted.otherTitle": "Recuperar eventos e contatos excluídos",
+  "deleted.otherHint":
+    "Eles voltam para o calendário ou a lista de contatos de origem, e nenhum convite é enviado. Um item recuperado individualmente substitui sua versão atual, que passa a aparecer aqui.",
+  "deleted.otherTotal": "Excluídos: {count}",
+  "deleted.otherRecovered": "Recuperados: {count}",
+  "deleted.otherPresent": "Não recuperados porque já existe uma versão: {count}",
+  "deleted.otherLimit": "Alguns continuam excluídos: a conta atingiu um limite.",
   "deleted.period": "Excluídas",
   "deleted.hour": "Na última hora",
   "deleted.day": "Nas últimas 24 horas",

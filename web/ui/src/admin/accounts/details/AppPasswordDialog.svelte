@@ -5,7 +5,7 @@
   import { t as accounts } from "../text";
   import { t } from "./text";
 
-  const PROTOCOLS = { everything: [], sending: ["submission"], reading: ["imap", "pop3"] };
+  const PROTOCOLS = { everything: [], sending: ["submission"], reading: ["imap", "pop3"], dav: ["dav"] };
   type Scope = keyof typeof PROTOCOLS;
 
   let { address, close }: { address: string; close: () => void } = $props();

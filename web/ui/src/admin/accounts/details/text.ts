@@ -211,4 +211,5 @@ export const t = texts({
   everything: ["Reading and sending", "Lesen und Senden"],
   sending: ["Only sending, as for a printer", "Nur Senden, etwa für einen Drucker"],
   reading: ["Only IMAP and POP3", "Nur IMAP und POP3"],
+  dav: ["Only calendars and contacts (CalDAV, CardDAV)", "Nur Kalender und Kontakte (CalDAV, CardDAV)"],
 });

@@ -1,7 +1,7 @@
-<!-- The deleted mail of an account. Only administrators get senders and subjects. -->
+<!-- The deleted mail, events and contacts of an account. Only administrators get senders and titles. -->
 <script lang="ts">
   import { visible } from "../../../text/foreign";
-  import { canAssist, canManage, isAdmin } from "../../forms";
+  import { canAssist, canManage, isAdmin, showWarnings } from "../../forms";
   import {
     act,
     api,
@@ -18,7 +18,7 @@
     Time,
     type Schema,
   } from "../../kit";
-  import { erase, restore } from "./pages";
+  import { erase, restore, type Kind } from "./pages";
   import { t } from "./text";
 
   const HOURS = { all: Infinity, hour: 1, day: 24, week: 7 * 24 };
@@ -26,12 +26,17 @@
 
   let { account }: { account: Schema["AccountDetails"] } = $props();
   const address = $derived(account.address);
+  const KINDS: Kind[] = ["mail", "events", "contacts"];
+  let kind = $state<Kind>("mail");
+  const isMail = $derived(kind === "mail");
+  // Nodes of earlier releases refuse a kind.
+  const named = $derived(isMail ? undefined : kind);
   let period = $state<Period>("all");
   const since = $derived(period === "all" ? undefined : Date.now() - HOURS[period] * 3_600_000);
   let isBusy = $state(false);
   const list = paged(
     async (cursor) => {
-      const [path, query] = [{ address }, { since, cursor }];
+      const [path, query] = [{ address }, { kind: named, since, cursor }];
       for (;;) {
         const page = await api.get("/accounts/{address}/deleted", { path, query });
         if (page.items.length > 0 || !page.next) return page;
@@ -43,17 +48,19 @@
 
   async function bringBack(ids?: string[]) {
     isBusy = true;
-    await act(() => restore(address, { since, ids }));
+    const warnings: string[] = [];
+    await act(() => restore(address, { kind: named, since, ids }, warnings));
+    showWarnings({ warnings });
     await list.reload();
     isBusy = false;
   }
 
   function eraseAll() {
-    const [owner, selection] = [address, { since }];
+    const [owner, selection] = [address, { kind, since }];
     const run = () => erase(owner, selection).finally(list.reload);
     void confirmDanger({
       title: t("erase"),
-      text: t("eraseText", { address, period: t(period) }),
+      text: t("eraseText", { address, kind: t(kind), period: t(period) }),
       submit: t("erase"),
       typed: address,
       run,
@@ -61,7 +68,7 @@
   }
 </script>
 
-<Card title={t("title")} hint={t("hint")}>
+<Card title={t("title")} hint={t(isMail ? "hint" : "othersHint")}>
   {#snippet actions()}
     {#if list.value?.length}
       {#if canManage(account)}<Button kind="danger" disabled={isBusy} onclick={eraseAll}>{t("erase")}</Button
@@ -72,6 +79,7 @@
     {/if}
   {/snippet}
   <div class="inline">
+    <SelectField label={t("kind")} bind:value={kind} options={KINDS.map((name) => [name, t(name)])} />
     <SelectField
       label={t("deleted")}
       bind:value={period}
@@ -83,8 +91,8 @@
       <Table
         label={t("title")}
         columns={[
-          t("message"),
-          t("folder"),
+          t(isMail ? "message" : "name"),
+          t(({ mail: "folder", events: "calendar", contacts: "addressBook" } as const)[kind]),
           { label: t("size"), end: true },
           { label: t("deleted"), end: true },
           { label: common("actions"), hidden: true },
@@ -93,7 +101,9 @@
         empty={t("empty")}
       >
         {#snippet row({ id, subject, from, folder, size, deleted })}
-          {@const title = visible(subject) || t(isAdmin() ? "noSubject" : "hidden")}
+          {@const title =
+            visible(subject) ||
+            t(isAdmin() ? (isMail ? "noSubject" : "noName") : isMail ? "hidden" : "hiddenName")}
           <td class:muted={!subject}
             >{title}
             <p class="muted small">{visible(from)}</p></td

@@ -1,8 +1,11 @@
-// Restores or erases deleted mail, of which one request handles one page.
+// Restores or erases deleted items, of which one request handles one page.
 import { api, showToast } from "../../kit";
 import { t } from "./text";
 
+export type Kind = "mail" | "events" | "contacts";
+
 interface Selection {
+  kind?: Kind;
   removed?: number;
   into?: string;
   since?: number;
@@ -16,6 +19,7 @@ async function allPages(
   notes: string[] = [],
 ): Promise<number> {
   let total = 0;
+  let skipped = 0;
   let cursor: string | undefined;
   for (;;) {
     const page = await api.post(`/accounts/{address}/deleted/${action}`, {
@@ -26,14 +30,19 @@ async function allPages(
     if (!page) continue;
     total += page.count;
     for (const note of page.notes ?? []) if (!notes.includes(note)) notes.push(note);
-    if (!page.next) return total;
+    skipped += page.skipped ?? 0;
+    if (!page.next) break;
     cursor = page.next;
   }
+  if (skipped > 0 && selection.kind) notes.push(t("skipped", { count: skipped }));
+  return total;
 }
 
 /** Adds to `notes` what was left out or switched off. */
 export async function restore(address: string, selection: Selection, notes?: string[]): Promise<void> {
-  showToast(t("restored", { count: await allPages("restore", address, selection, notes) }));
+  const isMail = (selection.kind ?? "mail") === "mail";
+  const count = await allPages("restore", address, selection, notes);
+  showToast(t(isMail ? "restored" : "restoredOthers", { count }));
 }
 
 export const erase = (address: string, selection: Selection) => allPages("purge", address, selection);

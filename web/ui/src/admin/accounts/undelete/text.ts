@@ -2,7 +2,25 @@
 import { texts } from "../../kit";
 
 export const t = texts({
-  title: ["Deleted mail", "Gelöschte E-Mails"],
+  title: ["Deleted mail, events and contacts", "Gelöschte E-Mails, Termine und Kontakte"],
+  kind: ["Show", "Anzeigen"],
+  mail: ["Mail", "E-Mails"],
+  events: ["Events and tasks", "Termine und Aufgaben"],
+  contacts: ["Contacts", "Kontakte"],
+  othersHint: [
+    "They return with their calendar or address book, and no invitation is sent. One that is restored on its own replaces its present version, which is then listed here.",
+    "Sie kehren mit ihrem Kalender oder Adressbuch zurück, und es wird keine Einladung gesendet. Ein einzeln wiederhergestellter Eintrag ersetzt seine aktuelle Fassung, die dann hier erscheint.",
+  ],
+  name: ["Name", "Name"],
+  calendar: ["Calendar", "Kalender"],
+  addressBook: ["Address book", "Adressbuch"],
+  hiddenName: ["Name hidden", "Name verborgen"],
+  noName: ["(no name)", "(ohne Namen)"],
+  restoredOthers: ["Restored: {count}", "Wiederhergestellt: {count}"],
+  skipped: [
+    "Not restored, because the account has a version of them: {count}",
+    "Nicht wiederhergestellt, weil das Konto eine Fassung davon hat: {count}",
+  ],
   hint: [
     "Messages return to the folder from which they were deleted.",
     "Nachrichten kehren in den Ordner zurück, aus dem sie gelöscht wurden.",
@@ -26,12 +44,12 @@ export const t = texts({
   ],
   erase: ["Erase permanently", "Endgültig löschen"],
   eraseText: [
-    "The deleted mail of {address} will be erased on all nodes. Only a backup can bring it back. Deleted: {period}.",
-    "Die gelöschten E-Mails von {address} werden auf allen Knoten vernichtet. Nur eine Sicherung bringt sie zurück. Gelöscht: {period}.",
+    "These deleted items of {address} will be erased on all nodes: {kind}. Only a backup can bring them back. Deleted: {period}.",
+    "Diese gelöschten Einträge von {address} werden auf allen Knoten vernichtet: {kind}. Nur eine Sicherung bringt sie zurück. Gelöscht: {period}.",
   ],
   eraseAccountText: [
-    "All mail, contacts and filters of {address}, removed on {time}, will be erased on all nodes. Only a backup can bring them back.",
-    "Alle E-Mails, Kontakte und Filter von {address}, entfernt am {time}, werden auf allen Knoten vernichtet. Nur eine Sicherung bringt sie zurück.",
+    "All mail, contacts, calendars and filters of {address}, removed on {time}, will be erased on all nodes. Only a backup can bring them back.",
+    "Alle E-Mails, Kontakte, Kalender und Filter von {address}, entfernt am {time}, werden auf allen Knoten vernichtet. Nur eine Sicherung bringt sie zurück.",
   ],
   removedTitle: ["Removed accounts", "Entfernte Konten"],
   removedHint: [
@@ -44,8 +62,8 @@ export const t = texts({
   erasedEarly: ["Erased early", "Vorzeitig gelöscht"],
   restoreAccount: ["Restore {address}", "{address} wiederherstellen"],
   restoreHint: [
-    "Mail, contacts and filters return, with a new password. At its old address, so do its aliases and its places in lists, unless they were changed since or you may not change them. Name, forwarding, quota, role and the link to a login source must be set again.",
-    "E-Mails, Kontakte und Filter kehren zurück, mit neuem Passwort, unter der alten Adresse auch Aliasse und Plätze in Listen, außer sie wurden seither geändert oder Sie dürfen sie nicht ändern. Name, Weiterleitung, Kontingent, Rolle und die Verknüpfung mit einer Anmeldequelle müssen neu gesetzt werden.",
+    "Mail, contacts, calendars and filters return, with a new password. At its old address, so do its aliases and its places in lists, unless they were changed since or you may not change them. Name, forwarding, quota, role and the link to a login source must be set again.",
+    "E-Mails, Kontakte, Kalender und Filter kehren zurück, mit neuem Passwort, unter der alten Adresse auch Aliasse und Plätze in Listen, außer sie wurden seither geändert oder Sie dürfen sie nicht ändern. Name, Weiterleitung, Kontingent, Rolle und die Verknüpfung mit einer Anmeldequelle müssen neu gesetzt werden.",
   ],
   restoreAs: ["Restore as", "Wiederherstellen als"],
   taken: [

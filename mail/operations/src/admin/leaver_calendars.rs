@@ -1,0 +1,81 @@
+//! The calendars of a leaver: what is left to do about their links and a colleague's rights, and doing it.
+
+use super::Admin;
+use super::errors::{blocking, interrupted};
+use mail::accounts::Account;
+use mail::dav::{grant, transact};
+use mail_api::admin::AdminError;
+use model::mailbox::dav::collections;
+use model::mailbox::journal::Kind;
+use model::mailbox::sharing::Grantee;
+use model::{AccountId, ReadError};
+use protocols::StoreError;
+use protocols::dav::sharing::{self, Shared};
+use protocols::dav::{Error, Rights, Service, Store, collection};
+
+/// An account's collections at one moment.
+pub(super) struct Collections {
+    shared: Vec<Shared>,
+    /// The calendars that have events or tasks.
+    in_use: Vec<String>,
+}
+
+impl Collections {
+    pub async fn read(admin: &Admin, owner: &Account) -> Result<Collections, AdminError> {
+        let (id, rows) = (owner.id, admin.services.cluster.read(owner.shard).await);
+        let rows = rows.map_err(|error| AdminError::unavailable(error.to_string()))?;
+        let read = move || -> Result<Collections, ReadError> {
+            let in_use = collections(&rows, id, Kind::EVENT)?.into_iter().filter(|(_, state)| state.count > 0);
+            Ok(Collections { shared: sharing::all(&rows, id)?, in_use: in_use.map(|(id, _)| id).collect() })
+        };
+        blocking(read).await
+    }
+
+    /// The ids of the calendars that have a link.
+    pub fn published(&self) -> Vec<String> {
+        self.shared.iter().filter(|shared| shared.is_published).map(|shared| shared.id.clone()).collect()
+    }
+
+    /// The collections on which `colleague` has at least these rights in person.
+    pub fn granted(&self, colleague: AccountId, least: Rights) -> Vec<(Service, String)> {
+        let covers =
+            |(grantee, rights): &(Grantee, Rights)| *grantee == Grantee::Account(colleague) && *rights >= least;
+        let granted = self.shared.iter().filter(|shared| shared.grants.iter().any(covers));
+        granted.map(|shared| (shared.service, shared.id.clone())).collect()
+    }
+
+    /// The calendars in use that `colleague` cannot change yet.
+    pub fn to_hand_over(&self, colleague: AccountId) -> Vec<(Service, String)> {
+        let granted = self.granted(colleague, Rights::Write);
+        let all = self.in_use.iter().map(|id| (Service::Calendars, id.clone()));
+        all.filter(|calendar| !granted.contains(calendar)).collect()
+    }
+}
+
+pub(super) async fn unpublish(admin: &Admin, owner: &Account, id: String) -> Result<(), AdminError> {
+    let plan = move |store: &dyn Store| {
+        let calendar = collection::own(store, Service::Calendars)?.into_iter().find(|calendar| calendar.id == id);
+        Ok((sharing::unpublish(store, &calendar.ok_or_else(Error::not_found)?)?, ()))
+    };
+    unless_gone(transact(&admin.services.mailboxes, owner, plan).await)
+}
+
+/// `None` revokes the colleague's rights.
+pub(super) async fn share(
+    admin: &Admin,
+    (owner, colleague): (&Account, &Account),
+    (service, id): (Service, String),
+    rights: Option<Rights>,
+) -> Result<(), AdminError> {
+    let (mailboxes, directory) = (&admin.services.mailboxes, &admin.services.directory);
+    unless_gone(grant(mailboxes, directory, owner, (service, &id), &colleague.address, rights).await)
+}
+
+/// A collection may have been deleted since it was read.
+fn unless_gone(outcome: Result<(), Error>) -> Result<(), AdminError> {
+    match outcome {
+        Ok(()) | Err(Error::Status(404, _)) => Ok(()),
+        Err(Error::Unavailable) => Err(interrupted(StoreError::Unavailable)),
+        Err(error) => Err(AdminError::refused(format!("access has ended, but a calendar is unchanged: {error}"))),
+    }
+}

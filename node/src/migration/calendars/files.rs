@@ -1,0 +1,191 @@
+//! Calendars from `.ics` files: one, or all in a directory or a ZIP archive.
+
+use super::super::report::Report;
+use super::super::source::Stop;
+use super::Target;
+use mail_api::admin::CollectionKind;
+use node_server::admin::TransferClient;
+use node_server::limits::CALENDAR_FILE_BYTES_MAX;
+use node_server::text_file;
+use protocols::dav::Service;
+use protocols::dav::import::{Batch, Wanted};
+use protocols::dav::resource::hash_of;
+use protocols::ical::file::{self, Contents, Header};
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::io::{self, BufReader, Read};
+use std::path::Path;
+use zeroize::Zeroizing;
+
+type Decode<'a> = &'a dyn Fn(Zeroizing<Vec<u8>>) -> io::Result<Zeroizing<Vec<u8>>>;
+
+/// One import of files.
+pub struct CalendarFiles<'a> {
+    /// The account's connection.
+    pub node: &'a mut TransferClient,
+    /// The account's address, which is the name of its main calendar at Google.
+    pub address: &'a str,
+    /// The calendar that gets everything.
+    pub calendar: Option<&'a str>,
+    /// Converts a file from the code page that the operator has named.
+    pub decode: Decode<'a>,
+    /// Gets what is done, also when the import ends early.
+    pub report: &'a mut Report,
+}
+
+impl CalendarFiles<'_> {
+    /// An exported file goes to its path, another single one into the default calendar, and each of several into its own.
+    ///
+    /// # Errors
+    /// When the path has no calendar at all, or the node fails.
+    pub fn import(mut self, path: &Path) -> Result<(), Stop> {
+        let place = path.display().to_string();
+        let failed = |error: io::Error| Stop::Source(format!("{place}: {error}"));
+        if path.is_dir() {
+            let names = self.list(path);
+            return self.import_all(&place, &names, |index| {
+                let name = path.join(names.get(index).map_or("", String::as_str));
+                if !name.symlink_metadata()?.is_file() {
+                    return Err(io::Error::other("not a regular file"));
+                }
+                text_file::file_bytes(File::open(name)?, CALENDAR_FILE_BYTES_MAX)
+            });
+        }
+        let is_piped = path == Path::new("-");
+        let mut source: Box<dyn Read> =
+            if is_piped { Box::new(io::stdin()) } else { Box::new(File::open(path).map_err(failed)?) };
+        let mut head = Vec::new();
+        source.by_ref().take(4).read_to_end(&mut head).map_err(failed)?;
+        if is_zip(&head) && path.is_file() {
+            let zip = File::open(path).and_then(|file| Ok(zip::ZipArchive::new(BufReader::new(file))?));
+            let mut zip = zip.map_err(failed)?;
+            let name = |index| zip.name_for_index(index).unwrap_or_default().replace('\\', "/");
+            let names = Vec::from_iter((0..zip.len()).map(name));
+            let read = |index| text_file::bytes(zip.by_index(index)?, CALENDAR_FILE_BYTES_MAX);
+            return self.import_all(&place, &names, read);
+        }
+        let bytes = text_file::bytes(head.as_slice().chain(source), CALENDAR_FILE_BYTES_MAX);
+        let contents = bytes.and_then(|bytes| self.parse(bytes)).map_err(failed)?;
+        let wanted = self.wanted(&contents.header, None, &mut BTreeSet::new());
+        self.store(&place, contents, &wanted, "")
+    }
+
+    /// The relative paths of all files below a directory, sorted. Links are not followed.
+    fn list(&mut self, root: &Path) -> Vec<String> {
+        let (mut names, mut open) = (Vec::new(), vec![String::new()]);
+        while let Some(prefix) = open.pop() {
+            let directory = root.join(&prefix);
+            let listed = fs::read_dir(&directory).and_then(|mut entries| {
+                entries.try_for_each(|entry| {
+                    let entry = entry?;
+                    let name = format!("{prefix}{}", entry.file_name().to_string_lossy());
+                    if entry.file_type()?.is_dir() {
+                        open.push(name + "/");
+                    } else {
+                        names.push(name);
+                    }
+                    Ok(())
+                })
+            });
+            if let Err(error) = listed {
+                self.report.problem(directory.display().to_string(), error.to_string());
+            }
+        }
+        names.sort();
+        names
+    }
+
+    /// `read` gets an index into `names`. A file that fails does not stop the others.
+    fn import_all(
+        &mut self,
+        place: &str,
+        names: &[String],
+        mut read: impl FnMut(usize) -> io::Result<Zeroizing<Vec<u8>>>,
+    ) -> Result<(), Stop> {
+        let files = names.iter().enumerate().filter(|(_, name)| !name.ends_with('/'));
+        let (calendars, others): (Vec<_>, Vec<_>) = files.partition(|(_, name)| is_calendar_file(name));
+        if calendars.is_empty() {
+            return Err(Stop::Source(format!("{place}: no .ics file found; unpack any archive that is inside")));
+        }
+        if let Some((_, first)) = others.first() {
+            let count = others.len();
+            self.report.note(place, format!("files that are hidden or no .ics are not read: {count}, such as {first}"));
+        }
+        let mut taken = BTreeSet::new();
+        for (index, name) in calendars {
+            match read(index).and_then(|bytes| self.parse(bytes)) {
+                Ok(contents) => {
+                    let wanted = self.wanted(&contents.header, Some(name.as_str()), &mut taken);
+                    self.store(name, contents, &wanted, &format!("{name}: "))?;
+                }
+                Err(error) => self.report.problem(name, error.to_string()),
+            }
+        }
+        Ok(())
+    }
+
+    fn parse(&self, bytes: Zeroizing<Vec<u8>>) -> io::Result<Contents> {
+        if is_zip(&bytes) || bytes.starts_with(&[0x1f, 0x8b]) {
+            return Err(io::Error::other("this is an archive; unpack it first"));
+        }
+        if bytes.trim_ascii().is_empty() {
+            return Err(io::Error::other("the file is empty"));
+        }
+        let contents = file::read(&(self.decode)(bytes)?);
+        if contents.is_other_data {
+            return Err(io::Error::other("no calendar found; expected iCalendar, which begins with BEGIN:VCALENDAR"));
+        }
+        Ok(contents)
+    }
+
+    /// `file` is the path of one of several files, and `taken` has the segments of those before it.
+    fn wanted(&self, header: &Header, file: Option<&str>, taken: &mut BTreeSet<String>) -> Wanted {
+        if let Some(name) = self.calendar {
+            return Wanted { name: Some(name.to_owned()), segment: None, ..Wanted::of_file(header) };
+        }
+        let name = header.name.as_deref().unwrap_or_default();
+        if header.path.is_none() {
+            let is_main = name.eq_ignore_ascii_case(self.address);
+            if file.is_none() || name.is_empty() || (is_main && taken.insert(Service::Calendars.default_id().into())) {
+                return Wanted::default();
+            }
+        }
+        let file = file.unwrap_or_default();
+        let derived = |key: String| format!("import-{:.32}", hash_of(key.as_bytes()).to_hex());
+        // Without its directory, which differs between an archive and its unpacked files.
+        let base = file.rsplit('/').next().unwrap_or_default();
+        let mut segment = header.path.clone().unwrap_or_else(|| derived(format!("{name}/{base}")));
+        while !taken.insert(segment.clone()) {
+            segment = derived(format!("{segment}/{file}"));
+        }
+        Wanted { segment: Some(segment), ..Wanted::of_file(header) }
+    }
+
+    /// `prefix` goes before the name of each item in the report.
+    fn store(&mut self, place: &str, mut contents: Contents, wanted: &Wanted, prefix: &str) -> Result<(), Stop> {
+        if contents.is_cut_short {
+            self.report.problem(place, "the file ends before END:VCALENDAR, so events may be missing");
+        }
+        if contents.is_encoding_guessed {
+            let remedy = "if it looks wrong, delete these events and import them again with the right --encoding";
+            self.report.note(place, format!("text that is not UTF-8 was read as Windows-1252; {remedy}"));
+        }
+        let target = Target::open(self.node, CollectionKind::Calendar, wanted, self.report)?;
+        while let Some(mut batch) = Batch::of_file(&mut contents) {
+            let skipped = batch.skipped.iter_mut().map(|(label, _)| label);
+            batch.labels.iter_mut().chain(skipped).for_each(|label| label.insert_str(0, prefix));
+            target.store(self.node, batch, self.report)?;
+        }
+        Ok(())
+    }
+}
+
+fn is_zip(head: &[u8]) -> bool {
+    matches!(head, [b'P', b'K', 3, 4, ..] | [b'P', b'K', 5, 6, ..])
+}
+
+/// macOS keeps extended attributes in `._NAME`, and Radicale a cache in a hidden directory.
+fn is_calendar_file(name: &str) -> bool {
+    let is_hidden = name.split('/').any(|part| part.starts_with('.') && part != ".");
+    !is_hidden && Path::new(name).extension().is_some_and(|extension| extension.eq_ignore_ascii_case("ics"))
+}

@@ -1,0 +1,44 @@
+//! What a request needs from the directory and from other accounts. `mail` gathers it.
+
+use super::collection::Listing;
+use model::mailbox::sharing::Grantee;
+use model::{AccountId, UnixMillis};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A principal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Person {
+    pub account: AccountId,
+    /// The display name.
+    pub name: String,
+    pub address: String,
+    /// The main address, then the account's own aliases, in lower case.
+    pub addresses: Vec<String>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Context {
+    pub now: UnixMillis,
+    /// Who is logged in.
+    pub user: Person,
+    /// Whose account the store is.
+    pub owner: Person,
+    /// All grantees that cover the user, after the tenant rules.
+    pub access: Vec<Grantee>,
+    /// Collections of others that the user may read. Only for a home.
+    pub shares: Vec<Listing>,
+    /// Other principals that may be shown.
+    pub others: Vec<Person>,
+    /// Addresses to which no scheduling message can be sent.
+    pub undeliverable: BTreeSet<String>,
+    /// Those addresses of [`super::sharing::named`] with which the owner may share.
+    pub grantees: BTreeMap<String, Grantee>,
+}
+
+impl Context {
+    /// Whether the user works in another account.
+    pub fn is_guest(&self) -> bool {
+        self.user.account != self.owner.account
+    }
+}

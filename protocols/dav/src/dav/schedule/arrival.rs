@@ -1,0 +1,211 @@
+//! What a scheduling message that arrives by mail changes in its recipient's account (RFC 6638 section 4).
+
+use super::copies::{self, Found};
+use crate::dav::collection::{self, Collection};
+use crate::dav::context::Person;
+use crate::dav::error::Error;
+use crate::dav::path::Service;
+use crate::dav::plan::{Plan, new_id};
+use crate::dav::resource::Details;
+use crate::dav::store::Store;
+use crate::limits::dav::{INBOX_MESSAGE_BYTES_MAX, INBOX_MESSAGES_MAX};
+use model::UnixMillis;
+use model::mailbox::dav::{self, Stored};
+use model::mailbox::journal::Kind;
+use protocols_ical::ical::itip::{self, Answer, History, Incoming, Method, Reason};
+use protocols_ical::ical::object::Object;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Arrival {
+    pub recipient: Person,
+    /// The addresses of the authenticated author, in lower case; empty if the mail is not authenticated.
+    pub sender: Vec<String>,
+    /// Whether the author is a local user or a known correspondent.
+    pub is_known: bool,
+    pub now: UnixMillis,
+}
+
+#[derive(Debug)]
+#[allow(clippy::large_enum_variant, reason = "there is one at a time")]
+pub enum Received {
+    /// The plan is empty for a repeated reply, whose `others` may not have been served the first time.
+    Applied {
+        plan: Plan,
+        others: Option<StatusUpdate>,
+    },
+    Ignored(Reason),
+}
+
+/// A reply that the organiser has received, for the copies of other local attendees.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct StatusUpdate {
+    /// The addresses of the other attendees, local or not.
+    pub attendees: Vec<String>,
+    uid: String,
+    organizer: Option<String>,
+    answers: Vec<Answer>,
+}
+
+enum Stop {
+    Ignored(Reason),
+    Failed(Error),
+}
+
+impl From<Reason> for Stop {
+    fn from(reason: Reason) -> Stop {
+        Stop::Ignored(reason)
+    }
+}
+
+impl From<Error> for Stop {
+    fn from(error: Error) -> Stop {
+        if error.status() == 507 { Stop::Ignored(Reason::Full) } else { Stop::Failed(error) }
+    }
+}
+
+/// Plans what the iTIP message `calendar` changes. Fails only if the account cannot be read.
+pub fn receive(store: &dyn Store, arrival: &Arrival, calendar: &[u8]) -> Result<Received, Error> {
+    match apply(store, arrival, calendar) {
+        Ok((plan, None)) if plan.is_empty() => Ok(Received::Ignored(Reason::Unchanged)),
+        Ok((plan, others)) => Ok(Received::Applied { plan, others }),
+        Err(Stop::Ignored(reason)) => Ok(Received::Ignored(reason)),
+        Err(Stop::Failed(error)) => Err(error),
+    }
+}
+
+/// Plans the change of one other attendee's copy, which keeps its schedule tag. The plan may be empty.
+pub fn pass_on(store: &dyn Store, recipient: &Person, update: &StatusUpdate, _now: UnixMillis) -> Result<Plan, Error> {
+    let (calendars, mut plan) = (collection::own(store, Service::Calendars)?, Plan::default());
+    let is_copy = |object: &Object| itip::organizer(object) == update.organizer;
+    let (Some(found), _) = copies::find(store, &calendars, &update.uid, is_copy)? else { return Ok(plan) };
+    let mut history = History(Details::of(&found.stored).replies);
+    let own = itip::invited_as(&found.object, &recipient.addresses);
+    let Some(object) = itip::pass_on(&found.object, &update.answers, &own, &mut history) else { return Ok(plan) };
+    match save_answers(store, &found, &object, history, &mut plan) {
+        Ok(()) | Err(Stop::Ignored(_)) => Ok(plan),
+        Err(Stop::Failed(error)) => Err(error),
+    }
+}
+
+fn apply(store: &dyn Store, arrival: &Arrival, calendar: &[u8]) -> Result<(Plan, Option<StatusUpdate>), Stop> {
+    let (message, own) = (Incoming::parse(calendar)?, arrival.recipient.addresses.as_slice());
+    if arrival.sender.is_empty() {
+        return Err(Reason::NotAuthenticated.into());
+    }
+    let (calendars, mut plan) = (collection::own(store, Service::Calendars)?, Plan::default());
+    let (found, is_taken) = copies::find(store, &calendars, &message.object.uid, |it| message.concerns(it, own))?;
+    let is_own = itip::organizer(&message.object).is_some_and(|organizer| own.contains(&organizer));
+    let mut others = None;
+    match (message.method, found) {
+        (Method::Reply, Some(found)) => others = answer(store, arrival, &message, &found, &mut plan)?,
+        (Method::Reply, None) => return Err(Reason::UnknownEvent.into()),
+        (_, Some(found)) => update(store, arrival, &message, &found, &mut plan)?,
+        _ if is_own => return Err(Reason::OwnEvent.into()),
+        _ if is_taken => return Err(Reason::NotOrganizer.into()),
+        _ if !arrival.is_known => return Err(Reason::Stranger.into()),
+        _ => create(store, arrival, &message, &calendars, &mut plan)?,
+    }
+    if !plan.is_empty() && message.object.calendar.size() <= INBOX_MESSAGE_BYTES_MAX {
+        keep_in_inbox(store, &message.object, &mut plan).map_err(Stop::Failed)?;
+    }
+    Ok((plan, others))
+}
+
+/// In the default calendar, or else the first that takes its kind.
+fn create(
+    store: &dyn Store,
+    arrival: &Arrival,
+    message: &Incoming,
+    calendars: &[Collection],
+    plan: &mut Plan,
+) -> Result<(), Stop> {
+    let object = message.update(None, &arrival.sender, &arrival.recipient.addresses, &History::default())?.object;
+    let takes_it = |calendar: &&Collection| calendar.components.iter().any(|name| name == object.kind.name());
+    let calendar = calendars.iter().find(takes_it).ok_or(Reason::Full)?;
+    copies::rely_on_absence(calendars, calendar, plan);
+    let scheduled_as = itip::acting_as(&object, &itip::invited_as(&object, &arrival.recipient.addresses));
+    let details = Details { schedule_tag: Some(store.random()), scheduled_as, ..Details::default() };
+    save(store, calendar, None, &object, &details, plan)
+}
+
+fn update(
+    store: &dyn Store,
+    arrival: &Arrival,
+    message: &Incoming,
+    found: &Found<'_>,
+    plan: &mut Plan,
+) -> Result<(), Stop> {
+    let mut details = Details::of(&found.stored);
+    let history = History(details.replies.clone());
+    let update = message.update(Some(&found.object), &arrival.sender, &arrival.recipient.addresses, &history)?;
+    if update.is_significant {
+        details.schedule_tag = Some(store.random());
+    }
+    save(store, found.calendar, Some(&found.stored), &update.object, &details, plan)
+}
+
+fn answer(
+    store: &dyn Store,
+    arrival: &Arrival,
+    message: &Incoming,
+    found: &Found<'_>,
+    plan: &mut Plan,
+) -> Result<Option<StatusUpdate>, Stop> {
+    let mut history = History(Details::of(&found.stored).replies);
+    let (object, answers) = message.answer(&found.object, &arrival.sender, &mut history)?;
+    save_answers(store, found, &object, history, plan)?;
+    let is_other =
+        |address: &String| !arrival.sender.contains(address) && !arrival.recipient.addresses.contains(address);
+    let attendees = Vec::from_iter(itip::attendees(&object).into_iter().filter(is_other));
+    let update = StatusUpdate { attendees, organizer: itip::organizer(&object), uid: object.uid, answers };
+    Ok(Some(update).filter(|update| !update.attendees.is_empty()))
+}
+
+/// A newer reply is recorded even if it says the same, so that one which it has overtaken is outdated.
+fn save_answers(
+    store: &dyn Store,
+    found: &Found<'_>,
+    object: &Object,
+    history: History,
+    plan: &mut Plan,
+) -> Result<(), Stop> {
+    let details = Details::of(&found.stored);
+    if *object == found.object && history.0 == details.replies {
+        return Ok(());
+    }
+    save(store, found.calendar, Some(&found.stored), object, &Details { replies: history.0, ..details }, plan)
+}
+
+fn save(
+    store: &dyn Store,
+    collection: &Collection,
+    old: Option<&Stored>,
+    object: &Object,
+    details: &Details,
+    plan: &mut Plan,
+) -> Result<(), Stop> {
+    let bytes = copies::readable(object).map_err(Reason::from)?;
+    let name = old.map_or_else(|| new_name(store), |old| old.resource.name.clone());
+    Ok(plan.put_event(store, collection, &name, old, object, bytes, details)?)
+}
+
+/// The oldest messages make room.
+fn keep_in_inbox(store: &dyn Store, message: &Object, plan: &mut Plan) -> Result<(), Error> {
+    let (rows, account, inbox) = (store.rows(), store.account(), collection::inbox(store)?);
+    if inbox.state.count >= INBOX_MESSAGES_MAX as u64 {
+        // Concurrent arrivals may have filled it beyond its limit.
+        let mut members = dav::members(rows, account, Kind::ITIP, &inbox.id, None, 2 * INBOX_MESSAGES_MAX)?;
+        members.sort_by_key(|member| member.changed);
+        for member in members.iter().take((members.len() + 1).saturating_sub(INBOX_MESSAGES_MAX)) {
+            if let Some(stored) = dav::resource(rows, account, Kind::ITIP, &member.id)? {
+                plan.remove(&inbox, &stored);
+            }
+        }
+    }
+    plan.put_event(store, &inbox, &new_name(store), None, message, message.write().into(), &Details::default())
+}
+
+fn new_name(store: &dyn Store) -> String {
+    format!("{}.ics", new_id(store))
+}

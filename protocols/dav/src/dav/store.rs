@@ -1,0 +1,41 @@
+//! What this crate needs of the account that owns a request's target. `mail` implements it.
+
+use super::error::Error;
+use bytes::Bytes;
+use model::mailbox::dav::Condition;
+use model::mailbox::object::ObjectChanges;
+use model::{AccountId, BodyRef, Read};
+
+/// One account at one moment.
+pub trait Store {
+    fn account(&self) -> AccountId;
+
+    fn rows(&self) -> &dyn Read;
+
+    /// The bytes of a body: those inside it, or its verified file.
+    fn content(&self, body: &BodyRef) -> Result<Bytes, Error>;
+
+    /// Unpredictable: secret links are made of it.
+    fn random(&self) -> [u8; 16];
+
+    /// Bytes left in the quota; `None` without a quota.
+    fn room(&self) -> Result<Option<u64>, Error>;
+
+    /// The JSContact of a vCard in the book with the id `book`. `existing` is the id of the card that it replaces.
+    fn mirror(&self, book: &str, existing: Option<&[u8]>, vcard: &[u8]) -> Result<Mirror, Error>;
+
+    /// A vCard in version 4.0 or 3.0; `None` if it cannot be converted.
+    fn convert(&self, vcard: &[u8], is_version_4: bool) -> Option<Vec<u8>>;
+}
+
+/// The change of a `CONTACT_CARD` that commits together with its vCard.
+#[derive(Clone, Debug)]
+pub struct Mirror {
+    /// Of both the card and the vCard.
+    pub id: Vec<u8>,
+    pub changes: ObjectChanges,
+    pub conditions: Vec<Condition>,
+    /// The hash of the card's value.
+    pub details: Bytes,
+    pub title: String,
+}

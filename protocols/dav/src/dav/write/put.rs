@@ -1,0 +1,138 @@
+//! PUT of an event or a card. The client's bytes are stored, unless they have control characters, or scheduling or a
+//! guest's alarms change them.
+
+use super::target::{Target, rely_on_card};
+use super::{Step, check};
+use crate::dav::collection::Rights;
+use crate::dav::context::Context;
+use crate::dav::error::Error;
+use crate::dav::path::Service;
+use crate::dav::plan::Plan;
+use crate::dav::request::Request;
+use crate::dav::resource::{Details, etag, hash_of, quoted_tag, uid_key};
+use crate::dav::response::Head;
+use crate::dav::schedule;
+use crate::dav::store::Store;
+use crate::limits::dav::GUEST_ALARM_BYTES_MAX;
+use bytes::Bytes;
+use model::AccountId;
+use protocols_ical::ical::content::{Invalid, without_controls};
+use protocols_ical::ical::object::Object;
+use protocols_ical::ical::view;
+
+/// A calendar resource as it is or will be stored.
+#[derive(Clone)]
+struct Event {
+    object: Object,
+    bytes: Bytes,
+    details: Details,
+}
+
+pub fn put(store: &dyn Store, context: &Context, request: &Request) -> Result<Step, Error> {
+    let repaired = without_controls(&request.body).map(|text| Request { body: text.into(), ..request.clone() });
+    let request = repaired.as_ref().unwrap_or(request);
+    let target = Target::destination(store, context, &request.path)?;
+    let service = target.collection.service;
+    // A guest who only reads may still set alarms on an event.
+    if service == Service::AddressBooks || target.stored.is_none() {
+        target.collection.require(Rights::Write)?;
+    }
+    target.check_not_private(store)?;
+    target.check_headers(&request.headers)?;
+    check::media_type(service, request.headers.content_type.as_deref())?;
+    let (mut plan, mut head) = (Plan::default(), Head::new(if target.stored.is_some() { 204 } else { 201 }));
+    let is_served_as_sent = match service {
+        Service::Calendars => {
+            let event = put_event(store, context, request, &target, &mut plan)?;
+            if let Some(tag) = &event.details.schedule_tag {
+                head = head.with("schedule-tag", quoted_tag(tag));
+            }
+            target.collection.rights == Rights::Owner && event.bytes == request.body
+        }
+        Service::AddressBooks => {
+            put_card(store, &target, &request.body, &mut plan)?;
+            true
+        }
+    };
+    // RFC 4791 section 5.3.4.
+    if is_served_as_sent && repaired.is_none() {
+        head = head.with("etag", etag(&target.collection, &hash_of(&request.body), 0));
+    }
+    Ok(Step::done(plan, head))
+}
+
+fn put_card(store: &dyn Store, target: &Target, bytes: &Bytes, plan: &mut Plan) -> Result<(), Error> {
+    let uid = check::card(bytes)?;
+    target.check_uid(store, uid, None)?;
+    if let Some(old) = &target.stored {
+        rely_on_card(store, old, plan)?;
+        if old.resource.body.hash == hash_of(bytes) {
+            return Ok(());
+        }
+    }
+    plan.put_card(store, &target.collection, target.name, target.stored.as_ref(), uid, bytes.clone())
+}
+
+fn put_event(
+    store: &dyn Store,
+    context: &Context,
+    request: &Request,
+    target: &Target,
+    plan: &mut Plan,
+) -> Result<Event, Error> {
+    let (calendar, stored) = (&target.collection, target.stored.as_ref());
+    let sent = check::event(calendar, &request.body)?;
+    if sent.method().is_some() {
+        return Err(Invalid::Object("A calendar object resource has no METHOD.".into()).into());
+    }
+    target.check_uid(store, Some(uid_key(&sent.uid)), None)?;
+    let old = match stored {
+        Some(stored) => {
+            let bytes = store.content(&stored.resource.body)?;
+            Some(Event { object: Object::parse(&bytes)?, bytes, details: Details::of(stored) })
+        }
+        None => None,
+    };
+    let guests_alarms = (calendar.rights < Rights::Owner).then(|| view::alarms(&sent));
+    let is_guest = guests_alarms.is_some();
+    let is_same = |old: &Event| {
+        if is_guest { !view::differs_beyond_alarms(&old.object, &sent) } else { old.bytes == request.body }
+    };
+    let mut new = match &old {
+        Some(old) if is_same(old) => old.clone(),
+        _ => {
+            calendar.require(Rights::Write)?;
+            let old_object = old.as_ref().map(|old| &old.object);
+            let owners_alarms = || old_object.map(view::alarms).unwrap_or_default();
+            let object = if is_guest { view::with_alarms(&sent, &owners_alarms()) } else { sent };
+            let before = stored.zip(old_object);
+            let scheduled = schedule::put(store, context, calendar, before, &object, &request.headers, plan)?;
+            let is_as_sent = !is_guest && scheduled.object.is_none();
+            let object = scheduled.object.unwrap_or(object);
+            let bytes = if is_as_sent { request.body.clone() } else { object.write().into() };
+            let guest_alarms = old.as_ref().map(|old| old.details.guest_alarms.clone()).unwrap_or_default();
+            Event { object, bytes, details: Details { guest_alarms, ..scheduled.details } }
+        }
+    };
+    if let Some(alarms) = guests_alarms {
+        set_alarms(&mut new.details, context.user.account, alarms)?;
+    }
+    let is_unchanged = |old: &Event| old.bytes == new.bytes && old.details.guest_alarms == new.details.guest_alarms;
+    if let Some(old) = old.filter(|old| plan.is_empty() && is_unchanged(old)) {
+        return Ok(old);
+    }
+    plan.put_event(store, calendar, target.name, stored, &new.object, new.bytes.clone(), &new.details)?;
+    Ok(new)
+}
+
+fn set_alarms(details: &mut Details, guest: AccountId, alarms: Vec<u8>) -> Result<(), Error> {
+    details.guest_alarms.remove(&guest);
+    if alarms.is_empty() {
+        return Ok(());
+    }
+    details.guest_alarms.insert(guest, alarms);
+    if details.guest_alarms.values().map(Vec::len).sum::<usize>() > GUEST_ALARM_BYTES_MAX {
+        return Err(Error::Status(507, "The event has too many alarms of guests.".into()));
+    }
+    Ok(())
+}

@@ -1,0 +1,36 @@
+//! POST of `CS:share`, with which Apple's clients change who shares a collection. It invites nobody:
+//! a grant takes effect at once.
+
+use super::Step;
+use super::target::collection_of;
+use crate::dav::collection::Rights;
+use crate::dav::context::Context;
+use crate::dav::error::Error;
+use crate::dav::record::Sharing;
+use crate::dav::request::Request;
+use crate::dav::response::Head;
+use crate::dav::sharing;
+use crate::dav::store::Store;
+
+pub fn post(store: &dyn Store, context: &Context, request: &Request) -> Result<Step, Error> {
+    let collection = collection_of(store, context, &request.path)?.ok_or_else(Error::not_found)?;
+    let change = |acl: &mut Sharing| {
+        for (address, rights) in sharing::instructions(&request.body)? {
+            let grantee = context.grantees.get(&address);
+            let Some(rights) = rights else {
+                // The address may have been given up or renamed since.
+                acl.grants
+                    .retain(|grant| Some(&grant.grantee) != grantee && !grant.label.eq_ignore_ascii_case(&address));
+                continue;
+            };
+            let grantee = grantee.ok_or_else(|| Error::Status(403, format!("You cannot share with {address}.")))?;
+            // These clients show the right to share as `read-write`, and send it back as that.
+            let shares = acl.grants.iter().any(|grant| grant.grantee == *grantee && grant.rights == Rights::Share);
+            if !(shares && rights == Rights::Write) {
+                sharing::grant(store, acl, grantee, &address, rights)?;
+            }
+        }
+        Ok(())
+    };
+    Ok(Step::done(sharing::update(store, &collection, Rights::Share, change)?, Head::new(200)))
+}

@@ -1,0 +1,3 @@
+//! The bounds of this crate (I9).
+
+pub mod dav;

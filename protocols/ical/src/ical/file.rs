@@ -1,0 +1,406 @@
+//! Whole calendars as `.ics` files: split into one object for each UID, and joined again.
+//! Splitting repairs the encoding, and a broken component costs only itself.
+
+use super::content::{Component, Invalid, Property, is_forbidden, lines, whole_characters};
+use super::object::{ComponentKind, Object, check_times, empty_calendar, is_master, uid_of};
+use super::time::{parse_utc, zone_name};
+use super::zone::{self, Zones};
+use crate::limits::ical::{
+    COMPONENT_DEPTH_MAX, CONTENT_LINES_MAX, FILE_ZONE_COPIES_BYTES_MAX, JOINED_ZONES_MAX, PARAMETER_VALUES_MAX,
+    RESOURCE_BYTES_MAX,
+};
+use encoding_rs::{UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet};
+use std::vec;
+
+const TAIL: &[u8] = b"END:VCALENDAR\r\n";
+
+/// The properties that describe a whole calendar, each with its other names.
+const NAME: &[&str] = &["X-WR-CALNAME", "NAME"];
+const DESCRIPTION: &[&str] = &["X-WR-CALDESC"];
+const COLOR: &[&str] = &["X-APPLE-CALENDAR-COLOR"];
+const PATH: &[&str] = &["X-MAILNODE-PATH"];
+
+/// What a file says of its calendar.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Header {
+    pub name: Option<String>,
+    pub description: Option<String>,
+    pub color: Option<String>,
+    /// The last segment of its URL, in an export of this server.
+    pub path: Option<String>,
+}
+
+/// A file that has been read. It yields its objects in order, and then the components that were skipped.
+pub struct Contents {
+    pub header: Header,
+    /// Whether it has neither a VCALENDAR nor a readable component of one.
+    pub is_other_data: bool,
+    /// Whether a VCALENDAR lacks its end.
+    pub is_cut_short: bool,
+    /// Whether some lines were taken for Windows-1252.
+    pub is_encoding_guessed: bool,
+    zones: FileZones,
+    series: vec::IntoIter<Series>,
+    skipped: vec::IntoIter<Skipped>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Skipped {
+    pub title: String,
+    pub why: Invalid,
+}
+
+/// Writes objects as one calendar, with each zone once.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Joiner {
+    /// The digest of each definition that was written, by the digest of its name.
+    zones: BTreeMap<String, String>,
+}
+
+/// The text of a zone, an event or its like, which may lack its first or last line.
+struct Piece<'a> {
+    text: &'a str,
+    is_zone: bool,
+    /// Files are sometimes concatenated, and each has its own zones.
+    calendar: usize,
+}
+
+#[derive(Default)]
+struct Cut<'a> {
+    header: Header,
+    pieces: Vec<Piece<'a>>,
+    /// The names of components that no calendar holds.
+    unknown: Vec<&'a str>,
+    begun: usize,
+    ended: usize,
+}
+
+/// The components of one UID.
+struct Series {
+    instances: Vec<Component>,
+    /// Its place in `instances`.
+    master: Option<usize>,
+    calendar: usize,
+}
+
+/// The zones of a file, by calendar and `zone::key`.
+struct FileZones {
+    zones: BTreeMap<(usize, String), Component>,
+    bytes_left: usize,
+}
+
+/// Each object gets the zones that it names, and no METHOD. A missing UID is derived from the content, so that a second
+/// import finds the first.
+pub fn read(file: &[u8]) -> Contents {
+    let (text, is_encoding_guessed) = repair(file);
+    let Cut { header, pieces, unknown, begun, ended } = cut(&text);
+    let mut zones = FileZones { zones: BTreeMap::new(), bytes_left: FILE_ZONE_COPIES_BYTES_MAX };
+    let (mut all, mut places, mut skipped) = (Vec::<Series>::new(), BTreeMap::new(), Vec::new());
+    let mut exceptions = BTreeSet::new();
+    for piece in pieces {
+        if piece.is_zone {
+            // Without a broken definition, its name may still be known.
+            if let Ok(zone) = Component::parse(piece.text.as_bytes())
+                && let Some(name) = zone::name_of(&zone)
+            {
+                zones.zones.entry((piece.calendar, zone::key(&name))).or_insert(zone);
+            }
+            continue;
+        }
+        let mut replaced = None;
+        let added = instance(piece.text).and_then(|(uid, instance)| {
+            // Concatenated exports repeat a series.
+            if !is_master(&instance) && !exceptions.insert(digest(&instance.write())) {
+                return Ok(());
+            }
+            let place = *places.entry(uid).or_insert(all.len());
+            match all.get_mut(place) {
+                Some(series) => series.add(instance, piece.calendar).map(|older| replaced = older),
+                None => {
+                    let master = is_master(&instance).then_some(0);
+                    all.push(Series { instances: vec![instance], master, calendar: piece.calendar });
+                    Ok(())
+                }
+            }
+        });
+        skipped.extend(added.err().map(|why| Skipped { title: title(piece.text), why }));
+        skipped.extend(replaced);
+    }
+    for name in unknown {
+        skipped.push(Skipped { title: String::new(), why: Invalid::Object(format!("a calendar holds no {name:.40}")) });
+    }
+    let (is_other_data, is_cut_short) = (begun == 0 && all.is_empty(), ended < begun);
+    let (series, skipped) = (all.into_iter(), skipped.into_iter());
+    Contents { header, is_other_data, is_cut_short, is_encoding_guessed, zones, series, skipped }
+}
+
+impl Iterator for Contents {
+    type Item = Result<Object, Skipped>;
+
+    fn next(&mut self) -> Option<Self::Item> {
+        match self.series.next() {
+            Some(series) => Some(series.into_object(&mut self.zones)),
+            None => self.skipped.next().map(Err),
+        }
+    }
+}
+
+impl Header {
+    fn note(&mut self, line: &str) {
+        let Header { name, description, color, path } = self;
+        for (value, names) in [(name, NAME), (description, DESCRIPTION), (color, COLOR), (path, PATH)] {
+            *value = value.take().or_else(|| text_of(line, names));
+        }
+    }
+
+    /// The beginning of a file, which [`Joiner`] continues.
+    pub fn write(&self) -> Vec<u8> {
+        let (Header { name, description, color, path }, mut calendar) = (self, empty_calendar());
+        for (value, names) in [(name, NAME), (description, DESCRIPTION), (color, COLOR), (path, PATH)] {
+            calendar.properties.extend(names.first().zip(value.as_ref()).map(|(name, it)| Property::text(name, it)));
+        }
+        let mut head = calendar.write();
+        head.truncate(head.len() - TAIL.len());
+        head
+    }
+}
+
+/// The zones of a calendar whose events may be broken.
+pub fn zones(text: &str) -> Zones {
+    let pieces = cut(text).pieces.into_iter().filter(|piece| piece.is_zone);
+    let components = pieces.filter_map(|piece| Component::parse(piece.text.as_bytes()).ok()).collect();
+    Zones::of(&Component { components, ..empty_calendar() })
+}
+
+/// Unless it is UTF-16, each line that is not UTF-8 is taken for Windows-1252. Says whether there was one.
+fn repair(file: &[u8]) -> (String, bool) {
+    let mut is_guessed = false;
+    let text = match file {
+        [0xff, 0xfe, ..] | [b'B', 0, ..] => UTF_16LE.decode_without_bom_handling(file).0.into_owned(),
+        [0xfe, 0xff, ..] | [0, b'B', 0, ..] => UTF_16BE.decode_without_bom_handling(file).0.into_owned(),
+        _ => {
+            let mut text = String::with_capacity(file.len());
+            for line in whole_characters(file).split_inclusive(|byte| *byte == b'\n') {
+                let encoding = if str::from_utf8(line).is_ok() { UTF_8 } else { WINDOWS_1252 };
+                is_guessed |= encoding != UTF_8;
+                text.push_str(&encoding.decode_without_bom_handling(line).0);
+            }
+            text
+        }
+    };
+    let has_line_feeds = text.contains('\n');
+    let repaired = |character: char| match character {
+        '\r' if !has_line_feeds => Some('\n'),
+        // Word's line and page breaks.
+        '\u{b}' | '\u{c}' => Some(' '),
+        _ => (character != '\u{feff}' && !is_forbidden(character)).then_some(character),
+    };
+    (without_padding(text.chars().filter_map(repaired).collect()), is_guessed)
+}
+
+/// A space after every line is no content. Before a fold it would split a word, a time or a UID.
+fn without_padding(text: String) -> String {
+    let lines = || text.lines().filter(|line| !line.is_empty());
+    if !lines().all(|line| line.ends_with(' ')) {
+        return text;
+    }
+    lines().flat_map(|line| [line.strip_suffix(' ').unwrap_or(line), "\n"]).collect()
+}
+
+/// Only the lines that begin and end a piece are read, so a fault stays within one.
+fn cut(text: &str) -> Cut<'_> {
+    let text = text.trim_start_matches('\u{feff}').trim_ascii_start();
+    let mut cut = Cut::default();
+    // Of the piece that is being read: where it starts, and after its BEGIN whether it is a zone.
+    let (mut start, mut open, mut end) = (0_usize, None, 0_usize);
+    for line in lines(text) {
+        let at = end;
+        end += line.len();
+        let (head, value) = line.split_once(':').map_or((line, ""), |(head, value)| (head, value.trim_ascii()));
+        let (is_begin, is_end) = (head.eq_ignore_ascii_case("BEGIN"), head.eq_ignore_ascii_case("END"));
+        let (is_calendar, is_zone) = (value.eq_ignore_ascii_case("VCALENDAR"), value.eq_ignore_ascii_case("VTIMEZONE"));
+        if !(is_begin || is_end) || !(is_calendar || is_zone || ComponentKind::of(value).is_some()) {
+            if open.is_none() {
+                cut.header.note(line);
+                // These are parts of a piece that lacks its BEGIN, or of an unknown component.
+                let is_part = ["VALARM", "STANDARD", "DAYLIGHT", "AVAILABLE"].map(|it| it.eq_ignore_ascii_case(value));
+                cut.unknown.extend((is_begin && !is_part.contains(&true)).then_some(value));
+            }
+            continue;
+        }
+        let closes = is_end && !is_calendar;
+        if let Some(is_zone) = open.take().or(closes.then_some(is_zone)) {
+            let text = text.get(start..if closes { end } else { at }).unwrap_or_default();
+            cut.pieces.push(Piece { text, is_zone, calendar: cut.begun });
+        }
+        cut.begun += usize::from(is_begin && is_calendar);
+        cut.ended += usize::from(is_end && is_calendar);
+        (start, open) = if is_begin && !is_calendar { (at, Some(is_zone)) } else { (end, None) };
+    }
+    let (text, calendar) = (text.get(start..).unwrap_or_default(), cut.begun);
+    cut.pieces.extend(open.map(|is_zone| Piece { text, is_zone, calendar }));
+    cut
+}
+
+/// The text of a line that has one of these names, unless it is empty.
+fn text_of(line: &str, names: &[&str]) -> Option<String> {
+    let property = Property::read(line, &mut { PARAMETER_VALUES_MAX }).ok()??;
+    names.contains(&property.name()).then(|| property.text_value().trim().to_owned()).filter(|text| !text.is_empty())
+}
+
+fn title(text: &str) -> String {
+    lines(text).find_map(|line| text_of(line, &["SUMMARY"])).unwrap_or_default()
+}
+
+fn instance(text: &str) -> Result<(String, Component), Invalid> {
+    let mut instance = Component::parse(text.as_bytes())?;
+    check_times(&instance)?;
+    if let Some(uid) = uid_of(&instance) {
+        return Ok((uid, instance));
+    }
+    // DTSTAMP is often the time of the export.
+    let mut lasting = instance.clone();
+    lasting.remove("DTSTAMP");
+    let uid = digest(&lasting.write());
+    instance.set(Property::new("UID", &uid));
+    Ok((uid, instance))
+}
+
+/// Greater for a newer version.
+fn revision(instance: &Component) -> (u32, Option<i64>) {
+    let time = |name: &str| instance.value(name).and_then(|value| parse_utc(value.trim()));
+    let sequence = instance.value("SEQUENCE").and_then(|value| value.trim().parse::<u32>().ok());
+    (sequence.unwrap_or(0), time("LAST-MODIFIED").or_else(|| time("DTSTAMP")))
+}
+
+impl Series {
+    /// Returns the older master that it replaces.
+    fn add(&mut self, instance: Component, calendar: usize) -> Result<Option<Skipped>, Invalid> {
+        if self.instances.first().is_some_and(|first| first.name != instance.name) {
+            return Err(Invalid::Object("another kind of component has the same UID".into()));
+        }
+        if is_master(&instance) {
+            match self.master.and_then(|place| self.instances.get_mut(place)) {
+                Some(master) if *master == instance => return Ok(None),
+                Some(master) if revision(master) < revision(&instance) => {
+                    let title = master.property("SUMMARY").map(Property::text_value).unwrap_or_default();
+                    *master = instance;
+                    self.calendar = calendar;
+                    let why = Invalid::Object("a newer version has the same UID".into());
+                    return Ok(Some(Skipped { title, why }));
+                }
+                Some(_) => return Err(Invalid::Object("an earlier component has the same UID".into())),
+                None => self.master = Some(self.instances.len()),
+            }
+        }
+        self.instances.push(instance);
+        Ok(None)
+    }
+
+    fn into_object(self, zones: &mut FileZones) -> Result<Object, Skipped> {
+        let named = self.instances.get(self.master.unwrap_or(0)).and_then(|instance| instance.property("SUMMARY"));
+        let title = named.map(Property::text_value).unwrap_or_default();
+        let object = zones.copies(self.calendar, &self.instances).and_then(|mut components| {
+            components.extend(self.instances);
+            let calendar = Component { components, ..empty_calendar() };
+            check_size(&calendar)?;
+            Object::new(calendar)
+        });
+        object.map_err(|why| Skipped { title, why })
+    }
+}
+
+impl FileZones {
+    fn copies(&mut self, calendar: usize, instances: &[Component]) -> Result<Vec<Component>, Invalid> {
+        let names = instances.iter().flat_map(|instance| &instance.properties).filter_map(zone_name);
+        let keys: BTreeSet<String> = names.map(|name| zone::key(&name)).collect();
+        let mut copies = Vec::new();
+        for zone in keys.into_iter().filter_map(|key| self.zones.get(&(calendar, key))) {
+            if self.bytes_left == 0 {
+                return Err(Invalid::TooLarge("the time zones of the file are too large: import it in parts".into()));
+            }
+            // A copy shares the text of its properties, but `check_size` counts their parameters again.
+            let own = |it: &Component| size_of::<Component>() + it.name.len() + size_of_val(it.properties.as_slice());
+            let bytes = sum(zone, &own) + sum(zone, &parameter_values);
+            self.bytes_left = self.bytes_left.saturating_sub(bytes);
+            copies.push(zone.clone());
+        }
+        Ok(copies)
+    }
+}
+
+/// What is stored must parse again, and its parts were only bounded one by one.
+fn check_size(calendar: &Component) -> Result<(), Invalid> {
+    let check = |found: usize, max: usize, unit: &str| {
+        if found > max { Err(Invalid::TooLarge(format!("more than {max} {unit}"))) } else { Ok(()) }
+    };
+    check(calendar.size(), RESOURCE_BYTES_MAX, "bytes")?;
+    check(sum(calendar, &|it| it.properties.len() + 2), CONTENT_LINES_MAX, "content lines")?;
+    check(sum(calendar, &parameter_values), PARAMETER_VALUES_MAX, "parameter values")?;
+    check(depth(calendar), COMPONENT_DEPTH_MAX, "levels of components")
+}
+
+fn parameter_values(component: &Component) -> usize {
+    component.properties.iter().map(|property| property.parameters().count()).sum()
+}
+
+fn depth(component: &Component) -> usize {
+    1 + component.components.iter().map(depth).max().unwrap_or(0)
+}
+
+/// Over a component and all below it.
+fn sum(component: &Component, measure: &dyn Fn(&Component) -> usize) -> usize {
+    measure(component) + component.components.iter().map(|child| sum(child, measure)).sum::<usize>()
+}
+
+fn digest(bytes: &[u8]) -> String {
+    blake3::hash(bytes).to_hex().chars().take(32).collect()
+}
+
+impl Joiner {
+    pub fn head(name: &str) -> Vec<u8> {
+        Header { name: Some(name.to_owned()), ..Header::default() }.write()
+    }
+
+    /// The object's instances, after those of its zones that are new.
+    pub fn add(&mut self, object: &Object) -> Vec<u8> {
+        let (mut text, mut renamed) = (Vec::new(), BTreeMap::new());
+        for zone in object.calendar.children("VTIMEZONE") {
+            let Some(mut name) = zone::name_of(zone) else { continue };
+            let (mut zone, definition) = (zone.clone(), digest(&zone.write()));
+            // Outlook calls different zones "Customized Time Zone".
+            if self.zones.get(&digest(name.as_bytes())).is_some_and(|it| *it != definition) && !zone::is_known(&name) {
+                let key = zone::key(&name);
+                name = format!("Zone {definition}");
+                zone.set(Property::text("TZID", &name));
+                renamed.insert(key, name.clone());
+            }
+            let name = digest(name.as_bytes());
+            if !self.zones.contains_key(&name) {
+                text.extend(zone.write());
+                self.zones.extend((self.zones.len() < JOINED_ZONES_MAX).then_some((name, definition)));
+            }
+        }
+        for mut instance in object.instances().cloned() {
+            for property in instance.properties.iter_mut().filter(|_| !renamed.is_empty()) {
+                if let Some(name) = zone_name(property).and_then(|name| renamed.get(&zone::key(&name))) {
+                    // The tail of an unquoted name may be in the value.
+                    let times = property.value().rsplit(':').next().unwrap_or_default().to_owned();
+                    property.set_parameter("TZID", Some(name.as_str()));
+                    property.set_value(&times);
+                }
+            }
+            text.extend(instance.write());
+        }
+        text
+    }
+
+    pub fn tail() -> Vec<u8> {
+        TAIL.to_vec()
+    }
+}
+
+#[cfg(test)]
+mod tests;

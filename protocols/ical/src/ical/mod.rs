@@ -1,0 +1,13 @@
+//! Calendar data as clients wrote it (RFC 5545). What an edit does not touch is written back byte for byte.
+
+pub mod content;
+pub mod file;
+pub mod free_busy;
+pub mod itip;
+pub mod object;
+pub mod recurrence;
+#[cfg(test)]
+mod samples;
+pub mod time;
+pub mod view;
+pub mod zone;
