@@ -11,6 +11,7 @@ mod company_day;
 mod console;
 mod daily_tasks;
 mod damage;
+mod dav;
 mod diagnostics;
 mod differential;
 mod documents;

@@ -1,6 +1,7 @@
 //! Backup and restore, as an operator runs them.
 
 mod account;
+mod calendars;
 mod clocks;
 mod disaster;
 mod errors;
