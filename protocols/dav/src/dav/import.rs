@@ -67,6 +67,15 @@ impl Imported {
 }
 
 impl Valid {
+    /// A card's UID without `urn:uuid:`. A contact that was not stored as a vCard is served with that.
+    fn bare_uid(&self) -> Option<UidKey> {
+        if self.object.is_some() {
+            return None;
+        }
+        let uid = Component::parse(&self.bytes).ok()?.property("UID")?.text_value();
+        uid.trim().strip_prefix("urn:uuid:").map(uid_key)
+    }
+
     fn is_meeting(&self) -> bool {
         self.object.iter().flat_map(Object::instances).any(|instance| instance.property("ORGANIZER").is_some())
     }
@@ -74,7 +83,7 @@ impl Valid {
     /// Whether a stored event differs only in its spelling, or in DTSTAMP, which Google sets to the time of the export.
     fn is_same_as(&self, store: &dyn Store, other: &BodyRef) -> bool {
         let lasting = |object: &Object| {
-            let mut instances: Vec<Component> = object.instances().cloned().collect();
+            let mut instances: Vec<Component> = object.detached_instances();
             instances.iter_mut().for_each(|instance| instance.remove("DTSTAMP"));
             instances
         };
@@ -188,7 +197,7 @@ fn place(
 ) -> Result<Place, Error> {
     let (rows, account, hash) = (store.rows(), store.account(), hash_of(&valid.bytes));
     let known = |other: BodyHash| Place::Taken(if other == hash { Imported::Unchanged } else { Imported::Kept });
-    if let Some(uid) = valid.uid {
+    for uid in valid.uid.into_iter().chain(valid.bare_uid()) {
         let stored = dav::by_uid(rows, account, collection.kind, &collection.id, uid)?.map(|it| it.resource);
         if let Some(other) = stored.as_ref().or_else(|| planned(plan).find(|it| it.uid == Some(uid))) {
             let is_same = other.body.hash == hash || (stored.is_some() && valid.is_same_as(store, &other.body));

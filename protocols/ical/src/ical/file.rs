@@ -1,9 +1,13 @@
 //! Whole calendars as `.ics` files: split into one object for each UID, and joined again.
 //! Splitting repairs the encoding, and a broken component costs only itself.
 
+mod versions;
+
 use super::content::{Component, Invalid, Property, is_forbidden, lines, whole_characters};
-use super::object::{ComponentKind, Object, check_times, empty_calendar, is_master, uid_of};
-use super::time::{parse_utc, zone_name};
+use super::object::{
+    ACCESS, ComponentKind, Object, check_times, empty_calendar, is_master, is_public, private, uid_of,
+};
+use super::time::zone_name;
 use super::zone::{self, Zones};
 use crate::limits::ical::{
     COMPONENT_DEPTH_MAX, CONTENT_LINES_MAX, FILE_ZONE_COPIES_BYTES_MAX, JOINED_ZONES_MAX, PARAMETER_VALUES_MAX,
@@ -13,6 +17,7 @@ use encoding_rs::{UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::vec;
+use versions::Version;
 
 const TAIL: &[u8] = b"END:VCALENDAR\r\n";
 
@@ -73,6 +78,8 @@ struct Cut<'a> {
     pieces: Vec<Piece<'a>>,
     /// The names of components that no calendar holds.
     unknown: Vec<&'a str>,
+    /// The calendars that are marked as private.
+    marked: BTreeSet<usize>,
     begun: usize,
     ended: usize,
 }
@@ -80,9 +87,8 @@ struct Cut<'a> {
 /// The components of one UID.
 struct Series {
     instances: Vec<Component>,
-    /// Its place in `instances`.
-    master: Option<usize>,
-    calendar: usize,
+    /// The calendar of each instance.
+    calendars: Vec<usize>,
 }
 
 /// The zones of a file, by calendar and `zone::key`.
@@ -95,11 +101,10 @@ struct FileZones {
 /// import finds the first.
 pub fn read(file: &[u8]) -> Contents {
     let (text, is_encoding_guessed) = repair(file);
-    let Cut { header, pieces, unknown, begun, ended } = cut(&text);
+    let Cut { header, pieces, unknown, marked, begun, ended } = cut(&text);
     let mut zones = FileZones { zones: BTreeMap::new(), bytes_left: FILE_ZONE_COPIES_BYTES_MAX };
-    let (mut all, mut places, mut skipped) = (Vec::<Series>::new(), BTreeMap::new(), Vec::new());
-    let mut exceptions = BTreeSet::new();
-    for piece in pieces {
+    let (mut all, mut places, mut skipped) = (Vec::<Vec<Version>>::new(), BTreeMap::new(), Vec::new());
+    for (place, piece) in pieces.into_iter().enumerate() {
         if piece.is_zone {
             // Without a broken definition, its name may still be known.
             if let Ok(zone) = Component::parse(piece.text.as_bytes())
@@ -109,30 +114,30 @@ pub fn read(file: &[u8]) -> Contents {
             }
             continue;
         }
-        let mut replaced = None;
-        let added = instance(piece.text).and_then(|(uid, instance)| {
-            // Concatenated exports repeat a series.
-            if !is_master(&instance) && !exceptions.insert(digest(&instance.write())) {
-                return Ok(());
-            }
-            let place = *places.entry(uid).or_insert(all.len());
-            match all.get_mut(place) {
-                Some(series) => series.add(instance, piece.calendar).map(|older| replaced = older),
-                None => {
-                    let master = is_master(&instance).then_some(0);
-                    all.push(Series { instances: vec![instance], master, calendar: piece.calendar });
-                    Ok(())
+        let next = all.len();
+        match instance(piece.text) {
+            Ok((uid, instance)) => {
+                let version = Version { place, calendar: piece.calendar, instance };
+                match all.get_mut(*places.entry(uid).or_insert(next)) {
+                    Some(versions) => versions.push(version),
+                    None => all.push(vec![version]),
                 }
             }
-        });
-        skipped.extend(added.err().map(|why| Skipped { title: title(piece.text), why }));
-        skipped.extend(replaced);
+            Err(why) => skipped.push((place, Skipped { title: title(piece.text), why })),
+        }
     }
+    let (clocks, mut series) = (zones.by_calendar(), Vec::new());
+    for versions in all {
+        let is_marked = versions.iter().any(|version| marked.contains(&version.calendar));
+        series.push(Series::new(versions::newest(versions, &clocks, &mut skipped), is_marked));
+    }
+    skipped.sort_by_key(|(place, _)| *place);
+    let mut skipped: Vec<Skipped> = skipped.into_iter().map(|(_, skipped)| skipped).collect();
     for name in unknown {
         skipped.push(Skipped { title: String::new(), why: Invalid::Object(format!("a calendar holds no {name:.40}")) });
     }
-    let (is_other_data, is_cut_short) = (begun == 0 && all.is_empty(), ended < begun);
-    let (series, skipped) = (all.into_iter(), skipped.into_iter());
+    let (is_other_data, is_cut_short) = (begun == 0 && series.is_empty(), ended < begun);
+    let (series, skipped) = (series.into_iter(), skipped.into_iter());
     Contents { header, is_other_data, is_cut_short, is_encoding_guessed, zones, series, skipped }
 }
 
@@ -224,6 +229,7 @@ fn cut(text: &str) -> Cut<'_> {
         if !(is_begin || is_end) || !(is_calendar || is_zone || ComponentKind::of(value).is_some()) {
             if open.is_none() {
                 cut.header.note(line);
+                cut.marked.extend(text_of(line, &[ACCESS]).is_some_and(|it| !is_public(&it)).then_some(cut.begun));
                 // These are parts of a piece that lacks its BEGIN, or of an unknown component.
                 let is_part = ["VALARM", "STANDARD", "DAYLIGHT", "AVAILABLE"].map(|it| it.eq_ignore_ascii_case(value));
                 cut.unknown.extend((is_begin && !is_part.contains(&true)).then_some(value));
@@ -260,49 +266,23 @@ fn instance(text: &str) -> Result<(String, Component), Invalid> {
     if let Some(uid) = uid_of(&instance) {
         return Ok((uid, instance));
     }
-    // DTSTAMP is often the time of the export.
-    let mut lasting = instance.clone();
-    lasting.remove("DTSTAMP");
-    let uid = digest(&lasting.write());
+    let uid = digest(&versions::lasting(&instance).write());
     instance.set(Property::new("UID", &uid));
     Ok((uid, instance))
 }
 
-/// Greater for a newer version.
-fn revision(instance: &Component) -> (u32, Option<i64>) {
-    let time = |name: &str| instance.value(name).and_then(|value| parse_utc(value.trim()));
-    let sequence = instance.value("SEQUENCE").and_then(|value| value.trim().parse::<u32>().ok());
-    (sequence.unwrap_or(0), time("LAST-MODIFIED").or_else(|| time("DTSTAMP")))
-}
-
 impl Series {
-    /// Returns the older master that it replaces.
-    fn add(&mut self, instance: Component, calendar: usize) -> Result<Option<Skipped>, Invalid> {
-        if self.instances.first().is_some_and(|first| first.name != instance.name) {
-            return Err(Invalid::Object("another kind of component has the same UID".into()));
-        }
-        if is_master(&instance) {
-            match self.master.and_then(|place| self.instances.get_mut(place)) {
-                Some(master) if *master == instance => return Ok(None),
-                Some(master) if revision(master) < revision(&instance) => {
-                    let title = master.property("SUMMARY").map(Property::text_value).unwrap_or_default();
-                    *master = instance;
-                    self.calendar = calendar;
-                    let why = Invalid::Object("a newer version has the same UID".into());
-                    return Ok(Some(Skipped { title, why }));
-                }
-                Some(_) => return Err(Invalid::Object("an earlier component has the same UID".into())),
-                None => self.master = Some(self.instances.len()),
-            }
-        }
-        self.instances.push(instance);
-        Ok(None)
+    fn new(versions: Vec<Version>, is_marked: bool) -> Series {
+        let calendars = versions.iter().map(|version| version.calendar).collect();
+        let instances = versions.into_iter().map(|version| version.instance).collect();
+        Series { instances: if is_marked { private(instances) } else { instances }, calendars }
     }
 
     fn into_object(self, zones: &mut FileZones) -> Result<Object, Skipped> {
-        let named = self.instances.get(self.master.unwrap_or(0)).and_then(|instance| instance.property("SUMMARY"));
+        let named = self.instances.iter().find(|instance| is_master(instance)).or(self.instances.first());
+        let named = named.and_then(|instance| instance.property("SUMMARY"));
         let title = named.map(Property::text_value).unwrap_or_default();
-        let object = zones.copies(self.calendar, &self.instances).and_then(|mut components| {
+        let object = zones.copies(&self.calendars, &self.instances).and_then(|mut components| {
             components.extend(self.instances);
             let calendar = Component { components, ..empty_calendar() };
             check_size(&calendar)?;
@@ -313,11 +293,28 @@ impl Series {
 }
 
 impl FileZones {
-    fn copies(&mut self, calendar: usize, instances: &[Component]) -> Result<Vec<Component>, Invalid> {
-        let names = instances.iter().flat_map(|instance| &instance.properties).filter_map(zone_name);
-        let keys: BTreeSet<String> = names.map(|name| zone::key(&name)).collect();
+    fn by_calendar(&self) -> BTreeMap<usize, Zones> {
+        let mut calendars = BTreeMap::new();
+        for ((calendar, _), zone) in &self.zones {
+            calendars.entry(*calendar).or_insert_with(|| Component::new("VCALENDAR")).components.push(zone.clone());
+        }
+        calendars.into_iter().map(|(number, calendar)| (number, Zones::of(&calendar))).collect()
+    }
+
+    fn copies(&mut self, calendars: &[usize], instances: &[Component]) -> Result<Vec<Component>, Invalid> {
+        let mut sources: Vec<_> = instances.iter().zip(calendars).collect();
+        // The master's definition counts first.
+        sources.sort_by_cached_key(|(instance, _)| !is_master(instance));
+        let mut found = BTreeMap::new();
+        for (instance, calendar) in sources {
+            for key in instance.properties.iter().filter_map(zone_name).map(|name| zone::key(&name)) {
+                if let Some(zone) = self.zones.get(&(*calendar, key.clone())) {
+                    found.entry(key).or_insert(zone);
+                }
+            }
+        }
         let mut copies = Vec::new();
-        for zone in keys.into_iter().filter_map(|key| self.zones.get(&(calendar, key))) {
+        for zone in found.into_values() {
             if self.bytes_left == 0 {
                 return Err(Invalid::TooLarge("the time zones of the file are too large: import it in parts".into()));
             }
@@ -383,7 +380,7 @@ impl Joiner {
                 self.zones.extend((self.zones.len() < JOINED_ZONES_MAX).then_some((name, definition)));
             }
         }
-        for mut instance in object.instances().cloned() {
+        for mut instance in object.detached_instances() {
             for property in instance.properties.iter_mut().filter(|_| !renamed.is_empty()) {
                 if let Some(name) = zone_name(property).and_then(|name| renamed.get(&zone::key(&name))) {
                     // The tail of an unquoted name may be in the value.

@@ -6,6 +6,9 @@ use super::time::{Duration, Time};
 
 pub const PRODUCT: &str = "-//mailnode//mailnode//EN";
 
+/// Apple's CLASS for a whole VCALENDAR.
+pub(super) const ACCESS: &str = "X-CALENDARSERVER-ACCESS";
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum ComponentKind {
     Event,
@@ -97,8 +100,13 @@ impl Object {
     /// may mark the whole calendar instead.
     pub fn is_private(&self) -> bool {
         let classes = self.instances().flat_map(|instance| instance.all("CLASS"));
-        let mut classes = classes.chain(self.calendar.all("X-CALENDARSERVER-ACCESS")).map(|class| class.value().trim());
-        classes.any(|class| !class.is_empty() && !class.eq_ignore_ascii_case("PUBLIC"))
+        classes.chain(self.calendar.all(ACCESS)).any(|class| !is_public(class.value()))
+    }
+
+    /// The instances for use outside their VCALENDAR: its mark of privacy becomes their CLASS.
+    pub fn detached_instances(&self) -> Vec<Component> {
+        let instances = self.instances().cloned().collect();
+        if self.calendar.all(ACCESS).all(|mark| is_public(mark.value())) { instances } else { private(instances) }
     }
 
     pub fn write(&self) -> Vec<u8> {
@@ -110,6 +118,22 @@ impl Object {
 pub fn empty_calendar() -> Component {
     let properties = vec![Property::new("VERSION", "2.0"), Property::new("PRODID", PRODUCT)];
     Component { properties, ..Component::new("VCALENDAR") }
+}
+
+/// Makes each instance private if a source is. They may travel without the one that says so, and without Apple's mark.
+pub(super) fn conceal(instances: Vec<Component>, sources: &[&Object]) -> Vec<Component> {
+    if sources.iter().any(|source| source.is_private()) { private(instances) } else { instances }
+}
+
+pub(super) fn private(mut instances: Vec<Component>) -> Vec<Component> {
+    for instance in instances.iter_mut().filter(|instance| instance.value("CLASS").is_none_or(is_public)) {
+        instance.set(Property::new("CLASS", "PRIVATE"));
+    }
+    instances
+}
+
+pub(super) fn is_public(class: &str) -> bool {
+    class.trim().is_empty() || class.trim().eq_ignore_ascii_case("PUBLIC")
 }
 
 pub(super) fn uid_of(instance: &Component) -> Option<String> {

@@ -135,3 +135,29 @@ fn a_header_is_read_as_it_is_written() {
     let header = Header { name, description, color, path };
     assert_eq!(read(&[header.write(), Joiner::tail()].concat()).header, header);
 }
+
+#[test]
+fn the_private_mark_of_a_calendar_survives_joining_and_splitting() {
+    let marked = calendar(&format!("X-CALENDARSERVER-ACCESS:PRIVATE\n{}", event("UID:a")));
+    assert!(objects(&joined(&[Object::parse(marked.as_bytes()).unwrap()]))[0].is_private());
+    let file = [calendar(&event("UID:b")), marked, calendar(&event("UID:c"))].concat();
+    assert_eq!(objects(file.as_bytes()).iter().map(Object::is_private).collect::<Vec<_>>(), [false, true, false]);
+}
+
+#[test]
+fn concatenated_exports_keep_one_version_of_each_exception() {
+    let export = |stamp: u8, exceptions: &[&str]| {
+        let head = format!("UID:a\nDTSTAMP:2027010{stamp}T000000Z");
+        let exceptions: String = exceptions.iter().map(|it| event(&format!("{head}\nRECURRENCE-ID{it}"))).collect();
+        calendar(&(event(&head) + &exceptions))
+    };
+    let same = ":20270201T090000Z";
+    let (old, new) = (export(1, &[same, ":20270202T090000Z\nSUMMARY:Gone"]), export(2, &[same]));
+    let edited = export(2, &[";TZID=Europe/Berlin:20270201T100000\nSEQUENCE:1"]);
+    for (loser, winner, title) in [(&old, &new, "Gone"), (&new, &edited, "")] {
+        for file in [format!("{loser}{winner}"), format!("{winner}{loser}")] {
+            let found = Vec::from_iter(read(file.as_bytes()).map(|it| it.map_err(|it| it.title)));
+            assert_eq!(found, [Ok(objects(winner.as_bytes()).remove(0)), Err(title.to_owned())]);
+        }
+    }
+}

@@ -6,7 +6,7 @@ use super::message::{self, Author, Message, Method, Refusal};
 use super::party::{self, DECLINED, INVALID_USER, NEEDS_ACTION, SENT, STATUS};
 use super::series::{Change, Instance, Series, set_version, version};
 use crate::ical::content::Component;
-use crate::ical::object::Object;
+use crate::ical::object::{Object, conceal};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// `given` is `new` as the client wrote it.
@@ -186,7 +186,7 @@ fn reply(
         let sequence = version(&component).0;
         instances.push(message::seal(component, &series.organizer, (sequence, stamp)));
     }
-    let instances = message::conceal(instances, &[series.object]);
+    let instances = conceal(instances, &[series.object]);
     let calendar = message::fill(message::calendar(Method::Reply), instances, &[series.object]);
     let to = vec![series.organizer.clone()];
     Some(Message { method: Method::Reply, from: address.to_owned(), to, calendar, is_update: false })

@@ -103,17 +103,6 @@ pub(super) fn fill(mut calendar: Component, instances: Vec<Component>, sources: 
     calendar
 }
 
-/// Makes each instance private if a source is. They may travel without the one that says so, and without Apple's mark.
-pub(super) fn conceal(mut instances: Vec<Component>, sources: &[&Object]) -> Vec<Component> {
-    if sources.iter().any(|source| source.is_private()) {
-        let is_public = |class: &str| class.trim().is_empty() || class.trim().eq_ignore_ascii_case("PUBLIC");
-        for instance in instances.iter_mut().filter(|instance| instance.value("CLASS").is_none_or(is_public)) {
-            instance.set(Property::new("CLASS", "PRIVATE"));
-        }
-    }
-    instances
-}
-
 pub(super) fn is_private(property: &Property) -> bool {
     PRIVATE_PREFIXES.iter().any(|prefix| property.name().starts_with(prefix))
 }

@@ -6,7 +6,7 @@ use super::message::{self, Author, Message, Method, Refusal};
 use super::party::{self, INVALID_USER, NEEDS_ACTION, SENT, STATUS};
 use super::series::{Change, Series, set_version};
 use crate::ical::content::{Component, Property};
-use crate::ical::object::Object;
+use crate::ical::object::{Object, conceal};
 use crate::limits::ical::{SCHEDULING_BYTES_MAX, SCHEDULING_MESSAGES_MAX};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -171,7 +171,7 @@ impl Mailing {
         }
         let (mut messages, mut room) = (Vec::new(), SCHEDULING_BYTES_MAX);
         let mut add = |method, series: &Series<'_>, instances, to: Vec<String>| -> Result<(), Refusal> {
-            let instances = message::conceal(instances, &[series.object, new.map_or(series.object, |it| it.object)]);
+            let instances = conceal(instances, &[series.object, new.map_or(series.object, |it| it.object)]);
             let calendar = message::fill(message::calendar(method), instances, &[series.object]);
             room = room.checked_sub(calendar.size()).ok_or(Refusal::TooManyMessages)?;
             let is_update = !to.iter().any(|address| self.newcomers.contains(address));

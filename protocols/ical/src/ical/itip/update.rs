@@ -7,7 +7,7 @@ use super::party::{self, AGENT, DECLINED, NEEDS_ACTION, STATUS};
 use super::reason::Reason;
 use super::series::{Change, Instance, Series, set_version, start_of, version};
 use crate::ical::content::{Component, Property};
-use crate::ical::object::{ComponentKind, Object, empty_calendar};
+use crate::ical::object::{ComponentKind, Object, conceal, empty_calendar};
 use crate::ical::time::{Form, Time};
 use crate::limits::ical::RESOURCE_BYTES_MAX;
 use std::collections::{BTreeMap, BTreeSet};
@@ -287,6 +287,6 @@ fn finish(
     let stored = old.map(|old| old.object);
     let head = stored.map_or_else(empty_calendar, |stored| stored.calendar.clone());
     let sources = Vec::from_iter([message].into_iter().chain(stored));
-    let calendar = message::fill(head, message::conceal(instances.into_values().collect(), &sources), &sources);
+    let calendar = message::fill(head, conceal(instances.into_values().collect(), &sources), &sources);
     Ok(Update { object: Object::new(calendar)?, is_significant })
 }

@@ -180,3 +180,22 @@ fn control_characters_are_repaired_by_put_and_import() {
     }
     assert_eq!(run(&mut server, Service::AddressBooks, &[item(None, card("b", "a\u{c}b"))]), [[Created]]);
 }
+
+#[test]
+fn a_card_is_found_under_its_uid_without_the_urn() {
+    let mut server = Server::new();
+    assert_eq!(run(&mut server, Service::AddressBooks, &[item(None, card("x", "A"))]), [[Created]]);
+    let items = ["urn:uuid:x", "urn:uuid:y"].map(|uid| item(None, card(uid, "A")));
+    assert_eq!(run(&mut server, Service::AddressBooks, &items).concat(), [Kept, Created]);
+}
+
+#[test]
+fn the_export_of_an_event_with_a_private_mark_is_present() {
+    let mut server = Server::new();
+    let marked = event("a", "").replace("VERSION:2.0\r\n", "VERSION:2.0\r\nX-CALENDARSERVER-ACCESS:PRIVATE\r\n");
+    assert_eq!(server.status(ANN, "PUT", EVENT, marked), 201);
+    let export = server.content_of(ANN, CALENDAR);
+    assert!(export.contains("CLASS:PRIVATE"));
+    let batch = Batch::of_file(&mut file::read(export.as_bytes())).unwrap();
+    assert_eq!(run(&mut server, Service::Calendars, &batch.items), [[Unchanged]]);
+}
