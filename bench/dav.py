@@ -32,6 +32,8 @@ from jmap_bench import PASSWORD, TLS, Node
 SPEEDUP_MIN, SLOWDOWN_MAX, GROWTH = 5, 2, 10
 EVENTS_PER_YEAR = 1000
 EVENTS_PER_IMPORT = 10_000
+# Radicale refuses a multiget of all 10,000.
+EVENTS_PER_MULTIGET = 500
 # The ratio of two requests of a millisecond needs many samples.
 GROWTH_SAMPLES_PER_ROUND = 20
 # Radicale parses every file for its first answer.
@@ -141,12 +143,15 @@ class Calendar:
         return seconds, hrefs
 
     def first_sync(self) -> float:
-        listing, hrefs = self.sync("", self.size)
-        content = WITH_DATA + "".join(f"<href>{escape(href)}</href>" for href in hrefs)
-        fetching, answer = self.report("c:calendar-multiget", content, 1)
-        if len(uids(answer)) != self.size:
-            raise RuntimeError(f"a multiget of {self.path} lacks events")
-        return listing + fetching
+        seconds, hrefs = self.sync("", self.size)
+        for first in range(0, len(hrefs), EVENTS_PER_MULTIGET):
+            batch = hrefs[first : first + EVENTS_PER_MULTIGET]
+            content = WITH_DATA + "".join(f"<href>{escape(href)}</href>" for href in batch)
+            fetching, answer = self.report("c:calendar-multiget", content, 1)
+            if len(uids(answer)) != len(batch):
+                raise RuntimeError(f"a multiget of {self.path} lacks events")
+            seconds += fetching
+        return seconds
 
     def empty_sync(self) -> float:
         return self.sync(self.token, 0)[0]
