@@ -67,13 +67,15 @@ impl Imported {
 }
 
 impl Valid {
-    /// A card's UID without `urn:uuid:`. A contact that was not stored as a vCard is served with that.
-    fn bare_uid(&self) -> Option<UidKey> {
+    /// A card's UID with or without `urn:uuid:`, whichever it is not. Programs add and drop that, and so do we for a
+    /// contact that was not stored as a vCard.
+    fn respelled_uid(&self) -> Option<UidKey> {
         if self.object.is_some() {
             return None;
         }
         let uid = Component::parse(&self.bytes).ok()?.property("UID")?.text_value();
-        uid.trim().strip_prefix("urn:uuid:").map(uid_key)
+        let uid = uid.trim();
+        Some(uid.strip_prefix("urn:uuid:").map_or_else(|| uid_key(&format!("urn:uuid:{uid}")), uid_key))
     }
 
     fn is_meeting(&self) -> bool {
@@ -197,7 +199,7 @@ fn place(
 ) -> Result<Place, Error> {
     let (rows, account, hash) = (store.rows(), store.account(), hash_of(&valid.bytes));
     let known = |other: BodyHash| Place::Taken(if other == hash { Imported::Unchanged } else { Imported::Kept });
-    for uid in valid.uid.into_iter().chain(valid.bare_uid()) {
+    for uid in valid.uid.into_iter().chain(valid.respelled_uid()) {
         let stored = dav::by_uid(rows, account, collection.kind, &collection.id, uid)?.map(|it| it.resource);
         if let Some(other) = stored.as_ref().or_else(|| planned(plan).find(|it| it.uid == Some(uid))) {
             let is_same = other.body.hash == hash || (stored.is_some() && valid.is_same_as(store, &other.body));

@@ -182,11 +182,12 @@ fn control_characters_are_repaired_by_put_and_import() {
 }
 
 #[test]
-fn a_card_is_found_under_its_uid_without_the_urn() {
+fn a_card_is_found_under_its_uid_with_or_without_the_urn() {
     let mut server = Server::new();
     assert_eq!(run(&mut server, Service::AddressBooks, &[item(None, card("x", "A"))]), [[Created]]);
     let items = ["urn:uuid:x", "urn:uuid:y"].map(|uid| item(None, card(uid, "A")));
     assert_eq!(run(&mut server, Service::AddressBooks, &items).concat(), [Kept, Created]);
+    assert_eq!(run(&mut server, Service::AddressBooks, &[item(None, card("y", "A"))]), [[Kept]]);
 }
 
 #[test]
