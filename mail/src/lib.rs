@@ -4,12 +4,15 @@
 //! It runs on `cluster::runtime` alone, so that the simulation in `tests` drives the same code as the `mailnode` binary. It
 //! must not know sockets, actors, tokio's clock, tasks or network, or the text of any protocol.
 #![forbid(unsafe_code)]
+// The futures of requests nest deeper than the compiler lays out by default.
+#![recursion_limit = "256"]
 
 /// The target of log events that only `mailnode trace` shows.
 pub const TRACE: &str = "trace";
 
 pub mod accounts;
 pub mod auth;
+mod automatic;
 pub mod backup_settings;
 pub mod body;
 pub mod contacts;
@@ -35,6 +38,7 @@ pub mod jobs;
 pub mod limits;
 pub mod live;
 pub mod mailbox;
+pub mod masks;
 pub mod metrics;
 pub mod optional;
 pub mod outbox;

@@ -142,6 +142,8 @@ pub const SIEVE_FAILURE_INTERVAL_MS: u64 = 10 * 60 * 1000;
 pub const VACATION_NOTICE_INTERVAL_MS: u64 = 24 * 3600 * 1000;
 /// Bytes of small bodies within one filing entry: half of what an entry may have. Further ones are staged as files.
 pub const FILED_INLINE_BYTES_MAX: usize = 1024 * 1024;
+/// Aliases of an account that OwnAddress/get lists: more fit no menu. The others are still recognised as candidates.
+pub const OWN_ADDRESSES_LISTED_MAX: usize = 500;
 /// Extra bytes that one message may take so that each recipient's copy has its own Delivered-To.
 pub const DELIVERED_TO_COPIES_BYTES_MAX: u64 = 64 * 1024 * 1024;
 /// The start of a header section that is searched for earlier redirects.
@@ -331,3 +333,9 @@ pub const DUPLICATE_CLAIM_LIFETIME_MS: u64 = 24 * 3600 * 1000;
 pub const COMPILED_SCRIPT_BYTES_MAX: usize = 32 * 1024 * 1024;
 /// Addresses of contacts that a node keeps indexed: about 100 bytes each.
 pub const INDEXED_CONTACTS_MAX: usize = 500_000;
+/// Masked addresses of an account without the setting `masked-addresses`: about the logins in a password manager.
+pub const MASKS_DEFAULT: usize = 500;
+/// The most that this setting allows. It leaves room for deleted ones, which are kept too.
+pub const MASKS_MAX: usize = 2_000;
+/// Attempts to change a masked address while other clients change those of the same account.
+pub const MASK_TRIES_MAX: usize = 10;

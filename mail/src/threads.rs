@@ -33,6 +33,14 @@ async fn keys_of_body(bodies: &Arc<Bodies>, body: &BodyRef) -> io::Result<Thread
     blocking(move || keys_of_stored(&bodies, &hash)).await?
 }
 
+/// The keys of a message that is being delivered. Blocks.
+pub(crate) fn keys_of_arriving(bodies: &Bodies, body: &BodyRef) -> io::Result<ThreadKeys> {
+    match header_in_memory(bodies, body) {
+        Some(bytes) => Ok(keys_or_none(&body.hash, &bytes)),
+        None => keys_of_stored(bodies, &body.hash),
+    }
+}
+
 /// The keys of a stored message. Blocks.
 ///
 /// # Errors

@@ -118,6 +118,12 @@ pub enum Feature {
     Witness,
     /// Calendars, and the resources of CalDAV and CardDAV. Single cards are retained.
     Dav,
+    /// Masked addresses, which resolve and which apply gives to no account or alias.
+    Masks,
+    /// Mail of a muted thread goes to Archive.
+    Muting,
+    /// Reminders of unanswered messages, whose times are among those of snoozes.
+    Reminders,
 }
 
 impl Feature {
@@ -152,6 +158,8 @@ impl Feature {
             ImportLeases => 19,
             Witness => 19,
             Dav => 19,
+            Masks => 19,
+            Muting | Reminders => 19,
             SickNodes | AuditSubjects | OnBehalf | AnySender => 19,
         }
     }

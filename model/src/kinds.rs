@@ -92,6 +92,8 @@ kinds! {
     DAV_SHARED_BY = 76, State, Silent;
     /// Dead properties of the homes and the principal, and how far vCards mirror the cards.
     DAV_STATE = 77, State, Silent;
+    /// When mail last came for a masked address, by the random part of that address.
+    MASK_USE = 90, State, Silent;
     /// The first of 256 types for what users have read in mailboxes of others ([`crate::mailbox::seen`]).
     FIRST_SEEN = 256, State, Silent;
 }

@@ -52,6 +52,8 @@ pub const COPIES_UNDONE_PER_ENTRY: usize = 250;
 pub const THREAD_KEYS_PER_MESSAGE_MAX: usize = 12;
 /// Thread keys that one Email owns, those taken over from destroyed Emails included: its row stays small.
 pub const THREAD_KEYS_PER_EMAIL_MAX: usize = 32;
+/// Emails of a thread that are examined for `$muted`: apply reads them for each reply. Muting marks all of a thread.
+pub const MUTED_THREAD_EMAILS_MAX: usize = 100;
 /// Folders whose latest change an account's row names. The row is written with each change, so they are few; for a client that
 /// missed changes in more folders, all folders are read.
 pub const RECENT_FOLDERS_MAX: usize = 4;
@@ -236,3 +238,6 @@ pub const CORRESPONDENTS_PER_ENTRY_MAX: usize = 100;
 pub const SPAM_LIST_ENTRIES_MAX: usize = 10_000;
 /// Allow and block entries of an account: every node stores them.
 pub const SPAM_LIST_ENTRIES_PER_ACCOUNT_MAX: usize = 1_000;
+/// Masked addresses of an account, deleted ones included: every node keeps them for ever, and one entry empties their
+/// notes.
+pub const MASKS_PER_ACCOUNT_MAX: usize = 5_000;

@@ -8,7 +8,7 @@ pub use protocols_base::{address, mbox, mime, passkey, sasl, script_name, x509};
 pub use protocols_dav::dav;
 pub use protocols_ical::ical;
 pub use protocols_imap::{imap, managesieve, pop3};
-pub use protocols_jmap::{invitation, jmap, unpack, vcard};
+pub use protocols_jmap::{calendars, invitation, jmap, unpack, vcard};
 pub use protocols_sieve::sieve;
 pub use protocols_smtp::{milter, smtp};
 

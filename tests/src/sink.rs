@@ -31,6 +31,8 @@ pub struct Counts {
     pub begun: usize,
     /// Messages that were taken.
     pub taken: usize,
+    /// MAIL commands as they came, of the connections whose messages are kept.
+    pub senders: Vec<String>,
     /// RCPT commands as they came, of all messages.
     pub recipients: Vec<String>,
     /// AUTH commands as they came.
@@ -136,6 +138,10 @@ impl Shared {
                 command if command.starts_with(b"AUTH") => {
                     self.change(|counts| counts.logins.push(String::from_utf8_lossy(command).into_owned()));
                     "235 ok\r\n"
+                }
+                command if is_keeping && command.starts_with(b"MAIL") => {
+                    self.change(|counts| counts.senders.push(String::from_utf8_lossy(command).into_owned()));
+                    "250 ok\r\n"
                 }
                 command if command.starts_with(b"RCPT TO:<listed-host") => "550 5.7.1 your network is listed\r\n",
                 command if command.starts_with(b"RCPT TO:<no-such-user") => "550 5.1.1 no such user\r\n",

@@ -32,6 +32,7 @@ mod listeners;
 mod mail_import;
 mod mail_programs;
 mod many_recipients;
+mod masked;
 mod mbox_import;
 mod metrics;
 mod names;

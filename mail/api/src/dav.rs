@@ -1,6 +1,6 @@
 //! Calendars and address books over HTTP (RFC 4791, RFC 6352), as plain requests and responses.
 
-use crate::mail::Content;
+use crate::content::Content;
 use futures::future::BoxFuture;
 use std::net::IpAddr;
 

@@ -8,6 +8,7 @@ use crate::account::{AccountCommand, AccountError, AccountReply, NewPassword, Ow
 use crate::admin::{
     AccountItem, AdminCommand, AdminError, AdminReply, AliasItem, Caller, Command, DomainItem, Page, command,
 };
+use crate::dav::DavResponse;
 use crate::junk_link::{LinkRefusal, Whereabouts};
 use crate::mail::{
     Answer, Blob, ByteRange, Content, Discovery, LogIn, LoginError, MailAccount, MailService, PasskeyLogIn,
@@ -177,6 +178,10 @@ impl RemoteContent for FakeNode {
         let done = if url == LIST_URL { Ok(()) } else { Err(format!("{url} was not reached")) };
         async { done }.boxed()
     }
+
+    fn owned_domain<'h>(&self, host: &'h str) -> &'h str {
+        host.rmatch_indices('.').nth(1).and_then(|(dot, _)| host.get(dot + 1..)).unwrap_or(host)
+    }
 }
 
 /// The key of [`MailService::link_key`].
@@ -300,13 +305,24 @@ impl MailAccount for FakeAccount {
         stream::iter(blobs).map(|blob| blob_of(&blob).map(pieces).ok_or_else(|| io::ErrorKind::NotFound.into())).boxed()
     }
 
-    fn contacts(self: Arc<Self>, is_version_4: bool) -> BoxFuture<'static, io::Result<Content>> {
+    fn contacts(self: Arc<Self>, book: Option<String>, is_version_4: bool) -> BoxFuture<'static, io::Result<Content>> {
         let cards: &[u8] = if is_version_4 { b"BEGIN:VCARD\r\nVERSION:4.0" } else { b"BEGIN:VCARD\r\nVERSION:3.0" };
-        async move { Ok(pieces(cards)) }.boxed()
+        let book = stream::iter(book).map(|book| Ok(book.into_bytes()));
+        async move { Ok(pieces(cards).chain(book).boxed()) }.boxed()
     }
 
-    fn import_contacts(self: Arc<Self>, file: Content) -> BoxFuture<'static, Answer> {
-        self.upload(String::new(), "cards".to_owned(), None, file)
+    fn import_contacts(self: Arc<Self>, book: Option<String>, file: Content) -> BoxFuture<'static, Answer> {
+        self.upload(String::new(), book.unwrap_or_else(|| "cards".to_owned()), None, file)
+    }
+
+    fn calendar(
+        self: Arc<Self>,
+        account: String,
+        id: String,
+        rest: Option<Content>,
+    ) -> BoxFuture<'static, DavResponse> {
+        let body = format!("{account} {id} ").into_bytes();
+        future::ready(DavResponse { status: 200, headers: Vec::new(), body, rest }).boxed()
     }
 
     fn manage(

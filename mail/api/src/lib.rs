@@ -4,6 +4,7 @@
 
 pub mod account;
 pub mod admin;
+mod content;
 pub mod dav;
 pub mod fake;
 pub mod gate;

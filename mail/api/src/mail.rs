@@ -1,8 +1,10 @@
 //! Mail as programs and pages use it over HTTP.
 
 pub use crate::account::LoginError;
+pub use crate::content::Content;
 
 use crate::account::{AccountCommand, AccountError, AccountReply};
+use crate::dav::DavResponse;
 use crate::junk_link::{LinkRefusal, Whereabouts};
 use crate::servers::Servers;
 use futures::future::BoxFuture;
@@ -156,9 +158,6 @@ pub enum SocketMessage {
     PushDisable,
 }
 
-/// Bytes on their way, in pieces.
-pub type Content = BoxStream<'static, io::Result<Vec<u8>>>;
-
 /// A part of a blob that a client asks for (RFC 9110 section 14.1.2).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum ByteRange {
@@ -246,14 +245,19 @@ pub trait MailAccount: Send + Sync + 'static {
     /// or is dropped.
     fn parts(self: Arc<Self>, account: String, blobs: Vec<String>) -> BoxStream<'static, io::Result<Content>>;
 
-    /// The contacts as a vCard file (RFC 6350) of version 3.0 or 4.0.
+    /// The contacts as a vCard file (RFC 6350) of version 3.0 or 4.0: those of the address book with this id, or all.
     ///
     /// # Errors
     /// When they cannot be read now.
-    fn contacts(self: Arc<Self>, is_version_4: bool) -> BoxFuture<'static, io::Result<Content>>;
+    fn contacts(self: Arc<Self>, book: Option<String>, is_version_4: bool) -> BoxFuture<'static, io::Result<Content>>;
 
-    /// Adds the cards of a vCard file to the contacts. The answer counts them and names those that failed.
-    fn import_contacts(self: Arc<Self>, file: Content) -> BoxFuture<'static, Answer>;
+    /// Adds the cards of a vCard file to the address book with this id, or to the default one. The answer counts them
+    /// and names those that failed.
+    fn import_contacts(self: Arc<Self>, book: Option<String>, file: Content) -> BoxFuture<'static, Answer>;
+
+    /// Exports a calendar, or imports `file` into it. The response is that of CalDAV's GET or POST.
+    fn calendar(self: Arc<Self>, account: String, id: String, file: Option<Content>)
+    -> BoxFuture<'static, DavResponse>;
 
     /// Shows or changes the account itself, for its owner at `peer`. Only those who have logged in on a page may ask.
     fn manage(
@@ -288,6 +292,9 @@ pub trait RemoteContent: Send + Sync + 'static {
     /// # Errors
     /// In plain words why it is not certain.
     fn unsubscribe<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<(), String>>;
+
+    /// The end of a host name that one owner has registered, by the Public Suffix List. Makes no request.
+    fn owned_domain<'h>(&self, host: &'h str) -> &'h str;
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@ use crate::ids;
 use crate::mailbox::Mailboxes;
 use crate::mailbox::source::MessageSource;
 use crate::quota::{read_directory, usage_of};
+use crate::recipients::Policy;
 use bytes::Bytes;
 use cluster::runtime::blocking;
 use cluster::{Cluster, ReadView};
@@ -27,6 +28,8 @@ pub(crate) struct Shard {
 pub(crate) struct AccountStore<'a> {
     shard: &'a Shard,
     owner: &'a Account,
+    /// Only where plans may send mail.
+    pub policy: Option<Policy<'a>>,
 }
 
 /// Runs `look` behind a read barrier, on a blocking thread, in a turn of the target's account.
@@ -63,7 +66,7 @@ pub async fn look<T: Send + 'static>(
 
 impl Shard {
     pub fn store<'a>(&'a self, owner: &'a Account) -> AccountStore<'a> {
-        AccountStore { shard: self, owner }
+        AccountStore { shard: self, owner, policy: None }
     }
 }
 
@@ -110,5 +113,10 @@ impl Store for AccountStore<'_> {
 
     fn convert(&self, card: &[u8], is_version_4: bool) -> Option<Vec<u8>> {
         vcard::version::convert(card, is_version_4)
+    }
+
+    fn may_send_as(&self, address: &str) -> Result<bool, Error> {
+        let Some(policy) = self.policy else { return Ok(false) };
+        policy.may_send_as(self.owner.id, address).map_err(|_| Error::Unavailable)
     }
 }

@@ -4,11 +4,14 @@ use super::DavBackend;
 use crate::accounts::Account;
 use crate::dav::{self, account_at, colleagues, in_directory, is_colleague, person, refusal};
 use crate::directory::Directory;
+use bytes::Bytes;
 use model::directory::row::AccountRow;
 use model::mailbox::sharing::Grantee;
 use model::{AccountId, UnixMillis};
 use protocols::dav::read::principal_terms;
-use protocols::dav::{Context, Depth, Error, Method, Path, Person, Request, User, sharing};
+use protocols::dav::{
+    Context, Depth, Error, Headers, Method, Path, Person, Request, Segment, Service, Store, User, collection, sharing,
+};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl DavBackend {
@@ -40,13 +43,34 @@ impl DavBackend {
         Ok((owner, context))
     }
 
+    /// As [`Self::gather`], for a JMAP call about the calendars of `owner`. The user may have no right on any of them.
+    pub(crate) async fn open(&self, user: &Account, owner: AccountId) -> Result<(Account, Context), Error> {
+        dav::require_format(&self.mailboxes).await?;
+        let segment = Segment::Shared { owner, id: String::new() };
+        let path = Path::Collection(Service::Calendars, User::Id(user.id), segment);
+        let request = Request { method: Method::Get, path, headers: Headers::default(), body: Bytes::new() };
+        self.gather(user, &request).await
+    }
+
+    /// Where the user's home has the calendar of `owner` with this id.
+    pub(super) async fn segment(&self, user: &Account, owner: AccountId, id: String) -> Result<Segment, Error> {
+        if owner != user.id {
+            return Ok(Segment::Shared { owner, id });
+        }
+        let find = move |store: &dyn Store| {
+            let found = collection::own(store, Service::Calendars)?.into_iter().find(|calendar| calendar.id == id);
+            found.map(|calendar| calendar.segment).ok_or_else(Error::not_found)
+        };
+        dav::look(&self.mailboxes, user, find).await
+    }
+
     pub(super) fn now(&self) -> UnixMillis {
         self.mailboxes.proposer.clock.now()
     }
 }
 
 /// The grantees that cover a user, in the accounts of its tenant.
-pub(super) fn access(user: AccountId, groups: &BTreeSet<String>) -> Vec<Grantee> {
+pub(crate) fn access(user: AccountId, groups: &BTreeSet<String>) -> Vec<Grantee> {
     [Grantee::Account(user), Grantee::Anyone].into_iter().chain(groups.iter().cloned().map(Grantee::Group)).collect()
 }
 

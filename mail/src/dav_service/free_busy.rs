@@ -76,6 +76,23 @@ impl DavBackend {
         blocking(move || request.response(answers, now)).await.map_err(|_| Error::Unavailable)
     }
 
+    /// When the user with this address is busy, if a request to the outbox would tell the context's user.
+    pub(crate) async fn busy_time(
+        &self,
+        context: &Context,
+        address: String,
+        range: Range,
+    ) -> Result<Availability, Error> {
+        let (now, user, asking) = (context.now, context.user.clone(), context.user.clone());
+        let groups = self.mailboxes.groups_of(user.account).await.map_err(refusal)?;
+        let look = move |directory: &Directory| attendee(directory, &asking, &address);
+        let call = in_directory(&self.outbox.directory, look).await?.map(|(owner, shown)| {
+            let context = Context { access: access(user.account, &groups), ..bare(now, user, shown) };
+            ReadBusy { owner, context, range }
+        });
+        Ok(self.availability(call).await)
+    }
+
     async fn availability(&self, call: Option<ReadBusy>) -> Availability {
         let Some(call) = call else { return Availability::Unknown };
         let target = Target { shard: call.owner.shard, account: call.context.user.account };

@@ -11,7 +11,9 @@ mod server;
 mod shares;
 mod write;
 
+pub(crate) use context::access;
 pub use server::DavServer;
+pub(crate) use write::{Planned, Via};
 
 use crate::accounts::Account;
 use crate::dav;

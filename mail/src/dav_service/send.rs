@@ -39,6 +39,7 @@ impl DavBackend {
         owner: &Account,
         plan: &mut Plan,
         context: &mut Context,
+        event: TraceEvent,
         charged: &mut usize,
     ) -> Result<Readiness, Error> {
         let (now, mut accepted, mut refused) = (context.now, Vec::new(), BTreeSet::new());
@@ -66,7 +67,7 @@ impl DavBackend {
             let local_body = local_top.map(|top| add_body(plan, &top, &text, &mut inline_bytes));
             let outside_body = outside_top.map(|top| add_body(plan, &top, &text, &mut inline_bytes));
             let message = Message { local_body, outside_body, ..message };
-            let rows = self.outbox.rows(&message, &text, now, TraceEvent::SubmittedViaCalDav).await;
+            let rows = self.outbox.rows(&message, &text, now, event).await;
             plan.transaction.messages.extend(rows.map_err(refusal)?);
         }
         Ok(Readiness::Ready)

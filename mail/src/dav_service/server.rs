@@ -11,10 +11,12 @@ use crate::metrics::Metrics;
 use bytes::Bytes;
 use cluster::runtime::Instant;
 use futures::future::BoxFuture;
-use futures::{FutureExt, StreamExt};
+use futures::{FutureExt, StreamExt, stream};
 use mail_api::dav::{DavLogin, DavRequest, DavResponse, DavService};
+use mail_api::mail::Content;
+use model::AccountId;
 use protocols::dav::response::COMPLIANCE;
-use protocols::dav::{Error, Method, Path, Request, Response};
+use protocols::dav::{Error, Headers, Method, Path, Request, Response, Service, User};
 use protocols::sasl::{Mechanism, typed_password};
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -76,8 +78,36 @@ impl DavServer {
     async fn admit_and_answer(&self, user: &Account, request: DavRequest) -> Result<DavResponse, Error> {
         let DavRequest { method, path, headers, body, .. } = request;
         let request = Request::parse(&method, &path, &headers, Bytes::new())?;
-        let (place, body) = self.admission.admit(user.id, &request, &headers, body).await?;
+        self.admit(user, request, &headers, body).await
+    }
+
+    async fn admit(
+        &self,
+        user: &Account,
+        request: Request,
+        headers: &[(String, String)],
+        body: Content,
+    ) -> Result<DavResponse, Error> {
+        let (place, body) = self.admission.admit(user.id, &request, headers, body).await?;
         Ok(holding(place, self.backend.answer(Some(user), Request { body, ..request }).await?))
+    }
+
+    /// Exports a calendar for a user whom JMAP has logged in, or imports `file` into it.
+    pub(crate) async fn serve_file(
+        &self,
+        user: &Account,
+        (owner, id): (AccountId, String),
+        file: Option<Content>,
+    ) -> DavResponse {
+        let serving = async {
+            let segment = self.backend.segment(user, owner, id).await?;
+            let path = Path::Collection(Service::Calendars, User::Id(user.id), segment);
+            let method = if file.is_some() { Method::Post } else { Method::Get };
+            let headers = Headers { content_type: Some("text/calendar".to_owned()), ..Headers::default() };
+            let request = Request { method, path, headers, body: Bytes::new() };
+            self.admit(user, request, &[], file.unwrap_or_else(|| stream::empty().boxed())).await
+        };
+        serving.await.unwrap_or_else(|error: Error| refused(&error))
     }
 
     async fn serve_published(&self, request: DavRequest) -> Result<DavResponse, Error> {

@@ -1,18 +1,20 @@
 //! Gives the copy in each mailbox its Delivered-To field (RFC 9228) and its verdict. Recipients must not learn of each
 //! other, so each gets a body of its own. A message for one has both from its reception and is not copied.
 
-use super::Delivery;
 use super::top::Top;
+use super::{Delivery, masked};
 use crate::body::header_in_memory;
 use crate::limits::{DELIVERED_TO_COPIES_BYTES_MAX, TRACE_FIELDS_BYTES_MAX};
 use crate::mailbox::source::MessageSource;
+use crate::masks::{self, Masked};
 use crate::optional::Step;
 use crate::recipients::LocalTarget;
 use crate::replication::format::supports_if_known;
 use crate::scripts::Arrival;
 use cluster::Bodies;
 use cluster::runtime::blocking;
-use model::{BodyRef, Feature};
+use futures::FutureExt as _;
+use model::{AccountId, BodyRef, Feature};
 use protocols::address::Address;
 use protocols::mime::read_range;
 use protocols::smtp::received::delivered_to;
@@ -25,18 +27,27 @@ use std::sync::Arc;
 
 impl Delivery {
     /// Judges the message for each target and stages their own copies. When copying fails, or would exceed
-    /// [`DELIVERED_TO_COPIES_BYTES_MAX`], they share the body as it is (I16).
-    pub(super) async fn prepare_copies(&self, arrival: &Arrival, targets: &mut [LocalTarget]) {
-        if let Err(error) = self.try_prepare_copies(arrival, targets).await {
-            Step::DeliveredTo.report_failure(arrival.id, error);
-        }
+    /// [`DELIVERED_TO_COPIES_BYTES_MAX`], they share the body as it is (I16). A mask never does, since its mail would be
+    /// answered from the real address: returns the accounts that must wait for a copy.
+    pub(super) async fn prepare_copies(&self, arrival: &Arrival, targets: &mut [LocalTarget]) -> BTreeSet<AccountId> {
+        let Err(error) = self.try_prepare_copies(arrival, targets).await else { return BTreeSet::new() };
+        Step::DeliveredTo.report_failure(arrival.id, error);
+        targets.iter().filter(|target| masks::has_shape(&target.recipient)).map(|target| target.account).collect()
     }
 
     async fn try_prepare_copies(&self, arrival: &Arrival, targets: &mut [LocalTarget]) -> io::Result<()> {
         let Some(top) = self.top(&arrival.body).await? else { return Ok(()) };
         self.judge(arrival, &top, targets).await;
+        if top.is_addressed || self.filters.is_none() {
+            return Ok(());
+        }
+        if let Some(directory) = self.directory_for_masks(targets)
+            && !masked::mark(directory, targets).boxed().await.map_err(|error| io::Error::other(error.to_string()))?
+        {
+            return Err(io::Error::other("cannot tell whether a recipient is a masked address"));
+        }
         // Only a filing entry carries several bodies.
-        if top.is_addressed || self.filters.is_none() || !supports_if_known(&self.cluster, Feature::Filing).await {
+        if !supports_if_known(&self.cluster, Feature::Filing).await {
             return Ok(());
         }
         let replaced = top.verdict.filter(|_| targets.iter().all(|target| target.verdict.is_some()));
@@ -45,7 +56,7 @@ impl Delivery {
         // A redirect or a report has only one recipient.
         if arrival.recorded_as.is_some_and(|record| record.id == record.root) {
             // A salvage knows a stored message by its bytes, and another history may have served another list first.
-            for target in named.to_mut() {
+            for target in named.to_mut().iter_mut().filter(|target| mask_of(target).is_none()) {
                 target.recipient = Address::parse(&target.address).unwrap_or_else(|_| target.recipient.clone());
             }
         }
@@ -67,23 +78,40 @@ impl Delivery {
     }
 }
 
+/// Without a sub-address, of which a sender can invent any number.
+fn mask_of(target: &LocalTarget) -> Option<Address> {
+    match &target.mask {
+        Some(Masked::Known(mask)) => Address::parse(&mask.address).ok(),
+        _ => None,
+    }
+}
+
 /// The fields of each target's copy; `None` when the body is to be shared. While the copies would be too large, first
 /// the account's own reasons give way to the `general` ones, and then its address is left out. Its yes or no stays.
+/// So does a mask, at any size.
 fn own_fields(targets: &[LocalTarget], general: Option<&Verdict>, body_bytes: u64) -> Option<Vec<String>> {
-    let attempt = |has_address: bool, has_reasons: bool| {
+    let all = |has_address: bool, has_reasons: bool| {
         let fields = |target: &LocalTarget| {
-            let address = if has_address { delivered_to(&target.recipient) } else { String::new() };
+            let address = match has_address {
+                true => delivered_to(&target.recipient),
+                false => mask_of(target).map(|mask| delivered_to(&mask)).unwrap_or_default(),
+            };
             match target.verdict.as_ref().zip(general) {
                 Some((own, _)) if has_reasons => address + &own.field(),
                 Some((own, general)) => address + &Verdict { is_spam: own.is_spam, ..general.clone() }.field(),
                 None => address,
             }
         };
-        let added: Vec<String> = targets.iter().map(fields).collect();
+        targets.iter().map(fields).collect::<Vec<String>>()
+    };
+    let attempt = |has_address: bool, has_reasons: bool| {
+        let added = all(has_address, has_reasons);
         let extra = added.iter().collect::<BTreeSet<_>>().len().saturating_sub(1) as u64;
         (body_bytes.saturating_mul(extra) <= DELIVERED_TO_COPIES_BYTES_MAX).then_some(added)
     };
-    attempt(true, true).or_else(|| general.and_then(|_| attempt(true, false).or_else(|| attempt(false, false))))
+    attempt(true, true)
+        .or_else(|| general.and_then(|_| attempt(true, false).or_else(|| attempt(false, false))))
+        .or_else(|| targets.iter().any(|target| mask_of(target).is_some()).then(|| all(false, false)))
 }
 
 /// A copy of the body for each of `added`, in order, with those fields in place of `replaced`. Blocks.
@@ -108,8 +136,20 @@ fn stage_copies(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use model::AccountId;
+    use model::directory::masks::{Mask, State};
     use spam::reason::{Cause, Points, Reason};
+
+    #[test]
+    fn a_mask_is_named_in_a_message_of_any_size() {
+        let to = |local: &str| Address::parse(&format!("{local}@x.org")).unwrap();
+        let mut targets = ["ann", "bob", "a2b3c4d5e6f7+a"]
+            .map(|local| LocalTarget::new(AccountId(1), String::new(), to(local), None));
+        let address = to("a2b3c4d5e6f7");
+        let mask = Mask { address: address.to_string(), creator: AccountId(1), state: State::Enabled, created_at: 1 };
+        targets[2].mask = Some(Masked::Known(mask));
+        let added = own_fields(&targets, None, DELIVERED_TO_COPIES_BYTES_MAX + 1).unwrap();
+        assert_eq!(added, [String::new(), String::new(), delivered_to(&address)]);
+    }
 
     #[test]
     fn copies_of_a_large_message_lose_their_reasons_and_keep_their_outcome() {

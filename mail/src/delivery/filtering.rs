@@ -1,6 +1,6 @@
 //! Asks the Sieve scripts of a shard's accounts about a message, once for each envelope recipient that leads to them.
 
-use super::{Delivery, unavailable};
+use super::{Delivery, muted, unavailable};
 use crate::recipients::LocalTarget;
 use crate::replication::format::supports;
 use crate::scripts::{Arrival, Decision};
@@ -9,6 +9,7 @@ use futures::FutureExt as _;
 use model::{Feature, GroupId};
 use protocols::smtp::Reply;
 use std::fmt::Display;
+use std::io;
 use std::sync::Arc;
 
 impl Delivery {
@@ -32,17 +33,24 @@ impl Delivery {
         arrival: &Arrival,
         targets: &[LocalTarget],
     ) -> Result<Vec<Decision>, Reply> {
-        let as_addressed = || targets.iter().map(|_| Decision::AsAddressed).collect();
-        let Some(filters) = &self.filters else { return Ok(as_addressed()) };
+        let Some(filters) = &self.filters else { return Ok(as_addressed(targets)) };
         if !supports(&self.cluster, Feature::Filing).await.map_err(|_| unavailable())? {
-            return Ok(as_addressed());
+            return Ok(as_addressed(targets));
         }
         let rows = self.rows_with_folders(shard, targets).await?;
         let (filters, bodies, now) = (Arc::clone(filters), self.cluster.bodies(), self.clock.now());
         let (arrival, targets) = (arrival.clone(), targets.to_vec());
-        let decided = blocking(move || filters.decide((&rows, &bodies), &arrival, &targets, now));
-        let decided = decided.await.unwrap_or_else(|error| Err(error.into())).map_err(|error| unread(&error))?;
-        Ok(decided.unwrap_or_else(as_addressed))
+        // With it come the rules by which the shortcut leaves muted threads to this path.
+        let has_muting = self.cluster.supports_stale(Feature::Muting);
+        let decided = blocking(move || {
+            let decided = filters.decide((&rows, &bodies), &arrival, &targets, now)?;
+            let mut decisions = decided.unwrap_or_else(|| as_addressed(&targets));
+            if has_muting {
+                muted::revise((&rows, &bodies), &arrival, &targets, &mut decisions);
+            }
+            Ok::<_, io::Error>(decisions)
+        });
+        decided.await.unwrap_or_else(|error| Err(error.into())).map_err(|error| unread(&error))
     }
 
     /// Whether to try the message without asking for scripts first, which takes a round trip to the leader.
@@ -53,6 +61,10 @@ impl Delivery {
         }
         Ok(!filters.expects_scripts(targets).map_err(|error| unread(&error))?)
     }
+}
+
+fn as_addressed(targets: &[LocalTarget]) -> Vec<Decision> {
+    targets.iter().map(|_| Decision::AsAddressed).collect()
 }
 
 /// The reply when a script cannot be run, or what it wrote cannot be kept.

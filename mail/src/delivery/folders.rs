@@ -1,5 +1,5 @@
-//! The folder that a recipient's mail goes to unless a script decides otherwise: Junk, that of its sub-address, or the
-//! inbox.
+//! The folder that a recipient's mail goes to unless a script decides otherwise: Trash, Junk, that of its
+//! sub-address, or the inbox.
 
 use super::Delivery;
 use super::filtering::unread;
@@ -19,6 +19,9 @@ use protocols::smtp::Reply;
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 
+/// Mail programs make it without its role.
+const TRASH: &str = "Trash";
+
 impl Delivery {
     /// The targets, with the names that their folders have in the account.
     pub(super) async fn with_folders<'a>(
@@ -27,7 +30,7 @@ impl Delivery {
         submitter: Option<AccountId>,
         targets: &'a [LocalTarget],
     ) -> Result<Cow<'a, [LocalTarget]>, Reply> {
-        if targets.iter().all(|target| target.folder.is_none() && !is_spam(target)) {
+        if targets.iter().all(|target| target.folder.is_none() && !is_spam(target) && !target.is_unwanted()) {
             return Ok(Cow::Borrowed(targets));
         }
         let (rows, mut targets) = (self.rows_with_folders(shard, targets).await?, targets.to_vec());
@@ -62,6 +65,12 @@ impl Delivery {
 }
 
 fn name_folder(rows: &dyn Read, submitter: Option<AccountId>, target: &mut LocalTarget) -> Result<(), ReadError> {
+    if target.is_unwanted() {
+        let trash = view::special(rows, target.account, Some(SpecialUse::Trash))?.map(|folder| folder.row.name);
+        target.is_folder_missing = trash.is_none() && view::folder_id(rows, target.account, TRASH)?.is_none();
+        target.folder = Some(trash.unwrap_or_else(|| TRASH.to_owned()));
+        return Ok(());
+    }
     let is_junk = is_spam(target) || target.is_junk;
     let Some(asked) = is_junk.then(|| JUNK.to_owned()).or_else(|| target.folder.take()) else { return Ok(()) };
     let (folders, folded) = (view::folders(rows, target.account)?, fold(&asked));

@@ -30,13 +30,13 @@ impl Delivery {
     /// Delivers a queued message; answers for every target in order. Again is no error: nothing is delivered twice.
     pub async fn deliver_queued(&self, arrival: &Arrival, targets: &[LocalTarget]) -> Vec<Result<(), Reply>> {
         let mut targets = targets.to_vec();
-        self.prepare_copies(arrival, &mut targets).await;
+        let waiting = self.prepare_copies(arrival, &mut targets).await;
         let _hold = self.hold_bodies(arrival, &targets);
         let mut results = vec![Err(unavailable()); targets.len()];
         let mut by_shard: BTreeMap<GroupId, Vec<usize>> = BTreeMap::new();
         // Once for each account, so that its recipients stay together.
         let mut shards = BTreeMap::new();
-        for (place, target) in targets.iter().enumerate() {
+        for (place, target) in targets.iter().enumerate().filter(|(_, target)| !waiting.contains(&target.account)) {
             let shard = match shards.entry(target.account) {
                 Entry::Occupied(known) => known.into_mut(),
                 Entry::Vacant(new) => new.insert(self.shard_of(target).await),
@@ -88,6 +88,7 @@ impl Delivery {
         let _hold = self.hold_bodies(arrival, targets);
         let targets = &*self.reconsider(shard, arrival, targets).await?;
         let _revised_hold = self.hold_bodies(arrival, targets);
+        let targets = &*self.with_masks(shard, targets).await?;
         let targets = &*self.with_folders(shard, arrival.submitter, targets).await?;
         let (mut rooms, mut results) = (self.rooms(shard, arrival, targets).await?, None);
         // Calendars change before the entry, so the scripts must have decided by then.
@@ -112,7 +113,7 @@ impl Delivery {
         Ok(results)
     }
 
-    /// A shortcut without a read barrier. `None` when a recipient has a script after all.
+    /// A shortcut without a read barrier. `None` when a recipient has a script after all, or has muted the thread.
     async fn deliver_unfiltered(
         &self,
         (shard, operation): (GroupId, OperationId),

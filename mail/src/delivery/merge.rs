@@ -22,7 +22,9 @@ pub(super) struct Wanted<'a> {
 /// Each copy with the recipient that it names, whatever the order of `wanted`. It has the flags of all that are equal.
 pub(super) fn merge(mut wanted: Vec<Wanted<'_>>) -> Vec<(&LocalTarget, Copy)> {
     wanted.sort_by_cached_key(|Wanted { target, .. }| {
-        (target.other_recipient().is_some(), target.recipient.sub_address().1.is_some(), target.recipient.clone())
+        // A mask comes first, so that its mail is not answered from the real address.
+        let has_detail = target.recipient.sub_address().1.is_some();
+        (target.mask.is_none(), target.other_recipient().is_some(), has_detail, target.recipient.clone())
     });
     let (mut merged, mut places) = (Vec::new(), HashMap::new());
     for Wanted { target, caught, body_bytes, copies } in wanted {
@@ -97,6 +99,16 @@ mod tests {
             let expected = [("ann", INBOX, Flags::SEEN), ("joe", INBOX, Flags::NONE), ("ann+A", "A", Flags::NONE)];
             assert_eq!(Vec::from_iter(found), expected);
         }
+    }
+
+    #[test]
+    fn the_merged_copy_names_the_mask() {
+        let masked = LocalTarget { mask: Some(crate::masks::Masked::Possible), ..target("z2b3c4d5e6f7", None) };
+        let targets = [target("ann", None), target("all", None), masked];
+        let copies = [Copy::as_addressed(&targets[0])];
+        let wanted = targets.iter().map(|target| Wanted { target, caught: None, body_bytes: 0, copies: &copies });
+        let merged = merge(wanted.collect());
+        assert_eq!(Vec::from_iter(merged.iter().map(|(to, _)| to.recipient.local_part())), ["z2b3c4d5e6f7"]);
     }
 
     #[test]

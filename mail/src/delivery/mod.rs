@@ -15,7 +15,9 @@ mod hold_notice;
 mod junk_digest;
 mod lineage;
 mod local;
+mod masked;
 mod merge;
+mod muted;
 mod new_folder;
 mod numbered;
 mod once;
@@ -284,7 +286,9 @@ impl Delivery {
         let Some(body) = &message.local_body else { return Err(unavailable()) };
         let submitter = handling.submitter;
         let arrival = Arrival { id, mail: message.mail.clone(), body: body.clone(), submitter, recorded_as: None };
-        self.prepare_copies(&arrival, &mut targets).await;
+        if !self.prepare_copies(&arrival, &mut targets).await.is_empty() {
+            return Err(unavailable());
+        }
         let _hold = self.hold_bodies(&arrival, &[]);
         let outcomes = self.deliver_in(shard, message.id, &arrival, &targets).await?;
         let (results, rest) = answers.settle(&message.recipients, &outcomes, handling.submitter.is_some());

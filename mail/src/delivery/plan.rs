@@ -85,7 +85,8 @@ impl Delivery {
         known: &mut Redirects,
     ) -> Result<(), Reply> {
         let (target, lineage) = (plan.target, self.lineage(arrival).await?);
-        let mut must_keep = false;
+        // The sender of mail to a mask is not told if its redirect fails.
+        let mut must_keep = target.mask.is_some();
         for redirect in std::mem::take(&mut plan.sorted.redirects) {
             let (origin, to) = (redirect.origin, redirect.address.to_string());
             let redirected = match known.entry((target.account, to.clone())) {

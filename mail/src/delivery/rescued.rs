@@ -20,6 +20,7 @@ use cluster::runtime::blocking;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use mail_api::junk_link::Whereabouts;
+use model::directory::masks;
 use model::directory::view::Target;
 use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
@@ -163,6 +164,11 @@ impl Delivery {
         let original = blocking(move || Original::read(&bodies, &row)).await;
         let original = original.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?;
         let directory = filters.policy(now).directory;
+        let (rows, account) = (directory.clone(), owner.id);
+        let all = blocking(move || rows.with_rows(|rows| masks::of(rows, account))).await;
+        let has_masks = !all.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?.is_empty();
+        // It may have come through one of them, and a bounce would say where that leads. The account keeps its copy.
+        let mail = if has_masks { Mail { sender: None, ..mail } } else { mail };
         let onward = self.without_own_copies(directory, original, onward, misfiled).await?;
         let written = *original.content.as_bytes();
         let (copies, has_waiting) = by_copy(&written, onward);

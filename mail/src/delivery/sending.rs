@@ -73,7 +73,8 @@ fn without_waiting(reply: Reply) -> Reply {
 }
 
 impl Delivery {
-    /// The message for somebody else. Its envelope sender stays, and hears when it cannot be delivered.
+    /// The message for somebody else. Its envelope sender stays, and hears when it cannot be delivered. A mask takes
+    /// the place of the account and of that sender, since a bounce would say where the mask leads.
     pub(super) async fn redirect(
         &self,
         arrival: &Arrival,
@@ -81,7 +82,8 @@ impl Delivery {
         target: &LocalTarget,
         redirect: Redirect,
     ) -> Result<Redirected, Reply> {
-        let from = &target.address;
+        let mask = target.mask.as_ref().map(|_| target.recipient.to_string());
+        let from = mask.as_ref().unwrap_or(&target.address);
         if lineage.has_passed(from) {
             return Err(Reply::new(554, EnhancedCode::new(5, 4, 6), "Redirect loop detected"));
         }
@@ -125,7 +127,7 @@ impl Delivery {
             mail.body = Body::EightBit;
         }
         mail.deliver_by = redirect.deliver_by;
-        if mail.sender.is_some() && reports {
+        if mail.sender.is_some() && (reports || mask.is_some()) {
             mail.sender = Address::parse(from).ok();
             mail.ret = mail.ret.filter(|_| mail.requires_tls).or(redirect.ret);
         }

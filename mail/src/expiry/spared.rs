@@ -8,8 +8,8 @@ use model::mailbox::object::object;
 use model::mailbox::row::{self, MessageRow, SpecialUse};
 use model::mailbox::view::FolderView;
 use model::{AccountId, Flags, Read, ReadError, Uid};
-use protocols::jmap::scheduled;
 use protocols::jmap::snooze::{self, Snooze};
+use protocols::jmap::{reminder, scheduled};
 use std::collections::BTreeSet;
 
 /// Those of one folder, in one state.
@@ -50,7 +50,7 @@ impl<'a> Spared<'a> {
         self.announced.as_ref().is_some_and(|announced| !announced.may_go(uid, flags))
     }
 
-    /// Whether its owner has marked, snoozed or scheduled it.
+    /// Whether its owner has marked, snoozed or scheduled it, or waits for an answer.
     fn is_wanted(&mut self, uid: Uid, flags: Flags, message: &MessageRow) -> Result<bool, ReadError> {
         let (from, account, folder) = (self.from, self.account, self.folder);
         if State::of(&folder.row, flags).flags.intersects(self.marks(uid)) {
@@ -59,6 +59,9 @@ impl<'a> Spared<'a> {
         let email = EmailId::of(&message.hash);
         let time = object(from, account, Kind::SNOOZE, &snooze::object_id(email))?;
         if time.as_ref().and_then(Snooze::decode).is_some_and(|time| time.folder() == folder.id) {
+            return Ok(true);
+        }
+        if object(from, account, Kind::SNOOZE, &reminder::object_id(email))?.is_some() {
             return Ok(true);
         }
         if self.scheduled.is_none() {

@@ -9,7 +9,7 @@ use crate::mailbox::append::Appends;
 use crate::mailbox::parts::{self, PartOf};
 use model::directory::quota::Usage;
 use model::mailbox::seen::seen;
-use model::mailbox::{MailboxCommand, StoreMode, row, view};
+use model::mailbox::{MailboxCommand, StoreMode, muting, row, view};
 use model::{AccountId, BodyHash, Flags, FolderId, Read, ReadError, Reply, Uid, UidSet};
 use protocols::imap::rights::permitted;
 use protocols::imap::store::{Absent, Copied, FlagNames, Rights, StoreError};
@@ -38,6 +38,8 @@ pub struct Between<'a> {
     pub target: (&'a Account, FolderId),
     /// What the user may do there.
     pub rights: Rights,
+    /// Whether `$muted` goes along.
+    pub may_mute: bool,
 }
 
 /// Copies messages, all or none: when one fails, those before it are removed again, unless this node fails too. Gives back which of the
@@ -80,11 +82,12 @@ pub async fn copy(
 impl Original {
     /// The flags of the copy. `\Seen` is its owner's: in an own mailbox it says what the user has read, and between two mailboxes of
     /// the same owner it goes along.
-    fn copied_flags(&self, Between { user, source, target, rights }: Between<'_>) -> FlagNames {
+    fn copied_flags(&self, Between { user, source, target, rights, may_mute }: Between<'_>) -> FlagNames {
         let was_seen = self.flags.system.contains(Flags::SEEN);
         let is_seen = if target.0.id == user { self.is_read } else { target.0.id == source.0.id && was_seen };
         let seen = if is_seen { Flags::SEEN } else { Flags::NONE };
-        let FlagNames { system, keywords } = permitted(self.flags.clone(), rights);
+        let FlagNames { system, mut keywords } = permitted(self.flags.clone(), rights);
+        keywords.retain(|name| may_mute || !muting::mutes(name));
         FlagNames { system: (system & !Flags::SEEN) | seen, keywords }
     }
 }

@@ -40,7 +40,7 @@ use protocols::imap::fetch::FetchPlan;
 use protocols::imap::order::OrderPlan;
 use protocols::imap::rights::permitted;
 use protocols::imap::search::SearchPlan;
-use protocols::imap::store::{Limited, PartFolder, Quotas, Reply, Request, Rights, SpecialUse, StoreError};
+use protocols::imap::store::{Limited, PartFolder, Quotas, Reply, Request, Rights, SpecialUse, StoreError, StoreMode};
 use selected::Selected;
 use std::sync::Arc;
 use std::time::Duration;
@@ -163,7 +163,8 @@ impl MailboxSession {
             Request::Expunge { uids, .. } => self.expunge(folder, uids).await,
             Request::Copy { uids, absent, to, .. } => self.copy(folder, uids, absent, &to, false).await,
             Request::Move { uids, absent, to, .. } => self.copy(folder, uids, absent, &to, true).await,
-            Request::AppendStart { mailbox, flags, internaldate, size_bytes, replaces } => {
+            Request::AppendStart { mailbox, mut flags, internaldate, size_bytes, replaces } => {
+                self.check_muting(&mut flags.keywords).await?;
                 self.append_start(mailbox, permitted(flags, rights), internaldate, size_bytes, replaces).await
             }
             Request::AppendPart(mut source) => {
@@ -173,7 +174,10 @@ impl MailboxSession {
                 self.append_part(*source).await
             }
             Request::AppendCommit { .. } => self.append_commit().await,
-            Request::Store { uids, action: mode, flags, unchanged_since, .. } => {
+            Request::Store { uids, action: mode, mut flags, unchanged_since, .. } => {
+                if mode != StoreMode::Remove {
+                    self.check_muting(&mut flags.keywords).await?;
+                }
                 self.store(folder, rights, Storing { uids, mode, flags, unchanged_since }).await
             }
             _ => Err(StoreError::Internal),

@@ -6,10 +6,14 @@ use super::sender_policy::{self, Authorship};
 use super::session::not_stored;
 use super::{ContentFilter, Inbound, InboundSession};
 use crate::accounts::Account;
+use crate::masks;
 use crate::recipients::machine;
+use cluster::runtime::blocking;
 use model::MessageId;
+use model::directory::masks::has_shape;
 use model::mailbox::row::seconds;
 use protocols::address::Address;
+use protocols::jmap::masked_email::Concealment;
 use protocols::mime::write::{field, mailbox};
 use protocols::mime::{addresses, fields};
 use protocols::smtp::authors::with_repaired_from;
@@ -50,6 +54,9 @@ impl<F: ContentFilter> InboundSession<F> {
             Some(user) => author_warning(&self.services, id, user, &header).await?,
             None => "",
         };
+        if user.is_some() || !is_passed_on {
+            header = self.concealed(user, header).await?;
+        }
         // The last field may have been removed or rewritten.
         facts.line_open = header.last().is_some_and(|byte| *byte != b'\n');
         // Mail of sendmail may have waited.
@@ -59,6 +66,36 @@ impl<F: ContentFilter> InboundSession<F> {
         let Some(spool) = &mut self.spool else { return Ok(()) };
         spool.take(&[warning.as_bytes(), header.as_slice()].concat()).await.map_err(|error| not_stored(&error))?;
         spool.write(missing.as_bytes()).await.map_err(|error| not_stored(&error))
+    }
+
+    /// The header section without the real addresses, if it is from a mask.
+    async fn concealed(&mut self, user: Option<&Account>, header: Vec<u8>) -> Result<Vec<u8>, Reply> {
+        let is_masked = submission::authors(&header).iter().any(|author| has_shape(author))
+            || self.sender.as_ref().is_some_and(masks::has_shape);
+        if !is_masked {
+            return Ok(header);
+        }
+        let (directory, sender) = (self.services.directory.clone(), self.sender.clone());
+        let recipients = self.spool.iter().flat_map(|spool| &spool.envelope().recipients);
+        let recipients = Vec::from_iter(recipients.map(|to| to.address.clone()));
+        let (submitter, written) = (user.map(|user| user.id), header.clone());
+        directory.catch_up().await;
+        let found = blocking(move || {
+            directory.with_rows(|rows| masks::conceal(rows, (submitter, sender.as_ref()), &written, &recipients))
+        });
+        let refused = |text: String| Reply::new(550, EnhancedCode::new(5, 7, 1), text);
+        match found.await {
+            Ok(Ok(Concealment::Needless)) => Ok(header),
+            Ok(Ok(Concealment::Concealed { mask, header })) => {
+                // The trace fields have been written with it.
+                if self.sender.as_ref().is_some_and(|sender| !sender.to_string().eq_ignore_ascii_case(&mask)) {
+                    return Err(refused(format!("Mail from the masked address {mask} needs it in MAIL FROM too")));
+                }
+                Ok(header)
+            }
+            Ok(Ok(Concealment::Refused(text))) => Err(refused(text)),
+            _ => Err(Reply::try_later("Temporary directory failure, try again later")),
+        }
     }
 
     /// The header section of a local program with an author, and with addresses that work on other machines too.

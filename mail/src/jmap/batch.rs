@@ -1,11 +1,11 @@
 //! Takes a request to the data. Its calls run where the shard of their account is, as one batch if they name one
 //! account. Calls that create stay on the client's node, which alone can retry under the same operation id (I8).
 
-use super::Outbox;
 use super::sharing::{await_accounts, target};
 use crate::accounts::Account;
 use crate::delegation::{Call, is_delegate};
 use crate::mailbox::Mailboxes;
+use crate::outbox::Outbox;
 use crate::replication::audit::AuditScope;
 use futures::FutureExt;
 use protocols::imap::store::StoreError;

@@ -1,11 +1,11 @@
 //! Finds and opens the blobs that a client downloads (RFC 8620 section 6.2).
 
-use super::Outbox;
 use super::sharing::await_accounts;
 use super::store::AccountStore;
 use crate::accounts::Account;
 use crate::delegation::Call;
 use crate::mailbox::{Download, Mailboxes, on_blocking_thread};
+use crate::outbox::Outbox;
 use futures::FutureExt;
 use model::{AccountId, BodyHash};
 use protocols::imap::store::StoreError;

@@ -1,11 +1,11 @@
 //! Streams blobs from a node that has their shard. A blob id always means the same bytes, so another replica resumes a
 //! download at the offset where it broke off.
 
-use super::Outbox;
 use super::blob::{OpenMessage, locate, open, open_part, unreadable};
 use crate::accounts::Account;
 use crate::delegation::{Out, Work};
 use crate::mailbox::{Download, Mailboxes, on_blocking_thread};
+use crate::outbox::Outbox;
 use bytes::Bytes;
 use mail_api::mail::ByteRange;
 use model::AccountId;

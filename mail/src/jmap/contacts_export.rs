@@ -31,11 +31,40 @@ impl Work for ExportContacts {
     }
 
     async fn run(self, mailboxes: Mailboxes, out: Out<Part>) -> Result<(), StoreError> {
+        self.send(None, mailboxes, out).await
+    }
+}
+
+/// The contacts of one address book. It is a kind of its own, because released nodes read [`ExportContacts`].
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct ExportBook {
+    pub export: ExportContacts,
+    /// The book's id.
+    pub book: String,
+}
+
+impl Work for ExportBook {
+    const KIND: &'static str = "jmap.export-address-book";
+    type Context = Mailboxes;
+    type Answer = Part;
+
+    fn advance(&mut self, answer: &Part) {
+        self.export.advance(answer);
+    }
+
+    async fn run(self, mailboxes: Mailboxes, out: Out<Part>) -> Result<(), StoreError> {
+        self.export.send(Some(self.book), mailboxes, out).await
+    }
+}
+
+impl ExportContacts {
+    async fn send(self, book: Option<String>, mailboxes: Mailboxes, out: Out<Part>) -> Result<(), StoreError> {
         let ExportContacts { owner: Account { id, shard, .. }, is_version_4, mut after } = self;
         loop {
-            let bodies = mailboxes.proposer.cluster.bodies();
+            let (bodies, book) = (mailboxes.proposer.cluster.bodies(), book.clone());
             let read = mailboxes.read(shard, move |rows| {
-                match export::part::<Unread>(rows, id, after.as_deref(), is_version_4, &|body| content(&bodies, body)) {
+                let (book, after) = (book.as_deref(), after.as_deref());
+                match export::part::<Unread>(rows, id, book, after, is_version_4, &|body| content(&bodies, body)) {
                     Ok(part) => Ok(Ok(part)),
                     Err(Unread::Body) => Ok(Err(StoreError::Unavailable)),
                     Err(Unread::Rows(error)) => Err(error),

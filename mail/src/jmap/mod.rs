@@ -4,8 +4,12 @@
 mod batch;
 mod blob;
 mod blob_stream;
+mod calendar_list;
+mod calendar_watch;
+mod calendars;
 mod contacts_export;
 mod failed_paths;
+mod masks;
 mod preferences;
 pub mod push;
 mod request;
@@ -20,7 +24,6 @@ mod store;
 mod submitted;
 mod upload;
 
-pub use crate::outbox::Outbox;
 pub use served::kinds;
 pub use service::{HostKeys, JmapOptions, JmapService};
 pub use state_watch::StateWatch;

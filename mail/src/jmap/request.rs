@@ -1,7 +1,6 @@
 //! JMAP requests on the replicated rows: methods read behind a read barrier on blocking threads, their changes go through the
 //! log in order, and the messages that they write are staged before.
 
-use super::Outbox;
 use super::failed_paths::{FailedPaths, changed_paths};
 use super::staging::Staging;
 use super::store::AccountStore;
@@ -9,6 +8,7 @@ use super::submitted::{Submitted, record_submitter};
 use crate::accounts::Account;
 use crate::limits::READ_PATIENCE;
 use crate::mailbox::{Mailboxes, blocking_io, broken};
+use crate::outbox::Outbox;
 use futures::FutureExt;
 use model::mailbox::MailboxCommand;
 use model::mailbox::name::SEPARATOR;
@@ -33,6 +33,9 @@ impl Mailboxes {
         let _ends_with_this_future = cancelled.clone().drop_guard();
         if first == user.id {
             self.know(user).await?;
+        }
+        if exchange.may_need_masks() {
+            outbox.directory.catch_up().boxed().await;
         }
         let mut account = first;
         loop {
@@ -113,6 +116,11 @@ impl Mailboxes {
             Work::Shares(shares) => {
                 Done::Changes(self.change_shares((owner, user.id), &store.outbox.directory, shares).await)
             }
+            Work::Masks(changes) => {
+                let client = (owner.id, store.owner.credential.clone());
+                Done::Masks(self.change_masks(&store.outbox.directory, client, changes).boxed().await)
+            }
+            Work::Calendars(call) => Done::Calendars(self.call_calendars(user, &store.outbox, *call).boxed().await),
             Work::Uploads(blobs) => {
                 let mut uploads = Vec::with_capacity(blobs.len());
                 for blob in blobs {
@@ -172,6 +180,7 @@ impl Mailboxes {
             outbox,
             message_bytes_max: self.message_bytes_max(),
             redirects_max: self.redirects_max(),
+            has_reminders: Feature::Reminders.is_in(cluster.active_format_stale()),
             has_dav: Feature::Dav.is_in(cluster.active_format_stale()),
             now,
             cancelled,

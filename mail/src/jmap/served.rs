@@ -1,16 +1,17 @@
 //! The kinds of JMAP work that a node runs for other nodes.
 
-use super::Outbox;
 use super::batch::RunBatch;
 use super::blob::HasBlob;
 use super::blob_stream::ReadBlobs;
-use super::contacts_export::ExportContacts;
+use super::calendar_list::{ListAllHints, ListCalendarSharers};
+use super::contacts_export::{ExportBook, ExportContacts};
 use super::preferences::ReadPreferences;
 use super::shared_list::{ListHints, ListSharers};
 use super::sharing::ReadAccess;
 use super::state_watch::ReadStates;
 use crate::delegation::Kinds;
 use crate::mailbox::Mailboxes;
+use crate::outbox::Outbox;
 
 /// Serves them until the result is dropped. A node without an HTTPS listener serves them too.
 pub fn kinds(mailboxes: &Mailboxes, outbox: &Outbox) -> Kinds {
@@ -20,8 +21,11 @@ pub fn kinds(mailboxes: &Mailboxes, outbox: &Outbox) -> Kinds {
     kinds.call::<HasBlob>(&context);
     kinds.work::<ReadBlobs>(&context);
     kinds.work::<ExportContacts>(mailboxes);
+    kinds.work::<ExportBook>(mailboxes);
     kinds.call::<ListHints>(mailboxes);
     kinds.call::<ListSharers>(mailboxes);
+    kinds.call::<ListAllHints>(mailboxes);
+    kinds.call::<ListCalendarSharers>(mailboxes);
     kinds.call::<ReadAccess>(mailboxes);
     kinds.query::<ReadPreferences>();
     kinds.query::<ReadStates>();

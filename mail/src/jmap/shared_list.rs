@@ -54,8 +54,18 @@ impl Mailboxes {
         directory: &Directory,
         freshness: Freshness,
     ) -> Result<Vec<SharedAccount>, StoreError> {
-        let id = user.id;
         let hinted = self.delegator.call(user, ListHints { user: user.clone(), freshness }, self).await?;
+        self.mail_sharers(user.id, directory, hinted, freshness).await
+    }
+
+    /// As [`Self::shared_accounts`], from hints that were read already.
+    pub(super) async fn mail_sharers(
+        &self,
+        id: AccountId,
+        directory: &Directory,
+        hinted: Vec<AccountId>,
+        freshness: Freshness,
+    ) -> Result<Vec<SharedAccount>, StoreError> {
         let groups = read_directory(&self.proposer.cluster).and_then(|rows| groups::groups_of(&rows, id));
         let groups = groups.map_err(|error| broken(&error))?;
         let mut candidates = self.owners_for(id, &groups, SHARING_OWNERS_MAX).map_err(|error| broken(&error))?;
@@ -87,7 +97,7 @@ impl Mailboxes {
     }
 
     /// `read` is told whether the rows are stale because no leader has answered.
-    async fn read_for_list<T: Send + 'static>(
+    pub(super) async fn read_for_list<T: Send + 'static>(
         &self,
         shard: GroupId,
         freshness: Freshness,

@@ -1,13 +1,13 @@
 //! Other users' accounts in JMAP: finds them, reads a guest's rights, and changes ACLs and a guest's `\Seen` by the
 //! same code as IMAP.
 
-use super::Outbox;
 use super::store::AccountStore;
 use crate::accounts::Account;
 use crate::delegation::{Call, Target, is_delegate};
 use crate::directory::Directory;
 use crate::mailbox::sharing::Other;
 use crate::mailbox::{Mailboxes, broken, on_blocking_thread, seen, unread};
+use crate::outbox::Outbox;
 use cluster::ReadView;
 use futures::future::BoxFuture;
 use model::mailbox::name::SEPARATOR;

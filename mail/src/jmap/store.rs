@@ -1,6 +1,6 @@
 //! One account in one state, as JMAP's methods read it. For blocking threads.
 
-use super::Outbox;
+use crate::directory::Directory;
 use crate::ids;
 use crate::mailbox::digests::{self, Part};
 use crate::mailbox::email_indexes::EmailIndexes;
@@ -9,6 +9,8 @@ use crate::mailbox::lookup::{DIGEST_RECORD, PREVIEW_RECORD};
 use crate::mailbox::preview::preview;
 use crate::mailbox::sharing::{EVERYBODY, GROUP};
 use crate::mailbox::source::MessageSource;
+use crate::masks;
+use crate::outbox::Outbox;
 use crate::recipients::Policy;
 use crate::spam::SpamFilter;
 use cluster::{Bodies, ReadView};
@@ -20,9 +22,11 @@ use model::{AccountId, BodyHash, Read, ReadError, UnixMillis};
 use protocols::Indexed;
 use protocols::jmap::contacts::QueryCache;
 use protocols::jmap::guest::Guest;
+use protocols::jmap::masked_email::Concealment;
 use protocols::jmap::retention::Defaults;
-use protocols::jmap::{EmailIndex, Owner, Store};
+use protocols::jmap::{Documents, EmailIndex, OwnAddress, Owner, Store};
 use protocols::mime::{Digest, ReadAt};
+use protocols::smtp::{Mail, Recipient};
 use std::io;
 use std::sync::Arc;
 use storage::GroupState;
@@ -46,6 +50,7 @@ pub struct AccountStore {
     pub message_bytes_max: u64,
     pub redirects_max: usize,
     pub has_dav: bool,
+    pub has_reminders: bool,
     /// The proposer's time when the state was read.
     pub now: UnixMillis,
     /// Cancelled when the client no longer waits for the response.
@@ -84,11 +89,7 @@ impl Store for AccountStore {
     }
 
     fn identifier(&self, grantee: &Grantee) -> Result<Option<String>, ReadError> {
-        Ok(match grantee {
-            Grantee::Anyone => Some(EVERYBODY[0].to_owned()),
-            Grantee::Group(name) => Some(format!("{}{name}", GROUP[0])),
-            Grantee::Account(id) => self.outbox.directory.account_by_id(*id)?.map(|row| row.address),
-        })
+        identifier(&self.outbox.directory, grantee)
     }
 
     fn rows(&self) -> &dyn Read {
@@ -103,6 +104,10 @@ impl Store for AccountStore {
         Some(&self.contact_queries)
     }
 
+    fn has_reminders(&self) -> bool {
+        self.has_reminders
+    }
+
     fn has_dav(&self) -> bool {
         self.has_dav
     }
@@ -112,6 +117,11 @@ impl Store for AccountStore {
         // A search that reads messages needs these rows too, and reports that they cannot be read.
         let answer = full_text::search(index, &self.view, self.account, &Question::Words(condition.clone())).ok()?;
         answer.map(full_text::Answer::into_indexed)
+    }
+
+    fn search_documents(&self, condition: &Condition) -> Option<Documents> {
+        let index = self.full_text.as_deref()?.documents()?;
+        Some(full_text::search_documents(index, &self.view, self.account, &Question::Words(condition.clone())))
     }
 
     fn digest(&self, email: &Email) -> io::Result<Digest> {
@@ -148,6 +158,17 @@ impl Store for AccountStore {
         policy.may_send_as(self.account, address).unwrap_or(false)
     }
 
+    fn own_addresses(&self, candidates: &[String]) -> Result<Vec<OwnAddress>, ReadError> {
+        let policy = Policy { directory: &self.outbox.directory, hostname: &self.outbox.hostname, now: self.now };
+        policy.own_addresses(self.account, &self.owner.address, candidates)
+    }
+
+    fn conceal(&self, header: &[u8], mail: &Mail, recipients: &[Recipient]) -> Result<Concealment, ReadError> {
+        let recipients = Vec::from_iter(recipients.iter().map(|to| to.address.clone()));
+        let submitted = (Some(self.account), mail.sender.as_ref());
+        self.outbox.directory.with_rows(|rows| masks::conceal(rows, submitted, header, &recipients))
+    }
+
     fn message_bytes_max(&self) -> u64 {
         self.message_bytes_max
     }
@@ -180,6 +201,15 @@ impl AccountStore {
             tracing::warn!(%error, "failed to cache a digest or preview");
         }
     }
+}
+
+/// See [`Store::identifier`].
+pub(super) fn identifier(directory: &Directory, grantee: &Grantee) -> Result<Option<String>, ReadError> {
+    Ok(match grantee {
+        Grantee::Anyone => Some(EVERYBODY[0].to_owned()),
+        Grantee::Group(name) => Some(format!("{}{name}", GROUP[0])),
+        Grantee::Account(id) => directory.account_by_id(*id)?.map(|row| row.address),
+    })
 }
 
 /// A source that is read by itself and not by reference.

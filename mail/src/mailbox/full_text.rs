@@ -8,8 +8,9 @@ use model::mailbox::email::EmailId;
 use model::mailbox::lookup::{self, Email};
 use model::{AccountId, ModSeq, Read, ReadError};
 use protocols::Indexed;
+use protocols::jmap::Documents;
 use protocols::limits::jmap::INDEX_CHANGES_MAX;
-use protocols::mime::searched_texts;
+use protocols::mime::{FileVisitor, searched_texts, visit_files};
 use std::collections::BTreeSet;
 use std::io;
 use std::ops::ControlFlow;
@@ -20,6 +21,11 @@ pub trait FullText: Send + Sync {
     /// The Emails of an account that answer a question; `None` when the index cannot help now. An account that it
     /// lacks is indexed in the background. Blocks.
     fn find(&self, account: AccountId, question: &Question) -> Option<Matches>;
+
+    /// The index whose bodies are the texts of attached documents, if those are searched.
+    fn documents(&self) -> Option<&dyn FullText> {
+        None
+    }
 }
 
 /// What the index found.
@@ -67,6 +73,15 @@ pub fn texts_of(bodies: &Bodies, email: &Email, visit: &mut dyn FnMut(Texts) -> 
     searched_texts(&digests::make(&source)?, &mut &source, visit)
 }
 
+/// Feeds the parts of a message that may be documents to `visit`, as [`visit_files`] does. Blocks.
+///
+/// # Errors
+/// As [`texts_of`], and those of `visit`.
+pub fn files_of(bodies: &Bodies, email: &Email, visit: &mut FileVisitor<'_>) -> io::Result<()> {
+    let source = MessageSource::new(bodies, email.hash, email.size);
+    visit_files(&digests::make(&source)?.structure, &mut &source, visit)
+}
+
 /// What the index knows of an account in the state of these rows: Emails that came since the latest commit are read instead.
 pub fn search(
     index: &dyn FullText,
@@ -74,7 +89,32 @@ pub fn search(
     account: AccountId,
     question: &Question,
 ) -> Result<Option<Answer>, ReadError> {
-    let Some(found) = index.find(account, question) else { return Ok(None) };
+    index.find(account, question).map_or(Ok(None), |found| answer(found, rows, account, question))
+}
+
+/// What the index of documents knows. However far it is behind, what it has found counts: a search cannot read
+/// documents itself.
+pub fn search_documents(index: &dyn FullText, rows: &dyn Read, account: AccountId, question: &Question) -> Documents {
+    let nothing = || Matches { covered: 0, emails: Vec::new(), unread: Vec::new() };
+    let found = index.find(account, question).unwrap_or_else(nothing);
+    let emails = found.emails.clone();
+    let has = move |email: EmailId| emails.binary_search(&email.short()).is_ok();
+    match answer(found, rows, account, question) {
+        Ok(Some(Answer { unknown, .. })) => {
+            let lacks = move |email: EmailId| unknown.contains(&email.short());
+            Documents { has: Box::new(has), lacks: Some(Box::new(lacks)) }
+        }
+        Ok(None) | Err(_) => Documents { has: Box::new(has), lacks: None },
+    }
+}
+
+/// `None` if too many Emails are not indexed.
+fn answer(
+    found: Matches,
+    rows: &dyn Read,
+    account: AccountId,
+    question: &Question,
+) -> Result<Option<Answer>, ReadError> {
     let Some(states) = lookup::index(rows, account)? else { return Ok(None) };
     let later = if states.threads <= found.covered {
         // No Email was created since. However many flags have changed, they need not be read.
@@ -114,6 +154,32 @@ mod tests {
     fn unindexed(sample: &Sample, index: &Covered) -> Option<usize> {
         let question = Question::Grams(words::Grams::of(b"word"));
         search(index, sample.rows(), sample.account, &question).unwrap().map(|answer| answer.possible().count())
+    }
+
+    /// An index that has found this Email, and is far from done.
+    struct Begun(EmailId);
+
+    impl FullText for Begun {
+        fn find(&self, _: AccountId, _: &Question) -> Option<Matches> {
+            Some(Matches { covered: 0, emails: vec![self.0.short()], unread: Vec::new() })
+        }
+    }
+
+    #[test]
+    fn documents_that_are_indexed_are_found_while_others_are_not() {
+        let mut sample = Sample::by(Rules::Format9);
+        sample.append("INBOX", &["old"]);
+        let mut ids = Vec::new();
+        lookup::emails(sample.rows(), sample.account, &mut |email| ids.push(email.id)).unwrap();
+        let question = Question::Words(words::Condition { field: None, phrase: words::Phrase::new("word", false) });
+        let ask = |sample: &Sample, index: &dyn FullText| {
+            let documents = search_documents(index, sample.rows(), sample.account, &question);
+            ((documents.has)(ids[0]), documents.lacks.map(|lacks| lacks(ids[0])))
+        };
+        assert_eq!(ask(&sample, &covering(&sample)), (false, Some(false)));
+        assert_eq!(ask(&sample, &Covered(0)), (false, Some(true)));
+        (0..=INDEX_CHANGES_MAX).for_each(|number| sample.append("INBOX", &[&number.to_string()]));
+        assert_eq!(ask(&sample, &Begun(ids[0])), (true, None));
     }
 
     #[test]

@@ -21,8 +21,8 @@ use tokio_util::sync::CancellationToken;
 /// The kind of derived record in the `cache` column that a digest is.
 pub const DIGEST_RECORD: u8 = 1;
 /// Kind of the record that has a message's preview as UTF-8. A preview made by other rules needs another kind;
-/// 2 and 4 are taken by such previews.
-pub const PREVIEW_RECORD: u8 = 5;
+/// 2, 4 and 5 are taken by such previews.
+pub const PREVIEW_RECORD: u8 = 6;
 /// Kind of the record that has what SORT and THREAD compare.
 pub const ORDER_RECORD: u8 = 3;
 

@@ -39,7 +39,7 @@ pub use bulk_append::Filling;
 pub(crate) use cpu_limiter::{Turn, Turns};
 pub use download::Download;
 pub use fanout::Listener;
-pub use full_text::{FullText, Matches, texts_of};
+pub use full_text::{FullText, Matches, files_of, texts_of};
 pub use import_lease::{ImportLease, LeaseError, LeaseTerm};
 pub use junk_feedback::{Mark, Trainer};
 pub(crate) use metadata::annotations;
@@ -93,6 +93,7 @@ pub struct Mailboxes {
     observer: Option<Arc<dyn Observer>>,
     message_bytes_max: Live<u64>,
     redirects_max: Live<usize>,
+    pub(crate) mask_limit: Live<crate::masks::Limit>,
     enforces_quota: bool,
     /// What runs in the background ends with the last handle.
     _running: Arc<DropGuard>,
@@ -120,6 +121,7 @@ impl Mailboxes {
             enforces_quota: true,
             message_bytes_max: crate::limits::MESSAGE_BYTES_MAX.into(),
             redirects_max: protocols::limits::sieve::REDIRECTS_DEFAULT.into(),
+            mask_limit: Live::default(),
             proposer: proposer.clone(),
             delegator: Delegator::new(proposer.cluster.clone()),
         };
@@ -153,6 +155,11 @@ impl Mailboxes {
     /// The limit of redirects that is advertised to clients, and that their scripts are checked against.
     pub fn redirects_max(&self) -> usize {
         self.redirects_max.get()
+    }
+
+    /// Follows the setting `masked-addresses`.
+    pub fn with_mask_limit(self, mask_limit: Live<crate::masks::Limit>) -> Mailboxes {
+        Mailboxes { mask_limit, ..self }
     }
 
     /// Tells a trainer what users take for junk.

@@ -17,6 +17,7 @@ mod held;
 pub mod holders;
 mod known;
 pub mod look;
+mod masked;
 pub mod notice;
 pub mod outside;
 pub mod pace;

@@ -279,12 +279,12 @@ impl Worker {
         self.readers.run(find).await
     }
 
-    async fn compose_one(&self, job: &Job, notice: Notice, now: u64) -> io::Result<Option<Vec<NewQueued>>> {
+    async fn compose_one(&self, job: &Job, mut notice: Notice, now: u64) -> io::Result<Option<Vec<NewQueued>>> {
         let Some(sender) = self.sender(job, now).await.map_err(io::Error::other)? else {
             tracing::info!(id = %job.message, "delivery status notification dropped: the sender's account was removed");
             return Ok(None);
         };
-        let (row, by, body) = (job.row.clone(), job.by, self.open(job).await?);
+        let (mut row, by, body) = (job.row.clone(), job.by, self.open(job).await?);
         let site = (&self.directory, self.hostname.as_str(), now);
         let targets = super::report_targets::find(site, (job.message, job.submitter), &sender, &body).await?;
         if targets.as_ref().is_some_and(Vec::is_empty) {
@@ -295,6 +295,7 @@ impl Worker {
         let (bodies, hostname, retry) = (self.cluster.bodies(), self.hostname.clone(), self.retry.get());
         let (directory, operation) = (self.directory.clone(), operation_of(job, &notice, now));
         let record = record_of((job.message, &job.row), &notice, false, now);
+        super::masked::conceal(&mut row, &mut notice);
         let composed = blocking(move || {
             let domain = &notice::author_domain(&directory, &hostname, &row).map_err(io::Error::other)?;
             let occasion =

@@ -7,9 +7,11 @@ use super::srs::first_sender;
 use super::{Fanout, LIST_TOO_LARGE, Resolved, as_addressed};
 use crate::directory::routing::ROLES;
 use crate::directory::{Directory, Resolution, normalise_address};
+use crate::masks::{self, Masked};
 use crate::sources::sync::{is_awaited, is_withheld};
 use cluster::runtime::blocking;
 use model::directory::domain_of;
+use model::directory::masks::State;
 use model::directory::send_as::{self, FromCheck};
 use model::directory::view::{self, Expansion, NoTarget, Target};
 use model::limits::ALIAS_DEPTH_MAX;
@@ -146,6 +148,7 @@ impl Policy<'_> {
     /// # Errors
     /// The reply that refuses it.
     pub async fn check_recipient(&self, sender: Sender<'_>, recipient: &Recipient) -> Result<Resolved, Reply> {
+        self.check_mask(&recipient.address).await?;
         match self.look_up(sender, recipient).await {
             Err(reply) if reply.is_permanent() => {
                 if self.directory.catch_up().await {
@@ -159,6 +162,22 @@ impl Policy<'_> {
                 }
             }
             resolved => resolved,
+        }
+    }
+
+    /// A node that lags would give a new mask's mail to the catch-all, and take that of a deleted one.
+    async fn check_mask(&self, address: &Address) -> Result<(), Reply> {
+        let find = || masks::find(self.directory, address).map_err(|error| unreadable(&error));
+        if find()?.is_none() {
+            return Ok(());
+        }
+        let is_current = self.directory.catch_up().await;
+        match find()? {
+            Some(Masked::Known(mask)) if mask.state == State::Deleted && is_current => Err(self.unknown_user(address)),
+            Some(Masked::Possible) if !is_current => {
+                Err(Reply::new(451, EnhancedCode::new(4, 4, 0), "Temporary recipient lookup failure, try again later"))
+            }
+            _ => Ok(()),
         }
     }
 

@@ -1,6 +1,7 @@
 //! Where a recipient address leads: the accounts and folders to deliver to.
 
 use crate::directory::fold;
+use crate::masks::Masked;
 use crate::trace::TraceEvent;
 use model::directory::view::Target;
 use model::{AccountId, BodyRef, MessageId};
@@ -58,14 +59,31 @@ pub struct LocalTarget {
     pub body: Option<BodyRef>,
     /// What the spam filter decided for it, if the message was judged.
     pub verdict: Option<spam::Verdict>,
+    /// Set by delivery when `recipient` is a masked address.
+    pub mask: Option<Masked>,
 }
 
 impl LocalTarget {
     /// Before delivery has looked at it.
     pub fn new(account: AccountId, address: String, recipient: Address, folder: Option<String>) -> LocalTarget {
         let (is_junk, is_folder_missing) = (folder.as_deref() == Some(JUNK), false);
-        let (is_archive_copy, body, verdict) = (false, None, None);
-        LocalTarget { account, address, folder, is_folder_missing, is_junk, is_archive_copy, recipient, body, verdict }
+        LocalTarget {
+            account,
+            address,
+            folder,
+            is_folder_missing,
+            is_junk,
+            is_archive_copy: false,
+            recipient,
+            body: None,
+            verdict: None,
+            mask: None,
+        }
+    }
+
+    /// Whether it came through a mask that is switched off: it goes to Trash, and no script runs.
+    pub fn is_unwanted(&self) -> bool {
+        self.mask.as_ref().is_some_and(Masked::is_off)
     }
 
     /// The envelope recipient, unless it is the account's own address.

@@ -276,6 +276,9 @@ impl Filters {
         now: UnixMillis,
     ) -> io::Result<Decision> {
         let unread = |error: ReadError| io::Error::other(error.to_string());
+        if target.is_unwanted() {
+            return Ok(Decision::AsAddressed);
+        }
         if arrival.mail.sender.is_none() {
             let source = MessageSource::of(bodies, &arrival.body);
             // A digest quotes senders, who could steer it and its links through a script's conditions.
@@ -293,7 +296,9 @@ impl Filters {
         let compiled = own.as_ref().and_then(|own| own.script.as_ref().ok());
         let scripts: Vec<&Script> = [before, compiled, after].into_iter().flatten().map(|script| &**script).collect();
         // The sender of spam is probably forged, and that of an archive copy must not learn of the archive.
-        let is_silent = is_spam || target.is_archive_copy;
+        // Whatever a script writes may name the user behind a mask.
+        let is_masked = target.mask.is_some();
+        let is_silent = is_spam || target.is_archive_copy || is_masked;
         let response = vacation::script(rows, target.account, now).map_err(unread)?.filter(|_| !is_silent);
         if scripts.is_empty() && own.is_none() && response.is_none() || target.is_junk && !is_spam {
             return Ok(Decision::AsAddressed);
@@ -302,7 +307,7 @@ impl Filters {
         owner.own_script = compiled.map(|_| place);
         let mut outcome = run_for(&scripts, place, &occasion, arrival, bodies, &mut owner)?;
         outcome.actions.retain(|action| match action {
-            Action::Send(mail) if mail.purpose == Purpose::Notification => !is_spam,
+            Action::Send(mail) if mail.purpose == Purpose::Notification => !is_spam && !is_masked,
             Action::Send(_) => !is_silent,
             Action::Store(_) | Action::Redirect(_) | Action::Reject(_) => true,
         });
@@ -330,7 +335,10 @@ impl Filters {
             None => {}
         }
         let begun = Sorted { failure, script, has_vacation_failed, ..Sorted::default() };
-        sorted(&owner, outcome, begun, is_silent).map_err(unread)
+        Ok(match sorted(&owner, outcome, begun, is_silent).map_err(unread)? {
+            Decision::Refused(_) if is_masked => Decision::Refused(refusal("")),
+            decision => decision,
+        })
     }
 }
 

@@ -6,6 +6,7 @@ use super::targets::stays_here;
 use crate::contacts::{self, ContactIndex};
 use crate::mailbox::annotations;
 use crate::mailbox::foreign_names::Folders;
+use crate::masks;
 use crate::recipients::Policy;
 use model::directory::registry;
 use model::mailbox::name::{canonical, is_within};
@@ -98,7 +99,11 @@ impl Account for Owner<'_> {
         }
     }
 
+    /// Not a mask: an answer to mail for the real address that has a mask in To would prove whose it is.
     fn owns(&mut self, address: &Address) -> io::Result<bool> {
+        if masks::find(self.policy.directory, address).map_err(unread)?.is_some() {
+            return Ok(false);
+        }
         self.policy.owns(self.account, address).map_err(|reply| io::Error::other(reply.to_string()))
     }
 

@@ -74,6 +74,7 @@ pub struct Values {
     pub dkim_rotation: Option<Duration>,
     pub recipients_per_hour: u32,
     pub sieve_redirects: usize,
+    pub masked_addresses: crate::masks::Limit,
     /// The `queue-…` settings.
     pub retry: Retry,
     /// `queue-expiry` for mail that is queued already.

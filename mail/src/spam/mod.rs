@@ -22,6 +22,7 @@ mod training;
 mod uribl;
 
 pub use samples::{address_hash, label_name, message_key, origin_name, sample};
+pub use spam::rules::owned_domain;
 
 use crate::delegation::{Delegator, Kinds};
 use crate::directory::Directory;

@@ -10,8 +10,10 @@ mod present;
 mod reads;
 mod resources;
 mod returned;
+mod timeless;
 
 pub(crate) use reads::add_kinds;
+pub use timeless::{is_snoozed_folder, wake_timeless};
 
 use crate::accounts::{Account, Proposer, remove_from_shard};
 use crate::delegation::{Call, Delegator, Query, Target};
@@ -193,9 +195,14 @@ impl DeletedMail {
             return Ok(DeletedPage { next, ..DeletedPage::default() });
         }
         let returns = |item: &Retained| self.account == account || item.cause == Cause::AccountRemoved;
-        let expected = found.items.iter().filter(|(_, item)| item.message().is_some() && returns(item)).count();
+        let messages = found.items.iter().filter(|(_, item)| item.message().is_some() && returns(item));
+        let messages = Vec::from_iter(messages.map(|(_, item)| item.clone()));
+        let expected = messages.len();
         let items = self.call(Threading(found)).await?;
+        let waiting = timeless::expect_back(&self.proposer, into, messages).await?;
         let mut page = counted(&self.proposer.carry_out(into, self.proposer.operation(), command(items)).await?, next)?;
+        // Their folder may be new.
+        wake_timeless(&self.proposer, into, waiting).await?;
         page.notes.extend((page.count < expected as u64).then(|| NO_FOLDER.to_owned()));
         Ok(page)
     }

@@ -3,7 +3,7 @@
 use super::inventory::{Holding, Removal};
 use super::links::{self, LinkKind};
 use super::row::{AccountRow, Credentials, key};
-use super::{access, account_ids, domain_of, holders, is_address, is_over_bounds, refused, spam, view};
+use super::{access, account_ids, domain_of, holders, is_address, is_over_bounds, masks, refused, spam, view};
 use crate::ids::{AccountId, GroupId, UnixMillis};
 use crate::limits::SHARDS;
 use crate::reply::{Refusal, Reply};
@@ -27,6 +27,9 @@ pub(super) fn add(
         return refused(Refusal::NotFound);
     }
     if view::account_id(txn, address)?.is_some() || view::alias(txn, address)?.is_some() {
+        return refused(Refusal::Exists);
+    }
+    if masks::at(txn, address)?.is_some() {
         return refused(Refusal::Exists);
     }
     let account = account_ids::assign_next(txn)?;
@@ -84,6 +87,15 @@ pub(super) fn remove(txn: &mut dyn Txn, now: UnixMillis, address: &str) -> Resul
     Ok(Reply::Account(account))
 }
 
+/// For an account whose mail is not retained.
+pub(super) fn remove_for_good(txn: &mut dyn Txn, now: UnixMillis, address: &str) -> Result<Reply, ReadError> {
+    let reply = remove(txn, now, address)?;
+    if let Reply::Account(account) = &reply {
+        masks::forget_notes(txn, *account)?;
+    }
+    Ok(reply)
+}
+
 fn erase(txn: &mut dyn Txn, holding: Holding, account: AccountId) -> Result<(), ReadError> {
     use Holding::*;
     match holding {
@@ -101,7 +113,7 @@ fn erase(txn: &mut dyn Txn, holding: Holding, account: AccountId) -> Result<(), 
         Passkey | ApiToken | Alias | ListMember | ListSender | CatchAll | ForwardTarget | SendAsByOthers | Group => {}
         Route | Quota | SharedMark | Script | Redirect | Vacation | Contacts | Identities | Preferences | State => {}
         PushSubscription | ShareGiven | ShareReceived | ScheduledMail | QueuedMail | RedirectTarget => {}
-        Calendars | CalendarLink => {}
+        Calendars | CalendarLink | MaskedAddress => {}
     }
     Ok(())
 }

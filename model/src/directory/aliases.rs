@@ -1,7 +1,7 @@
 //! Aliases and lists: their members, and who may write to them.
 
 use super::row::{AliasRow, key};
-use super::{domain_of, groups, holders, is_address, is_over_bounds, put, refused, rename, send_as, view};
+use super::{domain_of, groups, holders, is_address, is_over_bounds, masks, put, refused, rename, send_as, view};
 use crate::format::Feature;
 use crate::ids::UnixMillis;
 use crate::limits::{ALIAS_BYTES_MAX, ALIAS_TARGETS_BEFORE_FORMAT_18_MAX, ALIAS_TARGETS_MAX};
@@ -82,7 +82,7 @@ pub(super) fn set(txn: &mut dyn Txn, now: UnixMillis, address: &str, targets: &[
     if view::domain(txn, domain_of(address))?.is_none() {
         return refused(Refusal::NotFound);
     }
-    if view::account_id(txn, address)?.is_some() {
+    if view::account_id(txn, address)?.is_some() || masks::at(txn, address)?.is_some() {
         return refused(Refusal::Exists);
     }
     if view::alias(txn, address)?.is_some_and(|alias| alias.targets != targets) {

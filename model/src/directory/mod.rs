@@ -14,6 +14,7 @@ pub mod import;
 pub mod inventory;
 pub mod last_login;
 pub mod links;
+pub mod masks;
 pub mod members;
 pub mod password_link;
 pub mod placement;
@@ -354,7 +355,7 @@ fn carry_out(
             caps::within(txn, domain_of(address), |txn| accounts::add(txn, now, address, *shard, credentials, *admin))?
         }
         SetCredentials { address, credentials } => accounts::set_credentials(txn, address, credentials)?,
-        RemoveAccount { address } => accounts::remove(txn, now, address)?,
+        RemoveAccount { address } => accounts::remove_for_good(txn, now, address)?,
         RetireAccount { address } => undelete::retire(txn, now, address)?,
         ForgetRetired { address, account } => undelete::forget(txn, address, *account)?,
         SalvageAccount { id, address, account, enabled } => {

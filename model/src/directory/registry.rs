@@ -86,6 +86,12 @@ registry! {
         LAST_LOGIN: Family<AccountId> = "last-login ";
         /// See [`super::zones`].
         LEADER_ZONE: SettingKey = "leader-zone";
+        /// See [`masks_in`].
+        MASK: Family<Nested> = "mask ";
+        /// See [`masks_of`].
+        MASK_NOTE: Family<Nested> = "mask-note ";
+        /// Counts the changes of an account's masked addresses.
+        MASK_REVISION: Family<AccountId> = "mask-revision ";
         /// See [`super::witnesses`]. Only apply writes them.
         NODE_WITNESS: Family<NodeId> = "node-witness ";
         NODE_ZONE: Family<NodeId> = "node-zone ";
@@ -139,6 +145,16 @@ registry! {
 /// The memberships of an account, by group.
 pub fn groups_of(account: AccountId) -> Family<str> {
     Family(format!("{}{} ", GROUP_MEMBER.0, account.0).into(), PhantomData)
+}
+
+/// The [`super::masks`] of a domain, by local part.
+pub fn masks_in(domain: &str) -> Family<str> {
+    Family(format!("{}{domain} ", MASK.0).into(), PhantomData)
+}
+
+/// The notes of the masks that an account has made, by address.
+pub fn masks_of(account: AccountId) -> Family<str> {
+    Family(format!("{}{} ", MASK_NOTE.0, account.0).into(), PhantomData)
 }
 
 /// What named a removed account, for undelete.
@@ -251,6 +267,9 @@ mod tests {
             (SPAM_UNLEARNED_AFTER, "spam unlearned-after"),
             (LAST_LOGIN.of(AccountId(7)), "last-login 7"),
             (LEADER_ZONE, "leader-zone"),
+            (masks_in("x").of("y"), "mask x y"),
+            (masks_of(AccountId(7)).of("x"), "mask-note 7 x"),
+            (MASK_REVISION.of(AccountId(7)), "mask-revision 7"),
             (NODE_WITNESS.of(NodeId(7)), "node-witness 7"),
             (NODE_ZONE.of(NodeId(7)), "node-zone 7"),
             (OUTGOING_HOLD.of(AccountId(7)), "outgoing hold 7"),

@@ -1,7 +1,7 @@
 //! New names for an account: its address and its display name. Mail, credentials and rights go by the account's id.
 
 use super::row::{AliasRow, key};
-use super::{aliases, domain_of, forward, holders, is_address, is_within_bounds, put, refused, view};
+use super::{aliases, domain_of, forward, holders, is_address, is_within_bounds, masks, put, refused, view};
 use crate::ids::{AccountId, UnixMillis};
 use crate::limits::ACCOUNT_NAME_BYTES_MAX;
 use crate::reply::{Refusal, Reply};
@@ -52,6 +52,9 @@ pub(super) fn set_address(txn: &mut dyn Txn, now: UnixMillis, old: &str, new: &s
         return refused(Refusal::NotFound);
     }
     if view::account_id(txn, new)?.is_some() || view::alias(txn, new)?.is_some_and(|alias| alias.targets != [old]) {
+        return refused(Refusal::Exists);
+    }
+    if masks::at(txn, new)?.is_some() {
         return refused(Refusal::Exists);
     }
     aliases::remove(txn, now, new)?;

@@ -1,8 +1,10 @@
-//! Follows an address through aliases, groups, domain aliases, catch-all addresses, forwarding and routes.
+//! Follows an address through masks, aliases, groups, domain aliases, catch-all addresses, forwarding and routes.
 
 use super::row::key;
 use super::withheld::{self, Withheld};
-use super::{aliases, domain_aliases, domain_of, forward, groups, holders, is_within_bounds, rename, tenants, view};
+use super::{
+    aliases, domain_aliases, domain_of, forward, groups, holders, is_within_bounds, masks, rename, tenants, view,
+};
 use crate::format::Feature;
 use crate::ids::AccountId;
 use crate::limits::{ALIAS_DEPTH_MAX, ALIAS_FOLDERS_MAX};
@@ -125,14 +127,17 @@ pub fn expand_without(
     Walk::run(from, address, Purpose::Expand, Some(routes), closed)
 }
 
-/// The account or alias that a normalised address names, and the folder of its sub-address. The exact address counts
-/// first, then the one without `+folder`, then the same in the domain of which this one is an alias.
+/// The account, alias or mask that a normalised address names, and the folder of its sub-address. The exact address
+/// counts first, then the one without `+folder`, then the same in the domain of which this one is an alias.
 pub fn named_by<'a>(from: &dyn Read, address: &'a str) -> Result<Option<(String, Option<&'a str>)>, ReadError> {
     let ((plain, folder), own) = (split_subaddress(address), domain_of(address));
     let within = |domain: &str| {
         for (form, folder) in [(address, None), (plain.as_str(), folder)] {
             let name = format!("{}{domain}", form.strip_suffix(own).unwrap_or(form));
-            if from.get(&key::address(&name))?.is_some() || from.get(&key::alias(&name))?.is_some() {
+            if from.get(&key::address(&name))?.is_some()
+                || from.get(&key::alias(&name))?.is_some()
+                || masks::at(from, &name)?.is_some()
+            {
                 return Ok(Some((name, folder)));
             }
         }
@@ -308,7 +313,10 @@ impl Walk<'_> {
         let inherited = step.folder.and_then(|index| self.folders.get(index).cloned());
         let passed_on = own_folder.or(inherited.as_deref());
         let Some(account) = view::account_id(self.from, &address)? else {
-            return self.visit_alias(&address, passed_on, step);
+            return match masks::at(self.from, &address)? {
+                Some(mask) => self.visit_mask(&mask, passed_on),
+                None => self.visit_alias(&address, passed_on, step),
+            };
         };
         if !self.forward(account, &address, step)? {
             let is_usable = own_folder.is_some() || can_have_folder(self.from, &address, passed_on)?;
@@ -340,6 +348,15 @@ impl Walk<'_> {
         let in_main = main.map(|main| format!("{}{main}", address.strip_suffix(own).unwrap_or(address)));
         let Some(form) = in_main else { return Ok(None) };
         Ok(is_diverted(self.from, routes, &form, named.is_some())?.then_some(form))
+    }
+
+    /// The account's forwarding is not followed: the next server's bounces would name the address behind the mask.
+    fn visit_mask(&mut self, mask: &masks::Mask, folder: Option<&str>) -> Result<Reached, ReadError> {
+        let Some((account, row)) = mask.mailbox(self.from)? else { return Ok(Err(NoTarget::Unknown)) };
+        let is_usable = can_have_folder(self.from, &row.address, folder)?;
+        let folder = folder.filter(|_| is_usable).map(str::to_owned);
+        self.targets.insert(Target::Account { account, address: row.address, folder });
+        Ok(Ok(true))
     }
 
     fn visit_alias(&mut self, address: &str, folder: Option<&str>, step: Step) -> Result<Reached, ReadError> {

@@ -69,6 +69,7 @@ pub(super) fn forget(txn: &mut dyn Txn, address: &str, account: AccountId) -> Re
     // It is the only record of a removal before format 19.
     if let Some(retired) = view::read::<Retired>(txn, &key)? {
         holders::record_loss(txn, retired.at, address, account)?;
+        super::masks::forget_notes(txn, account)?;
     }
     txn.delete(&key);
     Ok(Reply::Done)

@@ -18,6 +18,7 @@ pub mod journal;
 pub mod kept_uids;
 pub mod lookup;
 pub mod maildir;
+pub mod muting;
 pub mod name;
 pub mod object;
 mod owner;
@@ -70,7 +71,7 @@ pub enum Rules {
     /// As `Format9`, and what the command deletes is [`retained`] (format 13). Named only while undelete is on.
     Retaining,
     /// As `Format9`. A delivery's record names its Emails, a cancelled queue row leaves a tombstone, and an undelete
-    /// does not fall back to a shared INBOX.
+    /// does not fall back to a shared INBOX. `DeliverUnfiltered` is refused for a muted thread.
     Format19,
     /// As `Format19` and `Retaining`, and a destroyed contact card is retained too.
     Retaining19,
@@ -263,6 +264,11 @@ pub fn apply(
         DeliverUnfiltered { message, body, recipients } => {
             for recipient in recipients {
                 if deliver::is_filtered(txn, recipient.account)? && !faults::planted(faults::Fault::ScriptsIgnored) {
+                    return Ok(Reply::Refused(Refusal::Stale));
+                }
+                if let Some(keys) = keys.first().filter(|_| place.rules >= Rules::Format19)
+                    && muting::is_muted(txn, recipient.account, keys)?
+                {
                     return Ok(Reply::Refused(Refusal::Stale));
                 }
             }

@@ -1,6 +1,7 @@
 //! Every bound of the node's edge (I9), each with its reason. Bounds of protocols and of replicated state stand in their crates.
 
 pub mod acme;
+pub mod documents;
 pub mod ldap;
 pub mod oidc;
 pub mod outside;

@@ -74,11 +74,16 @@ use node_server::config::{self, Config};
 use node_server::limits::STRAGGLERS_TIMEOUT;
 use node_server::observe::logging;
 use node_server::runtime;
+use node_server::search::documents;
 use sieve::SieveCommand;
 use std::os::unix::process::CommandExt;
 
 /// Runs the whole program; what it returns becomes the exit code.
 pub fn main() -> Exit {
+    // It starts once for each document, so it does not build the parser.
+    if std::env::args_os().nth(1).is_some_and(|first| first == documents::child::SUBCOMMAND) {
+        documents::child::run();
+    }
     let mut parser = help::parser(std::env::args_os());
     let arguments = Arguments::from_arg_matches_mut(&mut parser.get_matches_mut());
     let arguments = arguments.unwrap_or_else(|error| error.format(&mut parser).exit());

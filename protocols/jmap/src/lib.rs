@@ -2,8 +2,10 @@
 //! No sockets, tasks, clocks, randomness or storage: time and random bytes are arguments.
 #![forbid(unsafe_code)]
 
+pub mod calendars;
 pub mod invitation;
 pub mod jmap;
+pub mod jscalendar;
 pub mod limits;
 pub mod unpack;
 pub mod vcard;

@@ -38,6 +38,7 @@ pub struct Account {
     /// The time, in milliseconds.
     pub now: u64,
     pub has_dav: bool,
+    pub has_reminders: bool,
     random: Cell<u8>,
 }
 
@@ -160,6 +161,8 @@ impl Account {
             };
             let done = match work {
                 Work::Seen(_) | Work::Shares(_) => unreachable!("there is no other user"),
+                Work::Calendars(_) => unreachable!("there are no calendars"),
+                Work::Masks(_) => Done::Masks(Default::default()),
                 Work::Uploads(blobs) => {
                     Done::Uploads(blobs.into_iter().map(|blob| Ok(self.keep(&self.compose(blob)))).collect())
                 }
@@ -295,6 +298,10 @@ impl Store for Account {
         use protocols::jmap::retention::{Defaults, Selector};
         let folders = vec![(Selector::Role(model::mailbox::row::SpecialUse::Trash), 7 * 86_400)];
         Defaults { is_supported: true, folders, junk_seconds: None }
+    }
+
+    fn has_reminders(&self) -> bool {
+        self.has_reminders
     }
 
     fn has_dav(&self) -> bool {

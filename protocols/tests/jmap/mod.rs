@@ -13,6 +13,7 @@ mod invitations;
 mod mailboxes;
 mod odd_calls;
 mod odd_input;
+mod own_addresses;
 mod parts;
 mod push_subscriptions;
 mod quotas;

@@ -76,6 +76,32 @@ fn only_an_image_that_the_html_shows_is_no_attachment() {
 }
 
 #[test]
+fn the_root_of_related_parts_is_the_body_wherever_it_is() {
+    let logo = file("image/png", "inline", "a@x");
+    let letter = format!("Content-ID: <root@x>\r\n{}", html("<img src=cid:a@x>"));
+    let body = |parameters: &str, parts: &[&str]| {
+        let message = multipart("related", parts).replacen("related", &format!("related; {parameters}"), 1);
+        let email = read(&message);
+        json!([email["htmlBody"][0]["partId"], email["hasAttachment"]])
+    };
+    for parameters in ["start=\"<root@x>\"", "type=\"Text/HTML\"", "start=\"<gone@x>\"; type=\"text/html\""] {
+        assert_eq!(body(parameters, &[&logo, &letter]), json!(["2", false]), "{parameters}");
+    }
+    let both = multipart("alternative", &[TEXT, &letter]);
+    assert_eq!(body("type=\"multipart/alternative\"", &[&logo, &both]), json!(["4", false]));
+    let slides = file("application/smil", "inline", "s@x");
+    assert_eq!(body("start=\"<s@x>\"", &[TEXT, &slides]), json!(["1", true]));
+}
+
+#[test]
+fn an_image_that_the_html_names_by_its_location_is_no_attachment() {
+    let chart = format!("Content-Location: chart.png\r\n{}", file("image/png", "inline", ""));
+    for (content, is_attached) in [("<img src=\"chart.png\">", false), ("<a href=\"chart.png\">", true)] {
+        assert_eq!(read(&multipart("related", &[&html(content), &chart]))["hasAttachment"], is_attached, "{content}");
+    }
+}
+
+#[test]
 fn a_text_behind_one_of_the_other_type_is_listed() {
     let footer = multipart("mixed", &[&html("letter"), TEXT]);
     assert_eq!(read(&multipart("alternative", &[TEXT, &footer]))["hasAttachment"], true);

@@ -5,7 +5,7 @@ use super::card_mirror::{catch_up, edit, photo, put, with_dav};
 use model::{AccountId, ReadError};
 use proptest::prelude::*;
 use protocols::jmap::contacts::export::{self, Part};
-use protocols::jmap::contacts::import::{Failure, Import, Report};
+use protocols::jmap::contacts::import::{Failure, Import, Report, put_into};
 use protocols::vcard;
 use serde_json::{Value, json};
 
@@ -110,7 +110,25 @@ fn a_card_is_the_same_after_an_export() {
 }
 
 fn exported(account: &Account, after: Option<&[u8]>, is_version_4: bool) -> Option<Part> {
-    export::part::<ReadError>(&account.rows, AccountId(7), after, is_version_4, &|body| account.content(body)).unwrap()
+    export::part::<ReadError>(&account.rows, AccountId(7), None, after, is_version_4, &|body| account.content(body))
+        .unwrap()
+}
+
+#[test]
+fn one_address_book_is_imported_into_and_exported() {
+    let mut account = with_dav();
+    let set = account.call("AddressBook/set", json!({ "create": { "k": { "name": "Club" } } })).unwrap();
+    let club = set["created"]["k"]["id"].as_str().unwrap();
+    import(&mut account, GOOGLE);
+    let mut call = Import::new(AccountId(7), FASTMAIL.as_bytes()).unwrap().next_request().unwrap().calls.remove(0);
+    put_into(club, &mut call);
+    account.request(json!([["ContactCard/set", call.arguments, "0"]]));
+    for (book, expected) in [(Some(club), [false, true]), (Some("contacts"), [true, false]), (None, [true, true])] {
+        let part =
+            export::part::<ReadError>(&account.rows, AccountId(7), book, None, false, &|body| account.content(body));
+        let text = part.unwrap().unwrap().text;
+        assert_eq!(["FN:Bo Li", "FN:Kim Ray"].map(|line| text.contains(line)), expected, "{text}");
+    }
 }
 
 /// Carries out an import as a node does.

@@ -20,7 +20,7 @@ const NOT_FOUND: u8 = 3;
 const USAGE: &str = "usage: sim (--seed N | --seeds A..B | --forever [FROM] | --faults) [--twice] [--go-on]
     [--find MARK,...] [--plant FAULT] [--machines COUNT] [--domains COUNT] [--KIND PERCENT]...
 KIND: sessions, jmap, dav, admin, mixed, backup, changes, upgrade, disk-errors, damage, sickness, divergence, zones,
-    witness
+    witness, masks, reminders
 RUST_LOG=info logs what happens";
 
 #[derive(Default)]

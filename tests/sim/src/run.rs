@@ -89,6 +89,8 @@ fn simulate(seed: u64, settings: Settings) -> Outcome {
     let has_sessions = has_mailboxes && Random::new(seed ^ 0x0073_6573_7369_6f6e).chance(settings.sessions_percent);
     let has_jmap = has_mailboxes && Random::new(seed ^ 0x6a6d_6170).chance(settings.jmap_percent);
     let has_dav = has_mailboxes && Random::new(seed ^ 0x0064_6176).chance(settings.dav_percent);
+    let has_masks = !has_admin && Random::new(seed ^ 0x006d_6173_6b73).chance(settings.masks_percent);
+    let has_reminders = has_jmap && Random::new(seed ^ 0x7265_6d69_6e64).chance(settings.reminders_percent);
     let clients = Clients { has_mailboxes, has_sessions, has_jmap };
     let mut disks = Random::new(seed ^ 0x6469_736b_6572_726f);
     let disks = disks.chance(settings.disk_errors_percent).then_some(disks);
@@ -101,6 +103,8 @@ fn simulate(seed: u64, settings: Settings) -> Outcome {
     let ended = executor.run(async move {
         let world = World::new(random);
         world.book.lock().has_dav = has_dav;
+        world.book.lock().has_masks = has_masks;
+        world.book.lock().has_reminders = has_reminders;
         if has_admin {
             world.administration.get_or_init(Administration::new);
         }
@@ -248,6 +252,14 @@ async fn live(
     }
     if has_dav {
         dav::clients(world, steps).into_iter().for_each(|client| begin(&running, client));
+    }
+    let has_reminders = world.book.lock().has_reminders;
+    if has_reminders {
+        begin(&running, sessions::reminded::run(world.clone(), steps / 2));
+    }
+    let has_masks = world.book.lock().has_masks;
+    if has_masks {
+        begin(&running, sessions::mask_user::run(Client::new(world, number + 7), steps / 2));
     }
     if let Some(bucket) = world.bucket.get() {
         begin(&running, backup::operate(world.clone(), bucket.clone(), settings.length * times));

@@ -46,6 +46,12 @@ pub struct Settings {
     /// How many seeds in a hundred, of those with mail clients, have clients of CalDAV and CardDAV too. The others are
     /// as they are with 0.
     pub dav_percent: u64,
+    /// How many seeds in a hundred, of those without an administrator, have users of masked addresses. The others are
+    /// as they are with 0.
+    pub masks_percent: u64,
+    /// How many seeds in a hundred, of those with JMAP clients, have one that asks for reminders. The others are as
+    /// they are with 0.
+    pub reminders_percent: u64,
 }
 
 impl Default for Settings {
@@ -69,6 +75,8 @@ impl Default for Settings {
             zones_percent: 60,
             witness_percent: 0,
             dav_percent: 0,
+            masks_percent: 0,
+            reminders_percent: 0,
         }
     }
 }
@@ -94,6 +102,8 @@ impl Settings {
             "--zones" => self.zones_percent = percent()?,
             "--witness" => self.witness_percent = percent()?,
             "--dav" => self.dav_percent = percent()?,
+            "--reminders" => self.reminders_percent = percent()?,
+            "--masks" => self.masks_percent = percent()?,
             _ => return None,
         }
         Some(())

@@ -146,6 +146,31 @@ fn calendars_and_cards_lose_no_change_and_have_one_trace() {
 }
 
 #[test]
+fn masked_addresses_work_on_every_node_and_have_one_trace() {
+    let few_clients = Settings { sessions_percent: 0, jmap_percent: 0, admin_percent: 0, ..without_sick_nodes() };
+    let mut reached = BTreeSet::new();
+    for seed in 0..2 {
+        let outcome = twice(seed, Settings { masks_percent: 100, ..few_clients });
+        assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
+        reached.extend(outcome.marks);
+    }
+    assert!(reached.contains("mask made"));
+}
+
+#[test]
+fn reminders_and_muted_mail_come_once_and_have_one_trace() {
+    let with_jmap = Settings { sessions_percent: 0, jmap_percent: 100, admin_percent: 0, ..without_sick_nodes() };
+    let mut reached = BTreeSet::new();
+    for seed in 5..7 {
+        let outcome = twice(seed, Settings { reminders_percent: 100, upgrade_percent: 0, ..with_jmap });
+        assert_eq!(outcome.violations, Vec::<String>::new(), "seed {seed}");
+        reached.extend(outcome.marks);
+    }
+    assert!(reached.contains("reminder came"));
+    assert!(reached.contains("muted answer archived"));
+}
+
+#[test]
 fn diverged_histories_lose_no_event_and_mislead_no_sync() {
     let outcome = run(0, Settings { dav_percent: 100, divergence_percent: 100, ..Settings::default() });
     assert_eq!(outcome.violations, Vec::<String>::new());

@@ -4,6 +4,7 @@ use super::{ANN, Site, assert_only_noted, card, create, event};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use clients::dav::{If, address_book, calendar};
+use serde_json::json;
 
 /// A card with a picture of this size.
 pub fn with_photo(uid: &str, bytes: usize) -> String {
@@ -43,4 +44,16 @@ fn cards_and_events_count_towards_the_quota() {
     ann.get(&event_path).unwrap().expect(404).unwrap();
     ann.delete(&card_path, If::Always).unwrap().expect(204).unwrap();
     assert_eq!(create(&mut ann, &event_path, &long), 201);
+}
+
+#[test]
+fn a_contact_made_by_jmap_counts_for_no_quota() {
+    let site = Site::start(&[]);
+    site.run(&["quota", "set", ANN, "1k"]);
+    let zoe = json!({ "addressBookIds": { "contacts": true }, "notes": { "n": { "note": "x".repeat(5_000) } } });
+    let set = site.jmap("ContactCard/set", json!({ "create": { "zoe": zoe } }));
+    assert!(set["created"]["zoe"].is_object(), "{set}");
+    let mut ann = site.dav(ANN);
+    ann.get(&address_book(ANN)).unwrap().expect(200).unwrap();
+    assert_eq!(create(&mut ann, &(calendar(ANN) + "a.ics"), &event("a", "")), 201);
 }

@@ -3,6 +3,7 @@
 mod cards;
 mod counterparts;
 mod imports;
+mod jmap;
 mod logins;
 mod scheduling;
 mod sharing;

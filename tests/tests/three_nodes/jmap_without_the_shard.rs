@@ -62,7 +62,7 @@ fn result_of(call: &str, method: &str, path: &str) -> Value {
 }
 
 /// The node without Ann's shard; `None` while the shard moves.
-pub(super) fn outsider(cluster: &Cluster) -> Option<usize> {
+pub fn outsider(cluster: &Cluster) -> Option<usize> {
     let accounts: Value = serde_json::from_slice(&cluster.cli(0, &["account", "list", "--json"]).stdout).ok()?;
     let shard = &accounts.as_array()?.iter().find(|row| row["address"] == ANN)?["shard"];
     let status = cluster.status(0)?;
@@ -71,7 +71,7 @@ pub(super) fn outsider(cluster: &Cluster) -> Option<usize> {
 }
 
 /// Work that a node has delegated, and work that nobody took from it.
-pub(super) fn counters(cluster: &Cluster, node: usize) -> [f64; 2] {
+pub fn counters(cluster: &Cluster, node: usize) -> [f64; 2] {
     let scrape = Scrape::fetch(cluster.address(node, "metrics")).unwrap();
     ["mailnode_delegated_total", "mailnode_delegation_fallbacks_total"].map(|name| scrape.value(name).unwrap())
 }

@@ -24,7 +24,7 @@ mod forged;
 mod four_are_upgraded;
 mod guesses;
 mod imap_without_the_shard;
-mod jmap_without_the_shard;
+pub mod jmap_without_the_shard;
 mod leader_is_killed;
 mod leader_is_paused;
 pub mod loaded;

@@ -71,7 +71,7 @@ fn assert_only_votes(cluster: &Cluster) {
     let records = json(cluster, A, &["dns", "example.org"]).to_string();
     assert!(records.contains("n2.example.org") && !records.contains("n3.example.org"), "{records}");
     wait_released(cluster, WITNESS);
-    for directory in ["mail", "queue", "search"] {
+    for directory in ["mail", "queue", "search", "search-documents"] {
         let found = files(&cluster.data(WITNESS).join(directory));
         assert!(found.is_empty(), "{found:?}");
     }

@@ -1,5 +1,6 @@
 //! The endpoints of CalDAV and CardDAV: discovery (RFC 6764), and passing requests to the node's `DavService`.
 
+mod files;
 mod response;
 #[cfg(test)]
 mod tests;
@@ -31,6 +32,7 @@ pub fn routes(dav: Dav) -> Router<Mail> {
         .route("/dav/", any(serve))
         .route("/dav/{*rest}", any(serve))
         .with_state(dav)
+        .merge(files::routes())
 }
 
 /// Clients that are given only a host name ask here for the user's principal.

@@ -1,4 +1,5 @@
-//! `/contacts.vcf`: all contacts as one vCard file (RFC 6350), and such files to be added to them.
+//! `/contacts.vcf`: contacts as one vCard file (RFC 6350), and such files to be added to them. The parameter `book`
+//! names one address book by its id.
 
 use crate::auth::login::User;
 use crate::handler::{Mail, respond};
@@ -17,9 +18,9 @@ pub fn routes() -> Router<Mail> {
 }
 
 /// Version 3.0, which all programs read; 4.0 when it is asked for.
-async fn export(User(account): User, Query(asked): Query<HashMap<String, String>>) -> Response {
+async fn export(User(account): User, Query(mut asked): Query<HashMap<String, String>>) -> Response {
     let is_version_4 = asked.get("version").is_some_and(|version| version == "4.0");
-    match account.contacts(is_version_4).await {
+    match account.contacts(asked.remove("book"), is_version_4).await {
         Ok(cards) => {
             let headers = [
                 // RFC 6350 section 10.1.
@@ -35,7 +36,12 @@ async fn export(User(account): User, Query(asked): Query<HashMap<String, String>
     }
 }
 
-async fn import(User(account): User, headers: HeaderMap, body: Body) -> Response {
+async fn import(
+    User(account): User,
+    Query(mut asked): Query<HashMap<String, String>>,
+    headers: HeaderMap,
+    body: Body,
+) -> Response {
     // A form of another site cannot send this type.
     let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
     let media_type = media_type.split(';').next().unwrap_or_default().trim();
@@ -43,7 +49,7 @@ async fn import(User(account): User, headers: HeaderMap, body: Body) -> Response
         return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be text/vcard or text/csv\n").into_response();
     }
     let content = body.into_data_stream().map(|piece| piece.map(Into::into).map_err(io::Error::other)).boxed();
-    respond(account.import_contacts(content).await)
+    respond(account.import_contacts(asked.remove("book"), content).await)
 }
 
 #[cfg(test)]
@@ -69,5 +75,15 @@ mod tests {
             assert!(status == expected.0 && text.starts_with(expected.1), "{status} {text}");
         }
         assert_eq!(ask_as(node().await, None, get("/contacts.vcf")).await.0, 401);
+    }
+
+    #[tokio::test]
+    async fn one_address_book_can_be_named() {
+        for (method, end) in [("GET", "3.0club"), ("POST", "0 club")] {
+            let request = Request::builder().method(method).uri("/contacts.vcf?book=club");
+            let request = request.header("content-type", "text/vcard").body(Body::empty()).unwrap();
+            let (_, _, text) = ask_as(node().await, Some(PASSWORD), request).await;
+            assert!(text.ends_with(end), "{text}");
+        }
     }
 }

@@ -13,6 +13,8 @@ use std::sync::LazyLock;
 /// One module: the frame may load no script.
 const SCRIPT: &str = concat!(
     include_str!("frame/dark.js"),
+    include_str!("frame/fit.js"),
+    include_str!("frame/images.js"),
     include_str!("frame/layout.js"),
     include_str!("frame/links.js"),
     include_str!("frame/quotes.js"),
@@ -34,18 +36,19 @@ pub struct Look {
     pub dark: bool,
 }
 
-/// The response with these sanitised parts. `is_cut`: there is more than is shown.
-pub fn respond(server: &str, look: Look, parts: &[Sanitized], images: &Images, is_cut: bool) -> Response {
-    let mut response = Html(document(look, parts, images.blocked(), is_cut)).into_response();
+/// The response with these sanitised parts. `sites`: from [`super::sites`]. `is_cut`: there is more than is shown.
+pub fn respond(server: &str, look: Look, parts: &[Sanitized], images: &Images, sites: &str, is_cut: bool) -> Response {
+    let mut response = Html(document(look, parts, images.blocked(), sites, is_cut)).into_response();
     protect(response.headers_mut(), server, look);
     response
 }
 
-fn document(look: Look, parts: &[Sanitized], blocked: usize, is_cut: bool) -> String {
+fn document(look: Look, parts: &[Sanitized], blocked: usize, sites: &str, is_cut: bool) -> String {
     let dark = if look.dark { " class=\"dark\"" } else { "" };
     let mut html = format!(
-        "<!doctype html><html data-cut=\"{is_cut}\" data-blocked=\"{blocked}\"{dark}><head><meta charset=\"utf-8\">\
-         <meta name=\"viewport\" content=\"width=device-width\"><title></title><style>{STYLE}</style>"
+        "<!doctype html><html data-sites=\"{sites}\" data-cut=\"{is_cut}\" data-blocked=\"{blocked}\"{dark}>\
+         <head><meta charset=\"utf-8\"><meta name=\"viewport\" content=\"width=device-width\">\
+         <title></title><style>{STYLE}</style>"
     );
     // Without a `<` it cannot end its element.
     for part in parts.iter().filter(|part| !part.css.is_empty() && !part.css.contains('<')) {
@@ -84,7 +87,7 @@ mod tests {
     fn the_script_and_style_end_where_they_should() {
         assert!(!SCRIPT.contains("</") && !SCRIPT.contains("<!--") && !STYLE.contains('<'));
         let part = |css: &str| Sanitized { html: "x".to_owned(), css: css.to_owned(), is_cut: false };
-        let html = document(Look::default(), &[part("a{}"), part("</style><script>")], 3, true);
+        let html = document(Look::default(), &[part("a{}"), part("</style><script>")], 3, "", true);
         for kept in
             ["data-blocked=\"3\"", "<style>a{}</style></head>", "<div class=\"part-1\">x</div>", "data-cut=\"true\""]
         {
@@ -96,7 +99,7 @@ mod tests {
     #[test]
     fn remote_images_need_two_permissions() {
         for (shown, look) in [(false, Look::default()), (true, Look { images: true, ..Look::default() })] {
-            let response = respond("https://own.example", look, &[], &images(shown), false);
+            let response = respond("https://own.example", look, &[], &images(shown), "", false);
             let policy = response.headers()["content-security-policy"].to_str().unwrap().to_owned();
             assert_eq!(policy.contains("https://own.example/remote/"), shown, "{policy}");
             assert!(policy.contains("default-src 'none'") && !policy.contains("allow-same-origin"), "{policy}");

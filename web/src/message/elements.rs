@@ -96,7 +96,7 @@ const ELEMENTS: [(&str, Kind); 70] = [
     ("wbr", Kind::Void),
 ];
 
-/// Attributes in alphabetical order. `class` and `id` are for style sheets; pages are not linked within.
+/// Attributes in alphabetical order. `class` is for style sheets, and `id` also for links within the message.
 const ATTRIBUTES: [&str; 38] = [
     "align",
     "alt",

@@ -19,6 +19,7 @@ pub struct Part {
     #[serde(rename = "type")]
     pub media_type: String,
     pub cid: Option<String>,
+    pub location: Option<String>,
 }
 
 impl Part {
@@ -89,7 +90,7 @@ async fn get<T: DeserializeOwned>(
 
 /// The parts of an Email, without their texts.
 pub async fn body(account: Arc<dyn MailAccount>, of: (&str, &str)) -> Result<Body, Response> {
-    let parts = ["partId", "blobId", "name", "type", "cid"];
+    let parts = ["partId", "blobId", "name", "type", "cid", "location"];
     get(account, of, json!({ "properties": ["htmlBody", "attachments"], "bodyProperties": parts })).await
 }
 

@@ -4,7 +4,8 @@
 use super::signed_urls::Links;
 use crate::limits::REMOTE_IMAGES_MAX;
 use ammonia::Url;
-use std::collections::{HashMap, HashSet};
+use protocols_base::mime::RelatedParts;
+use std::collections::HashSet;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
@@ -14,8 +15,8 @@ pub struct Images {
     server: String,
     links: Links,
     account: String,
-    /// Blobs by Content-ID.
-    parts: HashMap<String, String>,
+    /// Blobs by Content-ID and Content-Location.
+    parts: RelatedParts<String>,
     /// Blobs of the parts that the message has named.
     named: Mutex<HashSet<String>>,
     shows_remote: bool,
@@ -28,7 +29,7 @@ impl Images {
         server: String,
         links: Links,
         account: String,
-        parts: HashMap<String, String>,
+        parts: RelatedParts<String>,
         shows_remote: bool,
     ) -> Images {
         let (remote, blocked) = (AtomicUsize::new(0), AtomicUsize::new(0));
@@ -38,9 +39,12 @@ impl Images {
     /// The address from which the frame loads an image that the message names; `None` when it does not.
     pub fn address(&self, named: &str) -> Option<String> {
         let named = named.trim();
+        if let Some(blob) = self.parts.find(named) {
+            self.named.lock().unwrap_or_else(PoisonError::into_inner).insert(blob.clone());
+            return Some(self.server.clone() + &self.links.inline(&self.account, blob));
+        }
         let scheme = named.split(':').next().unwrap_or_default().to_ascii_lowercase();
         match scheme.as_str() {
-            "cid" => self.part(named.get(4..)?),
             "data" => is_picture(named).then(|| named.to_owned()),
             "http" | "https" => self.remote(named),
             // Without a scheme, but with a host: the page is one of https.
@@ -57,13 +61,6 @@ impl Images {
     /// Blobs of the parts that the message has named until now.
     pub fn named(&self) -> HashSet<String> {
         self.named.lock().unwrap_or_else(PoisonError::into_inner).clone()
-    }
-
-    /// RFC 2392: the id is percent-encoded.
-    fn part(&self, id: &str) -> Option<String> {
-        let blob = self.parts.get(id).or_else(|| self.parts.get(&decoded(id)))?;
-        self.named.lock().unwrap_or_else(PoisonError::into_inner).insert(blob.clone());
-        Some(self.server.clone() + &self.links.inline(&self.account, blob))
     }
 
     fn remote(&self, url: &str) -> Option<String> {
@@ -84,25 +81,16 @@ fn is_picture(url: &str) -> bool {
     kinds.iter().any(|kind| lower.starts_with(&format!("data:image/{kind};base64,")))
 }
 
-fn decoded(id: &str) -> String {
-    let mut bytes = Vec::with_capacity(id.len());
-    let mut rest = id.as_bytes();
-    while let Some((first, next)) = rest.split_first() {
-        let digits = next.get(..2).and_then(|digits| std::str::from_utf8(digits).ok());
-        let octet = digits.filter(|_| *first == b'%').and_then(|digits| u8::from_str_radix(digits, 16).ok());
-        bytes.push(octet.unwrap_or(*first));
-        rest = if octet.is_some() { next.get(2..).unwrap_or_default() } else { next };
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
-}
-
 #[cfg(test)]
 pub mod tests {
     use super::*;
 
-    /// Those of a message with a part `a@b`, whose blob is `B7`.
+    /// Those of a message with a part `a@b` at `https://saved.example/chart.png`, whose blob is `B7`.
     pub fn images(shows_remote: bool) -> Images {
-        let parts = ["a@b", "B7"].map(|id| (id.to_owned(), "B7".to_owned())).into();
+        let mut parts = RelatedParts::default();
+        for id in ["a@b", "B7"] {
+            parts.add("B7".to_owned(), Some(id), Some("https://saved.example/chart.png"));
+        }
         let links = Links::new(b"key", 1_000_000);
         Images::new("https://own.example".to_owned(), links, "A1".to_owned(), parts, shows_remote)
     }
@@ -111,7 +99,7 @@ pub mod tests {
     fn parts_are_shown_and_others_when_they_are_wanted() {
         let (blocked, shown) = (images(false), images(true));
         for images in [&blocked, &shown] {
-            for part in ["cid:a@b", "CID:a%40b"] {
+            for part in ["cid:a@b", "CID:a%40b", "chart.png", "https://saved.example/chart.png"] {
                 let address = images.address(part).unwrap();
                 assert!(address.starts_with("https://own.example/inline/") && address.ends_with("/A1/B7"), "{address}");
             }

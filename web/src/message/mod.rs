@@ -17,6 +17,7 @@ mod sanitize;
 mod selector;
 mod sheet;
 mod signed_urls;
+mod sites;
 mod style;
 mod text;
 mod tokens;
@@ -34,6 +35,7 @@ use document::Look;
 use email::{Body, Part, Text};
 use images::Images;
 use mail_api::mail::RemoteContent;
+use protocols_base::mime::RelatedParts;
 use sanitize::{Sanitized, sanitize};
 use serde_json::{Value, json};
 use std::collections::HashMap;
@@ -52,6 +54,7 @@ pub fn routes(remote: Arc<dyn RemoteContent>) -> Router<Mail> {
 /// An Email's HTML as a document for a frame.
 async fn show(
     State(mail): State<Mail>,
+    Extension(remote): Extension<Arc<dyn RemoteContent>>,
     User(account): User,
     Path((owner, id)): Path<(String, String)>,
     Query(asked): Query<HashMap<String, String>>,
@@ -67,11 +70,11 @@ async fn show(
     let share = TEXT_BYTES_MAX / texts.clamp(1, SHOWN_PARTS_MAX);
     let holder = account.link_holder(&owner);
     let texts = email::texts(account, of, share).await?;
-    let images = Images::new(server.clone(), signed_urls::of(&mail), holder, content_ids(&body), look.images);
+    let images = Images::new(server.clone(), signed_urls::of(&mail), holder, related_parts(&body), look.images);
     let shown = tokio::task::spawn_blocking(move || {
         let images = Arc::new(images);
         let (parts, is_cut) = render(&body, texts, &images);
-        document::respond(&server, look, &parts, &images, is_cut)
+        document::respond(&server, look, &parts, &images, &sites::linked(&parts, &*remote), is_cut)
     });
     // A panic of the parser is one message that is not shown.
     shown.await.map_err(|_| (StatusCode::INTERNAL_SERVER_ERROR, "cannot display the message\n").into_response())
@@ -104,12 +107,17 @@ async fn unsubscribe(
     })
 }
 
-/// Pictures that the text may name, by Content-ID, and those between texts, by blob.
-fn content_ids(body: &Body) -> HashMap<String, String> {
-    let all = body.attachments.iter().chain(&body.html_body);
-    let named = all.filter_map(|part| Some((part.cid.clone()?, part.blob_id.clone()?)));
-    let between = body.html_body.iter().filter_map(|part| Some((part.blob_id.clone()?, part.blob_id.clone()?)));
-    between.chain(named).collect()
+/// The blobs of pictures that the text may name, and of those between texts, whose id is their blob.
+fn related_parts(body: &Body) -> RelatedParts<String> {
+    let mut related = RelatedParts::default();
+    for blob in body.html_body.iter().filter_map(|part| part.blob_id.as_deref()) {
+        related.add(blob.to_owned(), Some(blob), None);
+    }
+    for part in body.attachments.iter().chain(&body.html_body) {
+        let Some(blob) = part.blob_id.clone() else { continue };
+        related.add(blob, part.cid.as_deref(), part.location.as_deref().filter(|_| !part.is_text()));
+    }
+    related
 }
 
 /// The parts as safe HTML, and whether something is missing.

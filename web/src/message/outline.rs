@@ -4,6 +4,7 @@
 
 use super::elements::{Kind, element};
 use super::sheet::Sheet;
+use super::style::LOST;
 use super::tokens::{Token, Tokens};
 use crate::limits::{DEPTH_MAX, ELEMENTS_MAX, FORMATTING_MAX, HTML_BYTES_MAX, REPEATED_TAG_BYTES_MAX};
 use std::collections::HashMap;
@@ -53,6 +54,7 @@ pub fn outline(html: &str) -> Outline<'_> {
             Token::Text("<") => writer.html.push_str("&lt;"),
             Token::Text(text) => writer.html.push_str(text),
             Token::Start(name, attributes) => writer.start(name, &attributes),
+            Token::Input(attributes, text) => writer.input(&attributes, text),
             Token::End(name) => writer.end(name),
         }
         if writer.html.len() > HTML_BYTES_MAX || writer.elements > ELEMENTS_MAX {
@@ -88,6 +90,14 @@ impl Writer {
         let is_shown = self.depth < DEPTH_MAX && (kind != Kind::Formatting || self.formatting < FORMATTING_MAX);
         let is_over = tag.len() > REPEATED_TAG_BYTES_MAX;
         self.push(Open { name, kind, tag: is_shown.then_some(tag), is_over });
+    }
+
+    /// No form reaches the reader, but what was ticked or entered in it does.
+    fn input(&mut self, attributes: &[(&'static str, &str)], text: &str) {
+        if !text.is_empty() {
+            self.html.extend([start_tag("span", attributes), text.replace('<', "&lt;"), "</span>".to_owned()]);
+            self.elements += 1;
+        }
     }
 
     fn push(&mut self, open: Open) {
@@ -201,8 +211,15 @@ fn is_fence(open: &Open) -> bool {
 
 fn start_tag(name: &str, attributes: &[(&'static str, &str)]) -> String {
     let mut tag = format!("<{name}");
+    // The image may be blocked. The frame ignores the mark if it is not.
+    let has = |name: &str| attributes.iter().any(|(key, _)| *key == name);
+    let mark = if has("background") { LOST } else { "" };
     for (key, value) in attributes {
-        tag.extend([" ", *key, "=\"", &value.replace('"', "&quot;"), "\""]);
+        let first = if *key == "style" { mark } else { "" };
+        tag.extend([" ", *key, "=\"", first, &value.replace('"', "&quot;"), "\""]);
+    }
+    if has("background") && !has("style") {
+        tag.extend([" style=\"", mark, "\""]);
     }
     tag + ">"
 }
@@ -213,7 +230,8 @@ fn body(attributes: &[(&'static str, &str)]) -> String {
         "" => String::new(),
         colour => format!("{property}:{colour};"),
     };
-    let style = colour("background-color", "bgcolor") + &colour("color", "text") + value("style");
+    let mark = if value("background").is_empty() { "" } else { LOST };
+    let style = mark.to_owned() + &colour("background-color", "bgcolor") + &colour("color", "text") + value("style");
     let attributes = [("style", style.as_str()), ("dir", value("dir")), ("class", value("class")), ("id", value("id"))];
     let given: Vec<_> = attributes.into_iter().filter(|(_, value)| !value.is_empty()).collect();
     start_tag("div", &given)

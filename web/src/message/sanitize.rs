@@ -10,8 +10,8 @@ use std::borrow::Cow;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
-/// Schemes of links.
-const LINKS: [&str; 4] = ["http", "https", "mailto", "tel"];
+/// Schemes of links. Those that start a program only fill in one of its forms.
+const LINKS: [&str; 11] = ["http", "https", "mailto", "tel", "sms", "sip", "sips", "xmpp", "geo", "webcal", "webcals"];
 /// Further ones of images; [`Images`] decides about each.
 const IMAGES: [&str; 2] = ["cid", "data"];
 
@@ -45,7 +45,7 @@ fn clean(html: &str, images: &Arc<Images>) -> String {
         .tag_attributes(HashMap::new())
         .generic_attributes(attributes().collect())
         .url_schemes(LINKS.into_iter().chain(IMAGES).collect::<HashSet<_>>())
-        .url_relative(UrlRelative::Deny)
+        .url_relative(UrlRelative::Custom(Box::new(fragment)))
         .link_rel(Some("noopener noreferrer"))
         .set_tag_attribute_value("a", "target", "_blank")
         .attribute_filter(move |element, attribute, value| attribute_value(&images, element, attribute, value));
@@ -67,8 +67,16 @@ fn attribute_value<'u>(images: &Images, element: &str, attribute: &str, value: &
     }
 }
 
+/// The only relative URL that stays is one within the message. ammonia asks after [`attribute_value`].
+fn fragment(url: &str) -> Option<Cow<'_, str>> {
+    url.starts_with('#').then_some(Cow::Borrowed(url))
+}
+
 /// As browsers write it: hosts that look like others show their ASCII form (RFC 3492).
 fn link(value: &str) -> Option<String> {
+    if let Some(fragment) = fragment(value.trim()) {
+        return Some(fragment.into_owned());
+    }
     let url = Url::parse(value.trim()).ok()?;
     LINKS.contains(&url.scheme()).then(|| url.into())
 }

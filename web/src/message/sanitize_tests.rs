@@ -30,7 +30,7 @@ fn fault(html: &str) -> Option<String> {
             let own = ["https://own.example/inline/", "https://own.example/remote/", "data:image/"];
             let is_right = match key {
                 "src" | "background" => has(&own),
-                "href" => has(&["http://", "https://", "mailto:", "tel:"]),
+                "href" => has(&["http://", "https://", "mailto:", "tel:", "sms:", "webcal:", "#"]),
                 "style" => {
                     value
                         .split("url(")
@@ -92,6 +92,47 @@ fn newsletters_keep_their_looks() {
     ] {
         assert!(safe.contains(kept), "{kept}\n{safe}");
     }
+}
+
+#[test]
+fn links_within_the_message_and_to_other_programs_are_kept() {
+    for href in ["#two", "webcal://a.example/c.ics", "sms:+15550100?body=STOP"] {
+        let html = format!("<a href='{href}'>x</a><a name=two></a>");
+        check(&html);
+        let safe = safe(&html, false);
+        assert!(safe.contains(&format!("href=\"{href}\"")) && safe.contains("id=\"two\""), "{safe}");
+    }
+    let safe = safe("<img src=#x><img src=/logout><img src=sms:1><p href=#x><a href=?x><a href=chart.png>", true);
+    assert!(!safe.contains("src") && !safe.contains("href"), "{safe}");
+}
+
+#[test]
+fn a_relative_url_shows_the_part_with_that_location() {
+    let safe = safe("<img src=chart.png><table background=./chart.png style='background:url(chart.png)'>", false);
+    assert_eq!(safe.matches("https://own.example/inline/").count(), 3, "{safe}");
+}
+
+#[test]
+fn what_form_controls_show_becomes_text() {
+    let html = "<input type=checkbox CHECKED>a<input type=Checkbox>b<input type=radio checked><input type=radio>\
+                <input value='<b>Ann'><input type=hidden value=x><input type=password value=x>";
+    let text = safe(html, false).replace("<span>", "").replace("</span>", "");
+    assert_eq!(text, "☑a☐b◉○&lt;b&gt;Ann");
+    let hidden = safe("<input type=checkbox style='display:none' src=cid:a@b>", false);
+    assert_eq!(hidden, "<span style=\"display:none;\">☐</span>");
+}
+
+#[test]
+fn a_lost_colour_or_background_is_marked() {
+    for html in [
+        "<p style='background:var(--b);color:#fff'>",
+        "<p style='color:color-mix(in srgb,red,blue)'>",
+        "<table background=https://a.example/x>",
+        "<table background=https://a.example/x style='color:#fff'>",
+    ] {
+        assert!(safe(html, false).contains("--lost:1;\""), "{html}");
+    }
+    assert_eq!(safe("<p style='--lost:url(https://a.example)'>", true), "<p style=\"--lost:1;\"></p>");
 }
 
 #[test]
@@ -264,6 +305,7 @@ fn piece() -> impl Strategy<Value = String> {
         "xmp",
         "plaintext",
         "wbr",
+        "input",
     ];
     const TEXTS: &[&str] =
         &["x", "<!--", "-->", "<![CDATA[", "]]>", "&lt;script&gt;", "&", "\"", "'", ">", "<", "\n", "\0", " "];
@@ -275,6 +317,11 @@ fn piece() -> impl Strategy<Value = String> {
         " src=https://a.example",
         " style='color:red;background:url(x)'",
         " onclick=x",
+        " href=#x",
+        " src=#x",
+        " name=x",
+        " type=checkbox",
+        " value='<img src=x onerror=y>'",
         " id=x",
         " encoding=text/html",
         " background=//a.example",

@@ -176,8 +176,8 @@ mod tests {
         }
         let own = |css: &str| filter(&[Sheet { media: "", text: css }], ".m", |_| Some("https://own.example/x".into()));
         assert_eq!(own("p{background:url(cid:x)}"), ".m p{background:url(\"https://own.example/x\");}");
-        assert_eq!(own("p:not(:hover){background:url(cid:x)}"), "");
-        assert_eq!(own("p,a:hover{background:url(cid:x) red}"), ".m p,.m a:hover{background:red;}");
+        assert_eq!(own("p:not(:hover){background:url(cid:x)}"), ".m p:not(:hover){--lost:1;}");
+        assert_eq!(own("p,a:hover{background:url(cid:x) red}"), ".m p,.m a:hover{background:red;--lost:1;}");
     }
 
     #[test]

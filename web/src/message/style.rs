@@ -100,6 +100,9 @@ const FUNCTIONS: &[&str] = &[
 /// None depends on the height of the frame, which follows that of the message: both would grow without end.
 const UNITS: &[&str] = &["ch", "cm", "deg", "em", "ex", "fr", "in", "mm", "pc", "pt", "px", "rem", "turn", "vw"];
 
+/// Ends declarations that have lost a colour or a background. The frame keeps the text readable where it applies.
+pub const LOST: &str = "--lost:1;";
+
 /// Gives the address under which a background is loaded, if it is.
 type Image<'a> = dyn FnMut(&str) -> Option<String> + 'a;
 
@@ -111,18 +114,28 @@ pub fn filter(style: &str, mut image: impl FnMut(&str) -> Option<String>) -> Str
 
 /// What is left of a list of declarations.
 pub fn declarations(input: &mut Parser<'_>, image: &mut Image<'_>) -> String {
-    let mut kept = String::new();
+    let (mut kept, mut is_lost) = (String::new(), false);
     while !input.is_exhausted() {
-        kept.extend(input.parse_until_after(Delimiter::Semicolon, |input| declaration(input, image)));
+        kept.extend(input.parse_until_after(Delimiter::Semicolon, |input| declaration(input, image, &mut is_lost)));
+    }
+    if is_lost {
+        kept.push_str(LOST);
     }
     kept
 }
 
-fn declaration(input: &mut Parser<'_>, image: &mut Image<'_>) -> Parsed<String> {
+fn declaration(input: &mut Parser<'_>, image: &mut Image<'_>, is_lost: &mut bool) -> Parsed<String> {
     let name = input.expect_ident()?.to_ascii_lowercase();
+    *is_lost |= name == "--lost";
     require(is_known(&name))?;
     input.expect_colon()?;
-    let value = value(input, &name, image)?;
+    let value = value(input, &name, &mut |url: &str| {
+        let address = image(url);
+        *is_lost |= address.is_none();
+        address
+    });
+    *is_lost |= value.is_err() && is_among(&name, &["color", "background", "background-color", "background-image"]);
+    let value = value?;
     require(!value.is_empty() && is_inert(&value))?;
     Ok(format!("{name}:{value};"))
 }
@@ -210,7 +223,7 @@ mod tests {
                 "height:100vh;min-height:calc(100DVH - 1px);width:50vw;height:1vmax;margin:1.5em",
                 "width:50vw;margin:1.5em;",
             ),
-            ("background:#fff url(https://a.example/x.png) no-repeat", "background:#fff no-repeat;"),
+            ("background:#fff url(https://a.example/x.png) no-repeat", "background:#fff no-repeat;--lost:1;"),
         ] {
             assert_eq!(blocked(style), expected, "{style}");
         }

@@ -33,23 +33,57 @@ fn next_link(text: &str) -> Option<(usize, usize)> {
         let before = text.get(..colon)?;
         let Some(scheme) = ["https", "http"].into_iter().find(|scheme| ends_with(before, scheme)) else { continue };
         let start = colon - scheme.len();
-        let is_end = |c: char| c.is_whitespace() || c.is_control() || matches!(c, '<' | '>' | '"' | '`');
         let behind = text.get(start..)?;
         let behind = behind.get(..behind.floor_char_boundary(LINK_BYTES_MAX))?;
-        let link = behind.get(..behind.find(is_end).unwrap_or(behind.len()))?;
+        let link = behind.get(..length(behind))?;
         let trimmed = trim(link);
         if trimmed.len() > scheme.len() + 3 && link.len() < LINK_BYTES_MAX {
             return Some((start, trimmed.len()));
         }
+        from = from.max(start + link.len());
     }
     None
+}
+
+/// Bytes of the address at the start of a text. In Japanese and Chinese the sentence goes on without a space.
+/// `web/ui/src/mail/plainText.ts` has the same rules.
+fn length(text: &str) -> usize {
+    let mut previous = ' ';
+    for (at, c) in text.char_indices() {
+        let is_particle = previous.is_ascii_alphanumeric() && matches!(c, '\u{3041}'..='\u{309f}');
+        let starts_words = previous.is_ascii_alphabetic() && matches!(c, '\u{3041}'..='\u{d7af}');
+        if is_end(c) || is_particle || starts_words && is_end_of_host(text, at) {
+            return at;
+        }
+        previous = c;
+    }
+    text.len()
+}
+
+fn is_end(c: char) -> bool {
+    c.is_whitespace()
+        || c.is_control()
+        || "<>\"`«»،؛؟‘“”…".contains(c)
+        || matches!(c, '\u{3001}'..='\u{3004}' | '\u{3008}'..='\u{301b}' | '\u{301d}'..='\u{301f}')
+        || matches!(c, '！'..='／' | '：'..='＠' | '［'..='｀' | '｛'..='､')
+}
+
+/// Whether a whole host is before this offset of an address, and no further label behind it.
+fn is_end_of_host(url: &str, at: usize) -> bool {
+    let (before, behind) = url.split_at(at);
+    let host = before.split_once("://").unwrap_or_default().1;
+    // RFC 1035 section 2.3.4
+    host.len() <= 255
+        && host.bytes().all(|octet| octet.is_ascii_alphanumeric() || b".-_".contains(&octet))
+        && host.contains('.')
+        && behind.chars().find(|c| is_end(*c) || matches!(c, '/' | '.')) != Some('.')
 }
 
 /// A whole word, in any case.
 fn ends_with(text: &str, word: &str) -> bool {
     let at = text.len().checked_sub(word.len());
     let Some((before, end)) = at.and_then(|at| text.split_at_checked(at)) else { return false };
-    end.eq_ignore_ascii_case(word) && !before.ends_with(|c: char| c.is_alphanumeric())
+    end.eq_ignore_ascii_case(word) && !before.ends_with(|c: char| c.is_ascii_alphanumeric())
 }
 
 /// Without the marks that end the sentence; a bracket stays when it was opened within the address.
@@ -96,6 +130,12 @@ mod tests {
             ("(http://a.example/b_(c))", vec!["http://a.example/b_(c)"]),
             ("<HTTPS://a.example>,http://b", vec!["HTTPS://a.example", "http://b"]),
             ("xhttps://a.example ftp://b javascript://c https://", vec![]),
+            (
+                "詳細はhttps://a.example/a。次の文（http://b.example/b）",
+                vec!["https://a.example/a", "http://b.example/b"],
+            ),
+            ("https://a.example/aをご覧 请看http://b.example谢谢", vec!["https://a.example/a", "http://b.example"]),
+            ("https://www.abc商店.example/JR東日本の駅", vec!["https://www.abc商店.example/JR東日本の駅"]),
             ("https://a.example/?a=1&b='", vec!["https://a.example/?a=1&amp;b="]),
         ] {
             assert_eq!(links(text), expected, "{text}");

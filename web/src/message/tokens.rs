@@ -12,6 +12,8 @@ pub enum Token<'a> {
     Text(&'a str),
     /// A start tag; attributes that messages may not have are left out, and of two with one name the second one.
     Start(&'a str, Vec<(&'static str, &'a str)>),
+    /// A form control: its attributes, and the text that shows its state, which may have a `<`.
+    Input(Vec<(&'static str, &'a str)>, &'a str),
     /// An end tag.
     End(&'a str),
 }
@@ -71,6 +73,7 @@ impl<'a> Tokens<'a> {
     fn start(&mut self) -> Token<'a> {
         let name = self.take_until(|c| c.is_ascii_whitespace() || matches!(c, '/' | '>'));
         let mut attributes: Vec<(&'static str, &'a str)> = Vec::new();
+        let (mut anchor, mut entered, mut is_checked) = (None, "", false);
         self.media = "";
         loop {
             self.take_until(|c| !c.is_ascii_whitespace() && c != '/');
@@ -80,10 +83,22 @@ impl<'a> Tokens<'a> {
             let (key, value) = self.attribute();
             if key.eq_ignore_ascii_case("media") {
                 self.media = value;
+            } else if key.eq_ignore_ascii_case("name") {
+                anchor = Some(value);
+            } else if key.eq_ignore_ascii_case("value") {
+                entered = value;
             }
+            is_checked |= key.eq_ignore_ascii_case("checked");
             if let Some(key) = attribute(key).filter(|key| attributes.iter().all(|(known, _)| known != key)) {
                 attributes.push((key, value));
             }
+        }
+        if name.eq_ignore_ascii_case("input") {
+            return input(attributes, entered, is_checked);
+        }
+        // The name of an anchor is the target of links, like an id.
+        if name.eq_ignore_ascii_case("a") && attributes.iter().all(|(key, _)| *key != "id") {
+            attributes.extend(anchor.map(|anchor| ("id", anchor)));
         }
         Token::Start(name, attributes)
     }
@@ -134,6 +149,20 @@ impl<'a> Tokens<'a> {
             self.rest = "";
         }
     }
+}
+
+fn input<'a>(mut attributes: Vec<(&'static str, &'a str)>, entered: &'a str, is_checked: bool) -> Token<'a> {
+    let kind = attributes.iter().find(|(key, _)| *key == "type").map(|(_, kind)| kind.to_ascii_lowercase());
+    let text = match (kind.as_deref(), is_checked) {
+        (Some("checkbox"), true) => "☑",
+        (Some("checkbox"), false) => "☐",
+        (Some("radio"), true) => "◉",
+        (Some("radio"), false) => "○",
+        (Some("hidden" | "password" | "image" | "file"), _) => "",
+        _ => entered,
+    };
+    attributes.retain(|(key, _)| matches!(*key, "class" | "id" | "style"));
+    Token::Input(attributes, text)
 }
 
 impl<'a> Iterator for Tokens<'a> {

@@ -54,7 +54,7 @@ pub(super) async fn release(admin: &Admin, domain: &str) -> Result<(), AdminErro
             Accounts | Aliases | AliasDomain | LoginSource => {}
             // The entry that removes the domain deletes them, and the alerts forget the history.
             AliasOf | CatchAll | Tenancy | SpamList | DnsHistory => {}
-            Route | Reference => {}
+            MaskedAddresses | Route | Reference => {}
         }
     }
     Ok(())

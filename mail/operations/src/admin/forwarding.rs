@@ -11,6 +11,7 @@ use mail_api::admin::{AddressChange, AdminError, Forwarding, Note};
 use mail_api::execute;
 use model::directory::DirectoryCommand;
 use model::directory::forward::{self, Forward};
+use model::directory::masks::{self, State};
 use model::directory::view::{self, Target};
 use model::limits::FORWARD_TARGETS_MAX;
 use model::{AccountId, Feature, Read, ReadError, Refusal};
@@ -34,6 +35,11 @@ async fn set(admin: &Admin, name: &str, new: Option<Forwarding>) -> Result<Addre
     let replaced = old.map(|old| old.targets).filter(|old| *old != targets).unwrap_or_default();
     let mut change = redirected(admin, replaced, targets.clone()).await?;
     change.warnings.extend(foreign_lists(admin, &row.address).await?);
+    if !targets.is_empty() {
+        let all = admin.read_directory(move |rows| masks::of(rows, account)).await?;
+        let text = "mail for the account's masked addresses is not forwarded; it stays in the mailbox";
+        change.warnings.extend(all.iter().any(|(mask, _)| mask.state != State::Deleted).then(|| Note::new(text, &[])));
+    }
     let directory = admin.services.directory.clone();
     change
         .warnings

@@ -16,11 +16,15 @@ use model::directory::domain_of;
 use protocols::sasl::Password;
 
 impl Passwords {
-    /// The holder of an HTTP bearer token (RFC 6750): a session's, or a provider's.
+    /// The holder of an HTTP bearer token (RFC 6750): a session's, a provider's, or an address, a colon and an app
+    /// password, for programs that take nothing but a token.
     ///
     /// # Errors
     /// See [`AuthError`].
     pub async fn by_bearer(&self, client: &Client, token: &str) -> Result<(Account, Grant), AuthError> {
+        if let Some((name, password)) = token.rsplit_once(':').filter(|(name, _)| name.contains('@')) {
+            return Box::pin(self.by_token(client, name, &Password::new(password.to_owned()))).await;
+        }
         let providers = self.providers_for(None, token).await?;
         if providers.is_empty() {
             return self.resume(token).await;

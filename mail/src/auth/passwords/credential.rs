@@ -119,6 +119,19 @@ impl Grant {
     }
 }
 
+/// What the owner knows the client by that uses the credential with this [`Grant::name`].
+///
+/// # Errors
+/// When the rows cannot be read.
+pub fn client(rows: &dyn Read, account: AccountId, name: &str) -> Result<String, ReadError> {
+    let found = access::accesses(rows, account)?.into_iter().find(|(id, _)| format!("{ACCESS}{id}") == name);
+    Ok(match found.map(|(_, row)| (Origin::of(&row), row.name)) {
+        Some((Some(Origin::Page | Origin::Passkey(_)), _)) => "Webmail".to_owned(),
+        Some((_, name)) if !name.is_empty() => name,
+        _ => "JMAP".to_owned(),
+    })
+}
+
 /// The name of the account's own password, by the salt of its SCRAM keys or its stamp: both change with it.
 pub(super) fn of_password(row: &AccountRow) -> String {
     let credentials = &row.credentials;

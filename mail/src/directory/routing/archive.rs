@@ -21,7 +21,7 @@ impl Routes for Uncaught<'_> {
 /// When the rows cannot be read.
 pub fn sole_account(rows: &dyn Read, address: &str) -> Result<Option<String>, ReadError> {
     let Some((name, _)) = view::named_by(rows, address)? else { return Ok(None) };
-    let Some(alias) = view::alias(rows, &name)? else { return Ok(Some(name)) };
+    let Some(alias) = view::alias(rows, &name)? else { return Ok(view::account_id(rows, &name)?.map(|_| name)) };
     let mut sole = None;
     for target in &alias.targets {
         let Some((member, _)) = view::named_by(rows, target)? else { return Ok(None) };

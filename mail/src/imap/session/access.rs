@@ -9,6 +9,8 @@ use crate::delegation::Target;
 use crate::imap::reading::{self, Freshness};
 use crate::imap::reads::{Acls, IsDeleted, Which};
 use crate::mailbox::metadata::is_shared;
+use model::mailbox::muting;
+use model::mailbox::name::INBOX;
 use model::mailbox::sharing::Acl;
 use model::{AccountId, FolderId};
 use protocols::imap::mailbox_name::of_other_user;
@@ -259,6 +261,20 @@ impl MailboxSession {
         let owner = owner.filter(|owner| owner.id != user.id).ok_or(StoreError::NonExistent)?;
         let namespace = self.mailboxes.namespace(owner.id).map_err(unreadable)?;
         if mailbox.starts_with(namespace) { Ok(Arc::new(owner)) } else { Err(StoreError::NonExistent) }
+    }
+
+    /// Whether the user may set `$muted` in this account.
+    pub(super) async fn may_mute(&self, owner: &Account) -> Result<bool, StoreError> {
+        Ok(owner.id == self.user()?.id
+            || self.rights(owner, Which::Named(INBOX.to_owned())).await?.contains(muting::INBOX_RIGHTS))
+    }
+
+    /// Leaves `$muted` off flags for the latest request's account, unless the user may set it.
+    pub(super) async fn check_muting(&self, keywords: &mut Vec<String>) -> Result<(), StoreError> {
+        if keywords.iter().any(|name| muting::mutes(name)) && !self.may_mute(&*self.owner()?).await? {
+            keywords.retain(|name| !muting::mutes(name));
+        }
+        Ok(())
     }
 
     /// The user's rights in a mailbox of another, behind a read barrier.

@@ -46,7 +46,8 @@ impl MailboxSession {
             (copying::copy(&self.mailboxes, &owner, transfer, uids, absent).await?, read.uids().clone())
         } else {
             let (source, target) = ((&*owner, source), (&**target, destination));
-            let between = Between { user, source, target, rights: place.rights };
+            let may_mute = self.may_mute(target.0).await?;
+            let between = Between { user, source, target, rights: place.rights, may_mute };
             let copied = cross_account_copy::copy(&self.mailboxes, between, uids, absent).await;
             copied.map_err(|error| self.mailboxes.name_quota(target.0, error))?
         };

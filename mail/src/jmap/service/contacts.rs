@@ -2,8 +2,8 @@
 
 use super::UserMail;
 use super::answers::{IntoAnswer, JSON, problem, unavailable};
-use crate::delegation::Answers;
-use crate::jmap::contacts_export::ExportContacts;
+use crate::delegation::{Answers, Work};
+use crate::jmap::contacts_export::{ExportBook, ExportContacts};
 use crate::limits::CONTACTS_FILE_BYTES_MAX;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_api::mail::{Answer, Content};
@@ -11,22 +11,24 @@ use model::AccountId;
 use model::limits::OBJECTS_PER_KIND_MAX;
 use protocols::imap::store::StoreError;
 use protocols::jmap::RequestError;
-use protocols::jmap::contacts::import::{Import, Report};
+use protocols::jmap::contacts::export::Part;
+use protocols::jmap::contacts::import::{Import, Report, put_into};
 use serde_json::json;
 use std::io;
 
 impl UserMail {
-    pub(super) async fn export_contacts(&self, is_version_4: bool) -> io::Result<Content> {
+    pub(super) async fn export_contacts(&self, book: Option<String>, is_version_4: bool) -> io::Result<Content> {
         let (mailboxes, account) = (&self.backend.mailboxes, self.owner.id);
-        let work = ExportContacts { owner: self.owner.clone(), is_version_4, after: None };
-        let parts = mailboxes.delegator.stream(&self.owner, work, mailboxes);
-        // Without a quorum the client gets an error, and no file that ends at once.
-        let Some((first, parts)) = next_cards(parts, account).await? else { return Ok(stream::empty().boxed()) };
-        let rest = stream::try_unfold(parts, move |parts| next_cards(parts, account));
-        Ok(stream::iter([Ok(first)]).chain(rest).boxed())
+        let export = ExportContacts { owner: self.owner.clone(), is_version_4, after: None };
+        if let Some(book) = book {
+            let parts = mailboxes.delegator.stream(&self.owner, ExportBook { export, book }, mailboxes);
+            return as_file(parts, account).await;
+        }
+        let parts = mailboxes.delegator.stream(&self.owner, export, mailboxes);
+        as_file(parts, account).await
     }
 
-    pub(super) async fn import_file(&self, file: Content) -> Answer {
+    pub(super) async fn import_file(&self, book: Option<String>, file: Content) -> Answer {
         let Some(_place) = self.backend.uploads.begin(self.owner.id) else {
             return RequestError::Limit("maxConcurrentUpload").into_answer();
         };
@@ -35,7 +37,7 @@ impl UserMail {
             if file.len() > CONTACTS_FILE_BYTES_MAX { Err(io::ErrorKind::FileTooLarge.into()) } else { Ok(file) }
         });
         match limited.await {
-            Ok(file) => match self.import(file).await {
+            Ok(file) => match self.import(book.as_deref(), file).await {
                 Ok(Some(report)) => {
                     Answer { status: 200, media_type: JSON, body: json!(report).to_string().into_bytes() }
                 }
@@ -54,7 +56,7 @@ impl UserMail {
     }
 
     /// `None` when the file has too many cards.
-    async fn import(&self, file: Vec<u8>) -> Result<Option<Report>, StoreError> {
+    async fn import(&self, book: Option<&str>, file: Vec<u8>) -> Result<Option<Report>, StoreError> {
         let account = self.owner.id;
         let Some(mut import) = blocking(move || Import::new(account, &file)).await? else { return Ok(None) };
         loop {
@@ -64,17 +66,27 @@ impl UserMail {
             })
             .await?;
             import = rest;
-            let Some(request) = request else { return Ok(Some(import.report())) };
+            let Some(mut request) = request else { return Ok(Some(import.report())) };
+            if let (Some(book), Some(call)) = (book, request.calls.first_mut()) {
+                put_into(book, call);
+            }
             let response = self.carry_out(request).await?;
             import.done(&response).ok_or(StoreError::Unavailable)?;
         }
     }
 }
 
-async fn next_cards(
-    mut parts: Answers<ExportContacts>,
+async fn as_file<W: Work<Answer = Part>>(parts: Answers<W>, account: AccountId) -> io::Result<Content> {
+    // Without a quorum the client gets an error, and no file that ends at once.
+    let Some((first, parts)) = next_cards(parts, account).await? else { return Ok(stream::empty().boxed()) };
+    let rest = stream::try_unfold(parts, move |parts| next_cards(parts, account));
+    Ok(stream::iter([Ok(first)]).chain(rest).boxed())
+}
+
+async fn next_cards<W: Work<Answer = Part>>(
+    mut parts: Answers<W>,
     account: AccountId,
-) -> io::Result<Option<(Vec<u8>, Answers<ExportContacts>)>> {
+) -> io::Result<Option<(Vec<u8>, Answers<W>)>> {
     let Some(part) = parts.next().await.map_err(io::Error::other)? else { return Ok(None) };
     if part.missing > 0 {
         tracing::warn!(account = account.0, cards = part.missing, "failed to export contacts as vCard");

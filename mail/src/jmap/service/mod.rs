@@ -15,14 +15,15 @@ mod upload_limit;
 mod user;
 mod websocket;
 
-use super::Outbox;
 use crate::accounts::Account;
 use crate::auth::logins::Client;
 use crate::auth::passkeys::Passkeys;
 use crate::auth::passwords::{AuthError, Grant, Origin, PAGE, Passwords};
+use crate::dav_service::DavServer;
 use crate::ids::SessionId;
 use crate::live::Live;
 use crate::mailbox::Mailboxes;
+use crate::outbox::Outbox;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_api::junk_link::{LinkRefusal, Whereabouts};
@@ -52,6 +53,8 @@ pub struct JmapOptions {
     pub mailboxes: Mailboxes,
     /// Queues submitted messages.
     pub outbox: Outbox,
+    /// Imports and exports calendars, within its limits.
+    pub dav: Arc<DavServer>,
     /// For passkeys and the session resource.
     pub keys: Box<dyn HostKeys>,
     /// The setting `jmap-lenient-using`.
@@ -74,6 +77,7 @@ struct Backend {
     passkeys: Passkeys,
     mailboxes: Mailboxes,
     outbox: Outbox,
+    dav: Arc<DavServer>,
     uploads: Uploads,
     keys: Box<dyn HostKeys>,
     lenient_using: Live<bool>,
@@ -89,10 +93,10 @@ impl Backend {
 impl JmapService {
     /// One for a node: it counts the concurrent uploads of each account.
     pub fn new(options: JmapOptions) -> JmapService {
-        let JmapOptions { passwords, mailboxes, outbox, keys, lenient_using, cors_origins } = options;
+        let JmapOptions { passwords, mailboxes, outbox, dav, keys, lenient_using, cors_origins } = options;
         let passkeys = Passkeys::new(passwords.clone(), mailboxes.clone());
         let backend =
-            Backend { passwords, passkeys, mailboxes, outbox, uploads: Uploads::default(), keys, lenient_using };
+            Backend { passwords, passkeys, mailboxes, outbox, dav, uploads: Uploads::default(), keys, lenient_using };
         JmapService { backend: Arc::new(backend), cors_origins, logins: AtomicU64::new(1 << 48) }
     }
 

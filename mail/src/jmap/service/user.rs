@@ -11,6 +11,7 @@ use futures::future::{BoxFuture, join};
 use futures::stream::BoxStream;
 use futures::{FutureExt, StreamExt};
 use mail_api::account::{AccountCommand, AccountError, AccountReply};
+use mail_api::dav::DavResponse;
 use mail_api::mail::{Answer, Blob, ByteRange, Content, MailAccount, SocketMessage, StateChange};
 use model::{Feature, OperationId};
 use protocols::imap::store::StoreError;
@@ -37,11 +38,14 @@ impl UserMail {
         let credential = self.grant.name();
         let Backend { mailboxes, outbox, .. } = &*self.backend;
         let exchange = mailboxes.exchange(&self.owner, Some(&credential), outbox, request);
-        let (exchange, shared) =
-            join(exchange, mailboxes.shared_accounts(&self.owner, &outbox.directory, Freshness::Local).boxed()).await;
+        let (exchange, shared) = join(exchange, self.shared(Freshness::Local).boxed()).await;
         // The calls have run. A wrong state only makes the client ask for the session again.
         let (shared, push_key) = (shared.unwrap_or_default(), self.backend.keys.push_key());
         Ok(exchange?.response(&session::state(self.owner.id, &shared, push_key.as_deref(), self.limits())))
+    }
+
+    async fn shared(&self, freshness: Freshness) -> Result<session::Shared, StoreError> {
+        self.backend.mailboxes.session_accounts(&self.owner, &self.backend.outbox.directory, freshness).await
     }
 
     fn limits(&self) -> session::Limits {
@@ -90,8 +94,7 @@ impl UserMail {
 impl MailAccount for UserMail {
     fn session<'a>(&'a self, server: &'a str) -> BoxFuture<'a, Answer> {
         async move {
-            let Backend { mailboxes, outbox, .. } = &*self.backend;
-            let shared = match mailboxes.shared_accounts(&self.owner, &outbox.directory, Freshness::Barrier).await {
+            let shared = match self.shared(Freshness::Barrier).await {
                 Ok(shared) => shared,
                 Err(error) => return unavailable(error),
             };
@@ -195,12 +198,29 @@ impl MailAccount for UserMail {
         self.download_parts(&account, blobs)
     }
 
-    fn contacts(self: Arc<Self>, is_version_4: bool) -> BoxFuture<'static, io::Result<Content>> {
-        async move { Ok(self.until_revoked(self.export_contacts(is_version_4).await?)) }.boxed()
+    fn contacts(self: Arc<Self>, book: Option<String>, is_version_4: bool) -> BoxFuture<'static, io::Result<Content>> {
+        async move { Ok(self.until_revoked(self.export_contacts(book, is_version_4).await?)) }.boxed()
     }
 
-    fn import_contacts(self: Arc<Self>, file: Content) -> BoxFuture<'static, Answer> {
-        async move { self.import_file(self.until_revoked(file)).await }.boxed()
+    fn import_contacts(self: Arc<Self>, book: Option<String>, file: Content) -> BoxFuture<'static, Answer> {
+        async move { self.import_file(book, self.until_revoked(file)).await }.boxed()
+    }
+
+    fn calendar(
+        self: Arc<Self>,
+        account: String,
+        id: String,
+        file: Option<Content>,
+    ) -> BoxFuture<'static, DavResponse> {
+        async move {
+            let Some(owner) = ids::parse_account(&account) else {
+                return DavResponse { status: 404, headers: Vec::new(), body: Vec::new(), rest: None };
+            };
+            let file = file.map(|file| self.until_revoked(file));
+            let response = self.backend.dav.serve_file(&self.owner, (owner, id), file).await;
+            DavResponse { rest: response.rest.map(|rest| self.until_revoked(rest)), ..response }
+        }
+        .boxed()
     }
 
     fn manage(

@@ -16,7 +16,7 @@ use crate::limits::jobs::{SALVAGE_INTERVAL, SALVAGE_RETRY_WAIT};
 use crate::replication::format::supports;
 use crate::replication::propose::propose_until;
 use crate::runner::JobHandle;
-use crate::undelete::DeletedMail;
+use crate::undelete::{DeletedMail, wake_timeless};
 use cluster::history::Fence;
 use cluster::runtime::{blocking, blocking_with, timeout};
 use damaged::Damaged;
@@ -254,11 +254,13 @@ impl Salvage {
             Salvaged::Resource { item, is_deleted: false, .. } => Some(item.clone()),
             _ => None,
         };
+        let email = lost.body().filter(|_| !item.is_resource()).map(|body| EmailId::of(&body.hash));
         for item in self.examined(account, item).await? {
             // Refused if a queue has delivered the message meanwhile. The next pass examines that copy.
             let command = MailboxCommand::Salvage { account: account.id, item: item.into() };
             self.0.carry_out(account, self.0.operation(), command).await?;
         }
+        wake_timeless(&self.0, account, BTreeSet::from_iter(email)).await?;
         match resource {
             Some(item) => self.report_if_outvoted(account, item).await,
             None => Ok(true),

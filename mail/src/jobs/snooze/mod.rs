@@ -1,4 +1,5 @@
 //! Snoozed messages come back: the leader of a shard moves them from Snoozed to the inbox when their time comes.
+//! Sent messages with a reminder come the same way.
 //!
 //! ```text
 //! led shards → shard: when each account is due → plan: what is to be done → replicated commands
@@ -6,7 +7,8 @@
 //! A message returns once: the entry that moves it holds for the state that was read. After a change of the leader, or of the
 //! message, it does nothing, and the next look finds the message moved.
 
-mod plan;
+pub(crate) mod plan;
+mod reminder;
 mod shard;
 mod times;
 

@@ -4,7 +4,11 @@
 use super::plan::{Plan, plan, without_mark};
 use super::times::Times;
 use crate::accounts::{Account, Proposer};
+use crate::body::beginning;
+use crate::directory::{Directory, LocalDirectory};
+use crate::limits::THREAD_HEADER_BYTES_MAX;
 use crate::limits::snooze::{SNOOZE_ACCOUNTS_AT_ONCE, SNOOZE_LOOK_AGAIN_WAIT, SNOOZE_SLEEP_MIN};
+use crate::recipients::Policy;
 use crate::replication::following::follow;
 use crate::replication::object_news::ObjectNews;
 use crate::runner::{JobHandle, Outcome};
@@ -14,8 +18,9 @@ use cluster::runtime::{Instant, blocking, next_beat, sleep, timeout_at};
 use model::mailbox::email_set::EmailResult;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::{MailboxCommand, lookup};
-use model::{AccountId, GroupId, ReadError, Reply, UnixMillis};
+use model::{AccountId, BodyHash, GroupId, ReadError, Reply, UnixMillis};
 use protocols::imap::store::StoreError;
+use protocols::jmap::AddressKind;
 use std::convert::Infallible;
 use std::time::Duration;
 
@@ -90,7 +95,21 @@ impl Shard {
 
     async fn look_at(&self, account: AccountId, now: UnixMillis) -> Result<Option<UnixMillis>, StoreError> {
         let view = self.proposer.cluster.read(self.shard).await.map_err(|_| StoreError::Unavailable)?;
-        let planned = blocking(move || plan(&view, account, now)).await.map_err(|_| StoreError::Internal)?;
+        let bodies = self.proposer.cluster.bodies();
+        let heads = move |hash: &BodyHash| {
+            let head = bodies.open_body(hash).and_then(|body| beginning(&body, THREAD_HEADER_BYTES_MAX));
+            head.inspect_err(|error| tracing::warn!(%error, "failed to read a header for a reminder"))
+                .unwrap_or_default()
+        };
+        let cluster = self.proposer.cluster.clone();
+        let is_own = move |address: &str| {
+            let directory = Directory::new(LocalDirectory(cluster.clone()));
+            let kind = Policy { directory: &directory, hostname: "", now }.kind_of(account, address);
+            // After a failure the reminder comes.
+            !matches!(kind, Ok(None | Some(AddressKind::ForeignMask)))
+        };
+        let planned = blocking(move || plan(&view, &heads, &is_own, account, now)).await;
+        let planned = planned.map_err(|_| StoreError::Internal)?;
         let Plan { address, commands, next } = planned.map_err(|_| StoreError::Internal)?;
         let owner = Account { id: account, shard: self.shard, address };
         for command in commands {

@@ -53,7 +53,7 @@ impl Snoozed {
     }
 
     fn plan(&self, now: UnixMillis) -> Plan {
-        plan(self.sample.rows(), self.sample.account, now).unwrap()
+        plan(self.sample.rows(), &|_| Vec::new(), &|_| false, self.sample.account, now).unwrap()
     }
 
     /// Carries out a plan; how many of its commands were refused.

@@ -32,6 +32,16 @@ pub(super) const SETTINGS: &[Definition] = &[
         read: |all, text| parse::mail_address(text).map(|value| all.report_address = Some(value)),
     },
     Definition {
+        name: "masked-addresses",
+        section: STORAGE,
+        kind: Kind::ClusterList,
+        value_name: "[DOMAIN=]N",
+        default: None,
+        help: "Maximum masked addresses of each account, or of each account of a domain, up to 2000; 0 forbids new \
+            ones; may be repeated [default: 500]",
+        read: |all, text| all.masked_addresses.add(text),
+    },
+    Definition {
         name: "folder-retention",
         section: STORAGE,
         kind: Kind::ClusterList,

@@ -1,6 +1,7 @@
 //! Records the recipients of stored sent mail as correspondents. Parses only the beginning of each message.
 
 use super::{LearnError, newest};
+use crate::automatic::is_automatic;
 use crate::body::beginning;
 use crate::delegation::Call;
 use crate::limits::spam::learning::{
@@ -128,6 +129,7 @@ fn recipients(head: &[u8], is_own: impl Fn(&str) -> bool) -> Vec<String> {
     let names_recipient = RECIPIENT_FIELDS.into_iter().any(has);
     let was_delivered = has("Received") && (has("Return-Path") || names_recipient);
     let is_own_copy = is_from_owner(head) && (!names_recipient || authors.iter().any(|author| is_own(author.as_str())));
+    // A program answers spammers too.
     if is_automatic(head) || (was_delivered && !is_own_copy) {
         return Vec::new();
     }
@@ -141,17 +143,6 @@ fn addresses_in(head: &[u8], names: &[&str]) -> Vec<String> {
     let named = fields(head).filter(|field| names.iter().any(|name| field.is(name)));
     let mailboxes = named.flat_map(|field| addresses(field.value));
     mailboxes.filter_map(|mailbox| normalised(&mailbox.address()?)).take(SENT_RECIPIENTS_MAX).collect()
-}
-
-/// Replies and receipts that a program sent (RFC 3834, RFC 8098): it answers spammers too.
-fn is_automatic(head: &[u8]) -> bool {
-    fields(head).any(|field| {
-        let begins = |word: &str| field.value.trim_ascii().to_ascii_lowercase().starts_with(word.as_bytes());
-        (field.is("Auto-Submitted") && !begins("no"))
-            || (field.is("Content-Type") && begins("multipart/report"))
-            || (field.is("Precedence") && begins("auto_reply"))
-            || field.is("X-Autoreply")
-    })
 }
 
 #[cfg(test)]

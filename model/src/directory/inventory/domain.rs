@@ -60,6 +60,8 @@ holdings! {
     Role "role": Ends;
     /// As `Role`.
     ApiToken "api-token": Ends;
+    /// Of accounts that were renamed into another domain. They are refused until the domain is local again.
+    MaskedAddresses "masked-addresses": Stays;
     Route "route": Stays;
     /// An alias, catch-all, forwarding or send-as grant of another domain names one of its addresses.
     Reference "reference": Stays;

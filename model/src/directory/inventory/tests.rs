@@ -53,6 +53,9 @@ const SETTINGS: &[(&str, Owner)] = {
         ("import-lease ", Account(Holding::State)),
         ("last-login ", Account(Holding::State)),
         ("leader-zone", Cluster),
+        ("mask ", Account(Holding::MaskedAddress)),
+        ("mask-note ", Account(Holding::MaskedAddress)),
+        ("mask-revision ", Account(Holding::MaskedAddress)),
         ("node-witness ", Cluster),
         ("node-zone ", Cluster),
         ("outgoing hold ", Account(Holding::SendingHold)),
@@ -98,7 +101,7 @@ const KINDS: &[(Holding, &[Kind])] = &[
     (Holding::ShareGiven, &[Kind::ACL, Kind::URL_KEY, Kind::GUEST_METADATA, Kind::FIRST_SEEN]),
     (Holding::ShareGiven, &[Kind::DAV_SHARING, Kind::DAV_GUEST]),
     (Holding::ShareReceived, &[Kind::SHARED_BY, Kind::DAV_SHARED_BY]),
-    (Holding::State, &[Kind::ITIP, Kind::DAV_STATE]),
+    (Holding::State, &[Kind::ITIP, Kind::DAV_STATE, Kind::MASK_USE]),
     (Holding::State, &[Kind::SNOOZE, Kind::SIEVE_MEMORY, Kind::SIEVE_FAILURE, Kind::METADATA, Kind::POP3_IDS]),
     (Holding::State, &[Kind::QUOTA_WARNING, Kind::JUNK_DIGEST, Kind::RETENTION, Kind::RETENTION_START]),
 ];

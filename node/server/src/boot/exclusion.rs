@@ -6,8 +6,8 @@ use crate::spool::Spool;
 use cluster::exclusion::{erase_secrets, is_removed, mark_rejected, rejection_marker, salvage_marker};
 use std::path::Path;
 
-/// The secrets outside the cluster's own files, and the index, which has the words of all mail.
-const SECRETS: [&str; 4] = ["tls/self-signed.key", PASSWORD_FILE, "known-networks", "search"];
+/// The secrets outside the cluster's own files, and the indexes, which have the words of all mail.
+const SECRETS: [&str; 5] = ["tls/self-signed.key", PASSWORD_FILE, "known-networks", "search", "search-documents"];
 
 /// Whether the data directory may run as its node.
 ///

@@ -11,8 +11,9 @@ use futures::future::BoxFuture;
 use mail::auth::passkeys::Passkeys;
 use mail::auth::{Gate, SingleSignOn};
 use mail::dav_service::{DavBackend, DavServer};
-use mail::jmap::{HostKeys, JmapOptions, JmapService, Outbox};
+use mail::jmap::{HostKeys, JmapOptions, JmapService};
 use mail::mailbox::Mailboxes;
+use mail::outbox::Outbox;
 use mail_api::AdminAccess;
 use mail_api::mail::{Content, RemoteContent};
 use std::sync::Arc;
@@ -39,11 +40,12 @@ pub fn start(
     let lenient_using = services.settings.live(|values| values.jmap_lenient_using);
     let cors_origins = services.settings.live(|values| values.cors_origins.clone());
     let backend = DavBackend { mailboxes: mailboxes.clone(), outbox: outbox.clone() };
-    let dav = DavServer::new(backend, services.passwords.clone(), services.metrics.clone());
+    let dav = Arc::new(DavServer::new(backend, services.passwords.clone(), services.metrics.clone()));
     let jmap = JmapService::new(JmapOptions {
         passwords: services.passwords.clone(),
         mailboxes,
         outbox,
+        dav: dav.clone(),
         keys,
         lenient_using,
         cors_origins,
@@ -57,7 +59,7 @@ pub fn start(
     });
     Ok(MailServices {
         mail: Arc::new(jmap),
-        dav: Arc::new(dav),
+        dav,
         discovery: Arc::new(documents),
         remote: Arc::new(remote),
         links,
@@ -90,5 +92,9 @@ impl RemoteContent for Remote {
 
     fn unsubscribe<'a>(&'a self, url: &'a str) -> BoxFuture<'a, Result<(), String>> {
         async move { self.0.unsubscribe(url).await.map_err(|error| error.to_string()) }.boxed()
+    }
+
+    fn owned_domain<'h>(&self, host: &'h str) -> &'h str {
+        mail::spam::owned_domain(host)
     }
 }

@@ -172,6 +172,7 @@ async fn imap(
     let mailboxes = Mailboxes::start(proposer, Arc::new(actors), pieces, processors())
         .limited_to(services.settings.live(|values| values.message_bytes_max))
         .with_redirects_max(services.settings.live(|values| values.sieve_redirects))
+        .with_mask_limit(services.settings.live(|values| values.masked_addresses.clone()))
         .searched_by(services.config.search_index.then(|| Arc::new(search) as Arc<dyn FullText>))
         .observed_by(Arc::new(services.spam.clone()))
         .teaching(trainer.map(|trainer| trainer as Arc<dyn Trainer>));

@@ -54,6 +54,7 @@ const KEYS: &[&str] = &[
     "scrub-interval",
     "block-cache",
     "search-index",
+    "search-documents",
     "metrics",
     "user",
     "listeners",
@@ -193,6 +194,7 @@ fn set(settings: &mut Settings, name: &str, at: usize, value: &Spanned<DeValue<'
         "scrub-interval" => settings.scrub_interval = Some(one(name, value, parse::scrub_interval)?),
         "block-cache" => settings.block_cache = Some(one(name, value, parse::cache_megabytes)?),
         "search-index" => settings.search_index = Some(one(name, value, parse::boolean)?),
+        "search-documents" => settings.search_documents = Some(one(name, value, parse::boolean)?),
         "metrics" => settings.metrics = Some(one(name, value, parse::socket_address)?),
         "user" => settings.user = Some(one(name, value, parse::user)?),
         "listeners" => settings.listeners = listeners(value)?,
@@ -380,6 +382,7 @@ mod tests {
             scrub-interval = "7d"
             block-cache = 256
             search-index = false
+            search-documents = false
             metrics = "192.0.2.1:7024"
             user = "mail:mail"
             [listeners]

@@ -105,6 +105,8 @@ pub struct Config {
     pub block_cache_bytes: Option<usize>,
     /// Whether this node keeps a full-text index.
     pub search_index: bool,
+    /// Whether it also indexes the text of attached documents, if it keeps an index.
+    pub search_documents: bool,
 }
 
 /// An invitation and where to come with it.
@@ -223,6 +225,7 @@ impl Config {
             user: settings.user,
             block_cache_bytes: settings.block_cache.and_then(|megabytes| usize::try_from(megabytes << 20).ok()),
             search_index: settings.search_index.unwrap_or(true),
+            search_documents: settings.search_documents.unwrap_or(true),
         })
     }
 

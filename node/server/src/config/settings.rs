@@ -154,6 +154,10 @@ pub struct Settings {
     #[arg(help_heading = STORAGE)]
     #[arg(long, value_name = "BOOL", env = "MAILNODE_SEARCH_INDEX", hide_env = true)]
     pub search_index: Option<bool>,
+    /// Index the text of attached PDF, Office and OpenDocument files; needs --search-index [default: true]
+    #[arg(help_heading = STORAGE)]
+    #[arg(long, value_name = "BOOL", env = "MAILNODE_SEARCH_DOCUMENTS", hide_env = true)]
+    pub search_documents: Option<bool>,
     /// How often this node checks all its stored mail for damage, such as 7d, or "never" [default: 30d]
     #[arg(help_heading = STORAGE)]
     #[arg(long, value_name = "TIME", env = "MAILNODE_SCRUB_INTERVAL", hide_env = true)]
@@ -211,6 +215,7 @@ impl Settings {
             scrub_interval: self.scrub_interval.or(base.scrub_interval),
             block_cache: self.block_cache.or(base.block_cache),
             search_index: self.search_index.or(base.search_index),
+            search_documents: self.search_documents.or(base.search_documents),
             metrics: self.metrics.or(base.metrics),
             user: self.user.or(base.user),
             listeners: if self.listeners.is_empty() { base.listeners } else { self.listeners },

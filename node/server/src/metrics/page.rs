@@ -5,6 +5,7 @@ use super::exposition::Exposition;
 use super::{damage, health, jobs, legacy, process, spam};
 use crate::context::Services;
 use crate::net::{Permits, Pool};
+use crate::search::documents::Outcome;
 use crate::tls;
 use cluster::GroupFigures;
 use mail::health::is_disk_hung;
@@ -91,6 +92,9 @@ impl Page {
         let help = "Optional processing steps that failed; the message was delivered or displayed without them.";
         let mut failures = out.counters("mailnode_optional_step_failures_total", help);
         Step::ALL.into_iter().for_each(|step| failures.sample(&[("step", step.name())], step.failures()));
+        let help = "Attached files whose text was extracted for search, by result.";
+        let mut documents = out.counters("mailnode_search_documents_total", help);
+        Outcome::ALL.into_iter().for_each(|result| documents.sample(&[("result", result.name())], result.count()));
         let help = "Time from the end of message data to the reply.";
         out.histogram("mailnode_accept_duration_seconds", help, &metrics.accept.view());
         let help = "Delivery attempts per recipient, by result: delivered locally, relayed, deferred or bounced.";

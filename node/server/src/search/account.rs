@@ -1,6 +1,7 @@
 //! Brings one account up to date: first all Emails that were there when indexing began, in the order of their creation, then
 //! what changed since.
 
+use super::Content;
 use super::feeder::{Feeder, Trouble};
 use crate::limits::{INDEXED_EMAILS_AT_ONCE, INDEXED_EMAILS_LISTED};
 use cluster::ReadView;
@@ -31,6 +32,9 @@ impl Feeder {
             (Some((state, _)), None) => Progress { state, covered: 0 },
             (Some(_), Some(progress)) => progress,
         };
+        if self.shared.content == Content::Documents {
+            return self.index_documents(account, shard, progress);
+        }
         loop {
             if progress.covered < progress.state {
                 self.fill(account, shard, progress)?;
@@ -40,7 +44,7 @@ impl Feeder {
         }
     }
 
-    fn rows(&self, shard: GroupId) -> Result<ReadView, Trouble> {
+    pub(super) fn rows(&self, shard: GroupId) -> Result<ReadView, Trouble> {
         self.cluster.read_stale(shard).map_err(|error| Trouble::Account(error.to_string()))
     }
 
@@ -159,7 +163,7 @@ impl Feeder {
 
 /// The Emails that were created first within a range, at most [`INDEXED_EMAILS_LISTED`] and perhaps some more that the change
 /// of the last one created too.
-fn oldest(
+pub(super) fn oldest(
     rows: &ReadView,
     account: AccountId,
     created: RangeInclusive<ModSeq>,

@@ -4,8 +4,10 @@
 //! a replica that was rolled back could reach the indexed state again with other mail.
 
 use super::burst::Pause;
+use super::documents::Cursor;
 use super::news::Changed;
-use super::{Backlog, Shared};
+use super::{Backlog, Content, Shared};
+use crate::limits::documents::IDLE_COMMIT_INTERVAL;
 use crate::limits::{
     INDEX_COMMIT_INTERVAL, INDEX_GATHER, INDEX_IDLE_WAIT, INDEX_SWEEP_INTERVAL, INDEXED_ACCOUNTS_AT_ONCE,
     INDEXING_RETRY_WAIT,
@@ -33,6 +35,10 @@ pub struct Feeder {
     recorded: HashMap<AccountId, Option<Progress>>,
     /// Whether there is anything to commit.
     is_changed: bool,
+    /// Whether searches of documents wait for that commit.
+    pub(super) is_urgent: bool,
+    /// Accounts whose documents have had a turn and need another.
+    pub(super) cursors: HashMap<AccountId, Cursor>,
     committed: Instant,
     /// Accounts that could not be read, to be tried again.
     failed: BTreeMap<AccountId, GroupId>,
@@ -76,6 +82,8 @@ impl Feeder {
             reader,
             recorded,
             is_changed: false,
+            is_urgent: false,
+            cursors: HashMap::new(),
             committed: now,
             failed,
             unreadable: HashMap::new(),
@@ -90,7 +98,8 @@ impl Feeder {
     /// When the index fails.
     pub fn run(mut self, job: &JobHandle) -> Result<(), Error> {
         while !self.shared.news.is_over() {
-            let wait = if self.is_changed { INDEX_COMMIT_INTERVAL } else { INDEX_IDLE_WAIT };
+            let idle_wait = if self.failed.is_empty() { INDEX_IDLE_WAIT } else { INDEXING_RETRY_WAIT };
+            let wait = if self.is_changed { INDEX_COMMIT_INTERVAL } else { idle_wait };
             let changed = self.shared.news.take(wait);
             let is_quiet = changed.accounts.is_empty() && changed.shards.is_empty();
             if changed.is_damaged {
@@ -223,6 +232,7 @@ impl Feeder {
     /// Removes all of an account.
     pub(super) fn remove(&mut self, account: AccountId) -> Result<(), Error> {
         self.recorded.insert(account, None);
+        self.cursors.remove(&account);
         self.is_changed = true;
         self.writer.remove_account(account)
     }
@@ -249,13 +259,15 @@ impl Feeder {
     }
 
     fn commit_if_due(&mut self) -> Result<(), Error> {
-        if self.is_changed && self.committed.elapsed() >= INDEX_COMMIT_INTERVAL { self.commit() } else { Ok(()) }
+        let can_wait = self.shared.content == Content::Documents && !self.is_urgent;
+        let interval = if can_wait { IDLE_COMMIT_INTERVAL } else { INDEX_COMMIT_INTERVAL };
+        if self.is_changed && self.committed.elapsed() >= interval { self.commit() } else { Ok(()) }
     }
 
     fn commit(&mut self) -> Result<(), Error> {
         self.writer.commit()?;
         self.recorded.clear();
-        (self.is_changed, self.committed) = (false, Instant::now());
+        (self.is_changed, self.is_urgent, self.committed) = (false, false, Instant::now());
         Ok(())
     }
 }

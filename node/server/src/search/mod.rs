@@ -3,6 +3,7 @@
 
 mod account;
 mod burst;
+pub mod documents;
 mod duties;
 mod feeder;
 mod news;
@@ -20,24 +21,49 @@ use news::News;
 use parking_lot::{Mutex, RwLock};
 use search::{Question, Reader};
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
 
-/// The folder in the data directory. It may be deleted while the node is stopped.
-const FOLDER: &str = "search";
+/// What an index has the words of. Each has its own thread.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+enum Content {
+    #[default]
+    Messages,
+    Documents,
+}
+
+impl Content {
+    /// In the data directory. It may be deleted while the node is stopped.
+    fn folder(self) -> &'static str {
+        match self {
+            Content::Messages => "search",
+            Content::Documents => "search-documents",
+        }
+    }
+
+    fn job(self) -> &'static str {
+        match self {
+            Content::Messages => "search-index",
+            Content::Documents => "search-documents",
+        }
+    }
+}
 
 /// The full-text index of this node. Clones share it.
 #[derive(Clone, Default)]
 pub struct SearchIndex {
-    shared: Arc<Shared>,
+    messages: Arc<Shared>,
+    /// `None` if it is switched off.
+    documents: Option<Arc<Shared>>,
 }
 
 /// What the indexing thread and those who search share.
 #[derive(Default)]
 struct Shared {
+    content: Content,
     reader: RwLock<Option<Reader>>,
     news: News,
     duties: Mutex<Duties>,
@@ -59,21 +85,50 @@ impl SearchIndex {
     /// # Errors
     /// When there is no thread for it.
     pub fn start(services: &Services) -> io::Result<SearchIndex> {
-        let index = SearchIndex::default();
-        let (shared, cluster) = (index.shared.clone(), services.cluster.clone());
-        let folder = services.config.data.join(FOLDER);
-        let job = services.runner.register("search-index", Scope::Node);
+        let has_documents = services.config.search_documents;
+        let documents = has_documents.then(|| Shared::start(services, Content::Documents)).transpose()?;
+        if !has_documents {
+            // It would keep the words of mail that is deleted meanwhile.
+            let folder = services.config.data.join(Content::Documents.folder());
+            services.runner.tasks.spawn_blocking(move || delete(&folder));
+        }
+        Ok(SearchIndex { messages: Shared::start(services, Content::Messages)?, documents })
+    }
+
+    /// The messages that are still to be indexed.
+    pub fn backlog(&self) -> Backlog {
+        *self.messages.backlog.lock()
+    }
+}
+
+impl FullText for SearchIndex {
+    fn find(&self, account: AccountId, question: &Question) -> Option<Matches> {
+        self.messages.find(account, question)
+    }
+
+    fn documents(&self) -> Option<&dyn FullText> {
+        self.documents.as_deref().map(|documents| documents as &dyn FullText)
+    }
+}
+
+impl Shared {
+    /// Starts the thread of one index.
+    fn start(services: &Services, content: Content) -> io::Result<Arc<Shared>> {
+        let index = Arc::new(Shared { content, ..Shared::default() });
+        let (shared, cluster) = (index.clone(), services.cluster.clone());
+        let folder = services.config.data.join(content.folder());
+        let job = services.runner.register(content.job(), Scope::Node);
         let (ended, end) = oneshot::channel();
         // Bodies that are not here are fetched by the runtime.
         let runtime = Handle::current();
-        std::thread::Builder::new().name("search-index".to_owned()).spawn(move || {
+        std::thread::Builder::new().name(content.job().to_owned()).spawn(move || {
             let _runtime = runtime.enter();
             run(&shared, &cluster, folder, &job);
             let _ = ended.send(());
         })?;
-        let watched = (services.cluster.clone(), index.shared.clone());
-        services.runner.serve("search-index", Scope::Node, watched, watch::run);
-        let (shared, stop) = (index.shared.clone(), services.stop.clone());
+        let watched = (services.cluster.clone(), index.clone());
+        services.runner.serve(content.job(), Scope::Node, watched, watch::run);
+        let (shared, stop) = (index.clone(), services.stop.clone());
         services.runner.tasks.spawn(async move {
             stop.cancelled().await;
             shared.news.end();
@@ -81,31 +136,37 @@ impl SearchIndex {
         });
         Ok(index)
     }
-
-    /// What is still to be indexed.
-    pub fn backlog(&self) -> Backlog {
-        *self.shared.backlog.lock()
-    }
 }
 
-impl FullText for SearchIndex {
+impl FullText for Shared {
     fn find(&self, account: AccountId, question: &Question) -> Option<Matches> {
-        self.shared.duties.lock().record_search(account, Instant::now());
-        let reader = self.shared.reader.read().clone();
+        self.duties.lock().record_search(account, Instant::now());
+        let reader = self.reader.read().clone();
         match reader.map_or(Ok(None), |reader| reader.find(account, question)) {
             Ok(None) => {
-                self.shared.news.search(account);
+                self.news.search(account);
                 None
             }
             Ok(Some(found)) => {
+                if self.content == Content::Documents && found.progress.covered < found.progress.state {
+                    self.news.search(account);
+                }
                 Some(Matches { covered: found.progress.covered, emails: found.emails, unread: found.unread })
             }
             Err(error) => {
                 tracing::warn!(%error, "full-text index unavailable, scanning messages instead");
-                self.shared.news.report_damage();
+                self.news.report_damage();
                 None
             }
         }
+    }
+}
+
+fn delete(folder: &Path) {
+    if let Err(error) = std::fs::remove_dir_all(folder)
+        && error.kind() != io::ErrorKind::NotFound
+    {
+        tracing::warn!(%error, "failed to delete the full-text index, will retry");
     }
 }
 
@@ -122,9 +183,7 @@ fn run(shared: &Arc<Shared>, cluster: &Cluster, folder: PathBuf, job: &JobHandle
         let Err(error) = followed else { return };
         if error.is_damage() {
             tracing::warn!(%error, "full-text index is corrupt, rebuilding");
-            if let Err(error) = std::fs::remove_dir_all(&folder) {
-                tracing::warn!(%error, "failed to delete the full-text index, will retry");
-            }
+            delete(&folder);
         } else {
             tracing::warn!(%error, "full-text indexing paused, will retry");
         }

@@ -18,6 +18,7 @@ mod gateways;
 mod groups;
 mod hanging;
 mod imip;
+mod jmap_calendars;
 mod new_folders;
 mod optional_steps;
 mod outbound;

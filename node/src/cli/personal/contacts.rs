@@ -9,7 +9,6 @@ use model::limits::{OBJECT_BYTES_PER_KIND_MAX, OBJECTS_CREATED_PER_HOUR_MAX, OBJ
 use protocols::dav::import::Wanted;
 use protocols::jmap::contacts::import::{self, Import};
 use protocols::vcard::Unreadable;
-use serde_json::{Map, Value, json};
 use std::path::Path;
 
 const NO_CONTACTS: &str =
@@ -43,7 +42,7 @@ pub fn import(
             return Err(error.into());
         }
         if let Some(book) = &book {
-            put_into(&book.id, &mut set.arguments);
+            import::put_into(&book.id, &mut set);
         }
         let response = call(node, &set.method, set.arguments.into())?;
         import.done(&response).ok_or_else(|| invalid(file, "incomplete; run the command again to resume"))?;
@@ -57,13 +56,6 @@ pub fn import(
     }
     describe(result, report);
     Ok(())
-}
-
-fn put_into(book: &str, arguments: &mut Map<String, Value>) {
-    let cards = arguments.get_mut("create").and_then(Value::as_object_mut).into_iter().flat_map(Map::values_mut);
-    for card in cards.filter_map(Value::as_object_mut) {
-        card.insert("addressBookIds".to_owned(), json!({ book: true }));
-    }
 }
 
 fn describe(result: import::Report, report: &mut Report) {

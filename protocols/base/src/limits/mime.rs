@@ -63,6 +63,9 @@ pub const WRAP_GAP_BYTES_MAX: usize = 64;
 /// there; RFC 2045 section 6.7 allows 76 octets in a line, so a longer run is content.
 pub const QUOTED_PRINTABLE_SPACE_BYTES_MAX: usize = 1000;
 
+/// Path segments of a relative URL that names a part by the end of its Content-Location. Each one is a key in memory.
+pub const LOCATION_SEGMENTS_MAX: usize = 8;
+
 /// Characters of a preview (RFC 8970 section 3.1: at most 200).
 pub const PREVIEW_CHARACTERS_MAX: usize = 200;
 

@@ -2,6 +2,7 @@
 
 use crate::limits::mbox::{FINDINGS_MAX, REPEATED_FINDINGS_MAX};
 use model::limits::{KEYWORD_BYTES_MAX, KEYWORDS_PER_FOLDER_MAX};
+use model::mailbox::muting::mutes;
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
@@ -207,7 +208,8 @@ impl Entry {
     }
 
     pub(super) fn add_keyword(&mut self, name: &str) {
-        if name.is_empty() || self.keywords.iter().any(|known| known.eq_ignore_ascii_case(name)) {
+        // The sender may have written the field, and must not mute the thread.
+        if name.is_empty() || mutes(name) || self.keywords.iter().any(|known| known.eq_ignore_ascii_case(name)) {
             return;
         }
         // RFC 9051 section 9: flag-keyword is an atom.

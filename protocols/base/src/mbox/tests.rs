@@ -100,6 +100,12 @@ fn dovecots_message_with_a_patch_is_one_and_unchanged() {
 }
 
 #[test]
+fn a_header_cannot_mute() {
+    let keywords = check("%\nX-Keywords: $Muted a\nTo: a\n", &["To: a\n"], &[]).keywords;
+    assert!(keywords.contains(&"a".to_owned()) && !keywords.contains(&"$Muted".to_owned()), "{keywords:?}");
+}
+
+#[test]
 fn thunderbirds_state_is_read_and_removed() {
     let file = "%\nX-Mozilla-Status: 0009\n\ngone\n%\n>From - Sat Apr 12 2025 15:59:28\nX-Mozilla-Status: 1005\n\
         X-Mozilla-Status2: 04000000\nX-Mozilla-Keys: todo    \nX-Status: D\n\nb\n";

@@ -8,6 +8,7 @@ use super::content::visit_text;
 use super::html::visible_lines;
 use super::own_text::own_lines;
 use super::read_at::ReadAt;
+use super::related::related_root;
 use super::structure::{Part, Structure};
 use crate::limits::mime::{
     PREVIEW_CHARACTERS_MAX, PREVIEW_LINES_MAX, PREVIEW_PARTS_MAX, PREVIEW_SOURCE_BYTES_MAX, READ_CHUNK_BYTES,
@@ -18,7 +19,7 @@ use crate::limits::mime::{
 pub fn preview(structure: &Structure, source: &mut dyn ReadAt) -> io::Result<String> {
     for part in shown_parts(structure).into_iter().take(PREVIEW_PARTS_MAX) {
         let text = beginning(part, source)?;
-        let own = |text: &str| own_lines(text, PREVIEW_LINES_MAX).join(" ");
+        let own = |text: &str| without_rules(&own_lines(text, PREVIEW_LINES_MAX));
         let line = one_line(&match &*part.subtype {
             "html" => own(&visible_lines(&text)),
             "calendar" => summary(&text),
@@ -53,6 +54,9 @@ fn rank_texts<'a>(structure: &'a Structure, part: &'a Part, is_embedded: bool, i
     if part.is_multipart() && &*part.subtype == "alternative" {
         children.sort_by_key(|child| !is_plain(child));
     }
+    if let Some(up_to_root) = children.get_mut(..=related_root(structure, part)) {
+        up_to_root.rotate_right(1);
+    }
     for child in children {
         rank_texts(structure, child, is_embedded || part.is_message(), into);
     }
@@ -77,6 +81,33 @@ fn summary(calendar: &str) -> String {
     let property = unfolded.lines().find_map(|line| line.strip_prefix("SUMMARY")?.split_once(':'));
     let unescaped = |text: &str| text.replace("\\n", " ").replace('\\', "");
     property.unwrap_or_default().1.split("\\\\").map(unescaped).collect::<Vec<_>>().join("\\")
+}
+
+/// Joins lines without those that only draw a rule, and without the rules around a heading.
+fn without_rules(lines: &[&str]) -> String {
+    let is_rule = |line: &str| {
+        let is_drawn = |mark: char| is_stroke(mark) || matches!(mark, ' ' | '.' | '|' | '・' | 'ー');
+        line.chars().nth(2).is_some() && line != "..." && line.chars().all(is_drawn)
+    };
+    let mut text = String::new();
+    for line in lines.iter().filter(|line| !is_rule(line)) {
+        let mut rest = *line;
+        while let Some(start) = rest.find(is_stroke) {
+            let (words, strokes) = rest.split_at(start);
+            let (run, behind) = strokes.split_at(strokes.find(|mark: char| !is_stroke(mark)).unwrap_or(strokes.len()));
+            // Shorter runs are dashes, emphasis or a masked number.
+            text.extend([words, if run.chars().count() > 4 { " " } else { run }]);
+            rest = behind;
+        }
+        text.extend([rest, " "]);
+    }
+    text
+}
+
+/// Characters with which plain text draws lines: also dashes, box drawing and geometric shapes.
+fn is_stroke(character: char) -> bool {
+    matches!(character, '-' | '=' | '_' | '*' | '~' | '#' | '+' | '\u{2010}'..='\u{2015}' | '\u{2500}'..='\u{25ff}')
+        || matches!(character, '－' | '＝' | '＿' | '＊' | '～' | '〜')
 }
 
 /// Words with single spaces between. What cannot be seen is left out: newsletters fill the space behind their first
@@ -165,6 +196,21 @@ mod tests {
         ] {
             assert_eq!(preview_of(&format!("Content-Type: text/html\n\n{html}")), "a b c", "{html}");
         }
+    }
+
+    #[test]
+    fn rules_are_left_out() {
+        for rule in ["-".repeat(70), "━".repeat(35), "=-".repeat(30), "* * *".to_owned(), "+---+---+".to_owned()] {
+            assert_eq!(preview_of(&format!("\nShop\n{rule}\nYour order")), "Shop Your order", "{rule}");
+        }
+        assert_eq!(preview_of("\n======Shop======\nC++ -- card ****12\n..."), "Shop C++ -- card ****12 ...");
+    }
+
+    #[test]
+    fn the_root_of_related_parts_comes_first() {
+        let message = "Content-Type: multipart/related; boundary=b; start=\"<r@x>\"\n\n--b\n\nresource\n\
+                       --b\nContent-Type: text/html\nContent-ID: <r@x>\n\n<p>letter\n--b--\n";
+        assert_eq!(preview_of(message), "letter");
     }
 
     #[test]

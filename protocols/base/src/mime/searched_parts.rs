@@ -19,6 +19,33 @@ pub(super) struct SearchedPart<'a> {
     pub(super) source: &'a mut dyn ReadAt,
 }
 
+/// Takes a part and its decoded content, which is best read forwards.
+pub type FileVisitor<'a> = dyn FnMut(&Part, &mut dyn ReadAt) -> io::Result<ControlFlow<()>> + 'a;
+
+impl Part {
+    /// Whether it may be a document. Senders invent media types for those, so only the others are known.
+    fn is_file(&self) -> bool {
+        !matches!(&*self.media_type, "text" | "image" | "audio" | "video" | "multipart" | "message")
+    }
+}
+
+impl Structure {
+    /// `false` if [`visit_files`] would visit nothing.
+    pub fn may_have_document(&self) -> bool {
+        self.parts.iter().any(|part| part.is_file() || part.is_message())
+    }
+}
+
+/// Feeds the parts that may be documents to `visit` until it breaks, also those of attached messages.
+///
+/// # Errors
+/// The reader's, and those of `visit`.
+pub fn visit_files(structure: &Structure, source: &mut dyn ReadAt, visit: &mut FileVisitor<'_>) -> io::Result<()> {
+    visit_parts(structure, source, &mut |SearchedPart { part, source, .. }| {
+        if part.is_file() { visit(part, &mut Decoded::new(part, source)) } else { Ok(ControlFlow::Continue(())) }
+    })
+}
+
 /// Feeds the parts to `visit` until it breaks. An encoded message within an encoded one is not decoded.
 pub(super) fn visit_parts(
     structure: &Structure,

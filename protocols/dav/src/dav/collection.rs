@@ -6,12 +6,13 @@ use super::context::{Context, Person};
 use super::error::Error;
 use super::path::{Path, Segment, Service};
 use super::record::{self, INBOX, Record};
-use super::store::Store;
+use super::store::{RowsOnly, Store};
 use super::xml::Element;
-use model::ModSeq;
 use model::mailbox::dav::{self, CollectionState};
 use model::mailbox::journal::Kind;
 use model::mailbox::object;
+use model::mailbox::sharing::Grantee;
+use model::{AccountId, ModSeq, Read};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -79,13 +80,23 @@ impl Collection {
 
 /// For the owner all collections but the inbox, the default first. For a guest those that it may read.
 pub fn list(store: &dyn Store, context: &Context, service: Service) -> Result<Vec<Collection>, Error> {
-    let all = own(store, service)?;
     if context.user.account == store.account() {
-        return Ok(all);
+        return own(store, service);
     }
-    let mut readable = Vec::new();
-    for collection in all {
-        readable.extend(as_guest(store, context, collection)?.filter(|shared| shared.rights >= Rights::Read));
+    shared(store.rows(), store.account(), service, context.user.account, &context.access)
+}
+
+/// The owner's collections that a guest may read, whom the grantees in `access` cover.
+pub fn shared(
+    rows: &dyn Read,
+    owner: AccountId,
+    service: Service,
+    guest: AccountId,
+    access: &[Grantee],
+) -> Result<Vec<Collection>, Error> {
+    let (store, mut readable) = (RowsOnly(rows, owner), Vec::new());
+    for collection in own(&store, service)? {
+        readable.extend(as_guest(&store, guest, access, collection)?.filter(|shared| shared.rights >= Rights::Read));
     }
     Ok(readable)
 }
@@ -152,7 +163,7 @@ pub fn find(
         Segment::Inbox if is_owner && matches!(service, Service::Calendars) => inbox(store).map(Some),
         Segment::Shared { owner, id } if !is_owner && *owner == store.account() => {
             let found = own(store, service)?.into_iter().find(|it| it.id == *id);
-            found.map_or(Ok(None), |collection| as_guest(store, context, collection))
+            found.map_or(Ok(None), |collection| as_guest(store, context.user.account, &context.access, collection))
         }
         _ => Ok(None),
     }
@@ -191,10 +202,15 @@ fn bare(service: Service, id: &str, state: CollectionState, history: u64) -> Col
     }
 }
 
-fn as_guest(store: &dyn Store, context: &Context, collection: Collection) -> Result<Option<Collection>, Error> {
-    let (service, user) = (collection.service, context.user.account);
+fn as_guest(
+    store: &dyn Store,
+    user: AccountId,
+    access: &[Grantee],
+    collection: Collection,
+) -> Result<Option<Collection>, Error> {
+    let service = collection.service;
     let sharing = record::sharing(store, service, &collection.id)?;
-    let Some(rights) = sharing.value.rights_of(user, &context.access) else { return Ok(None) };
+    let Some(rights) = sharing.value.rights_of(user, access) else { return Ok(None) };
     let segment = Segment::Shared { owner: store.account(), id: collection.id.clone() };
     let mut shared = Collection { segment, rights, granted: sharing.changed, ..collection };
     shared.overlay(record::guest(store, service, &shared.id, user)?.value);

@@ -17,6 +17,16 @@ pub struct Person {
     pub addresses: Vec<String>,
 }
 
+impl Person {
+    /// The display name for mail from `address`. Any other address than a listed one or its sub-address may be a mask.
+    pub fn name_as(&self, address: &str) -> Option<&str> {
+        let (local, domain) = address.rsplit_once('@')?;
+        let plain = format!("{}@{domain}", local.split('+').next().unwrap_or(local));
+        let is_listed = self.addresses.iter().any(|own| own == address || *own == plain);
+        Some(self.name.as_str()).filter(|name| is_listed && !name.is_empty())
+    }
+}
+
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Context {
     pub now: UnixMillis,
@@ -40,5 +50,17 @@ impl Context {
     /// Whether the user works in another account.
     pub fn is_guest(&self) -> bool {
         self.user.account != self.owner.account
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::dav::testing::{ANN, person};
+
+    #[test]
+    fn mail_from_an_unlisted_address_has_no_name() {
+        let ann = person(ANN);
+        let names = ["a.smith@example.org", "ann+tax@example.org", "x7f3@example.org"].map(|from| ann.name_as(from));
+        assert_eq!(names, [Some("Ann"), Some("Ann"), None]);
     }
 }

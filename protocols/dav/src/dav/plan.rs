@@ -66,12 +66,26 @@ impl Plan {
         bytes: Bytes,
         details: &Details,
     ) -> Result<(), Error> {
+        if collection.kind != Kind::ITIP {
+            check_room(store, bytes.len(), old)?;
+        }
+        self.put_event_beyond_quota(store, collection, name, old, object, bytes, details)
+    }
+
+    #[expect(clippy::too_many_arguments)]
+    pub(super) fn put_event_beyond_quota(
+        &mut self,
+        store: &dyn Store,
+        collection: &Collection,
+        name: &str,
+        old: Option<&Stored>,
+        object: &Object,
+        bytes: Bytes,
+        details: &Details,
+    ) -> Result<(), Error> {
         let (is_inbox, details) = (collection.kind == Kind::ITIP, details.encode());
         if details.len() > RESOURCE_DETAILS_BYTES_MAX {
             return Err(Error::Status(507, "The event has too many replies and alarms of guests.".into()));
-        }
-        if !is_inbox {
-            check_room(store, bytes.len(), old)?;
         }
         let bounds = recurrence::bounds(object);
         let resource = Resource {
@@ -148,7 +162,7 @@ impl Plan {
     }
 
     /// Adds the changes of a plan that touches other rows.
-    pub(super) fn append(&mut self, other: Plan) {
+    pub fn append(&mut self, other: Plan) {
         let Transaction { conditions, objects, resources, messages } = other.transaction;
         conditions.into_iter().for_each(|condition| self.require(condition));
         objects.into_iter().for_each(|batch| self.change_all(batch));

@@ -61,6 +61,11 @@ pub struct Headers {
     pub overwrite: bool,
     /// RFC 6638 section 8.1; true by default.
     pub schedule_reply: bool,
+    /// Whether a change sends its scheduling messages. Only JMAP can switch that off.
+    pub schedules: bool,
+    /// Whether a PUT only deletes occurrences, which a full account may do although it adds a line. Only JMAP knows.
+    #[serde(default)]
+    pub only_deletes: bool,
     /// The request's path as the client encoded it, which hrefs repeat. Without it they use [`Path::href`].
     pub target: Option<String>,
 }
@@ -154,6 +159,8 @@ impl Default for Headers {
             destination: None,
             overwrite: true,
             schedule_reply: true,
+            schedules: true,
+            only_deletes: false,
             target: None,
         }
     }
@@ -205,6 +212,8 @@ impl Headers {
             destination: field("destination").map(|url| Path::parse(&url).ok_or_else(outside)).transpose()?,
             overwrite: flag("overwrite")?,
             schedule_reply: flag("schedule-reply")?,
+            schedules: true,
+            only_deletes: false,
             target: None,
         })
     }

@@ -9,7 +9,7 @@ use model::mailbox::dav::{Stored, UidKey};
 use model::mailbox::journal::Kind;
 use model::{AccountId, BodyHash, ModSeq, codec, hex};
 use protocols_ical::ical::object::Object;
-use protocols_ical::ical::view;
+use protocols_ical::ical::{itip, view};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -33,6 +33,14 @@ impl Details {
         stored.resource.span.and_then(|_| codec::decode(&stored.resource.details).ok()).unwrap_or_default()
     }
 
+    /// The account's `addresses`, with any other by which it takes part in the stored `object`.
+    pub fn own_addresses(&self, object: &Object, addresses: &[String]) -> Vec<String> {
+        let mut own = itip::invited_as(object, addresses);
+        let further = self.scheduled_as.clone().filter(|address| !own.contains(address));
+        own.extend(further);
+        own
+    }
+
     pub fn encode(&self) -> Bytes {
         codec::encode(self).into()
     }
@@ -50,16 +58,29 @@ pub fn etag(collection: &Collection, hash: &BodyHash, changed: ModSeq) -> String
 /// The bytes that the user gets. A guest has its own alarms, and sees of a private event only when it is.
 pub fn served(store: &dyn Store, context: &Context, collection: &Collection, stored: &Stored) -> Result<Bytes, Error> {
     collection.require(Rights::Read)?;
-    let bytes = store.content(&stored.resource.body)?;
     if !is_guests_calendar(collection) {
-        return Ok(bytes);
+        return store.content(&stored.resource.body);
     }
-    let object = Object::parse(&bytes)?;
+    Ok(served_event(store, context, collection, stored)?.0.write().into())
+}
+
+/// As [`served`], parsed, and whether it is a private event of which the user sees only the times.
+pub fn served_event(
+    store: &dyn Store,
+    context: &Context,
+    calendar: &Collection,
+    stored: &Stored,
+) -> Result<(Object, bool), Error> {
+    calendar.require(Rights::Read)?;
+    let object = Object::parse(&store.content(&stored.resource.body)?)?;
+    if !is_guests_calendar(calendar) {
+        return Ok((object, false));
+    }
     if object.is_private() {
-        return Ok(view::busy_only(&object).write().into());
+        return Ok((view::busy_only(&object), true));
     }
     let alarms = Details::of(stored).guest_alarms.remove(&context.user.account).unwrap_or_default();
-    Ok(view::with_alarms(&object, &alarms).write().into())
+    Ok((view::with_alarms(&object, &alarms), false))
 }
 
 /// With its quotes.

@@ -52,13 +52,34 @@ pub fn set(
     label: &str,
     rights: Option<Rights>,
 ) -> Result<Plan, Error> {
-    update(store, collection, Rights::Share, |sharing| match rights {
-        Some(rights) => grant(store, sharing, grantee, label, rights),
-        None => {
-            sharing.grants.retain(|grant| grant.grantee != *grantee);
-            Ok(())
+    Ok(edit(store, collection, &[(grantee.clone(), label.to_owned(), rights)], None)?.0)
+}
+
+/// As [`set`] for each of `grants`, and as [`publish`] or [`unpublish`], in one plan. Returns a new link's secret.
+pub fn edit(
+    store: &dyn Store,
+    collection: &Collection,
+    grants: &[(Grantee, String, Option<Rights>)],
+    is_published: Option<bool>,
+) -> Result<(Plan, Option<String>), Error> {
+    let secret = (is_published == Some(true)).then(|| hex::encode(&store.random()));
+    if secret.is_some() && collection.service != Service::Calendars {
+        return Err(Error::Status(403, "Only a calendar can be published.".into()));
+    }
+    let needed = if is_published.is_some() { Rights::Owner } else { Rights::Share };
+    let plan = update(store, collection, needed, |sharing| {
+        for (grantee, label, rights) in grants {
+            match rights {
+                Some(rights) => grant(store, sharing, grantee, label, *rights)?,
+                None => sharing.grants.retain(|grant| grant.grantee != *grantee),
+            }
         }
-    })
+        if is_published.is_some() {
+            sharing.link = secret.as_ref().map(|secret| hash_of(secret.as_bytes()).to_hex());
+        }
+        Ok(())
+    })?;
+    Ok((plan, secret))
 }
 
 /// In the order in which they were first given.
@@ -83,22 +104,11 @@ pub fn named(request: &Request) -> Vec<String> {
 
 /// Gives a calendar a new link, which ends an earlier one. Only the secret's hash is stored.
 pub fn publish(store: &dyn Store, collection: &Collection) -> Result<(Plan, String), Error> {
-    if collection.service != Service::Calendars {
-        return Err(Error::Status(403, "Only a calendar can be published.".into()));
-    }
-    let secret = hex::encode(&store.random());
-    let plan = update(store, collection, Rights::Owner, |sharing| {
-        sharing.link = Some(hash_of(secret.as_bytes()).to_hex());
-        Ok(())
-    })?;
-    Ok((plan, secret))
+    edit(store, collection, &[], Some(true)).map(|(plan, secret)| (plan, secret.unwrap_or_default()))
 }
 
 pub fn unpublish(store: &dyn Store, collection: &Collection) -> Result<Plan, Error> {
-    update(store, collection, Rights::Owner, |sharing| {
-        sharing.link = None;
-        Ok(())
-    })
+    Ok(edit(store, collection, &[], Some(false))?.0)
 }
 
 pub fn is_published(store: &dyn Store, collection: &Collection) -> Result<bool, Error> {

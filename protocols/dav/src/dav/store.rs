@@ -26,6 +26,44 @@ pub trait Store {
 
     /// A vCard in version 4.0 or 3.0; `None` if it cannot be converted.
     fn convert(&self, vcard: &[u8], is_version_4: bool) -> Option<Vec<u8>>;
+
+    /// Whether the account may send from an address that its principal does not list, such as a masked one.
+    fn may_send_as(&self, _address: &str) -> Result<bool, Error> {
+        Ok(false)
+    }
+}
+
+/// An account of which only collections are listed. Nothing may be planned on it.
+pub(super) struct RowsOnly<'a>(pub &'a dyn Read, pub AccountId);
+
+impl Store for RowsOnly<'_> {
+    fn account(&self) -> AccountId {
+        self.1
+    }
+
+    fn rows(&self) -> &dyn Read {
+        self.0
+    }
+
+    fn content(&self, _: &BodyRef) -> Result<Bytes, Error> {
+        Err(Error::Unavailable)
+    }
+
+    fn random(&self) -> [u8; 16] {
+        [0; 16]
+    }
+
+    fn room(&self) -> Result<Option<u64>, Error> {
+        Err(Error::Unavailable)
+    }
+
+    fn mirror(&self, _: &str, _: Option<&[u8]>, _: &[u8]) -> Result<Mirror, Error> {
+        Err(Error::Unavailable)
+    }
+
+    fn convert(&self, _: &[u8], _: bool) -> Option<Vec<u8>> {
+        None
+    }
 }
 
 /// The change of a `CONTACT_CARD` that commits together with its vCard.

@@ -63,6 +63,9 @@ pub const INBOX_MESSAGES_MAX: usize = 200;
 /// Bytes of a message that is kept in the scheduling inbox, which counts for no quota.
 pub const INBOX_MESSAGE_BYTES_MAX: usize = 32 * 1024;
 
+/// RELATED-TO lines of a new invitation that are looked up. Each may read an event.
+pub const RELATED_MEETINGS_MAX: usize = 4;
+
 /// Deleted events whose last message an account remembers, for a client's undo or its move to another calendar.
 pub const DELETED_MEETINGS_MAX: usize = 200;
 

@@ -13,7 +13,7 @@ use std::ptr;
 
 /// FBTYPE, without FREE.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-enum Busy {
+pub enum Busy {
     Firm,
     Tentative,
     Unavailable,
@@ -78,6 +78,16 @@ impl FreeBusy {
         if count > BUSY_PERIODS_MAX { Err(TooManyInstances) } else { Ok(()) }
     }
 
+    /// The start, end and type of each period, sorted.
+    pub fn periods(&self) -> Vec<(i64, i64, Busy)> {
+        let mut sorted = Vec::new();
+        for (busy, periods) in &self.periods {
+            sorted.extend(periods.iter().map(|(start, end)| (*start, *end, *busy)));
+        }
+        sorted.sort_unstable();
+        sorted
+    }
+
     /// The VFREEBUSY, with its periods sorted by start. The caller adds UID, ORGANIZER and ATTENDEE as needed.
     pub fn component(&self, range: Range, now: i64) -> Component {
         let mut component = Component::new("VFREEBUSY");
@@ -86,12 +96,7 @@ impl FreeBusy {
                 component.properties.push(Property::new(name, &format_utc(instant)));
             }
         }
-        let mut sorted = Vec::new();
-        for (busy, periods) in &self.periods {
-            sorted.extend(periods.iter().map(|(start, end)| (*start, *end, *busy)));
-        }
-        sorted.sort_unstable();
-        for (start, end, busy) in sorted {
+        for (start, end, busy) in self.periods() {
             let name = match busy {
                 Busy::Firm => "BUSY",
                 Busy::Tentative => "BUSY-TENTATIVE",

@@ -106,7 +106,21 @@ impl Object {
     /// The instances for use outside their VCALENDAR: its mark of privacy becomes their CLASS.
     pub fn detached_instances(&self) -> Vec<Component> {
         let instances = self.instances().cloned().collect();
-        if self.calendar.all(ACCESS).all(|mark| is_public(mark.value())) { instances } else { private(instances) }
+        if self.has_private_mark() { private(instances) } else { instances }
+    }
+
+    /// Whether Apple's mark on the VCALENDAR makes all instances private.
+    pub fn has_private_mark(&self) -> bool {
+        self.calendar.all(ACCESS).any(|mark| !is_public(mark.value()))
+    }
+
+    /// Replaces that mark by the CLASS of each instance, so that one of them can be made public.
+    pub fn lower_private_mark(&mut self) {
+        let detached = self.detached_instances();
+        for (instance, detached) in self.instances_mut().zip(detached) {
+            *instance = detached;
+        }
+        self.calendar.remove(ACCESS);
     }
 
     pub fn write(&self) -> Vec<u8> {

@@ -141,6 +141,22 @@ impl Duration {
         }
         sum.filter(|_| rest.is_empty())
     }
+
+    /// Valid in iCalendar and in JSCalendar. Hours are never written as days, which are nominal.
+    pub fn text(self) -> String {
+        let sign = if self.days < 0 || self.seconds < 0 { "-" } else { "" };
+        let (days, all) = (self.days.unsigned_abs(), self.seconds.unsigned_abs());
+        let (hours, minutes, seconds) = (all / 3600, all / 60 % 60, all % 60);
+        let part =
+            |is_due: bool, number: u64, unit: char| if is_due { format!("{number}{unit}") } else { String::new() };
+        let time = [
+            part(hours > 0, hours, 'H'),
+            part(minutes > 0 || (hours > 0 && seconds > 0), minutes, 'M'),
+            part(seconds > 0 || (all == 0 && days == 0), seconds, 'S'),
+        ]
+        .concat();
+        format!("{sign}P{}{}{time}", part(days > 0, days, 'D'), if time.is_empty() { "" } else { "T" })
+    }
 }
 
 /// Only a time with `Z`.
@@ -245,6 +261,7 @@ mod tests {
             [("P2W", 14, 0), ("-P1DT0H10M0S", -1, -600), ("+PT1H30M", 0, 5400), ("P3600S", 0, 3600), ("P0D", 0, 0)]
         {
             assert_eq!(Duration::parse(text), Some(Duration { days, seconds }), "{text}");
+            assert_eq!(Duration::parse(&Duration { days, seconds }.text()), Some(Duration { days, seconds }), "{text}");
         }
         for text in ["", "P", "PT", "P1M", "P1Y", "PT1D", "1H", "PT1H1H", "P99999999999999999999D"] {
             assert_eq!(Duration::parse(text), None, "{text}");

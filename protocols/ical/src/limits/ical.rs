@@ -54,3 +54,9 @@ pub const SCHEDULING_HISTORY_BYTES_MAX: usize = 24 * 1024;
 
 /// Bytes of an organiser's or attendee's address. No longer one can get mail (RFC 5321 section 4.5.3.1).
 pub const CALENDAR_ADDRESS_BYTES_MAX: usize = 320;
+
+/// Instances of an endless rule, after its last exception, that are compared when a series moves: a year of days.
+pub const MOVE_CHECK_INSTANCES_MAX: usize = 400;
+
+/// Years after its last exception in which a moved rule is compared. A rule that ends later counts as endless.
+pub const MOVE_CHECK_YEARS_MAX: i64 = 100;

@@ -71,7 +71,9 @@ fn describe(calendar: &ICalendar, zones: &Zones) -> Option<Value> {
     let method = text(calendar.components.first()?, &Property::Method).to_ascii_uppercase();
     Some(json!({
         "method": if method.is_empty() { "PUBLISH" } else { &method },
+        "uid": text(event, &Property::Uid),
         "summary": text(event, &Property::Summary),
+        "description": text(event, &Property::Description),
         "location": text(event, &Property::Location),
         "start": start.at.format(format).to_string(),
         "end": end(zones, event, &start).unwrap_or(start.at).format(format).to_string(),

@@ -13,7 +13,7 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 
 /// The conditions of an Email filter that the full-text index answers.
-const TEXT_CONDITIONS: [&str; 7] = ["text", "from", "to", "cc", "bcc", "subject", "body"];
+const TEXT_CONDITIONS: [&str; 8] = ["text", "from", "to", "cc", "bcc", "subject", "body", "attachmentName"];
 
 /// The most that calls may do to an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -64,6 +64,8 @@ impl Needs {
         let creates_nothing = !arguments.contains_key("#create") && arguments.get("create").is_none_or(is_empty);
         let effect = match is_change(method) {
             false => Effect::Reads,
+            // A change of an event may send mail, which the client's node counts and retries.
+            true if method.starts_with("Calendar") => Effect::Creates,
             true if method.ends_with("/set") && creates_nothing => Effect::Updates,
             true => Effect::Creates,
         };
@@ -100,6 +102,19 @@ impl Exchange {
     /// Those of each call that has not begun, in a request of `user`.
     pub fn needs(&self, user: AccountId) -> Vec<Needs> {
         self.calls.iter().map(|call| Needs::of(call, user)).collect()
+    }
+
+    /// Whether a call that has not begun may depend on a masked address, which may have been made a moment ago.
+    pub fn may_need_masks(&self) -> bool {
+        self.calls.iter().any(|call| match call.method.as_str() {
+            "EmailSubmission/set" | "Identity/set" => call.arguments.contains_key("create"),
+            "CalendarEvent/answer" => true,
+            "OwnAddress/get" => {
+                let candidates = call.arguments.get("candidates").and_then(|list| list.as_array());
+                candidates.into_iter().flatten().filter_map(|it| it.as_str()).any(model::directory::masks::has_shape)
+            }
+            _ => false,
+        })
     }
 
     /// Takes the next calls out of an exchange that is never advanced itself. [`Self::absorb`] must follow.
@@ -193,6 +208,11 @@ mod tests {
         ]);
         let expected = [(1, Reads, false, 1), (1, Creates, false, 3), (1, Updates, false, 3), (2, Reads, true, 2)];
         assert_eq!(batches(&calls), expected);
+    }
+
+    #[test]
+    fn the_names_of_attachments_are_searched_where_the_index_is() {
+        assert!(has_text(&json!({ "operator": "NOT", "conditions": [{ "attachmentName": "pdf" }] })));
     }
 
     #[test]

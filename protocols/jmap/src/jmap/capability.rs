@@ -8,6 +8,7 @@ use crate::limits::jmap::{
 };
 use model::limits::FOLDER_LEVEL_CHARACTERS_MAX;
 use protocols_base::limits::scripts::{SCRIPT_BYTES_MAX, SCRIPT_NAME_BYTES_MAX};
+use protocols_ical::limits::ical::ATTENDEES_PER_INSTANCE_MAX;
 use protocols_sieve::sieve::extensions;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -35,11 +36,15 @@ pub enum Capability {
     Sieve,
     /// RFC 9404 section 3.1.
     Blob,
+    /// A subset of draft-ietf-jmap-calendars.
+    Calendars,
+    /// Fastmail's extension for masked addresses.
+    MaskedEmail,
 }
 
 impl Capability {
     /// All that are offered.
-    pub const ALL: [Capability; 10] = [
+    pub const ALL: [Capability; 12] = [
         Capability::Core,
         Capability::Mail,
         Capability::Submission,
@@ -50,9 +55,11 @@ impl Capability {
         Capability::Contacts,
         Capability::Sieve,
         Capability::Blob,
+        Capability::Calendars,
+        Capability::MaskedEmail,
     ];
 
-    /// Whether other users' accounts have it. Guests get at mail only, as in IMAP.
+    /// Whether an account that shares folders has it. Such guests get at mail only, as in IMAP.
     pub fn is_shared(self) -> bool {
         matches!(self, Capability::Core | Capability::Mail | Capability::Blob)
     }
@@ -70,17 +77,15 @@ impl Capability {
             Capability::Contacts => "urn:ietf:params:jmap:contacts",
             Capability::Sieve => "urn:ietf:params:jmap:sieve",
             Capability::Blob => "urn:ietf:params:jmap:blob",
+            Capability::Calendars => "urn:ietf:params:jmap:calendars",
+            Capability::MaskedEmail => "https://www.fastmail.com/dev/maskedemail",
         }
     }
 }
 
 /// What the server says of a capability; `None` when it does not have it.
-pub(super) fn offered(
-    capability: Capability,
-    server: &str,
-    push_key: Option<&str>,
-    message_bytes_max: u64,
-) -> Option<Value> {
+pub(super) fn offered(capability: Capability, server: &str, push_key: Option<&str>, limits: Limits) -> Option<Value> {
+    let Limits { message_bytes_max, has_dav, .. } = limits;
     Some(match capability {
         Capability::Core => json!({
             "maxSizeUpload": message_bytes_max,
@@ -98,11 +103,13 @@ pub(super) fn offered(
         }
         Capability::WebPushVapid => json!({ "applicationServerKey": push_key? }),
         Capability::Sieve => json!({ "implementation": "mailnode" }),
+        Capability::Calendars => has_dav.then(|| json!({}))?,
         Capability::Mail
         | Capability::Submission
         | Capability::Vacation
         | Capability::Quota
         | Capability::Contacts
+        | Capability::MaskedEmail
         | Capability::Blob => {
             json!({})
         }
@@ -148,7 +155,13 @@ pub(super) fn permitted(capability: Capability, limits: Limits) -> Option<Value>
             "supportedDigestAlgorithms": ["sha-256", "sha"],
         }),
         Capability::Core | Capability::Vacation | Capability::Quota => json!({}),
-        Capability::WebSocket | Capability::WebPushVapid => return None,
+        Capability::MaskedEmail => json!({}),
+        Capability::Calendars if has_dav => json!({
+            "maxCalendarsPerEvent": 1,
+            "maxParticipantsPerEvent": ATTENDEES_PER_INSTANCE_MAX,
+            "mayCreateCalendar": true,
+        }),
+        Capability::Calendars | Capability::WebSocket | Capability::WebPushVapid => return None,
     })
 }
 

@@ -56,20 +56,20 @@ pub struct MethodError {
 }
 
 impl MethodError {
-    pub(super) fn new(kind: &'static str, description: impl Into<String>) -> MethodError {
+    pub(crate) fn new(kind: &'static str, description: impl Into<String>) -> MethodError {
         MethodError { kind, description: description.into() }
     }
 
-    pub(super) fn invalid_arguments(description: impl Into<String>) -> MethodError {
+    pub(crate) fn invalid_arguments(description: impl Into<String>) -> MethodError {
         MethodError::new("invalidArguments", description)
     }
 
-    pub(super) fn no_account(kind: &'static str) -> MethodError {
+    pub(crate) fn no_account(kind: &'static str) -> MethodError {
         MethodError::new(kind, "account not found or not accessible")
     }
 
     /// The arguments of the response named `error`.
-    pub(super) fn to_json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         json!({ "type": self.kind, "description": self.description })
     }
 }
@@ -97,17 +97,17 @@ pub struct SetError {
 }
 
 impl SetError {
-    pub(super) fn new(kind: &'static str, description: impl Into<String>) -> SetError {
+    pub(crate) fn new(kind: &'static str, description: impl Into<String>) -> SetError {
         SetError { kind, description: description.into(), more: None }
     }
 
     /// With a further member.
-    pub(super) fn with(self, name: &'static str, value: Value) -> SetError {
+    pub(crate) fn with(self, name: &'static str, value: Value) -> SetError {
         SetError { more: Some((name, value)), ..self }
     }
 
     /// Some properties cannot have these values.
-    pub(super) fn invalid_properties<N: Into<String>>(
+    pub(crate) fn invalid_properties<N: Into<String>>(
         properties: impl IntoIterator<Item = N>,
         description: impl Into<String>,
     ) -> SetError {
@@ -116,7 +116,7 @@ impl SetError {
     }
 
     /// The names and the description of an `invalidProperties`.
-    pub(super) fn properties(&self) -> Option<(&[Value], &str)> {
+    pub(crate) fn properties(&self) -> Option<(&[Value], &str)> {
         match (self.kind, &self.more) {
             ("invalidProperties", Some((_, Value::Array(names)))) => Some((names, &self.description)),
             _ => None,
@@ -124,11 +124,11 @@ impl SetError {
     }
 
     /// The account has no such blob.
-    pub(super) fn blob_not_found(id: &str) -> SetError {
+    pub(crate) fn blob_not_found(id: &str) -> SetError {
         SetError::new("blobNotFound", "no such blob").with("notFound", json!([id]))
     }
 
-    pub(super) fn to_json(&self) -> Value {
+    pub(crate) fn to_json(&self) -> Value {
         let mut error = Map::new();
         error.insert("type".into(), json!(self.kind));
         error.insert("description".into(), json!(self.description));

@@ -2,6 +2,7 @@
 //! is handed out as work, and the exchange goes on with what became of it.
 
 use super::arguments::copy_target;
+use super::calendar_call::{self, CalendarCall, CalendarMethod};
 use super::capability::Capability;
 use super::compose::Composition;
 use super::email::create::NewEmail;
@@ -49,6 +50,10 @@ pub enum Work {
     Seen(Vec<SeenChange>),
     /// Changes of ACLs. The result is [`Done::Changes`].
     Shares(Vec<Share>),
+    /// A call about calendars, which is run on the planners of CalDAV.
+    Calendars(Box<CalendarCall>),
+    /// Changes of masked addresses, perhaps none, and then a listing of them.
+    Masks(Vec<super::masked_email::Change>),
 }
 
 /// Messages that become read or unread for a guest.
@@ -81,6 +86,10 @@ pub enum Done {
     Outgoing(Vec<Result<submission::Prepared, submission::Refused>>),
     /// Of [`Work::Uploads`]: id and size.
     Uploads(Vec<Result<(OperationId, u64), StoreError>>),
+    /// Of [`Work::Calendars`]: the response.
+    Calendars(Result<Value, MethodError>),
+    /// Of [`Work::Masks`].
+    Masks(super::masked_email::Outcome),
 }
 
 impl Done {
@@ -298,6 +307,9 @@ impl Exchange {
         if !self.is_lenient && !self.using.contains(&capability) {
             return Err(unknown(format!("{} needs {} in using", call.method, capability.uri())));
         }
+        if capability == Capability::Calendars && !store.has_dav() {
+            return Err(unknown("calendars start when all nodes are upgraded".to_owned()));
+        }
         check_twice(&call.arguments)?;
         let mut arguments = resolve(std::mem::take(&mut call.arguments), &self.responses, &mut self.references_left)?;
         let (argument, missing, unsupported) = match call.method.ends_with("/copy") {
@@ -315,12 +327,18 @@ impl Exchange {
         let named = arguments.get(argument).and_then(Value::as_str).and_then(ids::parse_account);
         let user = store.guest().map_or(store.account(), |guest| guest.user);
         let using = self.using.clone();
+        let is_handed_out = matches!(method, Method::Calendars(_));
         let run = move |store: &dyn Store, _: Done, created: &mut Created| match method {
+            Method::Calendars(method) => calendar_call::hand_out(method, arguments, created),
             _ if store.guest().is_some() && !capability.is_shared() => Err(not_shared(unsupported)),
             Method::Read(method) => method(store, arguments).map(Step::Answer),
             Method::ReadKnown(method) => method(store, arguments, &using).map(Step::Answer),
             Method::Change(method) => method(store, arguments, created),
         };
+        // Calendars have rights of their own, so their calls never enter the mail of an account.
+        if is_handed_out {
+            return run(store, Done::Changes(Vec::new()), &mut self.created);
+        }
         Ok(Step::Enter(named.filter(|_| has_account).unwrap_or(user), missing, Box::new(run)))
     }
 }
@@ -331,8 +349,10 @@ impl Work {
             Work::Bodies(bodies) | Work::Uploads(bodies) => bodies.is_empty(),
             Work::Seen(changes) => changes.is_empty(),
             Work::Shares(shares) => shares.is_empty(),
+            Work::Masks(_) => false,
             Work::Changes(commands) => commands.is_empty(),
             Work::Outgoing(messages) => messages.is_empty(),
+            Work::Calendars(_) => false,
         }
     }
 }
@@ -346,6 +366,7 @@ enum Method {
     /// What it returns depends on the capabilities that the client uses.
     ReadKnown(ReadKnownMethod),
     Change(ChangeMethod),
+    Calendars(CalendarMethod),
 }
 
 fn not_shared(kind: &'static str) -> MethodError {
@@ -361,7 +382,7 @@ fn copy_contacts(from: &dyn Store, arguments: Map<String, Value>, _: &Created) -
 
 /// Whether a method may change an account.
 pub(super) fn is_change(name: &str) -> bool {
-    matches!(find(name), Some((_, Method::Change(_))))
+    matches!(find(name), Some((_, Method::Change(_) | Method::Calendars(CalendarMethod::Set(_)))))
 }
 
 fn find(name: &str) -> Option<(Capability, Method)> {
@@ -398,12 +419,15 @@ fn find(name: &str) -> Option<(Capability, Method)> {
         "Identity/get" => (Submission, Read(identity::get)),
         "Identity/changes" => (Submission, Read(identity::changes)),
         "Identity/set" => (Submission, Change(identity::set)),
+        "OwnAddress/get" => (Submission, Read(super::own_address::get)),
         "EmailSubmission/get" => (Submission, Read(submission::get::get)),
         "EmailSubmission/changes" => (Submission, Read(submission::get::changes)),
         "EmailSubmission/query" => (Submission, Read(submission::query::query)),
         // RFC 8620 section 5.6 allows it; EmailSubmission/query says so in `canCalculateChanges`.
         "EmailSubmission/queryChanges" => (Submission, Read(no_changes_of_lists)),
         "EmailSubmission/set" => (Submission, Change(submission::set::set)),
+        "MaskedEmail/get" => (Capability::MaskedEmail, Change(super::masked_email::get)),
+        "MaskedEmail/set" => (Capability::MaskedEmail, Change(super::masked_email::set)),
         "VacationResponse/get" => (Vacation, Read(vacation::get)),
         "VacationResponse/set" => (Vacation, Change(vacation::set)),
         "SieveScript/get" => (Sieve, Read(sieve_script::get)),
@@ -424,6 +448,7 @@ fn find(name: &str) -> Option<(Capability, Method)> {
         "ContactCard/copy" => (Contacts, Change(copy_contacts)),
         "ContactCard/query" => (Contacts, Read(contacts::query::query)),
         "ContactCard/queryChanges" => (Contacts, Read(no_changes_of_lists)),
-        _ => return None,
+        "CalendarEvent/answer" => (Capability::Calendars, Change(calendar_call::answer)),
+        _ => (Capability::Calendars, Method::Calendars(CalendarMethod::find(name)?)),
     })
 }

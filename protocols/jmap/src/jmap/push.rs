@@ -1,5 +1,6 @@
 //! States of an account's types, of whose changes clients are told (RFC 8620 section 7.1).
 
+use super::calendar_states::{CalendarStates, TYPES as CALENDAR_TYPES};
 use super::ids;
 use super::quota::Usage;
 use model::mailbox::journal::{self, Kind};
@@ -33,11 +34,23 @@ impl States {
             states.insert(name, journal::kind(from, account, kind)?.state);
         }
         states.insert("Quota", Usage::read(from, account)?.state());
+        // Absent before the format has calendars, so that nodes of two releases read each other's event ids.
+        let calendars = CalendarStates::of_owner(from, account)?;
+        if calendars != CalendarStates::default() {
+            states.extend(calendars.by_type());
+        }
         Ok(States::of(states))
     }
 
     fn of(states: impl IntoIterator<Item = (&'static str, u64)>) -> States {
         States(states.into_iter().map(|(name, state)| (Cow::Borrowed(name), state)).collect())
+    }
+
+    /// Those of calendars come last: an event id from before the account had any lacks them.
+    fn in_order(&self) -> Vec<(&str, u64)> {
+        let mut states = Vec::from_iter(self.0.iter().map(|(name, state)| (&**name, *state)));
+        states.sort_by_key(|(name, _)| CALENDAR_TYPES.contains(name));
+        states
     }
 
     /// Those that differ from earlier ones, as clients see them.
@@ -49,7 +62,10 @@ impl States {
     /// Reads what `Display` writes; a client that missed events names the last one.
     pub fn parse(&self, text: &str) -> Option<States> {
         let states = text.split('.').map(|state| state.parse().ok()).collect::<Option<Vec<u64>>>()?;
-        (states.len() == self.0.len()).then(|| States(self.0.keys().cloned().zip(states).collect()))
+        let names = Vec::from_iter(self.in_order().into_iter().map(|(name, _)| name));
+        let lacks_only_calendars = names.get(states.len()..)? == CALENDAR_TYPES;
+        let is_whole = states.len() == names.len() || lacks_only_calendars;
+        is_whole.then(|| States(names.into_iter().map(|name| Cow::Owned(name.to_owned())).zip(states).collect()))
     }
 }
 
@@ -60,7 +76,7 @@ pub fn state_change(account: AccountId, changed: &BTreeMap<String, String>) -> S
 
 impl fmt::Display for States {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (at, state) in self.0.values().enumerate() {
+        for (at, (_, state)) in self.in_order().into_iter().enumerate() {
             write!(out, "{}{state}", if at == 0 { "" } else { "." })?;
         }
         Ok(())
@@ -77,5 +93,13 @@ mod tests {
         assert_eq!(new.since(&old), BTreeMap::from([("B".to_owned(), "3".to_owned())]));
         assert_eq!(new.parse(&old.to_string()), Some(old));
         assert_eq!((new.parse("1"), new.parse("1.x")), (None, None));
+    }
+
+    #[test]
+    fn an_event_from_before_the_first_calendar_is_resumed() {
+        let old = States::of([("A", 1), ("Email", 2)]);
+        let new = States::of([("A", 1), ("Calendar", 0), ("CalendarEvent", 4), ("Email", 3)]);
+        assert_eq!(new.parse(&old.to_string()), Some(old));
+        assert_eq!(new.parse(&new.to_string()), Some(new));
     }
 }

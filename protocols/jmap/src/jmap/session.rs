@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
-/// An account that shares folders with the user.
+/// An account that shares folders or calendars with the user.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SharedAccount {
     /// The owner's.
@@ -17,6 +17,15 @@ pub struct SharedAccount {
     pub address: String,
     /// The user can change nothing, not even `$seen`.
     pub is_read_only: bool,
+}
+
+/// The accounts that share something with the user, by id. One may be in both lists.
+#[derive(Clone, Debug, Default)]
+pub struct Shared {
+    /// Those that share folders.
+    pub mail: Vec<SharedAccount>,
+    /// Those that share calendars.
+    pub calendars: Vec<SharedAccount>,
 }
 
 /// The limits that follow settings and the format.
@@ -36,14 +45,12 @@ pub fn resource(
     server: &str,
     account: AccountId,
     address: &str,
-    shared: &[SharedAccount],
+    shared: &Shared,
     push_key: Option<&str>,
     limits: Limits,
 ) -> Value {
-    let message_bytes_max = limits.message_bytes_max;
     let id = ids::account(account);
-    let offers =
-        |capability: Capability| Some((capability.uri(), offered(capability, server, push_key, message_bytes_max)?));
+    let offers = |capability: Capability| Some((capability.uri(), offered(capability, server, push_key, limits)?));
     let of_server: BTreeMap<_, _> = Capability::ALL.into_iter().filter_map(offers).collect();
     let of_account: BTreeMap<_, _> = Capability::ALL
         .into_iter()
@@ -56,10 +63,23 @@ pub fn resource(
     let mut accounts = json!({ id.as_str(): {
         "name": address, "isPersonal": true, "isReadOnly": false, "accountCapabilities": of_account,
     } });
-    for SharedAccount { id, address, is_read_only } in shared {
+    for SharedAccount { id, address, is_read_only } in &shared.mail {
         accounts[ids::account(*id)] = json!({
             "name": address, "isPersonal": false, "isReadOnly": is_read_only, "accountCapabilities": of_shared,
         });
+    }
+    let mut of_calendars = permitted(Capability::Calendars, limits).unwrap_or_default();
+    of_calendars["mayCreateCalendar"] = json!(false);
+    for SharedAccount { id, address, is_read_only } in &shared.calendars {
+        let account = &mut accounts[ids::account(*id)];
+        if account.is_null() {
+            let core = json!({ Capability::Core.uri(): {} });
+            *account = json!({ "name": address, "isPersonal": false, "isReadOnly": true, "accountCapabilities": core });
+        }
+        account["accountCapabilities"][Capability::Calendars.uri()] = of_calendars.clone();
+        if !is_read_only {
+            account["isReadOnly"] = json!(false);
+        }
     }
     json!({
         "capabilities": of_server,
@@ -75,13 +95,14 @@ pub fn resource(
 }
 
 /// The state of the resource. It changes with the shared accounts, the limits and the key (RFC 9749 section 5).
-pub fn state(account: AccountId, shared: &[SharedAccount], push_key: Option<&str>, limits: Limits) -> String {
+pub fn state(account: AccountId, shared: &Shared, push_key: Option<&str>, limits: Limits) -> String {
     let Limits { message_bytes_max, redirects_max, has_dav } = limits;
     let books = if has_dav { "-books" } else { "" };
     // The first octet says that the point is uncompressed, and so the first character is the same in all keys.
     let key: String = push_key.unwrap_or_default().chars().skip(1).take(8).collect();
-    let shared: Vec<_> =
-        shared.iter().map(|one| format!("{} {} {}", one.id.0, one.is_read_only, one.address)).collect();
+    let line = |one: &SharedAccount| format!("{} {} {}", one.id.0, one.is_read_only, one.address);
+    let calendars = shared.calendars.iter().map(|one| format!("calendars {}", line(one)));
+    let shared: Vec<_> = shared.mail.iter().map(line).chain(calendars).collect();
     format!(
         "{}-8{key}-{message_bytes_max:x}-{redirects_max:x}{books}-{:x}",
         ids::account(account),

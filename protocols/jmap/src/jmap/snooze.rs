@@ -72,7 +72,7 @@ impl Snoozes {
     pub fn add(&mut self, store: &dyn Store, name: &str, email: EmailId, value: &Value) -> Result<(), SetError> {
         let id = object_id(email);
         let kept = object(store.rows(), store.account(), Kind::SNOOZE, &id).map_err(MethodError::from)?;
-        let action = match (until(value)?, kept) {
+        let action = match (until("snoozed", value)?, kept) {
             (None, None) => return Ok(()),
             (None, Some(_)) => ObjectAction::Destroy,
             (Some(until), kept) => {
@@ -87,9 +87,14 @@ impl Snoozes {
                 }
             }
         };
-        self.names.push(name.to_owned());
-        self.changes.push(ObjectChange { id, action });
+        self.push(name, ObjectChange { id, action });
         Ok(())
+    }
+
+    /// Notes the change of a time.
+    pub fn push(&mut self, name: &str, change: ObjectChange) {
+        self.names.push(name.to_owned());
+        self.changes.push(change);
     }
 
     /// The command that keeps them; `None` when there are none.
@@ -107,14 +112,14 @@ impl Snoozes {
 }
 
 /// `{ "until": UTCDate }` or null.
-fn until(value: &Value) -> Result<Option<UnixMillis>, SetError> {
+pub(super) fn until(property: &'static str, value: &Value) -> Result<Option<UnixMillis>, SetError> {
     if value.is_null() {
         return Ok(None);
     }
     let members = value.as_object().filter(|members| members.len() == 1);
     let date = members.and_then(|members| DateTime::parse_from_rfc3339(members.get("until")?.as_str()?).ok());
     let time = date.and_then(|date| UnixMillis::try_from(date.timestamp_millis()).ok());
-    let invalid = || SetError::invalid_properties(["snoozed"], "must be null or { until: date }");
+    let invalid = || SetError::invalid_properties([property], "must be null or { until: date }");
     time.map(Some).ok_or_else(invalid)
 }
 
@@ -124,6 +129,7 @@ mod tests {
 
     #[test]
     fn a_time_is_a_date_and_nothing_else() {
+        let until = |value: &Value| until("snoozed", value);
         assert_eq!(until(&Value::Null).unwrap(), None);
         assert_eq!(until(&json!({ "until": "1970-01-01T00:00:02Z" })).unwrap(), Some(2_000));
         for wrong in [json!({}), json!(true), json!({ "until": 7 }), json!({ "until": "1969-01-01T00:00:00Z" })] {

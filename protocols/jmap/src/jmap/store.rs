@@ -4,16 +4,31 @@ use super::contacts::QueryCache;
 use super::email::index::EmailIndex;
 use super::error::SetError;
 use super::guest::Guest;
+use super::masked_email::Concealment;
+use super::own_address::{AddressKind, OwnAddress};
 use super::retention::Defaults;
 use model::directory::quota::Quota;
+use model::mailbox::email::EmailId;
 use model::mailbox::lookup::Email;
 use model::mailbox::sharing::{Grantee, Rights};
 use model::{AccountId, BodyHash, FolderId, Read, ReadError, UnixMillis};
 use protocols_base::mime::{Digest, ReadAt, preview};
 use protocols_base::store::Indexed;
+use protocols_smtp::smtp::{Mail, Recipient};
 use std::io;
 use std::sync::Arc;
 use words::Condition;
+
+/// A set of Emails.
+type Emails = Box<dyn Fn(EmailId) -> bool + Send + Sync>;
+
+/// What the index of attached documents answers to a condition.
+pub struct Documents {
+    /// Those with a document that has the words.
+    pub has: Emails,
+    /// Those whose documents, if they have any, are not indexed yet; `None` if any Email may be among them.
+    pub lacks: Option<Emails>,
+}
 
 /// One account in one state. Everything it answers within a call belongs to this state.
 pub trait Store {
@@ -63,6 +78,11 @@ pub trait Store {
         None
     }
 
+    /// Whether the active format has [`model::Feature::Reminders`].
+    fn has_reminders(&self) -> bool {
+        false
+    }
+
     /// Whether the active format has [`model::Feature::Dav`], and with it several address books.
     fn has_dav(&self) -> bool {
         false
@@ -70,6 +90,11 @@ pub trait Store {
 
     /// What the full-text index answers to a condition; `None` when it cannot help, and messages have to be read.
     fn search(&self, _condition: &Condition) -> Option<Indexed> {
+        None
+    }
+
+    /// `None` if attached documents are not searched.
+    fn search_documents(&self, _condition: &Condition) -> Option<Documents> {
         None
     }
 
@@ -103,6 +128,22 @@ pub trait Store {
 
     /// Whether mail from this address may be sent by the owner.
     fn may_send_as(&self, address: &str) -> bool;
+
+    /// The owner's addresses that can be enumerated, then those of `candidates` that are the owner's. Each comes once.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    fn own_addresses(&self, _candidates: &[String]) -> Result<Vec<OwnAddress>, ReadError> {
+        Ok(vec![OwnAddress { email: self.owner().address.clone(), kind: AddressKind::Account, may_send: true }])
+    }
+
+    /// Keeps the owner's real addresses out of a message that is from a masked address.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    fn conceal(&self, _header: &[u8], _mail: &Mail, _recipients: &[Recipient]) -> Result<Concealment, ReadError> {
+        Ok(Concealment::Needless)
+    }
 
     /// The setting `message-size`.
     fn message_bytes_max(&self) -> u64;

@@ -16,6 +16,8 @@ pub const RESULTS_MAX: usize = 1_000;
 pub const REFERENCED_BYTES_MAX: usize = 10_000_000;
 /// Properties that a /get may name: each is made for each object.
 pub const PROPERTIES_MAX: usize = 256;
+/// Candidates of one OwnAddress/get: each is resolved in the directory.
+pub const ADDRESS_CANDIDATES_MAX: usize = 200;
 /// Operators and conditions of a filter: each is looked at for each Email.
 pub const FILTER_TERMS_MAX: usize = 256;
 /// Levels of operators within operators.
@@ -84,3 +86,9 @@ pub const PUSH_TYPE_BYTES_MAX: usize = 64;
 pub const SUBMISSION_OVERLAPS_MAX: usize = 200;
 /// Days for which a mailbox can be told to keep its mail, ten years: anything longer is a typing error.
 pub const RETENTION_DAYS_MAX: u32 = 3650;
+/// Each text in the note of a masked address: every node stores them.
+pub const MASK_TEXT_BYTES_MAX: usize = 500;
+/// How long a pending masked address without mail is kept at least: a day, as Fastmail documents it.
+pub const MASK_PENDING_MS: u64 = 24 * 3600 * 1000;
+/// Such addresses that one call deletes: each takes an entry, which the client waits for.
+pub const MASKS_EXPIRED_AT_ONCE_MAX: usize = 10;

@@ -34,6 +34,10 @@ pub struct Book {
     pub has_jmap: bool,
     /// Whether clients speak CalDAV and CardDAV.
     pub has_dav: bool,
+    /// Whether clients make masked addresses.
+    pub has_masks: bool,
+    /// Whether a client asks for reminders.
+    pub has_reminders: bool,
     /// What they know.
     pub dav: Dav,
     /// Flags that sessions told.

@@ -1,11 +1,14 @@
 //! Snoozed Emails return to the inbox whatever happens to leaders: in the end none waits beyond its time.
+//! The answer to a muted letter is there once.
 
 use crate::world::{World, shard_of};
 use cluster::runtime::{Instant, sleep};
 use model::mailbox::journal::Kind;
+use model::mailbox::name::INBOX;
 use model::mailbox::object::objects;
 use model::mailbox::{lookup, row};
 use model::{AccountId, Flags, Read, ReadError, UnixMillis};
+use protocols::jmap::reminder;
 use protocols::jmap::snooze::{Snooze, parse_object_id};
 use std::time::Duration;
 
@@ -21,6 +24,11 @@ pub async fn check(world: &World, account: AccountId) {
         let rows = store.state(shard).and_then(|state| state.read()).map_err(|error| error.to_string());
         let waiting = rows.and_then(|rows| overdue(&rows, account, now).map_err(|error| error.to_string()));
         if waiting == Ok(0) {
+            let has_reminders = world.book.lock().has_reminders;
+            if has_reminders && let Ok(rows) = store.state(shard).and_then(|state| state.read()) {
+                // A disk may fail; then nothing is known.
+                let _ = check_muted(world, &rows, account);
+            }
             return;
         }
         if Instant::now() >= deadline {
@@ -30,10 +38,40 @@ pub async fn check(world: &World, account: AccountId) {
     }
 }
 
-/// How many Emails wait in Snoozed though their time has come.
+/// Only muted letters have answers. One is in the inbox if the format lacked muting, or a read failed.
+fn check_muted(world: &World, rows: &dyn Read, account: AccountId) -> Result<(), ReadError> {
+    let (mut letters, inbox) = (Vec::<lookup::Listed>::new(), row::folder_id(rows, account, INBOX)?);
+    lookup::emails(rows, account, &mut |email| letters.extend((email.thread.founder == email.id).then_some(email)))?;
+    for letter in letters {
+        let Some(at) = letter.location else { continue };
+        let state = row::state(rows, account, at.folder, at.uid)?;
+        let is_acknowledged = state.is_some_and(|state| state.flags.contains(Flags::ANSWERED));
+        let mut places = Vec::new();
+        for id in lookup::thread(rows, account, letter.thread)?.into_iter().flatten().filter(|id| *id != letter.id) {
+            places.extend(lookup::email(rows, account, id)?.into_iter().flat_map(|email| email.locations));
+        }
+        if places.len() > 1 || (is_acknowledged && places.is_empty()) {
+            world.violation(format!("the answer to a muted letter is not there once: {places:?}"));
+        } else if places.iter().any(|at| Some(at.folder) != inbox) {
+            world.happened("muted answer archived");
+        }
+    }
+    Ok(())
+}
+
+/// How many Emails wait in Snoozed though their time has come, lack their reminder, or have had it twice.
 fn overdue(rows: &dyn Read, account: AccountId, now: UnixMillis) -> Result<usize, ReadError> {
     let mut count = 0;
     for (id, row) in objects(rows, account, Kind::SNOOZE, None, usize::MAX)? {
+        if let Some(id) = reminder::parse_object_id(&id) {
+            count += usize::from(reminder::is_pending(rows, account, id)?);
+            let inbox = row::folder_id(rows, account, INBOX)?;
+            for at in lookup::email(rows, account, id)?.into_iter().flat_map(|email| email.locations) {
+                let state = row::state(rows, account, at.folder, at.uid)?;
+                let was_filed = state.is_some_and(|state| state.flags.contains(Flags::FLAGGED));
+                count += usize::from(was_filed && Some(at.folder) == inbox);
+            }
+        }
         let due = Snooze::decode(&row).filter(|snooze| snooze.until <= now).zip(parse_object_id(&id));
         let Some((snooze, id)) = due else { continue };
         for at in lookup::email(rows, account, id)?.into_iter().flat_map(|email| email.locations) {

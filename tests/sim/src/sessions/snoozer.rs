@@ -11,7 +11,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 /// The account.
-pub const ACCOUNT: AccountId = AccountId(5_000);
+pub const ACCOUNT: AccountId = crate::world::application::SNOOZER;
 /// How long an answer is waited for.
 const PATIENCE: Duration = Duration::from_secs(5);
 

@@ -11,9 +11,9 @@ use mail::body::Pieces;
 use mail::delivery::Delivery;
 use mail::directory::{Directory, DirectorySource};
 use mail::imap::Identities;
-use mail::jmap::Outbox;
 use mail::mailbox::Mailboxes;
 use mail::mailbox::write_queue::Unsupervised;
+use mail::outbox::Outbox;
 use mail::scripts::Filters;
 use mail::sending_rate::SendingRate;
 use model::directory::recovery::FORMAT_COUNTER;
@@ -77,6 +77,8 @@ pub fn outbox(proposer: &Proposer) -> Outbox {
 /// The owner of shared mailboxes and a guest, in different shards.
 pub const SHARING: [AccountId; 2] = [AccountId(5_001), AccountId(5_002)];
 
+/// The user who snoozes, mutes and asks for reminders.
+pub const SNOOZER: AccountId = AccountId(5_000);
 /// The owner of calendars and cards, and an attendee in each shard.
 pub const SCHEDULING: [AccountId; 3] = [AccountId(5_010), AccountId(5_011), AccountId(5_012)];
 
@@ -88,7 +90,7 @@ impl DirectorySource for Owners {
         let mut rows = MemoryTxn::new();
         rows.put(&key::domain("example.org"), &codec::encode(&DomainRow { created_at: 0, catch_all: None }));
         rows.put(&key::counter(FORMAT_COUNTER), &u64::from(model::FORMAT).to_be_bytes());
-        for account in accounts().into_iter().chain(SHARING).chain(SCHEDULING).chain([MEMBER]).map(owner) {
+        for account in accounts().into_iter().chain(SHARING).chain(SCHEDULING).chain([MEMBER, SNOOZER]).map(owner) {
             let row = AccountRow {
                 address: account.address.clone(),
                 shard: account.shard,

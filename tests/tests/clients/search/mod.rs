@@ -1,5 +1,6 @@
 //! JMAP and IMAP find exactly what a plain scan finds (I17), with the index, without it, and while it is behind.
 
+mod documents;
 mod scan;
 mod server;
 

@@ -24,7 +24,8 @@ pub type Uids = BTreeSet<usize>;
 pub fn start(data: &Path, has_index: bool) -> Node {
     let is_new = !data.exists();
     let flags = ["--dns", "127.0.0.1:9", "--relay", "127.0.0.1:9", "--search-index", &has_index.to_string()];
-    let node = Node::start_with(data, &flags).unwrap();
+    // The scan reads no documents.
+    let node = Node::start_with(data, &[&flags[..], &["--search-documents", "false"]].concat()).unwrap();
     ACCOUNTS.iter().filter(|_| is_new).for_each(|account| node.add_account(account, PASSWORD));
     node
 }

@@ -1,10 +1,12 @@
-// Dark colours for a message. Text, backgrounds and borders are recoloured one by one, so that no image is changed.
+// Readable and dark colours. Text, backgrounds and borders are recoloured one by one, so that no image is changed.
 
 /** @typedef {number[]} Colour Red, green and blue up to 255, and optionally alpha up to 1. */
 const WHITE = [255, 255, 255];
 const DARK = [27, 32, 40];
 /** WCAG's enhanced contrast for text, and one at which the sender meant text to be invisible. */
 const [READABLE, INVISIBLE] = [7, 1.1];
+/** Less is not what the sender meant where a colour was lost. */
+const FAINT = 2.5;
 /** Smaller images are spacers. */
 const PICTURE_PIXELS_MIN = 11;
 
@@ -57,6 +59,26 @@ function backPicture(image, colour) {
   };
   image.addEventListener("load", paint);
   paint();
+}
+
+/** Where the sanitiser has dropped a colour or a background (`--lost`), text must stand out from what is left. */
+export function keepReadable() {
+  const sheets = [...document.querySelectorAll("style")];
+  const isInSheet = sheets.some((sheet) => sheet.textContent.includes("--lost"));
+  if (!isInSheet && !document.querySelector("[style*='--lost']")) return;
+  const backdrops = new Map().set(document.body, { before: WHITE, after: DARK });
+  const changes = new Map();
+  for (const element of document.body.querySelectorAll(":not(br, wbr, script)")) {
+    const style = getComputedStyle(element);
+    const back = backdrop(style, backdrops.get(element.parentElement));
+    backdrops.set(element, back);
+    const text = style.getPropertyValue("--lost") && !back.isKept && parseColour(style.color);
+    if (text && contrast(over(text, back.before), back.before) < FAINT)
+      changes.set(element, cssOf(luminance(back.before) > 0.18 ? DARK : WHITE));
+    // It must not inherit a colour that was chosen for another background.
+    else if (changes.has(element.parentElement)) changes.set(element, style.color);
+  }
+  for (const [element, colour] of changes) element.style.setProperty("color", colour, "important");
 }
 
 export function darken() {

@@ -1,6 +1,7 @@
 // Prepares a message in its frame and reports to the page around it, which has all controls and texts.
 // The other scripts of this folder precede this one in the same module.
-/* global arrangeText, darken, fit, isVisible, markLinks, markQuote, sizeImages, uncoverWarnings */
+/* global arrangeText, darken, fit, isVisible, keepReadable, labelImages, markLinks, markQuote, sizeImages */
+/* global targetOf, uncoverWarnings, unlinkDead */
 
 const root = document.documentElement;
 const parts = /** @type {HTMLElement[]} */ ([...document.querySelectorAll("body > div")]);
@@ -16,8 +17,10 @@ const describe = (node) =>
       ]
     : node.data;
 
-sizeImages();
+unlinkDead();
+keepReadable();
 const aroundWarnings = markLinks();
+sizeImages();
 arrangeText();
 const copy = JSON.stringify({
   nodes: parts.map(describe),
@@ -25,7 +28,10 @@ const copy = JSON.stringify({
 });
 const hasQuote =
   new URLSearchParams(location.search).get("fold") === "1" && parts.filter(markQuote).length > 0;
-if (root.classList.contains("dark")) darken();
+if (root.classList.contains("dark")) {
+  darken();
+  labelImages();
+}
 root.classList.toggle("folded", hasQuote);
 root.classList.add("ready");
 
@@ -58,6 +64,21 @@ function layOut() {
   if (document.readyState === "complete") reportImages();
 }
 
+/** The frame is as high as the message, so the page scrolls. @param {HTMLElement} target */
+function goTo(target) {
+  if (target.closest("[data-quote]")) root.classList.remove("folded");
+  for (let outer = target.closest("details"); outer; outer = outer.parentElement?.closest("details") ?? null)
+    outer.open = true;
+  layOut();
+  if (target.tabIndex < 0) target.tabIndex = -1;
+  target.focus({ preventScroll: true });
+  post({
+    type: "scroll",
+    top: target.getBoundingClientRect().top,
+    isFolded: root.classList.contains("folded"),
+  });
+}
+
 new ResizeObserver(measure).observe(document.body);
 // An element with the id "addEventListener" would hide the window's function.
 window.onresize = () => (innerWidth === fittedWidth ? measure() : layOut());
@@ -70,10 +91,11 @@ window.onmessage = ({ source, data }) => {
 document.addEventListener("load", measure, true);
 document.addEventListener("toggle", layOut, true);
 document.addEventListener("click", (event) => {
-  const link = event.target instanceof Element && event.target.closest('a[href^="mailto:"]');
+  const link = event.target instanceof Element && event.target.closest('a[href^="mailto:"], a[href^="#"]');
   if (!link) return;
   event.preventDefault();
-  post({ type: "mailto", href: /** @type {HTMLAnchorElement} */ (link).href });
+  if (link.matches('[href^="#"]')) goTo(targetOf(link) ?? document.body);
+  else post({ type: "mailto", href: /** @type {HTMLAnchorElement} */ (link).href });
 });
 document.addEventListener("keydown", (event) => {
   const { key, shiftKey, ctrlKey, altKey, metaKey } = event;

@@ -14,7 +14,7 @@ use model::directory::access::{self, AccessKind};
 use model::directory::inventory::ties::{self, Tie};
 use model::directory::inventory::{Holding, Removal};
 use model::directory::quota::Scope;
-use model::directory::{forward, password_link, registry, send_as, shared, spam, view};
+use model::directory::{forward, masks, password_link, registry, send_as, shared, spam, view};
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::sharing::{self, Grantee};
 use model::{AccountId, Read, ReadError, UnixMillis};
@@ -120,6 +120,10 @@ impl Source<'_> {
             Alias | ListMember | ListSender | CatchAll | ForwardTarget | SendAsByOthers | Group => {
                 let ties = self.ties.iter().filter(|tie| tie.holding() == holding);
                 ties.map(|tie| describe(rows, tie)).collect::<Result<_, _>>()?
+            }
+            MaskedAddress => {
+                let kept = masks::of(rows, id)?.into_iter().filter(|(mask, _)| mask.state != masks::State::Deleted);
+                kept.map(|(mask, _)| about("the masked address", &mask.address)).collect()
             }
             Route => self.routes.clone(),
             RedirectTarget => self.scripts.clone(),

@@ -97,6 +97,13 @@ fn read(
             let tokens = domain_removal::tokens(rows, domain)?.into_iter();
             tokens.map(|name| Note::for_admins(format!("the API token {name}"))).collect()
         }
+        MaskedAddresses => {
+            let mut count = 0;
+            for mask in model::directory::masks::in_domain(rows, domain)? {
+                count += u64::from(mask.mailbox(rows)?.is_some());
+            }
+            counted(count, "masked address", "masked addresses")
+        }
         Route => routes.clone(),
         Reference => references(rows, domain)?,
     })

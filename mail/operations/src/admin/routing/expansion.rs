@@ -5,7 +5,7 @@ use mail::directory::routing::{ROLES, Routing};
 use mail::limits::admin::EXPLAINED_NAMES_MAX;
 use mail_api::admin::{GROUP_PREFIX, RouteStepKind as Kind};
 use model::directory::view::{self, Routes};
-use model::directory::{domain_aliases, domain_of, forward, groups};
+use model::directory::{domain_aliases, domain_of, forward, groups, masks};
 use model::{Read, ReadError};
 use std::collections::{BTreeSet, VecDeque};
 
@@ -71,6 +71,17 @@ fn visit(
 
 /// The targets of the alias, or of the account's forwarding.
 fn follow(rows: &dyn Read, name: &str, steps: &mut Steps) -> Result<Vec<String>, ReadError> {
+    if let Some(mask) = masks::at(rows, name)? {
+        let whose = match mask.holder(rows)? {
+            Some((_, row)) if mask.is_served(rows, &row.address)? => {
+                format!("{}, and {}", row.address, mask.state.name())
+            }
+            Some(_) => "an account that has left this tenant".to_owned(),
+            None => "a removed account".to_owned(),
+        };
+        steps.add(Kind::Alias, name, format!("{name} is a masked address of {whose}."));
+        return Ok(Vec::new());
+    }
     let Some(account) = view::account_id(rows, name)? else {
         let targets = view::alias(rows, name)?.map(|alias| alias.targets).unwrap_or_default();
         steps.add(Kind::Alias, name, format!("{name} is an alias of {}.", some_of(&targets)));

@@ -18,6 +18,7 @@ use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::mailbox::Mailboxes;
 use mail::replication::propose::propose_until;
 use mail::replication::reading::read_until;
+use mail::undelete::wake_timeless;
 use mail::undelete::{DeletedMail, other_person};
 use mail_api::admin::{AccountRestore, RestoreReport};
 use model::directory::row::AccountRow;
@@ -109,9 +110,10 @@ pub fn restore_account(
         if let Some(saved) = &plan.last {
             restore_first_folders(&live, (&saved.rows, owner.id), &account, findings).map_err(resumable)?;
         }
-        (0..plan.folders.len())
-            .try_for_each(|number| restore_folder(&plan, &live, &account, number, &has_folders))
-            .map_err(resumable)?;
+        let filled =
+            (0..plan.folders.len()).try_for_each(|number| restore_folder(&plan, &live, &account, number, &has_folders));
+        let woken = live.wait(wake_timeless(mailboxes.proposer(), &account, plan.waiting.clone()));
+        filled.and(woken).map_err(resumable)?;
         if let Some(saved) = &plan.last {
             let objects = restore_objects(&live, (&saved.rows, owner.id), &account, is_same_person, findings)?;
             let (events, cards) = resources.restore(&live, (saved, owner.id), &account, findings).map_err(resumable)?;

@@ -5,10 +5,14 @@ use super::point::Findings;
 use super::replay::{Locations, Replay};
 use crate::backup::error::{BackupError, Result};
 use crate::backup::format::{GroupObjects, Location, PackReader, Repository};
+use mail::undelete::is_snoozed_folder;
 use model::mailbox::email::EmailId;
+use model::mailbox::journal::Kind;
+use model::mailbox::object::object;
 use model::mailbox::{row, view};
 use model::{AccountId, BodyHash, Read, Txn, codec, key};
 use protocols::jmap::retention::choice;
+use protocols::jmap::{reminder, snooze};
 use std::collections::BTreeSet;
 use storage::rows::Scratch;
 use storage::snapshot::scan;
@@ -28,6 +32,8 @@ pub struct Plan {
     pub repairs: Vec<(Location, GroupObjects)>,
     /// The last state in which the account existed.
     pub last: Option<Saved>,
+    /// The snoozed Emails and those with a reminder that this run or an interrupted one may leave without their time.
+    pub waiting: BTreeSet<EmailId>,
 }
 
 /// One state of a shard, and where its bodies are.
@@ -59,7 +65,8 @@ impl Copies {
 impl Plan {
     pub fn new(repository: &Repository, damaged: BTreeSet<BodyHash>) -> Plan {
         let (present, messages, lost) = (Copies(repository.scratch()), repository.scratch(), repository.scratch());
-        Plan { present, folders: Vec::new(), messages, lost, damaged, repairs: Vec::new(), last: None }
+        let waiting = BTreeSet::new();
+        Plan { present, folders: Vec::new(), messages, lost, damaged, repairs: Vec::new(), last: None, waiting }
     }
 
     /// Counts the messages that the account has, and returns the names of its folders.
@@ -93,6 +100,17 @@ impl Plan {
                 let location = replay.locations.get(&message.hash)?;
                 let repair = location.filter(|location| self.damaged.remove(&location.hash));
                 self.repairs.extend(repair.map(|location| (location, objects.clone())));
+                let email = EmailId::of(&message.hash);
+                let is_snoozed = is_snoozed_folder(&folder.name, folder.special_use);
+                let is_awaiting = message.keywords.iter().any(|name| name.eq_ignore_ascii_case(reminder::AWAITING));
+                let times =
+                    [is_snoozed.then(|| snooze::object_id(email)), is_awaiting.then(|| reminder::object_id(email))];
+                for time in times.into_iter().flatten() {
+                    // What had no time, such as imported mail, stays where it was.
+                    if mail.is_deleted(&message) || object(&replay.rows, owner.id, Kind::SNOOZE, &time)?.is_some() {
+                        self.waiting.insert(email);
+                    }
+                }
                 if self.lacks(&saved, message.hash, (!mail.is_deleted(&message)).then_some(&folder.name))? {
                     self.present.add(message.hash, &folder.name)?;
                     self.messages.put(&[&number.to_be_bytes(), key].concat(), &codec::encode(&(message, location)));

@@ -156,6 +156,8 @@ impl Planner<'_> {
         let is_alias = address != user.address;
         let conflict = if self.users.implausible.contains(address) {
             "it is not one plain address"
+        } else if model::directory::masks::at(&self.rows, address)?.is_some() {
+            "it is a masked address"
         } else if !self.users.wins(user, address) {
             if is_alias {
                 "another user has it too; to deliver to several, see: mailnode alias add"

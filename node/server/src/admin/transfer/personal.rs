@@ -4,8 +4,8 @@
 use super::server::in_words;
 use futures::FutureExt;
 use mail::accounts::Account;
-use mail::jmap::Outbox;
 use mail::mailbox::Mailboxes;
+use mail::outbox::Outbox;
 use mail::scripts::AccountScripts;
 use mail_api::admin::{AdminError, TransferReply};
 use model::limits::OBJECT_BYTES_MAX;

@@ -135,3 +135,21 @@ async fn new_messages_are_read_by_who_brings_them() {
     assert_eq!(ann.ok("STATUS Team (MESSAGES)").await, ["* STATUS \"Team\" (MESSAGES 7)"]);
     node.shut_down().await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_a_guest_who_may_empty_the_inbox_can_mute() {
+    let node = Node::start().await;
+    let (mut ann, mut bob) = share(&node, "lrswite").await;
+    bob.append("INBOX", "$muted", &message("four")).await;
+    ann.ok("SELECT Team").await;
+    for (inbox_rights, muted) in [("lrsw", "* SEARCH"), ("lrte", "* SEARCH 1 6 7")] {
+        ann.ok(&format!("SETACL INBOX {OTHER_USER} {inbox_rights}")).await;
+        bob.ok("SELECT INBOX").await;
+        bob.ok(&format!("COPY 1 {TEAM}")).await;
+        bob.append(TEAM, "$Muted", &message(inbox_rights)).await;
+        bob.ok(&format!("SELECT {TEAM}")).await;
+        bob.ok("STORE 1 +FLAGS ($muted other)").await;
+        assert_eq!(search(&mut ann, "KEYWORD $muted").await, muted);
+    }
+    node.shut_down().await;
+}

@@ -1,6 +1,7 @@
 //! What a scheduling message that arrives by mail changes in its recipient's account (RFC 6638 section 4).
 
 use super::copies::{self, Found};
+use super::placement;
 use crate::dav::collection::{self, Collection};
 use crate::dav::context::Person;
 use crate::dav::error::Error;
@@ -112,7 +113,6 @@ fn apply(store: &dyn Store, arrival: &Arrival, calendar: &[u8]) -> Result<(Plan,
     Ok((plan, others))
 }
 
-/// In the default calendar, or else the first that takes its kind.
 fn create(
     store: &dyn Store,
     arrival: &Arrival,
@@ -120,9 +120,9 @@ fn create(
     calendars: &[Collection],
     plan: &mut Plan,
 ) -> Result<(), Stop> {
-    let object = message.update(None, &arrival.sender, &arrival.recipient.addresses, &History::default())?.object;
-    let takes_it = |calendar: &&Collection| calendar.components.iter().any(|name| name == object.kind.name());
-    let calendar = calendars.iter().find(takes_it).ok_or(Reason::Full)?;
+    let own = arrival.recipient.addresses.as_slice();
+    let mut object = message.update(None, &arrival.sender, own, &History::default())?.object;
+    let calendar = placement::place(store, calendars, &mut object, own)?.ok_or(Reason::Full)?;
     copies::rely_on_absence(calendars, calendar, plan);
     let scheduled_as = itip::acting_as(&object, &itip::invited_as(&object, &arrival.recipient.addresses));
     let details = Details { schedule_tag: Some(store.random()), scheduled_as, ..Details::default() };
@@ -138,7 +138,9 @@ fn update(
 ) -> Result<(), Stop> {
     let mut details = Details::of(&found.stored);
     let history = History(details.replies.clone());
-    let update = message.update(Some(&found.object), &arrival.sender, &arrival.recipient.addresses, &history)?;
+    let mut own = arrival.recipient.addresses.clone();
+    own.extend(details.scheduled_as.clone().filter(|address| itip::organizer(&found.object).as_ref() != Some(address)));
+    let update = message.update(Some(&found.object), &arrival.sender, &own, &history)?;
     if update.is_significant {
         details.schedule_tag = Some(store.random());
     }

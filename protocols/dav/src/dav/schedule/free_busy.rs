@@ -7,6 +7,7 @@ use crate::dav::context::Context;
 use crate::dav::error::Error;
 use crate::dav::path::Service;
 use crate::dav::record;
+use crate::dav::resource::Details;
 use crate::dav::response::Response;
 use crate::dav::store::Store;
 use crate::dav::xml::{Element, Name};
@@ -129,7 +130,7 @@ pub fn busy(store: &dyn Store, context: &Context, range: Range, is_colleague: bo
             let Some(stored) = dav::resource(rows, account, Kind::EVENT, &id)? else { continue };
             let object = Object::parse(&store.content(&stored.resource.body)?)?;
             let zones = Zones::of(&object.calendar).with_floating(timezone.as_ref());
-            let own = itip::invited_as(&object, &context.owner.addresses);
+            let own = Details::of(&stored).own_addresses(&object, &context.owner.addresses);
             let is_own = |address: &str| own.iter().any(|own| own == address);
             busy.add(&object, &zones, range, &is_own, &mut Budget::default())?;
         }

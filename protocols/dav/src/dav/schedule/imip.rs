@@ -28,8 +28,8 @@ pub fn mail(store: &dyn Store, context: &Context, message: &Message) -> Mail {
     let (subject, unique) = (subject(message, &instances), hex::encode(&store.random()));
     let boundary = hex::encode(&store.random());
 
-    let name = cut(&context.owner.name, INVITATION_TITLE_BYTES_MAX);
-    let mut mail = write::field("From", &write::mailbox(Some(name), &from).unwrap_or_default());
+    let name = context.owner.name_as(&message.from).map(|name| cut(name, INVITATION_TITLE_BYTES_MAX));
+    let mut mail = write::field("From", &write::mailbox(name, &from).unwrap_or_default());
     mail += &write::field("To", &address_list(&to));
     mail += &write::text_field("Subject", &subject);
     mail += &write::date_field(seconds(context.now));

@@ -1,15 +1,18 @@
 //! Scheduling (RFC 6638). Every message, also one to a local attendee, is an iMIP mail (RFC 6047) in the plan of the
 //! change that causes it. Delivery hands it to [`receive`]. The rules are those of `protocols_ical::ical::itip`.
 
+mod answer;
 mod arrival;
 mod copies;
 mod free_busy;
 mod imip;
 mod operation;
 mod own_reply;
+mod placement;
 #[cfg(test)]
 mod tests;
 
+pub use answer::{Answered, Choice, answer};
 pub use arrival::{Arrival, Received, StatusUpdate, pass_on, receive};
 pub use free_busy::{Availability, FreeBusyRequest, busy, post};
 pub use operation::{Scheduled, delete, put};

@@ -47,7 +47,10 @@ pub fn put(
     let mut details = old.map(|(stored, _)| Details::of(stored)).unwrap_or_default();
     let old = old.map(|(_, object)| object).filter(|old| old.uid == new.uid);
     let addresses = &context.owner.addresses;
-    let mut own = old.map_or_else(|| addresses.clone(), |old| itip::invited_as(old, addresses));
+    let mut own = match old {
+        Some(old) => sending_addresses(store, &details, old, addresses)?,
+        None => addresses.clone(),
+    };
     let former = old.and_then(|old| former_address(&details, old, &own));
     // Who names a present address as organiser invites anew, from that address.
     let is_taken_over = former.is_some() && itip::role(new, addresses) == Some(Role::Organizer);
@@ -72,7 +75,10 @@ pub fn put(
     }
     let is_deliverable = |address: &str| imip::is_deliverable(context, address);
     let author = Author { addresses: own, now, is_deliverable: &is_deliverable };
-    let messages = itip::change(old, &mut object, &author, &mut history).map_err(refused)?;
+    let messages = match headers.schedules {
+        true => itip::change(old, &mut object, &author, &mut history).map_err(refused)?,
+        false => Vec::new(),
+    };
     let mut untold = send(store, context, &messages, former.as_deref(), plan);
     if let Some(old) = old.filter(|old| is_taken_over && itip::organizer(old) == former && !itip::is_past(old, now)) {
         let invited = itip::attendees(&object);
@@ -98,7 +104,10 @@ pub fn delete(
     headers: &Headers,
     plan: &mut Plan,
 ) -> Result<(), Error> {
-    let mut own = itip::invited_as(object, &context.owner.addresses);
+    if !headers.schedules {
+        return Ok(());
+    }
+    let mut own = sending_addresses(store, &Details::of(stored), object, &context.owner.addresses)?;
     let former = former_address(&Details::of(stored), object, &own);
     own.extend(former.clone());
     let (own, now) = (own.as_slice(), seconds(context.now));
@@ -125,6 +134,25 @@ pub fn delete(
     let untold = send(store, context, &messages, former.as_deref(), plan);
     plan.messages.extend(former.and_then(|former| imip::notice(store, context, object, "deleted", &former, &untold)));
     Ok(())
+}
+
+/// The account's `addresses`, or only the mask or catch-all by which it attends `stored`, while it may send from that.
+/// An answer from another address would reveal whose mask it is.
+fn sending_addresses(
+    store: &dyn Store,
+    details: &Details,
+    stored: &Object,
+    addresses: &[String],
+) -> Result<Vec<String>, Error> {
+    let own = itip::invited_as(stored, addresses);
+    if let Some(unlisted) = details.scheduled_as.as_ref().filter(|address| !own.contains(*address))
+        && itip::role(stored, std::slice::from_ref(unlisted)) == Some(Role::Attendee)
+        && itip::role(stored, &own) != Some(Role::Organizer)
+        && store.may_send_as(unlisted)?
+    {
+        return Ok(vec![unlisted.clone()]);
+    }
+    Ok(own)
 }
 
 /// The address by which `stored` was scheduled, if the account has lost it and no other takes its place.

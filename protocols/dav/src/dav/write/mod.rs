@@ -11,6 +11,8 @@ mod target;
 mod tests;
 mod transfer;
 
+pub use patch::set_properties;
+
 use super::context::Context;
 use super::error::Error;
 use super::path::{Path, Segment};

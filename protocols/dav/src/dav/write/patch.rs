@@ -68,19 +68,33 @@ type Patched = (Subject, Option<Row<Record>>, Option<String>);
 
 pub fn proppatch(store: &dyn Store, context: &Context, request: &Request) -> Result<Step, Error> {
     let mut plan = Plan::default();
-    let (subject, row, default_name) = subject(store, context, &request.path, &mut plan)?;
+    let patched = subject(store, context, &request.path, &mut plan)?;
     let update = Element::parse(&request.body)?;
-    let mut record = row.as_ref().map(|row| row.value.clone()).unwrap_or_default();
-    let results = apply(&update, subject, default_name.as_deref(), &mut record)?;
+    let results = save(patched, &update, &mut plan)?;
     if update.name != Name::dav("propertyupdate") || results.0.is_empty() {
         return Err(Error::bad_request("The body is no propertyupdate with properties."));
-    }
-    if let Some(row) = row.filter(|row| results.is_success() && row.value != record) {
-        plan.save(&Row { value: record, ..row })?;
     }
     let response = Element::new(Name::dav("response")).with(Element::href(&request.href()));
     let multistatus = Element::new(Name::dav("multistatus")).with(response.with_all(results.propstats()));
     Ok(Step::Done(plan, Response::xml(207, &multistatus)))
+}
+
+/// As PROPPATCH with this `propertyupdate`, but a refused property is an error.
+pub fn set_properties(store: &dyn Store, context: &Context, path: &Path, update: &Element) -> Result<Plan, Error> {
+    let mut plan = Plan::default();
+    let patched = subject(store, context, path, &mut plan)?;
+    let results = save(patched, update, &mut plan)?;
+    results.error().map_or(Ok(plan), Err)
+}
+
+/// Adds the changed row to `plan` if all instructions succeed.
+fn save((subject, row, default_name): Patched, update: &Element, plan: &mut Plan) -> Result<Results, Error> {
+    let mut record = row.as_ref().map(|row| row.value.clone()).unwrap_or_default();
+    let results = apply(update, subject, default_name.as_deref(), &mut record)?;
+    if let Some(row) = row.filter(|row| results.is_success() && row.value != record) {
+        plan.save(&Row { value: record, ..row })?;
+    }
+    Ok(results)
 }
 
 fn subject(store: &dyn Store, context: &Context, path: &Path, plan: &mut Plan) -> Result<Patched, Error> {

@@ -121,7 +121,8 @@ fn put_event(
     if let Some(old) = old.filter(|old| plan.is_empty() && is_unchanged(old)) {
         return Ok(old);
     }
-    plan.put_event(store, calendar, target.name, stored, &new.object, new.bytes.clone(), &new.details)?;
+    let save = if request.headers.only_deletes { Plan::put_event_beyond_quota } else { Plan::put_event };
+    save(plan, store, calendar, target.name, stored, &new.object, new.bytes.clone(), &new.details)?;
     Ok(new)
 }
 

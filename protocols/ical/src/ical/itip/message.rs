@@ -103,6 +103,16 @@ pub(super) fn fill(mut calendar: Component, instances: Vec<Component>, sources: 
     calendar
 }
 
+/// Adds a VTIMEZONE from current data for each TZID that has none.
+pub fn add_zones(object: &mut Object) {
+    let key = |zone: &Component| zone::name_of(zone).map(|tzid| zone::key(&tzid));
+    let defined: BTreeSet<_> = object.calendar.children("VTIMEZONE").map(key).collect();
+    let mut zones = fill(empty_calendar(), object.instances().cloned().collect(), &[&*object]).components;
+    zones.retain(|zone| zone.name == "VTIMEZONE" && !defined.contains(&key(zone)));
+    zones.append(&mut object.calendar.components);
+    object.calendar.components = zones;
+}
+
 pub(super) fn is_private(property: &Property) -> bool {
     PRIVATE_PREFIXES.iter().any(|prefix| property.name().starts_with(prefix))
 }

@@ -17,7 +17,7 @@ pub use answers::{Answer, merge, pass_on};
 pub use change::{change, is_past, removal};
 pub use history::{History, Version};
 pub use incoming::Incoming;
-pub use message::{Author, Message, Method, Refusal, calendar};
+pub use message::{Author, Message, Method, Refusal, add_zones, calendar};
 pub use party::{Role, acting_as, address, attendees, invited_as, mark_forbidden, organizer, role};
 pub use reason::Reason;
 pub use update::Update;

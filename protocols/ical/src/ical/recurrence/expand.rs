@@ -93,10 +93,7 @@ fn moved(mut component: Component, instance: &Instance<'_>, slot: &Slot, zones: 
     if start_name != end_name && component.name != "VJOURNAL" && (end.is_some() || slot.id.length.is_some()) {
         let form = end.map(|end| end.form).filter(|form| matches!(form, Form::Utc | Form::Zoned(_)));
         let form = form.unwrap_or_else(|| slot.start.form.clone());
-        let end = wall::time(wall::of(zones.local(slot.span.end, &form)), &form);
-        // Local time cannot name the second pass of a repeated hour.
-        let is_ambiguous = matches!(form, Form::Zoned(_)) && zones.resolve(&end) != slot.span.end;
-        let end = if is_ambiguous { Time::utc(slot.span.end) } else { end };
+        let end = wall::naming(zones, slot.span.end, &form);
         component.remove("DURATION");
         component.set(end.property(end_name));
     }

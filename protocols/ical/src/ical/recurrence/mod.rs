@@ -3,6 +3,7 @@
 
 mod alarm;
 mod budget;
+pub mod edit;
 mod expand;
 mod rule;
 mod series;
@@ -60,6 +61,22 @@ pub fn occurrences<'a>(
     }
     found.sort_by_key(|occurrence| occurrence.start);
     Ok(found)
+}
+
+/// The occurrence with this original start; `None` if the object has none, or does not recur.
+pub fn occurrence<'a>(
+    object: &'a Object,
+    zones: &Zones,
+    recurrence_id: &Time,
+    budget: &mut Budget,
+) -> Result<Option<Occurrence<'a>>, TooManyInstances> {
+    let series = Series::of(object, zones, budget)?;
+    let Some((instance, slot)) = series.find(recurrence_id, budget)? else { return Ok(None) };
+    let (id, Range { start, end }) = match slot {
+        Some(slot) => (slot.id.time, slot.span),
+        None => (instance.id.time.clone(), instance.timing.span(zones)),
+    };
+    Ok(Some(Occurrence { component: instance.component, recurrence_id: Some(id), start, end }))
 }
 
 /// The instances that have an occurrence in `range`. The search stops at the first of each, so `range` may be open.

@@ -9,9 +9,9 @@ use jiff::civil::Date;
 use std::collections::BTreeSet;
 
 const WEEK: i64 = 7 * DAY;
-const WEEKDAYS: [&str; 7] = ["MO", "TU", "WE", "TH", "FR", "SA", "SU"];
+pub const WEEKDAYS: [&str; 7] = ["MO", "TU", "WE", "TH", "FR", "SA", "SU"];
 /// For BYHOUR, BYMINUTE and BYSECOND: the seconds of the unit, and how many make the next larger unit.
-const CLOCK: [(i64, i64); 3] = [(3600, 24), (60, 60), (1, 60)];
+pub const CLOCK: [(i64, i64); 3] = [(3600, 24), (60, 60), (1, 60)];
 
 #[derive(Clone, Copy, Default, PartialEq)]
 enum Frequency {
@@ -56,7 +56,7 @@ impl Rule {
     }
 
     /// recur = recur-rule-part *( ";" recur-rule-part )
-    fn parse(text: &str, start: &Time) -> Result<Rule, Invalid> {
+    pub fn parse(text: &str, start: &Time) -> Result<Rule, Invalid> {
         let mut rule = Rule { first: wall::of(start.local), interval: 1, ..Rule::default() };
         let mut has_frequency = false;
         for part in text.split(';').filter(|part| !part.trim().is_empty()) {
@@ -247,7 +247,7 @@ fn frequency(text: &str) -> Option<Frequency> {
     })
 }
 
-fn weekday(text: &str) -> Option<i64> {
+pub fn weekday(text: &str) -> Option<i64> {
     WEEKDAYS.into_iter().zip(0_i64..).find_map(|(name, number)| (name == text).then_some(number))
 }
 

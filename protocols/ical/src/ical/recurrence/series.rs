@@ -15,10 +15,10 @@ use std::collections::{BTreeMap, BTreeSet};
 pub const RECURRENCE_PROPERTIES: [&str; 4] = ["RRULE", "RDATE", "EXDATE", "EXRULE"];
 
 /// The key of the master, which thus precedes its exceptions.
-const MASTER: i64 = i64::MIN;
+pub const MASTER: i64 = i64::MIN;
 
 /// New Zealand's offset in summer. With one more hour, Hawaii's midnight would count as the next day.
-const EASTERNMOST_SECONDS: i64 = 13 * 3600;
+pub const EASTERNMOST_SECONDS: i64 = 13 * 3600;
 
 /// An original start.
 #[derive(Clone)]
@@ -40,23 +40,23 @@ pub struct Slot {
 pub struct Instance<'a> {
     pub component: &'a Component,
     pub timing: Timing,
-    id: Start,
+    pub id: Start,
     /// The occurrences that it governs move by these seconds of wall-clock time, and into this form.
     shift: i64,
     form: Form,
 }
 
 pub struct Series<'a, 'z> {
-    zones: &'z Zones,
+    pub zones: &'z Zones,
     /// Components that belong to no recurrence set: the only one of most objects, and those without a time.
     pub alone: Vec<&'a Component>,
     instances: BTreeMap<i64, Instance<'a>>,
     /// The keys of the master and of exceptions with RANGE=THISANDFUTURE. Each governs the occurrences up to the next.
-    governors: BTreeSet<i64>,
-    rules: Vec<Rule>,
+    pub governors: BTreeSet<i64>,
+    pub rules: Vec<Rule>,
     /// DTSTART and RDATE.
-    dates: BTreeMap<i64, Start>,
-    excluded: BTreeSet<i64>,
+    pub dates: BTreeMap<i64, Start>,
+    pub excluded: BTreeSet<i64>,
     /// Wall-clock midnights: an EXDATE that is a date excludes its whole day.
     excluded_days: BTreeSet<i64>,
 }
@@ -152,7 +152,7 @@ impl<'a, 'z> Series<'a, 'z> {
     }
 
     /// The master's start.
-    fn first(&self) -> Option<&Time> {
+    pub fn first(&self) -> Option<&Time> {
         self.instances.get(&MASTER).map(|master| &master.timing.start)
     }
 
@@ -161,7 +161,12 @@ impl<'a, 'z> Series<'a, 'z> {
     }
 
     /// Reads an RDATE, EXDATE or RECURRENCE-ID. What its form lacks, a zone or a time of day, is taken from DTSTART.
-    fn identify(&self, time: Time, length: Option<Duration>, budget: &mut Budget) -> Result<Start, TooManyInstances> {
+    pub fn identify(
+        &self,
+        time: Time,
+        length: Option<Duration>,
+        budget: &mut Budget,
+    ) -> Result<Start, TooManyInstances> {
         budget.spend_time()?;
         let Some(first) = self.first() else { return Ok(self.start(time, length)) };
         let written = wall::of(time.local);
@@ -174,7 +179,7 @@ impl<'a, 'z> Series<'a, 'z> {
     }
 
     /// On the master's clock.
-    fn wall_of(&self, id: &Start) -> i64 {
+    pub fn wall_of(&self, id: &Start) -> i64 {
         match self.first() {
             Some(first) if first.form != id.time.form => wall::of(self.zones.local(id.key, &first.form)),
             _ => wall::of(id.time.local),
@@ -192,7 +197,7 @@ impl<'a, 'z> Series<'a, 'z> {
     }
 
     /// The instance that gives the occurrence with this key its properties, unless it has an exception of its own.
-    fn governor(&self, key: i64) -> Option<&Instance<'a>> {
+    pub fn governor(&self, key: i64) -> Option<&Instance<'a>> {
         self.instances.get(self.governors.range(..key).next_back()?)
     }
 
@@ -250,7 +255,7 @@ impl<'a, 'z> Series<'a, 'z> {
 
     /// Visits the original starts in the half-open range `keys` that have no EXDATE or exception, until `visit` returns
     /// true. Rules are followed only between the wall-clock times `walls`.
-    fn starts(
+    pub fn starts(
         &self,
         keys: (i64, i64),
         walls: (i64, i64),
@@ -285,7 +290,7 @@ impl<'a, 'z> Series<'a, 'z> {
 
     /// The last wall-clock time and the last key that UNTIL allows. A date includes its whole day, and UTC means
     /// nothing to a series without a zone.
-    fn until(&self, rule: &Rule, form: &Form) -> (i64, i64) {
+    pub fn until(&self, rule: &Rule, form: &Form) -> (i64, i64) {
         let Some(until) = &rule.until else { return (wall::MAX, i64::MAX) };
         let written = wall::of(until.local);
         match (&until.form, form) {

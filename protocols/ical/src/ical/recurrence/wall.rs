@@ -23,6 +23,12 @@ pub fn time(wall: i64, form: &Form) -> Time {
     Time { local: local(if *form == Form::Date { midnight(wall) } else { wall }), form: form.clone() }
 }
 
+/// `instant` in this form, or in UTC for the second pass of a repeated hour, which local time cannot name.
+pub fn naming(zones: &Zones, instant: i64, form: &Form) -> Time {
+    let local = time(of(zones.local(instant, form)), form);
+    if matches!(form, Form::Zoned(_)) && zones.resolve(&local) != instant { Time::utc(instant) } else { local }
+}
+
 /// `duration` after `start`, which is at `instant`. Days are nominal, and seconds exact (RFC 5545 section 3.3.6).
 pub fn after(zones: &Zones, start: &Time, instant: i64, duration: Duration) -> i64 {
     let day = match duration.days {

@@ -105,6 +105,11 @@ pub fn key(tzid: &str) -> String {
     tzid.replace(['\\', '"', ',', ' '], "").to_lowercase()
 }
 
+/// IANA's name for a zone that has one of IANA's or Windows' names.
+pub fn iana_name(tzid: &str) -> Option<String> {
+    database::named(tzid)?.iana_name().map(str::to_owned)
+}
+
 /// Whether the name is IANA's or Windows'.
 pub fn is_known(tzid: &str) -> bool {
     database::named(tzid).is_some()

@@ -1,7 +1,7 @@
 //! Contacts as a vCard file. A card that came as a vCard is written with its own bytes.
 
-use super::decode;
 use super::mirror::mirrors;
+use super::{book_of, decode};
 use crate::limits::contacts::{CARDS_PER_READ, VCARD_BYTES_PER_STEP};
 use crate::vcard;
 use bytes::Bytes;
@@ -15,7 +15,7 @@ use serde::{Deserialize, Serialize};
 /// A part of the file.
 #[derive(Serialize, Deserialize)]
 pub struct Part {
-    /// Some cards.
+    /// Some cards; none if all that were read are in other address books.
     pub text: String,
     /// The id of the last one: the next part begins behind it.
     pub last: Vec<u8>,
@@ -63,13 +63,14 @@ pub fn next(from: &dyn Read, account: AccountId, after: Option<&[u8]>) -> Result
     Ok(Some(Card { id, vcard: stored.map(|stored| stored.resource.body), edit, row }))
 }
 
-/// The cards behind one; `None` when there are no more. `content` reads a stored vCard.
+/// The cards behind one, of one address book or of all; `None` when there are no more. `content` reads a stored vCard.
 ///
 /// # Errors
 /// When rows or bytes cannot be read.
 pub fn part<E: From<ReadError>>(
     from: &dyn Read,
     account: AccountId,
+    book: Option<&str>,
     after: Option<&[u8]>,
     is_version_4: bool,
     content: &dyn Fn(&BodyRef) -> Result<Bytes, E>,
@@ -77,10 +78,12 @@ pub fn part<E: From<ReadError>>(
     let (mut text, mut missing, mut last) = (String::new(), 0, None::<Vec<u8>>);
     for _ in 0..CARDS_PER_READ {
         let Some(card) = next(from, account, last.as_deref().or(after))? else { break };
-        let vcard = card.vcard.as_ref().map(content).transpose()?;
-        match card.text(vcard.as_deref(), is_version_4) {
-            Some(card) => text.push_str(&card),
-            None => missing += 1,
+        if book.is_none_or(|book| book == book_of(&decode(&card.row))) {
+            let vcard = card.vcard.as_ref().map(content).transpose()?;
+            match card.text(vcard.as_deref(), is_version_4) {
+                Some(card) => text.push_str(&card),
+                None => missing += 1,
+            }
         }
         last = Some(card.id);
         if text.len() > VCARD_BYTES_PER_STEP {

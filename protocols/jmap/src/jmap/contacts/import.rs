@@ -207,6 +207,14 @@ impl Import {
     }
 }
 
+/// Makes a call of [`Import::next_request`] create its cards in the address book with the id `book`.
+pub fn put_into(book: &str, call: &mut Call) {
+    let cards = call.arguments.get_mut("create").and_then(Value::as_object_mut).into_iter().flat_map(Map::values_mut);
+    for card in cards.filter_map(Value::as_object_mut) {
+        card.insert("addressBookIds".to_owned(), json!({ book: true }));
+    }
+}
+
 /// `JSPROP` (RFC 9555 section 3.2.1) can give any property any value. One of a wrong form does not cost the whole card.
 fn without_misfits(mut card: Card, remarks: &mut Remarks) -> Card {
     card.retain(|name, value| {

@@ -3,25 +3,26 @@
 
 use super::body::Shown;
 use protocols_base::limits::mime::SEARCHED_BYTES_MAX;
-use protocols_base::mime::{Part, ReadAt, Structure, part_text};
+use protocols_base::mime::{Part, ReadAt, RelatedParts, Structure, part_text};
 use std::collections::BTreeSet;
 use std::io;
 
-/// Reads HTML from `source` only when all candidates are images with a Content-ID.
+/// Reads HTML from `source` only when all candidates are images with a Content-ID or Content-Location.
 pub fn has_attachment(structure: &Structure, source: &mut dyn ReadAt) -> io::Result<bool> {
     let shown = Shown::of(structure);
     let find = |index: &u32| structure.part(*index);
     let between_texts = shown.text.iter().chain(&shown.html).filter_map(find).filter(|part| !part.is_text());
-    let mut unseen = BTreeSet::new();
+    let (mut unseen, mut images) = (BTreeSet::new(), RelatedParts::<u64>::default());
     for part in shown.attachments.iter().filter_map(find).chain(between_texts) {
-        // The HTML shows one part under an id, and a part may be in several lists.
-        let Some(id) = image_id(part) else { return Ok(true) };
-        unseen.insert((id, part.body.start));
-    }
-    let count = unseen.len();
-    let mut unseen: BTreeSet<String> = unseen.into_iter().map(|(id, _)| id).collect();
-    if unseen.len() < count {
-        return Ok(true);
+        if !is_image(part) || part.content_id.is_none() && part.location.is_none() {
+            return Ok(true);
+        }
+        let id = part.content_id.as_ref().map(|id| id.decoded().trim().trim_matches(['<', '>']).to_owned());
+        let location = part.location.as_ref().map(|location| location.decoded());
+        // A part may be in several lists.
+        if unseen.insert(part.body.start) {
+            images.add(part.body.start, id.as_deref(), location.as_deref());
+        }
     }
     let mut bytes_left = SEARCHED_BYTES_MAX;
     for part in shown.html.iter().filter_map(find).filter(|part| part.is_text() && &*part.subtype == "html") {
@@ -30,50 +31,42 @@ pub fn has_attachment(structure: &Structure, source: &mut dyn ReadAt) -> io::Res
         }
         let html = part_text(part, source, bytes_left)?.text;
         bytes_left = bytes_left.saturating_sub(html.len());
-        for id in references(&html) {
-            unseen.remove(id);
-            unseen.remove(&percent_decoded(&id.replace("&amp;", "&")));
+        for url in references(&html) {
+            if let Some(image) = images.find(url).or_else(|| images.find(&url.replace("&amp;", "&"))) {
+                unseen.remove(image);
+            }
         }
     }
     Ok(!unseen.is_empty())
 }
 
-/// The Content-ID of an image of a type that browsers show.
-fn image_id(part: &Part) -> Option<String> {
-    let is_image = &*part.media_type == "image"
-        && matches!(&*part.subtype, "png" | "jpeg" | "jpg" | "pjpeg" | "gif" | "webp" | "avif");
-    let id = part.content_id.as_ref().filter(|_| is_image)?;
-    Some(id.decoded().trim().trim_matches(['<', '>']).to_owned())
+/// Whether it is an image of a type that browsers show.
+fn is_image(part: &Part) -> bool {
+    &*part.media_type == "image" && matches!(&*part.subtype, "png" | "jpeg" | "jpg" | "pjpeg" | "gif" | "webp" | "avif")
 }
 
-/// The ids of `cid:` URLs (RFC 2392) in `src` and `background` attributes and in CSS. A link to a part does not show it.
+/// The URLs in `src` and `background` attributes and in CSS, in one pass. A link to a part does not show it.
 fn references(html: &str) -> impl Iterator<Item = &str> {
     let ends_with = |text: &str, end: &str| {
         let start = text.len().checked_sub(end.len());
         start.and_then(|start| text.get(start..)).is_some_and(|last| last.eq_ignore_ascii_case(end))
     };
-    html.match_indices(':').filter_map(move |(colon, _)| {
-        let (before, behind) = (html.get(..colon)?, html.get(colon + 1..)?);
-        let before = before.get(..colon.checked_sub(3)?).filter(|_| ends_with(before, "cid"))?;
-        let name = before.trim_end_matches(|c: char| c.is_whitespace() || "\"'=".contains(c));
-        let is_loaded = ["src", "background", "url("].iter().any(|known| ends_with(name, known));
-        // No id is longer than a line (RFC 5322 section 2.1.1).
-        let behind = behind.get(..behind.floor_char_boundary(998)).filter(|_| is_loaded)?;
-        match before.chars().next_back() {
-            Some(quote @ ('"' | '\'')) => behind.split(quote).next(),
-            _ => behind.split(|c: char| c.is_whitespace() || ">)".contains(c)).next(),
+    let mut rest = html;
+    std::iter::from_fn(move || {
+        loop {
+            let (before, behind) = rest.split_once(['=', '('])?;
+            rest = behind.trim_start();
+            if !["src", "background", "url"].into_iter().any(|name| ends_with(before.trim_end(), name)) {
+                continue;
+            }
+            let value = rest;
+            let quoted = ["\"", "'", "&quot;"].into_iter().find_map(|quote| Some((value.strip_prefix(quote)?, quote)));
+            let (url, behind) = match quoted {
+                Some((value, quote)) => value.split_once(quote)?,
+                None => value.split_once(|c: char| c.is_whitespace() || ">)".contains(c)).unwrap_or((value, "")),
+            };
+            rest = behind;
+            return Some(url.trim());
         }
     })
-}
-
-fn percent_decoded(id: &str) -> String {
-    let mut pieces = id.split('%');
-    let mut octets = pieces.next().unwrap_or_default().as_bytes().to_vec();
-    for piece in pieces {
-        match piece.split_at_checked(2).and_then(|(digits, rest)| Some((u8::from_str_radix(digits, 16).ok()?, rest))) {
-            Some((octet, rest)) => octets.extend([octet].into_iter().chain(rest.bytes())),
-            None => octets.extend("%".bytes().chain(piece.bytes())),
-        }
-    }
-    String::from_utf8_lossy(&octets).into_owned()
 }

@@ -5,7 +5,7 @@ use crate::jmap::error::MethodError;
 use crate::jmap::ids::BlobId;
 use crate::limits::jmap::PROPERTIES_MAX;
 use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
-use protocols_base::mime::{Part, RawText, ReadAt, Structure, decoded_size, read_range};
+use protocols_base::mime::{Part, RawText, ReadAt, Structure, decoded_size, read_range, related_root};
 use serde_json::{Map, Value, json};
 use std::io;
 
@@ -29,21 +29,25 @@ impl Shown {
     pub fn of(structure: &Structure) -> Shown {
         let mut shown = Shown::default();
         if !structure.parts.is_empty() {
-            shown.level(structure, &[0], "mixed", false, Into { text: true, html: true });
+            shown.level(structure, None, false, Into { text: true, html: true });
         }
         shown
     }
 
-    /// The scanner bounds the depth of this recursion.
-    fn level(&mut self, structure: &Structure, parts: &[u32], multipart: &str, in_alternative: bool, into: Into) {
+    /// The parts of a multipart, or the message itself. The scanner bounds the depth of this recursion.
+    fn level(&mut self, structure: &Structure, parent: Option<&Part>, in_alternative: bool, into: Into) {
+        let (parts, multipart, root) = match parent {
+            Some(parent) => (parent.children.as_slice(), &*parent.subtype, related_root(structure, parent)),
+            None => ([0_u32].as_slice(), "mixed", 0),
+        };
         let before = (self.text.len(), self.html.len());
         let mut into = into;
         for (at, index) in parts.iter().enumerate() {
             let Some(part) = structure.part(*index) else { continue };
             if part.is_multipart() {
                 let in_alternative = in_alternative || &*part.subtype == "alternative";
-                self.level(structure, &part.children, &part.subtype, in_alternative, into);
-            } else if is_body(part, at, multipart) {
+                self.level(structure, Some(part), in_alternative, into);
+            } else if is_body(part, at == root, multipart) {
                 self.place(*index, part, multipart, in_alternative, &mut into);
             } else {
                 self.attachments.push(*index);
@@ -105,12 +109,12 @@ fn is_media(part: &Part) -> bool {
     matches!(&*part.media_type, "image" | "audio" | "video")
 }
 
-/// Whether a part is read in place: of related parts only the first, and no named text behind another part.
-fn is_body(part: &Part, at: usize, multipart: &str) -> bool {
+/// Whether a part is read in place: of related parts only the root, and no named text behind another part.
+fn is_body(part: &Part, is_root: bool, multipart: &str) -> bool {
     let is_attached = part.disposition.as_ref().is_some_and(|disposition| &*disposition.kind == "attachment");
     !is_attached
         && (is(part, "plain") || is(part, "html") || is_media(part))
-        && (at == 0 || multipart != "related" && (is_media(part) || part.file_name().is_none()))
+        && (is_root || multipart != "related" && (is_media(part) || part.file_name().is_none()))
 }
 
 /// The properties of a body part that are wanted.

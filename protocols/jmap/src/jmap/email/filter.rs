@@ -5,7 +5,7 @@ use super::index::{EmailIndex, Item};
 use crate::jmap::error::MethodError;
 use crate::jmap::filter::{Operator, Term, condition, too_many_terms};
 use crate::jmap::ids::parse_mailbox;
-use crate::jmap::store::Store;
+use crate::jmap::store::{Documents, Store};
 use crate::limits::jmap::{FILTER_DEPTH_MAX, FILTER_TERMS_MAX};
 use chrono::DateTime;
 use model::FolderId;
@@ -43,6 +43,8 @@ struct Condition {
     subject: Option<String>,
     body: Option<String>,
     header: Option<Vec<String>>,
+    /// An extension.
+    attachment_name: Option<String>,
 }
 
 /// A filter made ready for one state of an account.
@@ -69,8 +71,8 @@ pub enum Filter {
 pub enum Content {
     Attachment(bool),
     Header(String, Box<Needle>),
-    /// Words, and what the full-text index knows of them.
-    Words(words::Condition, Option<Indexed>),
+    /// Words, and what the indexes of messages and of documents know of them.
+    Words(words::Condition, Option<Indexed>, Option<Documents>),
 }
 
 /// Whether thread-wide conditions are in a filter: then a change of one Email changes the place of others.
@@ -201,11 +203,12 @@ fn contents(condition: Condition, terms: &mut Vec<Filter>) -> Result<(), MethodE
         (Some(Field::Bcc), condition.bcc),
         (Some(Field::Subject), condition.subject),
         (Some(Field::Body), condition.body),
+        (Some(Field::Names), condition.attachment_name),
         (None, condition.text),
     ];
     for (field, text) in texts {
         let phrases = text.iter().flat_map(|text| Phrase::parse(text));
-        phrases.for_each(|phrase| add(Content::Words(words::Condition { field, phrase }, None)));
+        phrases.for_each(|phrase| add(Content::Words(words::Condition { field, phrase }, None, None)));
     }
     match condition.header.as_deref() {
         None => {}
@@ -223,12 +226,14 @@ pub struct Looked<'a> {
     email: Option<lookup::Email>,
     digest: Option<Digest>,
     words: WordSearch,
+    /// Whether a condition has failed that a document which is not indexed yet may fulfil.
+    pub is_pending: bool,
 }
 
 impl<'a> Looked<'a> {
     /// Nothing is read yet.
     pub fn new(store: &'a dyn Store, item: &'a Item) -> Looked<'a> {
-        Looked { store, item, email: None, digest: None, words: WordSearch::default() }
+        Looked { store, item, email: None, digest: None, words: WordSearch::default(), is_pending: false }
     }
 
     fn email(&mut self) -> Result<lookup::Email, MethodError> {
@@ -259,18 +264,37 @@ impl<'a> Looked<'a> {
                 let Some(root) = structure.root() else { return Ok(false) };
                 header_contains(&read_header(&structure, root, &mut *self.store.body(&email)?)?, name, word)
             }
-            Content::Words(condition, indexed) => {
-                if let Some(has) = indexed.as_ref().and_then(|indexed| indexed(self.item.id)) {
-                    return Ok(has);
+            Content::Words(condition, indexed, documents) => {
+                let is_in_document = documents.as_ref().is_some_and(|documents| (documents.has)(self.item.id));
+                let has = is_in_document || self.has_text(condition, indexed.as_ref())?;
+                if let Some(documents) = documents.as_ref().filter(|_| !has && !self.is_pending) {
+                    self.is_pending = self.awaits(documents);
                 }
-                let email = self.email()?;
-                match self.has_words(&email, condition) {
-                    // A lost message must not fail every search of its account. The index has reported it.
-                    Err(error) if indexed.is_some() && is_lost(&error) => false,
-                    has => has?,
-                }
+                has
             }
         })
+    }
+
+    fn has_text(&mut self, condition: &words::Condition, indexed: Option<&Indexed>) -> Result<bool, MethodError> {
+        if let Some(has) = indexed.and_then(|indexed| indexed(self.item.id)) {
+            return Ok(has);
+        }
+        let email = self.email()?;
+        match self.has_words(&email, condition) {
+            // A lost message must not fail every search of its account. The index has reported it.
+            Err(error) if indexed.is_some() && is_lost(&error) => Ok(false),
+            has => Ok(has?),
+        }
+    }
+
+    /// Whether it may have a document that is not indexed yet.
+    fn awaits(&mut self, documents: &Documents) -> bool {
+        let Some(lacks) = &documents.lacks else { return true };
+        if !lacks(self.item.id) {
+            return false;
+        }
+        let digest = unless_panicked(|| self.digest()).and_then(Result::ok);
+        digest.is_none_or(|digest| digest.structure.may_have_document())
     }
 
     fn has_words(&mut self, email: &lookup::Email, condition: &words::Condition) -> io::Result<bool> {
@@ -322,7 +346,7 @@ impl Filter {
     fn words(&self) -> usize {
         match self {
             Filter::Content(content) => match &**content {
-                Content::Words(condition, _) => condition.phrase.words.len().max(1),
+                Content::Words(condition, ..) => condition.phrase.words.len().max(1),
                 _ => 1,
             },
             _ => 1,
@@ -336,8 +360,11 @@ impl Filter {
                 terms.iter_mut().for_each(|term| term.look_up(store));
             }
             Filter::Content(content) => {
-                if let Content::Words(condition, indexed) = &mut **content {
+                if let Content::Words(condition, indexed, documents) = &mut **content {
                     *indexed = store.search(condition);
+                    if condition.fields().any(|field| field == Field::Body) {
+                        *documents = store.search_documents(condition);
+                    }
                 }
             }
             _ => {}

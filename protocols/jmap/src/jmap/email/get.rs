@@ -4,11 +4,12 @@ use super::attached::has_attachment;
 use super::body::{Message, PartProperties, Shown};
 use super::facts::{self, Facts};
 use super::header::{self, HeaderProperty, people, utc_date};
-use super::{delivery_report, index_of, invitation, protection};
+use super::{delivered_to, delivery_report, index_of, invitation, protection};
 use crate::jmap::arguments::{check_account, read};
 use crate::jmap::blob::Source;
 use crate::jmap::error::MethodError;
 use crate::jmap::ids::{self, BlobId};
+use crate::jmap::reminder;
 use crate::jmap::snooze;
 use crate::jmap::standard;
 use crate::jmap::store::Store;
@@ -89,12 +90,12 @@ const SNOOZED: &str = "snoozed";
 const OF_DIGEST: [&str; 8] = ["sender", "from", "to", "cc", "bcc", "replyTo", "subject", "hasAttachment"];
 const OF_BODY: [&str; 7] = ["preview", "bodyValues", "textBody", "htmlBody", "attachments", "bodyStructure", "headers"];
 /// Extensions, which are only returned on request.
-pub const OF_CONTENT: [&str; 3] = ["deliveryReport", "invitation", "protection"];
+pub const OF_CONTENT: [&str; 4] = ["deliveredTo", "deliveryReport", "invitation", "protection"];
 
 impl Property {
     fn parse(name: &str) -> Result<Property, MethodError> {
         let known = |list: &[&'static str]| list.iter().copied().find(|known| *known == name);
-        Ok(if let Some(known) = known(&OF_ROWS).or_else(|| known(&[SNOOZED])) {
+        Ok(if let Some(known) = known(&OF_ROWS).or_else(|| known(&[SNOOZED, reminder::PROPERTY])) {
             Property::Row(known)
         } else if let Some(known) = known(&OF_DIGEST) {
             Property::Digest(known)
@@ -173,7 +174,12 @@ pub fn one(
 ) -> Result<Option<Value>, MethodError> {
     let Some((email, facts)) = facts::find(store, id)? else { return Ok(None) };
     let snoozed = if wanted.has_snoozed() { snooze::property(store, id, &facts)? } else { Value::Null };
-    let shown = |name: &str| if name == SNOOZED { snoozed.clone() } else { of_rows(name, &email, &facts) };
+    let remind = reminder::property(store, id, &facts)?;
+    let shown = |name: &str| match name {
+        SNOOZED => snoozed.clone(),
+        reminder::PROPERTY => remind.clone(),
+        _ => of_rows(name, &email, &facts),
+    };
     show(store, (Bytes::Email(&email), BlobId::email(id)), &shown, wanted, text_left).map(Some)
 }
 
@@ -249,6 +255,8 @@ pub fn show<'a>(
                 }
                 (property.name.as_str(), property.value(reading.header.as_deref().unwrap_or_default()))
             }
+            // The top of an attached message is its sender's.
+            Property::Body("deliveredTo") if matches!(of, Bytes::Blob(_)) => ("deliveredTo", Value::Null),
             Property::Body("preview") => ("preview", reading.preview(store)?.into()),
             Property::Body(name) => {
                 let digest = reading.digest(store)?.clone();
@@ -303,9 +311,10 @@ fn of_body(
         "deliveryReport" => return Ok(delivery_report::property(structure, source)?),
         "invitation" => return Ok(invitation::property(structure, source)?),
         "protection" => return Ok(protection::property(structure, source)?),
-        "headers" => {
+        "headers" | "deliveredTo" => {
             let range = structure.root().map_or(0..0, |root| root.header.clone());
-            return Ok(header::all(&read_range(source, range, HEADER_SECTION_BYTES_MAX)?));
+            let section = read_range(source, range, HEADER_SECTION_BYTES_MAX)?;
+            return Ok(if name == "headers" { header::all(&section) } else { delivered_to::property(&section) });
         }
         "bodyStructure" => {
             return Ok(Message { blob: blob.clone(), structure, source }.part(0, &wanted.parts, true)?);

@@ -36,7 +36,12 @@ struct List {
     items: Vec<Item>,
     /// A changed Email may change the place of others.
     by_thread: bool,
+    /// Documents that are not indexed yet may change the list, though no Email changes.
+    is_pending: bool,
 }
+
+/// Ends the `queryState` of such a list: it differs from that of the final list, and names no state to continue from.
+const PENDING: &str = "~";
 
 /// What makes a list.
 struct Question<'a> {
@@ -58,34 +63,38 @@ impl List {
         let mut is_first = |item: &Item| !collapse || threads.insert(item.thread);
         let sort = without_idle(sort, index);
         if is_usual(sort) {
-            let items = matching(store, index, &filter, (is_first, end))?;
-            return Ok(List { items, by_thread });
+            let (items, is_pending) = matching(store, index, &filter, (is_first, end))?;
+            return Ok(List { items, by_thread, is_pending });
         }
-        let mut items = matching(store, index, &filter, (|_: &Item| true, None))?;
+        let (mut items, is_pending) = matching(store, index, &filter, (|_: &Item| true, None))?;
         let sort = Sort::new(store, index, sort, &items)?;
         items.sort_by(|one, two| sort.compare(one, two));
         items.retain(&mut is_first);
-        Ok(List { items, by_thread })
+        Ok(List { items, by_thread, is_pending })
     }
 }
 
 /// The Emails that are as the filter says, in the index's order: those that are `wanted`, until there are enough.
+/// Also returns [`List::is_pending`].
 fn matching(
     store: &dyn Store,
     index: &EmailIndex,
     filter: &Filter,
     (mut wanted, end): (impl FnMut(&Item) -> bool, Option<usize>),
-) -> Result<Vec<Item>, MethodError> {
-    let mut items = Vec::new();
+) -> Result<(Vec<Item>, bool), MethodError> {
+    let (mut items, mut is_pending) = (Vec::new(), false);
     for item in index.items() {
         if end.is_some_and(|end| items.len() >= end) {
             break;
         }
-        if filter.matches(item, &mut Looked::new(store, item))? && wanted(item) {
+        let mut looked = Looked::new(store, item);
+        looked.is_pending = is_pending;
+        if filter.matches(item, &mut looked)? && wanted(item) {
             items.push(*item);
         }
+        is_pending = looked.is_pending;
     }
-    Ok(items)
+    Ok((items, is_pending))
 }
 
 pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
@@ -103,10 +112,11 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
     let (position, limit) = window.of(total, place)?;
     let page = list.items.iter().skip(position).take(limit);
     let ids: Vec<String> = page.map(|item| item.id.to_string()).collect();
+    let state = if list.is_pending { state + PENDING } else { state };
     let mut response = json!({
         "accountId": arguments.account_id,
         "queryState": state,
-        "canCalculateChanges": !list.by_thread,
+        "canCalculateChanges": !list.by_thread && !list.is_pending,
         "position": position.min(total),
         "ids": ids,
     });
@@ -115,6 +125,9 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
     };
     if arguments.calculate_total {
         add("total", json!(total));
+    }
+    if list.is_pending {
+        add("hasPendingDocuments", json!(true));
     }
     if window.is_bounded() {
         add("limit", json!(RESULTS_MAX));
@@ -151,7 +164,7 @@ pub fn changes(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value
     let sort = arguments.sort.unwrap_or_default();
     let question = Question { filter: arguments.filter, sort: &sort, collapse: arguments.collapse_threads, end: None };
     let list = List::new(store, &*store.emails()?, question)?;
-    if list.by_thread || changed.has_more {
+    if list.by_thread || list.is_pending || changed.has_more {
         return Err(unknown());
     }
     let state = standard::state(store, &changed.now);

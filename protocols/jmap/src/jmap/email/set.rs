@@ -11,6 +11,7 @@ use crate::jmap::guest;
 use crate::jmap::ids::{BlobId, parse_mailbox};
 use crate::jmap::object::unknown;
 use crate::jmap::properties::Invalid;
+use crate::jmap::reminder;
 use crate::jmap::snooze::{self, Snoozes};
 use crate::jmap::standard::{self, or_null};
 use crate::jmap::store::Store;
@@ -62,14 +63,8 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
         }
     }
     let mut snoozes = Snoozes::default();
-    for (id, mut patch) in update {
-        let snoozed = patch.remove("snoozed");
-        let planned = update::read(store, &id, patch, created).and_then(|(email, change)| match snoozed {
-            Some(value) if store.guest().is_none() => snoozes.add(store, &id, email, &value).map(|()| change),
-            None | Some(Value::Null) => Ok(change),
-            Some(value) => check_same_snooze(store, email, &value).map(|()| change),
-        });
-        match planned {
+    for (id, patch) in update {
+        match read_update(store, &id, patch, created, &mut snoozes) {
             Ok(change) => {
                 changes.push(change);
                 of.push(Of::Update(id));
@@ -101,6 +96,28 @@ pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) 
         Ok(answer.carry_out(store, if_in_state, written, of, changes))
     };
     Ok(Step::Do(Work::Changes(vec![command]), Box::new(with_times)))
+}
+
+/// Reads a patch, and notes its times once all of it is valid.
+fn read_update(
+    store: &dyn Store,
+    id: &str,
+    mut patch: Map<String, Value>,
+    created: &Created,
+    snoozes: &mut Snoozes,
+) -> Result<EmailChange, SetError> {
+    let (snoozed, remind) = (patch.remove("snoozed"), patch.remove(reminder::PROPERTY));
+    let (email, mut change) = update::read(store, id, patch, created)?;
+    let time = remind.map(|value| reminder::set(store, email, &value, &mut change)).transpose()?.flatten();
+    match snoozed {
+        Some(value) if store.guest().is_none() => snoozes.add(store, id, email, &value)?,
+        None | Some(Value::Null) => {}
+        Some(value) => check_same_snooze(store, email, &value)?,
+    }
+    if let Some(time) = time {
+        snoozes.push(id, time);
+    }
+    Ok(change)
 }
 
 /// A guest may only repeat the time.

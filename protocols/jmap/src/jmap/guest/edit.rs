@@ -3,12 +3,13 @@
 use super::Guest;
 use crate::jmap::email::facts::{self, Facts};
 use crate::jmap::email::set::{not_found, system};
-use crate::jmap::error::SetError;
+use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::store::{Store, require};
 use model::mailbox::email::{EmailId, Location};
 use model::mailbox::email_set::{EmailChange, FlagPatch, Patch};
+use model::mailbox::name::INBOX;
 use model::mailbox::sharing::Rights;
-use model::mailbox::{MailboxCommand, StoreMode};
+use model::mailbox::{MailboxCommand, StoreMode, muting, row};
 use model::{AccountId, Flags, FolderId, UidSet};
 use std::collections::BTreeSet;
 
@@ -48,6 +49,12 @@ pub fn check_target(guest: &Guest, folder: FolderId) -> Result<(), SetError> {
         return Err(SetError::invalid_properties(["mailboxIds"], "no such mailbox"));
     }
     require(guest.rights(folder), Rights::INSERT, "add messages to")
+}
+
+/// Whether the guest may set `$muted`.
+pub fn may_mute(store: &dyn Store, guest: &Guest) -> Result<bool, MethodError> {
+    let inbox = row::folder_id(store.rows(), store.account(), INBOX)?;
+    Ok(inbox.is_some_and(|inbox| guest.rights(inbox).contains(muting::INBOX_RIGHTS)))
 }
 
 impl Edit {
@@ -90,7 +97,11 @@ impl Edit {
                 require(guest.rights(*folder), right, action)?;
             }
         }
-        Ok(Edit { id, joins, leaves, sets: &has - &had, clears: &had - &has, was_seen, is_seen })
+        let sets = &has - &had;
+        if sets.iter().any(|name| muting::mutes(name)) && !may_mute(store, guest)? {
+            return Err(SetError::new("forbidden", "muting needs the right to remove messages from the inbox"));
+        }
+        Ok(Edit { id, joins, leaves, sets, clears: &had - &has, was_seen, is_seen })
     }
 
     /// The operations of a phase, for an Email that is in these readable places now.

@@ -2,7 +2,7 @@
 //! do: it changes every copy of an Email, also those in hidden folders, and spreads their keywords.
 
 use super::Guest;
-use super::edit::{Edit, Operation, Phase, check_target};
+use super::edit::{Edit, Operation, Phase, check_target, may_mute};
 use crate::jmap::email::create::NewEmail;
 use crate::jmap::email::facts;
 use crate::jmap::email::set::{Answer, Of, exists};
@@ -13,7 +13,7 @@ use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use model::mailbox::email::{EmailId, Location};
 use model::mailbox::email_set::EmailChange;
 use model::mailbox::sharing::Rights;
-use model::mailbox::{MailboxCommand, NewMessage};
+use model::mailbox::{MailboxCommand, NewMessage, muting};
 use model::{Flags, FolderId, Uid, UidSet};
 use protocols_base::store::StoreError;
 use std::collections::{BTreeMap, BTreeSet};
@@ -73,6 +73,9 @@ fn plan_new(
     message.flags = message.flags & !Flags::SEEN;
     if !folders.iter().all(|folder| guest.rights(*folder).contains(Rights::WRITE)) {
         (message.flags, message.keywords) = (Flags::NONE, Vec::new());
+    }
+    if !may_mute(store, guest)? {
+        message.keywords.retain(|name| !muting::mutes(name));
     }
     let first = folders.iter().copied().find(|one| folders.len() == 1 || guest.rights(*one).contains(Rights::READ));
     let first = first.ok_or_else(|| SetError::new("tooManyMailboxes", "one of several mailboxes must be readable"))?;

@@ -7,11 +7,13 @@ use crate::jmap::blob::Source;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::Created;
 use crate::jmap::identity::Identity;
+use crate::jmap::masked_email::Concealment;
 use crate::jmap::object::{self, Members};
 use crate::jmap::properties::Invalid;
 use crate::jmap::store::Store;
 use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
+use protocols_base::address::Address;
 use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols_base::mime::{FilterMode, TransferEncoding, fields, filter_fields, read_range};
 use protocols_smtp::smtp::Body;
@@ -58,7 +60,7 @@ pub fn create(store: &dyn Store, properties: Members, created: &Created) -> Resu
     let digest = store.digest(&email).map_err(MethodError::from)?;
     let header = &digest.envelope;
     let from = identity.get("email").and_then(Value::as_str).unwrap_or_default();
-    let envelope = given.unwrap_or_else(|| Envelope::of(header, from));
+    let mut envelope = given.unwrap_or_else(|| Envelope::of(header, from));
     if !store.may_send_as(&envelope.mail_from.email) {
         return Err(SetError::new("forbiddenMailFrom", "the envelope sender does not belong to your account"));
     }
@@ -85,6 +87,15 @@ pub fn create(store: &dyn Store, properties: Members, created: &Created) -> Resu
     }
     // RFC 8621 section 7.5: Bcc is not sent.
     let header = filter_fields(&header, &["Bcc"], FilterMode::Drop);
+    let header = match store.conceal(&header, &mail, &recipients).map_err(MethodError::from)? {
+        Concealment::Needless => header,
+        Concealment::Concealed { mask, header } => {
+            mail.sender = Address::parse(&mask).ok();
+            envelope.mail_from.email = mask;
+            header
+        }
+        Concealment::Refused(reason) => return Err(SetError::new("invalidEmail", reason)),
+    };
     let header = if send_at > store.now() { with_date(header, send_at) } else { header };
     mail.body = Body::EightBit;
     mail.smtputf8 = !header.is_ascii() || recipients.iter().any(|to| !to.address.is_ascii());

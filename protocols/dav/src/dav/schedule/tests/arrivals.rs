@@ -184,3 +184,21 @@ fn the_inbox_keeps_the_newest_small_messages() {
     let oldest = dav::resource(&server.rows, BOB, Kind::ITIP, &oldest.id).unwrap().unwrap();
     assert!(unfolded(&server.store(BOB).content(&oldest.resource.body).unwrap()).contains("SEQUENCE:2\r\n"));
 }
+
+#[test]
+fn a_related_invitation_of_the_same_organiser_is_filed_like_the_stored_meeting() {
+    let mut server = Server::new();
+    let own = "/dav/calendars/bob@example.org/own/";
+    assert_eq!(server.request(BOB, "MKCALENDAR", own, &[], "").head.status, 201);
+    let first = meeting(BY_ZOE, &["bob@example.org"], &format!("CLASS:PRIVATE\r\nTRANSP:TRANSPARENT\r\n{ALARM}"));
+    let first = first.replace("UID:meeting", "UID:first");
+    assert_eq!(server.request(BOB, "PUT", &format!("{own}a.ics"), &[], first).head.status, 201);
+    let related = request(2, "RELATED-TO:first\r\n");
+    assert_eq!(server.arrive(BOB, ZOE, &related.replace("UID:meeting", "UID:second")), Ok(()));
+    let filed = unfolded(&server.request(BOB, "GET", own, &[], "").body);
+    for line in ["CLASS:PRIVATE", "TRANSP:TRANSPARENT", "TRIGGER:-PT5M"] {
+        assert_eq!(filed.matches(line).count(), 2, "{line} in {filed}");
+    }
+    assert_eq!(server.arrive(BOB, "eve@example.net", &related.replace(ZOE, "eve@example.net")), Ok(()));
+    assert!(!server.copy(BOB).contains("VALARM"));
+}

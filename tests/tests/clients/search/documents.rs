@@ -1,0 +1,135 @@
+//! Attached documents are searched, in old mail too and whatever lies beside them, and the switch works both ways.
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use clients::imap::Imap;
+use serde_json::{Value, json};
+use std::fs;
+use std::path::Path;
+use std::time::Duration;
+use tests::cluster::wait_until;
+use tests::node::Node;
+use tests::programs::installed;
+use tests::scrape::Scrape;
+
+const ANN: (&str, &str) = ("ann@example.org", "wind over water");
+const BOB: (&str, &str) = ("bob@example.org", "wind over water");
+const DEADLINE: Duration = Duration::from_secs(180);
+/// Its page is an array of 15 million numbers, which needs more memory than the child may have.
+const BOMB: &[u8] = include_bytes!("bomb.pdf");
+
+fn start(data: &Path, searches_documents: &str) -> Node {
+    let flags = ["--dns", "127.0.0.1:9", "--relay", "127.0.0.1:9", "--search-documents", searches_documents];
+    Node::start_with(data, &flags).unwrap()
+}
+
+fn sample(name: &str) -> Vec<u8> {
+    fs::read(Path::new(env!("CARGO_MANIFEST_DIR")).join("../fuzz/corpus/documents").join(name)).unwrap()
+}
+
+fn message(text: &str, files: &[(&str, Vec<u8>)]) -> Vec<u8> {
+    let mut message = format!("Subject: Files\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\n{text}");
+    for (name, content) in files {
+        let lines: Vec<String> = content.chunks(57).map(|line| STANDARD.encode(line)).collect();
+        message += &format!("\r\n--b\r\nContent-Type: application/octet-stream; name={name}\r\n");
+        message += &format!("Content-Transfer-Encoding: base64\r\n\r\n{}", lines.join("\r\n"));
+    }
+    format!("{message}\r\n--b--\r\n").into_bytes()
+}
+
+fn inbox(node: &Node, (user, password): (&str, &str)) -> Imap {
+    let mut imap = Imap::connect_patiently(node.address("imap"), DEADLINE).unwrap();
+    imap.login(user, password).unwrap();
+    imap.ok("SELECT INBOX").unwrap();
+    imap
+}
+
+fn append(node: &Node, user: (&str, &str), message: &[u8]) {
+    assert!(inbox(node, user).append("INBOX", "", message).unwrap().status.starts_with("OK"));
+}
+
+fn query(node: &Node, filter: Value) -> Value {
+    node.jmap(ANN, "Email/query", json!({ "filter": filter }))
+}
+
+fn count(node: &Node, filter: Value) -> usize {
+    let response = query(node, filter);
+    response["ids"].as_array().unwrap_or_else(|| panic!("{response}")).len()
+}
+
+fn documents_read(node: &Node, result: &str) -> Option<f64> {
+    let metrics = Scrape::fetch(node.address("metrics")).unwrap();
+    metrics.value(&format!("mailnode_search_documents_total{{result=\"{result}\"}}"))
+}
+
+/// Until then every answer must admit that it may be incomplete.
+fn wait_until_found(node: &Node, word: &str) {
+    wait_until(word, DEADLINE, || {
+        let response = query(node, json!({ "text": word }));
+        let is_found = response["ids"] != json!([]);
+        let is_pending = response["hasPendingDocuments"] == true && response["canCalculateChanges"] == false;
+        assert!(is_found || is_pending, "{response}");
+        is_found
+    });
+}
+
+#[test]
+fn words_in_documents_are_found_in_old_and_new_mail_while_the_switch_is_on() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let directory = tempfile::tempdir().unwrap();
+    let data = directory.path().join("data");
+    let node = start(&data, "false");
+    node.add_account(ANN.0, ANN.1);
+    append(&node, ANN, &message("The pdf follows.", &[]));
+    append(&node, ANN, &message("Here it is.", &[("invoice.pdf", sample("invoice.pdf"))]));
+    let names = |node: &Node| ["attachmentName", "text"].map(|name| count(node, json!({ name: "pdf" })));
+    assert_eq!((names(&node), count(&node, json!({ "text": "marmalade" }))), ([1, 2], 0));
+    node.stop();
+
+    let node = start(&data, "true");
+    wait_until_found(&node, "marmalade");
+    assert_eq!(names(&node), [1, 2]);
+    let files = [("a.bin", BOMB.to_vec()), ("b.bin", sample("encrypted.pdf")), ("c.bin", sample("letter.docx"))];
+    append(&node, ANN, &message("Three more.", &files));
+    wait_until_found(&node, "lighthouse");
+    assert_eq!(count(&node, json!({ "body": "three \"lease of the lighthouse\"" })), 1);
+    assert_eq!(count(&node, json!({ "subject": "lighthouse" })), 0);
+    assert_eq!(count(&node, json!({ "operator": "NOT", "conditions": [{ "text": "lighthouse" }] })), 2);
+    wait_until("no document is pending", DEADLINE, || {
+        query(&node, json!({ "text": "absent" }))["canCalculateChanges"] == true
+    });
+    let counted = |result| documents_read(&node, result);
+    assert_eq!(["extracted", "encrypted", "aborted"].map(counted), [Some(2.0), Some(1.0), Some(1.0)]);
+
+    let filter = json!({ "text": "marmalade" });
+    let ids = query(&node, filter.clone())["ids"].take();
+    let snippets = node.jmap(ANN, "SearchSnippet/get", json!({ "filter": filter, "emailIds": ids }));
+    assert_eq!(snippets["list"], json!([{ "emailId": ids[0], "subject": null, "preview": null }]));
+    for key in ["TEXT", "FUZZY TEXT"] {
+        let answer = inbox(&node, ANN).ok(&format!("SEARCH {key} marmalade")).unwrap().text();
+        assert!(answer.lines().any(|line| line.trim_end() == "* SEARCH"), "{answer}");
+    }
+    node.stop();
+
+    let node = start(&data, "false");
+    assert_eq!(count(&node, json!({ "text": "marmalade" })), 0);
+    wait_until("the index is deleted", DEADLINE, || !data.join("search-documents").exists());
+}
+
+#[test]
+fn a_message_with_many_slow_documents_holds_up_neither_another_account_nor_a_stop() {
+    const BOMBS: usize = 100;
+    let directory = tempfile::tempdir().unwrap();
+    let node = start(&directory.path().join("data"), "true");
+    node.add_account(ANN.0, ANN.1);
+    node.add_account(BOB.0, BOB.1);
+    append(&node, ANN, &message("Many.", &vec![("a.bin", BOMB.to_vec()); BOMBS]));
+    wait_until("Ann's turn has begun", DEADLINE, || documents_read(&node, "aborted") >= Some(1.0));
+    append(&node, BOB, &message("One.", &[("letter.docx", sample("letter.docx"))]));
+    wait_until("Bob's document is read", DEADLINE, || documents_read(&node, "extracted") == Some(1.0));
+    assert!(documents_read(&node, "aborted") < Some(BOMBS as f64));
+    let (status, log) = node.stop();
+    assert!(status.success(), "{log}");
+}
