@@ -10,6 +10,7 @@ import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { fillCalendar, timeMonths } from "./calendar.mjs";
 import { fill, PASSWORD, sender, startNode, USER } from "./node.mjs";
 import { timeSteps } from "./steps.mjs";
 import { tasksDuring } from "./trace.mjs";
@@ -254,6 +255,21 @@ async function newMail(node, page) {
   });
 }
 
+/** As ratios to opening the inbox in the same round. */
+async function calendar(browser, page, url) {
+  await fillCalendar(browser, url);
+  for (const [name, rounds] of Object.entries(await timeMonths(page, url))) {
+    const median = (side) =>
+      Math.round(
+        rounds.map((times) => times[side]).sort((a, b) => a - b)[
+          rounds.length >> 1
+        ],
+      );
+    const ratios = rounds.map(([ms, inboxMs]) => ms / inboxMs);
+    report(name, "ratio", ratios, 2, { ms: median(0), inboxMs: median(1) });
+  }
+}
+
 /** A ratio may exceed 1 by its noise: half the 95 % confidence interval of the median. */
 async function compare(browser, page, old) {
   await fill(old, Number(given.emails), CONVERSATIONS);
@@ -306,6 +322,7 @@ try {
     await load(page, node.url);
   }
   await newMail(node, page);
+  await calendar(browser, page, node.url);
 } finally {
   await browser.close();
   await Promise.all([node.stop(), old?.stop()]);

@@ -5,6 +5,7 @@ import { defineConfig, type Plugin } from "vite";
 import { contentSecurityPolicy, nodeProxy } from "./dev/node.ts";
 import { pdfFiles } from "./dev/pdfFiles.ts";
 import { serviceWorker } from "./dev/serviceWorker.ts";
+import { splitEnglish } from "./dev/splitEnglish.ts";
 import { staticIcons } from "./dev/staticIcons.ts";
 
 const node = process.env.MAILNODE ?? "https://127.0.0.1:10443";
@@ -25,7 +26,7 @@ const findModulesAtStart: Plugin = {
 };
 
 export default defineConfig({
-  plugins: [staticIcons, svelte(), pdfFiles, serviceWorker, findModulesAtStart],
+  plugins: [staticIcons, svelte(), splitEnglish, pdfFiles, serviceWorker, findModulesAtStart],
   build: {
     target: "es2023",
     assetsDir: "a",

@@ -142,3 +142,46 @@ test("a CSV file and groups are imported, and what does not fit is named", async
   await page.getByRole("button", { name: "Dora" }).click();
   await page.getByText("Rowing, Choir").waitFor();
 });
+
+test("an address book is made, filled, exported, renamed and deleted", async () => {
+  const dialog = page.getByRole("dialog");
+  const picker = page.locator(".list-pane").getByLabel("Address book", { exact: true });
+  const choose = async (menu, item) => {
+    await press(menu);
+    await page.getByRole("menuitem", { name: item }).click();
+  };
+  const name = async (item, text) => {
+    await choose("Manage address books", item);
+    await dialog.getByRole("textbox").fill(text);
+    await press("Save");
+    await dialog.waitFor({ state: "detached" });
+  };
+  await world.ann(["ContactCard/set", { create: { card: { name: { full: "Old Friend" } } } }]);
+  await openBook();
+  await row("Old Friend").waitFor();
+  await name("New address book", "Club");
+  await page.getByText("No contacts yet").waitFor();
+  const vcards = ["Cox", "Stroke"].map((name) => `BEGIN:VCARD\nVERSION:3.0\nFN:${name}\nEND:VCARD\n`);
+  const upload = { name: "club.vcf", mimeType: "text/vcard", buffer: Buffer.from(vcards.join("")) };
+  await page.locator("input[type=file]").setInputFiles(upload);
+  await page
+    .getByRole("dialog", { name: "Import into “Club”" })
+    .getByRole("button", { name: "Done" })
+    .click();
+  await row("Cox").click();
+  assert.deepEqual(await violations(), []);
+  await press("Edit contact");
+  await page.locator("form").getByLabel("Address book").selectOption({ label: "Contacts" });
+  await press("Save");
+  await row("Old Friend").waitFor();
+  await picker.selectOption({ label: "Club" });
+  const downloading = page.waitForEvent("download");
+  await choose("Import and export", "Export for other programs");
+  assert.deepEqual(readFileSync(await (await downloading).path(), "utf8").match(/^FN:\w+/gm), ["FN:Stroke"]);
+  await name("Rename address book", "Rowing");
+  await choose("Manage address books", "Delete address book");
+  await page.getByRole("dialog", { name: "Delete “Rowing”?" }).getByText("1 contact is deleted").waitFor();
+  await press("Delete");
+  await row("Old Friend").waitFor();
+  assert.deepEqual((await cards()).map((card) => card.name.full).sort(), ["Cox", "Old Friend"]);
+});

@@ -18,7 +18,7 @@ import { findProgram } from "./programs.mjs";
 export const IS_FULL = process.env.MAILNODE_FULL === "1";
 export const IS_FIREFOX = process.env.MAILNODE_BROWSER === "firefox";
 export const PASSWORD = "wind over water";
-const USING = ["core", "mail", "submission", "contacts", "sieve"].map(
+const USING = ["core", "mail", "submission", "contacts", "sieve", "calendars"].map(
   (name) => `urn:ietf:params:jmap:${name}`,
 );
 const WAIT_MS_MAX = 60_000;
@@ -82,7 +82,8 @@ export function caller(url, name, password = PASSWORD) {
     session ??= await (await fetch(`${url}/jmap/session`, { headers })).json();
     const accountId = session.primaryAccounts[USING[1]];
     const methodCalls = calls.map(([method, args], id) => [method, { accountId, ...args }, String(id)]);
-    const body = JSON.stringify({ using: USING, methodCalls });
+    const using = USING.filter((capability) => capability in session.capabilities);
+    const body = JSON.stringify({ using, methodCalls });
     const response = await (await fetch(`${url}/jmap/api`, { method: "POST", headers, body })).json();
     return response.methodResponses.map(([, result]) => result);
   };

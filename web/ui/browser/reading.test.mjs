@@ -212,12 +212,12 @@ test("the HTML of a message is asked for again when its node died", async () => 
   await page.frameLocator("iframe").getByText("Here at last").waitFor();
 });
 
-test("an invitation shows its event and is answered", async () => {
+test("an invitation through a list shows its event, and an answer puts it into the calendar", async () => {
   const calendar = [
     ...["BEGIN:VCALENDAR", "VERSION:2.0", "METHOD:REQUEST", "BEGIN:VEVENT", "UID:1@example.org"],
     ...["DTSTART;TZID=America/New_York:20270105T100000", "DURATION:PT1H", "SUMMARY:Harbour tour"],
     ...["LOCATION:Pier 4", 'ORGANIZER;CN="Bob":mailto:bob@example.org'],
-    ...["ATTENDEE;PARTSTAT=NEEDS-ACTION:mailto:ann@example.org", "END:VEVENT", "END:VCALENDAR", ""],
+    ...["ATTENDEE;PARTSTAT=NEEDS-ACTION:mailto:crew@example.net", "END:VEVENT", "END:VCALENDAR", ""],
   ].join("\r\n");
   const parts = [
     { partId: "1", type: "text/plain" },
@@ -238,14 +238,8 @@ test("an invitation shows its event and is answered", async () => {
   await event.getByText(hour).waitFor();
   await event.getByRole("button", { name: "Accept" }).click();
   await event.getByRole("button", { name: "Accept", pressed: true }).waitFor();
-  const ids = { resultOf: "0", name: "Email/query", path: "/ids" };
-  const [, { list }] = await world.ann(
-    ["Email/query", { filter: { inMailbox: folders.sent } }],
-    ["Email/get", { "#ids": ids, properties: ["subject", "to", "attachments"] }],
-  );
-  const [{ subject, to, attachments }] = list;
-  const found = [subject, to[0].email, attachments.map(({ type }) => type).join()];
-  assert.deepEqual(found, ["Accepted: Harbour tour", "bob@example.org", "text/calendar"]);
+  const [{ ids }] = await world.ann(["CalendarEvent/query", { filter: { uid: "1@example.org" } }]);
+  assert.equal(ids.length, 1);
 });
 
 test("a draft opens in the composer", async () => {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { after, before, test } from "node:test";
-import { start } from "./harness.mjs";
+import { PASSWORD, start } from "./harness.mjs";
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 const NEW = "lanterns by the quay";
@@ -79,9 +79,22 @@ test("the page is German on a dark phone, and recovers from a node that does not
   await assertAccessible(page);
 });
 
-test("the settings show the node's ports and offer the profile", async () => {
+test("a device gets the node's addresses, one app password for all, and the profile", async () => {
   const page = await world.open(await world.context());
   await page.goto(`${world.base}/#/settings/security`);
+  await page.getByRole("button", { name: "Connect a device" }).click();
+  await page.getByText(/^https:\/\/.*\/dav\/$/).waitFor();
+  await page.getByRole("button", { name: "New app password" }).click();
+  const dialog = page.getByRole("dialog");
+  await dialog.getByLabel("Name").fill("Phone");
+  await dialog.locator("[type=password]").fill(PASSWORD);
+  await dialog.getByRole("button", { name: "Create" }).click();
+  const authorization = `Basic ${btoa(`ann@example.org:${await dialog.locator("code").textContent()}`)}`;
+  await dialog.getByRole("button", { name: "Done" }).click();
+  const node = `https://${world.listeners.find(({ name }) => name === "https").address}`;
+  const dav = ["calendars/ann@example.org/calendar/", "addressbooks/ann@example.org/contacts/"];
+  for (const path of ["/jmap/session", ...dav.map((collection) => `/dav/${collection}`)])
+    assert.equal((await fetch(node + path, { headers: { authorization } })).status, 200, path);
   for (const [listener, tls] of Object.entries({ imaps: "SSL/TLS", submission: "STARTTLS" })) {
     const port = world.listeners.find(({ name }) => name === listener).address.split(":")[1];
     await page.getByText(`port ${port} with ${tls}`).waitFor();

@@ -12,6 +12,7 @@
   import { sendChecked } from "./checks.svelte";
   import type { Composer } from "./composer.svelte";
   import { discard } from "./composers.svelte";
+  import { reminderItems } from "./reminder";
   import { send } from "./sending";
   import SendLater from "./SendLater.svelte";
   import TemplateDialog from "./TemplateDialog.svelte";
@@ -26,6 +27,7 @@
     { label: t("compose.plain"), checked: !isRich, run: () => composer.setRich(!isRich) },
     { label: t("compose.insertTemplate"), run: () => (isChoosingTemplate = true), separated: true },
     { label: t("compose.saveAsTemplate"), run: () => void saveTemplate(composer) },
+    ...reminderItems(composer),
   ]);
 
   function sendAnyway() {

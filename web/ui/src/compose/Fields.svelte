@@ -3,15 +3,13 @@
   import { onMount } from "svelte";
   import { t } from "../text";
   import { account } from "./account";
-  import { formatAddress } from "./address";
   import AddressField from "./AddressField.svelte";
   import type { Composer } from "./composer.svelte";
+  import FromField from "./FromField.svelte";
   import { people, type People } from "./people";
-  import type { Identity } from "./types";
 
   let { composer }: { composer: Composer } = $props();
   const id = $props.id();
-  let identities: Identity[] = $state([]);
   let known: People = $state.raw({ list: [], written: new Set() });
   const content = $derived(composer.content);
   let hasCc = $state(false);
@@ -20,27 +18,16 @@
   const showsBcc = $derived(hasBcc || content.bcc.length > 0 || composer.typed.bcc !== "");
 
   onMount(async () => {
-    const { identities: all, sent } = await account();
-    identities = all;
+    const { sent } = await account();
     known = await people(sent);
   });
 </script>
 
 <div class="fields">
-  {#if identities.length > 1}
-    <div class="line">
-      <label for="{id}-from">{t("compose.from")}</label>
-      <select
-        id="{id}-from"
-        value={content.identityId}
-        onchange={(event) => composer.changeIdentity(event.currentTarget.value)}
-      >
-        {#each identities as identity (identity.id)}
-          <option value={identity.id}>{formatAddress(identity)}</option>
-        {/each}
-      </select>
-    </div>
-  {/if}
+  <div class="line">
+    <label for="{id}-from">{t("compose.from")}</label>
+    <FromField {composer} id="{id}-from" />
+  </div>
   <AddressField
     label={t("compose.to")}
     {composer}
@@ -86,8 +73,7 @@
     padding-inline-end: var(--space-2);
     color: var(--ink-3);
   }
-  input,
-  select {
+  input {
     flex: 1;
     min-width: 0;
     height: 41px;
@@ -95,9 +81,6 @@
     border: 0;
     background: transparent;
     text-overflow: ellipsis;
-  }
-  option {
-    background: var(--raised);
   }
   input:focus-visible {
     outline: none;

@@ -7,6 +7,7 @@
   import type { Composer, Field } from "./composer.svelte";
   import { Editor } from "./editor";
   import FormatBar from "./FormatBar.svelte";
+  import { fitImage, repeatWidths } from "./images";
   import QuoteButton from "./QuoteButton.svelte";
   import { toMessageHtml } from "./sanitize";
 
@@ -28,7 +29,13 @@
     }
   }
 
+  /** Only images that were inserted here have such a URL. */
+  function fitInserted({ target }: Event) {
+    if (target instanceof HTMLImageElement && target.src.startsWith("blob:")) fitImage(target, root);
+  }
+
   onMount(() => {
+    root.addEventListener("load", fitInserted, true);
     const created = new Editor(root, (cid) => composer.imageUrl(cid));
     created.setHTML(composer.content.body);
     created.moveCursorToStart();
@@ -39,6 +46,7 @@
       read: () => {
         const copy = root.cloneNode(true) as HTMLElement;
         copy.querySelector(".squire-image-resize-container")?.remove();
+        repeatWidths(copy);
         // Squire keeps the cursor in empty elements by zero-width spaces.
         return toMessageHtml(copy).replaceAll("\u200b", "");
       },

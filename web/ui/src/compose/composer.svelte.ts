@@ -5,9 +5,11 @@ import { account } from "./account";
 import { withBlobs } from "./blobs";
 import { discardDraft, removeCopies, saveDraft, type Saved } from "./drafts";
 import { forgetFile, keepFile, type KeptFile } from "./files";
+import { withoutDataImages } from "./images";
 import { replySlots } from "./inline.svelte";
 import { removeCopy, writeCopy, type Sending, type Typed } from "./local";
 import { toPlain, toRich } from "./message";
+import { identityOf, type Sender } from "./sender";
 import { changeSignature } from "./signature";
 import { Spares } from "./spares";
 import type { Content, Identity, Versions } from "./types";
@@ -157,7 +159,7 @@ export class Composer {
 
   async identity(): Promise<Identity> {
     const { identities } = await account();
-    return identities.find(({ id }) => id === this.content.identityId) ?? identities[0];
+    return identityOf(this.content, identities);
   }
 
   async #saveOnce(): Promise<void> {
@@ -282,11 +284,25 @@ export class Composer {
     );
   }
 
-  async changeIdentity(id: string): Promise<void> {
-    const before = await this.identity();
-    this.content.identityId = id;
+  async changeSender({ identityId, from = null }: Sender): Promise<void> {
+    const { identities } = await account();
+    const before = identityOf(this.content, identities);
+    Object.assign(this.content, { identityId, from });
+    // The fields of a draft, such as Reply-To, were written for the real address.
+    if (from?.isMasked) this.content.fields = {};
     const { body, isRich } = this.snapshot();
-    this.#write(changeSignature(body, isRich, before, await this.identity()));
+    this.#write(changeSignature(body, isRich, before, identityOf(this.content, identities)));
+    // So was the quote, which may name that address: the writer must see it.
+    if (from?.isMasked) this.unfoldQuote();
+  }
+
+  /** Uploads the `data:` images of the text, such as a signature's logo, and refers to them as `cid:`. */
+  attachDataImages(): void {
+    const { body, isRich } = this.snapshot();
+    if (!isRich) return;
+    const { html, files } = withoutDataImages(body);
+    files.forEach((file, cid) => this.attach(file, cid));
+    if (files.size > 0) this.#write(html);
   }
 
   setRich(isRich: boolean): void {

@@ -1,16 +1,17 @@
 import { expect, test } from "vitest";
 import { authorOf } from "../mail/people";
 import { parseAddresses } from "./address";
+import { addressing } from "./addressing";
 import { fingerprint } from "./fingerprint";
 import { keptFields, withWritableAddresses, type EmailWithHeader } from "./header";
-import { recipients } from "./reply";
 import type { Identity } from "./types";
 
 const person = (email: string, name: string | null = null) => ({ name, email });
 const email = (header: string[][], more: object = {}) =>
   ({ headers: header.map(([name, value]) => ({ name, value })), ...more }) as EmailWithHeader;
+const me = { own: [], identities: [{ email: "me@a", replyTo: null }] };
 const answered = (raw: string, parsed: string) =>
-  recipients(withWritableAddresses(email([["From", raw]], { from: [person(parsed)] })), "replyAll", []).to;
+  addressing(withWritableAddresses(email([["From", raw]], { from: [person(parsed)] })), "replyAll", me).to;
 
 test("quoted local parts are answered and can be typed", () => {
   for (const [raw, parsed] of [
@@ -29,7 +30,7 @@ test("a name with a comma and no quotes is one author", () => {
   const from = [person("Müller"), person("h@x.net", "Hans")];
   const hans = person("h@x.net", "Müller, Hans");
   expect(authorOf({ from })).toEqual(hans);
-  expect(recipients(withWritableAddresses(email([], { from })), "reply", []).to).toEqual([hans]);
+  expect(addressing(withWritableAddresses(email([], { from })), "reply", me).to).toEqual([hans]);
 });
 
 test("a draft keeps its fields, except private and unwritable ones", () => {

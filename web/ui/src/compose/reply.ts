@@ -1,8 +1,7 @@
-// What a reply or forward takes from its original: recipients, identity, subject and threading fields (RFC 5322 section 3.6.4).
+// What a reply or forward takes from its original: usable addresses, subject and threading fields (RFC 5322 section 3.6.4).
 
-import { isSame, unique } from "./address";
 import type { Email } from "../jmap/client";
-import type { Address, Identity, ReplyKind } from "./types";
+import type { Address, ReplyKind } from "./types";
 import { FORWARD_PREFIXES, REPLY_PREFIXES } from "../mail/subject";
 
 /** Ids that a References field keeps: the first, and the last ones. */
@@ -19,7 +18,7 @@ const MAILBOX =
 const shortened = (text: string): string => [...text].slice(0, TEXT_CHARACTERS_MAX).join("");
 
 /** Those to whom mail can be sent: fields are empty, cut off, or have a name alone. */
-function reachable(addresses: Address[] | null | undefined): Address[] {
+export function reachable(addresses: Address[] | null | undefined): Address[] {
   const usable = (addresses ?? []).filter(({ email }) => MAILBOX.test(email));
   return usable.map(({ name, email }) => ({ name: name && shortened(name), email }));
 }
@@ -40,52 +39,6 @@ export function replySubject(subject: string | null): string {
 
 export function forwardSubject(subject: string | null): string {
   return `Fwd: ${without(FORWARD_PREFIXES, subject ?? "")}`.trim();
-}
-
-export interface Recipients {
-  to: Address[];
-  cc: Address[];
-}
-
-/** Recipients of a reply. A reply to one's own mail goes to those who got it. */
-export function recipients(email: Email, kind: ReplyKind, own: string[]): Recipients {
-  if (kind === "forward") return { to: [], cc: [] };
-  const [from, addressed, copied] = [email.from, email.to, email.cc].map(reachable);
-  const isOwn = from.length > 0 && from.every((each) => own.some((address) => isSame(address, each.email)));
-  const others = unique([...addressed, ...copied], own);
-  if (isOwn) {
-    const to = unique(addressed, own);
-    const first = to.length > 0 ? to : unique(addressed.length > 0 ? addressed : from);
-    return {
-      to: first,
-      cc: kind === "replyAll" ? unique(copied, [...own, ...first.map((each) => each.email)]) : [],
-    };
-  }
-  const authors = [reachable(email.replyTo), from, reachable(email.sender)];
-  const to = unique(authors.find((list) => list.length > 0) ?? []);
-  if (kind === "reply") return { to, cc: [] };
-  if (to.length === 0) return { to: others, cc: [] };
-  return {
-    to,
-    cc: unique(
-      others,
-      to.map((each) => each.email),
-    ),
-  };
-}
-
-/** The identity that the original was sent to or from, else the first. */
-export function identityFor(email: Email | null, identities: Identity[]): Identity | undefined {
-  const addresses = [
-    ...(email?.to ?? []),
-    ...(email?.cc ?? []),
-    ...(email?.bcc ?? []),
-    ...(email?.from ?? []),
-  ];
-  return (
-    identities.find((identity) => addresses.some((each) => isSame(each.email, identity.email))) ??
-    identities[0]
-  );
 }
 
 export interface Threading {

@@ -1,6 +1,7 @@
 // From "Send" to "Undo": the last version of the draft is saved, submitted with a hold, and can be taken back for a while.
 import { jmap, JmapError, type Id } from "../jmap/client";
 import { mediumDate, t } from "../text";
+import { preferences } from "../ui/preferences.svelte";
 import { showToast } from "../ui/toasts.svelte";
 import { account } from "./account";
 import { unique } from "./address";
@@ -9,7 +10,15 @@ import { finish, reopen, show } from "./composers.svelte";
 import { markOriginal, removeSharedDraft } from "./original";
 import { whileSending } from "./outgoing";
 import { forgetPeople } from "./people";
-import { cancel, InvalidRecipients, submit, UNDO_SECONDS, type Submission } from "./submission";
+import { remindOf } from "./reminder";
+import {
+  cancel,
+  InvalidRecipients,
+  submit,
+  UNDO_SECONDS,
+  undoSecondsOf,
+  type Submission,
+} from "./submission";
 import type { Content } from "./types";
 
 const SAVE_AGAIN_MS = 2_000;
@@ -26,6 +35,7 @@ async function saveSurely(composer: Composer): Promise<void> {
 }
 
 async function saveLast(composer: Composer): Promise<void> {
+  composer.attachDataImages();
   await composer.uploaded();
   if (composer.uploads.some(({ error }) => error)) throw new JmapError("uploadFailed");
   composer.needSave();
@@ -37,7 +47,17 @@ async function submission(composer: Composer, content: Content, sendAt: Date | n
   const identity = await composer.identity();
   const recipients = unique([...content.to, ...content.cc, ...content.bcc, ...(identity.bcc ?? [])]);
   const emailId = composer.versions.emailId!;
-  return { emailId, identityId: identity.id, from: identity.email, recipients, sendAt, drafts, sent };
+  const undoSeconds = sendAt ? UNDO_SECONDS : undoSecondsOf(preferences.undoSeconds);
+  return {
+    emailId,
+    identityId: identity.id,
+    from: identity.email,
+    recipients,
+    sendAt,
+    undoSeconds,
+    drafts,
+    sent,
+  };
 }
 
 /** Sends in the background. The composer comes back when the server refuses the message, or with "Undo". */
@@ -56,6 +76,7 @@ async function saveAndSubmit(composer: Composer, sendAt: Date | null): Promise<v
     composer.keepHere();
     const content = composer.snapshot();
     const sent = await submission(composer, content, sendAt);
+    await remindOf(sent, content.remindDays);
     const id = await submit(jmap.own, sent);
     const unmark = markOriginal(content);
     await removeSharedDraft(content);
@@ -83,5 +104,6 @@ function offerUndo(id: Id, sent: Submission, reopenIt: () => Promise<unknown>): 
   const text = sent.sendAt
     ? t("compose.scheduled", { date: mediumDate(sent.sendAt.toISOString()) })
     : t("compose.sent");
-  showToast(text, { action: { label: t("ui.undo"), run: () => void undo() }, seconds: UNDO_SECONDS });
+  const action = { label: t("ui.undo"), run: () => void undo() };
+  showToast(text, sent.undoSeconds === 0 ? {} : { action, seconds: sent.undoSeconds });
 }

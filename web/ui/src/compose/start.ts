@@ -1,21 +1,26 @@
 // The first content of a composer: a new message, an answer, a forward, a saved draft or a `mailto:` link.
 import { jmap, type Email, type Id } from "../jmap/client";
+import type { OwnAddress } from "../mail/ownAddresses.svelte";
 import { withContent } from "../parts/content";
 import { mediumDate, t } from "../text";
+import { showToast } from "../ui/toasts.svelte";
 import type { Account } from "./account";
+import { addressing, behindMask, isAnyMask, isForeign, type Me, type Original } from "./addressing";
 import { keptFields, withWritableAddresses, type EmailWithHeader } from "./header";
 import { parseMailto } from "./mailto";
 import { QUOTE_CLASS, toPlain } from "./message";
 import { attachmentsOf, both, quote, type QuoteWords } from "./quote";
-import { forwardSubject, identityFor, recipients, replySubject, threading, usableIds } from "./reply";
+import { forwardSubject, replySubject, threading, usableIds } from "./reply";
 import { toFragment, toMessageHtml } from "./sanitize";
+import { getOriginals, identityOf, meIn, senderFor, senderNamed, type Sender } from "./sender";
+import { t as senderText } from "./senderText";
 import { emptyBody } from "./signature";
 import type { Spares } from "./spares";
 import { htmlToText } from "./text";
 import type { Attachment, Content, Quote, ReplyKind, Versions } from "./types";
 
 export interface Intent {
-  kind: "new" | ReplyKind | "attach" | "draft" | "template" | "editTemplate" | "mailto";
+  kind: "new" | ReplyKind | "attach" | "draft" | "asNew" | "template" | "editTemplate" | "mailto";
   email?: Id;
   /** The messages that are forwarded as attachments. */
   emails?: Id[];
@@ -24,6 +29,8 @@ export interface Intent {
   /** The template is in the user's own account, whichever is shown. */
   isOwn?: boolean;
   href?: string;
+  /** The sender of a new message. */
+  from?: string;
 }
 
 export interface Start {
@@ -52,49 +59,59 @@ const PROPERTIES = [
     "references",
     "subject",
   ],
-  ...["from", "sender", "replyTo", "to", "cc", "bcc", "sentAt", "receivedAt", "headers"],
+  ...["sentAt", "receivedAt", "headers"],
   ...["textBody", "htmlBody", "attachments", "bodyValues"],
 ];
 
 const noVersions = (): Versions => ({ emailId: null, messageIds: [] });
 
 export async function start(intent: Intent, account: Account, isRich: boolean): Promise<Start> {
+  const { identities } = account;
   if (intent.emails) return withAttached(intent.emails, account, isRich);
+  if (intent.email && intent.kind === "asNew")
+    return asNew(await read(intent.email, DRAFT_BYTES_MAX), account);
   if (intent.email && ["draft", "template", "editTemplate"].includes(intent.kind)) {
-    const { content, versions } = fromDraft(await read(intent.email, DRAFT_BYTES_MAX, intent.isOwn), account);
+    const draft = await read(intent.email, DRAFT_BYTES_MAX, intent.isOwn);
+    const author = draft.from?.[0]?.email;
+    const sender = (author && (await senderNamed(author, identities))) || { identityId: identities[0].id };
+    const { content, versions } = fromDraft(draft, sender, account);
     if (intent.answered) content.original = { id: intent.answered, keyword: "$answered" };
     if (intent.kind === "draft") return { content, versions };
     const template = intent.kind === "editTemplate" ? versions.emailId : null;
     return { content: { ...content, inReplyTo: null, references: null, template }, versions: noVersions() };
   }
-  if (intent.email)
-    return answer(await readOriginal(intent.email), intent.kind as ReplyKind, account, isRich);
+  if (intent.email) {
+    const email = await readOriginal(intent.email);
+    return answer(email, intent.kind as ReplyKind, account, await meIn([email], identities), isRich);
+  }
   const link = parseMailto(intent.href ?? "");
-  const identity = account.identities[0];
-  const body = emptyBody(identity, isRich, link.body);
+  const sender = intent.from ? await senderNamed(intent.from, identities) : { identityId: identities[0].id };
+  if (!sender) throw new Error("the address may not send");
+  const body = emptyBody(identityOf(sender, identities), isRich, link.body);
   const { to, cc, bcc, subject } = link;
-  return {
-    content: { ...blank(identity?.id ?? "", isRich), to, cc, bcc, subject, body },
-    versions: noVersions(),
-  };
+  return { content: { ...blank(sender, isRich), to, cc, bcc, subject, body }, versions: noVersions() };
 }
 
-function blank(identityId: Id, isRich: boolean): Content {
+/** Somebody else's mask stays the sender, so that only the user's own choice sends from a real address. */
+function preselect(from: OwnAddress, { identities }: Account): Sender {
+  if (isForeign(from))
+    showToast(senderText("sender.foreignMask"), { kind: "error", key: "sender", seconds: 20 });
+  return senderFor(from, identities);
+}
+
+function blank(sender: Sender, isRich: boolean): Content {
   return {
-    ...{ identityId, to: [], cc: [], bcc: [], subject: "", isRich, body: "", quote: null },
+    ...{ ...sender, to: [], cc: [], bcc: [], subject: "", isRich, body: "", quote: null },
     ...{ attachments: [], inReplyTo: null, references: null, original: null },
   };
 }
 
-async function read(id: Id, maxBodyValueBytes: number, isOwn = false): Promise<EmailWithHeader> {
+async function read(id: Id, maxBodyValueBytes: number, isOwn = false): Promise<EmailWithHeader & Original> {
   const fetch = { fetchTextBodyValues: true, fetchHTMLBodyValues: true, maxBodyValueBytes };
-  const { list } = await (isOwn ? jmap.own : jmap).call<{ list: EmailWithHeader[] }>("Email/get", {
-    ids: [id],
-    properties: PROPERTIES,
-    ...fetch,
-  });
-  if (!list[0]) throw new Error("the Email is gone");
-  return withWritableAddresses(list[0]);
+  const args = { ids: [id], properties: PROPERTIES, ...fetch };
+  const [email] = await getOriginals<EmailWithHeader>(args, isOwn ? jmap.own : jmap);
+  if (!email) throw new Error("the Email is gone");
+  return withWritableAddresses(email);
 }
 
 const readOriginal = async (id: Id) => withContent(await read(id, QUOTE_BYTES_MAX), QUOTE_BYTES_MAX);
@@ -112,9 +129,10 @@ function quoteWords(): QuoteWords {
   };
 }
 
-function answer(email: Email, kind: ReplyKind, account: Account, isRich: boolean): Start {
-  const identity = identityFor(email, account.identities);
-  const quoted = quote(email, kind, quoteWords());
+function answer(email: Email & Original, kind: ReplyKind, account: Account, me: Me, isRich: boolean): Start {
+  const { from, to, cc } = addressing(email, kind, me);
+  const sender = preselect(from, account);
+  const quoted = quote(isAnyMask(from) ? behindMask(email, from.email, me) : email, kind, quoteWords());
   const subject = kind === "forward" ? forwardSubject(email.subject) : replySubject(email.subject);
   const { html, attachments: all } = attachmentsOf(email, quoted.html);
   const isTooMany = all.length > FILES_MAX;
@@ -122,13 +140,13 @@ function answer(email: Email, kind: ReplyKind, account: Account, isRich: boolean
   const carried = all.filter(({ cid }) => cid !== null || (kind === "forward" && !isTooMany));
   const attachments = carried.slice(0, FILES_MAX);
   if (kind === "forward" && (isTooMany || isCut(email))) attachments.push(wholeMessage(email));
-  const own = account.identities.map((each) => each.email);
   const content: Content = {
-    ...blank(identity?.id ?? "", isRich),
-    ...recipients(email, kind, own),
+    ...blank(sender, isRich),
     ...threading(email, kind),
+    to,
+    cc,
     subject,
-    body: emptyBody(identity, isRich),
+    body: emptyBody(identityOf(sender, account.identities), isRich),
     quote: { ...quoted, html },
     attachments,
     original: { id: email.id, keyword: kind === "forward" ? "$forwarded" : "$answered" },
@@ -137,14 +155,15 @@ function answer(email: Email, kind: ReplyKind, account: Account, isRich: boolean
 }
 
 async function withAttached(ids: Id[], account: Account, isRich: boolean): Promise<Start> {
-  const properties = ["blobId", "size", "subject", "from", "to", "cc", "bcc"];
-  const { list } = await jmap.call<{ list: Email[] }>("Email/get", { ids, properties });
+  const list = await getOriginals<Email>({ ids, properties: ["blobId", "size", "subject"] });
   if (list.length < new Set(ids).size) throw new Error("an Email is gone");
-  const identity = identityFor(list[0], account.identities);
+  const me = await meIn(list, account.identities);
+  const senders = list.map((email) => addressing(email, "forward", me).from);
+  const sender = preselect(senders.find(isAnyMask) ?? senders[0], account);
   const content: Content = {
-    ...blank(identity?.id ?? "", isRich),
+    ...blank(sender, isRich),
     subject: forwardSubject(list[0].subject),
-    body: emptyBody(identity, isRich),
+    body: emptyBody(identityOf(sender, account.identities), isRich),
     attachments: list.map(wholeMessage),
     original: list.length === 1 ? { id: list[0].id, keyword: "$forwarded" } : null,
   };
@@ -175,16 +194,24 @@ export function splitQuote(html: string): { body: string; quote: Quote | null } 
   return { body: toMessageHtml(fragment), quote: { html: toMessageHtml(last), text: htmlToText(last) } };
 }
 
-function fromDraft(email: EmailWithHeader, account: Account): Start {
+/** The same recipients, text and files, outside the conversation. The other header fields may be somebody else's. */
+async function asNew(email: EmailWithHeader & Original, account: Account): Promise<Start> {
+  const { from } = addressing(email, "forward", await meIn([email], account.identities));
+  const { content } = fromDraft(email, preselect(from, account), account);
+  if (isCut(email)) content.attachments.push(wholeMessage(email));
+  return { content: { ...content, fields: {}, inReplyTo: null, references: null }, versions: noVersions() };
+}
+
+function fromDraft(email: EmailWithHeader, sender: Sender, account: Account): Start {
   const isRich = email.htmlBody.some((part) => part.type === "text/html");
   // Other programs write a text before and behind each picture.
   const whole = both(email);
   const { html, attachments } = attachmentsOf(email, isRich ? whole.html : "");
   const text = isRich ? splitQuote(html) : { body: whole.text, quote: null };
-  const identity = identityFor({ ...email, to: email.from, cc: null, bcc: null }, account.identities);
+  const identity = identityOf(sender, account.identities);
   const { to, cc, bcc, subject, inReplyTo, references } = email;
   const content: Content = {
-    ...blank(identity?.id ?? "", isRich),
+    ...blank(sender, isRich),
     ...{
       to: to ?? [],
       cc: cc ?? [],

@@ -6,9 +6,15 @@ import { JmapError, type Id, type Invocation, type SetResponse } from "../jmap/c
 import type { Requests } from "./drafts";
 import type { Address } from "./types";
 
-/** Seconds that the server waits, and that undo is offered: the difference is for slow networks. */
-export const HOLD_SECONDS = 20;
+/** Seconds for which undo is offered, unless the user has chosen otherwise. */
 export const UNDO_SECONDS = 15;
+/** With the margin, each stays within the minute beyond which a hold counts as "Send later". */
+export const UNDO_CHOICES = [0, 5, 10, UNDO_SECONDS, 30, 45];
+/** The server waits this much longer, for slow networks. */
+const MARGIN_SECONDS = 5;
+
+export const undoSecondsOf = (chosen: number | undefined): number =>
+  UNDO_CHOICES.find((seconds) => seconds === chosen) ?? UNDO_SECONDS;
 
 export interface Submission {
   emailId: Id;
@@ -17,6 +23,8 @@ export interface Submission {
   recipients: Address[];
   /** When to send; at once after the time for undo when `null`. */
   sendAt: Date | null;
+  /** 0: the server does not hold it. */
+  undoSeconds?: number;
   drafts: Id;
   sent: Id;
 }
@@ -33,7 +41,7 @@ const backOff: Pause = (attempt) =>
   new Promise((done) => setTimeout(done, Math.min(10_000, 250 * 2 ** attempt)));
 
 /** Errors after which the next attempt may succeed. */
-const PASSING = ["unreachable", "stateMismatch", "serverUnavailable", "rateLimit", "limit"];
+export const PASSING = ["unreachable", "stateMismatch", "serverUnavailable", "rateLimit", "limit"];
 
 const toSent = ({ drafts, sent }: Submission) => ({
   [`mailboxIds/${drafts}`]: null,
@@ -55,8 +63,9 @@ function result(responses: Invocation[], id: string): any {
   return found[1];
 }
 
-function envelope({ from, recipients, sendAt }: Submission) {
-  const hold = sendAt ? { HOLDUNTIL: sendAt.toISOString() } : { HOLDFOR: String(HOLD_SECONDS) };
+function envelope({ from, recipients, sendAt, undoSeconds = UNDO_SECONDS }: Submission) {
+  const forUndo = undoSeconds > 0 ? { HOLDFOR: String(undoSeconds + MARGIN_SECONDS) } : null;
+  const hold = sendAt ? { HOLDUNTIL: sendAt.toISOString() } : forUndo;
   return { mailFrom: { email: from, parameters: hold }, rcptTo: recipients.map(({ email }) => ({ email })) };
 }
 

@@ -14,7 +14,7 @@ export interface Identity {
   mayDelete: boolean;
 }
 
-export type ReplyKind = "reply" | "replyAll" | "forward";
+export type ReplyKind = "reply" | "replyAll" | "replyList" | "forward";
 
 /** An uploaded file of a message. */
 export interface Attachment {
@@ -37,6 +37,8 @@ export interface Quote {
 /** Everything that is sent or saved of a message. HTML is that of the message: images are `cid:` or remote URLs. */
 export interface Content {
   identityId: Id;
+  /** The address, if it is a mask or not the identity's. */
+  from?: { email: string; isMasked: boolean } | null;
   to: Address[];
   cc: Address[];
   bcc: Address[];
@@ -50,6 +52,8 @@ export interface Content {
   references: string[] | null;
   /** Header fields of a draft that the composer does not edit: raw values by name. */
   fields?: Record<string, string[]>;
+  /** After so many days without an answer, the sent message comes to the inbox. */
+  remindDays?: number;
   /** The template that is being edited, and is replaced on saving. */
   template?: Id | null;
   /** The shared account in which it was started, and the draft there that it continues. */

@@ -12,8 +12,10 @@
   import TextField from "../ui/TextField.svelte";
   import { showToast } from "../ui/toasts.svelte";
   import { openCard, saveCard } from "./actions";
-  import type { Card, Labelled } from "./card";
-  import { toForm, type Form, type Line, type Place } from "./form";
+  import BookField from "./BookField.svelte";
+  import { books } from "./books.svelte";
+  import { bookOf, type Card, type Labelled } from "./card";
+  import { toForm, type Line, type Place, type PlacedForm } from "./form";
   import { places } from "./places";
   import { readCard } from "./server";
   import { left } from "./unsaved";
@@ -22,7 +24,7 @@
   const id = $props.id();
   /** With what the list does not have, such as the birthday. */
   let whole = $state.raw<Card | null>(null);
-  let form = $state<Form>();
+  let form = $state<PlacedForm>();
   let before = "";
   let failure = $state<string | null>(null);
   let isBusy = $state(false);
@@ -48,18 +50,20 @@
       failure = t("contacts.failed");
       return;
     }
-    const fresh = toForm(whole ?? {});
+    const fresh = { ...toForm(whole ?? {}), bookId: whole ? bookOf(whole) : books.target };
     if (fresh.emails.length === 0) fresh.emails.push(blank("other"));
     if (fresh.phones.length === 0) fresh.phones.push(blank("mobile"));
     before = JSON.stringify(fresh);
-    form = left.take(card?.id) ?? fresh;
+    const unsaved = left.take(card?.id);
+    if (unsaved) whole = unsaved.card;
+    form = unsaved?.form ?? fresh;
     queueMicrotask(() => element?.querySelector("input")?.focus());
   });
 
   onDestroy(() => {
     if (isDone || !form || JSON.stringify(form) === before) return;
     const cardId = card?.id;
-    left.keep(cardId, $state.snapshot(form));
+    left.keep(whole, $state.snapshot(form));
     const run = () => go({ kind: "contacts", cardId: cardId ?? NEW_CARD, isEdited: cardId !== undefined });
     showToast(t("contacts.unsaved"), { action: { label: t("contacts.goOn"), run }, seconds: 20 });
   });
@@ -171,6 +175,7 @@
         </div>
       </fieldset>
       <TextArea label={t("contacts.note")} rows={4} bind:value={form.note} />
+      <BookField bind:value={form.bookId} />
     </div>
   {/if}
 </form>

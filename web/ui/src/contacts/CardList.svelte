@@ -1,4 +1,4 @@
-<!-- All contacts by name, with search as one types. -->
+<!-- The contacts of all address books or of one, by name, with search as one types. -->
 <script lang="ts">
   import Download from "@lucide/svelte/icons/download";
   import Ellipsis from "@lucide/svelte/icons/ellipsis-vertical";
@@ -17,7 +17,9 @@
   import VirtualList from "../ui/VirtualList.svelte";
   import { openCard } from "./actions";
   import { book } from "./book.svelte";
-  import { asPerson, cardName, company, firstEmail, matches, type Card } from "./card";
+  import BookPicker from "./BookPicker.svelte";
+  import { books } from "./books.svelte";
+  import { asPerson, bookOf, cardName, company, firstEmail, matches, type Card } from "./card";
   import GroupDialog from "./GroupDialog.svelte";
   import { isGroup } from "./groups";
   import ImportDialog from "./ImportDialog.svelte";
@@ -30,17 +32,19 @@
   let isGrouping = $state(false);
   let picker: HTMLInputElement;
   let rows = $state<VirtualList>();
-  const shown = $derived(text.trim() ? book.cards.filter((card) => matches(card, text)) : book.cards);
+  const bookId = $derived(books.chosen?.id);
+  const inBook = $derived(bookId ? book.cards.filter((card) => bookOf(card) === bookId) : book.cards);
+  const shown = $derived(text.trim() ? inBook.filter((card) => matches(card, text)) : inBook);
 
   const items = $derived([
     { label: t("contacts.import"), icon: Upload, run: () => picker.click() },
-    { label: t("contacts.export"), icon: Download, run: () => download("3.0"), separated: true },
-    { label: t("contacts.export4"), icon: Download, run: () => download("4.0") },
+    { label: t("contacts.export"), icon: Download, run: () => download("3.0", bookId), separated: true },
+    { label: t("contacts.export4"), icon: Download, run: () => download("4.0", bookId) },
   ]);
 
   // The open card is on screen, also when it is new or the search has ended. Other changes of the list do not move it.
   $effect(() => {
-    void [cardId, text, book.phase, rows];
+    void [cardId, text, bookId, book.phase, rows];
     untrack(() => {
       const index = shown.findIndex(({ id }) => id === cardId);
       if (index >= 0) void rows?.reveal(index, false);
@@ -57,7 +61,7 @@
   /** Arrow keys go from row to row, and from the search to the first one. */
   function move(event: KeyboardEvent) {
     const by = { ArrowDown: 1, ArrowUp: -1 }[event.key];
-    if (!by || (event.target as HTMLElement).closest("[role=menu]")) return;
+    if (!by || (event.target as HTMLElement).closest("[role=menu], select, dialog")) return;
     event.preventDefault();
     event.stopPropagation();
     const row = (event.target as HTMLElement).closest("li");
@@ -87,6 +91,7 @@
     >
     <Menu label={t("contacts.more")} {items}><Ellipsis size={19} /></Menu>
   </header>
+  <BookPicker />
   <search aria-label={t("contacts.search")}>
     <input
       id="search-contacts"
@@ -151,7 +156,7 @@
   {/if}
 </section>
 {#if isGrouping}<GroupDialog close={() => (isGrouping = false)} />{/if}
-{#if file}<ImportDialog {file} close={() => (file = null)} />{/if}
+{#if file}<ImportDialog {file} bookId={books.target} close={() => (file = null)} />{/if}
 
 <style>
   .list-pane {

@@ -7,16 +7,18 @@
   import { untrack } from "svelte";
   import { expandGroup } from "../compose/people";
   import { go } from "../mail/route.svelte";
-  import { dayOf, t } from "../text";
+  import { dayOf } from "../text";
   import Avatar from "../ui/Avatar.svelte";
   import Button from "../ui/Button.svelte";
   import IconButton from "../ui/IconButton.svelte";
   import { compose } from "../views/onDemand";
   import { openCard, removeCard } from "./actions";
   import { book } from "./book.svelte";
+  import { bookName, books } from "./books.svelte";
   import {
     addressLines,
     asPerson,
+    bookOf,
     cardName,
     clean,
     company,
@@ -32,6 +34,7 @@
   import { addressMembers, isGroup, membersOf, recipientsOf } from "./groups";
   import { placeName } from "./places";
   import { readCard } from "./server";
+  import { t } from "./text";
 
   let { card }: { card: Card } = $props();
   const name = $derived(cardName(card) || t("contacts.unnamed"));
@@ -44,6 +47,7 @@
   const born = $derived(whole && dateParts(birthday(whole)));
   const members = $derived(membersOf(card, book.cards));
   const recipients = $derived(recipientsOf([card], book.cards));
+  const home = $derived(books.all.length > 1 ? books.get(bookOf(card)) : undefined);
   let isEditingGroup = $state(false);
   const groups = $derived([
     ...keywords(card),
@@ -124,6 +128,10 @@
       <dt>{t("contacts.website")}</dt>
       <dd><a href={uri} target="_blank" rel="noopener noreferrer"><bdi>{clean(uri)}</bdi></a></dd>
     {/each}
+    {#if home}
+      <dt>{t("books.book")}</dt>
+      <dd><bdi>{bookName(home)}</bdi></dd>
+    {/if}
     {#if groups.length > 0}
       <dt>{t("contacts.groups")}</dt>
       <dd><bdi>{clean(groups.join(", "))}</bdi></dd>

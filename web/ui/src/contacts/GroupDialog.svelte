@@ -7,13 +7,17 @@
   import TextField from "../ui/TextField.svelte";
   import { saveGroup } from "./actions";
   import { book } from "./book.svelte";
-  import { cardName, matches, type Card } from "./card";
-  import { isGroup, membersOf, preferredEmail, withMembers } from "./groups";
+  import BookField from "./BookField.svelte";
+  import { books } from "./books.svelte";
+  import { bookOf, cardName, matches, type Card } from "./card";
+  import { isGroup, membersOf, preferredEmail } from "./groups";
 
   /** More rows would slow down typing; the search finds the others. */
   const ROWS_MAX = 100;
   let { group, close }: { group?: Card; close: () => void } = $props();
+  const opened = untrack(() => group);
   let name = $state(untrack(() => (group ? cardName(group) : "")));
+  let bookId = $state(untrack(() => (group ? bookOf(group) : books.target)));
   let text = $state("");
   const choices = new SvelteMap<string, boolean>();
   const members = $derived(new Set(group && membersOf(group, book.cards)));
@@ -25,9 +29,10 @@
 <FormDialog
   title={t(group ? "contacts.editGroup" : "contacts.newGroup")}
   {close}
-  save={() => saveGroup(group, name.trim(), withMembers(group, choices))}
+  save={() => saveGroup(opened, name.trim(), choices, bookId)}
 >
   <TextField label={t("settings.name")} bind:value={name} pattern=".*\S.*" required autofocus />
+  <BookField bind:value={bookId} />
   <TextField
     label={t("contacts.search")}
     type="search"

@@ -2,17 +2,20 @@
 <script lang="ts">
   import { onMount } from "svelte";
   import { forgetPeople } from "../compose/people";
-  import { JmapError } from "../jmap/client";
-  import { t, type Key } from "../text";
+  import { JmapError, type Id } from "../jmap/client";
+  import type { Key } from "../text";
   import Button from "../ui/Button.svelte";
   import { finishDelayed } from "../ui/delayed";
   import Dialog from "../ui/Dialog.svelte";
   import { book } from "./book.svelte";
+  import { bookName, books } from "./books.svelte";
   import { clean } from "./card";
   import { fileTooLarge, limitReason } from "./limits";
+  import { t } from "./text";
   import { importFile, type Report } from "./vcard";
 
-  let { file, close }: { file: File; close: () => void } = $props();
+  let { file, bookId, close }: { file: File; bookId: Id; close: () => void } = $props();
+  const target = $derived(books.all.length > 1 ? books.get(bookId) : undefined);
   const LISTED_MAX = 100;
   const KNOWN = ["noEnd", "empty", "badRow", "sameUid"];
   let share = $state(0);
@@ -26,7 +29,7 @@
     failure = null;
     try {
       await finishDelayed();
-      report = await importFile(file, (done) => (share = done));
+      report = await importFile(file, bookId, (done) => (share = done));
     } catch (error) {
       const isLarge = error instanceof JmapError && error.type === "tooLarge";
       failure = isLarge ? fileTooLarge() : t("contacts.import.interrupted");
@@ -44,7 +47,7 @@
   </li>
 {/snippet}
 
-<Dialog title={t("contacts.import")} {close}>
+<Dialog title={target ? t("books.importInto", { name: bookName(target) }) : t("contacts.import")} {close}>
   {#if failure}
     <p role="alert">{failure}</p>
   {:else if !report}

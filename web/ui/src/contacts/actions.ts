@@ -8,9 +8,12 @@ import { t } from "../text";
 import { finishDelayed, unlessUndone } from "../ui/delayed";
 import { showToast } from "../ui/toasts.svelte";
 import { book } from "./book.svelte";
-import { cardName, clean, type Card } from "./card";
-import { changes, toForm, type Form } from "./form";
+import { books } from "./books.svelte";
+import { bookOf, cardName, clean, type Card } from "./card";
+import { changes, toForm, type PlacedForm } from "./form";
+import { withMembers } from "./groups";
 import { limitReason } from "./limits";
+import { mergeForm } from "./merge";
 import { createCard, destroyCard, findByEmail, updateCard } from "./server";
 
 export const openCard = (cardId?: Id) => go({ kind: "contacts", cardId });
@@ -27,26 +30,51 @@ async function attempt(change: () => Promise<unknown>): Promise<string | null> {
   }
 }
 
+/** The change that puts a card into a book. */
+const placing = (card: Card | null | undefined, bookId: Id) =>
+  card && bookOf(card) === bookId ? {} : { addressBookIds: { [bookId]: true } };
+
+/** Opens a card that was saved, in a list that has it. */
+async function showSaved(id: Id, bookId: Id): Promise<void> {
+  await book.refresh();
+  if (books.chosen) books.choose(bookId);
+  openCard(id);
+}
+
 /** Saves a form and opens its card; returns why it failed, or `null`. */
-export function saveCard(card: Card | null, form: Form): Promise<string | null> {
+export function saveCard(card: Card | null, form: PlacedForm): Promise<string | null> {
   return attempt(async () => {
-    const changed = changes(card ?? {}, form);
-    let id = card?.id;
-    if (id === undefined) id = await createCard(withoutNull(changed));
-    else if (Object.keys(changed).length > 0) await updateCard(id, changed);
-    await book.refresh();
-    openCard(id);
+    const place = placing(card, form.bookId);
+    if (card)
+      await updateCard(card.id, (current) => ({
+        ...changes(current, mergeForm(card, form, current)),
+        ...place,
+      }));
+    const id = card?.id ?? (await createCard(withoutNull({ ...changes({}, form), ...place })));
+    await showSaved(id, form.bookId);
   });
 }
 
 /** Saves a group and opens it; returns why it failed, or `null`. */
-export function saveGroup(group: Card | undefined, name: string, members: Card["members"]) {
+export function saveGroup(group: Card | undefined, name: string, choices: Map<string, boolean>, bookId: Id) {
   return attempt(async () => {
-    const changed = { members, ...((!group || cardName(group) !== name) && { name: { full: name } }) };
-    if (group) await updateCard(group.id, changed);
-    const id = group?.id ?? (await createCard({ kind: "group", ...changed }));
+    const isRenamed = !group || cardName(group) !== name;
+    const changed = { ...placing(group, bookId), ...(isRenamed && { name: { full: name } }) };
+    if (group)
+      await updateCard(group.id, (current) => ({ ...changed, members: withMembers(current, choices) }));
+    const id =
+      group?.id ??
+      (await createCard({ kind: "group", ...changed, members: withMembers(undefined, choices) }));
+    await showSaved(id, bookId);
+  });
+}
+
+/** Deletes an address book with its cards; returns why it failed, or `null`. */
+export function removeBook(id: Id): Promise<string | null> {
+  return attempt(async () => {
+    await finishDelayed();
+    await books.destroy(id);
     await book.refresh();
-    openCard(id);
   });
 }
 

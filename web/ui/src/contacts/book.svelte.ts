@@ -1,18 +1,24 @@
-// The address book as the page knows it: read once, then kept up to date by its changes.
+// The cards of all address books as the page knows them: read once, then kept up to date by their changes.
 import { jmap, JmapError, type Changes, type Id } from "../jmap/client";
 import { collectChanges } from "../mail/changes";
 import { language } from "../text";
+import { books } from "./books.svelte";
 import { compareCards, LISTED, type Card } from "./card";
 import { call, readCards, type Cards } from "./server";
 
 const GET_MAX = 500;
 
-class Book {
+export class Book {
   #cards = $state.raw<Card[]>([]);
   #hidden = $state.raw<Id[]>([]);
   phase = $state<"loading" | "ready" | "failed">("loading");
   #state = "";
   #running: Promise<void> | undefined;
+  readonly #properties: string[];
+
+  constructor(properties: string[]) {
+    this.#properties = properties;
+  }
 
   /** In the order of their names. */
   readonly cards: Card[] = $derived(
@@ -45,7 +51,7 @@ class Book {
   async #read(): Promise<void> {
     const changes = this.#state ? await this.#changes() : null;
     if (!changes) {
-      const { list, state } = await readCards(LISTED, (cards) => {
+      const { list, state } = await readCards(this.#properties, (cards) => {
         if (this.#state) return;
         this.#cards = cards;
         this.phase = "ready";
@@ -58,7 +64,7 @@ class Book {
     const fresh: Card[] = [];
     for (let at = 0; at < wanted.length; at += GET_MAX) {
       const ids = wanted.slice(at, at + GET_MAX);
-      fresh.push(...(await call<Cards>("ContactCard/get", { ids, properties: LISTED })).list);
+      fresh.push(...(await call<Cards>("ContactCard/get", { ids, properties: this.#properties })).list);
     }
     const replaced = new Set([...changes.destroyed, ...wanted]);
     if (replaced.size > 0) this.#cards = [...this.#cards.filter(({ id }) => !replaced.has(id)), ...fresh];
@@ -76,13 +82,14 @@ class Book {
   }
 }
 
-export const book = new Book();
+export const book = new Book(LISTED);
 
-/** Follows the address book until the returned function is called. */
+/** Follows cards and address books until the returned function is called. */
 export function followBook(): () => void {
-  void book.refresh();
+  const refresh = () => void Promise.all([book.refresh(), books.refresh()]);
+  refresh();
   return jmap.onChange((changed) => {
-    // An empty state means that changes may have been missed.
-    if ("ContactCard" in changed || changed.Email === "") void book.refresh();
+    // An empty state means that changes may have been missed. A restored card may bring its book along.
+    if ("ContactCard" in changed || "AddressBook" in changed || changed.Email === "") refresh();
   });
 }

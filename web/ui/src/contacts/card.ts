@@ -31,6 +31,8 @@ export interface Card {
   id: Id;
   uid?: string;
   kind?: string;
+  /** It has exactly one. */
+  addressBookIds?: Record<Id, boolean>;
   /** Names of its groups. */
   keywords?: Record<string, boolean>;
   /** Of a group: the `uid` of each member. */
@@ -51,8 +53,12 @@ export interface Card {
 /** What the list and its search need; pictures are loaded with the card that is open. */
 export const LISTED = [
   ...["uid", "kind", "name", "nicknames", "organizations", "titles"],
-  ...["emails", "phones", "addresses", "notes", "keywords", "members"],
+  ...["emails", "phones", "addresses", "notes", "keywords", "members", "addressBookIds"],
 ];
+
+export const DEFAULT_BOOK = "contacts";
+
+export const bookOf = (card: Card): Id => Object.keys(card.addressBookIds ?? {})[0] ?? DEFAULT_BOOK;
 
 /** A text for people; cards may have something else in its place. */
 export const clean = (text: unknown) => (typeof text === "string" ? visible(text) : "");

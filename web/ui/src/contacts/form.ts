@@ -42,6 +42,9 @@ export interface Form {
   note: string;
 }
 
+/** With the address book that the card is saved in. */
+export type PlacedForm = Form & { bookId: Id };
+
 export function placeOf(item: Labelled & { features?: Phone["features"] }): Place {
   if (item.label) return "label";
   if (item.features?.mobile) return "mobile";

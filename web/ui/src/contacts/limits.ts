@@ -7,6 +7,8 @@ const COLUMNS_MAX = 500;
 const CARD_BYTES_MAX = 256 << 10;
 const BOOK_BYTES_MAX = 256 << 20;
 const FILE_BYTES_MAX = 10_000_000;
+/** A name has 255 bytes, and a UTF-16 unit takes three at most. */
+export const BOOK_NAME_CHARACTERS_MAX = 85;
 
 /** Why a card was refused, if this type of error is that of a limit. */
 export function limitReason(type: string): string | undefined {

@@ -12,6 +12,8 @@ import { isSame } from "../compose/address";
 import { items, type Card } from "./card";
 
 const PAGE = 1000;
+/** A change of any card refuses a save, and a phone that syncs makes many. */
+const SAVE_ATTEMPTS_MAX = 5;
 
 export interface Cards {
   list: Card[];
@@ -73,9 +75,23 @@ export async function createCard(card: object): Promise<Id> {
   return id;
 }
 
-export async function updateCard(id: Id, changes: object): Promise<void> {
-  const { notUpdated } = await call<SetResponse>("ContactCard/set", { update: { [id]: changes } }, true);
-  if (notUpdated?.[id]) throw new JmapError(notUpdated[id].type);
+/** Saves the changes that `edit` makes of the card as it is now, and only while it is so. */
+export async function updateCard(id: Id, edit: (current: Card) => object): Promise<void> {
+  for (let attempt = 1; ; attempt++) {
+    const { list, state } = await call<Cards>("ContactCard/get", { ids: [id] });
+    if (list.length === 0) throw new JmapError("notFound");
+    const changes = edit(list[0]);
+    if (Object.keys(changes).length === 0) return;
+    try {
+      const args = { ifInState: state, update: { [id]: changes } };
+      const { notUpdated } = await call<SetResponse>("ContactCard/set", args, true);
+      if (notUpdated?.[id]) throw new JmapError(notUpdated[id].type);
+      return;
+    } catch (error) {
+      const isStale = error instanceof JmapError && error.type === "stateMismatch";
+      if (!isStale || attempt === SAVE_ATTEMPTS_MAX) throw error;
+    }
+  }
 }
 
 export async function destroyCard(id: Id): Promise<void> {

@@ -1,5 +1,5 @@
 // vCard files: sent to the node in parts, so that their size has no bound; and downloaded.
-import { JmapError } from "../jmap/client";
+import { JmapError, type Id } from "../jmap/client";
 import { request } from "../jmap/transport";
 
 /** Bytes of a part; the node takes twice as much. */
@@ -63,14 +63,16 @@ export function add(one: Report, other: Report): Report {
   };
 }
 
-/** Imports a file. `progress` gets the share that is done, from 0 to 1. Throws when the rest could not be sent. */
-export async function importFile(file: Blob, progress: (share: number) => void): Promise<Report> {
+/** Imports a file into a book. `progress` gets the share that is done, from 0 to 1. Throws when the rest could not be sent. */
+export async function importFile(file: Blob, bookId: Id, progress: (share: number) => void): Promise<Report> {
   let report = NOTHING;
   let sent = 0;
   for (const part of cut(new Uint8Array(await file.arrayBuffer()))) {
     const init = { method: "POST", headers: { "Content-Type": "text/vcard" }, body: part as BodyInit };
     // A card that was imported before changes nothing.
-    const response = await request("/contacts.vcf", init, { repeatable: true });
+    const response = await request(`/contacts.vcf?book=${encodeURIComponent(bookId)}`, init, {
+      repeatable: true,
+    });
     if (!response.ok) throw new JmapError(response.status === 413 ? "tooLarge" : "other");
     report = add(report, { ...NOTHING, ...(await response.json()) });
     progress((sent += part.length) / file.size);
@@ -78,10 +80,10 @@ export async function importFile(file: Blob, progress: (share: number) => void):
   return report;
 }
 
-/** Version 3.0 is read by all programs, 4.0 loses nothing. */
-export function download(version: "3.0" | "4.0"): void {
+/** One book or all. Version 3.0 is read by all programs, 4.0 loses nothing. */
+export function download(version: "3.0" | "4.0", bookId?: Id): void {
   const link = document.createElement("a");
-  link.href = `/contacts.vcf?version=${version}`;
+  link.href = `/contacts.vcf?${new URLSearchParams({ version, ...(bookId && { book: bookId }) })}`;
   link.download = "contacts.vcf";
   link.click();
 }

@@ -24,6 +24,9 @@ export interface Invitation {
   method: string;
   summary: string;
   location: string;
+  /** A node of an earlier release gives neither. */
+  description?: string | null;
+  uid?: string | null;
   /** A day, a time in UTC, or a time without a zone. */
   start: string;
   /** Of whole days the last one. */

@@ -1,90 +1,69 @@
-// Sends the answer to an invitation to its organiser (RFC 6047), with the time for "Undo" that other messages have.
-import { account } from "../compose/account";
-import { localDate } from "../compose/date";
-import { cancel, submit, UNDO_SECONDS, type Submission } from "../compose/submission";
-import { jmap, JmapError, type EmailSummary, type SetResponse } from "../jmap/client";
-import { applyEdit } from "../mail/apply";
-import { mark } from "../mail/edits";
-import { mailboxes } from "../mail/mailboxes.svelte";
-import { isSharedSender, withSharedSender } from "../sharing/composing";
-import { t } from "../text";
+// Answers an invitation: through the user's calendar, from which the node mails the answer, or else by mail.
+import { call } from "../calendar/server";
+import { account, identities } from "../compose/account";
+import { candidatesOf, isForeign, type Me } from "../compose/addressing";
+import { getOriginals, senderNamed } from "../compose/sender";
+import { jmap, JmapError, type EmailSummary, type Id } from "../jmap/client";
+import { resolveOwn } from "../mail/ownAddresses.svelte";
+import { sharedAddress } from "../sharing/accounts.svelte";
+import { withSharedSender } from "../sharing/composing";
 import { showToast } from "../ui/toasts.svelte";
-import { answerTo, type Answer, type Invitation } from "./invitation";
+import type { Answer, Invitation } from "./invitation";
+import { markAnswer } from "./keywords";
+import { mailAnswer, type Response } from "./mailing";
+import { responderOf, type Responder } from "./responder";
+import { usesCalendar } from "./schedule";
+import { t } from "./text";
 
-/** Keywords that keep the answer with the invitation, for all devices. */
-export const KEYWORDS: Record<Answer, string> = {
-  ACCEPTED: "rsvp-accepted",
-  TENTATIVE: "rsvp-tentative",
-  DECLINED: "rsvp-declined",
-};
-
-const marked = (answer: Answer | null) =>
-  mark(Object.fromEntries(Object.entries(KEYWORDS).map(([each, keyword]) => [keyword, each === answer])));
-
-export function answerOf({ keywords }: Pick<EmailSummary, "keywords">): Answer | null {
-  const answers = Object.keys(KEYWORDS) as Answer[];
-  return answers.find((answer) => keywords[KEYWORDS[answer]]) ?? null;
+/** Throws if the node cannot tell: a guess could answer a mask's invitation from the real address. */
+async function decide(emailId: Id, invitation: Invitation, identities: Me["identities"]): Promise<Responder> {
+  const [email] = await getOriginals({ ids: [emailId], properties: [] });
+  if (!email) throw new JmapError("notFound");
+  const named = [invitation.organizer ?? [], invitation.people].flat().map((person) => person.email);
+  const own = await resolveOwn([...new Set([...candidatesOf(email), ...named])]);
+  return responderOf(email, invitation, { own, identities });
 }
 
-/** Throws when the answer was refused or no node can be reached. */
-export async function respond(email: EmailSummary, invitation: Invitation, answer: Answer): Promise<void> {
-  const submission = await write(invitation, answer);
-  const id = await submit(jmap.own, submission);
-  const before = answerOf(email);
-  // In a shared folder the keyword means the owner's answer. Without it, the answer is sent all the same.
-  const mayMark =
-    !jmap.isShared ||
-    (isSharedSender({ email: submission.from }) &&
-      Object.keys(email.mailboxIds).every((id) => mailboxes.get(id)?.myRights.maySetKeywords));
-  if (mayMark) await applyEdit([email], marked(answer));
-  const undo = async () => {
-    if (!(await cancel(jmap.own, id, submission).catch(() => false)))
-      return void showToast(t("compose.alreadySent"), { kind: "error" });
-    await jmap.own.call("Email/set", { destroy: [submission.emailId] }, undefined, { repeatable: true });
-    if (!mayMark) return;
-    await applyEdit(
-      [{ ...email, keywords: { ...email.keywords, [KEYWORDS[answer]]: true } }],
-      marked(before),
-    );
-  };
-  const action = { label: t("ui.undo"), run: () => void undo() };
-  showToast(t("invitation.sent"), { action, seconds: UNDO_SECONDS });
+/** Who would answer. It changes nothing. */
+export async function findResponder(emailId: Id, invitation: Invitation): Promise<Responder> {
+  const own = await identities();
+  const isGranted = jmap.isShared && (await senderNamed(sharedAddress(), own)) !== null;
+  return decide(emailId, invitation, isGranted ? [{ email: sharedAddress(), replyTo: null }, ...own] : own);
 }
 
-/** Saves the answer as a draft. */
-async function write(invitation: Invitation, answer: Answer): Promise<Submission> {
-  const { identities, drafts, sent } = await withSharedSender(await account());
-  const isInvited = (address: string) =>
-    invitation.people.some(({ email }) => email.toLowerCase() === address.toLowerCase());
-  // Who was invited through a list answers as themselves.
-  const identity = identities.find(({ email }) => isInvited(email)) ?? identities[0];
-  const me = { name: identity.name || null, email: identity.email };
-  const { name, email } = invitation.organizer!;
-  const subject = t(`invitation.answer.${answer}`, { summary: invitation.summary || t("mail.noSubject") });
-  const create = {
-    reply: {
-      mailboxIds: { [drafts]: true },
-      keywords: { $draft: true, $seen: true },
-      from: [me],
-      to: [{ name, email }],
-      subject: subject.replace(/\s+/g, " "),
-      sentAt: localDate(new Date()),
-      bodyStructure: {
-        type: "multipart/alternative",
-        subParts: [
-          { partId: "text", type: "text/plain" },
-          { partId: "calendar", type: "text/calendar" },
-        ],
-      },
-      bodyValues: {
-        text: { value: subject },
-        calendar: { value: answerTo(invitation, me, answer) },
-      },
-    },
+/** Throws when the answer was refused or no node can be reached. With `replace` it may update the stored event. */
+export async function respond(
+  email: EmailSummary,
+  invitation: Invitation,
+  answer: Answer,
+  replace = false,
+): Promise<void> {
+  const senders = await withSharedSender(await account());
+  const from = await decide(email.id, invitation, senders.identities);
+  if (isForeign(from)) throw new JmapError("foreignMask");
+  const response = { email, invitation, answer, from };
+  // An invitation to a granted address is in the calendar of its owner.
+  const isForCalendar = usesCalendar() && from.kind !== "granted";
+  if (!isForCalendar || !(await answerInCalendar(response, replace))) await mailAnswer(response, senders);
+}
+
+/** False if the node is of an earlier release, and has done nothing. */
+async function answerInCalendar({ email, answer, from }: Response, replace: boolean): Promise<boolean> {
+  const args = {
+    emailId: email.id,
+    participationStatus: answer.toLowerCase(),
+    email: from.email,
+    ...(replace && { replace }),
   };
-  const { created, notCreated } = await jmap.own.call<SetResponse>("Email/set", { create });
-  const error = notCreated?.reply;
-  if (!created?.reply) throw new JmapError(error?.type ?? "serverFail", error?.description ?? "");
-  const of = { emailId: created.reply.id, identityId: identity.id, from: identity.email };
-  return { ...of, recipients: [{ name, email }], sendAt: null, drafts, sent };
+  try {
+    // A repetition sends no second answer.
+    const sent = await call<{ email: string }>(jmap.ownAccount, "CalendarEvent/answer", args, true);
+    showToast(t("invitation.sentFrom", { address: sent.email }));
+  } catch (error) {
+    if (error instanceof JmapError && ["unknownCapability", "unknownMethod"].includes(error.type))
+      return false;
+    throw error;
+  }
+  await markAnswer(email, answer);
+  return true;
 }

@@ -18,6 +18,8 @@ const USING = [
 
 /** RFC 9610. Nodes of earlier releases refuse requests that name it, so it is not in all of them. */
 export const CONTACTS = "urn:ietf:params:jmap:contacts";
+/** Likewise. */
+export const CALENDARS = "urn:ietf:params:jmap:calendars";
 
 /** The shared account that the URL names. Another account is another page load, so no state mixes two of them. */
 export const requestedAccount = (): Id | null => new URLSearchParams(location.search).get("account");
@@ -55,6 +57,11 @@ export class JmapClient {
     return this.account !== this.ownAccount;
   }
 
+  /** The session also lists accounts that share only calendars. */
+  hasMail(account: Id): boolean {
+    return MAIL in (this.session.accounts[account]?.accountCapabilities ?? {});
+  }
+
   /** For the user's own account, whichever is shown: drafts and sent mail are there. */
   readonly own: Pick<JmapClient, "call" | "batch" | "blobUrl"> = {
     call: (method, args, using, options) =>
@@ -67,7 +74,7 @@ export class JmapClient {
   async connect(): Promise<void> {
     this.session = await this.#readSession();
     const requested = requestedAccount();
-    this.account = requested && Object.hasOwn(this.session.accounts, requested) ? requested : this.ownAccount;
+    this.account = requested && this.hasMail(requested) ? requested : this.ownAccount;
     this.#setConnection("connected");
     this.#stop?.();
     this.#stop = followEvents({

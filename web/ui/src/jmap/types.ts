@@ -53,6 +53,7 @@ export interface BodyPart {
   charset: string | null;
   disposition: string | null;
   cid: string | null;
+  location?: string | null;
   "header:Content-Type"?: string | null;
 }
 

@@ -28,6 +28,7 @@ const PROPERTIES = [
   ...["textBody", "htmlBody", "attachments", "bodyValues"],
   "header:List-Unsubscribe-Post:asText",
   "header:List-Unsubscribe:asURLs",
+  "header:List-Post:asURLs",
   "header:Authentication-Results:asRaw",
   "header:X-Junk-Score:all",
 ];
@@ -41,11 +42,16 @@ export const BODY = {
 export type FullEmail = Email & {
   "header:List-Unsubscribe-Post:asText": string | null;
   "header:List-Unsubscribe:asURLs": string[] | null;
+  "header:List-Post:asURLs"?: string[] | null;
   "header:Authentication-Results:asRaw": string | null;
   "header:X-Junk-Score:all"?: string[];
   /** Only in an offline copy: what would otherwise take a request. */
   offline?: { verdict: Verdict | null; isHtmlEmpty: boolean; content?: Content };
 };
+
+/** Whether it came through a list that takes mail (RFC 2369 section 3.4). */
+export const hasList = (email: Email & Partial<FullEmail>): boolean =>
+  /(^|,)mailto:/i.test(String(email["header:List-Post:asURLs"]));
 
 type Thread = { id: Id; emailIds: Id[] };
 

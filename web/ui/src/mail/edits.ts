@@ -25,6 +25,15 @@ export function mark(keywords: Record<string, boolean>): Edit {
   };
 }
 
+/** An edit that takes no Email out of the folders `kept`. */
+export function keeping(edit: Edit, kept: Id[]): Edit {
+  return (email) => {
+    const after = edit(email);
+    const stays = Object.fromEntries(kept.filter((id) => email.mailboxIds[id]).map((id) => [id, true]));
+    return after?.mailboxIds ? { ...after, mailboxIds: { ...after.mailboxIds, ...stays } } : after;
+  };
+}
+
 /** An edit that also sets the time of return of the Emails that end up in `folder`. */
 export function withSnoozed(edit: Edit, snoozed: EmailSummary["snoozed"], folder: Id): Edit {
   return (email) => {

@@ -3,7 +3,7 @@ import type { BodyPart } from "../jmap/client";
 
 /** JMAP reports the parameters of a part's type only in its header. */
 export const PART_PROPERTIES = [
-  ...["partId", "blobId", "size", "name", "type", "charset", "disposition", "cid"],
+  ...["partId", "blobId", "size", "name", "type", "charset", "disposition", "cid", "location"],
   "header:Content-Type",
 ];
 

@@ -1,13 +1,14 @@
-// Senders whose remote images are shown without asking.
+// Mail whose remote images are shown without asking.
 import { SvelteMap } from "svelte/reactivity";
 import { t } from "../text";
 import { preferences, setPreferences } from "../ui/preferences.svelte";
 import type { FullEmail } from "./conversation.svelte";
-import { readVerdict } from "./verdict";
+import { mailboxes } from "./mailboxes.svelte";
+import { readVerdict, type Verdict } from "./verdict";
 
 /** About a third of the 16 kB that all preferences share. */
 const SENDERS_MAX = 200;
-const credible = new SvelteMap<string, boolean>();
+const verdicts = new SvelteMap<string, Verdict["kind"]>();
 
 /**
  * The sender's address, unless it is forged or its check has not ended. Reactive. Of several authors the check covers
@@ -17,17 +18,25 @@ export function credibleSender(email: FullEmail): string | undefined {
   if (email.from?.length !== 1 || !email.mailboxIds || email.id === email.blobId) return undefined;
   const sender = email.from[0].email.toLowerCase();
   if (email["header:Authentication-Results:asRaw"] === null) return sender;
-  if (!credible.has(email.blobId))
+  if (!verdicts.has(email.blobId))
     readVerdict(email).then(
-      (verdict) => credible.set(email.blobId, verdict?.kind !== "forged" && verdict?.kind !== "unknown"),
+      (verdict) => verdicts.set(email.blobId, verdict?.kind ?? "open"),
       () => undefined,
     );
-  return credible.get(email.blobId) ? sender : undefined;
+  const kind = verdicts.get(email.blobId);
+  return kind === "verified" || kind === "open" ? sender : undefined;
 }
+
+const isJunk = ({ mailboxIds, keywords }: FullEmail) =>
+  keywords.$junk ||
+  keywords.$phishing ||
+  Object.keys(mailboxIds).some((id) => mailboxes.get(id)?.role === "junk");
 
 export function mayShowImages(email: FullEmail): boolean {
   const sender = email.offline ? undefined : credibleSender(email);
-  return sender !== undefined && preferences.imagesFrom.includes(sender);
+  if (sender === undefined) return false;
+  if (preferences.imagesFrom.includes(sender)) return true;
+  return preferences.verifiedImages && verdicts.get(email.blobId) === "verified" && !isJunk(email);
 }
 
 /** Returns why the sender is refused, or `null`. */

@@ -51,6 +51,8 @@ export class MailList {
   readonly snippets = new SvelteMap<Id, Snippet>();
   /** The state of the account's Emails in which the first rows were read; none for restored rows. */
   firstState?: string;
+  /** The search may find more once the server has indexed the attachments of some messages. */
+  isPending = $state(false);
   /** Increased when an answer may be out of date. */
   #generation = 0;
   #underWay = new Set<number>();
@@ -102,6 +104,7 @@ export class MailList {
     this.#dropLoads();
     this.ids = next;
     this.phase = "ready";
+    this.isPending = results.some((result) => result!.isPending);
     // Somebody may have scrolled meanwhile.
     if (this.#range !== range) await this.show(...this.#range);
   }
@@ -166,7 +169,16 @@ export class MailList {
     }
     const responses = await jmap.batch(calls);
     const [name, result] = responses[0];
-    if (name === "error") throw new JmapError(result.type, result.description);
+    if (name === "error") {
+      // A node of an earlier release finds file names only among all words.
+      const older = JSON.stringify(filter).replaceAll('"attachmentName":', '"text":');
+      if (result.type !== "unsupportedFilter" || older === JSON.stringify(filter))
+        throw new JmapError(result.type, result.description);
+      this.source.filter = JSON.parse(older);
+      return this.#query(page);
+    }
+    // Only a refresh replaces all rows that were read while it was so.
+    this.isPending ||= Boolean(result.hasPendingDocuments);
     emails.trim(this.ids.slice(...this.#range).filter((id) => id !== undefined));
     keepSummaries(responses);
     if (responses[1]?.[0] === "error") await emails.reload(result.ids);
@@ -174,7 +186,13 @@ export class MailList {
       await emails.reload(result.ids.flatMap((id: Id) => emails.threadOf(id).slice(-MEMBERS_AT_ONCE)));
     const snippets: Snippet[] = responses.find(([, , call]) => call === "snippets")?.[1].list ?? [];
     for (const snippet of snippets) this.snippets.set(snippet.emailId, snippet);
-    return { position, ids: result.ids, total: result.total, state: result.queryState };
+    return {
+      position,
+      ids: result.ids,
+      total: result.total,
+      state: result.queryState,
+      isPending: result.hasPendingDocuments,
+    };
   }
 }
 
@@ -183,6 +201,7 @@ interface Page {
   ids: Id[];
   total: number;
   state?: string;
+  isPending?: boolean;
 }
 
 function place(list: (Id | undefined)[], page: Page): void {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { bareSubject, initials, nameOf } from "./people";
+import { bareSubject, initials, nameOf, shortNameOf } from "./people";
 
 test("initials", () => {
   expect(initials({ name: "Ann van der Berg", email: "a@b.example" })).toBe("AB");
@@ -11,6 +11,13 @@ test("initials", () => {
 test("characters that reverse or hide text are taken out of names", () => {
   expect(nameOf({ name: "Ann\u202egpj.exe\u200b", email: "a@b.example" })).toBe("Anngpj.exe");
   expect(nameOf({ name: "\u200b", email: "a@b.example" })).toBe("a@b.example");
+});
+
+test("first names", () => {
+  const short = (name: string | null) => shortNameOf({ name, email: "bob@b.example" });
+  for (const name of ["Stone, Bob", "van der Berg,Bob A.", "Bob Stone, Sales", "Stone, Dr. Bob", "Bob, Jr."])
+    expect(short(name), name).toBe("Bob");
+  expect([null, "Acme, Inc.", "@home"].map(short)).toEqual(["bob", "Acme", "@home"]);
 });
 
 test("subjects without prefixes", () => {

@@ -1,6 +1,7 @@
 // Names and initials of correspondents.
 import { jmap, type EmailAddress, type EmailSummary } from "../jmap/client";
 import { visible } from "../text/foreign";
+import { ownAliases } from "./ownAddresses.svelte";
 import { PREFIXES } from "./subject";
 
 const clean = (text: string) => visible(text.replace(/[\t\n]/g, ""));
@@ -22,14 +23,19 @@ export function authorOf({ from }: Pick<EmailSummary, "from">): EmailAddress | u
   return people.find(({ email }) => email.includes("@")) ?? people[0];
 }
 
-/** Whether an address is that of the account. */
-export const isMe = (person: EmailAddress) =>
-  person.email.toLowerCase() === jmap.session?.username.toLowerCase();
+/** Whether an address is that of the account, or an alias for it alone. */
+export const isMe = ({ email }: EmailAddress) =>
+  [jmap.session?.username.toLowerCase(), ...ownAliases()].includes(email.toLowerCase());
+
+const TITLES = /^(?:(?:dr|prof|mrs?|ms)\.?\s+)+/i;
+/** `Stone, Bob` and `van der Berg, Ann`, but neither `Bob Stone, Sales` nor `Acme, Inc.`. */
+const SURNAME_FIRST = /^(?:(?:\p{Ll}+|V[ao]n|De[nr]?) )*[^\s,]+,\s*(?!(?:Inc|Ltd|LLC|[JS]r|PhD)\b)(?=\p{L})/u;
 
 /** The first name, for lists of several people. */
 export function shortNameOf(person: EmailAddress): string {
   const name = nameOf(person);
-  return name.includes("@") ? name.split("@")[0] : name.split(/\s+/)[0];
+  const given = name.replace(TITLES, "").replace(SURNAME_FIRST, "").replace(TITLES, "");
+  return given.split(/[\s,;@]/)[0] || name;
 }
 
 export function initials(person: EmailAddress | undefined): string {

@@ -10,6 +10,19 @@ test("links end before the punctuation of the sentence", () => {
   ]);
 });
 
+test("links end where a sentence goes on without a space", () => {
+  const linked = (text: string) => links(text).flatMap((piece) => (piece.href ? piece.text : []));
+  for (const rest of ["。次の文", "、次", "）です", "」と", "，请看", "をご覧ください", "”"])
+    expect(linked(`詳細はhttps://a.example/a${rest}`), rest).toEqual(["https://a.example/a"]);
+  expect(linked("请看https://a.example谢谢 www.b.exampleとhttps://c.example")).toEqual([
+    "https://a.example",
+    "www.b.example",
+    "https://c.example",
+  ]);
+  for (const url of ["https://a.example/wiki/JR東日本の駅・人々", "https://www.abc商店.example/"])
+    expect(linked(url)).toEqual([url]);
+});
+
 test("addresses are links to the composer", () => {
   expect(hrefs("Write to ann.b+c@example.org, please")).toEqual(["mailto:ann.b+c@example.org"]);
 });

@@ -8,8 +8,17 @@ export interface TextPiece {
 
 /** Longer texts are shown without links: looking for them takes time. */
 const LINKIFY_CHARACTERS_MAX = 500_000;
-const LINK =
-  /\b(?:https?:\/\/|www\.)[^\s<>"\u200b-\u200f\u202a-\u202e\u2066-\u2069]{2,2000}|[\w.+-]{1,64}@[\w-]{1,63}(?:\.[\w-]{1,63}){1,8}/giu;
+/** Punctuation of other scripts, behind which no space may follow. `web/src/message/text.rs` has the same rules. */
+const MARKS =
+  "«»،؛؟‘“”…\u3001-\u3004\u3008-\u301b\u301d-\u301f\uff01-\uff0f\uff1a-\uff20\uff3b-\uff40\uff5b-\uff64";
+/** The sentence goes on without a space: Hiragana behind ASCII, or East Asian letters behind the end of a host. */
+const PARTICLE = String.raw`[\u3041-\u309f](?<=[a-z\d].)`;
+const BEHIND_HOST = String.raw`[\u3041-\ud7af](?<=(?://|www\.)[\w.-]+\.[a-z]+.)(?![^\s/.]{0,63}\.[a-z])`;
+const IN_URL = String.raw`(?!${PARTICLE}|${BEHIND_HOST})[^\s<>"\u200b-\u200f\u202a-\u202e\u2066-\u2069${MARKS}]`;
+const LINK = new RegExp(
+  String.raw`\b(?:https?://|www\.)(?:${IN_URL}){2,2000}|[\w.+-]{1,64}@[\w-]{1,63}(?:\.[\w-]{1,63}){1,8}`,
+  "giu",
+);
 
 export function links(text: string): TextPiece[] {
   if (text.length > LINKIFY_CHARACTERS_MAX) return [{ text }];

@@ -5,18 +5,21 @@ export type Route =
   | { kind: "folder"; folder: string; emailId?: Id }
   | { kind: "search"; text: string; emailId?: Id }
   | { kind: "contacts"; cardId?: Id; isEdited?: boolean }
+  | { kind: "calendar"; view?: string; date?: string; text?: string }
   | { kind: "scheduled" }
   | { kind: "settings"; section: string };
 
 /** The id of a card that does not exist yet. */
 export const NEW_CARD = "new";
 
-/** `#/mail/inbox/M12`, `#/search/from%3Aann/M12`, `#/contacts/C7/edit`, `#/settings/folders`. */
+/** `#/mail/inbox/M12`, `#/search/from%3Aann/M12`, `#/contacts/C7/edit`, `#/calendar/week/2027-01-04`. */
 export function parseRoute(hash: string): Route {
   const [, kind, name = "", emailId] = hash.split("/").map(decode);
   if (kind === "search" && name) return { kind, text: name, emailId: emailId || undefined };
   if (kind === "scheduled") return { kind };
   if (kind === "settings") return { kind, section: name };
+  if (kind === "calendar")
+    return name === "search" ? { kind, text: emailId } : { kind, view: name || undefined, date: emailId };
   if (kind === "contacts") return { kind, cardId: name || undefined, isEdited: emailId === "edit" };
   return { kind: "folder", folder: (kind === "mail" && name) || "inbox", emailId: emailId || undefined };
 }
@@ -25,6 +28,10 @@ export function formatRoute(route: Route): string {
   if (route.kind === "contacts") {
     const { cardId, isEdited } = route;
     return ["#/contacts", ...(cardId ? [cardId] : []), ...(cardId && isEdited ? ["edit"] : [])].join("/");
+  }
+  if (route.kind === "calendar") {
+    const parts = route.text ? ["search", encodeURIComponent(route.text)] : [route.view, route.date];
+    return ["#/calendar", ...parts].filter(Boolean).join("/");
   }
   if (route.kind === "scheduled") return "#/scheduled";
   const parts = {

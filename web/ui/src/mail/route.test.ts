@@ -8,6 +8,8 @@ test("addresses and routes are the same", () => {
     { kind: "search", text: "from:ann a/b #?%", emailId: "M1" },
     { kind: "settings", section: "folders" },
     { kind: "contacts", cardId: undefined, isEdited: false },
+    { kind: "calendar", view: "week", date: "2027-01-04" },
+    { kind: "calendar", text: "a/b" },
     { kind: "contacts", cardId: "c7", isEdited: true },
   ];
   for (const route of routes) expect(parseRoute(formatRoute(route))).toEqual(route);

@@ -37,6 +37,7 @@ test("words are searched everywhere but in Trash and Junk", () => {
 test("operators", () => {
   expect(filter("from:ann")).toEqual({ from: "ann" });
   expect(filter('subject:"two words"')).toEqual({ subject: '"two words"' });
+  expect(filter("filename:pdf")).toEqual({ attachmentName: "pdf" });
   expect(filter("HAS:attachment")).toEqual({ hasAttachment: true });
   expect(filter("is:unread")).toEqual({ notKeyword: "$seen" });
   expect(filter("larger:5M")).toEqual({ minSize: 5_000_000 });

@@ -126,6 +126,12 @@ function condition({ name, value, isQuoted }: Term, context: SearchContext): Fil
       return { [name]: words };
     case "list":
       return { header: ["List-Id", value.replace("@", ".")] };
+    case "via":
+      // Except for a mask, a very large message for several people is stored without Delivered-To.
+      return {
+        operator: "OR",
+        conditions: [{ header: ["Delivered-To", value] }, { to: `"${value}"` }, { cc: `"${value}"` }],
+      };
     case "has":
       return /^(attachments?|anhang|anhänge)$/i.test(value) ? { hasAttachment: true } : "value";
     case "is":
@@ -141,8 +147,9 @@ function condition({ name, value, isQuoted }: Term, context: SearchContext): Fil
     case "larger":
     case "smaller":
       return size(name, value);
-    case "":
     case "filename":
+      return { attachmentName: words };
+    case "":
       return { text: words };
     default:
       return time(name, value, context);

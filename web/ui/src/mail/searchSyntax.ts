@@ -13,7 +13,7 @@ export interface Term {
 export type Expression = Term | { operator: "AND" | "OR" | "NOT"; conditions: Expression[] };
 
 const NAMES =
-  "from|to|cc|bcc|subject|body|filename|list|has|is|in|label|before|after|on|(?:old|new)er(?:_than)?|larger|smaller";
+  "from|to|cc|bcc|subject|body|filename|list|via|has|is|in|label|before|after|on|(?:old|new)er(?:_than)?|larger|smaller";
 const NAME = new RegExp(`^(?:${NAMES}):$`, "i");
 const TOKEN = new RegExp(`[(){}]|-\\s?|(?:${NAMES}):|"[^"]*"?|[^\\s(){}"]+`, "gi");
 /** Operators after which a comma means OR. Elsewhere it is part of a text, name, date or number. */

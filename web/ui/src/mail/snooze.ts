@@ -2,7 +2,7 @@
 import { jmap, JmapError, type Id, type SetResponse } from "../jmap/client";
 import { mediumDate } from "../text";
 import { act, attempt } from "./actions";
-import { move, withSnoozed } from "./edits";
+import { keeping, move, withSnoozed } from "./edits";
 import { mailboxes, mailboxName } from "./mailboxes.svelte";
 import { view } from "./view.svelte";
 
@@ -14,9 +14,16 @@ export function snooze(until: Date, rows?: Id[]): Promise<void> {
   return attempt(async () => {
     const folder = mailboxes.byRole("snoozed")?.id ?? (await createFolder());
     const time = until.toISOString().replace(/\.\d+Z$/, "Z");
-    const edit = withSnoozed(move(folder, view.scope, {}, view.keptFolders), { until: time }, folder);
+    // Mail returns to the inbox, so Sent and Drafts would never get it back.
+    const own = ["sent", "drafts"].flatMap((role) => mailboxes.byRole(role)?.id ?? []);
+    const edit = withSnoozed(
+      keeping(move(folder, view.scope, {}, view.keptFolders), own),
+      { until: time },
+      folder,
+    );
     const values = { date: mediumDate(time) };
-    await act({ edit, done: "done.snoozed", values, to: folder }, rows);
+    const to = view.scope && own.includes(view.scope) ? undefined : folder;
+    await act({ edit, done: "done.snoozed", values, to }, rows);
   });
 }
 

@@ -34,6 +34,11 @@ class View {
     return ["sent", "drafts"].flatMap((role) => mailboxes.byRole(role)?.id ?? []);
   }
 
+  /** Whether the conversations of these rows, or of the selected ones, are all muted. */
+  areMuted(rows: Id[] = this.targets()): boolean {
+    return rows.every((id) => this.conversationOf(id).some(({ keywords }) => keywords.$muted));
+  }
+
   get mailbox(): Mailbox | undefined {
     return mailboxes.get(this.mailboxId);
   }

@@ -4,6 +4,8 @@ import type { Id } from "../jmap/types";
 const PRIVATE = /^(mail|push):/;
 export const mailCache = (account: Id) => `mail:${account}`;
 export const pushCache = (account: Id) => `push:${account}`;
+/** Begins the keys in `localStorage` of the reminders that were shown. The account and a space follow. */
+export const REMINDED = "reminded ";
 
 /** `undefined` if it is not there, or the browser denies its storage. */
 export async function readJson<T>(path: string, cacheName?: string): Promise<T | undefined> {
@@ -22,13 +24,27 @@ export const findRegistration = async () =>
   (globalThis as { registration?: ServiceWorkerRegistration }).registration ??
   (await navigator.serviceWorker?.getRegistration());
 
-/** Erases the mail, the notifications and the push subscription of all accounts but `kept`. */
+/** Erases the mail, the reminders, the notifications and the push subscription of all accounts but `kept`. */
 export async function eraseAccounts(kept?: Id): Promise<void> {
+  const hadReminders = eraseReminders(kept);
   const names = (await globalThis.caches?.keys().catch(() => [])) ?? [];
   const erased = names.filter((name) => PRIVATE.test(name) && name.replace(PRIVATE, "") !== kept);
   await Promise.allSettled(erased.map((name) => caches.delete(name)));
-  if (erased.length > 0)
+  if (erased.length > 0 || hadReminders)
     await silence(erased.some((name) => name.startsWith("push:"))).catch(() => undefined);
+}
+
+function eraseReminders(kept?: Id): boolean {
+  try {
+    const keys = Object.keys(localStorage).filter(
+      (key) => key.startsWith(REMINDED) && key.split(" ")[1] !== kept,
+    );
+    for (const key of keys) localStorage.removeItem(key);
+    return keys.length > 0;
+  } catch {
+    // The service worker has no `localStorage`, and a browser may deny it.
+    return false;
+  }
 }
 
 async function silence(isSubscribed: boolean): Promise<void> {

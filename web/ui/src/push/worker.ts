@@ -114,7 +114,9 @@ async function pages(): Promise<WindowClient[]> {
 
 export async function openNotification(notification: Notification): Promise<void> {
   notification.close();
-  const url = `/#/mail/inbox/${encodeURIComponent(notification.data ?? "")}`;
+  // The id of an Email, or where a reminder leads.
+  const data = (notification.data ?? "") as Id | { url: string };
+  const url = typeof data === "string" ? `/#/mail/inbox/${encodeURIComponent(data)}` : data.url;
   const [page] = await pages();
   page?.postMessage({ open: url });
   await (page ? page.focus() : clients.openWindow(url));

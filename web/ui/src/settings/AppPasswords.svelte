@@ -13,7 +13,7 @@
   import Rows from "./Rows.svelte";
   import { usage } from "./usage";
 
-  let { passwords }: { passwords: AppPassword[] } = $props();
+  let { passwords, hint }: { passwords: AppPassword[]; hint?: string } = $props();
   let isAdding = $state(false);
 
   async function remove({ id }: AppPassword) {
@@ -22,7 +22,7 @@
   }
 </script>
 
-<Group title={t("settings.appPasswords")} hint={t("settings.appPasswordsHint")}>
+<Group title={t("settings.appPasswords")} hint={hint ?? t("settings.appPasswordsHint")}>
   {#snippet action()}
     <Button onclick={() => (isAdding = true)}><Plus size={17} />{t("settings.newAppPassword")}</Button>
   {/snippet}

@@ -1,10 +1,13 @@
 <!-- Settings that apply to this browser only. -->
 <script lang="ts">
+  import { t } from "../compose/senderText";
   import { CONVERSATIONS_MAX, isCopying, setCopying } from "../offline/copying";
   import { disablePush, enablePush, isPushOn } from "../push/page";
-  import { t } from "../text";
+  import Button from "../ui/Button.svelte";
   import { showToast } from "../ui/toasts.svelte";
+  import { MAILTO_HASH } from "../views/onDemand";
   import Group from "./Group.svelte";
+  import Row from "./Row.svelte";
   import Rows from "./Rows.svelte";
   import Switch from "./Switch.svelte";
 
@@ -21,6 +24,12 @@
     // The user may have given up meanwhile.
     if (failure && hasPush) showToast(failure, { kind: "error", seconds: 0 });
     [hasPush, isWaiting] = [await isPushOn(), false];
+  }
+
+  /** The browser asks the user, and does not tell the answer. */
+  function handleMailto() {
+    navigator.registerProtocolHandler("mailto", `${location.origin}/${MAILTO_HASH}%s`);
+    showToast(t("sender.mailtoAsked"));
   }
 </script>
 
@@ -39,6 +48,11 @@
         checked={isCopying()}
         change={(isWanted) => setCopying(isWanted).catch(() => undefined)}
       />
+    {/if}
+    {#if "registerProtocolHandler" in navigator}
+      <Row title={t("sender.mailto")} hint={t("sender.mailtoHint")}>
+        <Button onclick={handleMailto}>{t("sender.mailtoUse")}</Button>
+      </Row>
     {/if}
   </Rows>
 </Group>

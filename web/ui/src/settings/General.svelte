@@ -1,5 +1,7 @@
 <!-- Appearance, language, lists, writing. Each choice applies at once. -->
 <script lang="ts">
+  import { t as senderText } from "../compose/senderText";
+  import { UNDO_CHOICES, undoSecondsOf } from "../compose/submission";
   import { LANGUAGES, t } from "../text";
   import { preferences, setPreferences, type Preferences } from "../ui/preferences.svelte";
   import Device from "./Device.svelte";
@@ -67,6 +69,12 @@
       change={(conversations) => setPreferences({ conversations })}
     />
     <Switch
+      label={t("reading.verifiedImages")}
+      hint={t("reading.verifiedImagesHint")}
+      checked={preferences.verifiedImages}
+      change={(verifiedImages) => setPreferences({ verifiedImages })}
+    />
+    <Switch
       label={t("settings.notifications")}
       hint={t("settings.notificationsHint")}
       checked={preferences.notifications}
@@ -81,6 +89,16 @@
       hint={t("settings.plainTextHint")}
       checked={preferences.plainText}
       change={(plainText) => setPreferences({ plainText })}
+    />
+    <Select
+      label={senderText("sender.undo")}
+      hint={senderText("sender.undoHint")}
+      value={String(undoSecondsOf(preferences.undoSeconds))}
+      options={UNDO_CHOICES.map((count) => [
+        String(count),
+        senderText(count ? "sender.seconds" : "sender.off", { count }),
+      ])}
+      change={(seconds) => setPreferences({ undoSeconds: Number(seconds) })}
     />
     <Switch
       label={t("settings.shortcuts")}

@@ -28,12 +28,13 @@
   async function save() {
     const { addresses, rest } = parseAddresses(replyTo);
     if (rest.length > 0) return t("compose.noAddress");
-    const text = htmlToText(toFragment(signature));
+    const fragment = toFragment(signature);
+    const text = htmlToText(fragment);
     const values = {
       name: name.trim(),
       replyTo: addresses.length > 0 ? addresses : null,
       textSignature: text,
-      htmlSignature: text ? signature : "",
+      htmlSignature: text || fragment.querySelector("img") ? signature : "",
     };
     const failure = await change(
       "Identity/set",

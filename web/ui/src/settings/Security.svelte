@@ -1,11 +1,11 @@
 <!-- Everything that opens the account: password, second factor, passkeys, app passwords, sessions. -->
 <script lang="ts">
-  import { t } from "../text";
+  import { go } from "../mail/route.svelte";
   import Button from "../ui/Button.svelte";
   import AppPasswords from "./AppPasswords.svelte";
+  import { t } from "./connectText";
   import Group from "./Group.svelte";
   import Loading from "./Loading.svelte";
-  import MailPrograms from "./MailPrograms.svelte";
   import OpeningList from "./OpeningList.svelte";
   import { loadOwner, owner } from "./owner.svelte";
   import Passkeys from "./Passkeys.svelte";
@@ -36,7 +36,9 @@
     <OpeningList />
     {#if account.passkeys}<Passkeys passkeys={account.passkeys} />{/if}
     <AppPasswords passwords={account.appPasswords} />
-    <MailPrograms name={account.name} needsAppPassword={account.secondFactor || password === "absent"} />
+    <Group title={t("programs.programs")} hint={t("programs.pointer")}>
+      <Button onclick={() => go({ kind: "settings", section: "connect" })}>{t("programs.title")}</Button>
+    </Group>
     <Sessions sessions={account.sessions} />
   {/snippet}
 </Loading>

@@ -8,9 +8,13 @@
   import Plane from "@lucide/svelte/icons/plane";
   import Shield from "@lucide/svelte/icons/shield";
   import SlidersHorizontal from "@lucide/svelte/icons/sliders-horizontal";
+  import Smartphone from "@lucide/svelte/icons/smartphone";
+  import VenetianMask from "@lucide/svelte/icons/venetian-mask";
   import Filters from "../filters/Filters.svelte";
-  import { t } from "../text";
+  import Masked from "../masked/Masked.svelte";
+  import { t } from "../masked/text";
   import IconButton from "../ui/IconButton.svelte";
+  import Connect from "./Connect.svelte";
   import ConsoleLink from "./ConsoleLink.svelte";
   import DeletedMail from "./DeletedMail.svelte";
   import Folders from "./Folders.svelte";
@@ -30,8 +34,10 @@
     folders: { icon: Folder, view: Folders, label: "settings.folders" },
     filters: { icon: Filter, view: Filters, label: "settings.filters" },
     identities: { icon: PenLine, view: Identities, label: "settings.identities" },
+    masked: { icon: VenetianMask, view: Masked, label: "masked.title" },
     vacation: { icon: Plane, view: Vacation, label: "settings.vacation" },
     deleted: { icon: ArchiveRestore, view: DeletedMail, label: "settings.deleted" },
+    connect: { icon: Smartphone, view: Connect, label: "programs.title" },
     security: { icon: Shield, view: Security, label: "settings.security" },
   } as const;
   const shown = $derived(section in sections ? (section as keyof typeof sections) : "general");

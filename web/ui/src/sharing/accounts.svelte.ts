@@ -1,4 +1,4 @@
-// The accounts that are shared with the user, and the way between them.
+// The accounts whose mail is shared with the user, and the way between them.
 import { jmap, requestedAccount, type Id } from "../jmap/client";
 import { go } from "../mail/route.svelte";
 import { t } from "../text";
@@ -10,7 +10,7 @@ const session = $state({ changes: 0 });
 export function sharedAccounts(): { id: Id; name: string }[] {
   void session.changes;
   return Object.entries(jmap.session.accounts)
-    .filter(([id]) => id !== jmap.ownAccount)
+    .filter(([id]) => id !== jmap.ownAccount && jmap.hasMail(id))
     .map(([id, { name }]) => ({ id, name }))
     .sort((one, other) => one.name.localeCompare(other.name));
 }
@@ -20,7 +20,7 @@ export const sharedAddress = (): string => jmap.session.accounts[jmap.account]?.
 export const accountUrl = (id: Id): string =>
   `/${id === jmap.ownAccount ? "" : `?account=${encodeURIComponent(id)}`}#/mail/inbox`;
 
-/** Goes to the own inbox if the URL names an account that the session lacks. */
+/** Goes to the own inbox if the URL names an account whose mail is not shared. */
 export function leaveUnsharedAccount(): void {
   if ((requestedAccount() ?? jmap.account) === jmap.account) return;
   history.replaceState(null, "", "/");
@@ -35,5 +35,5 @@ jmap.onChange((changed) => {
   if (!("Session" in changed)) return;
   session.changes += 1;
   // A new document forgets the mail of an account that is no longer shared.
-  if (!(jmap.account in jmap.session.accounts)) location.reload();
+  if (!jmap.hasMail(jmap.account)) location.reload();
 });

@@ -1,6 +1,13 @@
 // The message catalogue. English is always there; other languages are loaded when they are chosen.
 import { en } from "./en";
+import type { books } from "./en/books";
+import type { calendarList } from "./en/calendarList";
+import type { connect } from "./en/connect";
+import type { calendar } from "./en/calendar";
 import type { expiry } from "./en/expiry";
+import type { invitation } from "./en/invitation";
+import type { masked } from "./en/masked";
+import type { sender } from "./en/sender";
 import type { spam } from "./en/spam";
 
 export type Key = keyof typeof en;
@@ -8,7 +15,19 @@ export type Key = keyof typeof en;
 export type Text = string | Partial<Record<Intl.LDMLPluralRule, string>>;
 export type Catalogue = Record<Key, Text>;
 /** Also has the texts whose English ones are loaded on demand. */
-export type Translation = Catalogue & Record<keyof typeof expiry | keyof typeof spam, Text>;
+export type Translation = Catalogue &
+  Record<
+    | keyof typeof books
+    | keyof typeof calendarList
+    | keyof typeof connect
+    | keyof typeof calendar
+    | keyof typeof expiry
+    | keyof typeof invitation
+    | keyof typeof masked
+    | keyof typeof sender
+    | keyof typeof spam,
+    Text
+  >;
 export type Values = Record<string, string | number>;
 
 export const LANGUAGES = {

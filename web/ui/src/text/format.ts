@@ -67,8 +67,8 @@ export function mediumDay(time: Date): string {
 }
 
 /** From when to when an event is; whole days have no time. */
-export function timeRange(start: Date, end: Date, isDays: boolean): string {
-  const day = { weekday: "short", day: "numeric", month: "long", year: "numeric" } as const;
+export function timeRange(start: Date, end: Date, isDays: boolean, timeZone?: string): string {
+  const day = { weekday: "short", day: "numeric", month: "long", year: "numeric", timeZone } as const;
   const options = isDays ? day : ({ ...day, hour: "numeric", minute: "2-digit" } as const);
   return new Intl.DateTimeFormat(locale(), options).formatRange(start, end);
 }

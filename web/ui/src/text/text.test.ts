@@ -11,10 +11,28 @@ import {
   t,
 } from ".";
 import { en as atStart } from "./en";
+import { books } from "./en/books";
+import { calendarList } from "./en/calendarList";
+import { connect } from "./en/connect";
+import { calendar } from "./en/calendar";
 import { expiry } from "./en/expiry";
+import { invitation } from "./en/invitation";
+import { masked } from "./en/masked";
+import { sender } from "./en/sender";
 import { spam } from "./en/spam";
 
-const en = { ...atStart, ...expiry, ...spam };
+const en = {
+  ...atStart,
+  ...books,
+  ...calendarList,
+  ...connect,
+  ...calendar,
+  ...expiry,
+  ...invitation,
+  ...masked,
+  ...sender,
+  ...spam,
+};
 
 // Compiling them must not count towards the time limit of a test.
 await Promise.all(Object.values(catalogues).map((load) => load()));

@@ -18,10 +18,18 @@ export interface Preferences {
   notifications: boolean;
   /** New messages have no formatting. */
   plainText: boolean;
+  /** For how long sending can be undone. */
+  undoSeconds?: number;
   /** Senders whose remote images are always shown. */
   imagesFrom: string[];
+  /** Remote images are shown in all mail outside Junk that passes DMARC. */
+  verifiedImages: boolean;
+  /** The calendar leaves out the birthdays of contacts. */
+  hidesBirthdays?: boolean;
   /** The id of the latest access by an administrator that the user has seen. */
   seenOpening?: string;
+  /** The IANA zone in which the calendar is shown; empty for that of the device. */
+  calendarZone?: string;
 }
 
 const DEFAULTS: Preferences = {
@@ -36,6 +44,7 @@ const DEFAULTS: Preferences = {
   notifications: false,
   plainText: false,
   imagesFrom: [],
+  verifiedImages: false,
 };
 const KEY = "preferences";
 /** The node's limit for all preferences of an account. */
@@ -158,9 +167,13 @@ async function apply(): Promise<void> {
   await setLanguage(languages.includes(language) ? language : "en").catch(() => undefined);
 }
 
-/** Leaves out lists, such as saved searches: they must not reach the next user of this browser. */
+/** Leaves out lists, such as saved searches, and the consent to images: they must not reach the next user of this browser. */
 function withoutLists(): Partial<Preferences> {
-  return Object.fromEntries(Object.entries(preferences).filter(([, value]) => typeof value !== "object"));
+  return Object.fromEntries(
+    Object.entries(preferences).filter(
+      ([name, value]) => typeof value !== "object" && name !== "verifiedImages",
+    ),
+  );
 }
 
 function stored(): Partial<Preferences> {

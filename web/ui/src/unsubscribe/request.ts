@@ -1,7 +1,8 @@
 // Asks a mailing list to stop.
 import { account } from "../compose/account";
+import { addressing, isForeign } from "../compose/addressing";
 import { localDate } from "../compose/date";
-import { identityFor } from "../compose/reply";
+import { getOriginals, identityOf, meIn, senderFor } from "../compose/sender";
 import { submit } from "../compose/submission";
 import { jmap, JmapError, type Email, type SetResponse } from "../jmap/client";
 import { withSharedSender } from "../sharing/composing";
@@ -18,8 +19,12 @@ export async function unsubscribe(email: Email, method: Method): Promise<void> {
 
 async function sendMail(email: Email, { target, subject, body }: Method & { kind: "mail" }): Promise<void> {
   const { identities, drafts, sent } = await withSharedSender(await account());
-  const identity = identityFor(email, identities);
-  if (!identity) throw new JmapError("forbiddenFrom");
+  // The list knows the address that it wrote to, which may be a mask.
+  const [original] = await getOriginals<Email>({ ids: [email.id], properties: [] });
+  if (!original) throw new JmapError("notFound");
+  const { from } = addressing(original, "reply", await meIn([original], identities));
+  if (isForeign(from)) throw new JmapError("forbiddenFrom");
+  const identity = identityOf(senderFor(from, identities), identities);
   const recipients = [{ name: null, email: target }];
   const draft = {
     mailboxIds: { [drafts]: true },

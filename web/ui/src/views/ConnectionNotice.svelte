@@ -39,8 +39,9 @@
   @media (width < 760px) {
     p.shown {
       position: fixed;
-      inset-block-end: var(--space-4);
-      inset-inline: var(--space-4);
+      inset-block-end: calc(var(--space-4) + env(safe-area-inset-bottom));
+      /* Beside the compose button. */
+      inset-inline: var(--space-4) calc(2 * var(--space-4) + 56px);
       z-index: 20;
       justify-content: center;
       box-shadow: var(--shadow);

@@ -1,6 +1,7 @@
 <!-- The dialog that is open. -->
 <script lang="ts">
   import ExpiryDialog from "../expiry/ExpiryDialog.svelte";
+  import RemindDialog from "../habits/RemindDialog.svelte";
   import DeleteLabel from "../labels/DeleteLabel.svelte";
   import LabelDialog from "../labels/LabelDialog.svelte";
   import LabelPicker from "../labels/LabelPicker.svelte";
@@ -49,6 +50,8 @@
   <SearchDialog search={open.search} close={closeDialog} />
 {:else if open?.kind === "snooze"}
   <SnoozeDialog rows={open.rows} />
+{:else if open?.kind === "remind"}
+  <RemindDialog id={open.id} close={closeDialog} />
 {:else if open?.kind === "shortcuts"}
   <ShortcutsDialog />
 {:else if open?.kind === "source"}

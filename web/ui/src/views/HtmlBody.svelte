@@ -1,5 +1,6 @@
 <!-- HTML of a message in a frame of its own origin, sanitised by the node. The frame reports its height and what was clicked. -->
 <script lang="ts">
+  import { tick } from "svelte";
   import { jmap, type Id } from "../jmap/client";
   import type { FullEmail } from "../mail/conversation.svelte";
   import { mayShowImages } from "../mail/images";
@@ -22,6 +23,7 @@
     | { type: "height"; height: number }
     | { type: "blocked"; count: number }
     | { type: "shown"; blobs: Id[] }
+    | { type: "scroll"; top: number; isFolded: boolean }
     | { type: "mailto"; href: string }
     | { type: "key"; key: string; ctrlKey: boolean; altKey: boolean; metaKey: boolean };
   const HEIGHT_MAX = 200_000;
@@ -63,6 +65,14 @@
     else if (message?.type === "shown") onshown(Array.isArray(message.blobs) ? message.blobs : []);
     else if (message?.type === "mailto") void compose({ kind: "mailto", href: String(message.href) });
     else if (message?.type === "key") press(message);
+    else if (message?.type === "scroll") void scrollTo(frame, message);
+  }
+  /** The frame is as high as its message, so the reader scrolls in its place. */
+  async function scrollTo(frame: HTMLElement, place: { top: number; isFolded: boolean }) {
+    isFolded = place.isFolded;
+    await tick();
+    frame.style.scrollMarginBlockStart = `${-Number(place.top)}px`;
+    frame.scrollIntoView();
   }
   $effect(() => {
     void src;

@@ -32,7 +32,10 @@
   /** Blob ids of the images that are visible in the HTML; `null` until its frame has reported them. */
   let inHtml = $state.raw<Id[] | null>(null);
   const isShown = (part: BodyPart) =>
-    isHtml && part.cid !== null && IMAGES.includes(part.type) && (inHtml?.includes(part.blobId!) ?? true);
+    isHtml &&
+    (part.cid !== null || !!part.location) &&
+    IMAGES.includes(part.type) &&
+    (inHtml?.includes(part.blobId!) ?? true);
   const attachments = $derived(
     filesOf(email)
       .filter(({ partId }) => !explained.includes(partId))

@@ -1,6 +1,7 @@
 <!-- One message: a line when folded, else head, text and attachments. -->
 <script lang="ts">
   import type { FullEmail } from "../mail/conversation.svelte";
+  import { emails } from "../mail/emails.svelte";
   import { hasStructuredParts } from "../mail/parts";
   import ForgeryNotice from "./ForgeryNotice.svelte";
   import MessageBody from "./MessageBody.svelte";
@@ -14,12 +15,19 @@
     toggle: () => void;
   }
   let { email, isOpen, toggle }: Props = $props();
+  const current = $derived(emails.get(email.id) ?? email);
+  const hasHabit = $derived(
+    ["$muted", "$awaitinganswer", "$unanswered"].some((name) => current.keywords[name]),
+  );
 </script>
 
 <article class:folded={!isOpen}>
   <MessageHead {email} {isOpen} {toggle} />
   {#if isOpen}
     <ScheduledNotice {email} />
+    {#if hasHabit}
+      {#await import("../habits/HabitNotices.svelte") then habits}<habits.default email={current} />{/await}
+    {/if}
     <ForgeryNotice {email} />
     {#if email["header:X-Junk-Score:all"]?.length}
       {#await loadSpam() then spam}<spam.SpamNotice {email} />{/await}

@@ -146,9 +146,18 @@
     .short {
       display: inline;
     }
-    .long,
-    .address {
+    .long {
       display: none;
+    }
+    .name:has(.address) {
+      flex-wrap: wrap;
+      row-gap: 0;
+    }
+    /* Its end, the domain, matters most. */
+    .address {
+      max-width: 100%;
+      overflow-wrap: anywhere;
+      white-space: normal;
     }
     header {
       gap: var(--space-2);

@@ -1,6 +1,8 @@
 <!-- What can be done with one message of a conversation. -->
 <script lang="ts">
+  import AlarmClock from "@lucide/svelte/icons/alarm-clock";
   import Ban from "@lucide/svelte/icons/ban";
+  import BellOff from "@lucide/svelte/icons/bell-off";
   import Code from "@lucide/svelte/icons/code-xml";
   import Download from "@lucide/svelte/icons/download";
   import Ellipsis from "@lucide/svelte/icons/ellipsis-vertical";
@@ -8,12 +10,15 @@
   import Forward from "@lucide/svelte/icons/forward";
   import List from "@lucide/svelte/icons/list";
   import Paperclip from "@lucide/svelte/icons/paperclip";
+  import PenLine from "@lucide/svelte/icons/pen-line";
   import Printer from "@lucide/svelte/icons/printer";
   import Reply from "@lucide/svelte/icons/reply";
   import ReplyAll from "@lucide/svelte/icons/reply-all";
   import UserPlus from "@lucide/svelte/icons/user-plus";
   import { jmap } from "../jmap/client";
-  import type { FullEmail } from "../mail/conversation.svelte";
+  import { hasList, type FullEmail } from "../mail/conversation.svelte";
+  import { emails } from "../mail/emails.svelte";
+  import { mailboxes } from "../mail/mailboxes.svelte";
   import { authorOf, isMe } from "../mail/people";
   import { lookItems } from "../reading/looks";
   import { print } from "../reading/printing.svelte";
@@ -21,10 +26,17 @@
   import IconButton from "../ui/IconButton.svelte";
   import Menu from "../ui/Menu.svelte";
   import { openDialog } from "./dialogs.svelte";
-  import { addToContacts, compose, forwardAsAttachment, hasContacts } from "./onDemand";
+  import {
+    addToContacts,
+    compose,
+    forwardAsAttachment,
+    hasContacts,
+    loadMuting,
+    type ComposeIntent,
+  } from "./onDemand";
 
   let { email }: { email: FullEmail } = $props();
-  const reply = (kind: "reply" | "replyAll" | "forward") => () => void compose({ kind, email: email.id });
+  const reply = (kind: ComposeIntent["kind"]) => () => void compose({ kind, email: email.id });
 
   function download() {
     const link = document.createElement("a");
@@ -40,15 +52,22 @@
   }
   const filters = () => import("../filters/fromMessage");
   const sender = $derived(authorOf(email));
+  const current = $derived(emails.get(email.id) ?? email);
+  const isMuted = $derived(Boolean(current.keywords.$muted));
+  const isSent = $derived(current.mailboxIds[mailboxes.byRole("sent")?.id ?? ""]);
+  const mute = async () => (await loadMuting()).setMuted(current, !isMuted);
+  const remind = () => openDialog({ kind: "remind", id: email.id });
   const items = $derived([
     { label: t("action.reply"), icon: Reply, run: reply("reply") },
     { label: t("action.replyAll"), icon: ReplyAll, run: reply("replyAll") },
+    ...(hasList(email) ? [{ label: t("action.replyList"), icon: List, run: reply("replyList") }] : []),
     { label: t("action.forward"), icon: Forward, run: reply("forward") },
     {
       label: t("compose.forwardAsAttachment"),
       icon: Paperclip,
       run: () => void forwardAsAttachment([email]),
     },
+    { label: t("action.editAsNew"), icon: PenLine, run: reply("asNew") },
     ...(sender && !isMe(sender) && hasContacts()
       ? [{ label: t("contacts.add"), icon: UserPlus, run: () => void addToContacts(sender), separated: true }]
       : []),
@@ -57,6 +76,12 @@
           { label: t("filters.like"), icon: Filter, run: async () => (await filters()).filterLike(email) },
           { label: t("filters.block"), icon: Ban, run: async () => (await filters()).blockSender(email) },
         ]
+      : []),
+    ...(jmap.isShared
+      ? []
+      : [{ label: t(isMuted ? "mute.unmute" : "mute.mute"), icon: BellOff, run: mute, separated: true }]),
+    ...(isSent && !jmap.isShared && !current.keywords.$awaitinganswer
+      ? [{ label: t("remind.title"), icon: AlarmClock, run: remind }]
       : []),
     { label: t("action.print"), icon: Printer, run: print, separated: true },
     ...lookItems(email),

@@ -1,10 +1,12 @@
 <!-- Answers to a conversation, below its last message. -->
 <script lang="ts">
   import Forward from "@lucide/svelte/icons/forward";
+  import List from "@lucide/svelte/icons/list";
   import PenLine from "@lucide/svelte/icons/pen-line";
   import Reply from "@lucide/svelte/icons/reply";
   import ReplyAll from "@lucide/svelte/icons/reply-all";
   import { jmap, type Email, type Id } from "../jmap/client";
+  import { hasList } from "../mail/conversation.svelte";
   import { isMe } from "../mail/people";
   import { isTemplate } from "../mail/templates";
   import { t } from "../text";
@@ -37,6 +39,11 @@
     {#if others.length > 0}
       <Button onclick={() => compose({ kind: "replyAll", email: email.id })}>
         <ReplyAll size={17} class="flips" />{t("action.replyAll")}
+      </Button>
+    {/if}
+    {#if hasList(email)}
+      <Button onclick={() => compose({ kind: "replyList", email: email.id })}>
+        <List size={17} class="flips" />{t("action.replyList")}
       </Button>
     {/if}
     <Button onclick={() => compose({ kind: "forward", email: email.id })}>

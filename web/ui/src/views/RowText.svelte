@@ -1,5 +1,7 @@
 <!-- The text of a row: names, marks and date, subject, and how the message begins. -->
 <script lang="ts">
+  import AlarmClock from "@lucide/svelte/icons/alarm-clock";
+  import BellOff from "@lucide/svelte/icons/bell-off";
   import CalendarClock from "@lucide/svelte/icons/calendar-clock";
   import Clock from "@lucide/svelte/icons/clock";
   import Paperclip from "@lucide/svelte/icons/paperclip";
@@ -25,6 +27,7 @@
   const until = $derived(view.mailbox?.role === "snoozed" && email.snoozed?.until);
   const waiting = $derived(members.find((member) => scheduledOf(member.id) && !isInTrash(member)));
   const sendAt = $derived(waiting && scheduledOf(waiting.id)?.sendAt);
+  const has = (name: string) => members.some(({ keywords }) => keywords[name] && !keywords.$draft);
   const snippet = $derived(view.list.snippets.get(email.id));
   const labels = $derived(labelsOf(view.conversationOf(email.id)));
   /** Search results name their folders. */
@@ -44,7 +47,12 @@
   {#if members.some((member) => member.hasAttachment)}
     <Paperclip size={14} aria-label={t("mail.hasAttachment")} />
   {/if}
-  {#if email.keywords.$new}<Clock size={14} aria-label={t("mail.returned")} />{/if}
+  {#if has("$muted")}<BellOff size={14} aria-label={t("mute.muted")} />{/if}
+  {#if has("$unanswered") || has("$awaitinganswer")}
+    <AlarmClock size={14} aria-label={t(has("$unanswered") ? "remind.came" : "remind.pending")} />
+  {:else if email.keywords.$new}
+    <Clock size={14} aria-label={t("mail.returned")} />
+  {/if}
   {#if sendAt}
     <span class="waiting">
       <CalendarClock size={13} aria-label={t("scheduled.label")} />

@@ -1,4 +1,4 @@
-<!-- Narrows the results of a search by a click, and says what the search did not understand. -->
+<!-- Narrows the results of a search by a click, and says what the search did not understand or read. -->
 <script lang="ts">
   import { go } from "../mail/route.svelte";
   import { SEARCH_CHARACTERS_MAX } from "../mail/search";
@@ -12,6 +12,24 @@
     ["has:attachment", "search.attachment"],
   ];
   const words = $derived(text.split(/\s+/));
+
+  const PENDING_REFRESH_MS = 4000;
+
+  // No Email changes when its attachments are indexed, so nothing is pushed.
+  $effect(() => {
+    const { list } = view;
+    if (!list.isPending) return;
+    let isOver = false;
+    void (async () => {
+      for (;;) {
+        await new Promise((done) => setTimeout(done, PENDING_REFRESH_MS));
+        if (isOver) return;
+        // "Select all" must not grow unseen.
+        if (!document.hidden && !view.isAllSelected) await list.refresh();
+      }
+    })();
+    return () => (isOver = true);
+  });
 
   function toggle(term: string) {
     const next = words.includes(term) ? words.filter((word) => word !== term) : [...words, term];
@@ -28,6 +46,7 @@
 {#each view.problems.slice(0, 3) as { kind, text }, index (index)}
   <p role="status">{t(`search.problem.${kind}`, { text, max: SEARCH_CHARACTERS_MAX })}</p>
 {/each}
+{#if view.list.isPending}<p role="status">{t("search.pending")}</p>{/if}
 
 <style>
   p {

@@ -1,4 +1,4 @@
-<!-- Search as one types, with suggestions. -->
+<!-- Search as one types, with suggestions; beside the calendar it searches events. -->
 <script lang="ts">
   import Search from "@lucide/svelte/icons/search";
   import X from "@lucide/svelte/icons/x";
@@ -13,20 +13,20 @@
   let input: HTMLInputElement;
   let isFocused = $state(false);
   let timer: ReturnType<typeof setTimeout>;
+  const isCalendar = $derived(route().kind === "calendar");
+  const label = $derived(t(isCalendar ? "search.events" : "search.label"));
+  const searched = () => (route() as { text?: string }).text;
 
   $effect(() => {
-    const here = route();
-    if (here.kind !== "search") text = "";
-    else if (document.activeElement !== input) text = here.text;
+    if (!searched() || document.activeElement !== input) text = searched() ?? "";
   });
 
   function search() {
     clearTimeout(timer);
-    const here = route();
     const wanted = text.trim();
     // One entry in the browser's history for one search, however long it was typed.
-    if (wanted) go({ kind: "search", text: wanted }, here.kind === "search");
-    else if (here.kind === "search") go({ kind: "folder", folder: "inbox" });
+    if (wanted) go({ kind: isCalendar ? "calendar" : "search", text: wanted }, Boolean(searched()));
+    else if (searched()) go(isCalendar ? { kind: "calendar" } : { kind: "folder", folder: "inbox" });
   }
   function searchSoon() {
     clearTimeout(timer);
@@ -66,12 +66,12 @@
       enterkeyhint="search"
       autocomplete="off"
       spellcheck="false"
-      aria-label={t("search.label")}
-      placeholder={t("search.label")}
+      aria-label={label}
+      placeholder={label}
     />
     {#if text}<IconButton label={t("search.clear")} onclick={clear}><X size={17} /></IconButton>{/if}
   </form>
-  {#if isFocused}<SearchHints {text} {take} />{/if}
+  {#if isFocused && !isCalendar}<SearchHints {text} {take} />{/if}
 </search>
 
 <style>

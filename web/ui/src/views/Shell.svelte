@@ -1,6 +1,6 @@
 <!-- The page of a logged-in user: folders, list and reader; one at a time on a phone. -->
 <script lang="ts">
-  import { onMount } from "svelte";
+  import { onMount, type Component } from "svelte";
   import { jmap } from "../jmap/client";
   import { mailboxes, mailboxName } from "../mail/mailboxes.svelte";
   import { notifyOfNewMail } from "../mail/notify";
@@ -16,14 +16,24 @@
   import { menus } from "./contextMenu.svelte";
   import { dialogs } from "./dialogs.svelte";
   import ListPane from "./ListPane.svelte";
-  import { loadContacts, loadSettings, recoverMessages } from "./onDemand";
+  import {
+    composeLinked,
+    loadCalendar,
+    loadContacts,
+    loadReminders,
+    loadSettings,
+    recoverMessages,
+  } from "./onDemand";
   import Reader from "./Reader.svelte";
   import { session } from "./session.svelte";
   import { onKeydown } from "./shortcuts";
   import Sidebar from "./Sidebar.svelte";
   import TopBar from "./TopBar.svelte";
 
+  /** Reminders are loaded once the inbox is there. A hidden tab paints nothing, but reminds too. */
+  const REMINDERS_DELAY_MS = 2_000;
   let isDrawerOpen = $state(false);
+  let Reminders = $state<Component>();
   const here = $derived(route());
   const emailId = $derived(isMail(here) ? here.emailId : undefined);
   const isReading = $derived(
@@ -32,7 +42,7 @@
   const title = $derived.by(() => {
     if (here.kind === "search") return t("search.title");
     if (here.kind === "scheduled") return t("scheduled.folder");
-    if (here.kind === "contacts") return t("nav.contacts");
+    if (here.kind === "contacts" || here.kind === "calendar") return t(`nav.${here.kind}`);
     return view.mailbox ? mailboxName(view.mailbox) : t("app.name");
   });
   const unread = $derived(mailboxes.byRole("inbox")?.unreadEmails ?? 0);
@@ -45,7 +55,12 @@
   onMount(() => {
     void recoverMessages();
     void noticeOpening();
+    const timer = setTimeout(
+      () => void loadReminders().then((loaded) => (Reminders = loaded)),
+      REMINDERS_DELAY_MS,
+    );
     const stops = [
+      () => clearTimeout(timer),
       startSync(),
       followDevice(),
       followScheduled(),
@@ -62,6 +77,7 @@
     void here;
     isDrawerOpen = false;
     menus.open = null;
+    composeLinked();
   });
   $effect(() => {
     if (session.connection === "reconnecting") void showCopiedList(view.list);
@@ -86,6 +102,11 @@
     <main class="scheduled">
       {#await import("../compose/ScheduledFolder.svelte") then { default: Folder }}<Folder />{/await}
     </main>
+  {:else if here.kind === "calendar"}
+    <main>
+      <h1 class="hidden-label">{title}</h1>
+      {#await loadCalendar() then { default: Calendar }}<Calendar />{/await}
+    </main>
   {:else if here.kind === "contacts"}
     <main>
       <h1 class="hidden-label">{title}</h1>
@@ -106,6 +127,7 @@
     <Menu label={t("menu.title")} {...menus.open} onclose={() => (menus.open = null)} />
   </aside>
 {/if}
+{#if Reminders}<Reminders />{/if}
 {#if dialogs.open}
   {#await import("./Dialogs.svelte") then { default: Dialogs }}<Dialogs />{/await}
 {/if}

@@ -1,8 +1,11 @@
 <!-- The list of keyboard shortcuts. -->
 <script lang="ts">
-  import { t, type Key } from "../text";
+  import { KEYS } from "../calendar/keys";
+  import { t } from "../calendar/text";
+  import type { Key } from "../text";
   import Dialog from "../ui/Dialog.svelte";
   import { closeDialog } from "./dialogs.svelte";
+  import { hasCalendars } from "./onDemand";
   import { SHORTCUTS, type Shortcut } from "./shortcuts";
 
   const GROUPS: [Shortcut["group"], Key][] = [
@@ -32,6 +35,17 @@
         </dl>
       </section>
     {/each}
+    {#if hasCalendars()}
+      <section>
+        <h3>{t("nav.calendar")}</h3>
+        <dl>
+          {#each Object.entries(KEYS) as [key, label] (key)}
+            <dt><kbd>{SYMBOLS[key] ?? key}</kbd></dt>
+            <dd>{t(label)}</dd>
+          {/each}
+        </dl>
+      </section>
+    {/if}
   </div>
 </Dialog>
 

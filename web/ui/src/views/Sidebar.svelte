@@ -1,6 +1,7 @@
 <!-- Folders, labels and saved searches. On narrow windows it slides in over the list. -->
 <script lang="ts">
   import BookUser from "@lucide/svelte/icons/book-user";
+  import CalendarDays from "@lucide/svelte/icons/calendar-days";
   import PenLine from "@lucide/svelte/icons/pen-line";
   import { jmap } from "../jmap/client";
   import { labelsInUse } from "../labels/labels.svelte";
@@ -17,7 +18,7 @@
   import FolderLink from "./FolderLink.svelte";
   import NavHeading from "./NavHeading.svelte";
   import NavLink from "./NavLink.svelte";
-  import { compose, hasContacts } from "./onDemand";
+  import { compose, hasCalendars, hasContacts, loadCalendar } from "./onDemand";
   import ScheduledLink from "./ScheduledLink.svelte";
   import StorageUse from "./StorageUse.svelte";
 
@@ -27,41 +28,51 @@
       ({ mailbox }) => !mailboxes.lineage(mailbox.parentId).some(({ id }) => isFolded(id)),
     ),
   );
+  const isCalendar = $derived(route().kind === "calendar");
   const special = $derived(shown.filter(({ mailbox }) => isStandard(mailboxes.lineage(mailbox.id)[0])));
   const own = $derived(shown.filter((row) => !special.includes(row)));
 </script>
 
 {#if isOpen}<button class="scrim" aria-label={t("ui.close")} onclick={close}></button>{/if}
-<nav class:open={isOpen} aria-label={t("folder.all")}>
-  <div class="compose">
-    <Button kind="primary" onclick={() => compose({ kind: "new" })}
-      ><PenLine size={17} />{t("nav.compose")}</Button
-    >
-  </div>
-  <div class="address"><SharedAddress /></div>
-  <ul>
-    {#each special as row (row.mailbox.id)}<FolderLink {...row} />{/each}
-    <ScheduledLink />
-  </ul>
-  {#if !jmap.isShared}
-    <NavHeading
-      title={t("folder.all")}
-      label={t("folder.create")}
-      add={() => openDialog({ kind: "folder", mailbox: null })}
-      {...dropTarget(takesFolder, () => dropFolder(null))}
-    />
-  {/if}
-  <ul>
-    {#each own as row (row.mailbox.id)}<FolderLink {...row} />{/each}
-  </ul>
-  {#if labelsInUse().length > 0 || preferences.searches.length > 0}
-    {#await import("./SearchLinks.svelte") then { default: SearchLinks }}<SearchLinks />{/await}
-  {/if}
-  {#if sharedAccounts().length > 0}
-    {#await import("../sharing/AccountLinks.svelte") then { default: AccountLinks }}<AccountLinks />{/await}
+<nav class:open={isOpen} aria-label={t(isCalendar ? "nav.calendar" : "folder.all")}>
+  {#if isCalendar}
+    {#await loadCalendar() then { Side }}<Side {close} />{/await}
+  {:else}
+    <div class="compose">
+      <Button kind="primary" onclick={() => compose({ kind: "new" })}
+        ><PenLine size={17} />{t("nav.compose")}</Button
+      >
+    </div>
+    <div class="address"><SharedAddress /></div>
+    <ul>
+      {#each special as row (row.mailbox.id)}<FolderLink {...row} />{/each}
+      <ScheduledLink />
+    </ul>
+    {#if !jmap.isShared}
+      <NavHeading
+        title={t("folder.all")}
+        label={t("folder.create")}
+        add={() => openDialog({ kind: "folder", mailbox: null })}
+        {...dropTarget(takesFolder, () => dropFolder(null))}
+      />
+    {/if}
+    <ul>
+      {#each own as row (row.mailbox.id)}<FolderLink {...row} />{/each}
+    </ul>
+    {#if labelsInUse().length > 0 || preferences.searches.length > 0}
+      {#await import("./SearchLinks.svelte") then { default: SearchLinks }}<SearchLinks />{/await}
+    {/if}
+    {#if sharedAccounts().length > 0}
+      {#await import("../sharing/AccountLinks.svelte") then { default: AccountLinks }}<AccountLinks />{/await}
+    {/if}
   {/if}
   {#if hasContacts()}
-    <div class="contacts">
+    <div class:contacts={!isCalendar}>
+      {#if hasCalendars()}
+        <NavLink href="#/calendar" name={t("nav.calendar")} isCurrent={isCalendar}>
+          {#snippet icon()}<CalendarDays size={18} />{/snippet}
+        </NavLink>
+      {/if}
       <NavLink href="#/contacts" name={t("nav.contacts")} isCurrent={route().kind === "contacts"}>
         {#snippet icon()}<BookUser size={18} />{/snippet}
       </NavLink>

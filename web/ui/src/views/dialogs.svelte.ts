@@ -14,6 +14,7 @@ export type OpenDialog =
   | { kind: "label"; label?: Label }
   | { kind: "deleteLabel"; label: Label }
   | { kind: "search"; search: SavedSearch }
+  | { kind: "remind"; id: Id }
   | { kind: "shortcuts" }
   | { kind: "source"; email: FullEmail; onlyHeaders: boolean };
 

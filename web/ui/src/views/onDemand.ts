@@ -1,7 +1,7 @@
 // Composer, contacts and settings, loaded when they are used first.
 import { copies } from "../compose/local";
 import type { Intent } from "../compose/start";
-import { CONTACTS, jmap } from "../jmap/client";
+import { CALENDARS, CONTACTS, jmap } from "../jmap/client";
 import type { EmailAddress, Id } from "../jmap/types";
 import type { Scheduled } from "../mail/scheduled.svelte";
 
@@ -12,6 +12,19 @@ const composer = () => import("../compose/open");
 
 export async function compose(intent: ComposeIntent): Promise<void> {
   void (await composer()).openComposer(intent);
+}
+
+/** Followed by the encoded link. The browser and the manifest open this for `mailto:`; a hash reaches no log. */
+export const MAILTO_HASH = "#/mailto/";
+
+/** Starts the message that the page's address asks for, once. */
+export function composeLinked(): void {
+  if (!location.hash.startsWith(MAILTO_HASH)) return;
+  const href = new URLSearchParams(`=${location.hash.slice(MAILTO_HASH.length).replaceAll("+", "%2B")}`).get(
+    "",
+  )!;
+  history.replaceState(null, "", "#/mail/inbox");
+  void compose({ kind: "mailto", href });
 }
 
 export const forwardAsAttachment = (emails: { id: Id }[]): Promise<void> =>
@@ -42,6 +55,18 @@ export async function addToContacts(person: EmailAddress): Promise<void> {
   await (await contacts()).addPerson(person);
 }
 
+export const hasCalendars = () => CALENDARS in jmap.session.capabilities;
+
+export const loadCalendar = () => import("../calendar");
+
+/** Nothing without calendars, or offline: the user has not asked for it. */
+export async function loadReminders() {
+  if (!hasCalendars()) return undefined;
+  return (await import("../calendar/reminders/Reminders.svelte").catch(() => undefined))?.default;
+}
+
 export const loadSpam = () => import("../spam");
 
 export const loadSettings = async () => (await import("../settings/Settings.svelte")).default;
+
+export const loadMuting = () => import("../habits/muting");

@@ -1,6 +1,7 @@
 // The items of a row's context menu. They act on the selection if the row is in it, else on the row alone.
 import Archive from "@lucide/svelte/icons/archive";
 import Ban from "@lucide/svelte/icons/ban";
+import BellOff from "@lucide/svelte/icons/bell-off";
 import Clock from "@lucide/svelte/icons/clock";
 import Copy from "@lucide/svelte/icons/copy";
 import Flag from "@lucide/svelte/icons/flag";
@@ -17,6 +18,7 @@ import Tag from "@lucide/svelte/icons/tag";
 import Trash from "@lucide/svelte/icons/trash-2";
 import { jmap } from "../jmap/client";
 import { replyTargets } from "../compose/inline.svelte";
+import { toggleMute } from "../habits/muting";
 import type { EmailSummary, Id } from "../jmap/types";
 import { archive, markRead, reportJunk, reportNotJunk, toggleFlag } from "../mail/actions";
 import { authorOf, isMe } from "../mail/people";
@@ -92,6 +94,7 @@ function moves(rows?: Id[]): Entry[] {
     jmap.isShared
       ? ["sharing.copy", Copy, () => openDialog({ kind: "copyHome", rows })]
       : ["action.snooze", Clock, () => openDialog({ kind: "snooze", rows })],
+    !jmap.isShared && [view.areMuted(rows) ? "mute.unmute" : "mute.mute", BellOff, () => toggleMute(rows)],
     role === "junk"
       ? mayMoveTo("inbox") && ["action.notJunk", ShieldAlert, () => reportNotJunk(rows)]
       : mayMoveTo("junk") && ["action.junk", ShieldAlert, () => reportJunk(rows)],

@@ -11,7 +11,7 @@ import { print } from "../reading/printing.svelte";
 import { preferences } from "../ui/preferences.svelte";
 import { deleteTargets } from "./deleting";
 import { dialogs, openDialog } from "./dialogs.svelte";
-import { compose, type ComposeIntent } from "./onDemand";
+import { compose, hasCalendars, loadMuting, type ComposeIntent } from "./onDemand";
 
 export interface Shortcut {
   /** Keys that do the same; two letters with a space are pressed one after the other. */
@@ -94,6 +94,12 @@ export const SHORTCUTS: Shortcut[] = [
     group: "act",
     run: () => !jmap.isShared && openDialog({ kind: "snooze" }),
   },
+  {
+    keys: ["M"],
+    label: "mute.mute",
+    group: "act",
+    run: async () => !jmap.isShared && (await loadMuting()).toggleMute(),
+  },
   { keys: ["s", "."], label: "action.flag", group: "act", run: () => toggleFlag() },
   { keys: ["U"], label: "action.markUnread", group: "act", run: toggleRead },
   { keys: ["x"], label: "shortcuts.select", group: "act", run: selectAtCursor },
@@ -107,6 +113,13 @@ export const SHORTCUTS: Shortcut[] = [
   },
   ...[folder("i", "inbox"), folder("d", "drafts"), folder("t", "sent"), folder("a", "archive")],
   ...[folder("j", "junk"), folder("b", "trash")],
+  {
+    keys: ["g e"],
+    label: "nav.calendar",
+    group: "go",
+    isGeneral: true,
+    run: () => hasCalendars() && go({ kind: "calendar" }),
+  },
   { keys: ["g c"], label: "nav.contacts", group: "go", isGeneral: true, run: () => go({ kind: "contacts" }) },
 ];
 
@@ -140,7 +153,7 @@ export function press({ key: typed, ctrlKey, altKey, metaKey }: Press, now = Dat
   return found !== undefined;
 }
 
-const TYPING = "input:not([type=checkbox]), textarea, select, [contenteditable], [role=menu], dialog";
+export const TYPING = "input:not([type=checkbox]), textarea, select, [contenteditable], [role=menu], dialog";
 /** Elements that do something of their own with a key. */
 const USERS: Record<string, string> = { Enter: "a, button, input, summary", " ": "button, input, summary" };
 

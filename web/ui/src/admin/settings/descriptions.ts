@@ -232,6 +232,10 @@ const DESCRIPTIONS: Record<string, [english: Description, german: Description]> 
     ["Redirects by filters", "To how many addresses an account's rules may send one message, from 0 to 100."],
     ["Umleitungen durch Filter", "An so viele Adressen dürfen Regeln eine Nachricht senden, von 0 bis 100."],
   ],
+  "masked-addresses": [
+    ["Masked addresses", "How many each account may have, such as 100 or example.org=0. 0 forbids new ones."],
+    ["Maskierte Adressen", "So viele darf jedes Konto haben, etwa 100 oder example.org=0. 0 verbietet neue."],
+  ],
   "queue-retry-first": [
     ["First retry", "Seconds until a deferred message is tried again."],
     ["Erste Wiederholung", "Sekunden bis zum nächsten Versuch einer zurückgestellten Nachricht."],

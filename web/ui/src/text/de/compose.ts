@@ -128,4 +128,6 @@ export const compose = {
   "compose.refused.uploadFailed":
     "Nicht gesendet: Eine Datei wurde nicht hochgeladen. Entfernen Sie sie oder hängen Sie sie noch einmal an.",
   "compose.refused.other": "Die Nachricht wurde nicht gesendet. Versuchen Sie es noch einmal.",
+  "action.replyList": "An die Liste antworten",
+  "action.editAsNew": "Als neu bearbeiten",
 };

@@ -50,9 +50,4 @@ export const parts = {
     "Diese Datei hat ein Passwort. Laden Sie sie herunter, um sie in einem anderen Programm zu öffnen.",
   "viewer.cut":
     "Nur die ersten {number} Seiten werden angezeigt. Laden Sie die Datei herunter, um alle zu sehen.",
-  "invitation.unknownZone":
-    "Die Zeitzone „{zone}“ ist unbekannt. Dies ist die Zeit des Organisators, nicht in Ihre umgerechnet.",
-  "invitation.repeats": "wiederkehrend",
-  "invitation.count": { one: "einmal", other: "{count}-mal" },
-  "invitation.until": "bis {day}",
 };

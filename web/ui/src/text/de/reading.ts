@@ -5,4 +5,7 @@ export const reading = {
   "reading.normalFont": "In normaler Schrift anzeigen",
   "reading.originalColours": "Originalfarben anzeigen",
   "reading.darkColours": "Dunkle Farben anzeigen",
+  "reading.verifiedImages": "Bilder von bestätigten Absendern anzeigen",
+  "reading.verifiedImagesHint":
+    "Außer im Ordner Spam. Absender können dann erkennen, wann Sie ihre Nachricht öffnen, aber nicht, wo.",
 };

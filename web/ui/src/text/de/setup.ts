@@ -1,4 +1,4 @@
-// Setting up an account: the page of a password link, and the details for mail programs.
+// Setting up an account: the page of a password link, and the name of the page for devices.
 export const setup = {
   "passwordLink.title": "Passwort wählen",
   "passwordLink.hint": "Mindestens 8 Zeichen, am besten mehrere Wörter.",
@@ -17,21 +17,5 @@ export const setup = {
   "passwordLink.done":
     "Sie können sich jetzt als {name} anmelden. Mailprogramme mit dem alten Passwort brauchen das neue.",
   "passwordLink.toLogin": "Zur Anmeldung",
-  "programs.title": "Mailprogramme",
-  "programs.hint":
-    "Den meisten Programmen genügen Ihre Adresse und ein Passwort. Fragt Ihres nach mehr, geben Sie diese Daten ein.",
-  "programs.server": "Server",
-  "programs.user": "Benutzername",
-  "programs.appPassword": "Ein App-Passwort",
-  "programs.anyPassword": "Ein App-Passwort oder Ihr eigenes",
-  "programs.imap": "Posteingang (IMAP)",
-  "programs.smtp": "Postausgang (SMTP)",
-  "programs.pop3": "POP3",
-  "programs.port": "Port {port} mit {tls}",
-  "programs.otherPort": "oder Port {port} mit {tls}",
-  "programs.apple": "iPhone, iPad und Mac",
-  "programs.appleHint":
-    "Laden Sie das Profil in Safari und installieren Sie es in den Einstellungen des Geräts.",
-  "programs.profile": "Profil",
-  "programs.download": "Profil herunterladen",
+  "programs.title": "Gerät verbinden",
 };

@@ -4,6 +4,8 @@ export const ui = {
   "preferences.tooLarge":
     "Nicht gespeichert: Ihre Einstellungen dürfen bis zu {size} kB belegen. Entfernen Sie Labels, gespeicherte Suchen oder erlaubte Absender.",
   "app.name": "Mail",
+  "nav.calendar": "Kalender",
+  "search.events": "Termine suchen",
   "ui.close": "Schließen",
   "ui.cancel": "Abbrechen",
   "ui.undo": "Rückgängig",

@@ -134,4 +134,6 @@ export const compose = {
   "compose.refused.blobNotFound": "Not sent: an attachment has expired. Attach it again.",
   "compose.refused.uploadFailed": "Not sent: a file was not uploaded. Remove it or attach it again.",
   "compose.refused.other": "The message was not sent. Try again.",
+  "action.replyList": "Reply to list",
+  "action.editAsNew": "Edit as new",
 };

@@ -1,24 +1,26 @@
 // The English catalogue, one file per area.
 
-import { compose } from "./compose";
-import { contacts } from "./contacts";
-import { device } from "./device";
-import { filters } from "./filters";
-import { mail } from "./mail";
-import { organising } from "./organising";
-import { parts } from "./parts";
-import { reading } from "./reading";
-import { settings } from "./settings";
-import { setup } from "./setup";
-import { sharing } from "./sharing";
-import { transfer } from "./transfer";
-import { ui } from "./ui";
+import { compose } from "./compose.ts";
+import { contacts } from "./contacts.ts";
+import { device } from "./device.ts";
+import { filters } from "./filters.ts";
+import { habits } from "./habits.ts";
+import { mail } from "./mail.ts";
+import { organising } from "./organising.ts";
+import { parts } from "./parts.ts";
+import { reading } from "./reading.ts";
+import { settings } from "./settings.ts";
+import { setup } from "./setup.ts";
+import { sharing } from "./sharing.ts";
+import { transfer } from "./transfer.ts";
+import { ui } from "./ui.ts";
 
 export const en = {
   ...compose,
   ...contacts,
   ...device,
   ...filters,
+  ...habits,
   ...mail,
   ...organising,
   ...parts,

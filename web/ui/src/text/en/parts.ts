@@ -43,9 +43,4 @@ export const parts = {
   "viewer.failed": "This file cannot be shown here. Download it to open it in another program.",
   "viewer.locked": "This file has a password. Download it to open it in another program.",
   "viewer.cut": "Only the first {number} pages are shown. Download the file to see all.",
-  "invitation.unknownZone":
-    "The time zone “{zone}” is unknown. This is the organiser’s time, not converted to yours.",
-  "invitation.repeats": "repeats",
-  "invitation.count": { one: "once", other: "{count} times" },
-  "invitation.until": "until {day}",
 };

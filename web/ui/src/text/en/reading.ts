@@ -5,4 +5,7 @@ export const reading = {
   "reading.normalFont": "Show in normal font",
   "reading.originalColours": "Show original colours",
   "reading.darkColours": "Show dark colours",
+  "reading.verifiedImages": "Show images from verified senders",
+  "reading.verifiedImagesHint":
+    "Except in Junk. Senders can then tell when you open their mail, but not from where.",
 };

@@ -1,4 +1,4 @@
-// Setting up an account: the page of a password link, and the details for mail programs.
+// Setting up an account: the page of a password link, and the name of the page for devices.
 export const setup = {
   "passwordLink.title": "Choose a password",
   "passwordLink.hint": "At least 8 characters, ideally several words.",
@@ -16,20 +16,5 @@ export const setup = {
   "passwordLink.done":
     "You can now log in as {name}. Mail programs that used the old password need the new one.",
   "passwordLink.toLogin": "Go to login",
-  "programs.title": "Mail programs",
-  "programs.hint":
-    "Most programs need only your address and a password. If yours asks for more, enter these details.",
-  "programs.server": "Server",
-  "programs.user": "User name",
-  "programs.appPassword": "An app password",
-  "programs.anyPassword": "An app password, or your own",
-  "programs.imap": "Incoming (IMAP)",
-  "programs.smtp": "Outgoing (SMTP)",
-  "programs.pop3": "POP3",
-  "programs.port": "Port {port} with {tls}",
-  "programs.otherPort": "or port {port} with {tls}",
-  "programs.apple": "iPhone, iPad and Mac",
-  "programs.appleHint": "Download the profile in Safari, then install it in the device’s settings.",
-  "programs.profile": "Profile",
-  "programs.download": "Download profile",
+  "programs.title": "Connect a device",
 };

@@ -4,6 +4,8 @@ export const ui = {
   "preferences.tooLarge":
     "Not saved: your settings may take up to {size} kB. Remove some labels, saved searches or allowed senders.",
   "app.name": "Mail",
+  "nav.calendar": "Calendar",
+  "search.events": "Search events",
   "ui.close": "Close",
   "ui.cancel": "Cancel",
   "ui.undo": "Undo",

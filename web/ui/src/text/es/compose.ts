@@ -125,4 +125,6 @@ export const compose = {
   "compose.refused.blobNotFound": "No enviado: un adjunto ha caducado. Vuelve a adjuntarlo.",
   "compose.refused.uploadFailed": "No enviado: un archivo no se subió. Quítalo o vuelve a adjuntarlo.",
   "compose.refused.other": "El mensaje no se envió. Inténtalo de nuevo.",
+  "action.replyList": "Responder a la lista",
+  "action.editAsNew": "Editar como nuevo",
 };

@@ -46,9 +46,4 @@ export const parts = {
   "viewer.failed": "Este archivo no se puede mostrar aquí. Descárgalo para abrirlo en otro programa.",
   "viewer.locked": "Este archivo tiene contraseña. Descárgalo para abrirlo en otro programa.",
   "viewer.cut": "Solo se muestran las primeras {number} páginas. Descarga el archivo para verlas todas.",
-  "invitation.unknownZone":
-    "La zona horaria «{zone}» es desconocida. Es la hora del organizador, sin convertir a la tuya.",
-  "invitation.repeats": "se repite",
-  "invitation.count": { one: "una vez", other: "{count} veces" },
-  "invitation.until": "hasta el {day}",
 };

@@ -5,4 +5,7 @@ export const reading = {
   "reading.normalFont": "Ver con letra normal",
   "reading.originalColours": "Ver colores originales",
   "reading.darkColours": "Ver colores oscuros",
+  "reading.verifiedImages": "Mostrar imágenes de remitentes verificados",
+  "reading.verifiedImagesHint":
+    "Excepto en Spam. Los remitentes podrán saber cuándo se abre su correo, pero no desde dónde.",
 };

@@ -1,4 +1,4 @@
-// Setting up an account: the page of a password link, and the details for mail programs.
+// Setting up an account: the page of a password link, and the name of the page for devices.
 export const setup = {
   "passwordLink.title": "Elige una contraseña",
   "passwordLink.hint": "Al menos 8 caracteres; mejor, varias palabras.",
@@ -15,20 +15,5 @@ export const setup = {
   "passwordLink.done":
     "Ya puedes iniciar sesión como {name}. Los programas que usaban la contraseña anterior necesitan la nueva.",
   "passwordLink.toLogin": "Ir al inicio de sesión",
-  "programs.title": "Programas de correo",
-  "programs.hint":
-    "Casi todos los programas solo necesitan tu dirección y una contraseña. Si el tuyo pide más, introduce estos datos.",
-  "programs.server": "Servidor",
-  "programs.user": "Nombre de usuario",
-  "programs.appPassword": "Una contraseña de aplicación",
-  "programs.anyPassword": "Una contraseña de aplicación o la tuya",
-  "programs.imap": "Entrante (IMAP)",
-  "programs.smtp": "Saliente (SMTP)",
-  "programs.pop3": "POP3",
-  "programs.port": "Puerto {port} con {tls}",
-  "programs.otherPort": "o puerto {port} con {tls}",
-  "programs.apple": "iPhone, iPad y Mac",
-  "programs.appleHint": "Descarga el perfil en Safari e instálalo en los ajustes del dispositivo.",
-  "programs.profile": "Perfil",
-  "programs.download": "Descargar perfil",
+  "programs.title": "Conectar un dispositivo",
 };

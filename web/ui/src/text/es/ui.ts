@@ -4,6 +4,8 @@ export const ui = {
   "preferences.tooLarge":
     "No guardado: tu configuración puede ocupar hasta {size} kB. Quita etiquetas, búsquedas guardadas o remitentes permitidos.",
   "app.name": "Correo",
+  "nav.calendar": "Calendario",
+  "search.events": "Buscar eventos",
   "ui.close": "Cerrar",
   "ui.cancel": "Cancelar",
   "ui.undo": "Deshacer",

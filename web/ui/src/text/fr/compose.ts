@@ -128,4 +128,6 @@ export const compose = {
   "compose.refused.uploadFailed":
     "Non envoyé : un fichier n’a pas été chargé. Retirez-le ou joignez-le de nouveau.",
   "compose.refused.other": "Le message n’a pas été envoyé. Réessayez.",
+  "action.replyList": "Répondre à la liste",
+  "action.editAsNew": "Modifier comme nouveau",
 };

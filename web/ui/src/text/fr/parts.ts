@@ -49,9 +49,4 @@ export const parts = {
   "viewer.locked":
     "Ce fichier est protégé par mot de passe. Téléchargez-le pour l’ouvrir dans un autre logiciel.",
   "viewer.cut": "Seules les {number} premières pages sont affichées. Téléchargez le fichier pour tout voir.",
-  "invitation.unknownZone":
-    "Le fuseau horaire « {zone} » est inconnu. L’heure est celle de l’organisateur, sans conversion.",
-  "invitation.repeats": "récurrent",
-  "invitation.count": { one: "une fois", other: "{count} fois" },
-  "invitation.until": "jusqu’au {day}",
 };

@@ -4,6 +4,8 @@ export const ui = {
   "preferences.tooLarge":
     "Non enregistré : vos paramètres sont limités à {size} ko. Supprimez des libellés, des recherches ou des expéditeurs autorisés.",
   "app.name": "Courrier",
+  "nav.calendar": "Calendrier",
+  "search.events": "Rechercher des événements",
   "ui.close": "Fermer",
   "ui.cancel": "Annuler",
   "ui.undo": "Annuler",

@@ -125,4 +125,6 @@ export const compose = {
   "compose.refused.blobNotFound": "Non inviato: un allegato è scaduto. Allegalo di nuovo.",
   "compose.refused.uploadFailed": "Non inviato: un file non è stato caricato. Rimuovilo o allegalo di nuovo.",
   "compose.refused.other": "Il messaggio non è stato inviato. Riprova.",
+  "action.replyList": "Rispondi alla lista",
+  "action.editAsNew": "Modifica come nuovo",
 };

@@ -47,9 +47,4 @@ export const parts = {
   "viewer.failed": "Impossibile mostrare qui il file. Scaricalo per aprirlo in un altro programma.",
   "viewer.locked": "Il file è protetto da password. Scaricalo per aprirlo in un altro programma.",
   "viewer.cut": "Sono mostrate solo le prime {number} pagine. Scarica il file per vederle tutte.",
-  "invitation.unknownZone":
-    "Il fuso orario “{zone}” è sconosciuto. L’ora è quella dell’organizzatore, non convertita.",
-  "invitation.repeats": "ricorrente",
-  "invitation.count": { one: "una volta", other: "{count} volte" },
-  "invitation.until": "fino al {day}",
 };

@@ -1,4 +1,4 @@
-// Setting up an account: the page of a password link, and the details for mail programs.
+// Setting up an account: the page of a password link, and the name of the page for devices.
 export const setup = {
   "passwordLink.title": "Scegli una password",
   "passwordLink.hint": "Almeno 8 caratteri, meglio se più parole.",
@@ -16,20 +16,5 @@ export const setup = {
   "passwordLink.done":
     "Ora puoi accedere come {name}. Ai programmi che usavano la vecchia password serve quella nuova.",
   "passwordLink.toLogin": "Vai all’accesso",
-  "programs.title": "Programmi di posta",
-  "programs.hint":
-    "A quasi tutti i programmi bastano indirizzo e password. Se il tuo chiede altro, inserisci questi dati.",
-  "programs.server": "Server",
-  "programs.user": "Nome utente",
-  "programs.appPassword": "Una password per app",
-  "programs.anyPassword": "Una password per app o la tua",
-  "programs.imap": "In arrivo (IMAP)",
-  "programs.smtp": "In uscita (SMTP)",
-  "programs.pop3": "POP3",
-  "programs.port": "Porta {port} con {tls}",
-  "programs.otherPort": "o porta {port} con {tls}",
-  "programs.apple": "iPhone, iPad e Mac",
-  "programs.appleHint": "Scarica il profilo in Safari, poi installalo dalle impostazioni del dispositivo.",
-  "programs.profile": "Profilo",
-  "programs.download": "Scarica profilo",
+  "programs.title": "Collega un dispositivo",
 };

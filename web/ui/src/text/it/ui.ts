@@ -4,6 +4,8 @@ export const ui = {
   "preferences.tooLarge":
     "Non salvato: le impostazioni possono occupare fino a {size} kB. Rimuovi etichette, ricerche salvate o mittenti consentiti.",
   "app.name": "Posta",
+  "nav.calendar": "Calendario",
+  "search.events": "Cerca eventi",
   "ui.close": "Chiudi",
   "ui.cancel": "Annulla",
   "ui.undo": "Annulla",

@@ -120,4 +120,6 @@ export const compose = {
   "compose.refused.uploadFailed":
     "未送信：アップロードされていないファイルがあります。削除するか添付し直してください。",
   "compose.refused.other": "送信できませんでした。再度お試しください。",
+  "action.replyList": "リストに返信",
+  "action.editAsNew": "新規メッセージとして編集",
 };

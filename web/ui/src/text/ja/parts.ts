@@ -44,8 +44,4 @@ export const parts = {
   "viewer.failed": "このファイルは表示できません。ダウンロードして別のソフトで開いてください。",
   "viewer.locked": "パスワード付きのファイルです。ダウンロードして別のソフトで開いてください。",
   "viewer.cut": "最初の{number}ページのみ表示しています。すべて見るにはダウンロードしてください。",
-  "invitation.unknownZone": "タイムゾーン「{zone}」は不明です。主催者の時刻を変換せずに表示しています。",
-  "invitation.repeats": "繰り返し",
-  "invitation.count": "{count}回",
-  "invitation.until": "{day}まで",
 };

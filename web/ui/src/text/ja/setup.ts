@@ -1,4 +1,4 @@
-// Setting up an account: the page of a password link, and the details for mail programs.
+// Setting up an account: the page of a password link, and the name of the page for devices.
 export const setup = {
   "passwordLink.title": "パスワードの設定",
   "passwordLink.hint": "8文字以上。複数の単語の組み合わせをおすすめします。",
@@ -15,20 +15,5 @@ export const setup = {
   "passwordLink.done":
     "{name}でログインできます。古いパスワードを使っていたメールソフトには、新しいものを設定してください。",
   "passwordLink.toLogin": "ログイン画面へ",
-  "programs.title": "メールソフト",
-  "programs.hint":
-    "多くのソフトはアドレスとパスワードだけで設定できます。必要な場合は次の情報を入力してください。",
-  "programs.server": "サーバー",
-  "programs.user": "ユーザー名",
-  "programs.appPassword": "アプリパスワード",
-  "programs.anyPassword": "アプリパスワードまたは通常のパスワード",
-  "programs.imap": "受信（IMAP）",
-  "programs.smtp": "送信（SMTP）",
-  "programs.pop3": "POP3",
-  "programs.port": "ポート{port}（{tls}）",
-  "programs.otherPort": "またはポート{port}（{tls}）",
-  "programs.apple": "iPhone、iPad、Mac",
-  "programs.appleHint": "Safariでプロファイルをダウンロードし、端末の設定からインストールしてください。",
-  "programs.profile": "プロファイル",
-  "programs.download": "プロファイルをダウンロード",
+  "programs.title": "端末を接続",
 };

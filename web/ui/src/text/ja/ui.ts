@@ -4,6 +4,8 @@ export const ui = {
   "preferences.tooLarge":
     "保存できません。設定の上限は{size} kBです。ラベル、保存した検索、許可した差出人を減らしてください。",
   "app.name": "メール",
+  "nav.calendar": "カレンダー",
+  "search.events": "予定を検索",
   "ui.close": "閉じる",
   "ui.cancel": "キャンセル",
   "ui.undo": "元に戻す",

@@ -126,4 +126,6 @@ export const compose = {
   "compose.refused.uploadFailed":
     "Niet verzonden: een bestand is niet geüpload. Verwijder het of voeg het opnieuw bij.",
   "compose.refused.other": "Het bericht is niet verzonden. Probeer het opnieuw.",
+  "action.replyList": "Lijst beantwoorden",
+  "action.editAsNew": "Als nieuw bewerken",
 };

@@ -48,9 +48,4 @@ export const parts = {
     "Dit bestand kan hier niet worden getoond. Download het om het in een ander programma te openen.",
   "viewer.locked": "Dit bestand heeft een wachtwoord. Download het om het in een ander programma te openen.",
   "viewer.cut": "Alleen de eerste {number} pagina’s worden getoond. Download het bestand om alles te zien.",
-  "invitation.unknownZone":
-    "De tijdzone ‘{zone}’ is onbekend. Dit is de tijd van de organisator, niet omgerekend.",
-  "invitation.repeats": "terugkerend",
-  "invitation.count": { one: "één keer", other: "{count} keer" },
-  "invitation.until": "tot en met {day}",
 };

@@ -1,4 +1,4 @@
-// Setting up an account: the page of a password link, and the details for mail programs.
+// Setting up an account: the page of a password link, and the name of the page for devices.
 export const setup = {
   "passwordLink.title": "Kies een wachtwoord",
   "passwordLink.hint": "Minstens 8 tekens, het liefst meerdere woorden.",
@@ -16,21 +16,5 @@ export const setup = {
   "passwordLink.done":
     "Je kunt nu inloggen als {name}. Programma’s die het oude wachtwoord gebruikten, hebben het nieuwe nodig.",
   "passwordLink.toLogin": "Naar inloggen",
-  "programs.title": "E-mailprogramma’s",
-  "programs.hint":
-    "De meeste programma’s hebben alleen je adres en een wachtwoord nodig. Vraagt het jouwe meer, vul dan deze gegevens in.",
-  "programs.server": "Server",
-  "programs.user": "Gebruikersnaam",
-  "programs.appPassword": "Een app-wachtwoord",
-  "programs.anyPassword": "Een app-wachtwoord of je eigen wachtwoord",
-  "programs.imap": "Inkomend (IMAP)",
-  "programs.smtp": "Uitgaand (SMTP)",
-  "programs.pop3": "POP3",
-  "programs.port": "Poort {port} met {tls}",
-  "programs.otherPort": "of poort {port} met {tls}",
-  "programs.apple": "iPhone, iPad en Mac",
-  "programs.appleHint":
-    "Download het profiel in Safari en installeer het via de instellingen van het apparaat.",
-  "programs.profile": "Profiel",
-  "programs.download": "Profiel downloaden",
+  "programs.title": "Apparaat verbinden",
 };

@@ -4,6 +4,8 @@ export const ui = {
   "preferences.tooLarge":
     "Niet opgeslagen: je instellingen mogen maximaal {size} kB innemen. Verwijder labels, zoekopdrachten of toegestane afzenders.",
   "app.name": "Mail",
+  "nav.calendar": "Agenda",
+  "search.events": "Afspraken zoeken",
   "ui.close": "Sluiten",
   "ui.cancel": "Annuleren",
   "ui.undo": "Ongedaan maken",

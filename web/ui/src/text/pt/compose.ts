@@ -125,4 +125,6 @@ export const compose = {
   "compose.refused.blobNotFound": "Não enviada: um anexo expirou. Anexe-o novamente.",
   "compose.refused.uploadFailed": "Não enviada: um arquivo não foi carregado. Remova-o ou anexe-o novamente.",
   "compose.refused.other": "A mensagem não foi enviada. Tente novamente.",
+  "action.replyList": "Responder à lista",
+  "action.editAsNew": "Editar como nova",
 };

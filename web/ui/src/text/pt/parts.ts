@@ -46,9 +46,4 @@ export const parts = {
   "viewer.failed": "Não é possível mostrar este arquivo aqui. Baixe-o para abrir em outro programa.",
   "viewer.locked": "Este arquivo tem senha. Baixe-o para abrir em outro programa.",
   "viewer.cut": "Só as primeiras {number} páginas são mostradas. Baixe o arquivo para ver todas.",
-  "invitation.unknownZone":
-    "O fuso horário “{zone}” é desconhecido. Este é o horário do organizador, sem conversão.",
-  "invitation.repeats": "recorrente",
-  "invitation.count": { one: "uma vez", other: "{count} vezes" },
-  "invitation.until": "até {day}",
 };

@@ -5,4 +5,7 @@ export const reading = {
   "reading.normalFont": "Usar fonte normal",
   "reading.originalColours": "Mostrar cores originais",
   "reading.darkColours": "Mostrar cores escuras",
+  "reading.verifiedImages": "Mostrar imagens de remetentes verificados",
+  "reading.verifiedImagesHint":
+    "Exceto em Spam. Os remetentes poderão saber quando você abre a mensagem, mas não de onde.",
 };

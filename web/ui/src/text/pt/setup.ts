@@ -1,4 +1,4 @@
-// Setting up an account: the page of a password link, and the details for mail programs.
+// Setting up an account: the page of a password link, and the name of the page for devices.
 export const setup = {
   "passwordLink.title": "Escolha uma senha",
   "passwordLink.hint": "Pelo menos 8 caracteres, de preferência várias palavras.",
@@ -15,20 +15,5 @@ export const setup = {
   "passwordLink.done":
     "Você já pode entrar como {name}. Os programas que usavam a senha antiga precisam da nova.",
   "passwordLink.toLogin": "Ir para o login",
-  "programs.title": "Programas de e-mail",
-  "programs.hint":
-    "A maioria dos programas só precisa do endereço e de uma senha. Se o seu pedir mais, insira estes dados.",
-  "programs.server": "Servidor",
-  "programs.user": "Nome de usuário",
-  "programs.appPassword": "Uma senha de app",
-  "programs.anyPassword": "Uma senha de app ou a sua",
-  "programs.imap": "Entrada (IMAP)",
-  "programs.smtp": "Saída (SMTP)",
-  "programs.pop3": "POP3",
-  "programs.port": "Porta {port} com {tls}",
-  "programs.otherPort": "ou porta {port} com {tls}",
-  "programs.apple": "iPhone, iPad e Mac",
-  "programs.appleHint": "Baixe o perfil no Safari e instale-o nos ajustes do dispositivo.",
-  "programs.profile": "Perfil",
-  "programs.download": "Baixar perfil",
+  "programs.title": "Conectar um dispositivo",
 };

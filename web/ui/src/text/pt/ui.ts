@@ -4,6 +4,8 @@ export const ui = {
   "preferences.tooLarge":
     "Não foi salvo: as configurações podem ocupar até {size} kB. Remova etiquetas, pesquisas salvas ou remetentes permitidos.",
   "app.name": "E-mail",
+  "nav.calendar": "Calendário",
+  "search.events": "Pesquisar eventos",
   "ui.close": "Fechar",
   "ui.cancel": "Cancelar",
   "ui.undo": "Desfazer",

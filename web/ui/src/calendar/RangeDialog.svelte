@@ -1,0 +1,76 @@
+<!-- Asks which occurrences of a series are meant, or whether to delete an event. -->
+<script lang="ts">
+  import { onMount, untrack } from "svelte";
+  import Button from "../ui/Button.svelte";
+  import Dialog from "../ui/Dialog.svelte";
+  import type { Question } from "./dialogs.svelte";
+  import { t } from "./text";
+
+  let { question }: { question: Question } = $props();
+  const { kind, title, ranges, notifies, answer } = untrack(() => question);
+  const id = $props.id();
+  let range = $state(ranges[0]);
+  let form: HTMLFormElement;
+
+  onMount(() => form.closest("dialog")?.querySelector<HTMLElement>("input, [type=submit]")?.focus());
+
+  function submit(event: SubmitEvent) {
+    event.preventDefault();
+    answer(range);
+  }
+</script>
+
+<Dialog
+  title={t(kind === "delete" ? "calendar.delete" : "calendar.changeSeries")}
+  close={() => answer(null)}
+  width="420px"
+>
+  <form {id} bind:this={form} onsubmit={submit}>
+    <p id="{id}-title"><bdi>{title}</bdi></p>
+    {#if ranges.length > 1 || kind === "change"}
+      <div role="radiogroup" aria-labelledby="{id}-title">
+        {#each ranges as one (one)}
+          <label
+            ><input type="radio" name="range" value={one} bind:group={range} />{t(
+              `calendar.range.${one}`,
+            )}</label
+          >
+        {/each}
+      </div>
+    {/if}
+    {#if notifies}<small>{t("calendar.notifies")}</small>{/if}
+  </form>
+  {#snippet actions()}
+    <Button onclick={() => answer(null)}>{t("ui.cancel")}</Button>
+    <Button kind={kind === "delete" ? "danger" : "primary"} type="submit" form={id}>
+      {t(kind === "delete" ? "action.delete" : "calendar.save")}
+    </Button>
+  {/snippet}
+</Dialog>
+
+<style>
+  form {
+    display: grid;
+    gap: var(--space-2);
+  }
+  p {
+    font-weight: 500;
+    overflow-wrap: anywhere;
+  }
+  label {
+    display: flex;
+    align-items: center;
+    gap: var(--space-3);
+    min-height: var(--control);
+  }
+  input {
+    width: 18px;
+    height: 18px;
+    margin: 0;
+    accent-color: var(--accent);
+  }
+  small {
+    color: var(--ink-3);
+    font-size: var(--text-s);
+  }
+</style>

@@ -1,0 +1,184 @@
+<!-- Month, week and day, drawn by FullCalendar. It runs in UTC and gets the clock times of the display zone. -->
+<script lang="ts">
+  import { Calendar, type CalendarOptions, type EventApi, type EventInput } from "fullcalendar";
+  import dayGrid from "fullcalendar/daygrid";
+  import interaction from "fullcalendar/interaction";
+  import timeGrid from "fullcalendar/timegrid";
+  import { onDestroy, untrack } from "svelte";
+  import { MediaQuery } from "svelte/reactivity";
+  import "fullcalendar/skeleton.css";
+  import { locale } from "../../text";
+  import { afterPaint } from "../../ui/afterPaint";
+  import { move, newEvent } from "../actions";
+  import { addMs, DAY_MS, dayOf, firstWeekday, fromUtc, MINUTE_MS, msBetween, periodOf } from "../days";
+  import { openEntry, type Entry } from "../entries";
+  import { dateText, spanText } from "../format";
+  import { goTo } from "../navigation";
+  import { t } from "../text";
+  import type { Day } from "../types";
+  import { displayZone, wallTime } from "../zone";
+  import "./grid.css";
+  import { look } from "./look";
+  import { fit } from "./overflow";
+
+  let { view, day, entries }: { view: keyof typeof TYPES; day: Day; entries: Entry[] } = $props();
+
+  const TYPES = { month: "dayGridMonth", week: "timeGridWeek", day: "timeGridDay" };
+  /** Heights in `grid.css`: of an entry, of the weekdays, and of a day's number. */
+  const [ROW_PX, HEAD_PX, NUMBER_PX] = [21, 37, 30];
+  const ALL_DAY_ROWS = { week: 4, day: 8 };
+  const SLOT_MS = 30 * MINUTE_MS;
+  const isPhone = new MediaQuery("(width < 760px)");
+
+  let element: HTMLElement;
+  let grid: Calendar | undefined = $state.raw();
+  let height = $state(0);
+  /** New entries would end a drag, or put the event back while its change is being saved. */
+  let isDragging = $state(false);
+  let moves = $state(0);
+  /** The entry that had the focus when its element was replaced. */
+  let focused: string | undefined;
+
+  const period = $derived(periodOf(view, day));
+  const rows = $derived.by(() => {
+    if (view !== "month") return ALL_DAY_ROWS[view];
+    const weeks = msBetween(period.start, period.end) / DAY_MS / 7;
+    return Math.max(2, Math.floor(((height - HEAD_PX) / weeks - NUMBER_PX) / ROW_PX));
+  });
+  const inputs = $derived.by(() => {
+    const isInRow = ({ isAllDay }: Entry) => view === "month" || isAllDay;
+    const { shown, hidden } = fit(entries.filter(isInRow), period, rows);
+    return [
+      ...shown.map(({ entry, row }) => inputOf(entry, row)),
+      ...entries.filter((entry) => !isInRow(entry)).map((entry) => inputOf(entry, 0)),
+      ...[...hidden].map(([day, count]) => moreOf(day, count)),
+    ];
+  });
+
+  function inputOf(entry: Entry, row: number): EventInput {
+    const { key: id, title, start, end, isAllDay: allDay, color, event } = entry;
+    const className =
+      event?.status === "tentative" || event?.status === "cancelled" ? `cal-${event.status}` : "";
+    const editable = event?.mayEdit ?? false;
+    return { id, title, start, end, allDay, color, editable, className, extendedProps: { entry, row } };
+  }
+
+  function moreOf(start: Day, count: number): EventInput {
+    const title = isPhone.current ? `+${count}` : t("calendar.more", { count });
+    return { id: start, title, start, allDay: true, className: "cal-more", extendedProps: { row: rows } };
+  }
+
+  const entryOf = (event: EventApi): Entry | undefined => event.extendedProps.entry;
+
+  async function describe({ el, event, isMirror }: { el: HTMLElement; event: EventApi; isMirror: boolean }) {
+    if (isMirror) return;
+    const entry = entryOf(event);
+    el.dataset.entry = event.id;
+    if (event.id === focused && document.activeElement === document.body) el.focus({ preventScroll: true });
+    // Formatting a range is slow, and a month has many.
+    await afterPaint();
+    el.title = `${event.title}, ${entry ? spanText(entry) : dateText(event.id, { dateStyle: "full" })}`;
+  }
+
+  async function dropped({ event }: { event: EventApi }) {
+    const entry = entryOf(event);
+    if (!entry?.event || !event.start) return;
+    const start = fromUtc(event.start);
+    // It has no end if it has no length, or was dragged to or from the whole days.
+    const length = event.allDay ? DAY_MS : entry.isAllDay ? 2 * SLOT_MS : 0;
+    const end = event.end ? fromUtc(event.end) : addMs(start, length);
+    moves += 1;
+    await move(entry.event, { start, end, isAllDay: event.allDay }).finally(() => (moves -= 1));
+  }
+
+  function selected(from: Date, to: Date, isAllDay: boolean) {
+    grid?.unselect();
+    newEvent({ start: fromUtc(from), end: fromUtc(to), isAllDay });
+  }
+
+  function clicked(date: Date, isAllDay: boolean) {
+    if (view === "month" && isPhone.current) return openDay(date);
+    const start = Math.floor(date.getTime() / SLOT_MS) * SLOT_MS;
+    selected(new Date(start), new Date(start + (isAllDay ? DAY_MS : 2 * SLOT_MS)), isAllDay);
+  }
+
+  const openDay = (date: Date) => goTo(dayOf(fromUtc(date)), "day");
+  const behaviour: CalendarOptions = {
+    plugins: [dayGrid, timeGrid, interaction],
+    timeZone: "UTC",
+    now: () => wallTime(new Date()),
+    eventOrder: "row,start,-duration,title",
+    eventInteractive: true,
+    defaultTimedEventDuration: "00:00:01",
+    selectable: true,
+    selectMirror: true,
+    selectMinDistance: 4,
+    longPressDelay: 400,
+    navLinks: true,
+    navLinkDayClick: openDay,
+    navLinkHint: (text) => text,
+    moreLinkClick: ({ date }) => {
+      openDay(date);
+      return "none";
+    },
+    select: ({ start, end, allDay }) => selected(start, end, allDay),
+    dateClick: ({ date, allDay }) => clicked(date, allDay),
+    eventClick: ({ event }) => {
+      const entry = entryOf(event);
+      if (entry) openEntry(entry);
+      else goTo(event.id, view === "day" ? "agenda" : "day");
+    },
+    eventDidMount: describe,
+    eventDragStart: () => (isDragging = true),
+    eventResizeStart: () => (isDragging = true),
+    eventDragStop: () => (isDragging = false),
+    eventResizeStop: () => (isDragging = false),
+    eventDrop: dropped,
+    eventResize: dropped,
+  };
+
+  // The clock of the line for "now" is read only when the grid is made.
+  const setting = $derived([locale(), displayZone(), isPhone.current, t("calendar.allDay")].join());
+  $effect(() => {
+    void setting;
+    untrack(() => {
+      grid?.destroy();
+      grid = new Calendar(element, {
+        ...look(isPhone.current),
+        ...behaviour,
+        initialView: TYPES[view],
+        initialDate: day,
+        locale: locale(),
+        firstDay: firstWeekday(),
+        allDayText: t("calendar.allDay"),
+        moreLinkHint: (count) => t("calendar.more", { count }),
+      });
+      grid.render();
+    });
+  });
+  $effect(() => {
+    if (!grid || height === 0 || isDragging || moves > 0) return;
+    const [calendar, type, date, events] = [grid, TYPES[view], day, inputs];
+    untrack(() => {
+      focused = (document.activeElement as HTMLElement | null)?.dataset.entry;
+      calendar.batchRendering(() => {
+        calendar.removeAllEventSources();
+        if (calendar.view.type === type) calendar.gotoDate(date);
+        else calendar.changeView(type, date);
+        calendar.addEventSource(events);
+      });
+    });
+  });
+  onDestroy(() => grid?.destroy());
+</script>
+
+<div class="grid" class:cal-days={view !== "day"} bind:clientHeight={height}>
+  <div bind:this={element}></div>
+</div>
+
+<style>
+  .grid {
+    height: 100%;
+    overflow: hidden;
+  }
+</style>

@@ -1,0 +1,3 @@
+// The calendar's entry.
+export { default } from "./Calendar.svelte";
+export { default as Side } from "./Side.svelte";

@@ -1,0 +1,16 @@
+// Limits of the calendar page.
+
+/** Occurrences of one account that are loaded for a view: more cannot be read on one screen. */
+export const OCCURRENCES_MAX = 10_000;
+/** Occurrences in one request, unless the node allows fewer. */
+export const OCCURRENCES_PER_REQUEST = 2000;
+/** Periods that stay loaded: the shown one, its neighbours, and a few to go back to. */
+export const PERIODS_KEPT = 8;
+/** Search results of one account. */
+export const RESULTS_MAX = 200;
+/** Attendees whose free/busy times are shown: each takes a request. */
+export const AVAILABILITIES_MAX = 30;
+/** How often a change is applied again because others changed the event first. */
+export const REBASES_MAX = 3;
+/** Pauses between attempts in ms; a leader that died is replaced within a few seconds. */
+export const RETRY_PAUSES_MS = [300, 700, 1500, 3000, 5000, 5000, 5000];

@@ -1,0 +1,155 @@
+<!-- The user's calendars and those that others share: which are shown, and what can be done with each. -->
+<script lang="ts">
+  import Bell from "@lucide/svelte/icons/bell";
+  import Download from "@lucide/svelte/icons/download";
+  import LinkIcon from "@lucide/svelte/icons/link";
+  import Pencil from "@lucide/svelte/icons/pencil";
+  import Trash from "@lucide/svelte/icons/trash-2";
+  import Upload from "@lucide/svelte/icons/upload";
+  import Users from "@lucide/svelte/icons/users-round";
+  import { onMount } from "svelte";
+  import { jmap } from "../../jmap/client";
+  import FormDialog from "../../settings/FormDialog.svelte";
+  import { reasonOf } from "../../settings/objects";
+  import { visible } from "../../text";
+  import type { MenuItem } from "../../ui/Menu.svelte";
+  import { setPreferences } from "../../ui/preferences.svelte";
+  import NavHeading from "../../views/NavHeading.svelte";
+  import { hasContacts } from "../../views/onDemand";
+  import { BIRTHDAY_COLOR, showsBirthdays } from "../birthdays/birthdays.svelte";
+  import { calendars, colorOf } from "../calendars.svelte";
+  import type { Calendar } from "../types";
+  import CalendarDialog from "./CalendarDialog.svelte";
+  import CalendarRow from "./CalendarRow.svelte";
+  import { destroyCalendar, isOwn, setVisible } from "./changes";
+  import { download } from "./files";
+  import ImportDialog from "./ImportDialog.svelte";
+  import LinkDialog from "./LinkDialog.svelte";
+  import ShareDialog from "./ShareDialog.svelte";
+  import { t } from "./text";
+
+  type Open = { kind: "new" } | { kind: "edit" | "share" | "link" | "import" | "delete"; calendar: Calendar };
+  let open = $state.raw<Open>();
+  let mayAskToNotify = $state("Notification" in window && Notification.permission === "default");
+  const close = () => (open = undefined);
+  const sharers = $derived([
+    ...new Set(calendars.list.filter((one) => !isOwn(one)).map((one) => one.accountId)),
+  ]);
+
+  onMount(() => void calendars.ready());
+
+  function itemsOf(calendar: Calendar): MenuItem[] {
+    const opens = (kind: Exclude<Open["kind"], "new">) => () => (open = { kind, calendar });
+    const { mayShare, mayReadItems, mayDelete } = calendar.myRights;
+    const own = isOwn(calendar);
+    const remove = t(own ? "settings.delete" : "calendars.leave");
+    const items: (MenuItem | false)[] = [
+      { label: t("calendars.edit"), icon: Pencil, run: opens("edit") },
+      mayShare && { label: t("sharing.share"), icon: Users, run: opens("share") },
+      own && { label: t("calendars.link"), icon: LinkIcon, run: opens("link") },
+      own && { label: t("calendars.import"), icon: Upload, run: opens("import"), separated: true },
+      mayReadItems && { label: t("calendars.export"), icon: Download, run: () => download(calendar) },
+      (mayDelete || !own) && {
+        label: remove,
+        icon: Trash,
+        run: opens("delete"),
+        danger: true,
+        separated: true,
+      },
+    ];
+    return items.filter((item) => item !== false);
+  }
+
+  async function askToNotify() {
+    mayAskToNotify = (await Notification.requestPermission()) === "default";
+  }
+</script>
+
+{#snippet rows(accountId: string)}
+  {#each calendars.list.filter((one) => one.accountId === accountId) as calendar (calendar.id)}
+    {@const { mayReadItems } = calendar.myRights}
+    <CalendarRow
+      name={visible(calendar.name)}
+      color={colorOf(calendar)}
+      isShown={calendar.isVisible && mayReadItems}
+      show={mayReadItems ? (isShown) => setVisible(calendar, isShown) : undefined}
+      items={itemsOf(calendar)}
+    />
+  {/each}
+{/snippet}
+
+<NavHeading title={t("calendars.mine")} label={t("calendars.new")} add={() => (open = { kind: "new" })} />
+<ul aria-label={t("calendars.mine")}>
+  {@render rows(jmap.ownAccount)}
+  {#if hasContacts()}
+    <CalendarRow
+      name={t("birthdays.name")}
+      color={BIRTHDAY_COLOR}
+      isShown={showsBirthdays()}
+      show={(isShown) => setPreferences({ hidesBirthdays: !isShown })}
+    />
+  {/if}
+</ul>
+{#each sharers as accountId (accountId)}
+  {@const title = jmap.session.accounts[accountId]?.name ?? ""}
+  <div class="sharer"><NavHeading {title} /></div>
+  <ul aria-label={title}>{@render rows(accountId)}</ul>
+{/each}
+{#if mayAskToNotify}
+  <button class="notify" onclick={askToNotify}><Bell size={16} />{t("reminders.allow")}</button>
+{/if}
+
+{#if open?.kind === "new"}
+  <CalendarDialog {close} />
+{:else if open}
+  {@const { kind, calendar } = open}
+  {#if kind === "edit"}
+    <CalendarDialog {calendar} {close} />
+  {:else if kind === "share"}
+    <ShareDialog {calendar} {close} />
+  {:else if kind === "link"}
+    <LinkDialog {calendar} {close} />
+  {:else if kind === "import"}
+    <ImportDialog {calendar} {close} />
+  {:else}
+    {@const own = isOwn(calendar)}
+    <FormDialog
+      title={t(own ? "calendars.deleteTitle" : "calendars.leaveTitle", { name: visible(calendar.name) })}
+      {close}
+      save={() => destroyCalendar(calendar).then(() => null, reasonOf)}
+      submit={t(own ? "settings.delete" : "calendars.leave")}
+    >
+      <p>{t(own ? "calendars.deleteText" : "calendars.leaveText")}</p>
+    </FormDialog>
+  {/if}
+{/if}
+
+<style>
+  ul {
+    margin: 0;
+    padding: 0;
+    list-style: none;
+  }
+  .sharer {
+    overflow-wrap: anywhere;
+  }
+  .notify {
+    display: flex;
+    align-items: center;
+    gap: var(--space-3);
+    width: 100%;
+    min-height: var(--control);
+    margin-block-start: var(--space-3);
+    padding: var(--space-1) var(--space-3);
+    border-radius: var(--radius);
+    color: var(--accent-ink);
+    font-size: var(--text-s);
+    text-align: start;
+  }
+  .notify:hover {
+    background: var(--hover);
+  }
+  .notify :global(svg) {
+    flex: none;
+  }
+</style>

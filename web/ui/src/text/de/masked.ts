@@ -1,0 +1,25 @@
+// Texts of masked addresses.
+export const masked = {
+  "masked.title": "Maskierte Adressen",
+  "masked.hint":
+    "Geben Sie jeder Website eine eigene, zufällige Adresse. Deren E-Mails kommen zu Ihnen, und Ihre Antworten zeigen Ihre echte Adresse nicht. Ist sie ausgeschaltet, landen die E-Mails im Papierkorb.",
+  "masked.new": "Neue maskierte Adresse",
+  "masked.edit": "Notiz bearbeiten",
+  "masked.note": "Notiz",
+  "masked.noteHint": "Wer diese Adresse bekommt. Nur Sie sehen die Notiz.",
+  "masked.made": "Ihre neue Adresse ist bereit.",
+  "masked.switch": "E-Mails an {address} empfangen",
+  "masked.copy": "{address} kopieren",
+  "masked.more": "Mehr zu {address}",
+  "masked.showMail": "E-Mails anzeigen",
+  "masked.write": "Von dieser Adresse schreiben",
+  "masked.restore": "Wiederherstellen",
+  "masked.off": "Aus: E-Mails landen im Papierkorb",
+  "masked.lastMail": "Letzte E-Mail: {date}",
+  "masked.noMail": "Noch keine E-Mails",
+  "masked.find": "Adresse suchen",
+  "masked.deleted": "Gelöschte Adressen ({count})",
+  "masked.wasDeleted": "{address} wurde gelöscht. E-Mails dorthin werden abgelehnt.",
+  "masked.full": "Sie haben die Höchstzahl maskierter Adressen erreicht. Löschen Sie zuerst eine.",
+  "masked.forbidden": "Dieses Konto kann keine maskierten Adressen anlegen. Fragen Sie Ihre Administration.",
+};

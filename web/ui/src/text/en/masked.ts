@@ -1,0 +1,25 @@
+// Texts of masked addresses.
+export const masked = {
+  "masked.title": "Masked addresses",
+  "masked.hint":
+    "Give each site a random address of its own. Its mail comes to you, and your replies do not show your real address. If you switch it off, its mail goes to Trash.",
+  "masked.new": "New masked address",
+  "masked.edit": "Edit note",
+  "masked.note": "Note",
+  "masked.noteHint": "Who gets this address. Only you see the note.",
+  "masked.made": "Your new address is ready.",
+  "masked.switch": "Receive mail at {address}",
+  "masked.copy": "Copy {address}",
+  "masked.more": "More for {address}",
+  "masked.showMail": "Show its mail",
+  "masked.write": "Write from this address",
+  "masked.restore": "Restore",
+  "masked.off": "Off: mail goes to Trash",
+  "masked.lastMail": "Last mail: {date}",
+  "masked.noMail": "No mail yet",
+  "masked.find": "Find an address",
+  "masked.deleted": "Deleted addresses ({count})",
+  "masked.wasDeleted": "{address} was deleted. Its mail is refused.",
+  "masked.full": "You have as many masked addresses as you may. Delete one first.",
+  "masked.forbidden": "This account cannot make masked addresses. Ask your administrator.",
+};

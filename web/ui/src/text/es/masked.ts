@@ -1,0 +1,25 @@
+// Texts of masked addresses.
+export const masked = {
+  "masked.title": "Direcciones enmascaradas",
+  "masked.hint":
+    "Da a cada sitio su propia dirección aleatoria. Su correo te llega y tus respuestas no muestran tu dirección real. Si la desactivas, su correo va a la papelera.",
+  "masked.new": "Nueva dirección enmascarada",
+  "masked.edit": "Editar nota",
+  "masked.note": "Nota",
+  "masked.noteHint": "Quién recibe esta dirección. Solo tú ves la nota.",
+  "masked.made": "Tu nueva dirección está lista.",
+  "masked.switch": "Recibir correo en {address}",
+  "masked.copy": "Copiar {address}",
+  "masked.more": "Más para {address}",
+  "masked.showMail": "Mostrar su correo",
+  "masked.write": "Escribir desde esta dirección",
+  "masked.restore": "Restaurar",
+  "masked.off": "Desactivada: el correo va a la papelera",
+  "masked.lastMail": "Último correo: {date}",
+  "masked.noMail": "Aún sin correo",
+  "masked.find": "Buscar una dirección",
+  "masked.deleted": "Direcciones eliminadas ({count})",
+  "masked.wasDeleted": "Se eliminó {address}. Su correo se rechaza.",
+  "masked.full": "Has alcanzado el máximo de direcciones enmascaradas. Elimina una primero.",
+  "masked.forbidden": "Esta cuenta no puede crear direcciones enmascaradas. Consulta a tu administrador.",
+};

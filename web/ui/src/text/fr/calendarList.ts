@@ -1,0 +1,53 @@
+// Texts of the list of calendars, birthdays and reminders.
+export const calendarList = {
+  "calendars.mine": "Mes calendriers",
+  "calendars.new": "Nouveau calendrier",
+  "calendars.menu": "Options de {name}",
+  "calendars.edit": "Nom et couleur…",
+  "calendars.editTitle": "Modifier le calendrier",
+  "calendars.onlyYours": "Ce nom et cette couleur ne sont visibles que par vous.",
+  "calendars.presentColour": "Couleur actuelle",
+  "calendars.davUrl": "Adresse CalDAV",
+  "calendars.deleteTitle": "Supprimer « {name} » ?",
+  "calendars.deleteText":
+    "Tous ses événements et tâches seront supprimés, sur tous les appareils et pour toutes les personnes qui y ont accès. Les participants ne sont pas prévenus.",
+  "calendars.leave": "Retirer de ma liste",
+  "calendars.leaveTitle": "Retirer « {name} » ?",
+  "calendars.leaveText":
+    "Vous ne verrez plus ce calendrier sur aucun appareil. Son propriétaire le conserve.",
+  "calendars.freeBusy": "Seulement les disponibilités",
+  "calendars.shareHint": "Les autres voient les événements privés seulement comme occupés.",
+  "calendars.link": "Lien secret…",
+  "calendars.linkTitle": "Lien secret vers « {name} »",
+  "calendars.linkHint":
+    "Toute personne ayant le lien peut s’abonner à ce calendrier sans se connecter et voit ses événements avec leurs participants. Les événements privés apparaissent seulement comme occupés.",
+  "calendars.linkMake": "Créer le lien",
+  "calendars.linkReplace": "Remplacer le lien",
+  "calendars.linkEnd": "Désactiver le lien",
+  "calendars.linkOnce": "Copiez le lien maintenant. Il n’est affiché qu’une fois.",
+  "calendars.linkExists": "Ce calendrier a un lien. Si vous le remplacez, l’ancien ne fonctionne plus.",
+  "calendars.export": "Exporter",
+  "calendars.import": "Importer…",
+  "calendars.import.title": "Importer dans « {name} »",
+  "calendars.import.file": "Fichier de calendrier (.ics)",
+  "calendars.import.hint": "Aucun événement n’est remplacé et aucune invitation n’est envoyée.",
+  "calendars.import.start": "Importer",
+  "calendars.import.created": { one: "{count} événement ajouté", other: "{count} événements ajoutés" },
+  "calendars.import.known": "Déjà dans le calendrier : {count}",
+  "calendars.import.leftOut": "Ignorés : {count}",
+  "calendars.import.failed": "Impossibles à importer : {count}",
+  "calendars.import.cutShort": "Le fichier est tronqué : des événements peuvent manquer.",
+  "calendars.import.stopped": "Le reste du fichier n’a pas été importé : {reason}",
+  "calendars.import.tooLarge":
+    "Le fichier a trop d’événements ou dépasse {size}. Importez-le en plusieurs parties.",
+  "calendars.import.notCalendar":
+    "Ce n’est pas un fichier .ics. S’il s’agit d’une archive ZIP, décompressez-la d’abord.",
+  "calendars.import.interrupted":
+    "L’importation a été interrompue. Réessayez : aucun événement n’est ajouté deux fois.",
+  "birthdays.name": "Anniversaires",
+  "birthdays.title": "Anniversaire : {name}",
+  "birthdays.withAge": "Anniversaire : {name} ({age})",
+  "reminders.title": "Rappels",
+  "reminders.dismiss": "Ignorer : {title}",
+  "reminders.allow": "Autoriser les notifications de rappel",
+};

@@ -1,0 +1,25 @@
+// Texts of masked addresses.
+export const masked = {
+  "masked.title": "Adresses masquées",
+  "masked.hint":
+    "Donnez à chaque site sa propre adresse aléatoire. Son courrier vous parvient, et vos réponses ne montrent pas votre véritable adresse. Si vous la désactivez, son courrier va dans la corbeille.",
+  "masked.new": "Nouvelle adresse masquée",
+  "masked.edit": "Modifier la note",
+  "masked.note": "Note",
+  "masked.noteHint": "À qui vous donnez cette adresse. La note n’est visible que par vous.",
+  "masked.made": "Votre nouvelle adresse est prête.",
+  "masked.switch": "Recevoir le courrier de {address}",
+  "masked.copy": "Copier {address}",
+  "masked.more": "Plus pour {address}",
+  "masked.showMail": "Afficher son courrier",
+  "masked.write": "Écrire depuis cette adresse",
+  "masked.restore": "Restaurer",
+  "masked.off": "Désactivée : le courrier va dans la corbeille",
+  "masked.lastMail": "Dernier message : {date}",
+  "masked.noMail": "Aucun message pour l’instant",
+  "masked.find": "Rechercher une adresse",
+  "masked.deleted": "Adresses supprimées ({count})",
+  "masked.wasDeleted": "{address} a été supprimée. Son courrier est refusé.",
+  "masked.full": "Vous avez atteint le nombre maximal d’adresses masquées. Supprimez-en d’abord une.",
+  "masked.forbidden": "Ce compte ne peut pas créer d’adresses masquées. Contactez votre administrateur.",
+};

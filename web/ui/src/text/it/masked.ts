@@ -1,0 +1,25 @@
+// Texts of masked addresses.
+export const masked = {
+  "masked.title": "Indirizzi mascherati",
+  "masked.hint":
+    "Dai a ogni sito un suo indirizzo casuale. La sua posta arriva a te e le tue risposte non mostrano il tuo vero indirizzo. Se lo disattivi, la sua posta va nel cestino.",
+  "masked.new": "Nuovo indirizzo mascherato",
+  "masked.edit": "Modifica nota",
+  "masked.note": "Nota",
+  "masked.noteHint": "Chi riceve questo indirizzo. Solo tu vedi la nota.",
+  "masked.made": "Il tuo nuovo indirizzo è pronto.",
+  "masked.switch": "Ricevi posta a {address}",
+  "masked.copy": "Copia {address}",
+  "masked.more": "Altro per {address}",
+  "masked.showMail": "Mostra la sua posta",
+  "masked.write": "Scrivi da questo indirizzo",
+  "masked.restore": "Ripristina",
+  "masked.off": "Disattivato: la posta va nel cestino",
+  "masked.lastMail": "Ultimo messaggio: {date}",
+  "masked.noMail": "Ancora nessun messaggio",
+  "masked.find": "Cerca un indirizzo",
+  "masked.deleted": "Indirizzi eliminati ({count})",
+  "masked.wasDeleted": "{address} è stato eliminato. La sua posta viene rifiutata.",
+  "masked.full": "Hai raggiunto il numero massimo di indirizzi mascherati. Eliminane prima uno.",
+  "masked.forbidden": "Questo account non può creare indirizzi mascherati. Chiedi al tuo amministratore.",
+};

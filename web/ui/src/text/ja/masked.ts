@@ -1,0 +1,25 @@
+// Texts of masked addresses.
+export const masked = {
+  "masked.title": "マスクアドレス",
+  "masked.hint":
+    "サイトごとにランダムなアドレスを使えます。メールはあなたに届き、返信に本当のアドレスは表示されません。オフにすると、メールはゴミ箱に入ります。",
+  "masked.new": "新しいマスクアドレス",
+  "masked.edit": "メモを編集",
+  "masked.note": "メモ",
+  "masked.noteHint": "このアドレスを渡す相手です。メモはあなただけに表示されます。",
+  "masked.made": "新しいアドレスを作成しました。",
+  "masked.switch": "{address} でメールを受信",
+  "masked.copy": "{address} をコピー",
+  "masked.more": "{address} のその他の操作",
+  "masked.showMail": "受信したメールを表示",
+  "masked.write": "このアドレスから作成",
+  "masked.restore": "復元",
+  "masked.off": "オフ：メールはゴミ箱に入ります",
+  "masked.lastMail": "最後のメール：{date}",
+  "masked.noMail": "メールはまだありません",
+  "masked.find": "アドレスを検索",
+  "masked.deleted": "削除したアドレス（{count}）",
+  "masked.wasDeleted": "{address} を削除しました。メールは拒否されます。",
+  "masked.full": "マスクアドレスの数が上限に達しています。先にどれかを削除してください。",
+  "masked.forbidden": "このアカウントではマスクアドレスを作成できません。管理者にお問い合わせください。",
+};

@@ -1,0 +1,25 @@
+// Texts of masked addresses.
+export const masked = {
+  "masked.title": "Gemaskeerde adressen",
+  "masked.hint":
+    "Geef elke site een eigen willekeurig adres. De e-mail komt bij jou, en je antwoorden tonen je echte adres niet. Zet je het uit, dan gaat de e-mail naar de prullenbak.",
+  "masked.new": "Nieuw gemaskeerd adres",
+  "masked.edit": "Notitie bewerken",
+  "masked.note": "Notitie",
+  "masked.noteHint": "Wie dit adres krijgt. Alleen jij ziet de notitie.",
+  "masked.made": "Je nieuwe adres is klaar.",
+  "masked.switch": "E-mail ontvangen op {address}",
+  "masked.copy": "{address} kopiëren",
+  "masked.more": "Meer voor {address}",
+  "masked.showMail": "E-mail tonen",
+  "masked.write": "Schrijven vanaf dit adres",
+  "masked.restore": "Herstellen",
+  "masked.off": "Uit: e-mail gaat naar de prullenbak",
+  "masked.lastMail": "Laatste e-mail: {date}",
+  "masked.noMail": "Nog geen e-mail",
+  "masked.find": "Adres zoeken",
+  "masked.deleted": "Verwijderde adressen ({count})",
+  "masked.wasDeleted": "{address} is verwijderd. E-mail ervoor wordt geweigerd.",
+  "masked.full": "Je hebt het maximale aantal gemaskeerde adressen. Verwijder er eerst een.",
+  "masked.forbidden": "Dit account kan geen gemaskeerde adressen maken. Vraag het je beheerder.",
+};

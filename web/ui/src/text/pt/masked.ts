@@ -1,0 +1,25 @@
+// Texts of masked addresses.
+export const masked = {
+  "masked.title": "Endereços mascarados",
+  "masked.hint":
+    "Dê a cada site um endereço aleatório próprio. Os e-mails chegam a você, e suas respostas não mostram seu endereço real. Se você desativá-lo, os e-mails vão para a lixeira.",
+  "masked.new": "Novo endereço mascarado",
+  "masked.edit": "Editar nota",
+  "masked.note": "Nota",
+  "masked.noteHint": "Quem recebe este endereço. Só você vê a nota.",
+  "masked.made": "Seu novo endereço está pronto.",
+  "masked.switch": "Receber e-mails em {address}",
+  "masked.copy": "Copiar {address}",
+  "masked.more": "Mais para {address}",
+  "masked.showMail": "Mostrar os e-mails",
+  "masked.write": "Escrever deste endereço",
+  "masked.restore": "Restaurar",
+  "masked.off": "Desativado: os e-mails vão para a lixeira",
+  "masked.lastMail": "Último e-mail: {date}",
+  "masked.noMail": "Nenhum e-mail ainda",
+  "masked.find": "Buscar um endereço",
+  "masked.deleted": "Endereços excluídos ({count})",
+  "masked.wasDeleted": "{address} foi excluído. Os e-mails para ele são recusados.",
+  "masked.full": "Você atingiu o máximo de endereços mascarados. Exclua um primeiro.",
+  "masked.forbidden": "Esta conta não pode criar endereços mascarados. Fale com seu administrador.",
+};
