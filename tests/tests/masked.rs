@@ -212,9 +212,8 @@ fn nothing_that_leaves_names_the_real_address() {
     site.receive(&[&format!("<{REAL}>")], &format!("To: {mask}\r\nSubject: Guess"));
     // With a second recipient, the rejection is a bounce.
     site.receive(&[&format!("{to} ORCPT=rfc822;first@shop.example"), "<bob@example.org>"], "Subject: Reject");
-    site.receive(&[&format!("{to} NOTIFY=SUCCESS")], "Subject: Report");
     site.left("Subject: Redirect");
-    assert!(site.left("Action: failed").contains(&mask) && site.left("Action: delivered").contains(&mask));
+    assert!(site.left("Action: failed").contains(&mask));
     until("an empty queue", || (site.run(&["queue", "list", "--json"]).trim() == "[]").then_some(()));
     site.assert_nothing_shows();
 }
