@@ -32,6 +32,7 @@ fn what_an_account_lacks_comes_back_once() {
     append(&mut imap, "Drafts", "\\Draft", &letter("superseded", 100));
     expunge(&mut imap, "Drafts", "1");
     imap.ok("SELECT INBOX").unwrap();
+    imap.ok("STORE 3 +FLAGS (label)").unwrap();
     imap.ok("MOVE 2 Archive").unwrap();
     let all = |imap: &mut Imap| ["INBOX", "Archive", "Drafts", "Work/Bills"].map(|folder| content(imap, folder));
     let expected = all(&mut imap);

@@ -10,7 +10,10 @@ use model::directory::row::AccountRow;
 use model::directory::{access, view};
 use model::mailbox::email::{self, EmailId};
 use model::mailbox::row::{self, SpecialUse};
-use model::{AccountId, BodyHash, Flags, FolderId, GroupId, Read, Touch, Txn, UnixMillis, codec, key};
+use model::mailbox::view::changes_since;
+use model::{
+    AccountId, BodyHash, Change, Flags, FolderId, GroupId, ModSeq, Outcome, Read, Touch, Txn, UnixMillis, codec, key,
+};
 use protocols::jmap::retention::{self, Days};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -20,8 +23,8 @@ use storage::snapshot::scan;
 
 /// Follows the rows of a group through one chain.
 trait Follower {
-    /// `touched` is `None` for the first state.
-    fn see(&mut self, rows: &dyn Read, at: UnixMillis, touched: Option<&[Touch]>) -> Result<ControlFlow<()>>;
+    /// `outcome` is `None` for the first state.
+    fn see(&mut self, rows: &dyn Read, at: UnixMillis, outcome: Option<&Outcome>) -> Result<ControlFlow<()>>;
 }
 
 /// The states of a backup that are searched.
@@ -67,8 +70,7 @@ impl Source {
                 let Some(mut replay) = findings.survive(Replay::load(&objects, chain.snapshot))? else { continue };
                 let mut follower = start();
                 if follower.see(&replay.rows, replay.at, None)?.is_continue() {
-                    let mut see =
-                        |rows: &dyn Read, at, outcome: &model::Outcome| follower.see(rows, at, Some(&outcome.touched));
+                    let mut see = |rows: &dyn Read, at, outcome: &Outcome| follower.see(rows, at, Some(outcome));
                     findings.survive(replay.apply(&objects, chain, Cutoff::NONE, &mut see))?;
                 }
                 finish(follower, &objects, replay)?;
@@ -96,7 +98,12 @@ impl Source {
         owner: &Owner,
         visit: impl FnMut(Mail, &GroupObjects, Replay) -> Result<()>,
     ) -> Result<()> {
-        let start = || Mail { account: owner.id, folders: BTreeMap::new(), messages: repository.scratch() };
+        let start = || Mail {
+            account: owner.id,
+            folders: BTreeMap::new(),
+            modseqs: BTreeMap::new(),
+            messages: repository.scratch(),
+        };
         self.follow(owner.row.shard, start, visit)
     }
 }
@@ -122,7 +129,7 @@ struct Owners<'a> {
 }
 
 impl Follower for Owners<'_> {
-    fn see(&mut self, rows: &dyn Read, at: UnixMillis, _: Option<&[Touch]>) -> Result<ControlFlow<()>> {
+    fn see(&mut self, rows: &dyn Read, at: UnixMillis, _: Option<&Outcome>) -> Result<ControlFlow<()>> {
         let mut current = None;
         if let Some((id, now)) = self.current {
             current = view::account(rows, *id)?.filter(|then| then.created_at == now.created_at).map(|row| (*id, row));
@@ -150,6 +157,8 @@ impl Follower for Owners<'_> {
 pub struct Mail {
     account: AccountId,
     pub folders: BTreeMap<FolderId, Folder>,
+    /// Up to which each folder's changes are recorded.
+    modseqs: BTreeMap<FolderId, ModSeq>,
     /// A [`Message`] under the key of its row.
     pub messages: Scratch,
 }
@@ -175,13 +184,16 @@ pub struct Message {
 }
 
 impl Follower for Mail {
-    fn see(&mut self, rows: &dyn Read, _: UnixMillis, touched: Option<&[Touch]>) -> Result<ControlFlow<()>> {
+    fn see(&mut self, rows: &dyn Read, _: UnixMillis, outcome: Option<&Outcome>) -> Result<ControlFlow<()>> {
         // What follows a removal only erases.
         if row::account(rows, self.account)?.is_some_and(|row| row.removed) {
             return Ok(Break(()));
         }
-        match touched {
-            Some(touched) => touched.iter().try_for_each(|touch| self.record(rows, touch))?,
+        match outcome {
+            Some(outcome) => {
+                outcome.touched.iter().try_for_each(|touch| self.record(rows, touch))?;
+                outcome.changes.iter().try_for_each(|change| self.record_keywords(rows, change))?;
+            }
             None => [b'F', b'M'].into_iter().try_for_each(|table| {
                 scan::<BackupError>(rows, &key::of_account(table, self.account), |key, _| {
                     model::backup::touch_of(key).map_or(Ok(()), |touch| self.record(rows, &touch))
@@ -195,6 +207,17 @@ impl Follower for Mail {
 impl Mail {
     pub fn is_deleted(&self, message: &Message) -> bool {
         message.is_expunged || self.folders.get(&message.folder).is_some_and(|folder| folder.is_deleted)
+    }
+
+    /// Keywords are in no file's name, so a change of them alone touches nothing.
+    fn record_keywords(&mut self, rows: &dyn Read, change: &Change) -> Result<()> {
+        let &Change::Folder { account, folder, modseq } = change else { return Ok(()) };
+        if account != self.account {
+            return Ok(());
+        }
+        let since = self.modseqs.insert(folder, modseq).unwrap_or_default();
+        let changed = changes_since(rows, account, folder, since)?.into_iter().flat_map(|changes| changes.changed);
+        changed.map(|state| Touch::Flags(account, folder, state.uid)).try_for_each(|touch| self.record(rows, &touch))
     }
 
     fn record(&mut self, rows: &dyn Read, touch: &Touch) -> Result<()> {
@@ -212,7 +235,8 @@ impl Mail {
             }
             return Ok(());
         };
-        let row::FolderRow { name, special_use, keywords, settings, .. } = folder_row;
+        let row::FolderRow { name, special_use, keywords, settings, highest_modseq, .. } = folder_row;
+        self.modseqs.entry(folder).or_insert(highest_modseq);
         let sort_order = settings.sort_order;
         self.folders.insert(folder, Folder { name, special_use, sort_order, retention: None, is_deleted: false });
         let Some(uid) = uid else { return Ok(()) };
