@@ -161,7 +161,9 @@ fn a_mask_takes_mail_until_it_is_deleted_and_within_the_limit() {
     assert!(site.receive(&[&to], "Subject: Unwanted").contains("250"));
     assert_eq!(["inbox", "trash"].map(|role| site.mailbox(role)["totalEmails"].as_u64()), [Some(1); 2]);
     assert!(site.run(&["route", "explain", &mask]).contains(&format!("a masked address of {REAL}")));
-    assert!(!site.node.cli(&["alias", "add", &mask, "bob@example.org"]).status.success());
+    for command in [["alias", "add", &mask, "bob@example.org"], ["account", "add", &mask, "--generate"]] {
+        assert!(String::from_utf8_lossy(&site.node.cli(&command).stderr).contains("exists as a masked address"));
+    }
 
     site.run(&["settings", "set", "masked-addresses", "example.org=1"]);
     until("the limit", || (site.call("MaskedEmail/get", json!({}))["limit"] == 1).then_some(()));

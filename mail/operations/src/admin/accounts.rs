@@ -4,7 +4,7 @@
 use super::Admin;
 use super::arguments::{address, new_address};
 use super::auth::links;
-use super::errors::{explained, no_account, not_local, unreadable};
+use super::errors::{explained, no_account, not_local, taken_by_mask, unreadable};
 use super::routing::mentions;
 use mail::accounts::Account;
 use mail::auth::passwords::{Passwords, TooMany, generated};
@@ -74,6 +74,7 @@ pub(super) async fn add(
         false if former_shard.is_some() => AdminError::exists("already exists as an alias, or is withheld"),
         false => AdminError::exists("already exists as an alias").see("mailnode alias list"),
     };
+    let taken = taken_by_mask(&admin.services.directory, &address)?.unwrap_or(taken);
     let Reply::Account(account) =
         explained(reply, name, &[(Refusal::NotFound, not_local()), (Refusal::Exists, taken)])?
     else {

@@ -1,7 +1,7 @@
 //! Aliases and lists: their members, and who may write to them.
 
 use super::arguments::{address, member, new_address};
-use super::errors::{explained, not_local, too_many_targets, unreadable};
+use super::errors::{explained, not_local, taken_by_mask, too_many_targets, unreadable};
 use super::paging::fitting;
 use super::routing::mentions;
 use super::send_as::parse_grant;
@@ -43,11 +43,9 @@ async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AddressCh
     }
     check_deliverable(admin, &address, targets.clone()).await?;
     let replaced = members(admin, &address)?.filter(|old| *old != targets).unwrap_or_default();
-    let wording = [
-        (Refusal::NotFound, not_local()),
-        (Refusal::Exists, AdminError::exists("already exists as an account")),
-        (Refusal::Limit, limits()),
-    ];
+    let taken = taken_by_mask(&admin.services.directory, &address)?
+        .unwrap_or_else(|| AdminError::exists("already exists as an account"));
+    let wording = [(Refusal::NotFound, not_local()), (Refusal::Exists, taken), (Refusal::Limit, limits())];
     let wildcard = wildcard_warning(&address);
     // A script that repeats an alias decides nothing.
     let is_repeated = members(admin, &address)?.is_some_and(|old| old == targets);

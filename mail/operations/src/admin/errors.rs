@@ -1,7 +1,9 @@
 //! Turns refusals and failures of the cluster into errors of admin commands.
 
 use cluster::ProposeError;
+use mail::directory::Directory;
 use mail_api::admin::{AdminError, ErrorCode};
+use model::directory::masks;
 use model::limits::LOCAL_PART_BYTES_MAX;
 use model::{ReadError, Refusal, Reply};
 
@@ -58,6 +60,12 @@ fn refused(refusal: Refusal, reason: String) -> AdminError {
         Refusal::Exists => AdminError::exists(reason),
         _ => AdminError::refused(reason),
     }
+}
+
+/// The error for a new address, if a mask has it.
+pub(super) fn taken_by_mask(directory: &Directory, address: &str) -> Result<Option<AdminError>, AdminError> {
+    let mask = directory.with_rows(|rows| masks::at(rows, address)).map_err(unreadable)?;
+    Ok(mask.map(|_| AdminError::exists("already exists as a masked address").see("mailnode route explain")))
 }
 
 /// The rows cannot be read.
