@@ -24,6 +24,8 @@ async fn a_resting_group_takes_a_write_and_outlives_its_leader() {
     let mut cluster = TestCluster::of_three_voters().await;
     until_it_rests(&cluster).await;
     cluster.propose(1, create_account()).await;
+    // The next leader is asked for the inbox before it commits anything.
+    cluster.settle().await;
     let rested = until_it_rests(&cluster).await;
     cluster.kill(rested).await;
     let leader = cluster.leader().await;
