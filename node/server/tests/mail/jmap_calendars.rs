@@ -327,7 +327,7 @@ async fn a_full_account_can_delete_an_occurrence_and_end_a_series() {
     series["recurrenceRules"] = json!([{ "frequency": "weekly" }]);
     site.create(series).await;
     let value = Some(SettingValue(Quota { bytes: Some(10), messages: None }.to_string()));
-    site.world.change_directory(DirectoryCommand::SetSetting { name: Scope::Account(ann.id).setting(), value }).await;
+    site.world.change_directory(DirectoryCommand::SetSetting { name: Scope::Default.setting(), value }).await;
     let all = site.month(ann, None).await;
     let [first, second, fourth] = [0, 1, 3].map(|at: usize| id_of(&all[at]));
     let grown = site.set(ann, json!({ "update": { first: { "title": "Swim" } } })).await;
