@@ -192,6 +192,7 @@ def table(push_port):
     yield Row(ann, "AddressBook", None, {"name": "new"}, ["sortOrder", "myRights"])
     yield Row(ann, "ContactCard", {"name": {"full": "old"}}, {"name": {"full": "new"}}, ["emails", "addressBookIds"])
     yield Row(ann, "PushSubscription", push, {"types": ["Email"]}, ["expires", "url"])
+    yield Row(ann, "MaskedEmail", {"description": "old"}, {"description": "new"}, ["state", "forDomain"])
 
 
 def rules():

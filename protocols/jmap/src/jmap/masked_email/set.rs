@@ -29,7 +29,7 @@ fn plan(store: &dyn Store, arguments: SetArguments, listing: &Listing) -> Result
     let SetArguments { account_id, create, update, destroy, .. } = arguments;
     let mut wanted = Vec::new();
     for (name, members) in create.unwrap_or_default() {
-        wanted.push((Of::Create(name, String::new(), Value::Null), creation(members)));
+        wanted.push((Of::Create(name, String::new(), Value::Null), creation(members).map(Some)));
     }
     let mut changes = if wanted.is_empty() { Vec::new() } else { expired(store, listing)? };
     let expiries = changes.len();
@@ -43,9 +43,11 @@ fn plan(store: &dyn Store, arguments: SetArguments, listing: &Listing) -> Result
         wanted.push((Of::Destroy(asked), change));
     }
     let (mut answer, mut sent) = (SetAnswer { account_id, old_state, ..SetAnswer::default() }, Vec::new());
+    let mut unchanged = Vec::new();
     for (of, change) in wanted {
         match change {
-            Ok(change) => {
+            Ok(None) => unchanged.push(of),
+            Ok(Some(change)) => {
                 changes.push(change);
                 sent.push(of);
             }
@@ -64,6 +66,7 @@ fn plan(store: &dyn Store, arguments: SetArguments, listing: &Listing) -> Result
             }
         }
         let revision = outcome.listing.map_or(revision + made.len() as u64, |listing| listing.revision);
+        made.extend(unchanged);
         let results = vec![ObjectResult::Done; made.len()];
         Ok(Step::Answer(answer.finish(state(store, revision)?, made, &results, names)))
     };
@@ -99,9 +102,18 @@ fn creation(mut members: Members) -> Result<Change, SetError> {
     invalid.finish().map(|()| Change::Create(prefix, patch))
 }
 
-fn change(store: &dyn Store, listing: &Listing, asked: &str, mut members: Members) -> Result<Change, SetError> {
+/// `None` if the mask is like that already.
+fn change(store: &dyn Store, listing: &Listing, asked: &str, mut members: Members) -> Result<Option<Change>, SetError> {
     let (mask, note) = find(listing, asked).ok_or_else(not_found)?;
     let shown = show(store, mask, note).map_err(MethodError::from)?;
+    if let Some(path) = members.keys().find(|path| path.contains('/')) {
+        return Err(SetError::new("invalidPatch", format!("{path} does not exist")));
+    }
+    // A mask in a domain that is not served only looks deleted.
+    members.retain(|name, value| shown.get(name) != Some(&*value) || *value == State::Deleted.name());
+    if members.is_empty() {
+        return Ok(None);
+    }
     let is_pending = shown["state"] == State::Pending.name();
     let mut invalid = Invalid::of_update(&mut members, SETTABLE, |_| Ok(shown))?;
     members.remove("emailPrefix");
@@ -109,7 +121,7 @@ fn change(store: &dyn Store, listing: &Listing, asked: &str, mut members: Member
     if patch.state.take_if(|state| *state == State::Pending).is_some() && !is_pending {
         invalid.add("state", "an address cannot become pending again");
     }
-    invalid.finish().map(|()| Change::Update(mask.address.clone(), patch))
+    invalid.finish().map(|()| Some(Change::Update(mask.address.clone(), patch)))
 }
 
 fn patch(members: &mut Members, invalid: &mut Invalid) -> Patch {
