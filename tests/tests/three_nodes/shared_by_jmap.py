@@ -19,6 +19,7 @@ PLACE = json.loads(sys.argv[1])
 SOURCE = Path(__file__).parents[3]
 CAPABILITIES = ["core", "mail", "submission", "vacationresponse", "sieve", "quota", "contacts", "blob"]
 USING = [f"urn:ietf:params:jmap:{name}" for name in CAPABILITIES]
+USING += ["urn:ietf:params:jmap:calendars", "https://www.fastmail.com/dev/maskedemail"]
 # Each node has a self-signed certificate for other names.
 TLS = ssl.create_default_context()
 TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
