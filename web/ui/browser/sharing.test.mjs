@@ -16,7 +16,7 @@ before(async () => {
   team = created.team.id;
   const email = {
     mailboxIds: { [team]: true },
-    from: [{ name: "Customer", email: "bob+customer@example.org" }],
+    from: [{ name: "Customer", email: "customer@example.net" }],
     subject: "Order 17",
     bodyValues: { text: { value: "Where is my order?" }, file: { value: "17,lamp" } },
     textBody: [{ partId: "text", type: "text/plain" }],
@@ -134,7 +134,7 @@ test(
   "an answer that is finished in the own mail marks the shared original, until it is undone",
   LONG,
   async () => {
-    await store(bob, team, "Order 19", { from: [{ email: "bob+customer@example.org" }] });
+    await store(bob, team, "Order 19", { from: [{ email: "customer@example.net" }] });
     const marked = async () => (await find(bob, { inMailbox: team, hasKeyword: "$answered" }))?.subject;
     await page.getByRole("link", { name: "Order 19" }).click();
     await button("Reply").last().click();
