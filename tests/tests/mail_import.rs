@@ -189,6 +189,30 @@ fn a_rerun_brings_deleted_mail_again_and_moved_mail_not() {
 }
 
 #[test]
+fn snoozed_mail_arrives_in_a_folder_that_it_does_not_leave_by_itself() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
+    for path in ["cur/1.host:2,", ".Snoozed/cur/2.host:2,"] {
+        write(&root, path, "Subject: twin\n\n");
+    }
+    fs::create_dir(root.join("new")).unwrap();
+    let import = |address: &str| counts(&report(&node, &["import", "maildir", address, root.to_str().unwrap()]).0);
+    assert_eq!(import("ann@example.org"), [2, 0, 0]);
+    let mut ann = log_in(&node, "ann@example.org");
+    for command in ["SELECT Snoozed_", "STORE 1 +FLAGS (\\Deleted)", "EXPUNGE"] {
+        ann.ok(command).unwrap();
+    }
+    assert!(node.cli(&["undelete", "ann@example.org"]).status.success());
+    assert_eq!(import("ann@example.org"), [0, 2, 0]);
+
+    // As an earlier release has imported it.
+    let mut bob = log_in(&node, "bob@example.org");
+    bob.ok("CREATE Snoozed").unwrap();
+    assert!(bob.append("Snoozed", "", b"Subject: twin\r\n\r\n").unwrap().status.starts_with("OK"));
+    assert_eq!(import("bob@example.org"), [1, 1, 0]);
+}
+
+#[test]
 fn a_truncated_message_is_replaced_after_the_account_was_renamed() {
     let directory = tempfile::tempdir().unwrap();
     let (node, path) = (node(directory.path()), directory.path().join("inbox"));

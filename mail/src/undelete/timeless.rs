@@ -1,5 +1,5 @@
 //! Mail that is put back comes without its times. Nothing would ever return it from Snoozed or carry out its reminder,
-//! so it gets a time that is due. Imported mail gets none: a repeated import would miss it in Snoozed and add it again.
+//! so it gets a time that is due. Imports, which bring no times either, avoid Snoozed.
 
 use crate::accounts::{Account, Proposer};
 use crate::limits::PROPOSAL_DEADLINE;

@@ -6,10 +6,12 @@
 //! the node to store an entry before its message, and an interrupted run leaves no message unrecorded.
 
 use super::known::digest;
+use super::names::IMPORTED_SNOOZED;
 use super::source::Digest;
 use super::tails::{SPENT, TAIL_BIT, Tails};
 use mail::limits::FIRST_FOLDERS_PER_CHUNK;
 use model::limits::OBJECTS_PER_ENTRY_MAX;
+use model::mailbox::name::SNOOZED;
 use node_server::admin::{ClientError, FolderItem, TransferClient, TransferRequest};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,7 +45,7 @@ impl FirstFolders {
     /// Begins a run. Afterwards the record has one entry for each message in the account's `folders`, and their tails.
     pub(super) fn check(node: &mut TransferClient, folders: &[FolderItem]) -> Result<FirstFolders, ClientError> {
         if !node.is_leased() {
-            return Ok(FirstFolders::default());
+            return FirstFolders::of_snoozed(node, folders);
         }
         let (mut ids, mut runs) = (Vec::<Vec<u8>>::new(), BTreeMap::<Vec<u8>, Vec<Entry>>::new());
         while let Some(chunk) = node.first_folders(ids.last().cloned())? {
@@ -75,6 +77,17 @@ impl FirstFolders {
             node.call(&TransferRequest::ForgetFirstFolders { ids: ids.to_vec() })?;
         }
         Ok(FirstFolders { entries, current: Key::default(), tails })
+    }
+
+    /// Without a record, only what an earlier release may have imported into Snoozed is known.
+    fn of_snoozed(node: &mut TransferClient, folders: &[FolderItem]) -> Result<FirstFolders, ClientError> {
+        let mut entries = Vec::new();
+        if let Some(here) = folders.iter().find(|here| here.name == SNOOZED) {
+            let folder = key(here);
+            node.messages(here.id, |item, _| entries.extend(digest(&item).map(|hash| Entry { folder, hash })))?;
+        }
+        entries.sort_unstable();
+        Ok(FirstFolders { entries, ..FirstFolders::default() })
     }
 
     /// Records a tail under its keys. The node must have stored all that was sent.
@@ -132,7 +145,9 @@ fn unite(mut later: Vec<Entry>, earlier: Vec<Entry>) -> Vec<Entry> {
 
 /// By what an import chooses a folder, and not by its id: one that was renamed or deleted is created again.
 fn key(folder: &FolderItem) -> Key {
-    let text = folder.special_use.map_or_else(|| format!("name {}", folder.name), |it| format!("use {it:?}"));
+    // What an earlier release has imported into Snoozed counts as moved there.
+    let name = if folder.name == IMPORTED_SNOOZED { SNOOZED } else { folder.name.as_str() };
+    let text = folder.special_use.map_or_else(|| format!("name {name}"), |it| format!("use {it:?}"));
     let mut key: Key = blake3::hash(text.as_bytes()).as_bytes().first_chunk().copied().unwrap_or_default();
     key[0] &= !TAIL_BIT;
     key

@@ -6,7 +6,7 @@ use super::grown::{Growth, MboxStore};
 use super::known::Known;
 use super::line_ends::LineEnds;
 use super::moved::Seen;
-use super::names::{Target, exact_targets, targets};
+use super::names::{Target, avoid_snoozed, exact_targets, targets};
 use super::only_new::Recording;
 use super::progress::Progress;
 use super::report::Report;
@@ -80,6 +80,7 @@ fn plan(
         targets(&[folders, beside.as_slice()].concat(), here, wishes.below.as_deref())
     };
     targets.truncate(folders.len());
+    avoid_snoozed(&mut targets);
     let mut noted = HashSet::new();
     for (folder, target) in folders.iter().zip(&targets) {
         let name = folder.levels.join("/");

@@ -3,7 +3,7 @@
 use super::source::{Role, SourceFolder};
 pub use mail::mailbox::foreign_names::decode_level;
 use mail::mailbox::foreign_names::{former_name, plain_name, usual_names};
-use model::mailbox::name::{INBOX, SEPARATOR, is_within};
+use model::mailbox::name::{INBOX, SEPARATOR, SNOOZED, is_within};
 use model::mailbox::row::SpecialUse;
 use node_server::admin::{FolderItem, FolderUse};
 use std::collections::BTreeSet;
@@ -15,6 +15,9 @@ const USES: [(FolderUse, SpecialUse); 5] = [
     (FolderUse::Junk, SpecialUse::Junk),
     (FolderUse::Archive, SpecialUse::Archive),
 ];
+
+/// Takes the mail of a source's [`SNOOZED`].
+pub const IMPORTED_SNOOZED: &str = "Snoozed_";
 
 /// Where a folder goes.
 #[derive(Clone, Debug, PartialEq)]
@@ -75,6 +78,16 @@ pub fn exact_targets(folders: &[SourceFolder], below: Option<&str>) -> Vec<Targe
     folders.iter().map(|folder| Target { name: name(folder), special_use: None }).collect()
 }
 
+/// Imported mail has no wake-up time. In Snoozed it would wait for ever, and leave by itself after an undelete, a
+/// restore or a salvage. Two folders of the source are not merged for that.
+pub fn avoid_snoozed(targets: &mut [Target]) {
+    if targets.iter().all(|target| target.name != IMPORTED_SNOOZED) {
+        for target in targets.iter_mut().filter(|target| target.name == SNOOZED) {
+            IMPORTED_SNOOZED.clone_into(&mut target.name);
+        }
+    }
+}
+
 /// The folder with this use: the server says so, or else its name does.
 fn with_use<'a>(
     folders: &[SourceFolder],
@@ -129,6 +142,17 @@ mod tests {
         let earlier = [FolderItem { name: "100_ done".into(), ..here().remove(0) }];
         assert_eq!(targets(&folders[..1], &earlier, None)[0].name, "100_ done");
         assert_eq!(targets(&folders, &earlier, None)[0].name, "100% done");
+    }
+
+    #[test]
+    fn snoozed_gets_another_name_unless_the_source_has_that_too() {
+        let avoided = |names: [&str; 2]| {
+            let mut targets = exact_targets(&names.map(|name| folder(name, None)), None);
+            avoid_snoozed(&mut targets);
+            Vec::from_iter(targets.into_iter().map(|target| target.name))
+        };
+        assert_eq!(avoided(["Snoozed", "Old.Snoozed"]), ["Snoozed_", "Old/Snoozed"]);
+        assert_eq!(avoided(["Snoozed", "Snoozed_"]), ["Snoozed", "Snoozed_"]);
     }
 
     #[test]

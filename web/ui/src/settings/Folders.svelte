@@ -41,7 +41,9 @@
     if (target && files.length > 0) imported = { files, mailbox: target };
   }
   const transfers = (mailbox: Mailbox) => [
-    { label: t("transfer.import"), icon: Upload, run: () => choose(mailbox) },
+    ...(mailbox.role === "snoozed"
+      ? []
+      : [{ label: t("transfer.import"), icon: Upload, run: () => choose(mailbox) }]),
     {
       label: t("transfer.export"),
       icon: Download,

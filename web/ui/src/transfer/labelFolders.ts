@@ -30,6 +30,9 @@ async function child(parentId: Id | null, name: string): Promise<Id | null> {
   const find = () =>
     mailboxes.all.find((it) => it.parentId === parentId && it.name.toLowerCase() === name.toLowerCase())?.id;
   const known = find();
+  // Imported mail has no time at which it would come back from there.
+  if (known ? mailboxes.get(known)?.role === "snoozed" : parentId === null && name === "Snoozed")
+    return child(parentId, `${name}_`);
   if (known) return known;
   const create = { label: { name, parentId, isSubscribed: true } };
   const { created } = await jmap.call<SetResponse>("Mailbox/set", { create }, [], { repeatable: true });
