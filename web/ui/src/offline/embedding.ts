@@ -6,24 +6,28 @@ const IMAGES_MAX = 20;
 const SOURCE = / src="https:\/\/[\w.:[\]-]+(\/inline(?:\/[\w-][\w.~-]*){4})"/g;
 
 /** Neither the replaced URL nor its replacement has a character that could change how the markup is parsed. */
-export async function withEmbeddedImages(html: string): Promise<string> {
+export async function withEmbeddedImages(html: string, signal: AbortSignal) {
   const urls: (string | undefined)[] = [];
   let left = IMAGE_BYTES_MAX;
+  let isComplete = true;
   for (const [, path] of [...html.matchAll(SOURCE)].slice(0, IMAGES_MAX)) {
-    const image = await download(path, left);
+    const image = await download(path, left, signal).catch(() => void (isComplete = false));
     left -= image?.bytes.length ?? 0;
     // The frame's script recognises the parts that it shows by their paths.
     urls.push(image && `data:${image.type};base64,${btoa(image.bytes)}#${path}`);
   }
-  return html.replace(SOURCE, (source) => {
+  const embedded = html.replace(SOURCE, (source) => {
     const url = urls.shift();
     return url ? ` src="${url}"` : source;
   });
+  return { html: embedded, isComplete };
 }
 
-async function download(path: string, bytesMax: number) {
+/** Throws if another attempt may succeed. */
+async function download(path: string, bytesMax: number, signal: AbortSignal) {
   // The HTTP cache would outlive the login.
-  const response = await fetch(path, { cache: "no-store", priority: "low" });
+  const response = await fetch(path, { cache: "no-store", priority: "low", signal });
+  if (response.status === 429 || response.status >= 500) throw new Error(`HTTP ${response.status}`);
   const type = response.headers.get("content-type") ?? "";
   if (!response.ok || !response.body || !/^image\/[a-z]+$/.test(type)) return undefined;
   const reader = response.body.getReader();

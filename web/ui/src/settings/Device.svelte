@@ -2,6 +2,7 @@
 <script lang="ts">
   import { t } from "../compose/senderText";
   import { CONVERSATIONS_MAX, isCopying, setCopying } from "../offline/copying";
+  import { copySoon } from "../offline/upkeep";
   import { disablePush, enablePush, isPushOn } from "../push/page";
   import Button from "../ui/Button.svelte";
   import { showToast } from "../ui/toasts.svelte";
@@ -46,7 +47,7 @@
         label={t("device.offline")}
         hint={t("device.offlineHint", { count: CONVERSATIONS_MAX })}
         checked={isCopying()}
-        change={(isWanted) => setCopying(isWanted).catch(() => undefined)}
+        change={(isWanted) => setCopying(isWanted).catch(copySoon)}
       />
     {/if}
     {#if "registerProtocolHandler" in navigator}
