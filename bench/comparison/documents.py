@@ -1,8 +1,9 @@
 """Delivers mail of real sizes, some of it with a document, to a node that searches documents and to one that does not.
-Prints each figure and the ratio of the two. Fails if a document was not extracted."""
+Prints each figure and the ratio of the two. Fails if a document was not processed."""
 
 import argparse
 import re
+import signal
 import statistics
 import sys
 import tempfile
@@ -24,8 +25,8 @@ SUFFIXES = {".pdf", ".docx", ".xlsx", ".pptx", ".odt", ".ods", ".odp"}
 
 def with_document(user: int, number: int, file: Path) -> Message:
     message = EmailMessage(SMTP)
-    message["From"], message["To"], message["Subject"] = "office@example.net", address(user), f"Document {number}"
-    message["Message-ID"] = f"<document{number}@example.net>"
+    message["From"], message["To"], message["Subject"] = "office@outside.test", address(user), f"Document {number}"
+    message["Message-ID"] = f"<document{number}@outside.test>"
     message.set_content("It is attached.")
     message.add_attachment(file.read_bytes(), maintype="application", subtype="octet-stream", filename=file.name)
     return Message(user, message.as_bytes())
@@ -45,18 +46,21 @@ def main() -> int:
     if not files:
         parser.error(f"{options.documents} has no documents")
     mix, documents, sent = Mix(options.corpus, USERS), cycle(files), 0
+    warm_up = mix.take(USERS, text_bytes=100)
+    signal.signal(signal.SIGTERM, signal.default_int_handler)
     with tempfile.TemporaryDirectory(prefix="bench") as directory, ExitStack() as cleanup:
         on, off = (Cluster(Path(directory, name), options.binary, 1) for name in ("on", "off"))
         off.launchers[0] = ["env", "MAILNODE_SEARCH_DOCUMENTS=false"]
         for node in (on, off):
             node.start(USERS, cleanup)
+            node.deliver(warm_up)
             node.rest()
         runs = [Deliveries(node, options.messages, cleanup) for node in (on, off)]
         for number in range(options.rounds):
             messages = mix.take(options.messages)
             for at in range(0, len(messages), options.every):
                 sent += 1
-                messages[at] = with_document(messages[at].user, sent, next(documents))
+                messages[at] = with_document(sent % USERS, sent, next(documents))
             for run in reversed(runs) if number % 2 else runs:
                 run.round(messages)
         for name in (RATE, UNTIL_REST):

@@ -32,6 +32,7 @@ mail() {
 }
 takes_mail() { [[ $(inside mailnode status --json) =~ \"available\":\ *true ]]; }
 has_spooled_mail() { [[ $(user=sam@example.net mail read implicit 993) = *' spooled '* ]]; }
+finds_document() { python3 -B "$here/document.py" find "$(port 443)" sam@example.net; }
 process() { inside systemctl show --property MainPID --value mailnode; }
 # expect_login EXIT_CODE PASSWORD, of the system user
 expect_login() {
@@ -105,6 +106,10 @@ wait_until "$START_SECONDS_MAX" "the node takes mail" takes_mail
 inside grep mx.example.net "$settings" || fail "the upgrade has replaced the settings"
 [ "$(mail read implicit 993)" = "$inbox" ] || fail "other mail than before the upgrade"
 expect_login 0 "$MAIL_PASSWORD"
+
+step "a word in an attached document is found: the sandbox lets the node extract it"
+python3 -B "$here/document.py" send "$(port 587)" sam@example.net
+wait_until 60 "the document is found" finds_document
 
 step "mailnode-mta: the commands of a mail transport agent"
 inside test ! -e /usr/sbin/sendmail || fail "the first package has a sendmail"

@@ -43,7 +43,8 @@ pub(super) async fn of_machine(NodeAdmin { services, facts }: &NodeAdmin) -> Fin
     let notices = leftovers
         .chain(mail::jobs::shortage(cluster).map(|_| DISK_IS_LOW.to_owned()))
         .chain(rewriting(cluster.store().rewrite_status()))
-        .chain(indexing(facts.search.backlog()));
+        .chain(indexing(facts.search.backlog()))
+        .chain(extracting(facts.search.backlog_of_documents()));
     all.found.extend(notices.map(|text| Finding::new(Kind::Other, Notice, name, format!("{name}: {text}"))));
     all
 }
@@ -61,6 +62,12 @@ fn rewriting(status: RewriteStatus) -> Option<String> {
 fn indexing(Backlog { done, total }: Backlog) -> Option<String> {
     let is_behind = total.saturating_sub(done) >= BACKLOG_SHOWN_MIN;
     is_behind.then(|| format!("search index: {} of {} messages", grouped(done), grouped(total)))
+}
+
+/// Messages whose attached documents, if they have any, are not found yet.
+fn extracting(messages: u64) -> Option<String> {
+    (messages >= BACKLOG_SHOWN_MIN)
+        .then(|| format!("document search index: at least {} messages left", grouped(messages)))
 }
 
 /// A number with commas between thousands.

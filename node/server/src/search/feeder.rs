@@ -31,6 +31,7 @@ pub struct Feeder {
     pub(super) shared: Arc<Shared>,
     pub(super) writer: Writer,
     reader: Reader,
+    job: JobHandle,
     /// Progress that is recorded and not committed yet; `None` for accounts that were removed.
     recorded: HashMap<AccountId, Option<Progress>>,
     /// Whether there is anything to commit.
@@ -42,6 +43,8 @@ pub struct Feeder {
     committed: Instant,
     /// Accounts that could not be read, to be tried again.
     failed: BTreeMap<AccountId, GroupId>,
+    /// Whether one of them waits because of the process that extracts text.
+    is_stalled: bool,
     /// Their Emails that could not be read once.
     pub(super) unreadable: HashMap<AccountId, BTreeSet<EmailId>>,
     retried: Instant,
@@ -54,6 +57,8 @@ pub enum Trouble {
     Index(Error),
     /// A row or body of this account cannot be read now.
     Account(String),
+    /// The process that extracts text does not work.
+    Extraction(String),
     /// The node stops.
     Over,
 }
@@ -69,9 +74,10 @@ impl Feeder {
     ///
     /// # Errors
     /// As [`search::open`].
-    pub fn open(folder: &Path, cluster: Cluster, shared: Arc<Shared>) -> Result<Feeder, Error> {
+    pub fn open(folder: &Path, cluster: Cluster, shared: Arc<Shared>, job: JobHandle) -> Result<Feeder, Error> {
         let (writer, reader) = search::open(folder)?;
         *shared.reader.write() = Some(reader.clone());
+        shared.waiting.lock().clear();
         // Whatever changed since the last commit.
         cluster.groups().filter(|group| !group.is_directory()).for_each(|shard| shared.news.shard(shard));
         let (now, failed, recorded) = (Instant::now(), BTreeMap::new(), HashMap::new());
@@ -80,12 +86,14 @@ impl Feeder {
             shared,
             writer,
             reader,
+            job,
             recorded,
             is_changed: false,
             is_urgent: false,
             cursors: HashMap::new(),
             committed: now,
             failed,
+            is_stalled: false,
             unreadable: HashMap::new(),
             retried: now,
             swept: now,
@@ -96,7 +104,7 @@ impl Feeder {
     ///
     /// # Errors
     /// When the index fails.
-    pub fn run(mut self, job: &JobHandle) -> Result<(), Error> {
+    pub fn run(mut self) -> Result<(), Error> {
         while !self.shared.news.is_over() {
             let idle_wait = if self.failed.is_empty() { INDEX_IDLE_WAIT } else { INDEXING_RETRY_WAIT };
             let wait = if self.is_changed { INDEX_COMMIT_INTERVAL } else { idle_wait };
@@ -107,19 +115,21 @@ impl Feeder {
             }
             match self.catch_up(changed) {
                 Err(Trouble::Index(error)) => return Err(error),
-                Err(Trouble::Account(reason)) => tracing::info!(reason, "full-text indexing of a shard failed"),
+                Err(Trouble::Account(reason) | Trouble::Extraction(reason)) => {
+                    tracing::info!(reason, "full-text indexing of a shard failed");
+                }
                 Err(Trouble::Over) | Ok(()) => {}
             }
             *self.shared.backlog.lock() = Backlog::default();
             self.commit_if_due()?;
-            if !self.is_changed {
-                job.report(Ok(()));
+            if !self.is_changed && !self.is_stalled {
+                self.job.report(Ok(()));
             }
             if is_quiet && !self.is_changed {
                 self.writer.rest();
             }
             if self.retried.elapsed() > INDEXING_RETRY_WAIT {
-                self.retried = Instant::now();
+                (self.retried, self.is_stalled) = (Instant::now(), false);
                 let failed = std::mem::take(&mut self.failed);
                 failed.into_iter().for_each(|(account, shard)| self.shared.news.account(account, shard));
             }
@@ -180,10 +190,20 @@ impl Feeder {
             let Some((latest, _)) = accounts.last() else { return Ok(()) };
             last = Some(*latest);
             for (account, index) in accounts {
-                let is_done = self.progress(account)?.map_or(index.messages == 0, |progress| {
+                let progress = self.progress(account)?;
+                let is_done = progress.map_or(index.messages == 0, |progress| {
                     progress.covered == progress.state && progress.state == index.emails
                 });
-                if !is_done {
+                if is_done {
+                    continue;
+                }
+                if self.shared.content == Content::Documents {
+                    // It queues, so that the backlog of all shards is known before the first turn.
+                    if progress.is_none() && self.shared.duties.lock().needs(account, shard) {
+                        self.shared.waiting.lock().insert(account, index.messages);
+                    }
+                    self.shared.news.account(account, shard);
+                } else {
                     self.catch_up_account(account, shard)?;
                     self.catch_up_searched()?;
                 }
@@ -192,6 +212,8 @@ impl Feeder {
     }
 
     fn catch_up_account(&mut self, account: AccountId, shard: GroupId) -> Result<(), Trouble> {
+        // Its turn counts anew.
+        self.shared.waiting.lock().remove(&account);
         let is_needed = self.shared.duties.lock().needs(account, shard);
         if !is_needed && self.progress(account)?.is_none() {
             self.unreadable.remove(&account);
@@ -201,6 +223,12 @@ impl Feeder {
             Err(Trouble::Account(reason)) => {
                 tracing::info!(account = account.0, reason, "failed to index an account, will retry");
                 self.failed.insert(account, shard);
+                Ok(())
+            }
+            Err(Trouble::Extraction(reason)) => {
+                self.job.report(Err(reason.into()));
+                self.failed.insert(account, shard);
+                self.is_stalled = true;
                 Ok(())
             }
             done => {
@@ -233,6 +261,7 @@ impl Feeder {
     pub(super) fn remove(&mut self, account: AccountId) -> Result<(), Error> {
         self.recorded.insert(account, None);
         self.cursors.remove(&account);
+        self.shared.waiting.lock().remove(&account);
         self.is_changed = true;
         self.writer.remove_account(account)
     }

@@ -20,6 +20,7 @@ use model::AccountId;
 use news::News;
 use parking_lot::{Mutex, RwLock};
 use search::{Question, Reader};
+use std::collections::HashMap;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -68,6 +69,8 @@ struct Shared {
     news: News,
     duties: Mutex<Duties>,
     backlog: Mutex<Backlog>,
+    /// Of documents: how many messages of each account are known to wait.
+    waiting: Mutex<HashMap<AccountId, u64>>,
 }
 
 /// Messages to index since there were none.
@@ -98,6 +101,11 @@ impl SearchIndex {
     /// The messages that are still to be indexed.
     pub fn backlog(&self) -> Backlog {
         *self.messages.backlog.lock()
+    }
+
+    /// At least so many messages are still to be examined for documents.
+    pub fn backlog_of_documents(&self) -> u64 {
+        self.documents.as_ref().map_or(0, |documents| documents.waiting.lock().values().sum())
     }
 }
 
@@ -177,7 +185,7 @@ fn run(shared: &Arc<Shared>, cluster: &Cluster, folder: PathBuf, job: &JobHandle
         tracing::debug!(%error, "the indexing thread keeps its priority");
     }
     while !shared.news.is_over() {
-        let follow = || Feeder::open(&folder, cluster.clone(), shared.clone())?.run(job);
+        let follow = || Feeder::open(&folder, cluster.clone(), shared.clone(), job.clone())?.run();
         let followed = Step::Index.run("none", follow).unwrap_or_else(|| Err(io::Error::other("panic").into()));
         *shared.reader.write() = None;
         let Err(error) = followed else { return };

@@ -66,7 +66,7 @@ fn documents_read(node: &Node, result: &str) -> Option<f64> {
 fn wait_until_found(node: &Node, word: &str) {
     wait_until(word, DEADLINE, || {
         let response = query(node, json!({ "text": word }));
-        let is_found = response["ids"] != json!([]);
+        let is_found = response["ids"][0].is_string();
         let is_pending = response["hasPendingDocuments"] == true && response["canCalculateChanges"] == false;
         assert!(is_found || is_pending, "{response}");
         is_found
@@ -86,6 +86,8 @@ fn words_in_documents_are_found_in_old_and_new_mail_while_the_switch_is_on() {
     append(&node, ANN, &message("Here it is.", &[("invoice.pdf", sample("invoice.pdf"))]));
     let names = |node: &Node| ["attachmentName", "text"].map(|name| count(node, json!({ name: "pdf" })));
     assert_eq!((names(&node), count(&node, json!({ "text": "marmalade" }))), ([1, 2], 0));
+    // As from a node of a release that searches no documents.
+    let state_without = query(&node, json!({ "text": "marmalade" }))["queryState"].take();
     node.stop();
 
     let node = start(&data, "true");
@@ -104,6 +106,11 @@ fn words_in_documents_are_found_in_old_and_new_mail_while_the_switch_is_on() {
     assert_eq!(["extracted", "encrypted", "aborted"].map(counted), [Some(2.0), Some(1.0), Some(1.0)]);
 
     let filter = json!({ "text": "marmalade" });
+    let changes =
+        |state: &Value| node.jmap(ANN, "Email/queryChanges", json!({ "filter": filter, "sinceQueryState": state }));
+    assert_eq!(changes(&state_without)["type"], "cannotCalculateChanges");
+    let state = query(&node, filter.clone())["queryState"].take();
+    assert_eq!(changes(&state)["newQueryState"], state);
     let ids = query(&node, filter.clone())["ids"].take();
     let snippets = node.jmap(ANN, "SearchSnippet/get", json!({ "filter": filter, "emailIds": ids }));
     assert_eq!(snippets["list"], json!([{ "emailId": ids[0], "subject": null, "preview": null }]));
@@ -132,4 +139,37 @@ fn a_message_with_many_slow_documents_holds_up_neither_another_account_nor_a_sto
     assert!(documents_read(&node, "aborted") < Some(BOMBS as f64));
     let (status, log) = node.stop();
     assert!(status.success(), "{log}");
+}
+
+#[test]
+fn documents_wait_and_status_says_so_while_their_process_cannot_start() {
+    const MESSAGES: usize = 100;
+    if !installed(&["curl"]) {
+        return;
+    }
+    let directory = tempfile::tempdir().unwrap();
+    let inherited = std::env::var("LD_LIBRARY_PATH").unwrap_or_default();
+    let libraries = format!("{}:{inherited}", directory.path().display());
+    let flags = ["--ephemeral-ports", "--bind", "127.0.0.1", "--hostname", "mail.example.org"];
+    let environment = [("LD_LIBRARY_PATH", libraries.trim_end_matches(':'))];
+    let mut node = Node::spawn_in(&directory.path().join("data"), &flags, &environment).unwrap();
+    node.ready().unwrap();
+    node.add_account(ANN.0, ANN.1);
+    // The node has loaded its libraries, but no child can.
+    let obstacle = directory.path().join("libc.so.6");
+    fs::write(&obstacle, "damaged").unwrap();
+    append(&node, ANN, &message("One.", &[("letter.docx", sample("letter.docx"))]));
+    let mut imap = inbox(&node, ANN);
+    for number in 0..MESSAGES {
+        assert!(imap.append("INBOX", "", &message(&number.to_string(), &[])).unwrap().status.starts_with("OK"));
+    }
+    wait_until("status shows the failures and the backlog", DEADLINE, || {
+        // Each search makes the node try again.
+        assert_eq!(query(&node, json!({ "text": "lighthouse" }))["hasPendingDocuments"], true);
+        let status: Value = serde_json::from_slice(&node.cli(&["status", "--json"]).stdout).unwrap();
+        let job = status["jobs"].as_array().unwrap().iter().find(|job| job["name"] == "search-documents").unwrap();
+        job["failures"].as_u64() > Some(3) && status["attention"].to_string().contains("document search index")
+    });
+    fs::remove_file(obstacle).unwrap();
+    wait_until_found(&node, "lighthouse");
 }

@@ -63,6 +63,7 @@ impl Feeder {
                 oldest(&self.rows(shard)?, account, before.covered + 1..=state)?
             }
         };
+        self.count_waiting(account, &places);
         let end = Instant::now() + TURN.max(started.elapsed() * TURN_PER_LISTING);
         let result = match self.extract_emails(account, shard, &places, end) {
             // A failed writer has lost what was not committed, so no progress may follow it.
@@ -75,6 +76,7 @@ impl Feeder {
             (None, Some((created, _))) if places.len() >= INDEXED_EMAILS_LISTED => *created,
             (None, _) => state,
         };
+        self.count_waiting(account, if covered < state { places.as_slice() } else { &[] });
         let progress = Progress { state, covered };
         if self.progress(account)? != Some(progress) || self.is_urgent {
             self.record(account, progress)?;
@@ -83,6 +85,17 @@ impl Feeder {
             self.shared.news.account(account, shard);
         }
         result
+    }
+
+    /// Publishes how many of `places` the account's cursor has not passed.
+    fn count_waiting(&self, account: AccountId, places: &[Place]) {
+        let passed = self.cursors.get(&account).map_or(0, |left| places.partition_point(|place| *place < left.place));
+        let mut waiting = self.shared.waiting.lock();
+        if passed < places.len() {
+            waiting.insert(account, (places.len() - passed) as u64);
+        } else {
+            waiting.remove(&account);
+        }
     }
 
     /// `None` if the changes since `state` are not known.
@@ -187,18 +200,22 @@ impl Feeder {
         }
         let defer = |reason: String| {
             Outcome::Deferred.record();
-            Trouble::Account(reason)
+            Trouble::Extraction(reason)
         };
-        let (outcome, text) = match parent::extract(child::command(), content, &|| self.shared.news.is_over()) {
+        let is_last = cursor.interruptions + 1 >= ATTEMPTS_MAX;
+        let (outcome, text) = match parent::attempt(&child::command, content, is_last, &|| self.shared.news.is_over()) {
             Ok(extracted) => extracted,
             Err(Failure::Unreadable(error)) => return Err(error),
             Err(Failure::Stopping) => return Ok(Err(Trouble::Over)),
             Err(Failure::NotStarted(error)) => return Ok(Err(defer(format!("cannot start text extraction: {error}")))),
-            Err(Failure::Interrupted) if cursor.interruptions + 1 < ATTEMPTS_MAX => {
+            Err(Failure::Interrupted) => {
                 cursor.interruptions += 1;
                 return Ok(Err(defer("text extraction was interrupted".to_owned())));
             }
-            Err(Failure::Interrupted) => (Outcome::Aborted, String::new()),
+            Err(Failure::Broken) => {
+                cursor.interruptions = 0;
+                return Ok(Err(defer("text extraction crashes, hangs or is killed for every document".to_owned())));
+            }
         };
         outcome.record();
         if !matches!(outcome, Outcome::Extracted | Outcome::Unsupported) {

@@ -18,7 +18,7 @@ pub enum Outcome {
     TooLarge,
     /// The child crashed, or ran out of memory or time.
     Aborted,
-    /// The child did not start or was interrupted, and the document will be tried again.
+    /// The child did not work or was interrupted, and the document will be tried again.
     Deferred,
 }
 

@@ -18,6 +18,11 @@ use std::time::{Duration, Instant};
 /// Signals that a process brings on itself. A failed allocation and a stack overflow end in SIGABRT.
 const OWN_SIGNALS: [Signal; 5] = [Signal::XCPU, Signal::ABORT, Signal::SEGV, Signal::ILL, Signal::TRAP];
 const PANIC_EXIT_CODE: i32 = 101;
+/// One empty page. A child that does not survive it does not work at all.
+const SAMPLE: &str = "%PDF-1.4\n1 0 obj\n<</Type/Catalog/Pages 2 0 R>>\nendobj\n\
+    2 0 obj\n<</Type/Pages/Kids[3 0 R]/Count 1>>\nendobj\n3 0 obj\n<</Type/Page/Parent 2 0 R>>\nendobj\n\
+    xref\n0 4\n0000000000 65535 f \n0000000009 00000 n \n0000000054 00000 n \n0000000105 00000 n \n\
+    trailer\n<</Size 4/Root 1 0 R>>\nstartxref\n148\n%%EOF\n";
 
 /// Why nothing is known about a document yet.
 #[derive(Debug)]
@@ -26,14 +31,35 @@ pub enum Failure {
     NotStarted(io::Error),
     /// The child hung, or was killed by someone else.
     Interrupted,
+    /// The child does not survive a harmless document either.
+    Broken,
     /// The message cannot be read.
     Unreadable(io::Error),
     /// The node stops.
     Stopping,
 }
 
+/// As [`extract`], but an interruption of the last attempt is final too. A document is given up only if another child
+/// then reads [`SAMPLE`].
+pub fn attempt(
+    command: &dyn Fn() -> Command,
+    document: &mut dyn ReadAt,
+    is_last: bool,
+    is_stopping: &dyn Fn() -> bool,
+) -> Result<(Outcome, String), Failure> {
+    let text = match extract(command(), document, is_stopping) {
+        Ok((Outcome::Aborted, text)) => text,
+        Err(Failure::Interrupted) if is_last => String::new(),
+        result => return result,
+    };
+    match extract(command(), &mut SAMPLE.as_bytes(), is_stopping) {
+        Ok((Outcome::Aborted, _)) | Err(Failure::Interrupted) => Err(Failure::Broken),
+        result => result.map(|_| (Outcome::Aborted, text)),
+    }
+}
+
 /// Returns the text that was found, whatever the outcome.
-pub fn extract(
+fn extract(
     command: Command,
     document: &mut dyn ReadAt,
     is_stopping: &dyn Fn() -> bool,
@@ -185,6 +211,17 @@ mod tests {
         assert!(matches!(run("kill -ABRT $$", b"text"), Err(Failure::NotStarted(_))));
         for end in ["kill -KILL $$", "kill -TERM $$"] {
             assert!(matches!(run(&format!("echo ready; cat; {end}"), b"text"), Err(Failure::Interrupted)));
+        }
+    }
+
+    #[test]
+    fn a_document_is_given_up_only_if_the_child_survives_another() {
+        let last = |script: &str| attempt(&|| shell(script), &mut b"hostile".as_slice(), true, &|| false);
+        let done = Outcome::Extracted.exit_code();
+        for signal in ["KILL", "ABRT", "SYS"] {
+            assert!(matches!(last(&format!("echo ready; kill -{signal} $$")), Err(Failure::Broken)), "{signal}");
+            let choosy = format!("echo ready; grep -q hostile && kill -{signal} $$; exit {done}");
+            assert_eq!(last(&choosy).unwrap().0, Outcome::Aborted);
         }
     }
 

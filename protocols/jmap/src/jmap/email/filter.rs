@@ -371,6 +371,15 @@ impl Filter {
         }
     }
 
+    /// Whether [`Self::look_up`] has asked an index of documents.
+    pub fn searches_documents(&self) -> bool {
+        match self {
+            Filter::And(terms) | Filter::Or(terms) | Filter::Not(terms) => terms.iter().any(Filter::searches_documents),
+            Filter::Content(content) => matches!(**content, Content::Words(_, _, Some(_))),
+            _ => false,
+        }
+    }
+
     /// Whether messages are read for it.
     pub fn reads(&self) -> bool {
         match self {

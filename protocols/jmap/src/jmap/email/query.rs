@@ -38,10 +38,15 @@ struct List {
     by_thread: bool,
     /// Documents that are not indexed yet may change the list, though no Email changes.
     is_pending: bool,
+    /// Documents were searched for it.
+    has_documents: bool,
 }
 
 /// Ends the `queryState` of such a list: it differs from that of the final list, and names no state to continue from.
 const PENDING: &str = "~";
+/// Ends the `queryState` of a final list for which documents were searched. A node of an older release, or with other
+/// settings, makes another list from the same Emails, and the changes of one do not apply to the other.
+const WITH_DOCUMENTS: &str = "+";
 
 /// What makes a list.
 struct Question<'a> {
@@ -58,19 +63,29 @@ impl List {
         let mut reading = Reading::new(index);
         let mut filter = reading.filter(filter)?;
         filter.look_up(store);
+        let has_documents = filter.searches_documents();
         let by_thread = reading.by_thread || is_by_thread(sort) || collapse;
         let mut threads = HashSet::new();
         let mut is_first = |item: &Item| !collapse || threads.insert(item.thread);
         let sort = without_idle(sort, index);
         if is_usual(sort) {
             let (items, is_pending) = matching(store, index, &filter, (is_first, end))?;
-            return Ok(List { items, by_thread, is_pending });
+            return Ok(List { items, by_thread, is_pending, has_documents });
         }
         let (mut items, is_pending) = matching(store, index, &filter, (|_: &Item| true, None))?;
         let sort = Sort::new(store, index, sort, &items)?;
         items.sort_by(|one, two| sort.compare(one, two));
         items.retain(&mut is_first);
-        Ok(List { items, by_thread, is_pending })
+        Ok(List { items, by_thread, is_pending, has_documents })
+    }
+
+    /// What follows the state of the Emails in its `queryState`.
+    fn suffix(&self) -> &'static str {
+        match (self.is_pending, self.has_documents) {
+            (true, _) => PENDING,
+            (false, true) => WITH_DOCUMENTS,
+            (false, false) => "",
+        }
     }
 }
 
@@ -112,7 +127,7 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
     let (position, limit) = window.of(total, place)?;
     let page = list.items.iter().skip(position).take(limit);
     let ids: Vec<String> = page.map(|item| item.id.to_string()).collect();
-    let state = if list.is_pending { state + PENDING } else { state };
+    let state = state + list.suffix();
     let mut response = json!({
         "accountId": arguments.account_id,
         "queryState": state,
@@ -159,15 +174,17 @@ pub fn changes(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value
     let arguments: ChangesArguments = read(arguments)?;
     check_account(store, &arguments.account_id)?;
     let unknown = || MethodError::new("cannotCalculateChanges", "cannot calculate query changes since that state");
-    let since = standard::parse_state(store, &arguments.since_query_state).ok_or_else(unknown)?;
+    let stripped = arguments.since_query_state.strip_suffix(WITH_DOCUMENTS);
+    let had_documents = stripped.is_some();
+    let since = standard::parse_state(store, stripped.unwrap_or(&arguments.since_query_state)).ok_or_else(unknown)?;
     let changed = changed(store.rows(), store.account(), store.guest(), &since, RESULTS_MAX)?.ok_or_else(unknown)?;
     let sort = arguments.sort.unwrap_or_default();
     let question = Question { filter: arguments.filter, sort: &sort, collapse: arguments.collapse_threads, end: None };
     let list = List::new(store, &*store.emails()?, question)?;
-    if list.by_thread || list.is_pending || changed.has_more {
+    if list.by_thread || list.is_pending || list.has_documents != had_documents || changed.has_more {
         return Err(unknown());
     }
-    let state = standard::state(store, &changed.now);
+    let state = standard::state(store, &changed.now) + list.suffix();
     let removed: BTreeSet<EmailId> =
         [changed.created, changed.updated, changed.destroyed].concat().into_iter().collect();
     let up_to = arguments.up_to_id.as_deref().filter(|_| is_usual(&sort)).and_then(EmailId::parse);
