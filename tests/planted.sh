@@ -26,7 +26,10 @@ violations() {
     done
 }
 
-{ "$sim" --seeds "0..$control" && "$sim" --seeds "0..$(((control + 4) / 5))" --dav 100 --masks 100 --witness 25; } >&2 &
+{
+    "$sim" --seeds "0..$control" &&
+        "$sim" --seeds "0..$(((control + 4) / 5))" --dav 100 --masks 100 --reminders 100 --witness 25
+} >&2 &
 unplanted=$!
 
 echo '| fault | seed that caught it | what spoke |'

@@ -5,8 +5,10 @@ const EVENTS = 500;
 const WEEKLY_SERIES = 25;
 const WARM_UP_ROUNDS = 2;
 const ROUNDS = 15;
-/** February 2027 has four whole weeks. */
-const MONTH = "2027-02-01";
+/** February 2021 has four whole weeks from Monday, and is beyond the reach of reminders. */
+const MONTH = "2021-02-01";
+/** Long enough for the page to load its reminders, which would otherwise fall into the timed step. */
+const LOOK_MS = 3_000;
 
 const two = (number) => String(number).padStart(2, "0");
 
@@ -15,8 +17,8 @@ function event(number) {
   const day = two(1 + (number % (isSeries ? 7 : 28)));
   return [
     ...["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//bench//EN"],
-    ...["BEGIN:VEVENT", `UID:${number}`, "DTSTAMP:20270101T000000Z"],
-    `DTSTART;TZID=Europe/Berlin:202702${day}T${two(9 + (number % 9))}0000`,
+    ...["BEGIN:VEVENT", `UID:${number}`, "DTSTAMP:20210101T000000Z"],
+    `DTSTART;TZID=Europe/Berlin:202102${day}T${two(9 + (number % 9))}0000`,
     "DURATION:PT1H",
     ...(isSeries ? ["RRULE:FREQ=WEEKLY;COUNT=4"] : []),
     `SUMMARY:Meeting ${number}`,
@@ -45,16 +47,19 @@ export async function fillCalendar(browser, url) {
 async function showMonth([day, selector]) {
   const begun = performance.now();
   location.hash = `#/calendar/month/${day}`;
-  while (!document.querySelector(selector))
+  while (!document.querySelector(selector)) {
+    if (performance.now() - begun > 60_000)
+      throw new Error(`the month of ${day} has no ${selector}`);
     await new Promise(requestAnimationFrame);
+  }
   await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
   return performance.now() - begun;
 }
 
 /** From a distant month the events must be fetched; from the month before they were loaded ahead. */
 const STARTS = {
-  "a month of 500 events, from a distant month": "2026-06-01",
-  "a month of 500 events, from the month before": "2027-01-01",
+  "a month of 500 events, from a distant month": "2020-06-01",
+  "a month of 500 events, from the month before": "2021-01-01",
 };
 
 /** For each way to the month, the times of each round as `[ms, inboxMs]`. */
@@ -66,9 +71,9 @@ export async function timeMonths(page, url) {
       await page.goto(url);
       const inbox = await page.waitForFunction(() => window.listShown);
       await page.evaluate(showMonth, [start, "[aria-busy=false] .cal-cell"]);
-      // As long as a user looks at a month.
-      await page.waitForTimeout(1_000);
-      const last = '[data-entry="2027-02-27"]';
+      await page.waitForTimeout(LOOK_MS);
+      // Its "+N more".
+      const last = '[data-entry="2021-02-27"]';
       const ms = await page.evaluate(showMonth, [MONTH, last]);
       if (round >= WARM_UP_ROUNDS)
         (times[name] ??= []).push([ms, await inbox.jsonValue()]);

@@ -75,6 +75,8 @@ function observe(row) {
 async function newContext(browser, url) {
   const context = await browser.newContext({
     ignoreHTTPSErrors: true,
+    locale: "en-GB",
+    timezoneId: "Europe/Berlin",
     // It would answer requests for which `--page` has other files.
     serviceWorkers: "block",
     viewport: { width: 1360, height: 850 },
@@ -116,8 +118,9 @@ async function load(page, url) {
   });
   await page.goto(url);
   await page.waitForFunction(() => window.listShown);
+  // It ends before the page loads its reminders, two seconds after its start.
   await page
-    .waitForLoadState("networkidle", { timeout: 2_000 })
+    .waitForLoadState("networkidle", { timeout: 1_000 })
     .catch(() => null);
   const times = await page.evaluate(() => ({
     paint: performance.getEntriesByName("first-contentful-paint")[0].startTime,

@@ -178,11 +178,10 @@ test("a series is made and moved once although responses are lost, split, and sh
 });
 
 test("an attendee is suggested, shown as busy, and answers in the own calendar", async () => {
+  // In the future by the node's clock, since nothing is sent for an event that is over.
+  const day = `${new Date().getFullYear() + 2}-04-06`;
   const bobs = calDav(origin, "bob");
-  await bobs.put(
-    "calendar/gym.ics",
-    icalendar({ uid: "gym", day: "2027-04-06", time: "09:00", length: 60, title: "Gym" }),
-  );
+  await bobs.put("calendar/gym.ics", icalendar({ uid: "gym", day, time: "09:00", length: 60, title: "Gym" }));
   const [{ list }] = await world.ann(["AddressBook/get", {}]);
   const card = { name: { full: "Bob Keller" }, emails: { e: { address: "bob@example.org" } } };
   await world.ann([
@@ -190,7 +189,7 @@ test("an attendee is suggested, shown as busy, and answers in the own calendar",
     { create: { bob: { ...card, addressBookIds: { [list[0].id]: true } } } },
   ]);
 
-  page = await open("day/2027-04-06");
+  page = await open(`day/${day}`);
   await button("New event").click();
   await field("Title").fill("Review");
   await field("Attendees").fill("kell");
@@ -204,7 +203,7 @@ test("an attendee is suggested, shown as busy, and answers in the own calendar",
   await entries(page, "Review").click();
   await page.getByText("No answer yet").waitFor();
 
-  const bob = await open("day/2027-04-06", {}, "bob");
+  const bob = await open(`day/${day}`, {}, "bob");
   await entries(bob, "Review").click();
   await button("Accept", bob).click();
   await until("the answer is stored", () =>

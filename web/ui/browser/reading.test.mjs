@@ -213,9 +213,10 @@ test("the HTML of a message is asked for again when its node died", async () => 
 });
 
 test("an invitation through a list shows its event, and an answer puts it into the calendar", async () => {
+  const year = new Date().getFullYear() + 2;
   const calendar = [
     ...["BEGIN:VCALENDAR", "VERSION:2.0", "METHOD:REQUEST", "BEGIN:VEVENT", "UID:1@example.org"],
-    ...["DTSTART;TZID=America/New_York:20270105T100000", "DURATION:PT1H", "SUMMARY:Harbour tour"],
+    ...[`DTSTART;TZID=America/New_York:${year}0105T100000`, "DURATION:PT1H", "SUMMARY:Harbour tour"],
     ...["LOCATION:Pier 4", 'ORGANIZER;CN="Bob":mailto:bob@example.org'],
     ...["ATTENDEE;PARTSTAT=NEEDS-ACTION:mailto:crew@example.net", "END:VEVENT", "END:VCALENDAR", ""],
   ].join("\r\n");
@@ -234,7 +235,7 @@ test("an invitation through a list shows its event, and an answer puts it into t
   const event = page.getByRole("region", { name: "Event" });
   await event.getByText("Harbour tour").waitFor();
   // The browser's time zone is that of the machine.
-  const hour = new Date("2027-01-05T15:00:00Z").toLocaleTimeString("en-GB", { timeStyle: "short" });
+  const hour = new Date(`${year}-01-05T15:00:00Z`).toLocaleTimeString("en-GB", { timeStyle: "short" });
   await event.getByText(hour).waitFor();
   await event.getByRole("button", { name: "Accept" }).click();
   await event.getByRole("button", { name: "Accept", pressed: true }).waitFor();

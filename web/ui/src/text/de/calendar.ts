@@ -17,7 +17,7 @@ export const calendar = {
   "calendar.view.agenda": "Liste",
   "calendar.displayZone": "Zeiten anzeigen in",
   "calendar.deviceZone": "Zone dieses Geräts",
-  "calendar.more": "+{count} weitere",
+  "calendar.more": { one: "+{count} weiterer", other: "+{count} weitere" },
   "calendar.incomplete": "Dieser Zeitraum hat zu viele Termine, um alle anzuzeigen.",
   "calendar.empty": "Keine Termine in diesen vier Wochen.",
   "calendar.noResults": "Keine Termine gefunden.",

@@ -10,7 +10,7 @@ export const calendarList = {
   "calendars.davUrl": "CalDAV-Adresse",
   "calendars.deleteTitle": "„{name}“ löschen?",
   "calendars.deleteText":
-    "Alle Termine und Aufgaben darin werden gelöscht, auf allen Geräten und für alle, für die er freigegeben ist. Teilnehmer werden nicht benachrichtigt.",
+    "Alle Termine und Aufgaben darin werden gelöscht, auf allen Geräten und für alle, für die er freigegeben ist. Teilnehmende werden nicht benachrichtigt.",
   "calendars.leave": "Aus meiner Liste entfernen",
   "calendars.leaveTitle": "„{name}“ entfernen?",
   "calendars.leaveText": "Sie sehen diesen Kalender auf keinem Gerät mehr. Der Besitzer behält ihn.",
@@ -19,7 +19,7 @@ export const calendarList = {
   "calendars.link": "Geheimer Link…",
   "calendars.linkTitle": "Geheimer Link zu „{name}“",
   "calendars.linkHint":
-    "Wer den Link hat, kann diesen Kalender ohne Anmeldung abonnieren und sieht die Termine samt Teilnehmern. Private Termine erscheinen nur als belegt.",
+    "Wer den Link hat, kann diesen Kalender ohne Anmeldung abonnieren und sieht die Termine samt Teilnehmenden. Private Termine erscheinen nur als belegt.",
   "calendars.linkMake": "Link erstellen",
   "calendars.linkReplace": "Link ersetzen",
   "calendars.linkEnd": "Link abschalten",

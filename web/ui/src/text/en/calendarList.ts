@@ -6,7 +6,7 @@ export const calendarList = {
   "calendars.edit": "Name and colour…",
   "calendars.editTitle": "Edit calendar",
   "calendars.onlyYours": "Only you see this name and colour.",
-  "calendars.presentColour": "Present colour",
+  "calendars.presentColour": "Current colour",
   "calendars.davUrl": "CalDAV address",
   "calendars.deleteTitle": "Delete “{name}”?",
   "calendars.deleteText":

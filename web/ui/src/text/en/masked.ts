@@ -20,6 +20,6 @@ export const masked = {
   "masked.find": "Find an address",
   "masked.deleted": "Deleted addresses ({count})",
   "masked.wasDeleted": "{address} was deleted. Its mail is refused.",
-  "masked.full": "You have as many masked addresses as you may. Delete one first.",
+  "masked.full": "You have reached the limit of masked addresses. Delete one first.",
   "masked.forbidden": "This account cannot make masked addresses. Ask your administrator.",
 };

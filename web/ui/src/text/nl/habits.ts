@@ -14,7 +14,7 @@ export const habits = {
     other: "Herinneren na {count} dagen zonder antwoord",
   },
   "remind.pending": "Herinnering ingesteld",
-  "remind.notice": "Komt in de inbox als op {date} niemand heeft geantwoord.",
+  "remind.notice": "Komt in de inbox als vóór {date} niemand heeft geantwoord.",
   "remind.cancel": "Herinnering annuleren",
   "remind.came": "Herinnering: niemand heeft op tijd geantwoord",
   "remind.dismiss": "Verbergen",
