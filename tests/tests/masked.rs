@@ -116,10 +116,14 @@ impl Site {
     }
 
     fn submit(&self, sender: &str, header: &str) -> u16 {
+        self.submit_as(REAL, sender, header)
+    }
+
+    fn submit_as(&self, account: &str, sender: &str, header: &str) -> u16 {
         let stream = tls(TcpStream::connect(self.node.address("submissions")).unwrap()).unwrap();
         let mut smtp = Smtp::greeted(stream).unwrap();
         smtp.command("EHLO laptop").unwrap();
-        let login = STANDARD.encode(format!("\0{REAL}\0{PASSWORD}"));
+        let login = STANDARD.encode(format!("\0{account}\0{PASSWORD}"));
         smtp.command(&format!("AUTH PLAIN {login}")).unwrap().expect(235).unwrap();
         smtp.deliver(sender, &[SHOP], format!("{header}\r\n\r\nHello").as_bytes()).unwrap().code
     }
@@ -211,11 +215,34 @@ fn nothing_that_leaves_names_the_real_address() {
         assert!(!reply.contains(NAME) && reply.contains(if subject == "Reject" { "550" } else { "250" }), "{reply}");
     }
     // A vacation response to this one would prove whose the mask is.
-    site.receive(&[&format!("<{REAL}>")], &format!("To: {mask}\r\nSubject: Guess"));
+    assert!(site.receive(&[&format!("<{REAL}>")], &format!("To: {mask}\r\nSubject: Guess")).contains("250"));
     // With a second recipient, the rejection is a bounce.
     site.receive(&[&format!("{to} ORCPT=rfc822;first@shop.example"), "<bob@example.org>"], "Subject: Reject");
     site.left("Subject: Redirect");
     assert!(site.left("Action: failed").contains(&mask));
     until("an empty queue", || (site.run(&["queue", "list", "--json"]).trim() == "[]").then_some(()));
     site.assert_nothing_shows();
+}
+
+#[test]
+fn a_mask_is_exported_and_others_can_only_relay_its_mail() {
+    const BOB: &str = "bob@example.org";
+    let site = Site::start();
+    let (_, mask) = site.mask();
+    for account in [BOB, REAL] {
+        site.run(&["account", "send-as", "add", account, "*"]);
+    }
+    let (from, received) = (format!("From: {mask}"), "Received: by list.example.org; 1 Jan 2020 00:00:00 +0000");
+    assert_eq!(site.submit_as(BOB, BOB, &from), 550);
+    assert_eq!(site.submit_as(BOB, &mask, &format!("From: {BOB}")), 553);
+    for sender in [BOB, mask.as_str()] {
+        assert_eq!(site.submit_as(BOB, sender, &format!("{received}\r\n{from}")), 250);
+    }
+    assert_eq!(site.submit(&mask, &format!("{received}\r\n{from}\r\nCc: {REAL}")), 550);
+
+    let export = site.data.path().join("export");
+    site.run(&["export", REAL, export.to_str().unwrap()]);
+    let file = std::fs::read(export.join("mailnode-personal/masked-addresses.json")).unwrap();
+    let all: Value = serde_json::from_slice(&file).unwrap();
+    assert!(all[0]["email"] == mask && all[0]["forDomain"] == "https://shop.example", "{all}");
 }

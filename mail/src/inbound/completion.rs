@@ -10,7 +10,6 @@ use crate::masks;
 use crate::recipients::machine;
 use cluster::runtime::blocking;
 use model::MessageId;
-use model::directory::masks::has_shape;
 use model::mailbox::row::seconds;
 use protocols::address::Address;
 use protocols::jmap::masked_email::Concealment;
@@ -50,8 +49,12 @@ impl<F: ContentFilter> InboundSession<F> {
             let text = "Bcc cannot be told from the text: end lines with CRLF, and the header with an empty line";
             return Err(Reply::new(554, EnhancedCode::new(5, 6, 0), text));
         }
+        let is_relayed = facts.received > 0;
+        if let (Some(user), Some(sender), false) = (user, &self.sender, is_relayed) {
+            sender_policy::check_masked_sender(&self.services, user, sender).await?;
+        }
         let warning = match user {
-            Some(user) => author_warning(&self.services, id, user, &header).await?,
+            Some(user) => author_warning(&self.services, id, user, &header, is_relayed).await?,
             None => "",
         };
         if user.is_some() || !is_passed_on {
@@ -70,7 +73,7 @@ impl<F: ContentFilter> InboundSession<F> {
 
     /// The header section without the real addresses, if it is from a mask.
     async fn concealed(&mut self, user: Option<&Account>, header: Vec<u8>) -> Result<Vec<u8>, Reply> {
-        let is_masked = submission::authors(&header).iter().any(|author| has_shape(author))
+        let is_masked = submission::authors(&header).iter().any(|author| masks::text_has_shape(author))
             || self.sender.as_ref().is_some_and(masks::has_shape);
         if !is_masked {
             return Ok(header);
@@ -127,8 +130,9 @@ async fn author_warning(
     id: MessageId,
     user: &Account,
     header: &[u8],
+    is_relayed: bool,
 ) -> Result<&'static str, Reply> {
-    Ok(match sender_policy::check_authors(services, user, header).await? {
+    Ok(match sender_policy::check_authors(services, user, header, is_relayed).await? {
         Authorship::Own => "",
         Authorship::OnBehalf => ON_BEHALF,
         Authorship::Logged(from) => {

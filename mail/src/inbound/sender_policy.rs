@@ -2,6 +2,7 @@
 
 use super::{Client, Inbound};
 use crate::accounts::Account;
+use crate::masks;
 use model::directory::send_as::{self, FromCheck};
 use protocols::address::Address;
 use protocols::smtp::submission::{agents, authors};
@@ -33,6 +34,22 @@ pub async fn check_sender(services: &Inbound, user: Option<&Account>, sender: Op
     services.delivery.check_quorum()?;
     // The null sender is for reports and notifications (RFC 5321 section 4.5.5); anybody may make one.
     let (Some(user), Some(sender)) = (user, sender) else { return Ok(()) };
+    // Only the header tells whether it relays: see `check_masked_sender`.
+    if services.policy().may_relay_mask(user.id, &sender.to_string())? {
+        return Ok(());
+    }
+    check_login(services, user, sender).await
+}
+
+/// The rest of [`check_sender`], for a message that has no Received field.
+///
+/// # Errors
+/// The reply that refuses the message.
+pub async fn check_masked_sender(services: &Inbound, user: &Account, sender: &Address) -> Result<(), Reply> {
+    if masks::has_shape(sender) { check_login(services, user, sender).await } else { Ok(()) }
+}
+
+async fn check_login(services: &Inbound, user: &Account, sender: &Address) -> Result<(), Reply> {
     // RFC 6409 section 6.1: a submission server may insist on a sender that fits the login.
     match services.policy().find_foreign(user.id, &[sender.to_string()]).await? {
         Some(foreign) => Err(Reply::new(553, EnhancedCode::new(5, 7, 1), not_yours(user, foreign))),
@@ -48,13 +65,23 @@ pub fn may_use_any_sender(services: &Inbound, client: Client) -> bool {
 }
 
 /// Whether everybody named in From is the user: the same rule that JMAP has for an EmailSubmission. `header` is the
-/// header section.
+/// header section; `is_relayed` if it came with a Received field.
 ///
 /// # Errors
 /// The reply that refuses the message.
-pub async fn check_authors(services: &Inbound, user: &Account, header: &[u8]) -> Result<Authorship, Reply> {
-    let (policy, authors) = (services.policy(), authors(header));
-    let Some(foreign) = policy.find_foreign(user.id, &authors).await? else { return Ok(Authorship::Own) };
+pub async fn check_authors(
+    services: &Inbound,
+    user: &Account,
+    header: &[u8],
+    is_relayed: bool,
+) -> Result<Authorship, Reply> {
+    let (policy, mut checked) = (services.policy(), Vec::new());
+    for author in authors(header) {
+        if !(is_relayed && policy.may_relay_mask(user.id, &author)?) {
+            checked.push(author);
+        }
+    }
+    let Some(foreign) = policy.find_foreign(user.id, &checked).await? else { return Ok(Authorship::Own) };
     match policy.author_check()? {
         FromCheck::Enforce => {}
         FromCheck::Sender => {

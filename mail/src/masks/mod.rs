@@ -7,7 +7,7 @@ mod limit;
 pub use header::conceal;
 pub use limit::Limit;
 
-use crate::directory::{Directory, normalise_address};
+use crate::directory::{Directory, fold, normalise_address};
 use model::directory::masks::{self, Mask, State};
 use model::{Read, ReadError};
 use protocols::address::Address;
@@ -30,7 +30,12 @@ impl Masked {
 
 /// Whether [`find`] can find anything. Reads nothing.
 pub fn has_shape(address: &Address) -> bool {
-    masks::has_shape(address.local_part())
+    text_has_shape(address.local_part())
+}
+
+/// As [`has_shape`], in every spelling that reaches a mask: quoted, or in full-width characters.
+pub fn text_has_shape(written: &str) -> bool {
+    masks::has_shape(&fold(written).replace(['"', '\\'], ""))
 }
 
 /// By this node's copy of the directory.

@@ -99,7 +99,9 @@ pub(super) fn sender(
         (Some(Claim::Own(account)), _) | (Some(Claim::Former(account)), None) => account,
         (Some(Claim::Former(_)), Some(Submitter::Living(_, own))) => return Ok(Some(own)),
         (None, Some(Submitter::Living(account, own))) => {
-            let may_use = policy.may_send_as(account, &row.sender).map_err(|reply| ReadError(reply.to_string()))?;
+            let unread = |reply: protocols::smtp::Reply| ReadError(reply.to_string());
+            let may_use = policy.may_send_as(account, &row.sender).map_err(unread)?
+                || policy.may_relay_mask(account, &row.sender).map_err(unread)?;
             return Ok(Some(if may_use { address } else { own }));
         }
         (_, Some(Submitter::Removed)) => return Ok(None),

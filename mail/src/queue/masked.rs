@@ -2,7 +2,7 @@
 //! directory that lags cannot give one away.
 
 use super::plan::Notice;
-use model::directory::masks::has_shape;
+use crate::masks::text_has_shape;
 use model::queue::row::QueueRow;
 use protocols::smtp::Reply;
 
@@ -11,7 +11,7 @@ pub(super) fn conceal(row: &mut QueueRow, notice: &mut Notice) {
     for result in &mut notice.results {
         let Some(to) = row.recipients.get_mut(result.recipient as usize) else { continue };
         let original = to.original.as_deref().and_then(|original| Some(original.split_once(';')?.1));
-        let Some(asked) = to.progress.via().or(original).filter(|asked| has_shape(asked)) else { continue };
+        let Some(asked) = to.progress.via().or(original).filter(|asked| text_has_shape(asked)) else { continue };
         // The mask's own user gets the report about a redirect.
         if asked.eq_ignore_ascii_case(&to.address) || asked.eq_ignore_ascii_case(&row.sender) {
             continue;
@@ -53,6 +53,8 @@ mod tests {
         for (address, result) in [reported(MASK, Progress::PendingFor(AccountId(1))), reported("other@y.org", via)] {
             assert_eq!((address.as_str(), result.host, result.reply.text().contains("ann")), (MASK, None, false));
         }
+        let wide = "\u{ff41}2b3c4d5e6f7@x.org";
+        assert_eq!(reported(wide, Progress::PendingFor(AccountId(1))).0, wide);
         assert_eq!(reported("sales@x.org", Progress::PendingFor(AccountId(1))).0, "ann@x.org");
     }
 }

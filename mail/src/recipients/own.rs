@@ -104,8 +104,7 @@ mod tests {
         format!("{local}@x.org")
     }
 
-    #[test]
-    fn a_catch_all_a_list_and_a_grant_for_a_domain_claim_nobody_elses_address() {
+    fn site() -> MemoryTxn {
         let add = |local: &str| {
             let credentials = Credentials::foreign(String::new());
             AddAccount { address: at(local), shard: GroupId(1), credentials, admin: false }
@@ -126,10 +125,42 @@ mod tests {
             SetCatchAll { domain: "x.org".into(), target: Some(at("ann")) },
             SendAs { account: AccountId(1), add: vec![at("sales"), "@x.org".into()], remove: Vec::new() },
         ] {
-            let reply = model::directory::apply(&mut rows, 1, &command, &mut Outcome::default()).unwrap();
-            assert!(!matches!(reply, model::Reply::Refused(_)), "{command:?}");
+            run(&mut rows, &command);
+        }
+        rows
+    }
+
+    fn run(rows: &mut MemoryTxn, command: &model::directory::DirectoryCommand) {
+        let reply = model::directory::apply(rows, 1, command, &mut Outcome::default()).unwrap();
+        assert!(!matches!(reply, model::Reply::Refused(_)), "{command:?}");
+    }
+
+    #[test]
+    fn a_wide_grant_covers_no_mask_in_any_spelling() {
+        let (mut rows, ann, bob) = (site(), AccountId(1), AccountId(2));
+        let mask =
+            masks::Mask { address: at("a2b3c4d5e6f7"), creator: bob, state: masks::State::Enabled, created_at: 1 };
+        for command in [
+            masks::store(&rows, bob, &mask, &masks::Note::default()).unwrap(),
+            AddDomain { name: "y.org".into() },
+            SetDomainAlias { domain: "y.org".into(), target: Some("x.org".into()) },
+            SendAs { account: ann, add: vec![send_as::ANY.into()], remove: Vec::new() },
+        ] {
+            run(&mut rows, &command);
         }
         let directory = Directory::new(Rows(rows));
+        let policy = Policy { directory: &directory, hostname: "mail.x.org", now: 2 };
+        for form in ["a2b3c4d5e6f7@x.org", "A2b3c4d5e6f7+a@x.org", "a2b3c4d5e6f7@y.org", "\u{ff41}2b3c4d5e6f7@x.org"] {
+            assert_eq!([ann, bob].map(|account| policy.may_send_as(account, form).unwrap()), [false, true], "{form}");
+            assert_eq!([ann, bob].map(|account| policy.may_relay_mask(account, form).unwrap()), [true, false]);
+        }
+        assert!(!policy.may_send_as(ann, &at("z2b3c4d5e6f7")).unwrap(), "this node may lack a new mask");
+        assert!(policy.may_send_as(ann, &at("bob")).unwrap());
+    }
+
+    #[test]
+    fn a_catch_all_a_list_and_a_grant_for_a_domain_claim_nobody_elses_address() {
+        let directory = Directory::new(Rows(site()));
         let policy = Policy { directory: &directory, hostname: "mail.x.org", now: 2 };
         let mut candidates = ["SHOP", "ann+Tax", "shop+a", "typo", "bob", "bob+a", "all", "sales+a"].map(at).to_vec();
         candidates.extend(["ann@y.org".to_owned(), "no address".to_owned()]);

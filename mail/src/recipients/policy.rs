@@ -11,7 +11,7 @@ use crate::masks::{self, Masked};
 use crate::sources::sync::{is_awaited, is_withheld};
 use cluster::runtime::blocking;
 use model::directory::domain_of;
-use model::directory::masks::State;
+use model::directory::masks::{State, may_be_mask};
 use model::directory::send_as::{self, FromCheck};
 use model::directory::view::{self, Expansion, NoTarget, Target};
 use model::limits::ALIAS_DEPTH_MAX;
@@ -85,7 +85,7 @@ impl Policy<'_> {
     }
 
     /// Whether an account may use an address, as it is written, as sender or author: one that it owns, or one that a
-    /// send-as grant covers. Text that is no address belongs to no account.
+    /// send-as grant covers. Text that is no address belongs to no account. `@domain` and `*` cover no mask.
     ///
     /// # Errors
     /// As [`Self::owns`].
@@ -98,13 +98,29 @@ impl Policy<'_> {
             return Ok(false);
         };
         let granted = self.directory.with_rows(|rows| {
-            if is_withheld(rows, &plain)? {
+            if may_be_mask(rows, &plain)? {
+                let grants = send_as::grants(rows, account)?;
+                Ok(grants.contains(&plain) || grants.contains(&view::split_subaddress(&plain).0))
+            } else if is_withheld(rows, &plain)? {
                 send_as::is_granted_for_domain(rows, account, domain_of(&plain))
             } else {
                 send_as::is_granted(rows, account, &plain)
             }
         });
         granted.map_err(|error| unreadable(&error))
+    }
+
+    /// Whether the address looks like a mask, and the account may relay mail from it. One with the grant `*` is a list
+    /// manager or another server, and passes on what a mask's user has written.
+    ///
+    /// # Errors
+    /// As [`Self::owns`].
+    pub fn may_relay_mask(&self, account: AccountId, address: &str) -> Result<bool, Reply> {
+        if !masks::text_has_shape(address) {
+            return Ok(false);
+        }
+        let grants = self.directory.with_rows(|rows| send_as::grants(rows, account));
+        Ok(grants.map_err(|error| unreadable(&error))?.contains(send_as::ANY))
     }
 
     /// What submission does with an author that [`Self::find_foreign`] returns.

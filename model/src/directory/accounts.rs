@@ -29,7 +29,7 @@ pub(super) fn add(
     if view::account_id(txn, address)?.is_some() || view::alias(txn, address)?.is_some() {
         return refused(Refusal::Exists);
     }
-    if masks::at(txn, address)?.is_some() {
+    if masks::named_by(txn, address)?.is_some() {
         return refused(Refusal::Exists);
     }
     let account = account_ids::assign_next(txn)?;

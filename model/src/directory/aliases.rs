@@ -82,7 +82,7 @@ pub(super) fn set(txn: &mut dyn Txn, now: UnixMillis, address: &str, targets: &[
     if view::domain(txn, domain_of(address))?.is_none() {
         return refused(Refusal::NotFound);
     }
-    if view::account_id(txn, address)?.is_some() || masks::at(txn, address)?.is_some() {
+    if view::account_id(txn, address)?.is_some() || masks::named_by(txn, address)?.is_some() {
         return refused(Refusal::Exists);
     }
     if view::alias(txn, address)?.is_some_and(|alias| alias.targets != targets) {

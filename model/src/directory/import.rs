@@ -172,7 +172,7 @@ fn obstacle(txn: &dyn Txn, new: &NewAccount) -> Result<Option<Refusal>, ReadErro
     }
     if view::account_id(txn, &new.address)?.is_some()
         || view::alias(txn, &new.address)?.is_some()
-        || super::masks::at(txn, &new.address)?.is_some()
+        || super::masks::named_by(txn, &new.address)?.is_some()
         || withheld::bars(txn, &new.address)?
     {
         return Ok(Some(Refusal::Exists));
@@ -200,7 +200,7 @@ fn alias_obstacle(txn: &dyn Txn, alias: &str, target: &str) -> Result<Option<Ref
         return Ok(Some(Refusal::Exists));
     }
     let other = view::alias(txn, alias)?.is_some_and(|row| row.targets != [target]);
-    Ok((other || super::masks::at(txn, alias)?.is_some()).then_some(Refusal::Exists))
+    Ok((other || super::masks::named_by(txn, alias)?.is_some()).then_some(Refusal::Exists))
 }
 
 fn make(txn: &mut dyn Txn, now: UnixMillis, account: AccountId, new: &NewAccount, enabled: bool) {

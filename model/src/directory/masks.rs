@@ -3,9 +3,11 @@
 //! They are setting rows, which one `SwapSettings` writes together. A mask names its account by id, and its row is
 //! never removed, so the address never goes to anybody else.
 
+use super::inventory::departure;
 use super::row::{AccountRow, key};
 use super::settings::Swap;
-use super::{DirectoryCommand, domain_of, holders, registry, tenants, view};
+use super::{DirectoryCommand, domain_aliases, domain_of, holders, registry, tenants, view};
+use crate::format::Feature;
 use crate::ids::{AccountId, UnixMillis};
 use crate::txn::{Read, ReadError, Txn};
 
@@ -66,7 +68,7 @@ pub struct Note {
 impl Mask {
     /// Its account, unless that was removed.
     pub fn holder(&self, from: &dyn Read) -> Result<Option<(AccountId, AccountRow)>, ReadError> {
-        holders::living(from, self.creator)
+        heir(from, self.creator)
     }
 
     /// Whether the account with this address can use it: its domain is local, and not another tenant's.
@@ -102,6 +104,14 @@ impl Note {
     }
 }
 
+/// The account, or the one that was created again for the same person. Having its address and its mail is not enough.
+fn heir(from: &dyn Read, creator: AccountId) -> Result<Option<(AccountId, AccountRow)>, ReadError> {
+    match holders::living(from, creator)? {
+        Some((id, row)) if id == creator || departure::is_recreation(from, creator, id)? => Ok(Some((id, row))),
+        _ => Ok(None),
+    }
+}
+
 /// The end of a new local part: letters and digits in turn.
 pub fn random_part(random: [u8; RANDOM_CHARACTERS]) -> String {
     let pick = |(byte, all): (&u8, &[u8])| char::from(all[usize::from(*byte) % all.len()]);
@@ -129,12 +139,18 @@ pub fn at(from: &dyn Read, address: &str) -> Result<Option<Mask>, ReadError> {
     view::setting(from, &name(address))?.map(|text| Mask::parse(address.to_owned(), &text)).transpose()
 }
 
-/// The mask that a normalised address names, as [`view::named_by`] finds it.
+/// The mask that a normalised address names, also with a sub-address or in a domain alias. Nothing else can have any of
+/// these forms: [`view::named_by`] asks here first.
 pub fn named_by(from: &dyn Read, address: &str) -> Result<Option<Mask>, ReadError> {
     if !has_shape(address) {
         return Ok(None);
     }
-    view::named_by(from, address)?.map_or(Ok(None), |(name, _)| at(from, &name))
+    let ((plain, _), own) = (view::split_subaddress(address), domain_of(address));
+    if let Some(mask) = at(from, &plain)? {
+        return Ok(Some(mask));
+    }
+    let Some(main) = domain_aliases::target(from, own)? else { return Ok(None) };
+    at(from, &format!("{}{main}", plain.strip_suffix(own).unwrap_or(&plain)))
 }
 
 /// Whether a normalised address names a mask, or may name one that this copy of the directory lacks.
@@ -143,6 +159,12 @@ pub fn may_be_mask(from: &dyn Read, address: &str) -> Result<bool, ReadError> {
         return Ok(false);
     }
     view::named_by(from, address)?.map_or(Ok(true), |(name, _)| Ok(at(from, &name)?.is_some()))
+}
+
+/// Whether no catch-all and no route for a whole domain may take a normalised address. A salvage or a restore can lose
+/// a mask's row, and its mail is still private.
+pub fn is_reserved(from: &dyn Read, address: &str) -> Result<bool, ReadError> {
+    Ok(has_shape(address) && view::supports(from, Feature::Masks)?)
 }
 
 /// All masks of a domain.
@@ -155,7 +177,7 @@ pub fn in_domain(from: &dyn Read, domain: &str) -> Result<Vec<Mask>, ReadError> 
 pub fn of(from: &dyn Read, account: AccountId) -> Result<Vec<(Mask, Note)>, ReadError> {
     let (mut creators, mut found) = (vec![account], Vec::new());
     for old in registry::RESTORED_AS.all(from)?.keys().filter_map(|id| id.parse().ok().map(AccountId)) {
-        if old != account && holders::living(from, old)?.is_some_and(|(id, _)| id == account) {
+        if old != account && heir(from, old)?.is_some_and(|(id, _)| id == account) {
             creators.push(old);
         }
     }
@@ -195,7 +217,7 @@ pub fn store(from: &dyn Read, account: AccountId, mask: &Mask, note: &Note) -> R
 
 /// Empties the notes of a removed account whose mail is gone too. Before format 19 it has none.
 pub(super) fn forget_notes(txn: &mut dyn Txn, account: AccountId) -> Result<(), ReadError> {
-    if holders::living(txn, account)?.is_none() {
+    if heir(txn, account)?.is_none() {
         let notes = registry::masks_of(account);
         for address in notes.all(txn)?.into_keys() {
             txn.put(&key::setting(&notes.of(&address)), b"");

@@ -54,7 +54,7 @@ pub(super) fn set_address(txn: &mut dyn Txn, now: UnixMillis, old: &str, new: &s
     if view::account_id(txn, new)?.is_some() || view::alias(txn, new)?.is_some_and(|alias| alias.targets != [old]) {
         return refused(Refusal::Exists);
     }
-    if masks::at(txn, new)?.is_some() {
+    if masks::named_by(txn, new)?.is_some() {
         return refused(Refusal::Exists);
     }
     aliases::remove(txn, now, new)?;

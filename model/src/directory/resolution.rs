@@ -84,8 +84,11 @@ pub trait Routes {
 }
 
 /// [`Routes::diverts`], once every node knows it: the queue of an older one would bounce what was accepted.
+/// No route takes a mask.
 pub fn is_diverted(from: &dyn Read, routes: &dyn Routes, address: &str, is_named: bool) -> Result<bool, ReadError> {
-    Ok(routes.diverts(address, is_named) && view::supports(from, Feature::SickNodes)?)
+    Ok(routes.diverts(address, is_named || masks::is_reserved(from, address)?)
+        && view::supports(from, Feature::SickNodes)?
+        && masks::named_by(from, address)?.is_none())
 }
 
 /// Whom a normalised address stands for: what it names ([`named_by`]), or else the catch-all. Targets are unique and
@@ -127,17 +130,17 @@ pub fn expand_without(
     Walk::run(from, address, Purpose::Expand, Some(routes), closed)
 }
 
-/// The account, alias or mask that a normalised address names, and the folder of its sub-address. The exact address
-/// counts first, then the one without `+folder`, then the same in the domain of which this one is an alias.
+/// The account, alias or mask that a normalised address names, and the folder of its sub-address. A mask counts first,
+/// then the exact address, then the one without `+folder`, then the same in the domain of which this one is an alias.
 pub fn named_by<'a>(from: &dyn Read, address: &'a str) -> Result<Option<(String, Option<&'a str>)>, ReadError> {
     let ((plain, folder), own) = (split_subaddress(address), domain_of(address));
+    if let Some(mask) = masks::named_by(from, address)? {
+        return Ok(Some((mask.address, folder)));
+    }
     let within = |domain: &str| {
         for (form, folder) in [(address, None), (plain.as_str(), folder)] {
             let name = format!("{}{domain}", form.strip_suffix(own).unwrap_or(form));
-            if from.get(&key::address(&name))?.is_some()
-                || from.get(&key::alias(&name))?.is_some()
-                || masks::at(from, &name)?.is_some()
-            {
+            if from.get(&key::address(&name))?.is_some() || from.get(&key::alias(&name))?.is_some() {
                 return Ok(Some((name, folder)));
             }
         }
@@ -297,7 +300,7 @@ impl Walk<'_> {
         }
         let Some((address, own_folder)) = named else {
             // The catch-all takes mail that is sent to a removed address, but not that address's place in a list.
-            if step.depth > 0 && was_named(self.from, address)? {
+            if (step.depth > 0 && was_named(self.from, address)?) || masks::is_reserved(self.from, address)? {
                 return Ok(Err(NoTarget::Unknown));
             }
             let main =

@@ -1,7 +1,7 @@
 //! Addresses that a login source has given to a user who could not get them. Resolution ends at such an address, so
 //! that neither its former holder nor a catch-all gets its mail or has a claim to it.
 
-use super::{domain_aliases, domain_of, registry, view};
+use super::{domain_aliases, domain_of, masks, registry, view};
 use crate::format::Feature;
 use crate::ids::AccountId;
 use crate::txn::{Read, ReadError};
@@ -79,6 +79,9 @@ pub(super) fn bars(from: &dyn Read, address: &str) -> Result<bool, ReadError> {
 
 /// Tries the forms of a normalised address in the order of [`view::named_by`].
 pub fn find(from: &dyn Read, address: &str) -> Result<Option<Withheld>, ReadError> {
+    if masks::named_by(from, address)?.is_some() {
+        return Ok(None);
+    }
     let ((plain, folder), own) = (view::split_subaddress(address), domain_of(address));
     let main = domain_aliases::target(from, own)?;
     for domain in [own].into_iter().chain(main.as_deref()) {

@@ -47,7 +47,7 @@ Examples:
 
 pub const EXPORT_HELP: &str = "\
 A Maildir export keeps flags, keywords, dates, UIDs and subscriptions.
-Scripts, contacts, identities and calendars are written to mailnode-personal/ in the directory.
+Scripts, contacts, identities, calendars and masked addresses are written to mailnode-personal/.
 A directory takes the mail of one account only.
 Running a Maildir export again adds new mail and updates flags, but removes nothing: deleted mail
 stays, and moved mail is there twice. Existing mbox files are not updated.

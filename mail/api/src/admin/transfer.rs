@@ -68,7 +68,7 @@ pub enum TransferRequest {
         /// What is added.
         labels: Labels,
     },
-    /// Calls a JMAP method for contacts or identities in this account.
+    /// Calls a JMAP method for contacts, identities or masked addresses in this account.
     Jmap {
         /// Such as `Identity/set`.
         method: String,

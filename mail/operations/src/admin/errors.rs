@@ -64,7 +64,7 @@ fn refused(refusal: Refusal, reason: String) -> AdminError {
 
 /// The error for a new address, if a mask has it.
 pub(super) fn taken_by_mask(directory: &Directory, address: &str) -> Result<Option<AdminError>, AdminError> {
-    let mask = directory.with_rows(|rows| masks::at(rows, address)).map_err(unreadable)?;
+    let mask = directory.with_rows(|rows| masks::named_by(rows, address)).map_err(unreadable)?;
     Ok(mask.map(|_| AdminError::exists("already exists as a masked address").see("mailnode route explain")))
 }
 

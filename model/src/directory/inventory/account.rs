@@ -129,7 +129,7 @@ holdings! {
     /// An open alias that leads to it alone.
     Alias "alias":                        Stays     Leaves   Follows Returns  Lost     Accounts Managed;
     /// Its address stays reserved for ever.
-    MaskedAddress "masked-address":       Stays     Retained Kept    Returns  Returns  Omitted  Untouched;
+    MaskedAddress "masked-address":       Stays     Retained Kept    Returns  Returns  Mailbox  Untouched;
     ListMember "list-member":             Stays     Leaves   Follows Returns  Lost     Omitted  Untouched;
     ListSender "list-sender":             Stays     Leaves   Follows Returns  Lost     Omitted  Untouched;
     CatchAll "catch-all":                 Stays     Leaves   Follows Returns  Lost     Omitted  Untouched;

@@ -83,6 +83,46 @@ fn a_deleted_mask_goes_to_nobody_else() {
     }
 }
 
+/// Has a route for each of these addresses, and for the unknown ones of every domain.
+struct Listed(&'static [&'static str]);
+
+impl view::Routes for Listed {
+    fn diverts(&self, address: &str, is_named: bool) -> bool {
+        !is_named || self.0.contains(&address)
+    }
+}
+
+#[test]
+fn no_form_of_a_mask_can_be_given_to_somebody_else() {
+    const FORMS: &[&str] = &[MASK, "shop.a2b3c4d5e6f7+a@x", "shop.a2b3c4d5e6f7@y", "shop.a2b3c4d5e6f7+a@y"];
+    let alias = |address: &str| SetAlias { address: address.into(), targets: vec!["bob@x".into()] };
+    let mut site = Site::new();
+    site.run(alias(FORMS[2]));
+    site.run(account(FORMS[3]));
+    site.run(SetDomainAlias { domain: "y".into(), target: Some("x".into()) });
+    for form in FORMS {
+        let found = view::expand_routed(&site.0, form, &Listed(FORMS)).unwrap().unwrap();
+        assert_eq!(Vec::from_iter(found.targets.iter().map(Target::address)), ["ann@x"], "{form}");
+    }
+    for form in [FORMS[1], "shop.a2b3c4d5e6f7+b@y"] {
+        for command in [account(form), alias(form), RenameAccount { old: "bob@x".into(), new: form.into() }] {
+            assert_eq!(site.reply(&command), Reply::Refused(Refusal::Exists), "{command:?}");
+        }
+    }
+}
+
+#[test]
+fn a_lost_mask_goes_only_where_an_administrator_sends_it_by_name() {
+    const LOST: &str = "z2b3c4d5e6f7@x";
+    let mut site = Site::new();
+    assert!(site.reached(LOST).is_empty() && site.reached("z2b3c4d5e6f7+a@x").is_empty());
+    assert_eq!(site.reached("typo@x"), ["bob@x"]);
+    assert!(view::expand_routed(&site.0, LOST, &Listed(&[])).unwrap().is_err());
+    assert!(view::expand_routed(&site.0, LOST, &Listed(&[LOST])).unwrap().is_ok());
+    site.run(SetAlias { address: LOST.into(), targets: vec!["ann@x".into()] });
+    assert_eq!(site.reached(LOST), ["ann@x"]);
+}
+
 #[test]
 fn of_two_concurrent_changes_one_is_stale() {
     let mut site = Site::new();
@@ -92,13 +132,15 @@ fn of_two_concurrent_changes_one_is_stale() {
 }
 
 #[test]
-fn only_an_account_that_continues_a_removed_one_gets_its_masks() {
+fn only_the_same_persons_new_account_gets_the_masks_of_a_removed_one() {
     let mut site = Site::new();
     site.run(RetireAccount { address: "ann@x".into() });
     site.run(account("ann@x"));
     let new = view::account_id(&site.0, "ann@x").unwrap().unwrap();
     assert!(site.reached(MASK).is_empty() && of(&site.0, new).unwrap().is_empty());
     site.run(holders::continuation(&site.0, "ann@x", ANN, new).unwrap().unwrap());
+    assert!(site.reached(MASK).is_empty() && of(&site.0, new).unwrap().is_empty());
+    site.run(departure::record_recreation(&site.0, ANN, new).unwrap());
     site.run(ForgetRetired { address: "ann@x".into(), account: ANN });
     assert_eq!(site.reached(MASK), ["ann@x"]);
     assert_eq!(of(&site.0, new).unwrap()[0].1.description, "two\nlines");

@@ -1,4 +1,5 @@
-//! Writes an account's scripts, contacts, identities and calendars in the forms that `mailnode import` reads.
+//! Writes an account's scripts, contacts, identities and calendars in the forms that `mailnode import` reads, and its
+//! masked addresses.
 //! Each export replaces the files of the previous one, and writes none for what is empty.
 
 use super::super::folder_list::PERSONAL;
@@ -15,16 +16,19 @@ use std::path::Path;
 
 /// Leaves room for a number and the extension in a file name of 255 bytes.
 const STEM_BYTES_MAX: usize = 200;
+/// So many fit one frame with the longest notes.
+const MASKS_IN_CALL_MAX: usize = 50;
 
 /// Writes to the path, or leaves it absent. Returns a description of what it wrote.
 type Part = fn(&mut TransferClient, &Path, &mut Report) -> io::Result<Option<String>>;
 
 /// The file or directory of each holding. Redirects are in their scripts.
-const PARTS: [(Holding, &str, Part); 4] = [
+const PARTS: [(Holding, &str, Part); 5] = [
     (Holding::Script, "sieve", scripts),
     (Holding::Contacts, "contacts.vcf", contacts),
     (Holding::Identities, "identities.json", identities),
     (Holding::Calendars, "calendars", super::calendars::export),
+    (Holding::MaskedAddress, "masked-addresses.json", masked_addresses),
 ];
 
 /// A part that fails is a problem of the report, and keeps its earlier files.
@@ -164,15 +168,43 @@ fn has_several_books(node: &mut TransferClient) -> io::Result<bool> {
 
 fn identities(node: &mut TransferClient, path: &Path, _: &mut Report) -> io::Result<Option<String>> {
     let request = TransferRequest::Jmap { method: "Identity/get".to_owned(), arguments: "{}".to_owned() };
-    let TransferReply::Jmap(text) = call(node, &request)? else { return Err(unexpected()) };
-    let response: Value = serde_json::from_str(&text)?;
-    let all = response.pointer("/methodResponses/0/1/list").and_then(Value::as_array).ok_or_else(unexpected)?;
+    let all = listed(call(node, &request)?)?;
     let rows = Vec::from_iter(all.iter().filter_map(row));
     if rows.is_empty() {
         return Ok(None);
     }
     create(path)?.write_all((serde_json::to_string_pretty(&rows)? + "\n").as_bytes())?;
     Ok(Some("the identities, for `mailnode import identities`".to_owned()))
+}
+
+/// As JMAP shows them, deleted ones included.
+fn masked_addresses(node: &mut TransferClient, path: &Path, _: &mut Report) -> io::Result<Option<String>> {
+    let get = |arguments: Value| TransferRequest::Jmap {
+        method: "MaskedEmail/get".to_owned(),
+        arguments: arguments.to_string(),
+    };
+    let ids = match node.call(&get(json!({ "properties": ["id"] }))) {
+        // A cluster before format 19 has none.
+        Err(error) if error.is_refusal() => return Ok(None),
+        reply => listed(reply.map_err(io::Error::other)?)?,
+    };
+    let mut all = Vec::new();
+    for some in ids.chunks(MASKS_IN_CALL_MAX) {
+        let wanted = Vec::from_iter(some.iter().map(|mask| &mask["id"]));
+        all.extend(listed(call(node, &get(json!({ "ids": wanted })))?)?);
+    }
+    if all.is_empty() {
+        return Ok(None);
+    }
+    create(path)?.write_all((serde_json::to_string_pretty(&all)? + "\n").as_bytes())?;
+    Ok(Some("the masked addresses; on another server, make aliases for them".to_owned()))
+}
+
+/// The objects in the reply to a JMAP `get`.
+fn listed(reply: TransferReply) -> io::Result<Vec<Value>> {
+    let TransferReply::Jmap(text) = reply else { return Err(unexpected()) };
+    let response: Value = serde_json::from_str(&text)?;
+    response.pointer("/methodResponses/0/1/list").and_then(Value::as_array).cloned().ok_or_else(unexpected)
 }
 
 /// A JMAP identity as a row of Roundcube's table. `None` for the account's own, as long as it is blank.

@@ -37,13 +37,15 @@ fn visit(
     let Some(domain) = view::domain(rows, own)? else { return Ok(Vec::new()) };
     let named = view::named_by(rows, address)?.map(|(name, _)| name);
     let is_own = named.as_deref().is_some_and(|name| domain_of(name) == own);
-    let main = domain_aliases::target(rows, own)?.filter(|_| !is_own && !routing.diverts(address, named.is_some()));
+    let (is_mask, is_reserved) = (masks::named_by(rows, address)?.is_some(), masks::is_reserved(rows, address)?);
+    let diverts = |form: &str| !is_mask && routing.diverts(form, named.is_some() || is_reserved);
+    let main = domain_aliases::target(rows, own)?.filter(|_| !is_own && !diverts(address));
     let local = address.rsplit_once('@').map_or(address, |(local, _)| local);
     let form = format!("{local}@{}", main.as_deref().unwrap_or(own));
     if let Some(main) = &main {
         steps.add(Kind::DomainAlias, address, format!("{own} is an alias of {main}, so {address} means {form}."));
     }
-    if routing.diverts(&form, named.is_some()) {
+    if diverts(&form) {
         if !routing.diverts(&form, true) {
             let text = format!("{form} is no account or alias here, and its domain has split delivery.");
             steps.add(Kind::SplitDomain, &form, text);
@@ -52,6 +54,11 @@ fn visit(
     }
     if let Some(name) = named {
         return follow(rows, &name, steps);
+    }
+    if is_reserved {
+        let text = format!("{address} has the form of a masked address, so no catch-all or split delivery takes it.");
+        steps.add(Kind::Alias, address, text);
+        return Ok(Vec::new());
     }
     let inherited = main.map(|main| view::domain(rows, &main)).transpose()?.flatten().and_then(|row| row.catch_all);
     let catch_all = domain.catch_all.or(inherited).filter(|target| target != address);

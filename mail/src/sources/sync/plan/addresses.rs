@@ -156,7 +156,7 @@ impl Planner<'_> {
         let is_alias = address != user.address;
         let conflict = if self.users.implausible.contains(address) {
             "it is not one plain address"
-        } else if model::directory::masks::at(&self.rows, address)?.is_some() {
+        } else if model::directory::masks::named_by(&self.rows, address)?.is_some() {
             "it is a masked address"
         } else if !self.users.wins(user, address) {
             if is_alias {

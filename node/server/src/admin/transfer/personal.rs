@@ -9,16 +9,18 @@ use mail::outbox::Outbox;
 use mail::scripts::AccountScripts;
 use mail_api::admin::{AdminError, TransferReply};
 use model::limits::OBJECT_BYTES_MAX;
-use model::{AccountId, Read, ReadError};
+use model::{AccountId, Feature, Read, ReadError};
 use protocols::StoreError;
 use protocols::jmap::contacts::export;
-use protocols::jmap::{Request, ids};
+use protocols::jmap::{Capability, Request, ids};
 use protocols::limits::jmap::REQUEST_BYTES_MAX;
 use protocols::managesieve::{ScriptError, Scripts};
 use protocols::script_name::script_name;
 use serde_json::{Map, Value, json};
 
 const METHODS: [&str; 4] = ["AddressBook/get", "ContactCard/set", "Identity/get", "Identity/set"];
+/// Available once all nodes know it, since the call may run on another one.
+const GET_MASKS: &str = "MaskedEmail/get";
 
 pub async fn call(
     mailboxes: &Mailboxes,
@@ -27,12 +29,14 @@ pub async fn call(
     method: &str,
     arguments: &str,
 ) -> Result<TransferReply, AdminError> {
-    if !METHODS.contains(&method) {
+    let is_for_masks = method == GET_MASKS && mailboxes.proposer().cluster.supports_stale(Feature::Masks);
+    if !is_for_masks && !METHODS.contains(&method) {
         return Err(refused("this method is not available for imports"));
     }
     let mut arguments: Map<String, Value> = serde_json::from_str(arguments).map_err(refused)?;
     arguments.insert("accountId".to_owned(), json!(ids::account(owner.id)));
     let using = ["core", "mail", "submission", "contacts"].map(|name| format!("urn:ietf:params:jmap:{name}"));
+    let using = Vec::from_iter(using.into_iter().chain(is_for_masks.then(|| Capability::MaskedEmail.uri().to_owned())));
     let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] }).to_string();
     let request = Request::parse(request.as_bytes()).map_err(|_| refused("invalid JMAP request"))?;
     let exchange = mailboxes.exchange(owner, None, outbox, request).boxed().await.map_err(in_words)?;

@@ -31,7 +31,7 @@ fn plan(store: &dyn Store, arguments: SetArguments, listing: &Listing) -> Result
     for (name, members) in create.unwrap_or_default() {
         wanted.push((Of::Create(name, String::new(), Value::Null), creation(members).map(Some)));
     }
-    let mut changes = if wanted.is_empty() { Vec::new() } else { expired(store, listing)? };
+    let mut changes = expired(store, listing, lacking_room(listing, wanted.len()))?;
     let expiries = changes.len();
     for (asked, members) in update.unwrap_or_default() {
         let change = change(store, listing, &asked, members);
@@ -73,13 +73,22 @@ fn plan(store: &dyn Store, arguments: SetArguments, listing: &Listing) -> Result
     Ok(Step::Do(Work::Masks(changes), Box::new(finish)))
 }
 
-/// Password managers make a pending mask for each form that they see. Those that were never used make room.
-fn expired(store: &dyn Store, listing: &Listing) -> Result<Vec<Change>, ReadError> {
+/// How many masks must go so that there can be `new` more.
+fn lacking_room(listing: &Listing, new: usize) -> usize {
+    let kept = listing.masks.iter().filter(|(mask, _)| mask.state != State::Deleted).count();
+    if new == 0 || listing.limit == 0 { 0 } else { (kept + new).saturating_sub(listing.limit) }
+}
+
+/// Password managers make a pending mask for each form that they see. The oldest that were never used make room, and no
+/// more than `count`: a site may have one and not have written yet, and the clocks may be wrong.
+fn expired(store: &dyn Store, listing: &Listing, count: usize) -> Result<Vec<Change>, ReadError> {
     let mut changes = Vec::new();
-    for (mask, _) in &listing.masks {
+    let mut by_age = Vec::from_iter(listing.masks.iter().map(|(mask, _)| mask));
+    by_age.sort_by_key(|mask| mask.created_at);
+    for mask in by_age {
         if mask.state == State::Pending
             && store.now().saturating_sub(mask.created_at) > MASK_PENDING_MS
-            && changes.len() < MASKS_EXPIRED_AT_ONCE_MAX
+            && changes.len() < count.min(MASKS_EXPIRED_AT_ONCE_MAX)
             && last_message(store, mask)?.is_none()
         {
             changes.push(Change::Expire(mask.address.clone()));
@@ -158,4 +167,20 @@ fn error(refusal: Refusal) -> SetError {
         Refusal::Unavailable => ("serverUnavailable", "the outcome is unknown: check before retrying".to_owned()),
     };
     SetError::new(kind, text)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::AccountId;
+    use model::directory::masks::{Mask, Note};
+
+    #[test]
+    fn pending_masks_expire_only_to_make_room() {
+        let mask =
+            |state| (Mask { address: String::new(), creator: AccountId(1), state, created_at: 0 }, Note::default());
+        let masks = Vec::from([State::Pending, State::Pending, State::Deleted].map(mask));
+        let lacking = |(limit, new)| lacking_room(&Listing { masks: masks.clone(), revision: 0, limit }, new);
+        assert_eq!([(3, 1), (2, 1), (1, 1), (1, 0), (0, 1)].map(lacking), [0, 1, 2, 0, 0]);
+    }
 }
