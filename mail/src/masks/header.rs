@@ -3,13 +3,12 @@
 
 use super::{Masked, find_in};
 use crate::directory::normalise_address;
-use model::directory::view;
+use model::directory::{registry, view};
 use model::limits::ALIAS_DEPTH_MAX;
 use model::{AccountId, Read, ReadError};
 use protocols::address::Address;
 use protocols::jmap::masked_email::Concealment;
-use protocols::mime::write::message_id_field;
-use protocols::mime::{Field, decode_text, fields};
+use protocols::mime::{Field, decode_text, fields, write};
 use protocols::smtp::submission::authors;
 use std::collections::BTreeSet;
 
@@ -28,13 +27,15 @@ const ABOUT_AUTHOR: [&str; 10] = [
 ];
 /// Without one of these it would be another message.
 const ESSENTIAL: [&str; 6] = ["From", "To", "Cc", "Subject", "Content-Type", "Content-Disposition"];
+/// Some programs put the login into the ids that they make.
+const WITH_MESSAGE_IDS: [&str; 4] = ["Message-ID", "Resent-Message-ID", "In-Reply-To", "References"];
 
 /// Who is behind a mask.
 struct User<'a> {
     rows: &'a dyn Read,
     account: AccountId,
-    /// The local part of the account's address.
-    name: String,
+    /// The account's own.
+    address: String,
     /// As it is written in From.
     mask: Address,
 }
@@ -90,8 +91,7 @@ impl<'a> User<'a> {
             if let Some(account) = account.filter(|account| submitter.is_none_or(|other| other == *account))
                 && let (Some(row), Ok(mask)) = (view::account(rows, account)?, Address::parse(author))
             {
-                let name = row.address.rsplit_once('@').map_or("", |(name, _)| name).to_owned();
-                return Ok(Some(User { rows, account, name, mask }));
+                return Ok(Some(User { rows, account, address: row.address, mask }));
             }
         }
         Ok(None)
@@ -99,18 +99,42 @@ impl<'a> User<'a> {
 
     /// What must take the place of a field, perhaps nothing; `None` if it can stay.
     fn sift(&self, field: &Field<'_>) -> Result<Option<String>, ReadError> {
-        let text = decode_text(field.value).replace('"', "").to_lowercase();
-        let is_about_author = ABOUT_AUTHOR.iter().any(|name| field.is(name));
-        let mut reveals = field.is("Message-ID") && has_word(text.split('@').next().unwrap_or_default(), &self.name);
+        let is_among = |names: &[&str]| names.iter().any(|name| field.is(name));
+        let written = decode_text(field.value);
+        let text = written.replace('"', "").to_lowercase();
+        // In To, `mary.ann@` is somebody else.
+        let mut reveals = !is_among(&ESSENTIAL) && has_word(&text, &self.address);
         for address in addresses_in(&text) {
-            reveals = reveals || if is_about_author { !self.is_mask(address) } else { self.is_real(address)? };
+            reveals = reveals || if is_among(&ABOUT_AUTHOR) { !self.is_mask(address) } else { self.is_real(address)? };
         }
-        Ok(reveals.then(|| match field.is("Message-ID") {
-            true => {
-                message_id_field(model::hex::encode(&blake3::hash(field.value).as_bytes()[..16]), self.mask.domain())
-            }
-            false => String::new(),
-        }))
+        if !is_among(&WITH_MESSAGE_IDS) {
+            return Ok(reveals.then(String::new));
+        }
+        let mut ids = Vec::new();
+        for id in message_ids(&written) {
+            let replacement = self.replace_id(id)?;
+            reveals = reveals || replacement.is_some();
+            ids.push(format!("<{}>", replacement.as_deref().unwrap_or(id)));
+        }
+        Ok(reveals.then(|| write::field(&String::from_utf8_lossy(field.name), &ids)))
+    }
+
+    /// Another message id for one that names the user. It is always the same, so that a follow-up stays in its thread,
+    /// and depends on a secret, so that it confirms no guess.
+    fn replace_id(&self, id: &str) -> Result<Option<String>, ReadError> {
+        let text = id.replace('"', "").to_lowercase();
+        let name = self.address.rsplit_once('@').map_or("", |(name, _)| name);
+        let mut reveals = has_word(text.split('@').next().unwrap_or_default(), name);
+        for address in addresses_in(&text) {
+            reveals = reveals || self.is_real(address)?;
+        }
+        if !reveals {
+            return Ok(None);
+        }
+        let secret = view::setting(self.rows, &registry::FAKE_SALT_KEY)?.unwrap_or_default();
+        let key = blake3::derive_key("mailnode message ids of masks", secret.as_bytes());
+        let hash = blake3::keyed_hash(&key, format!("{} {id}", self.mask).as_bytes());
+        Ok(Some(format!("{}@{}", model::hex::encode(&hash.as_bytes()[..16]), self.mask.domain())))
     }
 
     fn is_mask(&self, written: &str) -> bool {
@@ -138,6 +162,12 @@ fn addresses_in(text: &str) -> BTreeSet<&str> {
     let words = text.split(is_separator).filter(|word| word.contains('@'));
     let parts = words.flat_map(|word| word.split(['=', '/', '?', '&']).chain([word]));
     parts.map(|part| part.trim_matches(['\'', '.', '!'])).filter(|part| part.contains('@')).collect()
+}
+
+/// Without their angle brackets. A field that has none is taken word by word.
+fn message_ids(text: &str) -> Vec<&str> {
+    let ids: Vec<&str> = text.split('<').skip(1).filter_map(|rest| Some(rest.split_once('>')?.0)).collect();
+    if ids.is_empty() { text.split_whitespace().collect() } else { ids }
 }
 
 fn has_word(text: &str, word: &str) -> bool {
@@ -194,6 +224,7 @@ mod tests {
             "Received: by laptop\r\n for <ann+a@x.org>; today",
             "DKIM-Signature: v=1; i=boss@x.org; b=1",
             "X-Account: =?utf-8?b?YW5uQHgub3Jn?=",
+            "X-Forwarded-Message-Id: <1.ann@x.org>",
         ] {
             assert_eq!(left(&format!("{field}\r\n")), "", "{field}");
         }
@@ -201,6 +232,14 @@ mod tests {
             let new = left(&format!("Message-ID: {id}\r\n"));
             assert!(new.starts_with("Message-ID: <") && !new.contains("ann"), "{new}");
         }
+    }
+
+    #[test]
+    fn a_follow_up_refers_to_the_id_that_the_recipient_knows() {
+        let sent = left("Message-ID: <1.ann@x.org>\r\n").replace("Message-ID: ", "");
+        assert_eq!(left("In-Reply-To: <1.ann@x.org>\r\n"), format!("In-Reply-To: {sent}"));
+        assert_eq!(left("References: <A@y.org>\r\n <1.ann@x.org>\r\n"), format!("References: <A@y.org> {sent}"));
+        assert_eq!(left("In-Reply-To: <A@y.org> (from ann@x.org)\r\n"), "In-Reply-To: <A@y.org>");
     }
 
     #[test]
@@ -212,7 +251,7 @@ mod tests {
 
     #[test]
     fn other_fields_stay() {
-        for field in ["To: joann@x.org, all@x.org", "Message-ID: <planning@x.org>", "Reply-To: <A2b3c4d5e6f7@x.org>"] {
+        for field in ["To: jo.ann@x.org, all@x.org", "Message-ID: <planning@x.org>", "Reply-To: <A2b3c4d5e6f7@x.org>"] {
             assert_eq!(left(&format!("{field}\r\n")), field);
         }
     }
