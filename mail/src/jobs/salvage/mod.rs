@@ -25,6 +25,7 @@ use model::directory::import::{NewAccount, substitute_address, successor, was_co
 use model::directory::members::MemberCommand;
 use model::directory::{DirectoryCommand, rename, view};
 use model::mailbox::email::EmailId;
+use model::mailbox::muting::mutes;
 use model::mailbox::salvage::Salvaged;
 use model::mailbox::sharing::Acl;
 use model::mailbox::{MailboxCommand, lookup, row};
@@ -249,6 +250,10 @@ impl Salvage {
         }
         if let Salvaged::Message { acl, .. } | Salvaged::Deleted(_, _, _, acl) = &mut item {
             *acl = self.uncontested(std::mem::take(acl)).await?;
+        }
+        if let Salvaged::Message { message, .. } = &mut item {
+            // Its thread may be unmuted in this history.
+            message.keywords.retain(|name| !mutes(name));
         }
         let resource = match &item {
             Salvaged::Resource { item, is_deleted: false, .. } => Some(item.clone()),

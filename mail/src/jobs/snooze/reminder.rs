@@ -8,6 +8,7 @@ use crate::limits::snooze::{REMINDER_LATER_EMAILS_MAX, REMINDER_THREAD_EMAILS_MA
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, FlagPatch, Patch};
 use model::mailbox::lookup::{self, Email};
+use model::mailbox::muting::mutes;
 use model::mailbox::name::{INBOX, is_within};
 use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::view;
@@ -87,6 +88,7 @@ fn is_answered(
             } else if places.iter().any(|place| *place != junk)
                 && !is_automatic(&head)
                 && ids_in(&head, &["In-Reply-To", "References"]).contains(&asked)
+                && !is_muted(from, account, &email)?
             {
                 answering.extend(authors(&head));
             }
@@ -94,6 +96,18 @@ fn is_answered(
         Ok::<_, ReadError>(answering.difference(&own).any(|author| !is_own(author.as_str())))
     };
     Ok(is_among(thread)? || is_among(later_elsewhere(from, account, sent)?)?)
+}
+
+/// Whether it has `$muted`: its owner may never have seen it.
+fn is_muted(from: &dyn Read, account: AccountId, email: &Email) -> Result<bool, ReadError> {
+    for at in &email.locations {
+        let Some(state) = row::state(from, account, at.folder, at.uid)? else { continue };
+        let Some(folder) = row::folder(from, account, at.folder)? else { continue };
+        if folder.keywords.iter().enumerate().any(|(bit, name)| mutes(name) && state.flags.has_keyword(bit)) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// The Emails that came next in other threads, where an answer with a changed subject is.
@@ -137,11 +151,16 @@ mod tests {
     const SENT: &str = "From: shop@example.org\r\nSubject: Offer\r\nMessage-ID: <1@x>\r\n\r\n";
 
     /// Whether the message comes to the inbox, with one more message in the account.
-    fn reminds(folder: &str, (other_folder, header): (&str, &str)) -> bool {
+    fn reminds(folder: &str, other: (&str, &str)) -> bool {
+        reminds_with(folder, other, &[])
+    }
+
+    /// The same if that message has `keywords`.
+    fn reminds_with(folder: &str, (other_folder, header): (&str, &str), keywords: &[&str]) -> bool {
         let other = format!("{header}\r\nSubject: Re: Offer\r\nMessage-ID: <2@x>\r\n\r\n");
         let mut sample = Sample::by(Rules::Format19);
         sample.append_threaded(folder, SENT, &[AWAITING]);
-        sample.append_threaded(other_folder, &other, &[]);
+        sample.append_threaded(other_folder, &other, keywords);
         let (account, id) = (sample.account, EmailId::of(&body_of(SENT).hash));
         let action = ObjectAction::Create(Snooze { until: UNTIL, mailbox: 0 }.encode());
         let changes = vec![ObjectChange { id: object_id(id), action }];
@@ -163,6 +182,13 @@ mod tests {
         assert!(matches!(sample.apply(command), Reply::Refused(_)));
         assert!(commands(&sample, UNTIL + 1).is_empty());
         places == 2
+    }
+
+    #[test]
+    fn a_muted_answer_does_not_cancel_the_reminder() {
+        let answer = ("INBOX", "From: bob@example.net\r\nIn-Reply-To: <1@x>");
+        assert!(reminds_with("Sent", answer, &["$Muted"]));
+        assert!(!reminds_with("Sent", answer, &["work"]));
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! Deleted and outvoted events and contacts on a real store.
+//! Deleted and outvoted mail, events and contacts on a real store.
 
 use crate::world::{ANN, Plan, World, until};
 use cluster::SystemClock;
@@ -11,13 +11,14 @@ use model::directory::quota::{Quota, Scope};
 use model::directory::row::SettingValue;
 use model::directory::{DirectoryCommand, registry};
 use model::limits::RETAINED_PER_ENTRY_MAX;
-use model::mailbox::MailboxCommand;
 use model::mailbox::dav::{self, Resource, ResourceAction, ResourceChange, Span, Stored, Transaction};
+use model::mailbox::email::EmailId;
+use model::mailbox::email_set::{EmailChange, EmailChanges};
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
-use model::mailbox::retained;
+use model::mailbox::{MailboxCommand, NewMessage, lookup, retained, row};
 use model::salvage::Comparison;
-use model::{BodyRef, GroupId};
+use model::{BodyRef, Flags, GroupId};
 use protocols::StoreError;
 use protocols::dav::resource::{hash_of, uid_key};
 use std::sync::Arc;
@@ -205,4 +206,26 @@ async fn an_outvoted_edit_is_named_in_the_audit_log_or_stays_set_aside() {
         winner.world.stop().await;
         loser.world.stop().await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn undeleted_mail_loses_muted_and_keeps_other_keywords() {
+    const TEXT: &str = "Subject: Re: Lunch\r\nMessage-ID: <2@x>\r\n\r\n";
+    let site = Site::start().await;
+    let (account, rows) = (site.ann.id, || site.world.cluster.read_stale(site.ann.shard).unwrap());
+    let folder = row::folder_id(&rows(), account, "INBOX").unwrap().unwrap();
+    let body = BodyRef { hash: hash_of(TEXT.as_bytes()), size: TEXT.len() as u64, inline: Some(TEXT.into()) };
+    let (id, keywords) = (EmailId::of(&body.hash), vec!["$Muted".to_owned(), "work".to_owned()]);
+    let message = NewMessage { body, flags: Flags::NONE, keywords, internal_date: None, internal_zone: 0 };
+    site.propose(MailboxCommand::Append { account, folder, messages: vec![message] }).await;
+    let changes = EmailChanges { if_in_state: None, changes: vec![EmailChange::Destroy(id)] };
+    site.propose(MailboxCommand::Emails { account, changes }).await;
+
+    assert_eq!(site.restore(Selection::default()).await, (1, 0));
+    let uid = lookup::email(&rows(), account, id).unwrap().unwrap().locations[0].uid;
+    let flags = row::state(&rows(), account, folder, uid).unwrap().unwrap().flags;
+    let table = row::folder(&rows(), account, folder).unwrap().unwrap().keywords;
+    let kept = table.iter().enumerate().filter(|(bit, _)| flags.has_keyword(*bit)).map(|(_, name)| name.as_str());
+    assert_eq!(Vec::from_iter(kept), ["work"]);
+    site.world.stop().await;
 }

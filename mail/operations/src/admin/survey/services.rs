@@ -96,6 +96,10 @@ fn judge_backup(all: &mut Findings, status: Option<&BackupStatus>) {
             let finding = Finding::new(Kind::NoBackup, Notice, "", "no backup is set");
             all.found.push(finding.remedy("see: mailnode backup set --help"));
         }
+        // The text names the command that resumes it.
+        Some(BackupStatus { problem: Some(problem), paused: true, .. }) => {
+            all.found.push(Finding::new(Kind::Backup, Warning, "", problem));
+        }
         Some(BackupStatus { problem: Some(problem), .. }) => {
             let finding = Finding::new(Kind::Backup, Warning, "", problem);
             all.found.push(finding.remedy("after fixing the cause, check: mailnode backup now"));

@@ -25,6 +25,7 @@ use model::directory::row::AccountRow;
 use model::directory::{DirectoryCommand, holders};
 use model::mailbox::dav::Transaction;
 use model::mailbox::journal::Kind;
+use model::mailbox::muting::mutes;
 use model::mailbox::{MailboxCommand, row, view};
 use model::{AccountId, Command, Feature, Flags, FolderId, GroupId, Reply};
 use protocols::imap::store::{FlagNames, StoreError};
@@ -73,7 +74,8 @@ pub fn restore_account(
     if from.is_some() && existing.is_none() {
         return Err(BackupError::Refused(format!("{address}: no such account; --from needs one to restore into")));
     }
-    let Some(owner) = find_owner(&live, &mut source, from.as_ref().unwrap_or(&address), existing.as_ref())? else {
+    let named = from.as_ref().unwrap_or(&address);
+    let Some(owner) = find_owner(&live, &mut source, named, existing.as_ref(), from.is_some())? else {
         return Ok(source.point.finish(RestoreReport::default()));
     };
     let fate = Fate::of(&live.read(GroupId::DIRECTORY)?, &owner, existing.as_ref())?;
@@ -164,6 +166,7 @@ fn find_owner(
     source: &mut Source,
     address: &str,
     receiver: Option<&(AccountId, AccountRow)>,
+    has_from: bool,
 ) -> Result<Option<Owner>> {
     let current = current_owner(&live.read(GroupId::DIRECTORY)?, address)?;
     let mut owners = source.owners(address, current.as_ref())?.into_iter().peekable();
@@ -176,7 +179,7 @@ fn find_owner(
     let owner = owners.next_if(is_saved);
     for earlier in owners {
         let fate = Fate::of(&live.read(GroupId::DIRECTORY)?, &earlier, receiver)?;
-        source.point.findings.notes.add(fate.advice(&earlier, address));
+        source.point.findings.notes.add(fate.advice(&earlier, address, has_from));
     }
     Ok(owner)
 }
@@ -227,7 +230,9 @@ fn restore_folder(
     }
     let mut filling = live.0.fill(account, id);
     let mut packs = PackReader::new(objects);
-    let sent = plan.each_message(number, |Message { flags, keywords, internal_date, .. }, location| {
+    let sent = plan.each_message(number, |Message { flags, mut keywords, internal_date, .. }, location| {
+        // Its thread may have been unmuted since.
+        keywords.retain(|name| !mutes(name));
         // With `\Deleted` the next EXPUNGE would remove it again.
         let system = Flags(flags.0 & Flags::SYSTEM.0 & !Flags::DELETED.0);
         filling.start(FlagNames { system, keywords }, Some(internal_date), None)?;

@@ -52,13 +52,15 @@ impl Fate {
     }
 
     /// The note about an `earlier` owner of `address`, whose mail is left out.
-    pub fn advice(&self, earlier: &Owner, address: &str) -> String {
-        let flags = format!("--from {address} --at {}", rfc3339_millis(earlier.until));
+    pub fn advice(&self, earlier: &Owner, address: &str, has_from: bool) -> String {
+        let at = format!("--at {}", rfc3339_millis(earlier.until));
+        let flags = format!("--from {address} {at}");
+        let missing = if has_from { &at } else { &flags };
         let rest = match self {
-            Fate::Same => format!("; for its mail, add {flags}"),
+            Fate::Same => format!("; for its mail, add {missing}"),
             Fate::Elsewhere(now) => format!(", and is now {now}; to restore it there, use --account {now} {flags}"),
             Fate::Replaced | Fate::Removed => {
-                format!(", and was removed; to copy its mail to this account on purpose, add {flags}")
+                format!(", and was removed; to copy its mail to this account on purpose, add {missing}")
             }
         };
         format!("an earlier account had this address{rest}")
