@@ -13,7 +13,7 @@ use zip::ZipArchive;
 type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
 
 /// The beginnings of the names of parts with text. Layouts and masters have only placeholders.
-const OFFICE_PARTS: [&str; 16] = [
+const OFFICE_PARTS: [&str; 19] = [
     "word/document",
     "word/header",
     "word/footer",
@@ -21,15 +21,18 @@ const OFFICE_PARTS: [&str; 16] = [
     "word/endnotes",
     "word/comments",
     "word/diagrams/data",
+    "word/charts/chart",
     "xl/sharedStrings",
     "xl/worksheets/",
     "xl/comments",
     "xl/threadedComments/",
     "xl/drawings/",
+    "xl/charts/chart",
     "ppt/slides/",
     "ppt/notesSlides/",
     "ppt/comments/",
     "ppt/diagrams/data",
+    "ppt/charts/chart",
 ];
 const OPEN_DOCUMENT_TYPE: &str = "application/vnd.oasis.opendocument.";
 
@@ -47,7 +50,7 @@ struct Vocabulary {
 
 const OFFICE: Vocabulary = Vocabulary {
     texts: &["t", "v", "text"],
-    breaks: &["p", "si", "c", "tab", "ptab", "br", "cr", "noBreakHyphen", "text"],
+    breaks: &["p", "si", "c", "v", "tab", "ptab", "br", "cr", "noBreakHyphen", "text"],
     hidden: &["rPh", "moveFrom"],
     comments: &[],
 };

@@ -83,6 +83,14 @@ fn a_comment_does_not_split_the_word_that_it_stands_in() {
 }
 
 #[test]
+fn a_chart_gives_its_title_series_and_categories() {
+    let xml = "<c:chart><a:p><a:t>Harvest</a:t></a:p><c:f>Sheet1!A1</c:f><c:v>Pears</c:v><c:v>May</c:v></c:chart>";
+    for name in ["word/charts/chart1.xml", "xl/charts/chart1.xml", "ppt/charts/chart1.xml"] {
+        assert_eq!(words(&archive(&[(name, xml)])), ("Harvest Pears May".to_owned(), Ok(())), "{name}");
+    }
+}
+
+#[test]
 fn a_form_that_draws_itself_is_read_once() {
     assert_eq!(words(&page("BT /F 10 Tf (again )Tj ET /X Do /X Do")).0, "again again Filled");
 }
