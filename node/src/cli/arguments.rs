@@ -29,7 +29,7 @@ use clap_complete::Shell;
 use node_server::config::Settings;
 use std::path::PathBuf;
 
-/// `packaging/deb` looks for the remark.
+/// `packaging/deb` and `packaging/release` look for the remark.
 const VERSION: &str = if web::HAS_PAGE {
     env!("CARGO_PKG_VERSION")
 } else {
@@ -243,6 +243,12 @@ pub enum Command {
     Completions {
         /// Shell to generate completions for
         shell: Shell,
+    },
+    /// Write the man pages of all commands to a directory
+    #[command(after_help = "Example:\n  mailnode man-pages /usr/local/share/man")]
+    ManPages {
+        /// Directory that gets the subdirectories man1 and man8
+        directory: PathBuf,
     },
 }
 

@@ -4,7 +4,7 @@ use super::Arguments;
 use clap::{Command, CommandFactory};
 
 const TASKS: [(&str, &[&str]); 6] = [
-    ("Set up", &["setup", "settings", "certificate", "completions", "pam-helper"]),
+    ("Set up", &["setup", "settings", "certificate", "completions", "man-pages", "pam-helper"]),
     ("Domains and accounts", &["domain", "dns", "account", "alias", "catch-all", "group", "quota", "calendar"]),
     ("Logins and access", &["auth", "session", "app-password", "passkey", "second-factor", "api-token", "audit"]),
     (
@@ -51,10 +51,10 @@ mod tests {
     }
 
     #[test]
-    fn the_short_help_has_every_command_in_61_lines_of_80_columns() {
+    fn the_short_help_has_every_command_in_62_lines_of_80_columns() {
         let short = help(&["mailnode", "-h"]);
         let rows: usize = short.lines().map(|line| line.len().div_ceil(80).max(1)).sum();
-        assert!(rows <= 61, "{rows} lines:\n{short}");
+        assert!(rows <= 62, "{rows} lines:\n{short}");
         let long = help(&["mailnode", "--help"]);
         for command in Arguments::command().get_subcommands() {
             let line = format!("\n  {} ", command.get_name());

@@ -24,10 +24,10 @@ Example:
 pub struct LeaveArguments {
     /// Account address
     address: String,
-    /// Share all its folders with this account
+    /// Share all its folders and calendars with this account
     #[arg(long, value_name = "COLLEAGUE")]
     hand_to: Option<String>,
-    /// Stop sharing its folders with this account
+    /// Stop sharing its folders, calendars and address books with this account
     #[arg(long, value_name = "COLLEAGUE")]
     take_from: Option<String>,
     /// Answer new mail with this text

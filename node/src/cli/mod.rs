@@ -29,6 +29,7 @@ mod leaver;
 mod listing;
 mod losses;
 mod mail;
+mod man_pages;
 mod members;
 mod password;
 mod password_link;
@@ -101,6 +102,7 @@ pub fn main() -> Exit {
             clap_complete::generate(shell, &mut Arguments::command(), "mailnode", &mut out);
             Exit::Done
         }
+        Some(Command::ManPages { directory }) => man_pages::run(&directory).unwrap_or_else(Failure::tell),
         Some(Command::Sieve(SieveCommand::Check { script, limit })) => sieve::check(&script, limit),
         Some(Command::Sieve(SieveCommand::Test { script, message, from, to, limit })) => {
             sieve::test(&script, &message, from, to, limit).unwrap_or_else(Failure::tell)

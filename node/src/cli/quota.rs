@@ -28,7 +28,7 @@ pub enum QuotaCommand {
         /// Account address, domain (applies to each of its accounts), or `default`
         #[arg(value_name = "SCOPE")]
         of: String,
-        /// Maximum total size of messages, such as 500M, 5G or 1T; 0 means no limit
+        /// Maximum total size of messages, events and vCards, such as 500M, 5G or 1T; 0 means no limit
         #[arg(value_parser = parse_size)]
         size: Option<u64>,
         /// Maximum number of messages; 0 means no limit

@@ -94,6 +94,7 @@ pub fn run(data: &Path, command: Command) -> Result<Exit, Failure> {
         | Command::PamHelper(_)
         | Command::Sendmail(_)
         | Command::Completions { .. }
+        | Command::ManPages { .. }
         | Command::Cluster(_)
         | Command::Sieve(_) => Ok(Exit::Done),
     }
