@@ -195,21 +195,22 @@ fn snoozed_mail_arrives_in_a_folder_that_it_does_not_leave_by_itself() {
     for path in ["cur/1.host:2,", ".Snoozed/cur/2.host:2,"] {
         write(&root, path, "Subject: twin\n\n");
     }
+    write(&root, ".Snoozed/cur/3.host:2,", "Subject: later\n\n");
     fs::create_dir(root.join("new")).unwrap();
     let import = |address: &str| counts(&report(&node, &["import", "maildir", address, root.to_str().unwrap()]).0);
-    assert_eq!(import("ann@example.org"), [2, 0, 0]);
+    assert_eq!(import("ann@example.org"), [3, 0, 0]);
     let mut ann = log_in(&node, "ann@example.org");
-    for command in ["SELECT Snoozed_", "STORE 1 +FLAGS (\\Deleted)", "EXPUNGE"] {
+    for command in ["SELECT Snoozed_", "STORE 2 +FLAGS (\\Deleted)", "EXPUNGE"] {
         ann.ok(command).unwrap();
     }
     assert!(node.cli(&["undelete", "ann@example.org"]).status.success());
-    assert_eq!(import("ann@example.org"), [0, 2, 0]);
+    assert_eq!(import("ann@example.org"), [0, 3, 0]);
 
     // As an earlier release has imported it.
     let mut bob = log_in(&node, "bob@example.org");
     bob.ok("CREATE Snoozed").unwrap();
     assert!(bob.append("Snoozed", "", b"Subject: twin\r\n\r\n").unwrap().status.starts_with("OK"));
-    assert_eq!(import("bob@example.org"), [1, 1, 0]);
+    assert_eq!(import("bob@example.org"), [2, 1, 0]);
 }
 
 #[test]
