@@ -198,10 +198,17 @@ test("an attendee is suggested, shown as busy, and answers in the own calendar",
   await page.getByText("Busy", { exact: true }).waitFor();
   await field("Start time").fill("11:00");
   await page.getByText("Free", { exact: true }).waitFor();
-  await button("Save").click();
+  // Leaving the field adds a row, which must not move the button from under the pointer.
+  await field("Attendees").fill("cat@example.org");
+  const place = await button("Save").boundingBox();
+  await button("Save").hover();
+  await page.mouse.down();
+  assert.deepEqual(await button("Save").boundingBox(), place);
+  await page.mouse.up();
   await closed();
   await entries(page, "Review").click();
-  await page.getByText("No answer yet").waitFor();
+  await page.getByRole("dialog").getByText("cat@example.org").waitFor();
+  await page.getByText("No answer yet").first().waitFor();
 
   const bob = await open(`day/${day}`, {}, "bob");
   await entries(bob, "Review").click();

@@ -7,9 +7,10 @@
   import { t } from "./text";
 
   let { question }: { question: Question } = $props();
-  const { kind, title, ranges, notifies, answer } = untrack(() => question);
+  const { kind, title, ranges, notifies, fitsAll, removed, answer } = untrack(() => question);
   const id = $props.id();
   let range = $state(ranges[0]);
+  const lost = $derived(removed?.[range]);
   let form: HTMLFormElement;
 
   onMount(() => form.closest("dialog")?.querySelector<HTMLElement>("input, [type=submit]")?.focus());
@@ -28,7 +29,7 @@
   <form {id} bind:this={form} onsubmit={submit}>
     <p id="{id}-title"><bdi>{title}</bdi></p>
     {#if ranges.length > 1 || kind === "change"}
-      <div role="radiogroup" aria-labelledby="{id}-title">
+      <div role="radiogroup" aria-labelledby="{id}-title" aria-describedby={removed && `${id}-removed`}>
         {#each ranges as one (one)}
           <label
             ><input type="radio" name="range" value={one} bind:group={range} />{t(
@@ -37,6 +38,13 @@
           >
         {/each}
       </div>
+    {/if}
+    {#if fitsAll === false}<small>{t("calendar.notForAll")}</small>{/if}
+    {#if removed}
+      <p id="{id}-removed" class="removed" role="status">
+        {#if lost}{t("calendar.removesEdited", { count: lost })}
+        {:else if lost === null}{t("calendar.mayRemoveEdited")}{/if}
+      </p>
     {/if}
     {#if notifies}<small>{t("calendar.notifies")}</small>{/if}
   </form>
@@ -56,6 +64,9 @@
   p {
     font-weight: 500;
     overflow-wrap: anywhere;
+  }
+  .removed {
+    color: var(--danger);
   }
   label {
     display: flex;

@@ -10,6 +10,7 @@ import { titleOf } from "./format";
 import { shown } from "./navigation";
 import { periods } from "./periods.svelte";
 import { create, destroy, isOccurrence, reasonOf, update } from "./saving";
+import { effectOf } from "./series";
 import { details } from "./server";
 import { t } from "./text";
 import type { Answer, CalendarEvent, EventSummary, Range } from "./types";
@@ -79,8 +80,13 @@ const notifies = (event: CalendarEvent) => event.isOrigin && formOf(event).atten
 /** Whether it was saved: the user may cancel. Throws `JmapError`. */
 async function change(event: CalendarEvent, after: Form): Promise<boolean> {
   if (Object.keys(patchOf(formOf(event), after, event)).length === 0) return true;
-  const question = { title: titleOf(event), ranges: rangesFor(event, after), notifies: notifies(event) };
-  const range = isOccurrence(event) ? await dialogs.ask({ kind: "change", ...question }) : "all";
+  const isSeries = isOccurrence(event) || event.recurrenceRules?.length;
+  const effect = isSeries && changesRule(formOf(event), after) ? await effectOf(event, after) : undefined;
+  const ranges: Range[] =
+    isOccurrence(event) && effect?.fitsAll === false ? ["following"] : rangesFor(event, after);
+  const question = { title: titleOf(event), ranges, notifies: notifies(event), ...effect };
+  const asks = isOccurrence(event) || (effect?.removed.all !== undefined && effect.removed.all !== 0);
+  const range = asks ? await dialogs.ask({ kind: "change", ...question }) : "all";
   if (!range) return false;
   await update(event, after, range);
   await periods.refresh();

@@ -2,6 +2,7 @@
 import { tick } from "svelte";
 import type { Id } from "../jmap/client";
 import type { Form } from "./editor/form";
+import type { Effect } from "./series";
 import type { CalendarEvent, EventSummary, Range } from "./types";
 
 export interface Editing {
@@ -17,7 +18,8 @@ export interface Editing {
   form: Form;
 }
 
-export interface Question {
+/** About a new rule, it also has its effect. */
+export interface Question extends Partial<Effect> {
   kind: "change" | "delete";
   title: string;
   /** With only one, the question is a confirmation. */

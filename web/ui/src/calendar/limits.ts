@@ -6,6 +6,12 @@ export const OCCURRENCES_MAX = 10_000;
 export const OCCURRENCES_PER_REQUEST = 2000;
 /** Periods that stay loaded: the shown one, its neighbours, and a few to go back to. */
 export const PERIODS_KEPT = 8;
+/** Days ahead in which edited occurrences are looked for: a series may be endless. */
+export const EDITED_DAYS_AHEAD = 3 * 366;
+/** Days of a series in one query: the node expands at most 2,000 occurrences of it. */
+export const SERIES_DAYS_PER_QUERY = 1900;
+/** Queries for one series: enough for a century of birthdays. */
+export const SERIES_QUERIES_MAX = 20;
 /** Search results of one account. */
 export const RESULTS_MAX = 200;
 /** Attendees whose free/busy times are shown: each takes a request. */

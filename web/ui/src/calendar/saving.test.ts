@@ -4,7 +4,7 @@ import { verdict } from "./editor/busy";
 import { draggedTimes, formOf, problemOf, type Form } from "./editor/form";
 import { patchOf } from "./editor/patch";
 import { presets, repetitionOf, rulesOf } from "./editor/repetition";
-import { update } from "./saving";
+import { reasonOf, update } from "./saving";
 import { eventsBetween } from "./server";
 import type { CalendarEvent, RecurrenceRule } from "./types";
 import { wallTime } from "./zone";
@@ -140,4 +140,24 @@ test("a series is not moved again after a lost response", async () => {
   versions = node(new JmapError("unreachable"), MISMATCH, NEWER);
   await expect(update(EVENT, NEXT_DAY, "all")).rejects.toMatchObject({ type: "versionMismatch" });
   expect(versions).toEqual(["1", "1"]);
+});
+
+test("what is typed after a split whose response was lost goes to the new series", async () => {
+  const [event, sent] = [
+    { ...EVENT, id: "E2" },
+    { ...FORM, title: "Band" },
+  ];
+  node(new JmapError("unreachable"), new JmapError("unreachable"));
+  await expect(update(event, sent, "following")).rejects.toMatchObject({ type: "unreachable" });
+
+  vi.mocked(eventsBetween).mockResolvedValue([{ ...EVENT, id: "F2", baseEventId: "F", title: "Band" }]);
+  node({ notUpdated: { E2: { type: "notFound" } } }, {});
+  await update(event, { ...sent, place: "Church" }, "following");
+  expect(vi.mocked(jmap.call).mock.lastCall?.[1]).toHaveProperty("update", {
+    F2: { "locations/x/name": "Church" },
+  });
+});
+
+test("a share that has ended is named", () => {
+  expect(reasonOf(new JmapError("accountNotFound"))).toContain("no longer shared");
 });

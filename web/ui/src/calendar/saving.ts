@@ -10,8 +10,8 @@ import { call, details, DETAILS, eventsBetween, persist } from "./server";
 import { t, type TextKey } from "./text";
 import type { CalendarEvent, Range } from "./types";
 
-/** Events with a request whose outcome is unknown. It may be the user who repeats it. */
-const unsure = new Set<string>();
+/** By event, what requests with an unknown outcome were to save. It may be the user who repeats them. */
+const unsure = new Map<string, Set<Form>>();
 /** What the first attempt to create each uid sent. */
 const attempted = new Map<string, string>();
 
@@ -21,6 +21,7 @@ const REASONS: Record<string, TextKey> = {
   serverUnavailable: "calendar.error.unreachable",
   signedOut: "login.ended",
   notFound: "calendar.gone",
+  accountNotFound: "calendar.error.unshared",
   versionMismatch: "calendar.error.changed",
   forbidden: "calendar.error.forbidden",
   accountReadOnly: "calendar.error.forbidden",
@@ -72,16 +73,33 @@ export async function create(form: Form, uid: string): Promise<void> {
 }
 
 /** Applies the difference between `event` and `after`, also if others changed it meanwhile. Throws `JmapError`. */
-export async function update(event: CalendarEvent, after: Form, range: Range): Promise<void> {
-  const [key, before] = [keyOf(event), formOf(event)];
+export async function update(
+  event: CalendarEvent,
+  after: Form,
+  range: Range,
+  before = formOf(event),
+): Promise<void> {
+  const key = keyOf(event);
   let current: CalendarEvent | undefined = event;
   for (let attempt = 0; current && attempt <= REBASES_MAX; attempt++) {
     const patch = patchOf(before, after, current);
     if (Object.keys(patch).length === 0) return;
     const args = { update: { [event.id]: patch }, ...scopeOf(current, range) };
-    const refusal = await set(event.accountId, args, () => unsure.add(key));
+    const refusal = await set(event.accountId, args, () =>
+      unsure.set(key, (unsure.get(key) ?? new Set<Form>()).add(after)),
+    );
     if (refusal && !STALE.includes(refusal.type)) throw new JmapError(refusal.type, refusal.description);
-    if (!refusal || (unsure.has(key) && (await isApplied(before, after)))) return void unsure.delete(key);
+    if (!refusal || (unsure.has(key) && (await showing(before, after)).length > 0))
+      return void unsure.delete(key);
+    // An earlier attempt arrived after all, and the user has typed more since.
+    for (const sent of [...(unsure.get(key) ?? [])].filter((form) => !isEqual(form, after)).reverse()) {
+      const found = await showing(before, sent);
+      if (found.length !== 1) continue;
+      // If it keeps its id, the attempt must not be found again.
+      if (keyOf(found[0]) === key) unsure.delete(key);
+      await update(found[0], after, range, sent);
+      return void unsure.delete(key);
+    }
     current = await details(event);
     // A series moves by a difference, which must be the one that the user saw, and only once.
     const movesSeries = "start" in patch && range !== "this" && isOccurrence(event);
@@ -108,9 +126,9 @@ const scopeOf = (event: CalendarEvent, range: Range) => ({
 });
 
 /** Looks where the event would be now: moving or splitting a series changes the ids of its occurrences. */
-async function isApplied(before: Form, after: Form): Promise<boolean> {
+async function showing(before: Form, after: Form): Promise<CalendarEvent[]> {
   const start = instantsOf(after.times)[0].getTime();
   const among = calendars.list.filter((calendar) => keyOf(calendar) === keyOf(after.calendar));
   const found = await eventsBetween(new Date(start - DAY_MS), new Date(start + DAY_MS), DETAILS, among);
-  return found.some((event) => showsChange(formOf(event), before, after));
+  return found.filter((event) => showsChange(formOf(event), before, after));
 }

@@ -1,8 +1,16 @@
 // Reads events from the node. `saving.ts` changes them.
 import { CALENDARS, jmap, JmapError, type Id, type Invocation } from "../jmap/client";
 import { calendars } from "./calendars.svelte";
-import { OCCURRENCES_MAX, OCCURRENCES_PER_REQUEST, RESULTS_MAX, RETRY_PAUSES_MS } from "./limits";
-import type { BusyPeriod, Calendar, CalendarEvent, EventSummary } from "./types";
+import { addDays, addMs, dayOf } from "./days";
+import {
+  OCCURRENCES_MAX,
+  OCCURRENCES_PER_REQUEST,
+  RESULTS_MAX,
+  RETRY_PAUSES_MS,
+  SERIES_DAYS_PER_QUERY,
+  SERIES_QUERIES_MAX,
+} from "./limits";
+import type { BusyPeriod, Calendar, CalendarEvent, Day, EventSummary } from "./types";
 import { displayZone, wallTime } from "./zone";
 
 export { CALENDARS };
@@ -75,6 +83,31 @@ export async function eventsBetween<More extends Property = never>(
     find(accountId, { filter: { inCalendars, ...period }, expandRecurrences: true }, more, OCCURRENCES_MAX),
   );
   return (await Promise.all(lists)).flat().sort(byStart);
+}
+
+const OWN = ["recurrenceId", "description", "locations", "freeBusyStatus", "alerts", "participants"] as const;
+export type Occurrence = EventSummary & Pick<CalendarEvent, (typeof OWN)[number]>;
+
+/** The occurrences of a series before `end`; `null` if there are too many. Throws `JmapError`. */
+export async function occurrencesOf(series: CalendarEvent, end: Day): Promise<Occurrence[] | null> {
+  const found = new Map<Id, Occurrence>();
+  const own = { uid: series.uid, inCalendars: Object.keys(series.calendarIds) };
+  // An early occurrence may have been moved before the start.
+  let day = addDays(dayOf(series.start), -366);
+  for (let queries = 0; day < end; queries++) {
+    if (queries === SERIES_QUERIES_MAX) return null;
+    const next = [addDays(day, SERIES_DAYS_PER_QUERY), end].sort()[0];
+    const query = {
+      filter: { ...own, after: addMs(day, 0), before: addMs(next, 0) },
+      expandRecurrences: true,
+    };
+    for (const one of await find(series.accountId, query, [...OWN], OCCURRENCES_MAX)) {
+      if (one.isUnexpanded) return null;
+      found.set(one.id, one);
+    }
+    day = next;
+  }
+  return [...found.values()];
 }
 
 export type Found = EventSummary & Pick<CalendarEvent, "locations" | "recurrenceRules">;

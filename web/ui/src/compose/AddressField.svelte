@@ -7,6 +7,7 @@
   import type { Composer } from "./composer.svelte";
   import { addressesOf, suggest, type Person } from "./people";
   import type { Address } from "./types";
+  import { afterPress } from "../ui/afterPress";
   import { isForIme } from "../ui/ime";
 
   interface Props {
@@ -90,7 +91,7 @@
 
   function leave() {
     isOpen = false;
-    take();
+    afterPress(take);
   }
 
   function paste(event: ClipboardEvent) {

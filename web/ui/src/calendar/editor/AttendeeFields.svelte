@@ -5,6 +5,7 @@
   import { isSame } from "../../compose/address";
   import { addressesOf, people, suggest, type Person as Known } from "../../compose/people";
   import { account } from "../../compose/account";
+  import { afterPress } from "../../ui/afterPress";
   import IconButton from "../../ui/IconButton.svelte";
   import { isForIme } from "../../ui/ime";
   import TextField from "../../ui/TextField.svelte";
@@ -52,7 +53,7 @@
 
   function leave() {
     isOpen = false;
-    takeTyped(form);
+    afterPress(() => takeTyped(form));
   }
 
   function remove(index: number) {

@@ -43,6 +43,10 @@
   /** An event cannot move to another account. */
   const account = $derived(event?.accountId ?? editing.triedIn);
   const choices = $derived(calendars.writable.filter((one) => !account || one.accountId === account));
+  /** Only a calendar's owner sees its private events. What is ticked already stays visible. */
+  const offersPrivate = $derived(
+    !isInvitee && (form.calendar.accountId === jmap.ownAccount || form.isPrivate),
+  );
   const isOpen = () => dialogs.editing?.uid === editing.uid;
 
   onMount(() => element.querySelector<HTMLElement>("input, select")?.focus());
@@ -78,7 +82,7 @@
     submission.preventDefault();
     if (isBusy) return;
     takeTyped(form);
-    const problem = problemOf(form, initial);
+    const problem = problemOf(form, initial, isGone ? null : event);
     failure = problem && t(problem);
     if (problem) return;
     isBusy = true;
@@ -151,7 +155,7 @@
         {/if}
         <div class="checks">
           <Check label={t("calendar.showBusy")} bind:checked={form.isBusy} />
-          {#if !isInvitee}<Check label={t("calendar.private")} bind:checked={form.isPrivate} />{/if}
+          {#if offersPrivate}<Check label={t("calendar.private")} bind:checked={form.isPrivate} />{/if}
         </div>
       </div>
     </form>

@@ -1,6 +1,6 @@
 // An event as the editor's fields. Dragging and answering change these fields too.
 import type { Id } from "../../jmap/client";
-import { addDays, addMs, dayOf, isDay, msBetween, spanOf, type Span } from "../days";
+import { addDays, addMs, dayOf, isDay, msBetween, spanOf, weekdayOf, type Span } from "../days";
 import type { TextKey } from "../text";
 import type { Answer, CalendarEvent, Day, Participant, WallTime } from "../types";
 import { displayZone, instant, isKnownZone, wallTime } from "../zone";
@@ -150,7 +150,11 @@ export function withLengthOf(earlier: Times, times: Times): Times {
 }
 
 /** Why it cannot be saved. */
-export function problemOf({ times, repetition, typed }: Form, initial: Form): TextKey | null {
+export function problemOf(
+  { times, repetition, typed }: Form,
+  initial: Form,
+  event: CalendarEvent | null = null,
+): TextKey | null {
   if (!areComplete(times)) return "calendar.error.times";
   // A stored event can end at an earlier clock time, in the hour that occurs twice.
   const isAsStored = startOf(times) === startOf(initial.times) && endOf(times) === endOf(initial.times);
@@ -159,5 +163,10 @@ export function problemOf({ times, repetition, typed }: Form, initial: Form): Te
   // The last occurrence may be moved beyond the end of its series.
   const isNewEnd = repetition.ends === "until" && repetition.until !== initial.repetition.until;
   if (isNewEnd && repetition.until < times.startDay) return "calendar.error.until";
+  // If only the start moves, the node adjusts the weekdays.
+  const isNewRule = JSON.stringify(repetition) !== JSON.stringify(initial.repetition);
+  const days = isNewRule && repetition.frequency === "weekly" ? repetition.days : [];
+  if (days.length > 0 && !days.includes(weekdayOf(ruleDayOf(event, times.startDay))))
+    return "calendar.error.weekday";
   return typed.trim() ? "calendar.error.address" : null;
 }

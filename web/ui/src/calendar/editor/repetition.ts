@@ -1,6 +1,6 @@
 // Recurrence rules as the editor's fields, and in words.
 import { listOf } from "../../text";
-import { addDays, dayOf, weekdayOf, WEEKDAYS } from "../days";
+import { addDays, DAY_MS, dayOf, msBetween, weekdayOf, WEEKDAYS } from "../days";
 import { dateText, weekdayText } from "../format";
 import { t } from "../text";
 import type { Day, RecurrenceRule, Weekday } from "../types";
@@ -98,6 +98,36 @@ export function rulesOf(repetition: Repetition, start: Day): RecurrenceRule[] | 
   if (ends === "count") rule.count = count;
   if (ends === "until") rule.until = `${until}T23:59:59`;
   return [rule];
+}
+
+/** The days from `start` to `last` of a series that begins at `start`, with the rule as it reads for `described`. */
+export function datesOf(
+  { frequency, interval, days, monthly, ends, count, until }: Repetition,
+  described: Day,
+  { start, last, weekStart }: { start: Day; last: Day; weekStart: Weekday },
+): Set<Day> {
+  const monthOf = (day: Day) => Number(day.slice(0, 4)) * 12 + Number(day.slice(5, 7));
+  const isOnWeekday = (day: Day) => weekdayOf(day) === weekdayOf(described);
+  const intoWeek = (WEEKDAYS.indexOf(weekdayOf(start)) - WEEKDAYS.indexOf(weekStart) + 7) % 7;
+  function matches(day: Day): boolean {
+    const [passed, months] = [msBetween(start, day) / DAY_MS, monthOf(day) - monthOf(start)];
+    if (frequency === "daily") return passed % interval === 0;
+    if (frequency === "weekly") {
+      const isNamed = days.length > 0 ? days.includes(weekdayOf(day)) : isOnWeekday(day);
+      return isNamed && Math.floor((passed + intoWeek) / 7) % interval === 0;
+    }
+    if (frequency === "yearly")
+      return day.slice(5) === described.slice(5) && Math.floor(months / 12) % interval === 0;
+    if (frequency !== "monthly" || months % interval !== 0) return false;
+    if (monthly === "day") return day.slice(8) === described.slice(8);
+    return isOnWeekday(day) && (monthly === "last" ? isLast(day) : nthOf(day) === nthOf(described));
+  }
+  const dates = new Set<Day>();
+  for (let day = start; day <= last; day = addDays(day, 1)) {
+    if (ends === "count" ? dates.size >= count : ends === "until" && day > until) break;
+    if (matches(day)) dates.add(day);
+  }
+  return dates;
 }
 
 export function monthlyText(monthly: Repetition["monthly"], start: Day): string {

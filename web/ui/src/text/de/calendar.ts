@@ -101,6 +101,14 @@ export const calendar = {
   "calendar.range.this": "Dieser Termin",
   "calendar.range.following": "Dieser und alle folgenden",
   "calendar.range.all": "Alle Termine",
+  "calendar.notForAll":
+    "Die neue Wiederholung passt nicht zum ersten Termin der Serie. Öffnen Sie diesen, um alle Termine zu ändern.",
+  "calendar.removesEdited": {
+    one: "{count} bearbeiteter Termin wird samt Notizen entfernt.",
+    other: "{count} bearbeitete Termine werden samt Notizen entfernt.",
+  },
+  "calendar.mayRemoveEdited":
+    "Bearbeitete Termine, die nicht zur neuen Wiederholung passen, werden samt Notizen entfernt.",
   "calendar.save": "Speichern",
   "calendar.saving": "Wird gespeichert…",
   "calendar.saved": "Termin gespeichert",
@@ -112,10 +120,12 @@ export const calendar = {
   "calendar.error.times": "Geben Sie Beginn und Ende ein.",
   "calendar.error.order": "Der Termin endet vor seinem Beginn.",
   "calendar.error.until": "Die Wiederholung endet vor dem Termin.",
+  "calendar.error.weekday": "Der Termin muss an einem der Wochentage beginnen, an denen er sich wiederholt.",
   "calendar.error.address": "Bei den Teilnehmenden steht etwas, das keine E-Mail-Adresse ist.",
   "calendar.error.unreachable": "Der Server antwortet nicht. Sie können es gefahrlos erneut versuchen.",
   "calendar.error.changed": "Der Termin wurde inzwischen geändert. Prüfen Sie ihn im Kalender.",
   "calendar.error.forbidden": "Sie dürfen diese Änderung nicht vornehmen.",
+  "calendar.error.unshared": "Dieser Kalender ist nicht mehr für Sie freigegeben.",
   "calendar.error.quota": "Nicht gespeichert: Das Konto ist voll.",
   "calendar.error.tooLarge": "Nicht gespeichert: Der Termin ist zu groß.",
   "calendar.error.other": "Der Server hat abgelehnt: {reason}",

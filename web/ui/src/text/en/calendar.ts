@@ -101,6 +101,14 @@ export const calendar = {
   "calendar.range.this": "This event",
   "calendar.range.following": "This and following events",
   "calendar.range.all": "All events",
+  "calendar.notForAll":
+    "The new repetition does not fit the first event of the series. To change all events, open the first one.",
+  "calendar.removesEdited": {
+    one: "{count} edited event will be removed, with its notes.",
+    other: "{count} edited events will be removed, with their notes.",
+  },
+  "calendar.mayRemoveEdited":
+    "Edited events that do not fit the new repetition will be removed, with their notes.",
   "calendar.save": "Save",
   "calendar.saving": "Saving…",
   "calendar.saved": "Event saved",
@@ -112,10 +120,12 @@ export const calendar = {
   "calendar.error.times": "Enter a start and an end.",
   "calendar.error.order": "The event ends before it starts.",
   "calendar.error.until": "The repetition ends before the event starts.",
+  "calendar.error.weekday": "The event must start on one of the weekdays on which it repeats.",
   "calendar.error.address": "One of the attendees is not an email address.",
   "calendar.error.unreachable": "The server is not responding. It is safe to try again.",
   "calendar.error.changed": "The event has changed meanwhile. Check it in the calendar.",
   "calendar.error.forbidden": "You may not make this change.",
+  "calendar.error.unshared": "This calendar is no longer shared with you.",
   "calendar.error.quota": "Not saved: the account is full.",
   "calendar.error.tooLarge": "Not saved: the event is too large.",
   "calendar.error.other": "The server refused: {reason}",

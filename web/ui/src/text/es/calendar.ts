@@ -101,6 +101,14 @@ export const calendar = {
   "calendar.range.this": "Este evento",
   "calendar.range.following": "Este y los siguientes",
   "calendar.range.all": "Todos los eventos",
+  "calendar.notForAll":
+    "La nueva repetición no encaja con el primer evento de la serie. Para cambiarlos todos, abre el primero.",
+  "calendar.removesEdited": {
+    one: "Se eliminará {count} evento editado, con sus notas.",
+    other: "Se eliminarán {count} eventos editados, con sus notas.",
+  },
+  "calendar.mayRemoveEdited":
+    "Los eventos editados que no encajen con la nueva repetición se eliminarán, con sus notas.",
   "calendar.save": "Guardar",
   "calendar.saving": "Guardando…",
   "calendar.saved": "Evento guardado",
@@ -112,10 +120,12 @@ export const calendar = {
   "calendar.error.times": "Indica el inicio y el fin.",
   "calendar.error.order": "El evento termina antes de empezar.",
   "calendar.error.until": "La repetición termina antes del evento.",
+  "calendar.error.weekday": "El evento debe empezar en uno de los días de la semana en que se repite.",
   "calendar.error.address": "Uno de los asistentes no es una dirección de correo.",
   "calendar.error.unreachable": "El servidor no responde. Se puede reintentar sin riesgo.",
   "calendar.error.changed": "El evento ha cambiado entretanto. Revísalo en el calendario.",
   "calendar.error.forbidden": "No tienes permiso para este cambio.",
+  "calendar.error.unshared": "Este calendario ya no se comparte contigo.",
   "calendar.error.quota": "No se guardó: la cuenta está llena.",
   "calendar.error.tooLarge": "No se guardó: el evento es demasiado grande.",
   "calendar.error.other": "El servidor lo rechazó: {reason}",

@@ -101,6 +101,14 @@ export const calendar = {
   "calendar.range.this": "Cet événement",
   "calendar.range.following": "Celui-ci et les suivants",
   "calendar.range.all": "Tous les événements",
+  "calendar.notForAll":
+    "La nouvelle répétition ne correspond pas au premier événement de la série. Ouvrez-le pour tous les modifier.",
+  "calendar.removesEdited": {
+    one: "{count} événement modifié sera supprimé, avec ses notes.",
+    other: "{count} événements modifiés seront supprimés, avec leurs notes.",
+  },
+  "calendar.mayRemoveEdited":
+    "Les événements modifiés qui ne suivent pas la nouvelle répétition seront supprimés, avec leurs notes.",
   "calendar.save": "Enregistrer",
   "calendar.saving": "Enregistrement…",
   "calendar.saved": "Événement enregistré",
@@ -112,10 +120,12 @@ export const calendar = {
   "calendar.error.times": "Indiquez un début et une fin.",
   "calendar.error.order": "L’événement finit avant de commencer.",
   "calendar.error.until": "La répétition finit avant l’événement.",
+  "calendar.error.weekday": "L’événement doit commencer l’un des jours de la semaine où il se répète.",
   "calendar.error.address": "L’un des participants n’est pas une adresse e-mail.",
   "calendar.error.unreachable": "Le serveur ne répond pas. Vous pouvez réessayer sans risque.",
   "calendar.error.changed": "L’événement a changé entre-temps. Vérifiez-le dans le calendrier.",
   "calendar.error.forbidden": "Vous n’avez pas le droit de faire cette modification.",
+  "calendar.error.unshared": "Ce calendrier n’est plus partagé avec vous.",
   "calendar.error.quota": "Non enregistré : le compte est plein.",
   "calendar.error.tooLarge": "Non enregistré : l’événement est trop volumineux.",
   "calendar.error.other": "Le serveur a refusé : {reason}",

@@ -101,6 +101,14 @@ export const calendar = {
   "calendar.range.this": "Questo evento",
   "calendar.range.following": "Questo e i successivi",
   "calendar.range.all": "Tutti gli eventi",
+  "calendar.notForAll":
+    "La nuova ripetizione non corrisponde al primo evento della serie. Per modificarli tutti, apri il primo.",
+  "calendar.removesEdited": {
+    one: "{count} evento modificato verrà eliminato, con le sue note.",
+    other: "{count} eventi modificati verranno eliminati, con le loro note.",
+  },
+  "calendar.mayRemoveEdited":
+    "Gli eventi modificati che non rientrano nella nuova ripetizione verranno eliminati, con le loro note.",
   "calendar.save": "Salva",
   "calendar.saving": "Salvataggio…",
   "calendar.saved": "Evento salvato",
@@ -112,10 +120,12 @@ export const calendar = {
   "calendar.error.times": "Indica inizio e fine.",
   "calendar.error.order": "L’evento finisce prima di iniziare.",
   "calendar.error.until": "La ripetizione finisce prima dell’evento.",
+  "calendar.error.weekday": "L’evento deve iniziare in uno dei giorni della settimana in cui si ripete.",
   "calendar.error.address": "Uno dei partecipanti non è un indirizzo email.",
   "calendar.error.unreachable": "Il server non risponde. Si può riprovare senza rischi.",
   "calendar.error.changed": "Nel frattempo l’evento è cambiato. Controllalo nel calendario.",
   "calendar.error.forbidden": "Non hai il permesso per questa modifica.",
+  "calendar.error.unshared": "Questo calendario non è più condiviso con te.",
   "calendar.error.quota": "Non salvato: l’account è pieno.",
   "calendar.error.tooLarge": "Non salvato: l’evento è troppo grande.",
   "calendar.error.other": "Il server ha rifiutato: {reason}",

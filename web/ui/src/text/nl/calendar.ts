@@ -101,6 +101,14 @@ export const calendar = {
   "calendar.range.this": "Deze afspraak",
   "calendar.range.following": "Deze en alle volgende",
   "calendar.range.all": "Alle afspraken",
+  "calendar.notForAll":
+    "De nieuwe herhaling past niet bij de eerste afspraak van de reeks. Open die om alle afspraken te wijzigen.",
+  "calendar.removesEdited": {
+    one: "{count} bewerkte afspraak wordt verwijderd, met de notities.",
+    other: "{count} bewerkte afspraken worden verwijderd, met de notities.",
+  },
+  "calendar.mayRemoveEdited":
+    "Bewerkte afspraken die niet bij de nieuwe herhaling passen, worden verwijderd, met de notities.",
   "calendar.save": "Opslaan",
   "calendar.saving": "Opslaan…",
   "calendar.saved": "Afspraak opgeslagen",
@@ -112,10 +120,12 @@ export const calendar = {
   "calendar.error.times": "Vul een begin en een einde in.",
   "calendar.error.order": "De afspraak eindigt vóór het begin.",
   "calendar.error.until": "De herhaling eindigt vóór de afspraak.",
+  "calendar.error.weekday": "De afspraak moet beginnen op een van de weekdagen waarop deze wordt herhaald.",
   "calendar.error.address": "Een van de deelnemers is geen e-mailadres.",
   "calendar.error.unreachable": "De server reageert niet. Opnieuw proberen kan geen kwaad.",
   "calendar.error.changed": "De afspraak is intussen gewijzigd. Controleer die in de agenda.",
   "calendar.error.forbidden": "Deze wijziging is niet toegestaan.",
+  "calendar.error.unshared": "Deze agenda wordt niet meer gedeeld.",
   "calendar.error.quota": "Niet opgeslagen: het account is vol.",
   "calendar.error.tooLarge": "Niet opgeslagen: de afspraak is te groot.",
   "calendar.error.other": "De server weigerde: {reason}",

@@ -101,6 +101,14 @@ export const calendar = {
   "calendar.range.this": "Este evento",
   "calendar.range.following": "Este e os seguintes",
   "calendar.range.all": "Todos os eventos",
+  "calendar.notForAll":
+    "A nova repetição não corresponde ao primeiro evento da série. Para alterar todos, abra o primeiro.",
+  "calendar.removesEdited": {
+    one: "{count} evento editado será removido, com suas anotações.",
+    other: "{count} eventos editados serão removidos, com suas anotações.",
+  },
+  "calendar.mayRemoveEdited":
+    "Os eventos editados que não corresponderem à nova repetição serão removidos, com suas anotações.",
   "calendar.save": "Salvar",
   "calendar.saving": "Salvando…",
   "calendar.saved": "Evento salvo",
@@ -112,10 +120,12 @@ export const calendar = {
   "calendar.error.times": "Informe o início e o término.",
   "calendar.error.order": "O evento termina antes de começar.",
   "calendar.error.until": "A repetição termina antes do evento.",
+  "calendar.error.weekday": "O evento deve começar em um dos dias da semana em que se repete.",
   "calendar.error.address": "Um dos participantes não é um endereço de e-mail.",
   "calendar.error.unreachable": "O servidor não responde. É seguro tentar de novo.",
   "calendar.error.changed": "O evento mudou nesse meio-tempo. Confira no calendário.",
   "calendar.error.forbidden": "Você não tem permissão para esta alteração.",
+  "calendar.error.unshared": "Este calendário não é mais compartilhado com você.",
   "calendar.error.quota": "Não foi salvo: a conta está cheia.",
   "calendar.error.tooLarge": "Não foi salvo: o evento é grande demais.",
   "calendar.error.other": "O servidor recusou: {reason}",
