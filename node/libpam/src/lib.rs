@@ -1,5 +1,5 @@
-//! Linux-PAM 1.4 or later, loaded at run time. This is the only unsafe code of the workspace, and only the PAM helper's
-//! worker process runs it. Types and constants are those of `security/_pam_types.h`.
+//! Linux-PAM, loaded at run time. This is the only unsafe code of the workspace, and only the PAM helper's worker
+//! process runs it. Types and constants are those of `security/_pam_types.h`.
 
 use std::ffi::{CStr, c_char, c_int, c_uint, c_void};
 use std::mem::transmute;
@@ -26,6 +26,9 @@ const TEXT_INFO: c_int = 4;
 /// Overrides `nullok`, with which a user without a password would pass with any.
 const DISALLOW_NULL_AUTHTOK: c_int = 1;
 
+/// Where pam_start(3) looks for a service's file.
+const SYSTEM_DIRECTORY: &CStr = c"/etc/pam.d";
+
 #[repr(C)]
 struct Message {
     style: c_int,
@@ -45,7 +48,8 @@ struct Conversation {
 }
 
 type Handle = *mut c_void;
-type Start =
+type Start = unsafe extern "C" fn(*const c_char, *const c_char, *const Conversation, *mut Handle) -> c_int;
+type StartConfdir =
     unsafe extern "C" fn(*const c_char, *const c_char, *const Conversation, *const c_char, *mut Handle) -> c_int;
 type SetItem = unsafe extern "C" fn(Handle, c_int, *const c_void) -> c_int;
 type Call = unsafe extern "C" fn(Handle, c_int) -> c_int;
@@ -54,6 +58,8 @@ type Describe = unsafe extern "C" fn(Handle, c_int) -> *const c_char;
 /// The loaded library. It is never unloaded.
 pub struct Library {
     start: Start,
+    /// Since Linux-PAM 1.4; RHEL 8 has 1.3.
+    start_confdir: Option<StartConfdir>,
     set_item: SetItem,
     authenticate: Call,
     acct_mgmt: Call,
@@ -101,7 +107,8 @@ impl Library {
         // SAFETY: no pointer is null, and the signatures are those of `security/pam_appl.h`.
         unsafe {
             Ok(Library {
-                start: transmute::<*mut c_void, Start>(symbol(c"pam_start_confdir")?),
+                start: transmute::<*mut c_void, Start>(symbol(c"pam_start")?),
+                start_confdir: symbol(c"pam_start_confdir").ok().map(|at| transmute::<*mut c_void, StartConfdir>(at)),
                 set_item: transmute::<*mut c_void, SetItem>(symbol(c"pam_set_item")?),
                 authenticate: transmute::<*mut c_void, Call>(symbol(c"pam_authenticate")?),
                 acct_mgmt: transmute::<*mut c_void, Call>(symbol(c"pam_acct_mgmt")?),
@@ -122,8 +129,14 @@ impl Library {
         // SAFETY: the strings and the conversation outlive the handle, which is used only between a successful start
         // and its end. Each item has the type that pam_set_item(3) gives it.
         unsafe {
-            let mut code =
-                (self.start)(service.as_ptr(), user.as_ptr(), &conversation, directory.as_ptr(), &mut handle);
+            let mut code = if *directory == SYSTEM_DIRECTORY {
+                (self.start)(service.as_ptr(), user.as_ptr(), &conversation, &mut handle)
+            } else if let Some(start) = self.start_confdir {
+                start(service.as_ptr(), user.as_ptr(), &conversation, directory.as_ptr(), &mut handle)
+            } else {
+                let text = "another directory than /etc/pam.d needs Linux-PAM 1.4".to_owned();
+                return Err(Error { authenticated: false, refused: false, text });
+            };
             if code != SUCCESS {
                 return Err(self.error(code, false));
             }
