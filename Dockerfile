@@ -1,6 +1,6 @@
 # Builds and runs one node. The data directory is a volume; inside the container the ports are the standard ones.
 
-# All but the binary; tests/docker/Dockerfile.prebuilt puts one in without building it.
+# All but the binary; docker/Dockerfile.prebuilt puts one in without building it.
 FROM debian:bookworm-slim AS runtime
 RUN apt-get update \
  && apt-get install -y --no-install-recommends ca-certificates curl \

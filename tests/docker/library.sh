@@ -73,28 +73,36 @@ is_healthy() {
   [ "${state% *}" = healthy ]
 }
 
-# The Debian image that everything here starts from: present, pulled, or made of Debian's packages where no registry answers.
+# need_base_image [RELEASE]: the Debian image that everything here starts from: present, pulled, or made of Debian's
+# packages where no registry answers.
 need_base_image() {
-  docker image inspect debian:bookworm-slim >/dev/null 2>&1 && return
-  docker pull --quiet debian:bookworm-slim && return
-  command -v debootstrap >/dev/null || fail "debian:bookworm-slim cannot be pulled, and without debootstrap not be made"
-  step "no registry answers: making debian:bookworm-slim with debootstrap"
-  local tree
+  local release=${1:-bookworm} tree
+  local base=debian:$release-slim
+  docker image inspect "$base" >/dev/null 2>&1 && return
+  docker pull --quiet "$base" && return
+  command -v debootstrap >/dev/null || fail "$base cannot be pulled, and without debootstrap not be made"
+  step "no registry answers: making $base with debootstrap"
   tree=$(mktemp -d)
-  debootstrap --variant=minbase bookworm "$tree" >"$tree.log" 2>&1 || fail "debootstrap: see $tree.log"
+  debootstrap --variant=minbase "$release" "$tree" >"$tree.log" 2>&1 || fail "debootstrap: see $tree.log"
   rm -rf "$tree"/var/cache/apt/archives/*.deb "$tree"/var/lib/apt/lists/*
-  tar -C "$tree" -c . | docker import --change 'CMD ["bash"]' - debian:bookworm-slim >/dev/null
+  tar -C "$tree" -c . | docker import --change 'CMD ["bash"]' - "$base" >/dev/null
   rm -rf "$tree" "$tree.log"
 }
 
-# image_of_binary BINARY TAG: the runtime stage of the Dockerfile with this binary in it.
+# image_of_folder FOLDER TAG [OPTION…]: the runtime stage of the Dockerfile, with this folder as its /usr/local.
+image_of_folder() {
+  need_base_image bookworm
+  docker build --quiet --target runtime --tag mailnode-runtime "$root" >/dev/null
+  docker build --quiet --file "$root/docker/Dockerfile.prebuilt" --tag "$2" "${@:3}" "$1" >/dev/null ||
+    fail "no image of $1"
+}
+
+# image_of_binary BINARY TAG
 image_of_binary() {
   local context
-  need_base_image
-  docker build --quiet --target runtime --tag mailnode-runtime "$root" >/dev/null
   context=$(mktemp -d)
-  install -m 0755 "$1" "$context/mailnode"
-  docker build --quiet --file "$here/Dockerfile.prebuilt" --tag "$2" "$context" >/dev/null || fail "no image of $1"
+  install -D -m 0755 "$1" "$context/bin/mailnode"
+  image_of_folder "$context" "$2"
   rm -r "$context"
 }
 

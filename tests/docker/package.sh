@@ -6,31 +6,10 @@
 #   package.sh                  builds the package (long the first time)
 #   package.sh --binary FILE    packs a built binary (under a minute)
 # shellcheck source-path=SCRIPTDIR
-. "$(dirname "$0")/library.sh"
+. "$(dirname "$0")/host.sh"
 
-name=mailnode-package-$$
-user=ann@example.net
 settings=/etc/mailnode/mailnode.toml
 
-clean_up() {
-  local code=$?
-  trap - EXIT
-  if ((code != 0 && code != SKIPPED)); then inside journalctl --no-pager --lines 50 --unit mailnode >&2 || true; fi
-  docker rm --force --volumes "$name" >/dev/null 2>&1 || true
-  rm -rf "$folder"
-  stop_engine
-  exit "$code"
-}
-
-inside() { docker exec --interactive --env DEBIAN_FRONTEND=noninteractive "$name" "$@"; }
-apt() { inside apt-get -qq -o Dpkg::Options::=--force-unsafe-io "$@" >"$folder/apt" 2>&1 || fail "apt-get $*: $(<"$folder/apt")"; }
-port() { docker port "$name" "$1/tcp" | sed -n '1s/.*://p'; }
-mail() {
-  local verb=$1 tls=$2 inner=$3
-  shift 3
-  python3 "$here/mail.py" "$verb" "$tls" 127.0.0.1 "$(port "$inner")" "$user" "$@"
-}
-takes_mail() { [[ $(inside mailnode status --json) =~ \"available\":\ *true ]]; }
 has_spooled_mail() { [[ $(user=sam@example.net mail read implicit 993) = *' spooled '* ]]; }
 finds_document() { python3 -B "$here/document.py" find "$(port 443)" sam@example.net; }
 process() { inside systemctl show --property MainPID --value mailnode; }
@@ -39,20 +18,6 @@ expect_login() {
   local code=0
   inside mailnode auth test sam@example.net --password-stdin <<<"$2" || code=$?
   [ "$code" = "$1" ] || fail "auth test exits with $code instead of $1"
-}
-
-# Debian with systemd running, and the packages in /packages.
-start_debian() {
-  need_base_image
-  docker build --quiet --file "$here/Dockerfile.systemd" --tag mailnode-debian-systemd "$here" >/dev/null
-  docker run --detach --name "$name" --hostname mail.example.net --env container=docker --cgroupns private \
-    --cap-add SYS_ADMIN --security-opt seccomp=unconfined --security-opt apparmor=unconfined \
-    --tmpfs /run --tmpfs /run/lock --tmpfs /tmp --volume "$folder/packages:/packages:ro" \
-    --publish 127.0.0.1::587 --publish 127.0.0.1::993 --publish 127.0.0.1::443 mailnode-debian-systemd >/dev/null
-  wait_until 60 "systemd runs" inside systemctl is-system-running
-  # Not in the settings file, which the purge removes.
-  printf '[Service]\nEnvironment=MAILNODE_DNS=127.0.0.1:9 MAILNODE_RELAY=127.0.0.1:9\n' |
-    inside install -D -m 0644 /dev/stdin /etc/systemd/system/mailnode.service.d/loopback.conf
 }
 
 need_engine

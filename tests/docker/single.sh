@@ -4,6 +4,7 @@
 #   single.sh                  builds the image of the Dockerfile (long the first time)
 #   single.sh --binary FILE    puts a built binary into the runtime image (under a minute)
 #   single.sh --image NAME     takes an image as it is
+# FIRST_IMAGE names another image for the first container, which makes the second an upgrade.
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "$0")/library.sh"
 
@@ -41,7 +42,7 @@ trap 'exit 130' INT TERM
 image_from_arguments "$@"
 
 step "first start on an empty volume"
-start_node
+image=${FIRST_IMAGE:-$image} start_node
 MAIL_PASSWORD=$(python3 -c 'import secrets; print(secrets.token_hex(16))')
 export MAIL_PASSWORD
 cli domain add example.net
