@@ -29,11 +29,13 @@ test *ARGUMENTS="--workspace":
 sim SEED *ARGUMENTS:
     {{cargo}} run --release -p sim -- --seed {{SEED}} {{ARGUMENTS}}
 
-# Fuzzes a target of fuzz/fuzz_targets
-fuzz TARGET SECONDS="60":
-    # New inputs go into the first folder; the committed corpus is only read.
-    mkdir -p {{CARGO_TARGET_DIR}}/corpus/{{TARGET}}
-    {{cargo}} +nightly fuzz run {{TARGET}} {{CARGO_TARGET_DIR}}/corpus/{{TARGET}} fuzz/corpus/{{TARGET}} -- -max_total_time={{SECONDS}}
+# Fuzzes every target, or some: `just fuzz 60 mime`
+fuzz *ARGUMENTS:
+    .ci/fuzz {{ARGUMENTS}}
+
+# The manual as a searchable site
+site:
+    .ci/site
 
 # Faults on three real nodes, by default for a minute; needs root
 jepsen *ARGUMENTS="--workload set,flags,bank,uids,rights --nemesis kill-leader,kill-all,partition-halves,pause-one,slow --minutes 1 --clients 2 --rate 3":
