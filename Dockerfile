@@ -22,7 +22,7 @@ HEALTHCHECK --interval=5s --timeout=3s --start-period=60s CMD curl -fsS http://1
 ENTRYPOINT ["mailnode"]
 
 # The manifests and cargo's settings alone: while they do not change, RocksDB and the other dependencies come from Docker's cache.
-FROM rust:1.95-bookworm AS manifests
+FROM rust:1.95.0-bookworm AS manifests
 COPY . /src
 RUN /src/docker/skeleton.sh /skeleton
 
@@ -34,7 +34,7 @@ RUN npm ci --no-audit --no-fund
 COPY web/ui .
 RUN npm run build
 
-FROM rust:1.95-bookworm AS build
+FROM rust:1.95.0-bookworm AS build
 RUN apt-get update \
  && apt-get install -y --no-install-recommends clang libclang-dev g++ \
  && rm -rf /var/lib/apt/lists/*
