@@ -11,7 +11,6 @@ mod reads;
 mod resources;
 mod returned;
 mod timeless;
-mod unmuted;
 
 pub(crate) use reads::add_kinds;
 pub use timeless::{is_snoozed_folder, wake_timeless};
@@ -198,11 +197,10 @@ impl DeletedMail {
         let returns = |item: &Retained| self.account == account || item.cause == Cause::AccountRemoved;
         let messages = found.items.iter().filter(|(_, item)| item.message().is_some() && returns(item));
         let messages = Vec::from_iter(messages.map(|(_, item)| item.clone()));
-        let (expected, unmuting) = (messages.len(), unmuted::changes(&messages));
+        let expected = messages.len();
         let items = self.call(Threading(found)).await?;
         let waiting = timeless::expect_back(&self.proposer, into, messages).await?;
         let mut page = counted(&self.proposer.carry_out(into, self.proposer.operation(), command(items)).await?, next)?;
-        unmuted::write(&self.proposer, into, &unmuting).await?;
         // Their folder may be new.
         wake_timeless(&self.proposer, into, waiting).await?;
         page.notes.extend((page.count < expected as u64).then(|| NO_FOLDER.to_owned()));

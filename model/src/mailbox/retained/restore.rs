@@ -6,6 +6,7 @@ use crate::ids::{AccountId, FolderId, MessageId};
 use crate::key;
 use crate::limits::RETAINED_PER_ENTRY_MAX;
 use crate::mailbox::journal::Kind;
+use crate::mailbox::muting::mutes;
 use crate::mailbox::name::INBOX;
 use crate::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
 use crate::mailbox::owner::Owner;
@@ -92,10 +93,14 @@ impl Target<'_> {
             item @ Item::Resource { .. } => self.resource(&item),
             item @ Item::Object { kind: Kind::CONTACT_CARD, .. } if is_card_of_19 => self.resource(&item),
             Item::Folder => Ok(folder.is_some()),
-            Item::Message { row, flags, keywords } => match self.or_fallback(folder)? {
-                Some(folder) => self.message(folder, row, (flags, &keywords), keys),
-                None => Ok(false),
-            },
+            Item::Message { row, flags, mut keywords } => {
+                let Some(folder) = self.or_fallback(folder)? else { return Ok(false) };
+                // Its owner may have unmuted the thread meanwhile.
+                if self.place.rules >= Rules::Format19 || self.lookup == Lookup::UnsharedName {
+                    keywords.retain(|name| !mutes(name));
+                }
+                self.message(folder, row, (flags, &keywords), keys)
+            }
             Item::Object { kind: Kind::RETENTION, value, .. } => match folder {
                 Some(folder) => self.retention(folder, value),
                 None => Ok(false),
