@@ -4,6 +4,7 @@ import { readEmails, type FullEmail } from "../mail/conversation.svelte";
 import { mailboxes } from "../mail/mailboxes.svelte";
 import { copyNewest } from "./copying";
 import { emailPath } from "./reading";
+import { LOGOUT_KEY } from "./storage";
 
 vi.mock("../mail/conversation.svelte", () => ({ readEmails: vi.fn() }));
 vi.mock("../mail/alternatives", () => ({ isHtmlEmpty: async () => false }));
@@ -69,12 +70,31 @@ test("a message is copied without an unavailable image, and the next run adds it
   expect(await frame()).toContain("data:image/gif");
 });
 
+test("a run that gets the lock during a logout stores nothing", async () => {
+  localStorage.setItem(LOGOUT_KEY, "1");
+  await copyNewest().finally(() => localStorage.removeItem(LOGOUT_KEY));
+  expect(stored.size).toBe(0);
+});
+
 test("a request that never ends gives up the lock", async () => {
   vi.useFakeTimers();
   vi.mocked(readEmails).mockReturnValueOnce(new Promise(() => undefined));
   const failure = copyNewest().catch((error: unknown) => error);
   await vi.runAllTimersAsync();
   expect(await failure).toMatchObject({ type: "unreachable" });
+});
+
+test("a message that always takes too long does not keep the older ones from being copied", async () => {
+  vi.useFakeTimers();
+  vi.mocked(readEmails).mockImplementation(async ([id]) =>
+    id === "b" ? new Promise(() => undefined) : [{ id, htmlBody: [] as unknown } as FullEmail],
+  );
+  for (let run = 0; run < 2; run++) {
+    const failure = copyNewest().catch((error: unknown) => error);
+    await vi.runAllTimersAsync();
+    expect(await failure).toMatchObject({ type: "unreachable" });
+  }
+  expect(copied()).toEqual(["a", "c"]);
 });
 
 test("a run before the folders are loaded fails", async () => {

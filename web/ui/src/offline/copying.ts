@@ -11,7 +11,7 @@ import { readContent } from "../parts/content";
 import { isDark } from "../ui/preferences.svelte";
 import { withEmbeddedImages } from "./embedding";
 import { emailPath, INDEX_PATH, type Index } from "./reading";
-import { mailCache, writeJson } from "./storage";
+import { LOGOUT_KEY, mailCache, writeJson } from "./storage";
 
 /** A few days of mail, and a few megabytes on a mobile connection. */
 export const CONVERSATIONS_MAX = 30;
@@ -21,6 +21,9 @@ const STEP_MS_MAX = 120_000;
 const DISABLED_KEY = "no-offline-mail";
 /** A header of stored HTML of which an image could not be read. */
 const INCOMPLETE = "x-incomplete";
+
+/** Messages at which a run has ended. They come last, because one may take too long every time. */
+const postponed = new Set<Id>();
 
 export const isCopying = () => localStorage.getItem(DISABLED_KEY) === null;
 
@@ -33,7 +36,7 @@ export async function setCopying(isWanted: boolean): Promise<void> {
 /** Throws if something is still missing. Another call copies only that. */
 export async function copyNewest(): Promise<void> {
   await navigator.locks.request("offline-mail", async () => {
-    if (!isCopying() || jmap.isShared) return;
+    if (!isCopying() || jmap.isShared || localStorage.getItem(LOGOUT_KEY)) return;
     const inbox = mailboxes.byRole("inbox")?.id;
     if (!inbox) throw new Error("the folders are not loaded yet");
     // Opened before the first request: after a logout has deleted it, nothing that is written to it stays.
@@ -46,10 +49,13 @@ export async function copyNewest(): Promise<void> {
       if (!wanted.has(new URL(request.url).pathname)) await cache.delete(request);
     // One damaged message must not keep the others from being copied.
     const errors: unknown[] = [];
-    for (const id of ids) {
+    for (const id of [...ids.filter((id) => !postponed.has(id)), ...ids.filter((id) => postponed.has(id))]) {
       if (!isCopying()) return;
       await inTime((signal) => copy(cache, id, signal)).catch((error: unknown) => {
-        if (error instanceof JmapError && ["unreachable", "signedOut"].includes(error.type)) throw error;
+        if (error instanceof JmapError && ["unreachable", "signedOut"].includes(error.type)) {
+          postponed.add(id);
+          throw error;
+        }
         errors.push(error);
       });
     }

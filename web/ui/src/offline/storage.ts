@@ -6,6 +6,8 @@ export const mailCache = (account: Id) => `mail:${account}`;
 export const pushCache = (account: Id) => `push:${account}`;
 /** Begins the keys in `localStorage` of the reminders that were shown. The account and a space follow. */
 export const REMINDED = "reminded ";
+/** Set in `localStorage` until a node has heard of a logout: only a node can remove the cookie. */
+export const LOGOUT_KEY = "logging-out";
 
 /** `undefined` if it is not there, or the browser denies its storage. */
 export async function readJson<T>(path: string, cacheName?: string): Promise<T | undefined> {

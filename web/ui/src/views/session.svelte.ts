@@ -7,7 +7,7 @@ import { route } from "../mail/route.svelte";
 import { loadState } from "../mail/sync.svelte";
 import { view } from "../mail/view.svelte";
 import { forgetLastSeen, keepLastSeen, showLastSeen } from "../offline/lastSeen";
-import { eraseAccounts } from "../offline/storage";
+import { eraseAccounts, LOGOUT_KEY } from "../offline/storage";
 import { leaveUnsharedAccount } from "../sharing/accounts.svelte";
 import { takeResponse } from "../sign-on/flow";
 import { loadPreferences } from "../ui/preferences.svelte";
@@ -41,9 +41,6 @@ function forgetMail(): Promise<void> {
 
 /** Between attempts while the list seen last is shown: a node may answer with an error at once. */
 const RETRY_MS = 5_000;
-
-/** Set until a node has heard of a logout: only a node can remove the cookie. */
-const LOGOUT_KEY = "logging-out";
 
 /** Returns whether a node answered. */
 async function endSession(): Promise<boolean> {
@@ -108,12 +105,13 @@ export async function logOut(): Promise<void> {
   await Promise.allSettled([...beforeLogOut].map((run) => run()));
   // Reaching a node may take long, and the user may walk away or close the page.
   session.phase = "leaving";
-  await forgetMail();
+  const erasure = forgetMail();
   try {
     localStorage.setItem(LOGOUT_KEY, "1");
   } catch {
     // Full storage must not prevent the logout.
   }
+  await erasure;
   await endSession();
   jmap.disconnect();
   // What was on screen is not kept when this document ends.
