@@ -51,7 +51,8 @@ test("a crowded week in each view, light and on a dark phone", async () => {
     page = await open("month/2027-03-10", options);
     await page.locator('[data-entry="2027-03-10"]').click();
     await entries(page, "Release check").waitFor();
-    for (const view of ["Day", "Month", "Agenda", "Week"]) {
+    // The week follows the day, whose header it keeps.
+    for (const view of ["Month", "Agenda", "Day", "Week"]) {
       await button(view).click();
       await entries(page, "Hamburg fair").first().waitFor();
       await inspect(page, `calendar-${name}-${view.toLowerCase()}`);

@@ -1,8 +1,9 @@
 // Dates, times and titles of the calendar in the present language.
+import { jmap } from "../jmap/client";
 import { locale, visible } from "../text";
 import { addDays, asUtc, dayOf, periodOf, WEEKDAYS, type Span, type View } from "./days";
 import { t } from "./text";
-import type { Day, WallTime, Weekday } from "./types";
+import type { Day, EventSummary, WallTime, Weekday } from "./types";
 
 const CLOCK = { hour: "numeric", minute: "2-digit" } as const;
 const DATE = { weekday: "short", day: "numeric", month: "short", year: "numeric" } as const;
@@ -45,8 +46,13 @@ export function periodTitle(view: View, day: Day): string {
   return format.formatRange(asUtc(start), asUtc(addDays(end, -1)));
 }
 
-export const titleOf = ({ title }: { title: string | null }): string =>
-  visible(title ?? "") || t("calendar.untitled");
+type Titled = Pick<EventSummary, "title"> & Partial<Pick<EventSummary, "accountId" | "privacy">>;
+
+export function titleOf({ title, accountId, privacy }: Titled): string {
+  // The node gives a calendar's guests an English word in place of a private event's title.
+  if (accountId !== jmap.ownAccount && (privacy ?? "public") !== "public") return t("calendar.busy");
+  return visible(title ?? "") || t("calendar.untitled");
+}
 
 export const zoneText = (zone: string): string => zone.replaceAll("_", " ");
 

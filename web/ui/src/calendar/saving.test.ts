@@ -158,6 +158,40 @@ test("what is typed after a split whose response was lost goes to the new series
   });
 });
 
+test("what is taken back after a save whose response was lost is taken back on the node", async () => {
+  const [event, after] = [
+    { ...EVENT, id: "E3" },
+    { ...FORM, title: "Band" },
+  ];
+  node(new JmapError("unreachable"), new JmapError("unreachable"));
+  await expect(update(event, { ...after, description: "Secret" }, "this")).rejects.toThrow();
+
+  vi.mocked(eventsBetween).mockResolvedValue([
+    { ...event, title: "Band", description: "Secret" } as CalendarEvent,
+  ]);
+  node({ notUpdated: { E3: { type: "versionMismatch" } } }, {});
+  await update(event, after, "this");
+  expect(vi.mocked(jmap.call).mock.lastCall?.[1]).toHaveProperty("update", {
+    E3: { description: FORM.description },
+  });
+});
+
+test("another event that looks like a save whose response was lost is not changed", async () => {
+  const [event, sent] = [
+    { ...EVENT, id: "E4" },
+    { ...FORM, title: "Band" },
+  ];
+  node(new JmapError("unreachable"), new JmapError("unreachable"));
+  await expect(update(event, sent, "all")).rejects.toThrow();
+
+  vi.mocked(eventsBetween).mockResolvedValue([
+    { ...EVENT, id: "G", uid: "other", title: "Band" } as CalendarEvent,
+  ]);
+  node({ notUpdated: { E4: { type: "versionMismatch" } } }, NEWER, {});
+  await update(event, { ...sent, place: "Church" }, "all");
+  expect(vi.mocked(jmap.call).mock.lastCall?.[1]).toHaveProperty("update.E4.title", "Band");
+});
+
 test("a share that has ended is named", () => {
   expect(reasonOf(new JmapError("accountNotFound"))).toContain("no longer shared");
 });

@@ -11,7 +11,7 @@ import { t, type TextKey } from "./text";
 import type { CalendarEvent, Range } from "./types";
 
 /** By event, what requests with an unknown outcome were to save. It may be the user who repeats them. */
-const unsure = new Map<string, Set<Form>>();
+const unsure = new Map<string, Map<Form, Range>>();
 /** What the first attempt to create each uid sent. */
 const attempted = new Map<string, string>();
 
@@ -86,14 +86,21 @@ export async function update(
     if (Object.keys(patch).length === 0) return;
     const args = { update: { [event.id]: patch }, ...scopeOf(current, range) };
     const refusal = await set(event.accountId, args, () =>
-      unsure.set(key, (unsure.get(key) ?? new Set<Form>()).add(after)),
+      unsure.set(key, (unsure.get(key) ?? new Map<Form, Range>()).set(after, range)),
     );
     if (refusal && !STALE.includes(refusal.type)) throw new JmapError(refusal.type, refusal.description);
-    if (!refusal || (unsure.has(key) && (await showing(before, after)).length > 0))
+    const attempts = [...(unsure.get(key) ?? [])];
+    const earlier = attempts.filter(([form]) => !isEqual(form, after)).reverse();
+    // Only a split makes another uid.
+    const uid = attempts.some(([, range]) => range === "following") ? null : event.uid;
+    // The user may have taken back a part of an earlier attempt.
+    const isFinal = (found: CalendarEvent) =>
+      earlier.every(([sent]) => showsChange(formOf(found), sent, after));
+    if (!refusal || (unsure.has(key) && (await showing(uid, before, after)).some(isFinal)))
       return void unsure.delete(key);
     // An earlier attempt arrived after all, and the user has typed more since.
-    for (const sent of [...(unsure.get(key) ?? [])].filter((form) => !isEqual(form, after)).reverse()) {
-      const found = await showing(before, sent);
+    for (const [sent] of earlier) {
+      const found = await showing(uid, before, sent);
       if (found.length !== 1) continue;
       // If it keeps its id, the attempt must not be found again.
       if (keyOf(found[0]) === key) unsure.delete(key);
@@ -126,9 +133,9 @@ const scopeOf = (event: CalendarEvent, range: Range) => ({
 });
 
 /** Looks where the event would be now: moving or splitting a series changes the ids of its occurrences. */
-async function showing(before: Form, after: Form): Promise<CalendarEvent[]> {
+async function showing(uid: string | null, before: Form, after: Form): Promise<CalendarEvent[]> {
   const start = instantsOf(after.times)[0].getTime();
   const among = calendars.list.filter((calendar) => keyOf(calendar) === keyOf(after.calendar));
   const found = await eventsBetween(new Date(start - DAY_MS), new Date(start + DAY_MS), DETAILS, among);
-  return found.filter((event) => showsChange(formOf(event), before, after));
+  return found.filter((event) => (!uid || event.uid === uid) && showsChange(formOf(event), before, after));
 }

@@ -28,6 +28,7 @@ const SUMMARY: Property[] = [
   "utcEnd",
   "status",
   "color",
+  "privacy",
   "mayEdit",
 ];
 export const DETAILS: Property[] = [
@@ -35,7 +36,6 @@ export const DETAILS: Property[] = [
   "description",
   "timeZone",
   "locations",
-  "privacy",
   "freeBusyStatus",
   "recurrenceId",
   "recurrenceRules",

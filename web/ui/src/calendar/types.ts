@@ -82,6 +82,7 @@ export interface EventSummary {
   utcEnd: string;
   status: "confirmed" | "tentative" | "cancelled" | null;
   color: string | null;
+  privacy: "public" | "private" | "secret" | null;
   mayEdit: boolean;
   /** The page adds it: a series with too many occurrences in the period, which the node lists once. */
   isUnexpanded?: boolean;
@@ -93,7 +94,6 @@ export interface CalendarEvent extends EventSummary {
   /** `null`: floating, at the same clock time in every zone. */
   timeZone: string | null;
   locations: Record<string, { name?: string | null }> | null;
-  privacy: "public" | "private" | "secret" | null;
   freeBusyStatus: "busy" | "free" | null;
   recurrenceId: WallTime | null;
   /** An occurrence has those of its series. */

@@ -37,3 +37,8 @@ test.each([
   const period = periodOf(invitation(start, end));
   expect([period.start, period.end].map((time) => time.toISOString().slice(5, 16))).toEqual(expected);
 });
+
+test("a private event of another's calendar has the page's word for it", () => {
+  const events = [event("the node's word", "05:00", "06:00", { accountId: "B", privacy: "private" })];
+  expect(entriesOf(invitation(at("03:00"), at("04:00")), events, "A")[1].title).toBe("Busy");
+});

@@ -1,5 +1,6 @@
 // When an invitation takes place, and which other events are in its way.
 import { isCalledOff } from "../calendar/attendance";
+import { titleOf } from "../calendar/format";
 import type { CalendarEvent, Day, EventSummary } from "../calendar/types";
 import { instant, wallTime } from "../calendar/zone";
 import type { Id } from "../jmap/types";
@@ -50,7 +51,8 @@ export function entriesOf(invitation: Invitation, events: DayEvent[], ownAccount
       const [start, end] = [new Date(event.utcStart), new Date(event.utcEnd)];
       const isBusy = event.accountId === ownAccount && event.freeBusyStatus !== "free";
       const isConflict = isBusy && !invitation.unknownZone && start < span.end && span.start < end;
-      return { start, end, title: event.title ?? "", isAllDay: event.showWithoutTime, event, isConflict };
+      const title = event.title ? titleOf(event) : "";
+      return { start, end, title, isAllDay: event.showWithoutTime, event, isConflict };
     });
   const invited = {
     ...span,

@@ -13,5 +13,9 @@ test("a day's link in the week is named by the text that it shows", () => {
   expect(labels()).toEqual(Array(7).fill(null));
   grid.next();
   expect(labels()).toEqual(Array(7).fill(null));
+  // The day's header is kept, and becomes a link.
+  grid.changeView("timeGridDay");
+  grid.changeView("timeGridWeek");
+  expect(labels()).toEqual(Array(7).fill(null));
   grid.destroy();
 });

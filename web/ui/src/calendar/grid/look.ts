@@ -39,8 +39,11 @@ export const look = (isPhone: boolean): CalendarOptions => ({
 
   dayHeaderClass: "cal-head",
   dayHeaderInnerClass: (info) => names("cal-head-text", info.hasNavLink && isToday(info)),
-  // Its label would lack the text that is shown, by which voice control names it.
-  dayHeaderDidMount: ({ el }) => el.querySelector("[role=link]")?.removeAttribute("aria-label"),
+  // A link's label would lack the text that is shown, by which voice control names it.
+  // `dayHeaderDidMount` would miss the header of the day view, which is kept and becomes a link in the week.
+  datesSet: () => {
+    for (const link of document.querySelectorAll(".cal-head-text")) link.removeAttribute("aria-label");
+  },
   dayHeaderDividerClass: "cal-divider",
   dayRowClass: "cal-row",
   dayCellClass: (info) => names("cal-cell", isWeekend(info)),
