@@ -47,6 +47,8 @@ SOURCES = {
     "ldap": "--sync-interval 0 --url ldaps://127.0.0.1:9 --base-dn dc=example --bind-dn cn=mail --outage-grace 8h",
     "oidc": "--issuer https://127.0.0.1:9 --client-id mail --create-accounts",
 }
+CALENDAR, BOOK = f"/dav/calendars/{ANN}/work/", f"/dav/addressbooks/{ANN}/contacts/"
+REMINDER = {"until": "2099-01-01T08:00:00Z"}
 
 
 class Relay(socketserver.ThreadingTCPServer):
@@ -127,6 +129,17 @@ class Node:
         content = response.read()
         is_json = "json" in response.getheader("Content-Type", "")
         return response.status, response.getheader("Set-Cookie", "").split(";")[0], is_json and json.loads(content)
+
+    def dav(self, method: str, path: str, body: str = "", media_type: str = "text/xml", user: str = ANN) -> str:
+        """The body of a successful response. An empty `user` does not log in."""
+        client = http.client.HTTPSConnection("127.0.0.1", self.ports["https"], context=TLS, timeout=TIMEOUT_SECONDS)
+        login = {"Authorization": "Basic " + encode(f"{user}:{PASSWORD}".encode())} if user else {}
+        depth = {"Depth": "1"} if method == "PROPFIND" else {}
+        client.request(method, path, body.encode(), {"Host": HOST, "Content-Type": media_type, **login, **depth})
+        response = client.getresponse()
+        content = response.read().decode()
+        assert response.status < 300, (method, path, response.status, content)
+        return content
 
     def jmap(self, method: str, **arguments: Any) -> Any:
         session = self.http("/jmap/session")[2]
@@ -476,6 +489,158 @@ def use_format_18(node: Node) -> None:
     assert "of a guest" in str(imap.response("METADATA")[1])
 
 
+def icalendar(component: str, uid: str, *lines: str) -> str:
+    inner = [f"BEGIN:{component}", f"UID:{uid}", "DTSTAMP:20200101T000000Z", f"SUMMARY:{uid}", *lines]
+    return "\r\n".join(
+        ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:test", *inner, f"END:{component}", "END:VCALENDAR\r\n"]
+    )
+
+
+def vcard(uid: str) -> str:
+    return f"BEGIN:VCARD\r\nVERSION:3.0\r\nUID:{uid}\r\nFN:{uid}\r\nN:{uid};;;;\r\nX-OWN:kept\r\nEND:VCARD\r\n"
+
+
+def resources() -> dict[str, str]:
+    """By path. The server stores these unchanged."""
+    start = "DTSTART;TZID=Europe/Berlin:20200106T090000"
+    alarm = "BEGIN:VALARM", "ACTION:DISPLAY", "DESCRIPTION:soon", "TRIGGER:-PT5M", "END:VALARM"
+    return {
+        CALENDAR + "series.ics": icalendar("VEVENT", "series", start, "RRULE:FREQ=WEEKLY;COUNT=3", *alarm),
+        CALENDAR + "private.ics": icalendar("VEVENT", "private", start, "CLASS:PRIVATE"),
+        CALENDAR + "large.ics": icalendar("VEVENT", "large", start, *["COMMENT:" + "x" * 60] * 1000),
+        CALENDAR + "task.ics": icalendar("VTODO", "task"),
+        CALENDAR + "deleted.ics": icalendar("VEVENT", "deleted", start),
+        BOOK + "card.vcf": vcard("card"),
+        BOOK + "deleted.vcf": vcard("deleted"),
+    }
+
+
+def changes(node: Node, token: str) -> tuple[list[str], str]:
+    """The names of the calendar's resources that have changed since the token, and the next token (RFC 6578)."""
+    request = f"<sync-token>{token}</sync-token><sync-level>1</sync-level><prop><getetag/></prop>"
+    report = node.dav("REPORT", CALENDAR, f'<sync-collection xmlns="DAV:">{request}</sync-collection>')
+    return re.findall(r"(\w+)\.ics<", report), re.findall(r"sync-token>([^<]+)<", report)[0]
+
+
+def fill_calendars_and_contacts(node: Node) -> dict[str, str]:
+    node.dav("MKCALENDAR", CALENDAR)
+    for path, text in resources().items():
+        node.dav("PUT", path, text, "text/calendar" if path.endswith(".ics") else "text/vcard")
+    people = f"ORGANIZER:mailto:{ANN}", f"ATTENDEE;PARTSTAT=NEEDS-ACTION:mailto:{BEN}"
+    meeting = icalendar("VEVENT", "meeting", "DTSTART:20990101T090000Z", *people)
+    node.dav("PUT", CALENDAR + "meeting.ics", meeting, "text/calendar")
+    wait_until("ben is invited", lambda: "UID:meeting" in node.dav("GET", f"/dav/calendars/{BEN}/calendar/", user=BEN))
+    token = changes(node, "")[1]
+    for path in CALENDAR + "deleted.ics", BOOK + "deleted.vcf":
+        node.dav("DELETE", path)
+    node.run("import", "contacts", ANN, "-", "--address-book", "Club", text=vcard("member"))
+    node.run("calendar", "share", ANN, "work", BEN, "--rights", "read")
+    node.run("calendar", "share", ANN, "Club", "group:board", "--rights", "write", "--address-book")
+    link = node.run("calendar", "publish", ANN, "work").strip()
+    return {"sync_token": token, "calendar_link": link[link.index("/dav/") :]}
+
+
+def use_calendars_and_contacts(node: Node, secrets: dict[str, str]) -> None:
+    assert changes(node, secrets["sync_token"])[0] == ["deleted"]
+    for kind in "events", "contacts":
+        node.run("undelete", ANN, "--kind", kind)
+    for path, text in resources().items():
+        assert node.dav("GET", path) == text, path
+    home = node.dav("PROPFIND", f"/dav/calendars/{BEN}/", user=BEN)
+    shared = re.findall(r"href>([^<]*/~[^<]*)<", home)[0]
+    for view in node.dav("GET", secrets["calendar_link"], user=""), node.dav("GET", shared, user=BEN):
+        assert "SUMMARY:series" in view and "SUMMARY:private" not in view
+    assert "UID:meeting" in node.dav("GET", f"/dav/calendars/{BEN}/calendar/", user=BEN)
+    week = {"after": "2020-01-13T00:00:00", "before": "2020-01-20T00:00:00"}
+    assert len(node.jmap("CalendarEvent/query", filter=week, expandRecurrences=True)["ids"]) == 1
+    club = next(book["id"] for book in node.jmap("AddressBook/get")["list"] if book["name"] == "Club")
+    assert len(node.jmap("ContactCard/query", filter={"inAddressBook": club})["ids"]) == 1
+
+
+def email_id(node: Node, subject: str) -> str:
+    return str(node.jmap("Email/query", filter={"subject": subject})["ids"][0])
+
+
+def import_mbox(node: Node) -> None:
+    (node.work / "old.mbox").write_text("From bob@example.net Wed Jan  1 00:00:00 2020\nSubject: moved\n\ntext\n\n")
+    node.run("import", "mbox", ANN, "old.mbox", "--folder", "Old")
+
+
+def fill_format_19(node: Node) -> dict[str, Any]:
+    """Only empty folders get a retention, and Junk stays empty, so that nothing changes as the archive ages."""
+    node.run("domain", "add", "tenant.example")
+    for name in "kim", "left", "handed":
+        node.run("account", "add", f"{name}@tenant.example", "--password-stdin", text=PASSWORD)
+    ok(node.imap(ANN).create("News"))
+    for command in [
+        "quota set tenant.example 1G",
+        "domain tenant tenant.example customer",
+        "domain cap tenant.example --accounts 5 --bytes 10G",
+        "alias add gone@tenant.example left@tenant.example",
+        "alias add team@tenant.example left@tenant.example kim@tenant.example",
+        "account remove left@tenant.example",
+        "account remove handed@tenant.example",
+        "account add handed@tenant.example --generate",
+        "alias add former@tenant.example kim@tenant.example",
+        "alias remove former@tenant.example",
+        "account add former@tenant.example --generate",
+        "account send-as add kim@tenant.example *",
+        "route add void@example.org=discard relay:dan@relay.example=127.0.0.1:9 from:spam.example=reject",
+        "route add archive-to:kim@tenant.example=handed@tenant.example",
+        f"account retention {ANN} News 90d",
+        f"account retention {ANN} Trash never",
+        "settings set folder-retention \\Trash=30d",
+        "settings set masked-addresses 100",
+        "node zone one berlin",
+        "settings set leader-zone berlin",
+        "auth set ldap --group-prefix corp- --no-probe",
+    ]:
+        node.run(*command.split())
+    states = {state: {"state": state, "description": f"is {state}"} for state in ("enabled", "disabled")}
+    created = node.jmap("MaskedEmail/set", create=states | {"deleted": {"state": "enabled"}})["created"]
+    node.jmap("MaskedEmail/set", destroy=[created["deleted"]["id"]])
+    node.deliver(ANN, message("noisy"))
+    node.jmap("Email/set", update={email_id(node, "noisy"): {"keywords/$muted": True}})
+    imap = node.imap(ANN)
+    ok(imap.append("Sent", "", "", message("question", 1, ANN)))
+    node.jmap("Email/set", update={email_id(node, "question"): {"remind": REMINDER}})
+    import_mbox(node)
+    ok(imap.select("Old"))
+    ok(imap.xatom("MOVE", "1 Archive"))
+    return fill_calendars_and_contacts(node) | {"masks": {state: mask["email"] for state, mask in created.items()}}
+
+
+def use_format_19(node: Node, secrets: dict[str, Any]) -> None:
+    use_calendars_and_contacts(node, secrets)
+    for state, folder in ("enabled", "INBOX"), ("disabled", "Trash"):
+        node.deliver(secrets["masks"][state], message(f"to a mask that is {state}"))
+        assert has_mail(node, ANN, folder, f"to a mask that is {state}")
+    assert is_refused(lambda: node.deliver(secrets["masks"]["deleted"], message("refused")))
+    node.deliver(
+        ANN, b"From: bob@example.net\r\nSubject: Re: noisy\r\nIn-Reply-To: <noisy@example.net>\r\n\r\nmore\r\n"
+    )
+    assert has_mail(node, ANN, "Archive", "Re: noisy")
+    assert (
+        node.jmap("Email/get", ids=[email_id(node, "question")], properties=["remind"])["list"][0]["remind"] == REMINDER
+    )
+    import_mbox(node)
+    assert not has_mail(node, ANN, "Old", "moved"), "the import knows what its user has moved"
+    days = {item["folder"]: item["days"] for item in node.listing("account", "retention", ANN)}
+    assert (days["News"], days["Trash"]) == (90, 0)
+    assert node.imap(ANN).setacl("Archive", "kim@tenant.example", "lr")[0] == "NO", "kim is of another tenant"
+    node.deliver("void@example.org", message("discarded"))
+    node.deliver("kim@tenant.example", message("archived"))
+    wait_until(
+        "the archive has a copy", lambda: node.listing("account", "show", "handed@tenant.example")["used_messages"]
+    )
+    source = "auth add oidc --domain tenant.example --no-probe --issuer https://127.0.0.1:9 --client-id mail --adopt"
+    assert node.listing(*source.split())["adoptable"] == ["kim@tenant.example"], "the others had former holders"
+    node.run("auth", "remove", "oidc", "--yes")
+    node.run("undelete", "left@tenant.example")
+    for alias in "gone", "team":
+        assert "left@tenant.example" in node.run("route", "explain", f"{alias}@tenant.example")
+
+
 def mailbox(imap: imaplib.IMAP4) -> dict[str, Any]:
     """Every folder of the user's own, with UIDs, flags, dates and hashes of the messages."""
     folders = {}
@@ -528,6 +693,12 @@ def observe(node: Node, format: int) -> dict[str, Any]:
         seen["samples"] = {name: status[name] for name in ("ready", "spam_samples", "ham_samples")}
     if format >= 18:
         seen["Mailbox"] = node.jmap("Mailbox/get", properties=["name", "role", "sortOrder"])["list"]
+    if format >= 19:
+        commands += [f"calendar list {ANN}", f"account retention {ANN}", "domain cap tenant.example", "undelete --list"]
+        commands += ["account send-as list kim@tenant.example"]
+        seen |= {kind: node.jmap(f"{kind}/get")["list"] for kind in ("AddressBook", "Calendar", "MaskedEmail")}
+        seen["routes"] = [item["rule"] for item in node.listing("route", "list")["rules"]]
+        seen["zone"] = node.listing("node", "list")[0]["zone"]
     return seen | {command: node.listing(*command.split()) for command in commands}
 
 
@@ -537,6 +708,9 @@ def assert_kept(old: Any, new: Any, where: str) -> None:
         for name, value in old.items():
             # The observer logs in, and `quota list` of earlier releases has no usage.
             if name == "last_login" or (value is None and name in ("used_bytes", "used_messages")):
+                continue
+            # These are derived from the data, and a release may reword them or add to them.
+            if name in ("inventory", "warnings"):
                 continue
             assert name in new, f"{where}: {name} is missing"
             assert_kept(value, new[name], f"{where}/{name}")
@@ -556,7 +730,7 @@ def has_mail(node: Node, user: str, folder: str, subject: str) -> bool:
 def is_refused(action: Callable[[], object]) -> bool:
     try:
         action()
-    except (imaplib.IMAP4.error, smtplib.SMTPDataError):
+    except (imaplib.IMAP4.error, smtplib.SMTPDataError, smtplib.SMTPRecipientsRefused):
         return True
     return False
 
@@ -621,6 +795,8 @@ def make(binary: str, format: int, work: Path) -> None:
             fill_format_17(node)
         if format >= 18:
             fill_format_18(node)
+        if format >= 19:
+            secrets |= fill_format_19(node)
     # A start moves RocksDB's write-ahead log into tables, so that the archive has rows in both.
     with running(binary, work, format, relay_accepts=False) as node:
         node.deliver(ANN, message("after a restart"))
@@ -654,6 +830,8 @@ def check(binary: str, format: int, work: Path) -> None:
             use_format_15(node, expected["secrets"])
         if format >= 18:
             use_format_18(node)
+        if format >= 19:
+            use_format_19(node, expected["secrets"])
         # Last, because it switches the spam filter on.
         if format >= 17:
             use_format_17(node)

@@ -10,6 +10,7 @@ are listed below: extend them before a release. A binary that lacks one just get
 
 import base64
 import http.client
+import imaplib
 import json
 import os
 import re
@@ -28,6 +29,8 @@ Command = tuple[str, ...]
 ANN = "ann@example.org"
 PASSWORD = "first of all"
 MESSAGE = b"From: bob@example.net\r\nSubject: hello\r\nMessage-ID: <1@example.net>\r\n\r\nworld\r\n"
+EVENT = "BEGIN:VCALENDAR\nBEGIN:VEVENT\nUID:{uid}\nDTSTART:20260101T090000Z\nEND:VEVENT\nEND:VCALENDAR\n"
+BASIC = "Basic " + base64.b64encode(f"{ANN}:{PASSWORD}".encode()).decode()
 # An address of this process alone, and standard ports between the privileged and the ephemeral ones.
 HOST = f"127.99.{os.getpid() >> 8 & 255}.{os.getpid() & 255}"
 PORT_OFFSET = 21_000
@@ -48,6 +51,8 @@ ROUTES = """
 /account/spam/senders/X
 /autodiscover/autodiscover.xml /.well-known/acme-challenge/X /account/openings /api/v1/openapi.json
 /import/X /export/X/X/X /message/X/X /message/X/X/attachments.zip /message/X/X/unsubscribe /inline/X/X/X/X /remote/X/X/X
+/login/sso /login/sso/callback /account/spam/digest /junk/X /jmap/calendar/X/X
+/.well-known/caldav /.well-known/carddav /dav /dav/ /dav/X /dav/published/X/X
 """
 
 # Command lines in order, with `< text` for standard input. Those that succeed are recorded, with their JSON fields.
@@ -155,6 +160,52 @@ STEPS = [
     "spam forget --all --json",
     "settings unset spam-filter",
     "completions bash",
+    "man-pages pages",
+    "summary --json",
+    "status --jobs",
+    "alert resume",
+    "node zone mail berlin",
+    "node list --json",
+    "cluster set-aside --json",
+    f"account retention {ANN} Trash 30d --json",
+    "settings set folder-retention \\Trash=60d --json",
+    f"account retention {ANN} --json",
+    "settings unset folder-retention --json",
+    f"import calendar {ANN} events.ics --json",
+    f"import contacts {ANN} contacts.vcf --address-book Club --json",
+    f"calendar share {ANN} calendar dave@example.org --rights read",
+    f"calendar publish {ANN} calendar",
+    f"calendar list {ANN} --json",
+    f"import dav dave@example.org https://HTTPS --user {ANN} --insecure --json < {PASSWORD}",
+    f"import imap dave@example.org IMAPS --user {ANN} --insecure --exclude Junk --json < {PASSWORD}",
+    f"calendar unpublish {ANN} calendar",
+    f"calendar unshare {ANN} calendar dave@example.org",
+    f"undelete {ANN} --kind events --list --json",
+    f"undelete {ANN} --kind events --json",
+    f"undelete {ANN} --kind contacts --json",
+    f"sieve list {ANN} --json",
+    f"sieve deactivate {ANN}",
+    f"spam rescue {ANN} JUNK --json",
+    f"route add relay:dan@relay.example={CLOSED_PORT} from:spam.example=reject --json",
+    "route list --json",
+    "route explain dan@relay.example --json",
+    "route remove from:spam.example --json",
+    "domain add tenant.example",
+    "domain tenant tenant.example customer --json",
+    "domain cap tenant.example --accounts 5 --bytes 10G --json",
+    "domain show example.org --json",
+    f"auth add oidc --domain tenant.example --no-probe --issuer https://{CLOSED_PORT} --client-id mail --json < secret",
+    "domain add a.example",
+    f"auth add ldap --domain a.example --no-probe --url ldaps://{CLOSED_PORT} --base-dn dc=a --sync-interval 0 --json",
+    "auth set ldap --group-prefix corp- --merge-group staff --no-probe --json",
+    "auth list --json",
+    "auth show oidc --json",
+    "auth remove oidc --yes",
+    "auth remove ldap --yes",
+    "import postfix --dry-run --postconf postconf.txt --postconf-x postconf.txt --no-dovecot --root . --json",
+    "spam allow example.net --json",
+    "spam unlist example.net --json",
+    f"account leave {ANN} --hand-to dave@example.org --reply Gone --json",
 ]
 # Their exit codes are recorded.
 FAILURES = [
@@ -250,9 +301,10 @@ def fields(value: object, path: str = "") -> Iterator[str]:
             yield from fields(item, f"{path}.{key}")
 
 
-def steps(binary: Binary, lines: list[str], queued: str = "") -> Iterator[str]:
+def steps(binary: Binary, lines: list[str], **values: str) -> Iterator[str]:
+    """`values` replace the words in capitals that they name."""
     for line in lines:
-        done = binary.step(line.replace("QUEUED", queued))
+        done = binary.step(re.sub(r"[A-Z]+", lambda word: values.get(word[0], word[0]), line))
         if done.stdout.startswith(("{", "[")):
             yield from (f"json {line}: {field}" for field in fields(json.loads(done.stdout)))
         if done.returncode == 0:
@@ -310,10 +362,25 @@ def jmap_session(listener: dict[str, str]) -> Iterator[str]:
     """Also logs in as the page does, so that `session list` has an item."""
     login = json.dumps({"name": ANN, "password": PASSWORD})
     request(listener, "POST", "/login", login, Content_Type="application/json")
-    basic = base64.b64encode(f"{ANN}:{PASSWORD}".encode()).decode()
-    session = json.loads(request(listener, "GET", "/jmap/session", Authorization=f"Basic {basic}")[2])
+    session = json.loads(request(listener, "GET", "/jmap/session", Authorization=BASIC)[2])
     session["accounts"] = list(session["accounts"].values())
     yield from (f"json /jmap/session: {field}" for field in fields(session))
+
+
+def delete_an_event(listener: dict[str, str]) -> None:
+    """So that `undelete --kind events` has an item."""
+    path = f"/dav/calendars/{ANN}/calendar/deleted.ics"
+    request(listener, "PUT", path, EVENT.format(uid="deleted"), Authorization=BASIC, Content_Type="text/calendar")
+    request(listener, "DELETE", path, Authorization=BASIC)
+
+
+def add_junk(port: int) -> str:
+    """Returns the id of the new message in Junk (RFC 8474)."""
+    with imaplib.IMAP4(HOST, port, TIMEOUT_SECONDS) as imap:
+        imap.login(ANN, PASSWORD)
+        imap.append("Junk", "", "", b"Subject: doubtful\r\n\r\ntext\r\n")
+        imap.select("Junk")
+        return str(re.findall(r"EMAILID \((.*?)\)", str(imap.fetch("1", "(EMAILID)")[1]))[0])
 
 
 def admin_api(listener: dict[str, str]) -> Iterator[str]:
@@ -375,13 +442,20 @@ def running_node(binary: Binary) -> Iterator[str]:
     if "https" in listeners:
         yield from jmap_session(listeners["https"])
         yield from admin_api(listeners["https"])
-    yield from steps(binary, STEPS, queued)
+        delete_an_event(listeners["https"])
+    addresses = {name.upper(): listener["address"] for name, listener in listeners.items()}
+    yield from steps(binary, STEPS, QUEUED=queued, JUNK=add_junk(ports["imap"]), **addresses)
     yield from (f"exit {binary.step(line).returncode}: {line}" for line in FAILURES)
 
 
 def node(binary: Binary) -> Iterator[str]:
     files = {
         "script.sieve": "keep;\n",
+        "events.ics": EVENT.format(uid="imported"),
+        "etc/aliases": "",
+        "etc/passwd": "",
+        "etc/postfix/master.cf": "",
+        "postconf.txt": "myhostname = old.example.org\nmydestination = old.example.org\nmessage_size_limit = 1000000\n",
         "settings.toml": "greylist = true\n",
         "accounts.csv": f"address,password\ncarol@example.org,{PASSWORD}\nwrong,{PASSWORD}\n",
         "contacts.vcf": "BEGIN:VCARD\nVERSION:3.0\nFN:Bob\nEND:VCARD\n",
@@ -390,6 +464,7 @@ def node(binary: Binary) -> Iterator[str]:
         "mail.mbox": "From bob@example.net Thu Jan  1 00:00:00 2026\nSubject: imported\n\ntext\n\n",
     }
     for name, text in files.items():
+        (binary.directory / name).parent.mkdir(parents=True, exist_ok=True)
         (binary.directory / name).write_text(text)
     flags = ["--hostname", "mail.example.org", "--bind", HOST, "--port-offset", str(PORT_OFFSET)]
     flags += ["--dns", CLOSED_PORT, "--relay", CLOSED_PORT, "--log-format", "json"]

@@ -153,3 +153,8 @@ fn the_release_of_format_17_opens_whole() {
 fn the_release_of_format_18_opens_whole() {
     check_release(18);
 }
+
+#[test]
+fn the_release_of_format_19_opens_whole() {
+    check_release(19);
+}

@@ -14,7 +14,7 @@ fn every_released_interface_is_kept() {
     }
     let (folder, home) = (Path::new(env!("CARGO_MANIFEST_DIR")).join("released"), tempfile::tempdir().unwrap());
     let arguments = [folder.join("interfaces.py"), std::path::absolute(tests::node::binary()).unwrap()];
-    let listed = Program::new("python3", home.path()).args(arguments).patience(Duration::from_secs(300)).run().ok();
+    let listed = Program::new("python3", home.path()).args(arguments).patience(Duration::from_secs(600)).run().ok();
     let present: BTreeSet<&str> = listed.lines().collect();
 
     let files = fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path());
