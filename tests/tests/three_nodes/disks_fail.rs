@@ -81,6 +81,10 @@ fn a_full_disk_on_one_node_stops_nobody_else() {
     let (mut loaded, third) = with_third_on(&disk);
     let load = loaded.work();
     loaded.progress("before the disk is full", 30);
+    disk.fill();
+    // The node's own ballast is a tenth of this small disk, which without it is no longer full.
+    let has_made_room = || loaded.cluster.log(third).contains("ballast file removed");
+    loaded.cluster.wait_until("the node makes room", PATIENCE, has_made_room);
     let ballast = disk.fill();
     wait_leading(&loaded.cluster, third, false);
     loaded.progress("with a full disk on one node", 100);
