@@ -52,7 +52,11 @@ int clock_gettime(clockid_t clock, struct timespec *at) {
     return (int)result;
 }
 
+#if __GLIBC_PREREQ(2, 31)
 int gettimeofday(struct timeval *restrict at, void *restrict zone) {
+#else
+int gettimeofday(struct timeval *restrict at, struct timezone *restrict zone) {
+#endif
     struct timespec now;
     (void)zone;
     clock_gettime(CLOCK_REALTIME, &now);
