@@ -153,6 +153,7 @@ fn numbers_follow_what_happens() {
         "mailnode_proposal_duration_seconds_sum",
         "mailnode_log_bytes",
         "mailnode_disk_free_files",
+        "mailnode_tasks",
         "process_resident_memory_bytes",
         "process_cpu_seconds_total",
         "process_open_fds",

@@ -15,20 +15,23 @@ use model::NodeId;
 use model::directory::view;
 use std::collections::BTreeMap;
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
+use tokio::runtime::Handle;
 
 /// Where the numbers come from.
 pub struct Page {
     services: Services,
     permits: Permits,
+    runtime: Handle,
     /// When the process started, in seconds since 1970.
     started: f64,
 }
 
 impl Page {
-    /// `started` is when the process did.
+    /// `started` is when the process did. To be called within the runtime.
     pub fn new(services: Services, permits: Permits, started: Instant) -> Page {
         let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-        Page { services, permits, started: since.saturating_sub(started.elapsed()).as_secs_f64() }
+        let started = since.saturating_sub(started.elapsed()).as_secs_f64();
+        Page { services, permits, runtime: Handle::current(), started }
     }
 
     /// The text, in version 0.0.4 of the format. Blocks on small files: not for async workers.
@@ -58,6 +61,8 @@ impl Page {
             self.certificates(&mut out);
             self.backup(&mut out);
         }
+        let tasks = self.runtime.metrics().num_alive_tasks();
+        out.gauge("mailnode_tasks", "Asynchronous tasks that have not ended.", tasks);
         process::write(&mut out, self.started);
         out.finish()
     }
