@@ -3,8 +3,8 @@
 
     bench/breadth.py BIN [--dir DIR] [--parts accounts folders mail] [--messages 2000000] [--large 1000000] [--keep]
 
-BIN is the directory with `mailnode` and `bench`. Prints one line of JSON for each step. The nodes keep no
-full-text index: it would take a processor for long after each step. `growth.sh` measures few accounts with much mail each.
+BIN is the directory with `mailnode` and `bench`. Prints one line of JSON for each step. With MAILNODE_SEARCH_INDEX=false
+it need not wait for the index. `growth.sh` measures few accounts with much mail each.
 Removing millions of files takes long: give `--keep` and a file system of its own.
 """
 
@@ -21,7 +21,7 @@ import threading
 import time
 
 from beside import Session, report
-from jmap_bench import PASSWORD, Node
+from jmap_bench import PASSWORD, Node, wait_for_index
 
 # Checked in microseconds, so that an import of 100,000 does not hash for an hour.
 HASH = "{SHA512}" + base64.b64encode(hashlib.sha512(PASSWORD.encode()).digest()).decode()
@@ -32,7 +32,7 @@ class Server:
     """A node that can be started again."""
 
     def __init__(self, options, number, *flags):
-        self.bench, self.arguments = f"{options.bin}/bench", (f"{options.bin}/mailnode", options.dir, number, "--search-index", "false")
+        self.bench, self.arguments = f"{options.bin}/bench", (f"{options.bin}/mailnode", options.dir, number)
         self.node = Node(*self.arguments, *flags)
 
     def add(self, addresses):
@@ -149,6 +149,7 @@ def mail(server, empty, options):
         say(messages=step, accounts=account_count, delivered_per_s=round((step - held) / took),
             resident_mb=server.resident_mb(), status_ms=server.command_ms("status"))
         held = step
+    say(indexed_after_s=seconds(lambda: wait_for_index(server.node)), resident_mb=server.resident_mb())
     time.sleep(REST_S)
     report("idle memory, MB", server.resident_mb())
     report("start, s", server.restart())
@@ -157,6 +158,7 @@ def mail(server, empty, options):
     report("FETCH ENVELOPE, against an empty node", against(server, empty, Server.envelopes_per_s))
     if options.large:
         say(**server.run("fill", "--messages", options.large, "--size", 400, "--connections", 2, "--first", 20_000))
+        wait_for_index(server.node)
         say(**server.run("mailbox", "--runs", 1), start_s=server.restart())
     say(join_s=seconds(lambda: join(server, options)))
 

@@ -4,7 +4,7 @@
     bench/pairs.py BIN [--nodes 3] [--rounds 5] [--messages 3000] [--dir DIR] [--search-index BOOL] [--parts idle writes multiappend reads]
 
 BIN is the directory with `mailnode` and `bench`. Needs root and the packages that peer.sh names. Prints one line of JSON for each
-figure. The peer has no full-text index, so by default the nodes keep none either.
+figure. The peer has no full-text index; `--search-index false` takes that work from the nodes too.
 By default, the parts `idle` and `reads` run for one node only.
 """
 
@@ -143,7 +143,7 @@ def main():
     parser.add_argument("--nodes", type=int, choices=[1, 3], default=3)
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--messages", type=int, default=3000)
-    parser.add_argument("--search-index", choices=["true", "false"], default="false")
+    parser.add_argument("--search-index", choices=["true", "false"], default="true")
     parser.add_argument("--dir")
     parser.add_argument("--parts", nargs="+", choices=PARTS)
     options, nodes = parser.parse_args(), []

@@ -33,20 +33,32 @@ class User:
     def __init__(self, server: Server, number: int, cleanup: ExitStack) -> None:
         self.server, self.number, self.lock = server, number, Lock()
         self.imap, self.idle = (cleanup.enter_context(server.imap(number)) for _ in range(2))
-        self.stored = server.delivered[number]
+        self.stored = self.announced = server.delivered[number]
         if {self.imap.select(), self.idle.select()} != {self.stored}:
             raise RuntimeError(f"{server.name} has not stored all mail of user {number}")
+        self.start_idle()
+
+    def start_idle(self) -> None:
         self.idle.send("a IDLE")
         while not self.idle.line().startswith(b"+"):
             pass
+
+    def renew_idle(self) -> None:
+        """Between two replays. Clients do this against the server's timeout (RFC 2177)."""
+        self.idle.send("DONE")
+        while not self.idle.line().startswith(b"a "):
+            pass
+        self.start_idle()
+        self.imap.command("NOOP")
+        self.stored = self.announced
 
     def watch(self, due: list[float]) -> list[float]:
         """Seconds from each delivery's scheduled time to its announcement."""
         latencies: list[float] = []
         while len(latencies) < len(due):
             if (line := self.idle.line()).endswith(b" EXISTS\r\n"):
-                announced = due[len(latencies) : int(line.split()[1]) - self.stored]
-                latencies += [time.perf_counter() - each for each in announced]
+                self.announced = int(line.split()[1])
+                latencies += [time.perf_counter() - each for each in due[len(latencies) : self.announced - self.stored]]
         return latencies
 
     def receive(self, message: Message) -> None:
@@ -148,7 +160,7 @@ def main() -> None:
     mix, table = Mix(options.corpus, options.users), Table(options.columns)
     stored = mix.take(options.users * options.stored)
     operations = plan(mix, options.seconds, options.rate)
-    with columns.running(options, options.users) as servers:
+    with columns.running(options, options.users, has_defaults=True) as servers:
         concurrently(lambda server: server.deliver(stored), servers)
         concurrently(Server.rest, servers)
         concurrently(lambda server: table.add(server.name, idle_cpu(server)), servers)
