@@ -36,6 +36,7 @@ HOST = f"127.99.{os.getpid() >> 8 & 255}.{os.getpid() & 255}"
 PORT_OFFSET = 21_000
 CLOSED_PORT = "127.0.0.1:9"
 TIMEOUT_SECONDS = 120
+LAST_LOGIN_SECONDS_MAX = 30
 EXIT_USAGE = 2
 # Each setting accepts one of these.
 VALUES = ['"a.example"', "true", "30", '"127.0.0.1:9"', '"127.0.0.1"', '"5d"', '"json"', '"127.0.0.0/8"']
@@ -383,6 +384,13 @@ def add_junk(port: int) -> str:
         return str(re.findall(r"EMAILID \((.*?)\)", str(imap.fetch("1", "(EMAILID)")[1]))[0])
 
 
+def wait_for_last_login(binary: Binary) -> None:
+    """A node records logins after a pause. An earlier release never does."""
+    deadline = time.monotonic() + LAST_LOGIN_SECONDS_MAX
+    while time.monotonic() < deadline and '"last_login"' not in binary.step("account list --json").stdout:
+        time.sleep(0.2)
+
+
 def admin_api(listener: dict[str, str]) -> Iterator[str]:
     """Operations, their parameters and the fields of their schemas, from the OpenAPI description."""
     status, _, text = request(listener, "GET", "/api/v1/openapi.json")
@@ -443,6 +451,7 @@ def running_node(binary: Binary) -> Iterator[str]:
         yield from jmap_session(listeners["https"])
         yield from admin_api(listeners["https"])
         delete_an_event(listeners["https"])
+    wait_for_last_login(binary)
     addresses = {name.upper(): listener["address"] for name, listener in listeners.items()}
     yield from steps(binary, STEPS, QUEUED=queued, JUNK=add_junk(ports["imap"]), **addresses)
     yield from (f"exit {binary.step(line).returncode}: {line}" for line in FAILURES)
