@@ -18,7 +18,7 @@ pub const DEFERRED_STEP_MS: u64 = 10 * 60_000;
 pub const DEFERRED_GAP_MS_MAX: u64 = 6 * 3_600_000;
 /// A file that seems older was dated by a wrong clock; a node doubts a stop of this length too.
 pub const WAITED_MS_MAX: u64 = 90 * 24 * 3_600_000;
-/// How often the spool is searched for doubtful files: a finding takes three failures that span a minute.
+/// How often the spool is searched for held files: a finding takes three failures that span a minute.
 pub const DOUBTFUL_LOOK_INTERVAL: Duration = Duration::from_secs(30);
 /// Bytes that are read from a file at a time.
 pub const PIECE_BYTES: u64 = 64 * 1024;

@@ -16,8 +16,6 @@ pub const PENDING_PER_USER_MAX: usize = 100;
 pub const PENDING_MAX: usize = 10_000;
 /// The age from which an unfinished file that no process has locked is deleted. It covers the moment before the lock.
 pub const UNFINISHED_AGE_MAX: Duration = Duration::from_secs(60 * 60);
-/// How long a file that was refused is kept, so that mail survives a mistake with owners or modes.
-pub const REFUSED_AGE_MAX: Duration = Duration::from_secs(14 * 24 * 60 * 60);
 /// How often in a row the node moves a user's entry away from a name that it needs. The user must win each race.
 pub const EVICTIONS_MAX: usize = 100;
 /// How often `mailq` lists a spool whose files are renamed meanwhile; a busy one never stands still.

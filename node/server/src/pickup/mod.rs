@@ -74,18 +74,27 @@ pub fn start(services: &Services, smtp: Live<Arc<SmtpServices>>) {
     let (data, schedule) = (services.config.data.clone(), Schedule::every(DOUBTFUL_LOOK_INTERVAL));
     services
         .runner
-        .repeat("sendmail-doubtful", Scope::Node, schedule, data, |data, _| report_doubtful(data.clone()).boxed());
+        .repeat("sendmail-doubtful", Scope::Node, schedule, data, |data, _| report_held(data.clone()).boxed());
 }
 
 /// Fails while a file waits for the administrator, which makes a finding.
-async fn report_doubtful(data: PathBuf) -> Outcome {
-    let held = blocking(move || Spool::doubtful_for_node(&data)).await.map_err(io::Error::from)??;
-    let Some((path, original)) = held.first() else { return Ok(()) };
-    let (count, path, original) = (held.len(), path.display(), original.display());
+async fn report_held(data: PathBuf) -> Outcome {
+    let list = move || Ok::<_, io::Error>((Spool::doubtful_for_node(&data)?, Spool::refused_for_node(&data)?));
+    let (doubtful, refused) = blocking(list).await.map_err(io::Error::from)??;
     // Without -T, a link that the file's owner puts under that name would have root move the file anywhere.
+    if let Some((path, original)) = doubtful.first() {
+        let (count, path, original) = (doubtful.len(), path.display(), original.display());
+        let text = format!(
+            "messages of sendmail that may have been sent already: {count}, see mailnode mailq. To send the first: \
+             mv -T {path} {original}; to drop it: rm {path}"
+        );
+        return Err(text.into());
+    }
+    let Some((path, original)) = refused.first() else { return Ok(()) };
+    let (count, path, original) = (refused.len(), path.display(), original.display());
     let text = format!(
-        "messages of sendmail that may have been sent already: {count}, see mailnode mailq. To send the first: \
-         mv -T {path} {original}; to drop it: rm {path}"
+        "refused files in the spool of sendmail: {count}; the log says why. If the first is mail, correct its owner, \
+         group and mode, then: mv -T {path} {original}; to drop it: rm {path}"
     );
     Err(text.into())
 }

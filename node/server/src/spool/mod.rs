@@ -8,7 +8,7 @@
 //! | `ID.SPOOLED.DEFERRED` | tried, and certainly not queued; the numbers are those of [`Progress`] | picked up |
 //! | `ID.SPOOLED.DEFERRED.PROPOSED` | perhaps queued | removed, picked up or held, as the cluster remembers |
 //! | `doubtful-ID` | perhaps queued, too long ago to find out | kept until the administrator renames or deletes it |
-//! | `refused-RANDOM[.SINCE]` | not what `sendmail` writes | deleted after two weeks |
+//! | `refused-RANDOM-NAME` | not as `sendmail` has left it | kept until the administrator renames or deletes it |
 //! | `state` | with mode 500, the node leaves or was removed, and `sendmail` fails | reset by a node that stays |
 
 mod arrivals;
@@ -120,24 +120,20 @@ impl Spool {
         Ok(Spool { places: Places::of_node(data) }.waiting()?.len())
     }
 
-    /// The files that wait for the administrator, sorted, each with the path under which the node would send it.
+    /// The doubtful files, sorted, each with the path under which the node would send it.
     ///
     /// # Errors
     /// When a directory cannot be listed.
     pub fn doubtful_for_node(data: &Path) -> io::Result<Vec<(PathBuf, PathBuf)>> {
-        let mut all = Vec::new();
-        for directory in Places::of_node(data).existing() {
-            for found in fs::read_dir(&directory.path)? {
-                let name = found?.file_name().to_string_lossy().into_owned();
-                if let Some(parsed) = Name::parse_doubtful(&name)
-                    && Entry::open(&directory, &name).is_ok()
-                {
-                    all.push((directory.path.join(&name), directory.path.join(parsed.original())));
-                }
-            }
-        }
-        all.sort();
-        Ok(all)
+        held(data, |name| Name::parse_doubtful(name).map(|name| name.original()))
+    }
+
+    /// The refused files, sorted, each with the path under which the node would try it again.
+    ///
+    /// # Errors
+    /// When a directory cannot be listed.
+    pub fn refused_for_node(data: &Path) -> io::Result<Vec<(PathBuf, PathBuf)>> {
+        held(data, |name| name::before_refusal(name).map(str::to_owned))
     }
 
     /// The directory into which `sendmail` writes.
@@ -188,7 +184,7 @@ impl Spool {
             Ok(spooled) => Ok(Some(spooled)),
             Err(Unusable::Gone) => Ok(None),
             Err(Unusable::Refused(reason)) => {
-                scan::set_aside(&directory.path.join(name), &reason);
+                scan::set_aside(&directory.path, name, &reason);
                 Ok(None)
             }
             Err(Unusable::System(error)) => Err(error),
@@ -227,4 +223,21 @@ impl Spool {
         Name::parse(name)?;
         self.places.existing().into_iter().find(|directory| directory.path.join(name).symlink_metadata().is_ok())
     }
+}
+
+/// The files to which `released` gives another name. They are not opened: the node may have lost the right to.
+fn held(data: &Path, released: fn(&str) -> Option<String>) -> io::Result<Vec<(PathBuf, PathBuf)>> {
+    let mut all = Vec::new();
+    for directory in Places::of_node(data).existing() {
+        for found in fs::read_dir(&directory.path)? {
+            let found = found?;
+            if let Some(released) = released(&found.file_name().to_string_lossy())
+                && found.file_type().is_ok_and(|kind| kind.is_file())
+            {
+                all.push((found.path(), directory.path.join(released)));
+            }
+        }
+    }
+    all.sort();
+    Ok(all)
 }

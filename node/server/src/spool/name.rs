@@ -7,6 +7,7 @@ use data_encoding::HEXLOWER;
 use model::UnixMillis;
 
 const DOUBTFUL_PREFIX: &str = "doubtful-";
+const REFUSED_PREFIX: &str = "refused-";
 
 /// What survives a restart of the node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,4 +60,17 @@ impl Name {
     pub fn doubtful(&self) -> String {
         format!("{DOUBTFUL_PREFIX}{}", self.original())
     }
+}
+
+/// Numbers are written anew: leading zeros could make the name too long for a file.
+pub(super) fn refused(random: &str, name: &str) -> String {
+    let name = Name::parse(name).map(|name| name.progress.map_or_else(|| name.original(), |at| name.with(at)));
+    format!("{REFUSED_PREFIX}{random}-{}", name.unwrap_or_default())
+}
+
+/// The name that a refused file had, with its progress.
+pub(super) fn before_refusal(text: &str) -> Option<&str> {
+    let (random, name) = text.strip_prefix(REFUSED_PREFIX)?.split_once('-')?;
+    // The administrator is shown commands with it.
+    (random.bytes().all(|byte| byte.is_ascii_hexdigit()) && Name::parse(name).is_some()).then_some(name)
 }

@@ -1,10 +1,10 @@
 //! Lists the spool fairly among its users, and clears away what is no mail. No entry can make the listing fail.
 
 use super::entry::{self, changed_at};
-use super::name::Name;
+use super::name::{self, Name};
 use super::place::Directory;
 use super::{envelope, state};
-use crate::limits::spool::{PENDING_MAX, PENDING_PER_USER_MAX, REFUSED_AGE_MAX, UNFINISHED_AGE_MAX};
+use crate::limits::spool::{PENDING_MAX, PENDING_PER_USER_MAX, UNFINISHED_AGE_MAX};
 use model::UnixMillis;
 use std::collections::{BTreeMap, BinaryHeap};
 use std::fs::{self, DirEntry, Metadata};
@@ -12,8 +12,6 @@ use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::Duration;
-
-const REFUSED_PREFIX: &str = "refused-";
 
 /// When a file was spooled, in seconds and nanoseconds, and its name.
 type Arrival = (i64, i64, String);
@@ -55,8 +53,11 @@ pub(super) fn pending(directories: &[Directory], trusted_now: Option<UnixMillis>
                     None => (metadata.ctime(), metadata.ctime_nsec()),
                 };
                 oldest.add(metadata.uid(), (seconds, nanoseconds, name));
-            } else if let (Some(now), None) = (trusted_now, Name::parse_doubtful(&name)) {
-                sweep(&found.path(), &name, &metadata, now);
+            } else if let Some(now) = trusted_now
+                && Name::parse_doubtful(&name).is_none()
+                && name::before_refusal(&name).is_none()
+            {
+                sweep(&found.path(), &metadata, now);
             }
         }
     }
@@ -77,37 +78,23 @@ fn regular(found: &DirEntry) -> Option<Metadata> {
 }
 
 /// Deletes a file that is no mail once it is stale.
-fn sweep(path: &Path, name: &str, metadata: &Metadata, now: UnixMillis) {
-    let is_beyond = |at: UnixMillis, age_max: Duration| Duration::from_millis(now.abs_diff(at)) > age_max;
-    let is_stale = if name.starts_with(REFUSED_PREFIX) {
-        // It may be mail, so its age counts from a trusted time, which its ctime need not be.
-        let since = name.rsplit_once('.').and_then(|(_, since)| since.parse::<u64>().ok());
-        let Some(since) = since.filter(|since| *since <= now || !is_beyond(*since, REFUSED_AGE_MAX)) else {
-            // After a failure, the next listing tries again.
-            let _ = refused_name(Some(now)).and_then(|dated| fs::rename(path, path.with_file_name(dated)));
-            return;
-        };
-        is_beyond(since, REFUSED_AGE_MAX)
-    } else {
-        let is_being_written = || entry::open_plain(path).is_ok_and(|file| file.try_lock_shared().is_err());
-        is_beyond(changed_at(metadata), UNFINISHED_AGE_MAX) && !is_being_written()
-    };
+fn sweep(path: &Path, metadata: &Metadata, now: UnixMillis) {
+    let is_being_written = || entry::open_plain(path).is_ok_and(|file| file.try_lock_shared().is_err());
+    let is_stale =
+        Duration::from_millis(now.abs_diff(changed_at(metadata))) > UNFINISHED_AGE_MAX && !is_being_written();
     if is_stale && fs::remove_file(path).is_ok() {
         tracing::info!(uid = metadata.uid(), "stale file deleted from the sendmail spool");
     }
 }
 
-/// Random, so that the owner cannot block it.
-pub(super) fn refused_name(since: Option<UnixMillis>) -> io::Result<String> {
-    let since = since.map(|since| format!(".{since}")).unwrap_or_default();
-    Ok(format!("{REFUSED_PREFIX}{}{since}", envelope::random_name()?))
-}
-
-pub(super) fn set_aside(path: &Path, reason: &str) {
+/// The file may be mail whose owner, group or mode has changed, so it keeps its name inside the new one.
+pub(super) fn set_aside(directory: &Path, name: &str, reason: &str) {
+    let path = directory.join(name);
     let uid = path.symlink_metadata().ok().map(|found| found.uid());
-    let moved = refused_name(None).and_then(|name| {
-        let aside = path.with_file_name(name);
-        fs::rename(path, &aside).map(|()| aside)
+    // Random, so that the owner cannot block it.
+    let moved = envelope::random_name().and_then(|random| {
+        let aside = directory.join(name::refused(&random, name));
+        fs::rename(&path, &aside).map(|()| aside)
     });
     match moved {
         Ok(aside) => tracing::warn!(uid, reason, was = %path.display(), now = %aside.display(), "spool file refused"),

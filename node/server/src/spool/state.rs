@@ -4,8 +4,8 @@
 //! but cannot make, move or link one like it. The spool's own mode will not do: under systemd's `RestrictSUIDSGID=`,
 //! changing it costs the setgid bit.
 
+use super::envelope::random_name;
 use super::place::sync_directory;
-use super::scan::refused_name;
 use crate::limits::spool::EVICTIONS_MAX;
 use std::fs::{self, DirBuilder, Permissions};
 use std::io;
@@ -45,7 +45,7 @@ fn create(spool: &Path, mode: u32) -> io::Result<()> {
         if get(spool) == Some(mode) {
             return Ok(());
         }
-        match fs::rename(&path, spool.join(refused_name(None)?)) {
+        match fs::rename(&path, spool.join(format!("evicted-{}", random_name()?))) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}
         }

@@ -1,7 +1,7 @@
 //! The spool on a real file system.
 
 use super::*;
-use crate::limits::spool::{PENDING_PER_USER_MAX, RECIPIENTS_MAX, REFUSED_AGE_MAX, UNFINISHED_AGE_MAX};
+use crate::limits::spool::{PENDING_PER_USER_MAX, RECIPIENTS_MAX, UNFINISHED_AGE_MAX};
 use cluster::{Clock as _, SystemClock};
 use std::fs::Permissions;
 use std::io::{Read, Write};
@@ -119,7 +119,7 @@ fn stale_files_are_deleted_unless_their_writer_lives() {
     for name in ["new-abandoned", "refused-1"] {
         fs::write(directory.join(name), "").unwrap();
     }
-    for (later, left) in [(UNFINISHED_AGE_MAX / 2, 4), (UNFINISHED_AGE_MAX * 2, 3), (REFUSED_AGE_MAX * 2, 2)] {
+    for (later, left) in [(UNFINISHED_AGE_MAX / 2, 4), (UNFINISHED_AGE_MAX * 2, 2)] {
         assert_eq!(spool.pending(Some(SystemClock.now() + later.as_millis() as u64)).unwrap(), [complete.as_str()]);
         assert_eq!(count(&directory), left);
     }
@@ -232,20 +232,40 @@ fn progress_survives_a_change_of_the_ctime_and_keeps_the_order() {
 }
 
 #[test]
-fn a_wrong_clock_neither_deletes_a_refused_file_early_nor_keeps_litter() {
-    let (now, age_max) = (SystemClock.now(), REFUSED_AGE_MAX.as_millis() as u64);
-    // The files' ctime is far in the past, or far in the future.
-    for trusted in [now + 20 * age_max, now - 20 * age_max] {
-        let (_parent, spool, directory) = shared();
-        let complete = send(&spool, MESSAGE);
-        for name in ["new-abandoned", "refused-1"] {
-            fs::write(directory.join(name), "").unwrap();
-        }
-        for (at, left) in
-            [(None, 3), (Some(trusted), 2), (Some(trusted + age_max), 2), (Some(trusted + age_max + 1), 1)]
-        {
-            assert_eq!(spool.pending(at).unwrap(), [complete.as_str()]);
-            assert_eq!(count(&directory), left);
-        }
+fn a_refused_message_is_kept_and_can_be_sent_with_its_progress() {
+    let (parent, spool, directory) = shared();
+    let file = spool.read(&send(&spool, MESSAGE)).unwrap().unwrap().file;
+    let progress = Progress { spooled_at: 5_000, deferred_ms: 7, proposed_at: Some(6_000) };
+    file.record(progress).unwrap();
+    fs::set_permissions(directory.join(file.name()), Permissions::from_mode(0o644)).unwrap();
+    assert!(spool.read(&file.name()).unwrap().is_none());
+    assert!(spool.pending(Some(2 * SystemClock.now())).unwrap().is_empty());
+
+    let [(refused, original)] = &Spool::refused_for_node(&parent.path().join("data")).unwrap()[..] else { panic!() };
+    fs::set_permissions(refused, Permissions::from_mode(0o640)).unwrap();
+    fs::rename(refused, original).unwrap();
+    assert_eq!(spool.pending(None).unwrap(), [file.name()]);
+    assert_eq!(spool.read(&file.name()).unwrap().unwrap().file.progress(), progress);
+}
+
+#[test]
+fn a_file_with_the_longest_name_is_set_aside_too() {
+    let (parent, spool, directory) = shared();
+    let name = format!("{}.{}.0", "a".repeat(32), "0".repeat(220));
+    fs::write(directory.join(&name), "").unwrap();
+    fs::create_dir(directory.join(format!("refused-0-{}", "b".repeat(32)))).unwrap();
+    assert!(spool.read(&name).unwrap().is_none());
+    assert_eq!(Spool::refused_for_node(&parent.path().join("data")).unwrap().len(), 1);
+    assert!(spool.pending(None).unwrap().is_empty());
+}
+
+#[test]
+fn litter_is_deleted_by_a_trusted_clock_even_if_it_is_from_the_future() {
+    let (_parent, spool, directory) = shared();
+    let complete = send(&spool, MESSAGE);
+    fs::write(directory.join("new-abandoned"), "").unwrap();
+    for (at, left) in [(None, 2), (Some(SystemClock.now() / 2), 1)] {
+        assert_eq!(spool.pending(at).unwrap(), [complete.as_str()]);
+        assert_eq!(count(&directory), left);
     }
 }
