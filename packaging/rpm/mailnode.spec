@@ -77,6 +77,10 @@ update-alternatives --install $sendmail mta /usr/sbin/sendmail.mailnode 5 \
   --slave /usr/share/man/man1/newaliases.1.gz mta-newaliasesman /usr/share/man/man1/newaliases.mailnode.1.gz || :
 if [ -d /run/systemd/system ]; then systemctl daemon-reload || :; fi
 if [ "$1" = 1 ]; then echo "mailnode is installed but not started. To configure and start it, run: mailnode setup"; fi
+if [ -e /usr/local/bin/mailnode ]; then
+  echo "/usr/local/bin/mailnode and its systemd unit take precedence over this package. To remove them, see"
+  echo "/usr/share/doc/mailnode/guide/install.md"
+fi
 
 %preun
 if [ "$1" = 0 ]; then

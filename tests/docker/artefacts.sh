@@ -60,7 +60,7 @@ upgrade_tarball() {
 remove_tarball() {
   inside systemctl disable --now mailnode mailnode-pam.socket
   shell 'tar -tf /packages/mailnode.tar.xz | sed -n "s,^[^/]*\(/.*[^/]\)$,/usr/local\1,p" | xargs rm
-    rm /usr/sbin/sendmail'
+    find /usr/sbin /usr/bin -lname /usr/local/bin/mailnode -delete'
 }
 
 # new_host KIND

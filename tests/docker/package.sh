@@ -101,6 +101,13 @@ wait_until "$START_SECONDS_MAX" "the node takes mail" takes_mail
 inside systemctl enable --now mailnode-pam.socket
 wait_until 60 "the spooled message arrives" has_spooled_mail
 
+step "a purge while the data disk is not mounted keeps the marker and the mount point"
+inside systemctl stop mailnode
+inside find /var/lib/mailnode -mindepth 1 -delete
+apt purge mailnode
+inside test -e /var/lib/mailnode-cluster/marker -a -d /var/lib/mailnode || fail "the purge has removed them"
+apt install /packages/new.deb
+
 step "setup on a blank machine: it enables and starts the service"
 inside systemctl disable --now mailnode
 inside find /var/lib/mailnode /var/lib/mailnode-cluster -mindepth 1 -delete
