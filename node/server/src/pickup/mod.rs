@@ -90,11 +90,13 @@ async fn report_held(data: PathBuf) -> Outcome {
         );
         return Err(text.into());
     }
-    let Some((path, original)) = refused.first() else { return Ok(()) };
-    let (count, path, original) = (refused.len(), path.display(), original.display());
+    let Some((path, _)) = refused.first() else { return Ok(()) };
+    // A command with both names would be too long for a finding, which would cut it short.
     let text = format!(
-        "refused files in the spool of sendmail: {count}; the log says why. If the first is mail, correct its owner, \
-         group and mode, then: mv -T {path} {original}; to drop it: rm {path}"
+        "refused files in the spool of sendmail: {}, which may be mail; see Refused files in guide/sendmail.md. \
+         The first: {}",
+        refused.len(),
+        path.display()
     );
     Err(text.into())
 }
