@@ -16,7 +16,7 @@ use crate::limits::pickup::{
     DOUBTFUL_LOOK_INTERVAL, EMPTY_LISTING_INTERVAL, POLL_INTERVAL, RETRY_FIRST, RETRY_LONGEST,
 };
 use crate::servers::smtp::SmtpServices;
-use crate::spool::{Arrivals, Progress, Spool, Spooled};
+use crate::spool::{Arrivals, Held, Progress, Spool, Spooled};
 use crate::watchers::node_state::is_leaving;
 use cluster::DirectoryState;
 use cluster::runtime::blocking;
@@ -81,24 +81,15 @@ pub fn start(services: &Services, smtp: Live<Arc<SmtpServices>>) {
 async fn report_held(data: PathBuf) -> Outcome {
     let list = move || Ok::<_, io::Error>((Spool::doubtful_for_node(&data)?, Spool::refused_for_node(&data)?));
     let (doubtful, refused) = blocking(list).await.map_err(io::Error::from)??;
-    // Without -T, a link that the file's owner puts under that name would have root move the file anywhere.
-    if let Some((path, original)) = doubtful.first() {
-        let (count, path, original) = (doubtful.len(), path.display(), original.display());
-        let text = format!(
-            "messages of sendmail that may have been sent already: {count}, see mailnode mailq. To send the first: \
-             mv -T {path} {original}; to drop it: rm {path}"
-        );
-        return Err(text.into());
-    }
-    let Some((path, _)) = refused.first() else { return Ok(()) };
-    // A command with both names would be too long for a finding, which would cut it short.
-    let text = format!(
-        "refused files in the spool of sendmail: {}, which may be mail; see Refused files in guide/sendmail.md. \
-         The first: {}",
-        refused.len(),
-        path.display()
-    );
-    Err(text.into())
+    // A finding is cut at a fixed length, so it holds no command: half a new name would make the file litter.
+    let (what, section, Held { count, first }) = match (doubtful, refused) {
+        (Some(held), _) => ("messages that may have been sent already", "Doubtful messages", held),
+        (None, Some(held)) => ("refused files, which may be mail", "Refused files", held),
+        (None, None) => return Ok(()),
+    };
+    let first = first.display();
+    Err(format!("the spool of sendmail holds {what}: {count}; see {section} in guide/sendmail.md. The first: {first}")
+        .into())
 }
 
 impl Pickup {

@@ -86,6 +86,15 @@ pub struct Waiting {
     pub envelope: Envelope,
 }
 
+/// Files that wait for the administrator.
+#[derive(Debug)]
+pub struct Held {
+    /// At least one.
+    pub count: usize,
+    /// By name.
+    pub first: PathBuf,
+}
+
 impl Spool {
     /// Creates the directory with its modes. Where that cannot be done outside `data`, only root and the node's user
     /// can send, which is logged.
@@ -120,20 +129,20 @@ impl Spool {
         Ok(Spool { places: Places::of_node(data) }.waiting()?.len())
     }
 
-    /// The doubtful files, sorted, each with the path under which the node would send it.
+    /// The messages that may have been sent already.
     ///
     /// # Errors
     /// When a directory cannot be listed.
-    pub fn doubtful_for_node(data: &Path) -> io::Result<Vec<(PathBuf, PathBuf)>> {
-        held(data, |name| Name::parse_doubtful(name).map(|name| name.original()))
+    pub fn doubtful_for_node(data: &Path) -> io::Result<Option<Held>> {
+        held(data, |name| Name::parse_doubtful(name).is_some())
     }
 
-    /// The refused files, sorted, each with the path under which the node would try it again.
+    /// The files that are not as `sendmail` has left them.
     ///
     /// # Errors
     /// When a directory cannot be listed.
-    pub fn refused_for_node(data: &Path) -> io::Result<Vec<(PathBuf, PathBuf)>> {
-        held(data, |name| name::before_refusal(name).map(str::to_owned))
+    pub fn refused_for_node(data: &Path) -> io::Result<Option<Held>> {
+        held(data, name::is_refused)
     }
 
     /// The directory into which `sendmail` writes.
@@ -225,19 +234,19 @@ impl Spool {
     }
 }
 
-/// The files to which `released` gives another name. They are not opened: the node may have lost the right to.
-fn held(data: &Path, released: fn(&str) -> Option<String>) -> io::Result<Vec<(PathBuf, PathBuf)>> {
-    let mut all = Vec::new();
+/// The files are not opened: the node may have lost the right to.
+fn held(data: &Path, is_held: fn(&str) -> bool) -> io::Result<Option<Held>> {
+    let mut held = None;
     for directory in Places::of_node(data).existing() {
         for found in fs::read_dir(&directory.path)? {
             let found = found?;
-            if let Some(released) = released(&found.file_name().to_string_lossy())
-                && found.file_type().is_ok_and(|kind| kind.is_file())
-            {
-                all.push((found.path(), directory.path.join(released)));
+            if is_held(&found.file_name().to_string_lossy()) && found.file_type().is_ok_and(|kind| kind.is_file()) {
+                held = Some(match held {
+                    None => Held { count: 1, first: found.path() },
+                    Some(Held { count, first }) => Held { count: count + 1, first: first.min(found.path()) },
+                });
             }
         }
     }
-    all.sort();
-    Ok(all)
+    Ok(held)
 }

@@ -68,9 +68,10 @@ pub(super) fn refused(random: &str, name: &str) -> String {
     format!("{REFUSED_PREFIX}{random}-{}", name.unwrap_or_default())
 }
 
-/// The name that a refused file had, with its progress.
-pub(super) fn before_refusal(text: &str) -> Option<&str> {
-    let (random, name) = text.strip_prefix(REFUSED_PREFIX)?.split_once('-')?;
-    // The administrator is shown commands with it.
-    (random.bytes().all(|byte| byte.is_ascii_hexdigit()) && Name::parse(name).is_some()).then_some(name)
+/// Whether [`refused`] could have made the name. The administrator is shown it, and users choose names.
+pub(super) fn is_refused(text: &str) -> bool {
+    let parts = text.strip_prefix(REFUSED_PREFIX).and_then(|rest| rest.split_once('-'));
+    parts.is_some_and(|(random, name)| {
+        random.bytes().all(|byte| byte.is_ascii_hexdigit()) && Name::parse(name).is_some()
+    })
 }

@@ -55,7 +55,7 @@ pub(super) fn pending(directories: &[Directory], trusted_now: Option<UnixMillis>
                 oldest.add(metadata.uid(), (seconds, nanoseconds, name));
             } else if let Some(now) = trusted_now
                 && Name::parse_doubtful(&name).is_none()
-                && name::before_refusal(&name).is_none()
+                && !name::is_refused(&name)
             {
                 sweep(&found.path(), &metadata, now);
             }

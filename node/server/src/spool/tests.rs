@@ -241,9 +241,10 @@ fn a_refused_message_is_kept_and_can_be_sent_with_its_progress() {
     assert!(spool.read(&file.name()).unwrap().is_none());
     assert!(spool.pending(Some(2 * SystemClock.now())).unwrap().is_empty());
 
-    let [(refused, original)] = &Spool::refused_for_node(&parent.path().join("data")).unwrap()[..] else { panic!() };
-    fs::set_permissions(refused, Permissions::from_mode(0o640)).unwrap();
-    fs::rename(refused, original).unwrap();
+    let refused = Spool::refused_for_node(&parent.path().join("data")).unwrap().unwrap().first;
+    fs::set_permissions(&refused, Permissions::from_mode(0o640)).unwrap();
+    let original = refused.to_str().unwrap().rsplit('-').next().unwrap();
+    fs::rename(&refused, directory.join(original)).unwrap();
     assert_eq!(spool.pending(None).unwrap(), [file.name()]);
     assert_eq!(spool.read(&file.name()).unwrap().unwrap().file.progress(), progress);
 }
@@ -255,7 +256,7 @@ fn a_file_with_the_longest_name_is_set_aside_too() {
     fs::write(directory.join(&name), "").unwrap();
     fs::create_dir(directory.join(format!("refused-0-{}", "b".repeat(32)))).unwrap();
     assert!(spool.read(&name).unwrap().is_none());
-    assert_eq!(Spool::refused_for_node(&parent.path().join("data")).unwrap().len(), 1);
+    assert_eq!(Spool::refused_for_node(&parent.path().join("data")).unwrap().unwrap().count, 1);
     assert!(spool.pending(None).unwrap().is_empty());
 }
 

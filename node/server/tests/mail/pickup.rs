@@ -187,8 +187,8 @@ async fn a_proposal_that_nobody_remembers_is_held_until_its_file_is_renamed() {
     assert!(mail.spool.pending(Some(SystemClock.now() + 400 * DAY)).unwrap().is_empty());
     assert!(mail.spool.waiting().unwrap()[0].is_doubtful);
     assert_eq!(counts(&node).await, (0, 0));
-    let (held, original) = Spool::doubtful_for_node(&mail.data).unwrap().remove(0);
-    fs::rename(held, original).unwrap();
+    let held = Spool::doubtful_for_node(&mail.data).unwrap().unwrap().first;
+    fs::rename(&held, held.with_file_name(&mail.spool.waiting().unwrap()[0].name)).unwrap();
     mail.submit(&node).await.unwrap();
     assert_eq!((counts(&node).await, mail.is_empty()), ((0, 1), true));
     node.stop().await;
