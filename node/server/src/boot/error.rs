@@ -102,8 +102,8 @@ pub enum BootError {
 
 fn about_spool(data: &std::path::Path) -> String {
     let (spool, count) = (crate::spool::Spool::of(data).directory(), crate::spool::Spool::count_for_node(data));
-    let how = ". To list them: mailnode mailq. To hand them on, join again with the same path as data directory, and \
-               keep the spool's files at their path; the new node sends them";
+    let how = ". To list all but refused files: mailnode mailq. To hand them on, join again with the same path as data \
+               directory, and keep the spool's files at their path; the new node sends them";
     let left = match count {
         Ok(0) => "0".to_owned(),
         Ok(count) => format!("{count}{how}"),

@@ -33,7 +33,8 @@ pub(super) async fn close_spool(data: &Path, is_member: bool) -> Result<(), Boot
         match Spool::count_for_node(&data)? {
             0 => Ok(()),
             count => Err(io::Error::other(format!(
-                "a witness sends no mail, but messages wait in {} ({count}); send or delete them first",
+                "a witness sends no mail, but messages wait in {} ({count}, with any refused files); send or delete \
+                 them first",
                 Spool::of(&data).directory().display()
             ))),
         }

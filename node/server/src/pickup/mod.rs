@@ -16,7 +16,7 @@ use crate::limits::pickup::{
     DOUBTFUL_LOOK_INTERVAL, EMPTY_LISTING_INTERVAL, POLL_INTERVAL, RETRY_FIRST, RETRY_LONGEST,
 };
 use crate::servers::smtp::SmtpServices;
-use crate::spool::{Arrivals, Held, Progress, Spool, Spooled};
+use crate::spool::{Arrivals, Progress, Spool, Spooled};
 use crate::watchers::node_state::is_leaving;
 use cluster::DirectoryState;
 use cluster::runtime::blocking;
@@ -81,15 +81,14 @@ pub fn start(services: &Services, smtp: Live<Arc<SmtpServices>>) {
 async fn report_held(data: PathBuf) -> Outcome {
     let list = move || Ok::<_, io::Error>((Spool::doubtful_for_node(&data)?, Spool::refused_for_node(&data)?));
     let (doubtful, refused) = blocking(list).await.map_err(io::Error::from)??;
+    let Some(first) = doubtful.as_ref().or(refused.as_ref()).map(|held| held.first.display()) else { return Ok(()) };
+    let [doubtful, refused] = [&doubtful, &refused].map(|held| held.as_ref().map_or(0, |held| held.count));
     // A finding is cut at a fixed length, so it holds no command: half a new name would make the file litter.
-    let (what, section, Held { count, first }) = match (doubtful, refused) {
-        (Some(held), _) => ("messages that may have been sent already", "Doubtful messages", held),
-        (None, Some(held)) => ("refused files, which may be mail", "Refused files", held),
-        (None, None) => return Ok(()),
-    };
-    let first = first.display();
-    Err(format!("the spool of sendmail holds {what}: {count}; see {section} in guide/sendmail.md. The first: {first}")
-        .into())
+    let text = format!(
+        "the spool of sendmail holds mail that may have been sent already ({doubtful}), or refused files ({refused}); \
+         see Doubtful messages and Refused files in guide/sendmail.md. The first: {first}"
+    );
+    Err(text.into())
 }
 
 impl Pickup {

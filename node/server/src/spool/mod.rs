@@ -121,12 +121,12 @@ impl Spool {
         self.places.reopen();
     }
 
-    /// How many messages wait for the node of `data`.
+    /// How many files may be mail, for a node that picks none up. Those that it would refuse count too.
     ///
     /// # Errors
-    /// As [`Self::waiting`].
+    /// When a directory cannot be listed.
     pub fn count_for_node(data: &Path) -> io::Result<usize> {
-        Ok(Spool { places: Places::of_node(data) }.waiting()?.len())
+        Ok(held(data, |name| Name::parse(name).is_some() || name::is_held(name))?.map_or(0, |held| held.count))
     }
 
     /// The messages that may have been sent already.
@@ -185,7 +185,7 @@ impl Spool {
     /// # Errors
     /// Only for faults of this machine, such as a full disk. The file stays.
     pub fn read(&self, name: &str) -> io::Result<Option<Spooled>> {
-        let Some(directory) = self.holding(name) else { return Ok(None) };
+        let (Some(parsed), Some(directory)) = (Name::parse(name), self.holding(name)) else { return Ok(None) };
         // A file that cannot be removed, as in systemd's sandbox, would be sent again and again.
         rustix::fs::access(directory.path.as_path(), rustix::fs::Access::WRITE_OK)
             .map_err(|error| io::Error::other(format!("cannot write to {}: {error}", directory.path.display())))?;
@@ -193,7 +193,7 @@ impl Spool {
             Ok(spooled) => Ok(Some(spooled)),
             Err(Unusable::Gone) => Ok(None),
             Err(Unusable::Refused(reason)) => {
-                scan::set_aside(&directory.path, name, &reason);
+                scan::set_aside(&directory.path.join(name), parsed, &reason);
                 Ok(None)
             }
             Err(Unusable::System(error)) => Err(error),
@@ -229,18 +229,17 @@ impl Spool {
     }
 
     fn holding(&self, name: &str) -> Option<Directory> {
-        Name::parse(name)?;
         self.places.existing().into_iter().find(|directory| directory.path.join(name).symlink_metadata().is_ok())
     }
 }
 
 /// The files are not opened: the node may have lost the right to.
-fn held(data: &Path, is_held: fn(&str) -> bool) -> io::Result<Option<Held>> {
+fn held(data: &Path, is_wanted: fn(&str) -> bool) -> io::Result<Option<Held>> {
     let mut held = None;
     for directory in Places::of_node(data).existing() {
         for found in fs::read_dir(&directory.path)? {
             let found = found?;
-            if is_held(&found.file_name().to_string_lossy()) && found.file_type().is_ok_and(|kind| kind.is_file()) {
+            if is_wanted(&found.file_name().to_string_lossy()) && found.file_type().is_ok_and(|kind| kind.is_file()) {
                 held = Some(match held {
                     None => Held { count: 1, first: found.path() },
                     Some(Held { count, first }) => Held { count: count + 1, first: first.min(found.path()) },

@@ -60,15 +60,20 @@ impl Name {
     pub fn doubtful(&self) -> String {
         format!("{DOUBTFUL_PREFIX}{}", self.original())
     }
+
+    /// Numbers are written anew: leading zeros could make the name too long for a file.
+    pub fn refused(&self, random: &str) -> String {
+        let name = self.progress.map_or_else(|| self.original(), |progress| self.with(progress));
+        format!("{REFUSED_PREFIX}{random}-{name}")
+    }
 }
 
-/// Numbers are written anew: leading zeros could make the name too long for a file.
-pub(super) fn refused(random: &str, name: &str) -> String {
-    let name = Name::parse(name).map(|name| name.progress.map_or_else(|| name.original(), |at| name.with(at)));
-    format!("{REFUSED_PREFIX}{random}-{}", name.unwrap_or_default())
+/// Whether the file waits for the administrator.
+pub(super) fn is_held(text: &str) -> bool {
+    Name::parse_doubtful(text).is_some() || is_refused(text)
 }
 
-/// Whether [`refused`] could have made the name. The administrator is shown it, and users choose names.
+/// Whether [`Name::refused`] could have made the name. The administrator is shown it, and users choose names.
 pub(super) fn is_refused(text: &str) -> bool {
     let parts = text.strip_prefix(REFUSED_PREFIX).and_then(|rest| rest.split_once('-'));
     parts.is_some_and(|(random, name)| {

@@ -54,8 +54,7 @@ pub(super) fn pending(directories: &[Directory], trusted_now: Option<UnixMillis>
                 };
                 oldest.add(metadata.uid(), (seconds, nanoseconds, name));
             } else if let Some(now) = trusted_now
-                && Name::parse_doubtful(&name).is_none()
-                && !name::is_refused(&name)
+                && !name::is_held(&name)
             {
                 sweep(&found.path(), &metadata, now);
             }
@@ -88,13 +87,12 @@ fn sweep(path: &Path, metadata: &Metadata, now: UnixMillis) {
 }
 
 /// The file may be mail whose owner, group or mode has changed, so it keeps its name inside the new one.
-pub(super) fn set_aside(directory: &Path, name: &str, reason: &str) {
-    let path = directory.join(name);
+pub(super) fn set_aside(path: &Path, name: Name, reason: &str) {
     let uid = path.symlink_metadata().ok().map(|found| found.uid());
     // Random, so that the owner cannot block it.
     let moved = envelope::random_name().and_then(|random| {
-        let aside = directory.join(name::refused(&random, name));
-        fs::rename(&path, &aside).map(|()| aside)
+        let aside = path.with_file_name(name.refused(&random));
+        fs::rename(path, &aside).map(|()| aside)
     });
     match moved {
         Ok(aside) => tracing::warn!(uid, reason, was = %path.display(), now = %aside.display(), "spool file refused"),

@@ -238,8 +238,11 @@ fn a_refused_message_is_kept_and_can_be_sent_with_its_progress() {
     let progress = Progress { spooled_at: 5_000, deferred_ms: 7, proposed_at: Some(6_000) };
     file.record(progress).unwrap();
     fs::set_permissions(directory.join(file.name()), Permissions::from_mode(0o644)).unwrap();
+    let left = || Spool::count_for_node(&parent.path().join("data")).unwrap();
+    assert_eq!(left(), 1);
     assert!(spool.read(&file.name()).unwrap().is_none());
     assert!(spool.pending(Some(2 * SystemClock.now())).unwrap().is_empty());
+    assert_eq!(left(), 1);
 
     let refused = Spool::refused_for_node(&parent.path().join("data")).unwrap().unwrap().first;
     fs::set_permissions(&refused, Permissions::from_mode(0o640)).unwrap();
