@@ -26,6 +26,8 @@ const SALVAGE_TIMEOUT: Duration = Duration::from_secs(120);
 const QUIET: Duration = Duration::from_secs(15);
 /// Followers have applied and saved all entries by then, and the directory has written no-ops.
 const IDLE: Duration = Duration::from_secs(6);
+/// Every follower has synced the last entry by then.
+const REPLICATED: Duration = Duration::from_secs(1);
 /// Leadership has been spread over the remaining nodes by then. A later election would show the fork.
 const BALANCED: Duration = Duration::from_secs(40);
 /// More than most logs of the simulation hold.
@@ -129,6 +131,10 @@ async fn diverge_with_joins(stage: &mut Stage) -> Option<[History; 2]> {
     }
     sleep(BALANCED).await;
     let first = live(stage, "first").await;
+    // Two disks that go back are a majority, which alone may have the last acknowledged entry.
+    if images.len() == 2 {
+        sleep(REPLICATED).await;
+    }
     let returning = || newcomers.clone().chain([holder]);
     returning().for_each(|machine| world.crash(machine));
     images.into_iter().for_each(|(machine, image)| world.roll_back(machine, image));
