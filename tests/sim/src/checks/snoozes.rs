@@ -6,10 +6,12 @@ use cluster::runtime::{Instant, sleep};
 use model::mailbox::journal::Kind;
 use model::mailbox::name::INBOX;
 use model::mailbox::object::objects;
-use model::mailbox::{lookup, row};
+use model::mailbox::row::SpecialUse;
+use model::mailbox::{lookup, retained, row};
 use model::{AccountId, Flags, Read, ReadError, UnixMillis};
 use protocols::jmap::reminder;
 use protocols::jmap::snooze::{Snooze, parse_object_id};
+use std::ops::ControlFlow;
 use std::time::Duration;
 
 /// Elections and the look at all accounts that follows them are over by then.
@@ -42,6 +44,7 @@ pub async fn check(world: &World, account: AccountId) {
 fn check_muted(world: &World, rows: &dyn Read, account: AccountId) -> Result<(), ReadError> {
     let (mut letters, inbox) = (Vec::<lookup::Listed>::new(), row::folder_id(rows, account, INBOX)?);
     lookup::emails(rows, account, &mut |email| letters.extend((email.thread.founder == email.id).then_some(email)))?;
+    let mut expired = expired_from_junk(rows, account)?;
     for letter in letters {
         let Some(at) = letter.location else { continue };
         let state = row::state(rows, account, at.folder, at.uid)?;
@@ -50,13 +53,26 @@ fn check_muted(world: &World, rows: &dyn Read, account: AccountId) -> Result<(),
         for id in lookup::thread(rows, account, letter.thread)?.into_iter().flatten().filter(|id| *id != letter.id) {
             places.extend(lookup::email(rows, account, id)?.into_iter().flat_map(|email| email.locations));
         }
-        if places.len() > 1 || (is_acknowledged && places.is_empty()) {
+        let is_missing = is_acknowledged && places.is_empty();
+        if is_missing && expired > 0 {
+            expired -= 1;
+        } else if is_missing || places.len() > 1 {
             world.violation(format!("the answer to a muted letter is not there once: {places:?}"));
         } else if places.iter().any(|at| Some(at.folder) != inbox) {
             world.happened("muted answer archived");
         }
     }
     Ok(())
+}
+
+/// These are answers: an organiser gives Archive the Junk role, and with an administrator Junk expires in seconds.
+fn expired_from_junk(rows: &dyn Read, account: AccountId) -> Result<usize, ReadError> {
+    let mut count = 0;
+    retained::visit(rows, account, retained::first_id_at(0), &mut |_, item| {
+        count += usize::from(item.origin.is_some_and(|origin| origin.special_use == Some(SpecialUse::Junk)));
+        ControlFlow::Continue(())
+    })?;
+    Ok(count)
 }
 
 /// How many Emails wait in Snoozed though their time has come, lack their reminder, or have had it twice.
