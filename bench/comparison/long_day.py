@@ -1,6 +1,7 @@
 """The working day for an hour on three nodes with default settings, with the same connections throughout. Prints each
 period's figures, then the medians of each quarter and the nodes' warnings. Exits with 1 if the memory, open files,
-threads or tasks of a node have not levelled off, or if an operation stalls."""
+threads or tasks of a node have not levelled off, or if an operation stalls. RocksDB's write buffers fill and empty in
+a cycle that is longer than a quarter, and its block cache fills slowly: both have a bound and are shown apart."""
 
 import argparse
 import re
@@ -19,6 +20,7 @@ from working_day import User, plan, replay
 
 QUARTERS = ("first", "second", "third", "last")
 GAUGES = {"open files": "process_open_fds", "threads": "process_threads", "tasks": "mailnode_tasks"}
+BOUNDED = {"write buffers, MB": "mailnode_write_buffer_bytes", "block cache, MB": "mailnode_block_cache_bytes"}
 # The last quarter against the third.
 GROWTH_MAX = 1.1
 STALL_MS = 2000
@@ -28,10 +30,10 @@ SLOWEST = "slowest operation, ms"
 def resources(cluster: Cluster, node: int) -> dict[str, float]:
     """Memory leaves out mapped files, such as the search index, which the kernel takes back at will."""
     status = Path(f"/proc/{cluster.processes[node].pid}/status").read_text()
-    figures = {"memory, MB": int(re.findall(r"RssAnon:\s*(\d+)", status)[0]) / 1024}
-    metrics = cluster.metrics(node)
-    for name, gauge in GAUGES.items():
-        figures[name] = float(re.findall(rf"^{gauge} (\S+)", metrics, re.MULTILINE)[0])
+    metrics = dict(re.findall(r"^(\w+) (\S+)", cluster.metrics(node), re.MULTILINE))
+    figures = {name: float(metrics[gauge]) / 2**20 for name, gauge in BOUNDED.items()}
+    figures["other memory, MB"] = int(re.findall(r"RssAnon:\s*(\d+)", status)[0]) / 1024 - sum(figures.values())
+    figures |= {name: float(metrics[gauge]) for name, gauge in GAUGES.items()}
     return {f"n{node} {name}": value for name, value in figures.items()}
 
 
@@ -47,7 +49,7 @@ def work(cluster: Cluster, mix: Mix, options: argparse.Namespace, table: Table) 
             progress(f"period {period + 1}, slowest in {slowest}", figures)
             table.add(QUARTERS[period * len(QUARTERS) // options.periods], figures)
             for user in users:
-                user.renew_idle()
+                user.archive(options.kept)
 
 
 def print_warnings(cluster: Cluster) -> None:
@@ -61,7 +63,7 @@ def judge(table: Table) -> int:
     for name, row in table.rows.items():
         if name == SLOWEST:
             bars.at_most(name, max(map(max, row.values())), STALL_MS)
-        else:
+        elif not name.endswith(tuple(BOUNDED)):
             bars.at_most(f"{name}, last quarter by third", median(row["last"]) / median(row["third"]), GROWTH_MAX)
     return bars.report()
 
@@ -74,6 +76,7 @@ def main() -> int:
     columns.add_corpus(parser)
     parser.add_argument("--users", type=positive, default=100, help="each with two connections")
     parser.add_argument("--stored", type=positive, default=10, help="messages in each inbox at the start")
+    parser.add_argument("--kept", type=positive, default=100, help="messages that stay in an inbox after a period")
     parser.add_argument("--periods", type=positive, default=60, help="at least four")
     parser.add_argument("--seconds", type=positive, default=60, help="of a period")
     parser.add_argument("--rate", type=positive, default=10, help="operations per second of each of the six kinds")

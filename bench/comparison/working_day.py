@@ -43,14 +43,17 @@ class User:
         while not self.idle.line().startswith(b"+"):
             pass
 
-    def renew_idle(self) -> None:
-        """Between two replays. Clients do this against the server's timeout (RFC 2177)."""
+    def archive(self, kept: int) -> None:
+        """Between two replays: leaves the newest messages in the inbox, and renews IDLE against its timeout."""
         self.idle.send("DONE")
         while not self.idle.line().startswith(b"a "):
             pass
-        self.start_idle()
         self.imap.command("NOOP")
-        self.stored = self.announced
+        if self.announced > kept:
+            self.imap.command(f"MOVE 1:{self.announced - kept} Archive")
+            self.idle.command("NOOP")
+        self.stored = self.announced = min(self.announced, kept)
+        self.start_idle()
 
     def watch(self, due: list[float]) -> list[float]:
         """Seconds from each delivery's scheduled time to its announcement."""
