@@ -15,8 +15,11 @@ import sys
 import tempfile
 import types
 
+import backup
+import dav
 import jmap_bench
 from pairs import kill_nodes, start_nodes
+from train_mail import varied_mail
 
 SCRIPT = 'require "fileinto";\nif header :contains "subject" "letter 1" { fileinto "Archive"; }\n'
 
@@ -49,7 +52,6 @@ def store_script(node):
 
 def one_user(node):
     """A Sieve script, JMAP, and the IMAP commands that work on a whole mailbox."""
-    node.cli("account", "add", jmap_bench.USER, "--password-stdin", text=jmap_bench.PASSWORD + "\n")
     store_script(node)
     with smtplib.SMTP("127.0.0.1", node.port(25)) as smtp:
         for number in range(500):
@@ -74,11 +76,25 @@ def one_user(node):
             assert status == "OK", answer
 
 
+def calendar(node: jmap_bench.Node) -> None:
+    events = dav.add_account(node, "bob@bench.test", dav.around_origin(2000))
+    events.first_sync()
+    for _ in range(50):
+        events.month()
+        events.put()
+
+
 def main():
     binaries, nodes = sys.argv[1], []
     with tempfile.TemporaryDirectory(dir=binaries) as directory:
         try:
             servers = start_nodes(nodes, types.SimpleNamespace(bin=binaries, nodes=3, search_index="true"), directory)
+            nodes[0].cli("account", "add", jmap_bench.USER, "--password-stdin", text=jmap_bench.PASSWORD + "\n")
+            varied_mail(f"{binaries}/mailnode", nodes[0])
+            calendar(nodes[0])
+            backup.set_backup(nodes[0])
+            nodes[0].cli("backup", "now")
+            nodes[0].cli("backup", "off")
             one_user(nodes[0])
             in_and_out([f"{binaries}/bench", *servers], nodes[0])
         finally:
