@@ -1,22 +1,20 @@
 #!/usr/bin/env python3
-"""What backup and verified reads cost, each as a ratio within one run. Prints one line of JSON for each figure.
+"""What a backup costs, each as a ratio within one run. Prints one line of JSON for each figure.
 
-    bench/backup.py mail BINARY OLD MAIL     rates, size against restic, incremental run, lag
+    bench/backup.py mail BINARY MAIL     rates, size against restic, incremental run, lag
     bench/backup.py memory BINARY BENCH [--messages 100000 1000000]
 
-MAIL is a folder of messages with CRLF line ends, one per file. OLD is a release that does not verify what it reads.
+MAIL is a folder of messages with CRLF line ends, one per file.
 BENCH is the program `bench`. restic must be on the PATH. The target is a directory beside the data, in TMPDIR.
 """
 
 import argparse
-import imaplib
 import json
 import os
 import re
 import secrets
 import smtplib
 import socket
-import statistics
 import subprocess
 import tempfile
 import threading
@@ -32,6 +30,8 @@ USERS = 20
 PASSWORD = "benchmark-secret"
 # Two uploads of the log fall into a round.
 ROUND_S = 30
+# For steps that the indexing of earlier mail would disturb.
+NO_INDEX = ("--search-index", "false")
 
 
 def report(measured: str, **figures: float) -> None:
@@ -41,9 +41,8 @@ def report(measured: str, **figures: float) -> None:
 
 
 @contextmanager
-def started(binary: str, directory: str, number: int) -> Iterator[Node]:
-    """Without a search index, whose work would fall into other rounds."""
-    node = Node(binary, directory, number, "--search-index", "false")
+def started(binary: str, directory: str, number: int, *flags: str) -> Iterator[Node]:
+    node = Node(binary, directory, number, *flags)
     try:
         users = "".join(f"u{user}@bench.test,{PASSWORD}\n" for user in range(USERS))
         node.cli("account", "import", "-", text=f"address,password\n{users}")
@@ -89,25 +88,6 @@ def deliver(node: Node, messages: list[bytes]) -> int:
     return side_by_side(USERS, send)
 
 
-def fetch_all(session: imaplib.IMAP4) -> int:
-    session.sock.sendall(b"z FETCH 1:* BODY.PEEK[]\r\n")
-    received, tail = 0, b""
-    while b"\r\nz OK" not in tail:
-        piece = session.sock.recv(1 << 20)
-        assert piece
-        received, tail = received + len(piece), (tail + piece[-200:])[-200:]
-    return received
-
-
-def download_mb_per_s(node: Node, first_user: int) -> float:
-    sessions = [imaplib.IMAP4("127.0.0.1", node.port(143)) for _ in range(4)]
-    for user, session in enumerate(sessions, first_user):
-        session.login(f"u{user}@bench.test", PASSWORD)
-        session.select("INBOX", readonly=True)
-    begun = time.monotonic()
-    return side_by_side(len(sessions), lambda number: fetch_all(sessions[number])) / (time.monotonic() - begun) / 1e6
-
-
 def megabytes(directory: Path) -> float:
     return sum(path.stat().st_size for path in directory.rglob("*") if path.is_file()) / 1e6
 
@@ -151,14 +131,8 @@ def measure_mail(options: argparse.Namespace) -> None:
     percent = len(messages) // 101
     # Nothing is removed between rounds: ext4 creates files slowly among inodes that it has just freed.
     with tempfile.TemporaryDirectory() as directory:
-        with started(options.binary, directory, 0) as node:
-            with started(options.old, directory, 1) as old:
-                for each in (node, old):
-                    deliver(each, messages[:-percent])
-                os.sync()
-                rounds = [[download_mb_per_s(each, user) for each in (node, old)] for user in range(0, USERS, 4)]
-            verified, unverified = map(statistics.median, zip(*rounds))
-            report("download, MB/s", verified=verified, unverified=unverified)
+        with started(options.binary, directory, 0, *NO_INDEX) as node:
+            deliver(node, messages[:-percent])
             size_and_increment(node, messages[-percent:])
         (off, _), (on, age) = map(partial(accept, options.binary, directory, messages), (False, True))
     report("accepted per second", with_backup=on, without=off, greatest_age_s=age)
@@ -171,11 +145,11 @@ def peak_mib(pid: int) -> float:
 def peaks(binary: str, bench: str, messages: int) -> tuple[float, float]:
     """Peak memory in MiB of a restarted node during its first backup, and of the restore."""
     with tempfile.TemporaryDirectory() as directory:
-        with started(binary, directory, 0) as node:
+        with started(binary, directory, 0, *NO_INDEX) as node:
             ports = ["--smtp", f"127.0.0.1:{node.port(25)}", "--imap", f"127.0.0.1:{node.port(143)}"]
             fill = ["fill", "--messages", str(messages), "--users", "4", "--connections", "4"]
             subprocess.run([bench, *ports, "--pid", str(node.process.pid), *fill], check=True, stdout=subprocess.DEVNULL)
-        with started(binary, directory, 0) as node:
+        with started(binary, directory, 0, *NO_INDEX) as node:
             # The start has replayed the write-ahead log; its memory is returned when the node is idle.
             time.sleep(20)
             Path(f"/proc/{node.process.pid}/clear_refs").write_text("5")
@@ -199,11 +173,11 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     commands = parser.add_subparsers(required=True)
     mail, memory = commands.add_parser("mail"), commands.add_parser("memory")
-    for command, measure, second in ((mail, measure_mail, "old"), (memory, measure_memory, "bench")):
+    for command, measure in ((mail, measure_mail), (memory, measure_memory)):
         command.set_defaults(measure=measure)
         command.add_argument("binary")
-        command.add_argument(second)
     mail.add_argument("mail", type=Path)
+    memory.add_argument("bench")
     memory.add_argument("--messages", type=int, nargs=2, default=[100_000, 1_000_000])
     options = parser.parse_args()
     options.measure(options)
