@@ -3,7 +3,7 @@
 
     bench/train.py BIN
 
-BIN is the directory with `mailnode` and `bench`. The nodes keep their data there.
+BIN is the directory with `mailnode` and `bench`. The cluster keeps its data there, and a sending node in TMPDIR.
 """
 
 import base64
