@@ -6,8 +6,12 @@ use clients::dav::{Dav, If, address_book, calendar};
 use clients::http::Http;
 use std::sync::Barrier;
 use std::thread;
+use std::time::Duration;
 use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape};
 use tests::sink::Sink;
+
+/// How long a node's claim on a message for outside lasts.
+const CLAIM: Duration = Duration::from_secs(5 * 60);
 
 fn start(flags: &[&str]) -> Cluster {
     let cluster = Cluster::start_with(3, Shape { relays: false }, flags);
@@ -109,11 +113,11 @@ fn invitations_to_users_and_to_outside_survive_each_leader() {
     for round in 0..5 {
         let uid = format!("lunch-{round}");
         let killed = invite_and_kill_the_leader(&mut cluster, &uid, &[BOB, "joe@sender.example"]);
-        // A message for outside that it has claimed waits for it, or for minutes.
+        // A message that it has claimed waits until it leads the shard again, which it need not, or the claim ends.
         cluster.restart(killed);
         cluster.wait_whole();
         let is_invitation = |message: &String| message.contains(&format!("UID:{uid}"));
-        cluster.wait_until("the relay has it", PATIENCE, || relay.messages().iter().any(is_invitation));
+        cluster.wait_until("the relay has it", CLAIM + PATIENCE, || relay.messages().iter().any(is_invitation));
         assert_eq!(events(&mut login(&cluster, killed, BOB), &calendar(BOB)).len(), round + 1);
     }
     cluster.finish();
