@@ -171,6 +171,12 @@ def measure_memory(options: argparse.Namespace) -> None:
         report(f"peak memory of {name}, MiB", many=large, few=small)
 
 
+def corpus_folder(text: str) -> Path:
+    if not any(Path(text).rglob("*.txt")):
+        raise argparse.ArgumentTypeError(f"{text} holds no messages (*.txt)")
+    return Path(text)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     commands = parser.add_subparsers(required=True)
@@ -178,7 +184,7 @@ def main() -> None:
     for command, measure in ((mail, measure_mail), (memory, measure_memory)):
         command.set_defaults(measure=measure)
         command.add_argument("binary")
-    mail.add_argument("corpus", type=Path)
+    mail.add_argument("corpus", type=corpus_folder)
     memory.add_argument("bench")
     memory.add_argument("--messages", type=int, nargs=2, default=[100_000, 1_000_000])
     options = parser.parse_args()

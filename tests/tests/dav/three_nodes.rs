@@ -113,7 +113,7 @@ fn invitations_to_users_and_to_outside_survive_each_leader() {
     for round in 0..5 {
         let uid = format!("lunch-{round}");
         let killed = invite_and_kill_the_leader(&mut cluster, &uid, &[BOB, "joe@sender.example"]);
-        // A message that it has claimed waits until it leads the shard again, which it need not, or the claim ends.
+        // What the killed node had claimed waits until the claim ends, unless that node leads the shard again.
         cluster.restart(killed);
         cluster.wait_whole();
         let is_invitation = |message: &String| message.contains(&format!("UID:{uid}"));
