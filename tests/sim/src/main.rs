@@ -11,8 +11,8 @@ use std::time::Instant;
 #[global_allocator]
 static ALLOCATOR: MiMalloc = MiMalloc;
 
-/// A long campaign is done in processes of so many seeds: what killed nodes leave in memory goes with each.
-const SEEDS_PER_PROCESS: u64 = 1_000;
+/// A long campaign is done in processes of so many seeds, because killed nodes leave about 13 MB a seed in memory.
+const SEEDS_PER_PROCESS: u64 = 100;
 
 /// The exit code when no seed reaches the marks of `--find`.
 const NOT_FOUND: u8 = 3;
@@ -94,7 +94,7 @@ fn exit_code(arguments: &Arguments, has_failed: bool) -> ExitCode {
     }
 }
 
-/// Runs a process for each thousand seeds; failure when one failed, at once unless `--go-on` is given.
+/// Runs a process for each `SEEDS_PER_PROCESS` seeds; failure when one failed, at once unless `--go-on` is given.
 fn in_parts(arguments: &Arguments) -> ExitCode {
     let started = Instant::now();
     let mut failed = false;
