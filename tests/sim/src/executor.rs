@@ -4,6 +4,7 @@
 //! Each task belongs to an owner, a life of a machine; a crash drops the owner's tasks wherever they wait.
 
 use super::random::Random;
+use cluster::limits::REMOTE_BODIES_MAX;
 use cluster::runtime::simulation::{Killed, Simulation};
 use futures::future::BoxFuture;
 use parking_lot::Mutex;
@@ -361,6 +362,12 @@ impl Simulation for Executor {
             fn wake(self: Arc<Self>) {
                 *self.0.lock() = true;
             }
+        }
+        // Waits nest, so none ends before the innermost. If the outer ones had all turns to fetch a body, that one
+        // would wait for ever: it fails instead.
+        if self.running.borrow().len() > REMOTE_BODIES_MAX {
+            faults::mark("wait nested too deeply");
+            return;
         }
         let woken = Arc::new(Woken(Mutex::new(true)));
         let waker = Waker::from(woken.clone());
