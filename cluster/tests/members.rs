@@ -1,6 +1,7 @@
 //! Clusters of several nodes in one process: joining, rejected requests, placement and leadership, leaving.
 
 use crate::common::*;
+use crate::witness_bodies::store_message;
 use cluster::{Cluster, Join, ProposeError, ReadError, Role, StartError, StartOptions};
 use model::directory::DirectoryCommand;
 use model::directory::members::MemberCommand;
@@ -189,6 +190,26 @@ async fn a_node_that_leaves_gives_everything_up_and_keeps_nothing() {
         }
     });
     peers.await.expect("a removed node is no peer");
+    all_stop(vec![two, one]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_node_that_leaves_during_an_upgrade_hands_over_the_last_sound_copy() {
+    let data = tempfile::tempdir().unwrap();
+    let path = data.path().to_owned();
+    let store = tokio::task::spawn_blocking(move || open_store(&path)).await.unwrap();
+    let cluster = Cluster::start(StartOptions { format: 11, ..StartOptions::alone(store, "n1") }).await.unwrap();
+    let one = Node { cluster, data };
+    one.cluster.propose(SHARD, operation(2), create_account(ACCOUNT)).await.unwrap();
+    let hash = store_message(&one.cluster, 3, 100_000).await;
+    let two = joined(&one.cluster, "n2").await;
+    until_held_by(&[&one.cluster, &two.cluster]).await;
+    let file = one.data.path().join(storage::bodies::place(&hash));
+    let sound = std::fs::read(&file).unwrap();
+    std::fs::write(&file, vec![0; sound.len()]).unwrap();
+    set_state(&one.cluster, two.cluster.node(), NodeState::Leaving).await;
+    until(async || two.cluster.groups().next().map_or(Ok(()), Err)).await;
+    assert!(std::fs::read(&file).unwrap() == sound, "the only copy is damaged");
     all_stop(vec![two, one]).await;
 }
 

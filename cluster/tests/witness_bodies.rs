@@ -24,7 +24,7 @@ async fn commit(node: &Cluster, number: u8, command: Command) {
     until(async || node.propose(SHARD, operation(number.into()), command.clone()).await.map(drop)).await;
 }
 
-async fn store_message(node: &Cluster, number: u8, bytes: usize) -> BodyHash {
+pub async fn store_message(node: &Cluster, number: u8, bytes: usize) -> BodyHash {
     let folder = inbox(&node.read(SHARD).await.unwrap());
     let mut staged = node.bodies().stage();
     staged.write(&vec![number; bytes]).unwrap();

@@ -8,11 +8,12 @@ use crate::runtime::{Instant, blocking};
 use crate::transport::Service;
 use bytes::Bytes;
 use futures::future::join_all;
-use model::{BodyHash, Feature, GroupId, NodeId, codec};
+use model::{BodyHash, GroupId, NodeId, codec};
 use std::collections::BTreeSet;
 use std::io;
 
-/// Succeeds when another replica has checked all bodies that are sound here, and none that responds lacks one.
+/// Succeeds when another replica has checked all bodies that are sound here, and none that responds lacks one. Releases
+/// before format 13 refuse the request, so it fails until a replica runs a later one.
 pub async fn hand_over(context: &NodeContext, group: GroupId) -> io::Result<()> {
     if context.group(group).is_some_and(|held| !held.context().history.is_redundant()) {
         return Err(io::Error::other("it may have entries that its group lacks"));
@@ -20,9 +21,6 @@ pub async fn hand_over(context: &NodeContext, group: GroupId) -> io::Result<()> 
     if context.store.is_witness() {
         let holds_bodies = context.group(group).is_some_and(|held| held.context().state.holds_bodies());
         return if holds_bodies { Err(io::Error::other("its bodies are not released yet")) } else { Ok(()) };
-    }
-    if !Feature::Scrub.is_in(context.directory.active_format().await) {
-        return Ok(());
     }
     // The local directory may be too old to know the group's nodes. The others refuse the first request.
     let connected = context.transport.peers().into_iter().filter(|peer| peer.connected);

@@ -26,7 +26,7 @@ use cluster::runtime::{Instant, sleep, spawn};
 use mail::accounts::Account;
 use model::directory::DirectoryCommand;
 use model::reply::Delivered;
-use model::{AccountId, Command, FORMAT, Feature, GroupId, OperationId, Reply};
+use model::{AccountId, Command, FORMAT, GroupId, OperationId, Reply};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
@@ -283,8 +283,7 @@ async fn live(
     if let Some(disks) = disks {
         spawn(nemesis::spoil_disks(world.clone(), disks, settings.length * times));
     }
-    // In earlier formats no other node verifies the bodies of one that leaves, which may have the last sound copy.
-    if let Some(random) = damage.as_mut().filter(|_| !exchanges || Feature::Scrub.is_in(format)) {
+    if let Some(random) = &mut damage {
         spawn(damage::run(world.clone(), random.fork(), settings.length * times));
     }
     let upgrading = async {
