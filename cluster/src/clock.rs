@@ -28,6 +28,12 @@ pub trait Clock: Send + Sync + 'static {
         Some(self.now())
     }
 
+    /// The time, and what it is if the node is wrong to believe it. They differ only while that is in doubt.
+    fn now_and_rival(&self) -> (UnixMillis, UnixMillis) {
+        let now = self.now();
+        (now, now)
+    }
+
     /// The stop before this start, until the time is confirmed or NTP has had time to show that it was a jump. What is
     /// scheduled within it is not due yet.
     fn doubtful_stop(&self) -> Option<Range<UnixMillis>> {

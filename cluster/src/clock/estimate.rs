@@ -28,6 +28,20 @@ pub struct Reading {
     pub observed: Option<Span>,
 }
 
+impl Reading {
+    /// See [`super::Clock::now_and_rival`].
+    pub fn rival(&self) -> UnixMillis {
+        match self.trust {
+            ClockTrust::Trusted | ClockTrust::Unconfirmed | ClockTrust::Disagrees { .. } => self.time,
+            ClockTrust::Resumed { stopped_ms } => self.time.saturating_sub(stopped_ms),
+            ClockTrust::Disputed { offset_ms } if self.time == self.system => {
+                self.time.saturating_add_signed(-offset_ms)
+            }
+            ClockTrust::Disputed { .. } | ClockTrust::Jumped { .. } => self.system,
+        }
+    }
+}
+
 /// What a run leaves for the next, beside its time.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Memory {

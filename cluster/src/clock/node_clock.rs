@@ -76,6 +76,11 @@ impl Clock for NodeClock {
         self.reading().time
     }
 
+    fn now_and_rival(&self) -> (UnixMillis, UnixMillis) {
+        let reading = self.reading();
+        (reading.time, reading.rival())
+    }
+
     fn leap(&self) -> Leap {
         self.observed().leap()
     }

@@ -201,3 +201,18 @@ fn scheduled_mail_waits_only_briefly_after_a_long_stop() {
     clocks.pass(HOUR);
     assert_eq!((clocks.nodes[0].doubtful_stop(), clocks.seen()[0].0.is_trusted()), (None, false));
 }
+
+#[test]
+fn a_clock_in_doubt_names_the_time_that_holds_if_it_is_wrong() {
+    let rivals = |clocks: &Clocks| {
+        Vec::from_iter(clocks.nodes.iter().map(|node| node.reading().rival() as i64 - clocks.true_time))
+    };
+    assert_eq!(rivals(&Clocks::new(&[0, 0, YEAR])), [0, 0, 0]);
+    assert_eq!(rivals(&Clocks::new(&[0, YEAR])), [YEAR, 0]);
+    let mut single = Clocks::new(&[0]);
+    single.restart(0, 30 * DAY);
+    assert_eq!(rivals(&single), [0]);
+    let mut single = Clocks::new(&[0]);
+    single.set(&[DAY]);
+    assert_eq!(rivals(&single), [DAY]);
+}

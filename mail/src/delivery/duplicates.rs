@@ -7,7 +7,7 @@ use super::filtering::unread;
 use crate::limits::{DUPLICATE_CLAIM_POLL, DUPLICATE_CLAIM_TIMEOUT};
 use crate::recipients::LocalTarget;
 use crate::scripts::Decision;
-use crate::scripts::memory::{self, Claim, Entry};
+use crate::scripts::memory::{self, Claim, Entry, Query};
 use cluster::runtime::{Instant, blocking, sleep};
 use faults::Fault;
 use model::mailbox::MailboxCommand;
@@ -16,14 +16,23 @@ use model::{AccountId, GroupId, MessageId, Reply as Applied};
 use protocols::smtp::Reply;
 use std::collections::BTreeSet;
 
+/// What the claims of a message have found.
+#[derive(Default)]
+pub(super) struct Claims {
+    /// Another message has one of the ids, so the scripts must run again.
+    pub is_known: bool,
+    /// These must wait until the clock is trusted: a guess would discard the message, or keep it twice.
+    pub doubtful: BTreeSet<AccountId>,
+}
+
 impl Delivery {
-    /// Claims the ids that the scripts want remembered. True if another message has one: they must run again.
+    /// Claims the ids that the scripts want remembered.
     pub(super) async fn claim_ids(
         &self,
         (shard, message): (GroupId, MessageId),
         targets: &[LocalTarget],
         decisions: &[Decision],
-    ) -> Result<bool, Reply> {
+    ) -> Result<Claims, Reply> {
         // Sorted, so that no two deliveries wait for each other.
         let mut keys = BTreeSet::new();
         for (target, decision) in targets.iter().zip(decisions) {
@@ -33,11 +42,15 @@ impl Delivery {
                 keys.extend(sorted.seen.iter().map(|entry| (target.account, entry.key)));
             }
         }
-        let (deadline, mut is_known) = (Instant::now() + DUPLICATE_CLAIM_TIMEOUT, false);
+        let (deadline, mut claims) = (Instant::now() + DUPLICATE_CLAIM_TIMEOUT, Claims::default());
         for key in keys {
-            is_known |= self.claim_id((shard, message), key, deadline).await?;
+            match self.claim_id((shard, message), key, deadline).await? {
+                Claim::Known => claims.is_known = true,
+                Claim::Doubtful => claims.doubtful.extend([key.0]),
+                Claim::Free(_) | Claim::Busy | Claim::Own => {}
+            }
         }
-        Ok(is_known)
+        Ok(claims)
     }
 
     async fn claim_id(
@@ -45,13 +58,12 @@ impl Delivery {
         (shard, message): (GroupId, MessageId),
         (account, key): (AccountId, [u8; 32]),
         deadline: Instant,
-    ) -> Result<bool, Reply> {
+    ) -> Result<Claim, Reply> {
         loop {
-            let (rows, now) = (self.rows(shard).await?, self.clock.now());
-            let claim = blocking(move || memory::claim(&rows, account, key, (message, now))).await;
+            let (rows, query) = (self.rows(shard).await?, Query::new(message, &*self.clock));
+            let claim = blocking(move || memory::claim(&rows, account, key, query)).await;
             let is_busy = match claim.map_err(|error| unread(&error))?.map_err(|error| unread(&error))? {
-                Claim::Known => return Ok(true),
-                Claim::Own => false,
+                claim @ (Claim::Known | Claim::Doubtful | Claim::Own) => return Ok(claim),
                 Claim::Busy => true,
                 Claim::Free(changes) => {
                     match self.change_in(shard, MailboxCommand::Objects { account, changes }).await? {
@@ -64,7 +76,7 @@ impl Delivery {
                 }
             };
             if !is_busy || Instant::now() >= deadline {
-                return Ok(false);
+                return Ok(if is_busy { Claim::Busy } else { Claim::Own });
             }
             sleep(DUPLICATE_CLAIM_POLL).await;
         }
@@ -77,8 +89,8 @@ impl Delivery {
         account: AccountId,
         entry: Entry,
     ) -> Result<(), Reply> {
-        let (rows, now) = (self.rows(shard).await?, self.clock.now());
-        let changes = blocking(move || memory::remember(&rows, account, &entry, (message, now))).await;
+        let (rows, query) = (self.rows(shard).await?, Query::new(message, &*self.clock));
+        let changes = blocking(move || memory::remember(&rows, account, &entry, query)).await;
         let changes = changes.map_err(|error| unread(&error))?.map_err(|error| unread(&error))?;
         self.change_in(shard, MailboxCommand::Objects { account, changes }).await.map(drop)
     }

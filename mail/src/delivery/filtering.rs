@@ -20,9 +20,15 @@ impl Delivery {
         arrival: &Arrival,
         targets: &[LocalTarget],
     ) -> Result<Vec<Decision>, Reply> {
-        let decisions = self.run_scripts(shard, arrival, targets).await?;
-        if self.claim_ids((shard, arrival.id), targets, &decisions).boxed().await? {
-            return self.run_scripts(shard, arrival, targets).await;
+        let mut decisions = self.run_scripts(shard, arrival, targets).await?;
+        let claims = self.claim_ids((shard, arrival.id), targets, &decisions).boxed().await?;
+        if claims.is_known {
+            decisions = self.run_scripts(shard, arrival, targets).await?;
+        }
+        for (target, decision) in targets.iter().zip(&mut decisions) {
+            if claims.doubtful.contains(&target.account) {
+                *decision = Decision::Refused(Reply::try_later("The clock of this node is in doubt"));
+            }
         }
         Ok(decisions)
     }

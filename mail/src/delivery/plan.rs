@@ -59,7 +59,9 @@ impl Delivery {
         let trace_rejection = || tracing::debug!(target: TRACE, %id, to, recipient, "{}", TraceEvent::RejectedByScript);
         let sorted = match decision {
             Decision::Refused(reply) => {
-                trace_rejection();
+                if reply.is_permanent() {
+                    trace_rejection();
+                }
                 return Err(reply);
             }
             Decision::AsAddressed => Sorted { copies: vec![Copy::as_addressed(target)], ..Sorted::default() },

@@ -11,7 +11,7 @@ use crate::limits::VACATION_NOTICE_INTERVAL_MS;
 use crate::optional::Step;
 use crate::recipients::LocalTarget;
 use crate::scripts::failures::{self, Failure};
-use crate::scripts::memory::{self, Entry};
+use crate::scripts::memory::{self, Claim, Entry, Query};
 use crate::scripts::{Copy, refusal};
 use crate::trace::TraceEvent;
 use cluster::runtime::blocking;
@@ -143,19 +143,18 @@ impl Filing<'_> {
         match mail.purpose {
             Purpose::Notification | Purpose::Rejection | Purpose::Vacation { seconds: 0, .. } => Ok(true),
             Purpose::Vacation { key, seconds } => {
-                let until = self.delivery.clock.now().saturating_add(seconds.saturating_mul(1000));
-                self.remember(account, &Entry { key, until }).await
+                self.remember(account, &Entry { key, lifetime_ms: seconds.saturating_mul(1000) }).await
             }
         }
     }
 
     /// Remembers an entry; false when another message is remembered by it.
     async fn remember(&self, account: AccountId, entry: &Entry) -> Result<bool, Reply> {
-        let made_by = (self.arrival.id, self.delivery.clock.now());
+        let query = Query::new(self.arrival.id, &*self.delivery.clock);
         let (rows, entry) = (self.delivery.rows(self.shard).await?, entry.clone());
-        let look = blocking(move || match memory::is_known(&rows, account, &entry.key, made_by)? {
-            true => Ok(None),
-            false => memory::remember(&rows, account, &entry, made_by).map(Some),
+        let look = blocking(move || match memory::claim(&rows, account, entry.key, query)? {
+            Claim::Known | Claim::Doubtful => Ok(None),
+            Claim::Free(_) | Claim::Own | Claim::Busy => memory::remember(&rows, account, &entry, query).map(Some),
         });
         let looked = look.await.map_err(|error| unread(&error))?;
         let Some(changes) = looked.map_err(|error: ReadError| unread(&error))? else { return Ok(false) };
@@ -182,7 +181,7 @@ impl Filing<'_> {
     /// The vacation response of JMAP has no script to record a failure at, so its owner gets a mail. No script runs for that.
     async fn notify_of_vacation_failure(&self, target: &LocalTarget) -> Result<(), Reply> {
         let (account, cause, now) = (target.account, self.arrival.id, self.delivery.clock.now());
-        let entry = Entry { key: VACATION_NOTICE_KEY, until: now.saturating_add(VACATION_NOTICE_INTERVAL_MS) };
+        let entry = Entry { key: VACATION_NOTICE_KEY, lifetime_ms: VACATION_NOTICE_INTERVAL_MS };
         if !self.remember(account, &entry).await? {
             return Ok(());
         }

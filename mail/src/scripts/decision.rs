@@ -85,7 +85,7 @@ impl Arrival {
 pub enum Decision {
     /// It goes where its address says.
     AsAddressed,
-    /// It is refused.
+    /// It is refused, or deferred.
     Refused(Reply),
     /// A script has sorted it.
     Sorted(Box<Sorted>),
@@ -425,10 +425,7 @@ fn sorted(owner: &Owner<'_>, outcome: Outcome, mut sorted: Sorted, is_silent: bo
         }
     }
     for duplicate in outcome.duplicates {
-        sorted.seen.push(Entry {
-            key: duplicate.key,
-            until: owner.now.saturating_add(duplicate.seconds.saturating_mul(1000)),
-        });
+        sorted.seen.push(Entry { key: duplicate.key, lifetime_ms: duplicate.seconds.saturating_mul(1000) });
     }
     Ok(Decision::Sorted(Box::new(sorted)))
 }

@@ -1,7 +1,10 @@
 //! What scripts remember of earlier mail: messages they have seen (RFC 7352) and senders they have answered (RFC 5230 section 4.2).
 //! Every entry names the message that made it, so that a delivery that is tried again finds its own.
+//! A clock in doubt ends no entry that holds by its rival's time (I19).
 
 use crate::limits::DUPLICATE_CLAIM_LIFETIME_MS;
+use crate::time::is_far_ahead;
+use cluster::Clock;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, objects};
 use model::{AccountId, MessageId, Read, ReadError, UnixMillis, codec};
@@ -22,6 +25,24 @@ pub enum Claim {
     Own,
     /// Another message was delivered.
     Known,
+    /// Another message was delivered, but whether that still counts depends on which clock is right.
+    Doubtful,
+}
+
+/// A message that asks, and when.
+#[derive(Clone, Copy)]
+pub struct Query {
+    message: MessageId,
+    now: UnixMillis,
+    rival: UnixMillis,
+}
+
+impl Query {
+    /// `message` asks now.
+    pub fn new(message: MessageId, clock: &dyn Clock) -> Query {
+        let (now, rival) = clock.now_and_rival();
+        Query { message, now, rival }
+    }
 }
 
 /// Something to remember.
@@ -30,7 +51,7 @@ pub struct Entry {
     /// By what it is known.
     pub key: [u8; 32],
     /// For how long.
-    pub until: UnixMillis,
+    pub lifetime_ms: u64,
 }
 
 /// Whether another message than this one is remembered by the key.
@@ -43,27 +64,31 @@ pub fn is_known(
     key: &[u8; 32],
     (message, now): (MessageId, UnixMillis),
 ) -> Result<bool, ReadError> {
-    let Some(row) = object::object(rows, account, Kind::SIEVE_MEMORY, key)? else { return Ok(false) };
-    let (by, until): (MessageId, UnixMillis) = codec::decode(&row.value)?;
-    Ok(by != message && until > now)
+    Ok(stored(rows, account, key)?.is_some_and(|entry| entry.0 != message && holds(entry, message, now)))
+}
+
+fn stored(rows: &dyn Read, account: AccountId, key: &[u8; 32]) -> Result<Option<(MessageId, UnixMillis)>, ReadError> {
+    let row = object::object(rows, account, Kind::SIEVE_MEMORY, key)?;
+    Ok(row.map(|row| codec::decode(&row.value)).transpose()?)
+}
+
+/// The entry of a message that a clock has dated far ahead would have mail discarded until then.
+fn holds((by, until): (MessageId, UnixMillis), asking: MessageId, now: UnixMillis) -> bool {
+    until > now && !is_far_ahead(by.millis(), now.max(asking.millis()))
 }
 
 /// Prepares a claim, which [`remember`] ends.
 ///
 /// # Errors
 /// When a row cannot be read.
-pub fn claim(
-    rows: &dyn Read,
-    account: AccountId,
-    key: [u8; 32],
-    (message, now): (MessageId, UnixMillis),
-) -> Result<Claim, ReadError> {
-    let row = object::object(rows, account, Kind::SIEVE_MEMORY, &key)?;
-    Ok(match row.map(|row| codec::decode::<(MessageId, UnixMillis)>(&row.value)).transpose()? {
+pub fn claim(rows: &dyn Read, account: AccountId, key: [u8; 32], query: Query) -> Result<Claim, ReadError> {
+    let Query { message, now, rival } = query;
+    Ok(match stored(rows, account, &key)? {
         Some((_, CLAIMED)) => Claim::Busy,
-        Some((by, until)) if until > now && by == message => Claim::Own,
-        Some((_, until)) if until > now => Claim::Known,
-        _ => Claim::Free(remember(rows, account, &Entry { key, until: CLAIMED }, (message, now))?),
+        Some((by, until)) if by == message && until > now.min(rival) => Claim::Own,
+        Some(entry) if holds(entry, message, now) => Claim::Known,
+        Some(entry) if holds(entry, message, rival) => Claim::Doubtful,
+        _ => Claim::Free(write(rows, account, (key, CLAIMED), query)?),
     })
 }
 
@@ -71,31 +96,37 @@ pub fn claim(
 ///
 /// # Errors
 /// When a row cannot be read.
-pub fn remember(
+pub fn remember(rows: &dyn Read, account: AccountId, entry: &Entry, query: Query) -> Result<ObjectChanges, ReadError> {
+    // An entry may lie ahead only if its message does, which `holds` notices.
+    let from = query.now.min(query.rival.max(query.message.millis()));
+    write(rows, account, (entry.key, from.saturating_add(entry.lifetime_ms)), query)
+}
+
+fn write(
     rows: &dyn Read,
     account: AccountId,
-    entry: &Entry,
-    (message, now): (MessageId, UnixMillis),
+    (key, until): ([u8; 32], UnixMillis),
+    Query { message, now, rival }: Query,
 ) -> Result<ObjectChanges, ReadError> {
-    let before = object::object(rows, account, Kind::SIEVE_MEMORY, &entry.key)?;
+    let before = object::object(rows, account, Kind::SIEVE_MEMORY, &key)?;
     let known = before.as_ref().map(|row| codec::decode::<(MessageId, UnixMillis)>(&row.value)).transpose()?;
     // A duplicate that renews the entry is still a duplicate when it is retried.
-    let first = known.filter(|(_, until)| *until > now).map_or(message, |(first, _)| first);
-    let value = codec::encode(&(first, entry.until)).into();
+    let first = known.filter(|known| holds(*known, message, now)).map_or(message, |(first, _)| first);
+    let value = codec::encode(&(first, until)).into();
     let action = match before {
         Some(row) => ObjectAction::Update { value, unchanged_since: Some(row.changed) },
         None => ObjectAction::Create(value),
     };
     // Keys are hashes: in the end every old entry stands behind a new one.
     let mut changes = Vec::new();
-    for (id, row) in objects(rows, account, Kind::SIEVE_MEMORY, Some(&entry.key), FORGOTTEN_AT_ONCE)? {
+    for (id, row) in objects(rows, account, Kind::SIEVE_MEMORY, Some(&key), FORGOTTEN_AT_ONCE)? {
         let (by, until): (MessageId, UnixMillis) = codec::decode(&row.value)?;
         let until = if until == CLAIMED { by.millis().saturating_add(DUPLICATE_CLAIM_LIFETIME_MS) } else { until };
-        if until <= now {
+        if until <= now.min(rival) {
             changes.push(ObjectChange { id, action: ObjectAction::Destroy });
         }
     }
-    changes.push(ObjectChange { id: entry.key.to_vec(), action });
+    changes.push(ObjectChange { id: key.to_vec(), action });
     Ok(ObjectChanges { kind: Kind::SIEVE_MEMORY, if_in_state: None, changes })
 }
 
@@ -105,24 +136,72 @@ mod tests {
     use crate::mailbox::sample::Sample;
     use model::mailbox::{MailboxCommand, Rules};
 
+    const DAY: u64 = 86_400_000;
+
+    fn trusted(message: MessageId, now: UnixMillis) -> Query {
+        Query { message, now, rival: now }
+    }
+
+    /// On day 900, unless it is day `rival`.
+    fn doubted(message: MessageId, rival: u64) -> Query {
+        Query { message, now: 900 * DAY, rival: rival * DAY }
+    }
+
+    fn remember_for_a_day(sample: &mut Sample, key: [u8; 32], query: Query) {
+        let account = sample.account;
+        let changes = remember(sample.rows(), account, &Entry { key, lifetime_ms: DAY }, query).unwrap();
+        sample.apply(MailboxCommand::Objects { account, changes });
+    }
+
+    #[test]
+    fn a_clock_in_doubt_ends_only_entries_that_are_over_by_both_times() {
+        let mut sample = Sample::by(Rules::Format5);
+        let (account, key) = (sample.account, [7; 32]);
+        let [first, second] = [1, 2].map(|number| MessageId::new(DAY, [number; 10]));
+        remember_for_a_day(&mut sample, key, trusted(first, DAY));
+        remember_for_a_day(&mut sample, [1; 32], doubted(second, 1));
+        assert!(matches!(claim(sample.rows(), account, key, doubted(second, 1)), Ok(Claim::Doubtful)));
+        assert!(matches!(claim(sample.rows(), account, key, doubted(first, 1)), Ok(Claim::Own)));
+        assert!(matches!(claim(sample.rows(), account, key, doubted(second, 2)), Ok(Claim::Free(_))));
+        remember_for_a_day(&mut sample, [1; 32], doubted(second, 2));
+        assert_eq!(stored(sample.rows(), account, &key).unwrap(), None);
+    }
+
+    #[test]
+    fn a_clock_that_was_ahead_makes_no_entry_last() {
+        let mut sample = Sample::by(Rules::Format5);
+        let [waited, next, ahead, its_copy] =
+            [(1, 1), (1, 2), (900, 3), (900, 4)].map(|(day, number)| MessageId::new(day * DAY, [number; 10]));
+        remember_for_a_day(&mut sample, [1; 32], doubted(waited, 1));
+        remember_for_a_day(&mut sample, [2; 32], doubted(ahead, 1));
+        let knows = |key: u8, asked| is_known(sample.rows(), sample.account, &[key; 32], asked).unwrap();
+        assert!(knows(1, (next, DAY)) && !knows(1, (next, 2 * DAY)));
+        assert!(knows(2, (its_copy, DAY)) && !knows(2, (next, DAY)));
+        // The next message replaces it.
+        remember_for_a_day(&mut sample, [2; 32], trusted(next, DAY));
+        assert_eq!(stored(sample.rows(), sample.account, &[2; 32]).unwrap(), Some((next, 2 * DAY)));
+    }
+
     #[test]
     fn a_claim_is_no_duplicate_and_a_renewal_keeps_the_first_message() {
         let mut sample = Sample::by(Rules::Format5);
         let (account, key) = (sample.account, [7; 32]);
         let [first, second] = [1, 2].map(|number| MessageId::new(5, [number; 10]));
-        let Ok(Claim::Free(changes)) = claim(sample.rows(), account, key, (first, 5)) else { panic!("not free") };
+        let Ok(Claim::Free(changes)) = claim(sample.rows(), account, key, trusted(first, 5)) else {
+            panic!("not free")
+        };
         sample.apply(MailboxCommand::Objects { account, changes });
-        assert!(matches!(claim(sample.rows(), account, key, (second, 5)), Ok(Claim::Busy)));
+        assert!(matches!(claim(sample.rows(), account, key, trusted(second, 5)), Ok(Claim::Busy)));
         assert!(!is_known(sample.rows(), account, &key, (second, 5)).unwrap());
         // An entry with a lower key leaves the claim in place.
-        let other = Entry { key: [1; 32], until: 10 };
-        assert_eq!(remember(sample.rows(), account, &other, (second, 5)).unwrap().changes.len(), 1);
-        for (message, until) in [(first, 10), (second, 20)] {
-            let changes = remember(sample.rows(), account, &Entry { key, until }, (message, 6)).unwrap();
+        let other = Entry { key: [1; 32], lifetime_ms: 5 };
+        assert_eq!(remember(sample.rows(), account, &other, trusted(second, 5)).unwrap().changes.len(), 1);
+        for (message, lifetime_ms) in [(first, 4), (second, 14)] {
+            let changes = remember(sample.rows(), account, &Entry { key, lifetime_ms }, trusted(message, 6)).unwrap();
             sample.apply(MailboxCommand::Objects { account, changes });
         }
-        assert!(matches!(claim(sample.rows(), account, key, (first, 15)), Ok(Claim::Own)));
-        assert!(matches!(claim(sample.rows(), account, key, (second, 15)), Ok(Claim::Known)));
-        assert!(matches!(claim(sample.rows(), account, key, (second, 20)), Ok(Claim::Free(_))));
+        assert!(matches!(claim(sample.rows(), account, key, trusted(first, 15)), Ok(Claim::Own)));
+        assert!(matches!(claim(sample.rows(), account, key, trusted(second, 15)), Ok(Claim::Known)));
+        assert!(matches!(claim(sample.rows(), account, key, trusted(second, 20)), Ok(Claim::Free(_))));
     }
 }

@@ -136,6 +136,52 @@ async fn a_retry_keeps_the_message_only_if_its_redirect_was_not_queued() {
     node.stop().await;
 }
 
+/// Two days ahead, and it knows that it may be.
+struct Doubted;
+
+impl cluster::Clock for Doubted {
+    fn now(&self) -> u64 {
+        cluster::SystemClock.now() + 2 * 86_400_000
+    }
+
+    fn now_and_rival(&self) -> (u64, u64) {
+        (self.now(), cluster::SystemClock.now())
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_clock_in_doubt_defers_a_possible_duplicate_for_its_account_alone() {
+    let mut node = Node::start(Plan::relay("127.0.0.1:9".parse().unwrap())).await;
+    let neighbour = crate::world::add(&node.world.cluster, ("cem@example.org", ANN.1)).await;
+    node.world.accounts.push(neighbour);
+    let world = &node.world;
+    let targets = [(0, ANN.0), (2, "cem@example.org")].map(|(user, name)| {
+        let address = protocols::address::Address::parse(name).unwrap();
+        mail::recipients::LocalTarget::new(world.accounts[user].0, name.to_owned(), address, None)
+    });
+    filter(&node, r#"require "duplicate"; if duplicate :seconds 86400 { discard; }"#).await;
+    let filters = mail::scripts::Filters::new(world.directory.clone(), "one".to_owned());
+    let clock = std::sync::Arc::new(Doubted);
+    let doubting =
+        mail::delivery::Delivery::new(world.cluster.clone(), clock, crate::world::quick(), Default::default())
+            .filtered_by(filters);
+    let arrival = |number| mail::scripts::Arrival {
+        id: model::MessageId::new(cluster::Clock::now(&cluster::SystemClock), [number; 10]),
+        mail: Default::default(),
+        body: world.body(b"Message-ID: <1@x.test>\r\n\r\nhello\r\n"),
+        submitter: None,
+        recorded_as: None,
+    };
+    assert_eq!(world.delivery.deliver_queued(&arrival(1), &targets).await, [Ok(()), Ok(())]);
+    let second = arrival(2);
+    let results = doubting.deliver_queued(&second, &targets).await;
+    assert_eq!(Vec::from_iter(results.iter().map(|it| it.as_ref().err().map(|it| it.code()))), [Some(451), None]);
+    assert_eq!((world.inbox(0).len(), world.inbox(2).len()), (1, 2));
+    assert_eq!(world.delivery.deliver_queued(&second, &targets).await, [Ok(()), Ok(())]);
+    assert_eq!((world.inbox(0).len(), world.inbox(2).len()), (1, 2));
+    node.stop().await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_redirect_that_is_interrupted_during_an_upgrade_is_sent_once_or_kept() {
     use model::{Command, MessageId, Read as _};
