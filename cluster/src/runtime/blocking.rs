@@ -71,7 +71,7 @@ impl Waiter {
         if let Some(simulation) = simulation::current() {
             let mut output = None;
             simulation.run_until(pin!(async { output = Some(future.await) }));
-            return output.ok_or_else(|| std::io::Error::other("the simulation has ended"));
+            return output.ok_or_else(|| std::io::Error::other("the simulation has given up the wait"));
         }
         let runtime = self.runtime.as_ref().ok_or_else(|| std::io::Error::other("no async runtime available"))?;
         Ok(match Handle::try_current() {

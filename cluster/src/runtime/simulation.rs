@@ -33,7 +33,8 @@ pub trait Simulation: 'static {
     fn random(&self) -> u64;
 
     /// Runs other tasks until `future` is done: the running task waits in code that cannot await. Unwinds with
-    /// [`Killed`] when that task is dropped meanwhile.
+    /// [`Killed`] when that task is dropped meanwhile. Returns early at the end of the simulation, and if too many
+    /// such waits are nested.
     fn run_until(&self, future: Pin<&mut dyn Future<Output = ()>>);
 
     /// What blocking work of the running task must wait for, if its machine's disk is slow or hung.

@@ -363,8 +363,8 @@ impl Simulation for Executor {
                 *self.0.lock() = true;
             }
         }
-        // Waits nest, so none ends before the innermost. If the outer ones had all turns to fetch a body, that one
-        // would wait for ever: it fails instead.
+        // Waits nest, so none ends before the innermost. The outer ones may hold all turns to fetch a body, and an
+        // inner one that needs a turn would never end. So any wait at that depth fails.
         if self.running.borrow().len() > REMOTE_BODIES_MAX {
             faults::mark("wait nested too deeply");
             return;

@@ -98,6 +98,8 @@ async fn check_log(world: &World, round: u64) {
     let query = AuditQuery { search: Some(alias(round)), cursor: None, limit: 10 };
     match execute(world, command::Audit(query)).await.reply::<command::Audit>() {
         Some(page) if page.items.len() == 2 || !page.unavailable.is_empty() => {}
+        // Records expire by the time of an entry, also if that is in doubt.
+        Some(page) if page.items.len() < 2 && world.book.lock().faults.contains_key("clock jump") => {}
         other => {
             world.violation(format!("audit: {} was added and removed once, but the log has {other:?}", alias(round)))
         }

@@ -7,8 +7,9 @@ use crate::world::queue::DESTINATIONS;
 use crate::world::{SHARDS, World};
 use cluster::{Cluster, Role};
 use mail::limits::queue::{LEASE_MS, QUEUE_SLEEP_MAX};
-use model::GroupId;
+use model::queue::row::QueueRow;
 use model::queue::view;
+use model::{GroupId, MessageId};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -22,9 +23,10 @@ pub async fn drain(world: &Arc<World>) -> bool {
         // A claim of a clock that was ahead is cut to one lease, and the queue looks again after its longest sleep.
         patience += Duration::from_millis(LEASE_MS) + QUEUE_SLEEP_MAX;
     }
-    let is_drained = world.until(patience, || shards().all(|shard| is_empty(world, shard))).await;
+    let is_drained = world.until(patience, || shards().all(|shard| first_queued(world, shard) == Some(None))).await;
     if !is_drained {
-        world.violation("liveness: mail to elsewhere stays in a queue".into());
+        let left: Vec<_> = shards().map(|shard| first_queued(world, shard)).collect();
+        world.violation(format!("liveness: mail to elsewhere stays in a queue; the first of each shard: {left:?}"));
     }
     is_drained
 }
@@ -59,8 +61,8 @@ pub fn leader(world: &World, shard: GroupId) -> Option<Machine> {
     world.machines().into_iter().find(|machine| world.cluster(*machine).is_some_and(leads))
 }
 
-/// Whether the shard's leader has nothing in its queue.
-fn is_empty(world: &World, shard: GroupId) -> bool {
-    let rows = leader(world, shard).and_then(|machine| world.cluster(machine)?.read_stale(shard).ok());
-    rows.and_then(|rows| view::list(&rows, None, 1).ok()).is_some_and(|queued| queued.is_empty())
+/// The first message in the queue of the shard's leader; `None` if that cannot be read.
+fn first_queued(world: &World, shard: GroupId) -> Option<Option<(MessageId, QueueRow)>> {
+    let rows = world.cluster(leader(world, shard)?)?.read_stale(shard).ok()?;
+    Some(view::list(&rows, None, 1).ok()?.pop())
 }

@@ -12,8 +12,10 @@ use crate::random::Random;
 use crate::world::{World, groups, shard_of};
 use crate::{changes, nemesis};
 use cluster::runtime::{sleep, timeout};
+use mail::hold_reason::HoldReason;
 use model::directory::row::Credentials;
 use model::directory::{DirectoryCommand, view};
+use model::queue::{self, QueueCommand};
 use model::{AccountId, BodyHash, Command, GroupId, Reply, Uid};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -241,6 +243,9 @@ async fn check(stage: &mut Stage, histories: &[History]) {
     check_accounts(&world, histories);
     dav::check(&world).await;
     incidents::check(&world);
+    if world.book.lock().faults.contains_key("join in a lost history") {
+        release_doubtful(stage).await;
+    }
     world.elsewhere.lock().is_down = false;
     if outside::drain(&world).await {
         outside::check(&world);
@@ -250,6 +255,20 @@ async fn check(stage: &mut Stage, histories: &[History]) {
     acknowledged::check(&world);
     bodies::check(&world);
     witness::check_quiet(&world).await;
+}
+
+/// As an operator does. Where both sides had a quorum, a retry can put one operation into both histories, and a salvage
+/// then cannot rule out that this one has queued the message.
+async fn release_doubtful(stage: &mut Stage) {
+    let world = stage.world.clone();
+    for shard in groups().skip(1) {
+        let rows = outside::leader(&world, shard).and_then(|machine| world.cluster(machine)?.read_stale(shard).ok());
+        let queued = rows.and_then(|rows| queue::view::list(&rows, None, usize::MAX).ok()).unwrap_or_default();
+        for (message, _) in queued.into_iter().filter(|(_, row)| HoldReason::of(row) == Some(HoldReason::Salvaged)) {
+            world.happened("salvaged mail on hold");
+            stage.client.carry_out(shard, move |_| Ok(Command::Queue(QueueCommand::Retry { message }))).await;
+        }
+    }
 }
 
 /// A shard that has not diverged would have mail and rights under these ids.

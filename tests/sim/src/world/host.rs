@@ -100,6 +100,8 @@ pub enum Started {
     Starting,
     /// It runs.
     Running(Cluster),
+    /// Its disk has failed a call, so it exits and is started again.
+    Exited,
     /// It does not.
     Failed(String),
 }
@@ -300,9 +302,11 @@ impl Host {
         });
         let executor = executor::current();
         executor.set_disk_delay(owner, read_delay(store.clone(), self.read_latency.clone()));
+        let (disk, failed) = (self.flawed.clone(), self.flawed.failed());
         let start = async move {
             let now = match Cluster::start(options).await {
                 Ok(cluster) => Started::Running(cluster),
+                Err(_) if disk.failed() > failed => Started::Exited,
                 Err(error) => Started::Failed(error.to_string()),
             };
             *started.lock() = now;

@@ -172,6 +172,7 @@ impl World {
                     match started {
                         Started::Running(cluster) => break cluster,
                         Started::Starting => sleep(LOOK).await,
+                        Started::Exited => return world.restart_later(machine, life.owner),
                         Started::Failed(_) => return,
                     }
                 };
@@ -214,6 +215,19 @@ impl World {
         if let Err(reason) = started {
             self.violation(reason);
         }
+    }
+
+    /// As a service manager does, unless that life of the machine has ended by then.
+    fn restart_later(self: Arc<Self>, machine: Machine, owner: executor::Owner) {
+        let restart = async move {
+            sleep(Duration::from_secs(1)).await;
+            if self.life(machine).is_some_and(|life| life.owner == owner) {
+                self.happened("start after a disk error");
+                self.crash(machine);
+                self.start(machine);
+            }
+        };
+        executor::current().spawn_for(executor::WORLD, Box::pin(restart));
     }
 
     /// Takes the power from a machine.
@@ -279,7 +293,7 @@ impl World {
         });
         match started {
             Started::Running(cluster) => Some(cluster),
-            Started::Starting => None,
+            Started::Starting | Started::Exited => None,
             Started::Failed(reason) => {
                 if !is_coming {
                     self.violation(format!("machine {machine}: the node does not start: {reason}"));
