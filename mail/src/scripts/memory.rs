@@ -1,6 +1,6 @@
 //! What scripts remember of earlier mail: messages they have seen (RFC 7352) and senders they have answered (RFC 5230 section 4.2).
 //! Every entry names the message that made it, so that a delivery that is tried again finds its own.
-//! A clock in doubt ends no entry that holds by its rival's time (I19).
+//! A clock in doubt ends no entry of its rival's time that still holds by that time (I19).
 
 use crate::limits::DUPLICATE_CLAIM_LIFETIME_MS;
 use crate::time::is_far_ahead;
@@ -83,11 +83,13 @@ fn holds((by, until): (MessageId, UnixMillis), asking: MessageId, now: UnixMilli
 /// When a row cannot be read.
 pub fn claim(rows: &dyn Read, account: AccountId, key: [u8; 32], query: Query) -> Result<Claim, ReadError> {
     let Query { message, now, rival } = query;
+    // An entry that this clock has also dated is over by it, whether the clock is right or wrong.
+    let is_of_rival = |by: MessageId| by.millis().abs_diff(rival) <= by.millis().abs_diff(now);
     Ok(match stored(rows, account, &key)? {
         Some((_, CLAIMED)) => Claim::Busy,
         Some((by, until)) if by == message && until > now.min(rival) => Claim::Own,
         Some(entry) if holds(entry, message, now) => Claim::Known,
-        Some(entry) if holds(entry, message, rival) => Claim::Doubtful,
+        Some(entry) if is_of_rival(entry.0) && holds(entry, message, rival) => Claim::Doubtful,
         _ => Claim::Free(write(rows, account, (key, CLAIMED), query)?),
     })
 }
@@ -177,6 +179,8 @@ mod tests {
         let knows = |key: u8, asked| is_known(sample.rows(), sample.account, &[key; 32], asked).unwrap();
         assert!(knows(1, (next, DAY)) && !knows(1, (next, 2 * DAY)));
         assert!(knows(2, (its_copy, DAY)) && !knows(2, (next, DAY)));
+        let later = Query { now: 902 * DAY, ..doubted(its_copy, 1) };
+        assert!(matches!(claim(sample.rows(), sample.account, [2; 32], later), Ok(Claim::Free(_))));
         // The next message replaces it.
         remember_for_a_day(&mut sample, [2; 32], trusted(next, DAY));
         assert_eq!(stored(sample.rows(), sample.account, &[2; 32]).unwrap(), Some((next, 2 * DAY)));
