@@ -34,6 +34,11 @@ pub trait Clock: Send + Sync + 'static {
         (now, now)
     }
 
+    /// When the system clock made the jump that the node is ignoring.
+    fn jumped_at(&self) -> Option<UnixMillis> {
+        None
+    }
+
     /// The stop before this start, until the time is confirmed or NTP has had time to show that it was a jump. What is
     /// scheduled within it is not due yet.
     fn doubtful_stop(&self) -> Option<Range<UnixMillis>> {

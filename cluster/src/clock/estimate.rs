@@ -56,6 +56,8 @@ pub struct Estimate {
     system: UnixMillis,
     read_at: Instant,
     started_at: Instant,
+    /// The last jump of the system clock, or else the start.
+    stepped_at: Instant,
     /// The node's time less the system clock.
     correction_ms: i64,
     steady_from: Instant,
@@ -84,6 +86,7 @@ impl Estimate {
             system,
             read_at: at,
             started_at: at,
+            stepped_at: at,
             correction_ms,
             steady_from: at + doubt,
             saved,
@@ -117,6 +120,13 @@ impl Estimate {
         let uptime = self.read_at.saturating_duration_since(self.started_at);
         let stop = self.saved?..self.time().saturating_sub(uptime.as_millis() as u64);
         (uptime < CLOCK_DOUBT_MIN && !stop.is_empty()).then_some(stop)
+    }
+
+    /// See [`super::Clock::jumped_at`].
+    pub fn jumped_at(&self) -> Option<UnixMillis> {
+        let since_ms = self.read_at.saturating_duration_since(self.stepped_at).as_millis() as u64;
+        let is_ignoring = self.correction_ms != 0 && !matches!(self.trust, ClockTrust::Disagrees { .. });
+        is_ignoring.then(|| self.time().saturating_sub(since_ms))
     }
 
     /// See [`super::Clock::leap`].
@@ -168,6 +178,7 @@ impl Estimate {
             *self = Estimate { leap: self.leap, observed_from, unobserved_ms, ..anew };
             return;
         }
+        self.stepped_at = at;
         self.steady_from = at + doubt_after(offset_ms);
         self.trust = match self.trust {
             ClockTrust::Disagrees { .. } => ClockTrust::Disagrees { offset_ms },

@@ -81,6 +81,10 @@ impl Clock for NodeClock {
         (reading.time, reading.rival())
     }
 
+    fn jumped_at(&self) -> Option<UnixMillis> {
+        self.observed().jumped_at()
+    }
+
     fn leap(&self) -> Leap {
         self.observed().leap()
     }

@@ -215,4 +215,6 @@ fn a_clock_in_doubt_names_the_time_that_holds_if_it_is_wrong() {
     let mut single = Clocks::new(&[0]);
     single.set(&[DAY]);
     assert_eq!(rivals(&single), [DAY]);
+    single.pass(60_000);
+    assert_eq!(single.nodes[0].jumped_at(), Some(BEGINNING as u64 + 1_000));
 }

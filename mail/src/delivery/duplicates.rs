@@ -16,23 +16,14 @@ use model::{AccountId, GroupId, MessageId, Reply as Applied};
 use protocols::smtp::Reply;
 use std::collections::BTreeSet;
 
-/// What the claims of a message have found.
-#[derive(Default)]
-pub(super) struct Claims {
-    /// Another message has one of the ids, so the scripts must run again.
-    pub is_known: bool,
-    /// These must wait until the clock is trusted: a guess would discard the message, or keep it twice.
-    pub doubtful: BTreeSet<AccountId>,
-}
-
 impl Delivery {
-    /// Claims the ids that the scripts want remembered.
+    /// Claims the ids that the scripts want remembered. True if another message has one: they must run again.
     pub(super) async fn claim_ids(
         &self,
         (shard, message): (GroupId, MessageId),
         targets: &[LocalTarget],
         decisions: &[Decision],
-    ) -> Result<Claims, Reply> {
+    ) -> Result<bool, Reply> {
         // Sorted, so that no two deliveries wait for each other.
         let mut keys = BTreeSet::new();
         for (target, decision) in targets.iter().zip(decisions) {
@@ -42,15 +33,11 @@ impl Delivery {
                 keys.extend(sorted.seen.iter().map(|entry| (target.account, entry.key)));
             }
         }
-        let (deadline, mut claims) = (Instant::now() + DUPLICATE_CLAIM_TIMEOUT, Claims::default());
+        let (deadline, mut is_known) = (Instant::now() + DUPLICATE_CLAIM_TIMEOUT, false);
         for key in keys {
-            match self.claim_id((shard, message), key, deadline).await? {
-                Claim::Known => claims.is_known = true,
-                Claim::Doubtful => claims.doubtful.extend([key.0]),
-                Claim::Free(_) | Claim::Busy | Claim::Own => {}
-            }
+            is_known |= self.claim_id((shard, message), key, deadline).await?;
         }
-        Ok(claims)
+        Ok(is_known)
     }
 
     async fn claim_id(
@@ -58,12 +45,13 @@ impl Delivery {
         (shard, message): (GroupId, MessageId),
         (account, key): (AccountId, [u8; 32]),
         deadline: Instant,
-    ) -> Result<Claim, Reply> {
+    ) -> Result<bool, Reply> {
         loop {
             let (rows, query) = (self.rows(shard).await?, Query::new(message, &*self.clock));
             let claim = blocking(move || memory::claim(&rows, account, key, query)).await;
             let is_busy = match claim.map_err(|error| unread(&error))?.map_err(|error| unread(&error))? {
-                claim @ (Claim::Known | Claim::Doubtful | Claim::Own) => return Ok(claim),
+                Claim::Known => return Ok(true),
+                Claim::Own => false,
                 Claim::Busy => true,
                 Claim::Free(changes) => {
                     match self.change_in(shard, MailboxCommand::Objects { account, changes }).await? {
@@ -76,7 +64,7 @@ impl Delivery {
                 }
             };
             if !is_busy || Instant::now() >= deadline {
-                return Ok(if is_busy { Claim::Busy } else { Claim::Own });
+                return Ok(false);
             }
             sleep(DUPLICATE_CLAIM_POLL).await;
         }

@@ -3,6 +3,7 @@
 use super::{Delivery, muted, unavailable};
 use crate::recipients::LocalTarget;
 use crate::replication::format::supports;
+use crate::scripts::memory::Query;
 use crate::scripts::{Arrival, Decision};
 use cluster::runtime::blocking;
 use futures::FutureExt as _;
@@ -20,15 +21,9 @@ impl Delivery {
         arrival: &Arrival,
         targets: &[LocalTarget],
     ) -> Result<Vec<Decision>, Reply> {
-        let mut decisions = self.run_scripts(shard, arrival, targets).await?;
-        let claims = self.claim_ids((shard, arrival.id), targets, &decisions).boxed().await?;
-        if claims.is_known {
-            decisions = self.run_scripts(shard, arrival, targets).await?;
-        }
-        for (target, decision) in targets.iter().zip(&mut decisions) {
-            if claims.doubtful.contains(&target.account) {
-                *decision = Decision::Refused(Reply::try_later("The clock of this node is in doubt"));
-            }
+        let decisions = self.run_scripts(shard, arrival, targets).await?;
+        if self.claim_ids((shard, arrival.id), targets, &decisions).boxed().await? {
+            return self.run_scripts(shard, arrival, targets).await;
         }
         Ok(decisions)
     }
@@ -44,12 +39,13 @@ impl Delivery {
             return Ok(as_addressed(targets));
         }
         let rows = self.rows_with_folders(shard, targets).await?;
-        let (filters, bodies, now) = (Arc::clone(filters), self.cluster.bodies(), self.clock.now());
+        let (filters, bodies) = (Arc::clone(filters), self.cluster.bodies());
+        let query = Query::new(arrival.id, &*self.clock);
         let (arrival, targets) = (arrival.clone(), targets.to_vec());
         // With it come the rules by which the shortcut leaves muted threads to this path.
         let has_muting = self.cluster.supports_stale(Feature::Muting);
         let decided = blocking(move || {
-            let decided = filters.decide((&rows, &bodies), &arrival, &targets, now)?;
+            let decided = filters.decide((&rows, &bodies), &arrival, &targets, query)?;
             let mut decisions = decided.unwrap_or_else(|| as_addressed(&targets));
             if has_muting {
                 muted::revise((&rows, &bodies), &arrival, &targets, &mut decisions);

@@ -11,7 +11,7 @@ use crate::limits::VACATION_NOTICE_INTERVAL_MS;
 use crate::optional::Step;
 use crate::recipients::LocalTarget;
 use crate::scripts::failures::{self, Failure};
-use crate::scripts::memory::{self, Claim, Entry, Query};
+use crate::scripts::memory::{self, Entry, Query, Recall};
 use crate::scripts::{Copy, refusal};
 use crate::trace::TraceEvent;
 use cluster::runtime::blocking;
@@ -152,9 +152,9 @@ impl Filing<'_> {
     async fn remember(&self, account: AccountId, entry: &Entry) -> Result<bool, Reply> {
         let query = Query::new(self.arrival.id, &*self.delivery.clock);
         let (rows, entry) = (self.delivery.rows(self.shard).await?, entry.clone());
-        let look = blocking(move || match memory::claim(&rows, account, entry.key, query)? {
-            Claim::Known | Claim::Doubtful => Ok(None),
-            Claim::Free(_) | Claim::Own | Claim::Busy => memory::remember(&rows, account, &entry, query).map(Some),
+        let look = blocking(move || match memory::recall(&rows, account, &entry.key, query)? {
+            Recall::Known | Recall::Doubtful => Ok(None),
+            Recall::Unknown => memory::remember(&rows, account, &entry, query).map(Some),
         });
         let looked = look.await.map_err(|error| unread(&error))?;
         let Some(changes) = looked.map_err(|error: ReadError| unread(&error))? else { return Ok(false) };

@@ -4,7 +4,7 @@ use super::compiled::Compiled;
 use super::failures::{self, Failure, OwnScript};
 use super::filtered::FilteredAccounts;
 use super::global::{Around, Globals};
-use super::memory::Entry;
+use super::memory::{Entry, Query};
 use super::owner::{Owner, special_use};
 use super::redirected::diverts;
 use super::refusal::refusal;
@@ -208,11 +208,11 @@ impl Filters {
         (rows, bodies): (&dyn Read, &Bodies),
         arrival: &Arrival,
         targets: &[LocalTarget],
-        now: UnixMillis,
+        query: Query,
     ) -> io::Result<Option<Vec<Decision>>> {
         let Some(around) = self.concern(rows, targets).map_err(io::Error::other)? else { return Ok(None) };
         let decide = |target| {
-            let decide = || self.decide_one((rows, bodies), &around, &arrival.at(target), target, now);
+            let decide = || self.decide_one((rows, bodies), &around, &arrival.at(target), target, query);
             Step::Script.run(arrival.id, decide).unwrap_or(Ok(Decision::AsAddressed)).map(Some)
         };
         targets.iter().map(decide).collect()
@@ -246,8 +246,8 @@ impl Filters {
             rows,
             account: target.account,
             policy: self.policy(now),
-            message: id,
-            now,
+            query: Query::at(id, now),
+            is_in_doubt: false,
             contacts: &self.contacts,
             own_script: None,
             scripts: None,
@@ -273,8 +273,9 @@ impl Filters {
         [before, after]: &Around,
         arrival: &Arrival,
         target: &LocalTarget,
-        now: UnixMillis,
+        query: Query,
     ) -> io::Result<Decision> {
+        let now = query.now();
         let unread = |error: ReadError| io::Error::other(error.to_string());
         if target.is_unwanted() {
             return Ok(Decision::AsAddressed);
@@ -305,7 +306,12 @@ impl Filters {
         }
         let (mut owner, occasion) = self.surroundings(rows, (arrival.id, &arrival.mail), target, now);
         owner.own_script = compiled.map(|_| place);
+        owner.query = query;
         let mut outcome = run_for(&scripts, place, &occasion, arrival, bodies, &mut owner)?;
+        if owner.is_in_doubt {
+            // A guess would discard the message, or keep it twice.
+            return Ok(Decision::Refused(Reply::try_later("The clock of this node is in doubt")));
+        }
         outcome.actions.retain(|action| match action {
             Action::Send(mail) if mail.purpose == Purpose::Notification => !is_spam && !is_masked,
             Action::Send(_) => !is_silent,

@@ -1,6 +1,6 @@
 //! What scripts remember of earlier mail: messages they have seen (RFC 7352) and senders they have answered (RFC 5230 section 4.2).
 //! Every entry names the message that made it, so that a delivery that is tried again finds its own.
-//! A clock in doubt ends no entry of its rival's time that still holds by that time (I19).
+//! While the clock is in doubt, so are the entries whose age depends on it (I19).
 
 use crate::limits::DUPLICATE_CLAIM_LIFETIME_MS;
 use crate::time::is_far_ahead;
@@ -23,9 +23,16 @@ pub enum Claim {
     Busy,
     /// An earlier attempt has delivered this message.
     Own,
-    /// Another message was delivered.
+    /// Another message was delivered, and that counts or is doubtful.
     Known,
-    /// Another message was delivered, but whether that still counts depends on which clock is right.
+}
+
+/// Whether an entry counts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Recall {
+    Unknown,
+    Known,
+    /// That depends on whether the node's clock is right.
     Doubtful,
 }
 
@@ -35,13 +42,37 @@ pub struct Query {
     message: MessageId,
     now: UnixMillis,
     rival: UnixMillis,
+    jumped_at: Option<UnixMillis>,
 }
 
 impl Query {
     /// `message` asks now.
     pub fn new(message: MessageId, clock: &dyn Clock) -> Query {
         let (now, rival) = clock.now_and_rival();
-        Query { message, now, rival }
+        Query { message, now, rival, jumped_at: clock.jumped_at() }
+    }
+
+    /// Takes `now` to be right.
+    pub fn at(message: MessageId, now: UnixMillis) -> Query {
+        Query { message, now, rival: now, jumped_at: None }
+    }
+
+    /// The node's time.
+    pub fn now(&self) -> UnixMillis {
+        self.now
+    }
+
+    /// An entry has the same age by both times, unless what sets them apart has happened since it was made.
+    fn judge(&self, (by, until): (MessageId, UnixMillis)) -> Recall {
+        let (Query { message, now, rival, jumped_at }, made_at) = (*self, by.millis());
+        // The entry of a message that a clock has dated far ahead would have mail discarded until then.
+        let holds_at = |time: UnixMillis| until > time && !is_far_ahead(made_at, time.max(message.millis()));
+        match (holds_at(now), holds_at(rival)) {
+            (true, false) if until <= rival && jumped_at.is_some_and(|jump| made_at < jump) => Recall::Doubtful,
+            (true, _) => Recall::Known,
+            (false, true) if made_at.abs_diff(rival) <= made_at.abs_diff(now) => Recall::Doubtful,
+            (false, _) => Recall::Unknown,
+        }
     }
 }
 
@@ -58,13 +89,9 @@ pub struct Entry {
 ///
 /// # Errors
 /// When a row cannot be read.
-pub fn is_known(
-    rows: &dyn Read,
-    account: AccountId,
-    key: &[u8; 32],
-    (message, now): (MessageId, UnixMillis),
-) -> Result<bool, ReadError> {
-    Ok(stored(rows, account, key)?.is_some_and(|entry| entry.0 != message && holds(entry, message, now)))
+pub fn recall(rows: &dyn Read, account: AccountId, key: &[u8; 32], query: Query) -> Result<Recall, ReadError> {
+    let of_another = stored(rows, account, key)?.filter(|(by, _)| *by != query.message);
+    Ok(of_another.map_or(Recall::Unknown, |entry| query.judge(entry)))
 }
 
 fn stored(rows: &dyn Read, account: AccountId, key: &[u8; 32]) -> Result<Option<(MessageId, UnixMillis)>, ReadError> {
@@ -72,24 +99,15 @@ fn stored(rows: &dyn Read, account: AccountId, key: &[u8; 32]) -> Result<Option<
     Ok(row.map(|row| codec::decode(&row.value)).transpose()?)
 }
 
-/// The entry of a message that a clock has dated far ahead would have mail discarded until then.
-fn holds((by, until): (MessageId, UnixMillis), asking: MessageId, now: UnixMillis) -> bool {
-    until > now && !is_far_ahead(by.millis(), now.max(asking.millis()))
-}
-
 /// Prepares a claim, which [`remember`] ends.
 ///
 /// # Errors
 /// When a row cannot be read.
 pub fn claim(rows: &dyn Read, account: AccountId, key: [u8; 32], query: Query) -> Result<Claim, ReadError> {
-    let Query { message, now, rival } = query;
-    // An entry that this clock has also dated is over by it, whether the clock is right or wrong.
-    let is_of_rival = |by: MessageId| by.millis().abs_diff(rival) <= by.millis().abs_diff(now);
     Ok(match stored(rows, account, &key)? {
         Some((_, CLAIMED)) => Claim::Busy,
-        Some((by, until)) if by == message && until > now.min(rival) => Claim::Own,
-        Some(entry) if holds(entry, message, now) => Claim::Known,
-        Some(entry) if is_of_rival(entry.0) && holds(entry, message, rival) => Claim::Doubtful,
+        Some((by, until)) if by == query.message && until > query.now.min(query.rival) => Claim::Own,
+        Some(entry) if query.judge(entry) != Recall::Unknown => Claim::Known,
         _ => Claim::Free(write(rows, account, (key, CLAIMED), query)?),
     })
 }
@@ -99,7 +117,7 @@ pub fn claim(rows: &dyn Read, account: AccountId, key: [u8; 32], query: Query) -
 /// # Errors
 /// When a row cannot be read.
 pub fn remember(rows: &dyn Read, account: AccountId, entry: &Entry, query: Query) -> Result<ObjectChanges, ReadError> {
-    // An entry may lie ahead only if its message does, which `holds` notices.
+    // An entry may lie ahead only if its message does, which `Query::judge` notices.
     let from = query.now.min(query.rival.max(query.message.millis()));
     write(rows, account, (entry.key, from.saturating_add(entry.lifetime_ms)), query)
 }
@@ -108,12 +126,12 @@ fn write(
     rows: &dyn Read,
     account: AccountId,
     (key, until): ([u8; 32], UnixMillis),
-    Query { message, now, rival }: Query,
+    query: Query,
 ) -> Result<ObjectChanges, ReadError> {
     let before = object::object(rows, account, Kind::SIEVE_MEMORY, &key)?;
     let known = before.as_ref().map(|row| codec::decode::<(MessageId, UnixMillis)>(&row.value)).transpose()?;
     // A duplicate that renews the entry is still a duplicate when it is retried.
-    let first = known.filter(|known| holds(*known, message, now)).map_or(message, |(first, _)| first);
+    let first = known.filter(|known| query.judge(*known) == Recall::Known).map_or(query.message, |(first, _)| first);
     let value = codec::encode(&(first, until)).into();
     let action = match before {
         Some(row) => ObjectAction::Update { value, unchanged_since: Some(row.changed) },
@@ -124,7 +142,7 @@ fn write(
     for (id, row) in objects(rows, account, Kind::SIEVE_MEMORY, Some(&key), FORGOTTEN_AT_ONCE)? {
         let (by, until): (MessageId, UnixMillis) = codec::decode(&row.value)?;
         let until = if until == CLAIMED { by.millis().saturating_add(DUPLICATE_CLAIM_LIFETIME_MS) } else { until };
-        if until <= now.min(rival) {
+        if until <= query.now.min(query.rival) {
             changes.push(ObjectChange { id, action: ObjectAction::Destroy });
         }
     }
@@ -140,13 +158,9 @@ mod tests {
 
     const DAY: u64 = 86_400_000;
 
-    fn trusted(message: MessageId, now: UnixMillis) -> Query {
-        Query { message, now, rival: now }
-    }
-
     /// On day 900, unless it is day `rival`.
     fn doubted(message: MessageId, rival: u64) -> Query {
-        Query { message, now: 900 * DAY, rival: rival * DAY }
+        Query { message, now: 900 * DAY, rival: rival * DAY, jumped_at: None }
     }
 
     fn remember_for_a_day(sample: &mut Sample, key: [u8; 32], query: Query) {
@@ -160,13 +174,24 @@ mod tests {
         let mut sample = Sample::by(Rules::Format5);
         let (account, key) = (sample.account, [7; 32]);
         let [first, second] = [1, 2].map(|number| MessageId::new(DAY, [number; 10]));
-        remember_for_a_day(&mut sample, key, trusted(first, DAY));
+        remember_for_a_day(&mut sample, key, Query::at(first, DAY));
         remember_for_a_day(&mut sample, [1; 32], doubted(second, 1));
-        assert!(matches!(claim(sample.rows(), account, key, doubted(second, 1)), Ok(Claim::Doubtful)));
+        assert_eq!(recall(sample.rows(), account, &key, doubted(second, 1)).unwrap(), Recall::Doubtful);
+        assert!(matches!(claim(sample.rows(), account, key, doubted(second, 1)), Ok(Claim::Known)));
         assert!(matches!(claim(sample.rows(), account, key, doubted(first, 1)), Ok(Claim::Own)));
         assert!(matches!(claim(sample.rows(), account, key, doubted(second, 2)), Ok(Claim::Free(_))));
         remember_for_a_day(&mut sample, [1; 32], doubted(second, 2));
         assert_eq!(stored(sample.rows(), account, &key).unwrap(), None);
+    }
+
+    #[test]
+    fn a_jump_that_is_ignored_puts_only_earlier_entries_in_doubt() {
+        let [before, after, asking] = [100, 300, 400].map(|at| MessageId::new(at, [1; 10]));
+        let query = Query { message: asking, now: 400, rival: DAY, jumped_at: Some(200) };
+        assert_eq!(query.judge((before, 500)), Recall::Doubtful);
+        assert_eq!(query.judge((before, 400)), Recall::Unknown);
+        assert_eq!(query.judge((before, 2 * DAY)), Recall::Known);
+        assert_eq!(query.judge((after, 500)), Recall::Known);
     }
 
     #[test]
@@ -176,13 +201,15 @@ mod tests {
             [(1, 1), (1, 2), (900, 3), (900, 4)].map(|(day, number)| MessageId::new(day * DAY, [number; 10]));
         remember_for_a_day(&mut sample, [1; 32], doubted(waited, 1));
         remember_for_a_day(&mut sample, [2; 32], doubted(ahead, 1));
-        let knows = |key: u8, asked| is_known(sample.rows(), sample.account, &[key; 32], asked).unwrap();
+        let knows = |key: u8, (message, now)| {
+            recall(sample.rows(), sample.account, &[key; 32], Query::at(message, now)).unwrap() == Recall::Known
+        };
         assert!(knows(1, (next, DAY)) && !knows(1, (next, 2 * DAY)));
         assert!(knows(2, (its_copy, DAY)) && !knows(2, (next, DAY)));
         let later = Query { now: 902 * DAY, ..doubted(its_copy, 1) };
         assert!(matches!(claim(sample.rows(), sample.account, [2; 32], later), Ok(Claim::Free(_))));
         // The next message replaces it.
-        remember_for_a_day(&mut sample, [2; 32], trusted(next, DAY));
+        remember_for_a_day(&mut sample, [2; 32], Query::at(next, DAY));
         assert_eq!(stored(sample.rows(), sample.account, &[2; 32]).unwrap(), Some((next, 2 * DAY)));
     }
 
@@ -191,21 +218,21 @@ mod tests {
         let mut sample = Sample::by(Rules::Format5);
         let (account, key) = (sample.account, [7; 32]);
         let [first, second] = [1, 2].map(|number| MessageId::new(5, [number; 10]));
-        let Ok(Claim::Free(changes)) = claim(sample.rows(), account, key, trusted(first, 5)) else {
+        let Ok(Claim::Free(changes)) = claim(sample.rows(), account, key, Query::at(first, 5)) else {
             panic!("not free")
         };
         sample.apply(MailboxCommand::Objects { account, changes });
-        assert!(matches!(claim(sample.rows(), account, key, trusted(second, 5)), Ok(Claim::Busy)));
-        assert!(!is_known(sample.rows(), account, &key, (second, 5)).unwrap());
+        assert!(matches!(claim(sample.rows(), account, key, Query::at(second, 5)), Ok(Claim::Busy)));
+        assert_eq!(recall(sample.rows(), account, &key, Query::at(second, 5)).unwrap(), Recall::Unknown);
         // An entry with a lower key leaves the claim in place.
         let other = Entry { key: [1; 32], lifetime_ms: 5 };
-        assert_eq!(remember(sample.rows(), account, &other, trusted(second, 5)).unwrap().changes.len(), 1);
+        assert_eq!(remember(sample.rows(), account, &other, Query::at(second, 5)).unwrap().changes.len(), 1);
         for (message, lifetime_ms) in [(first, 4), (second, 14)] {
-            let changes = remember(sample.rows(), account, &Entry { key, lifetime_ms }, trusted(message, 6)).unwrap();
+            let changes = remember(sample.rows(), account, &Entry { key, lifetime_ms }, Query::at(message, 6)).unwrap();
             sample.apply(MailboxCommand::Objects { account, changes });
         }
-        assert!(matches!(claim(sample.rows(), account, key, trusted(first, 15)), Ok(Claim::Own)));
-        assert!(matches!(claim(sample.rows(), account, key, trusted(second, 15)), Ok(Claim::Known)));
-        assert!(matches!(claim(sample.rows(), account, key, trusted(second, 20)), Ok(Claim::Free(_))));
+        assert!(matches!(claim(sample.rows(), account, key, Query::at(first, 15)), Ok(Claim::Own)));
+        assert!(matches!(claim(sample.rows(), account, key, Query::at(second, 15)), Ok(Claim::Known)));
+        assert!(matches!(claim(sample.rows(), account, key, Query::at(second, 20)), Ok(Claim::Free(_))));
     }
 }

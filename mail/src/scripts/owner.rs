@@ -1,6 +1,6 @@
 //! What a running script may ask of its account, from the rows of its shard and the directory.
 
-use super::memory::is_known;
+use super::memory::{Query, Recall, recall};
 use super::stored::{StoredScript, scripts};
 use super::targets::stays_here;
 use crate::contacts::{self, ContactIndex};
@@ -14,7 +14,7 @@ use model::mailbox::role::imply_snoozed;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view;
 use model::mailbox::view::folder_id;
-use model::{AccountId, FolderId, MessageId, Read, ReadError, UnixMillis};
+use model::{AccountId, FolderId, Read, ReadError};
 use protocols::address::Address;
 use protocols::imap::attributes;
 use protocols::jmap::contacts::each;
@@ -27,8 +27,9 @@ pub struct Owner<'a> {
     pub rows: &'a dyn Read,
     pub account: AccountId,
     pub policy: Policy<'a>,
-    pub message: MessageId,
-    pub now: UnixMillis,
+    pub query: Query,
+    /// Only a trusted clock can answer a `duplicate` test that has run.
+    pub is_in_doubt: bool,
     pub contacts: &'a ContactIndex,
     /// The setting `sieve-redirects`.
     pub redirects_max: usize,
@@ -112,7 +113,9 @@ impl Account for Owner<'_> {
     }
 
     fn is_duplicate(&mut self, key: &[u8; 32]) -> io::Result<bool> {
-        is_known(self.rows, self.account, key, (self.message, self.now)).map_err(unread)
+        let recalled = recall(self.rows, self.account, key, self.query).map_err(unread)?;
+        self.is_in_doubt |= recalled == Recall::Doubtful;
+        Ok(recalled == Recall::Known)
     }
 
     fn metadata(&mut self, mailbox: Option<&str>, entry: &str) -> io::Result<Option<String>> {
