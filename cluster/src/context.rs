@@ -171,7 +171,7 @@ impl NodeContext {
             node: self.node,
             node_name: self.facts.name.clone(),
             ca_fingerprint: hex::encode(&self.authority.fingerprint()),
-            groups: self.replicas.groups().iter().map(|group| group.status()).collect(),
+            groups: self.replicas.statuses(),
         }
     }
 }

@@ -63,7 +63,7 @@ pub enum Role {
         /// Failures in a row.
         attempt: u32,
     },
-    /// The node is shutting down.
+    /// The node is starting or shutting down.
     Stopped,
 }
 
@@ -76,6 +76,26 @@ pub struct ReplicaStatus {
     pub node: NodeId,
     /// Whether it votes.
     pub voter: bool,
+}
+
+impl GroupStatus {
+    /// Of a replica that does not run yet.
+    pub(crate) fn starting(group: GroupId, replica: u64) -> GroupStatus {
+        GroupStatus {
+            group,
+            replica,
+            role: Role::Stopped,
+            leader: None,
+            term: 0,
+            last_log: None,
+            applied: None,
+            purged: None,
+            snapshot: None,
+            log_entries: 0,
+            log_bytes: 0,
+            replicas: Vec::new(),
+        }
+    }
 }
 
 impl ClusterStatus {

@@ -8,6 +8,7 @@ use crate::limits::STARTING_GROUPS_MAX;
 use crate::raft::{Origin, Replica, ReplicaAddress, ReplicaContext, Replicas, SharedContext};
 use crate::routing::Groups;
 use crate::runtime::{self, JoinHandle, blocking_with};
+use crate::status::GroupStatus;
 use futures::future::BoxFuture;
 use futures::{StreamExt, TryStreamExt};
 use model::{GroupId, NodeId};
@@ -31,6 +32,8 @@ pub struct LocalReplicas {
     identity: Mutex<Identity>,
     /// The known replicas run. Until then none is created: it might be one of them.
     has_started: AtomicBool,
+    /// The ids of the replicas that were on disk at the start.
+    found: BTreeMap<GroupId, u64>,
     stopping: CancellationToken,
     tasks: TaskTracker,
 }
@@ -50,9 +53,9 @@ impl LocalReplicas {
         stopping: CancellationToken,
         tasks: TaskTracker,
     ) -> Arc<Self> {
-        let node = identity.node;
+        let (node, found) = (identity.node, ids_in(&identity));
         let (running, identity, has_started) = (RwLock::default(), Mutex::new(identity), AtomicBool::new(false));
-        Arc::new(LocalReplicas { node, store, shared, running, identity, has_started, stopping, tasks })
+        Arc::new(LocalReplicas { node, store, shared, running, identity, has_started, found, stopping, tasks })
     }
 
     /// Opens every replica that this node holds; finishes pending erasures first, as far as the disk allows it now.
@@ -111,6 +114,17 @@ impl LocalReplicas {
     /// Every group with a local replica, the directory first.
     pub fn groups(&self) -> Vec<Arc<Group>> {
         self.running.read().values().map(|running| running.group.clone()).collect()
+    }
+
+    /// The status of every replica, also before it runs: a leaving node that reports none is removed (I15).
+    pub fn statuses(&self) -> Vec<GroupStatus> {
+        if self.has_started.load(Acquire) {
+            return self.groups().iter().map(|group| group.status()).collect();
+        }
+        let status = |(id, replica): (&GroupId, &u64)| {
+            self.group(*id).map_or_else(|| GroupStatus::starting(*id, *replica), |group| group.status())
+        };
+        self.found.iter().map(status).collect()
     }
 
     /// A replica, when exactly this one is here and runs.
@@ -198,8 +212,7 @@ impl LocalReplicas {
 
     /// The ids of the local replicas, by group.
     pub async fn ids(&self) -> BTreeMap<GroupId, u64> {
-        let identity = self.identity.lock().await;
-        identity.replicas.iter().map(|(group, record)| (*group, record.replica)).collect()
+        ids_in(&*self.identity.lock().await)
     }
 
     /// The ids of the replicas that this node no longer has, if that of the directory is among them: after a rebuild.
@@ -277,6 +290,10 @@ impl Replicas for LocalReplicas {
     fn find_or_create(&self, address: ReplicaAddress) -> BoxFuture<'_, Result<Replica, String>> {
         Box::pin(LocalReplicas::find_or_create(self, address.group, address.replica))
     }
+}
+
+fn ids_in(identity: &Identity) -> BTreeMap<GroupId, u64> {
+    identity.replicas.iter().map(|(group, record)| (*group, record.replica)).collect()
 }
 
 fn in_state(identity: &Identity, state: ReplicaState) -> Vec<GroupId> {
@@ -371,6 +388,7 @@ mod tests {
         replicas.record_formed().await.unwrap();
         close(replicas).await;
         let (replicas, context) = open(data.path()).await;
+        assert_eq!(replicas.statuses(), [GroupStatus::starting(SHARD, 7)]);
         assert_eq!(context.iter().map(|(_, origin)| *origin).collect::<Vec<_>>(), [Origin::Joiner]);
         replicas.start(context).await.unwrap();
         assert!(replicas.find(SHARD, 7).is_some());

@@ -13,6 +13,7 @@ use crate::members::{load_peers, load_witnesses, poll_nodes};
 use crate::quorum::is_majority;
 use crate::runtime::{beat, blocking, blocking_with};
 use crate::scrub_state::ScrubProgress;
+use crate::status::Role;
 use futures::future::join_all;
 use model::{GroupId, NodeId, UnixMillis};
 use std::collections::{BTreeMap, BTreeSet};
@@ -228,7 +229,10 @@ async fn check_full_copies(context: &NodeContext) -> io::Result<()> {
     let mut full = poll_nodes(context).await;
     full.retain(|node, _| *node != context.node && !rows.is_witness(*node));
     for (group, end) in ends.into_iter().filter(|(group, _)| !group.is_directory()) {
-        let replicas = full.values().flat_map(|(response, _)| &response.status.groups).filter(|at| at.group == group);
+        let replicas = full
+            .values()
+            .flat_map(|(response, _)| &response.status.groups)
+            .filter(|at| at.group == group && at.role != Role::Stopped);
         let longest = replicas.clone().map(|at| at.last_log.max(at.applied)).max().flatten();
         if !is_on_full_nodes(end, longest, &Vec::from_iter(replicas.map(|at| at.applied))) {
             return Err(io::Error::other(format!("{group} has mail that a full node still lacks")));

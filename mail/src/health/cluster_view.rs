@@ -149,7 +149,8 @@ impl ClusterView<'_> {
     fn newest(&self, group: GroupId) -> Option<(NodeId, &GroupStatus)> {
         let all = self.reports.iter().filter_map(|(node, report)| {
             let status = report.status.groups.iter().find(|status| status.group == group)?;
-            Some((*node, status))
+            // It knows no voters, so the group would seem to need none.
+            (status.role != Role::Stopped).then_some((*node, status))
         });
         all.max_by_key(|(_, status)| (status.term, status.role == Role::Leader, status.leader.is_some()))
     }
