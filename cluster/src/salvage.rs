@@ -9,6 +9,7 @@ use crate::files::{self, Files};
 use crate::handle::Cluster;
 use crate::identity::{Identity, ReplicaState};
 use crate::limits::{SALVAGE_CACHE_BYTES, SNAPSHOTS_RECEIVED_MAX};
+use crate::members::hand_over_from;
 use crate::raft::{Relation, ReplicaContext, SharedContext, apply_rest, codec};
 use crate::runtime::{JoinError, blocking, blocking_with};
 use model::directory::view;
@@ -120,6 +121,11 @@ async fn salvage(context: &NodeContext, other: &Store) -> Result<Salvaged, Salva
     }
     let began_empty = |group: GroupId| recovery.iter().flat_map(|row| &row.lost).any(|(lost, _)| *lost == group);
     blocking_with(other, |other| mark_salvaged(other.disk())).await?;
+    // First: a repetition after a failure must not set mail aside twice.
+    for (replica, _) in &related {
+        apply_rest(replica).await?;
+        hand_over_from(context, other, replica.group).await?;
+    }
     let mut salvaged = Salvaged::default();
     // The directory is first: its records say whose mail the others are.
     for (replica, relation) in related {
@@ -171,7 +177,6 @@ async fn set_aside(
     let group = replica.group;
     // A replacement of the same group would write to the same place.
     let _alone = context.peer_client.replacing.acquire_many(SNAPSHOTS_RECEIVED_MAX as u32).await;
-    apply_rest(replica).await?;
     let winner = context.read(group).await.map_err(unavailable(group))?;
     let state = replica.state.clone();
     let other = other.clone();

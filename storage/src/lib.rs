@@ -31,7 +31,7 @@ pub use rows::RowsFigures;
 pub use snapshot::{Install, Snapshot};
 pub use state::{ApplyItem, DeferredNames, GroupState, Held, ReadView, Release};
 pub use store::{
-    BodyName, ClosedStore, ForeignSearch, IDENTITY_FILE, OpenError, Options, Progress, RewriteStatus, Store,
+    BodyName, ClosedStore, ForeignSearch, IDENTITY_FILE, OpenError, Options, Progress, RewriteStatus, ScrubStep, Store,
     WITNESS_FILE,
 };
 

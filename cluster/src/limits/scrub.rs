@@ -26,6 +26,10 @@ pub const CHECKSUM_POLL_MIN: Duration = Duration::from_millis(5);
 pub const CHECKSUM_POLL_MAX: Duration = Duration::from_secs(1);
 /// The timeout of each step in giving up a replica, which may include an election.
 pub const REPLACE_TIMEOUT: Duration = Duration::from_secs(60);
+/// Bodies that a salvage has the replicas verify at once. If one was deleted since, each replica scans all its names.
+pub const SALVAGE_BATCH_BODIES: usize = 2048;
+/// Their bytes, which a slow disk reads well within [`REPLACE_TIMEOUT`].
+pub const SALVAGE_BATCH_BYTES: u64 = 128 * 1024 * 1024;
 /// How often the scrub checks whether such a replica has stopped.
 pub const REPLACE_POLL: Duration = Duration::from_millis(200);
 /// How often a node checks whether its database is damaged, and then whether its peers can do without it.

@@ -31,7 +31,7 @@ mod usage;
 
 pub use admit::admit;
 pub use balance::step_down_all;
-pub use body_handover::take_over_bodies;
+pub use body_handover::{hand_over_from, take_over_bodies};
 pub use format_version::check_supported;
 pub use health_check::run as check_health;
 pub use join::{Join, check_belongs, join};

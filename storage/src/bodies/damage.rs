@@ -5,8 +5,8 @@
 
 use super::copies::copy_file;
 use super::staging::staged_path;
-use super::{Bodies, Placed, place, shelf};
-use crate::disk;
+use super::{Bodies, Placed, is_unusable, place, shelf};
+use crate::disk::{self, DiskFile, Errno};
 use crate::limits::{COPY_PIECE_BYTES, SET_ASIDE_FILES_MAX, SUSPECT_BODIES_MAX};
 use model::BodyHash;
 use std::collections::BTreeSet;
@@ -78,6 +78,24 @@ impl Bodies {
         Ok(())
     }
 
+    /// Copies a damaged file to where it outlasts its replica. Returns that path.
+    pub fn keep_remains(&self, hash: &BodyHash) -> io::Result<String> {
+        let directory = format!("{SET_ASIDE}/damaged");
+        let path = format!("{directory}/{}", hash.to_hex());
+        // On a failing disk, an earlier attempt may have read more.
+        if self.disk.stat(&path)?.is_some() {
+            return Ok(path);
+        }
+        let unfinished = format!("{path}.new");
+        disk::ensure_directory(&*self.disk, &directory)?;
+        disk::ensure_unlinked(&*self.disk, &unfinished)?;
+        let copy = self.disk.create(&unfinished)?;
+        unless_damaged(self.disk.open(&place(hash)).and_then(|file| copy_file(&*file, &*copy)).map(drop))?;
+        self.disk.sync_all()?;
+        self.disk.rename(&unfinished, &path)?;
+        self.disk.sync_all().map(|()| path)
+    }
+
     /// Puts a staged body in its place, unless a sound file is there. `NotFound` when there is neither.
     pub(crate) fn reinstate(&self, hash: &BodyHash) -> io::Result<()> {
         let was_placed = self.is_placed(hash)?;
@@ -114,10 +132,16 @@ impl Bodies {
 
     /// Stages any file of the data directory, if it is the body `hash`.
     pub(crate) fn stage_file(self: &Arc<Self>, path: &str, hash: BodyHash) -> io::Result<bool> {
-        if !self.is_sound(path, &hash) {
-            return Ok(false);
-        }
-        let (file, mut staged, mut piece) = (self.disk.open(path)?, self.stage(), vec![0; COPY_PIECE_BYTES]);
+        if self.is_sound(path, &hash) { self.stage_copy(&*self.disk.open(path)?, hash) } else { Ok(false) }
+    }
+
+    /// Stages a body of another data directory, if it is sound there.
+    pub fn stage_from(self: &Arc<Self>, other: &Bodies, hash: BodyHash) -> io::Result<bool> {
+        self.stage_copy(&*other.disk.open(&place(&hash))?, hash)
+    }
+
+    fn stage_copy(self: &Arc<Self>, file: &dyn DiskFile, hash: BodyHash) -> io::Result<bool> {
+        let (mut staged, mut piece) = (self.stage(), vec![0; COPY_PIECE_BYTES]);
         loop {
             match file.read_at(staged.size(), &mut piece)? {
                 0 => return staged.finish_as(hash),
@@ -129,6 +153,12 @@ impl Bodies {
     pub(crate) fn is_sound(&self, path: &str, hash: &BodyHash) -> bool {
         self.is_whole(path, hash).unwrap_or(false)
     }
+}
+
+/// Ignores the failure to read a message: what was copied of it stays set aside, and is reported.
+pub(crate) fn unless_damaged(copied: io::Result<()>) -> io::Result<()> {
+    let is_damage = |error: &io::Error| is_unusable(error) || error.raw_os_error() == Some(Errno::IO.raw_os_error());
+    copied.or_else(|error| if is_damage(&error) { Ok(()) } else { Err(error) })
 }
 
 pub(super) fn set_aside_path(hash: &BodyHash) -> String {

@@ -32,17 +32,17 @@ pub struct ScrubStep {
 impl Store {
     /// Checks some bodies of a group, starting at `from` (at first empty). Skips and extends those in `sound`.
     pub fn scrub_bodies(&self, group: GroupId, from: &[u8], sound: &mut BTreeSet<BodyHash>) -> io::Result<ScrubStep> {
+        if sound.len() > SCRUBBED_BODIES_REMEMBERED {
+            sound.clear();
+        }
         if self.is_witness() {
-            return self.scrub_held(group, from);
+            return self.scrub_held(group, from, sound);
         }
         let (core, mut names, mut step) = (&self.inner.core, Vec::new(), ScrubStep::default());
         for_names(&*core.rows, group, from, &mut |key, touch, hash| {
             names.push((key.to_vec(), touch, hash));
             if names.len() > SCRUB_STEP_NAMES { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         })?;
-        if sound.len() > SCRUBBED_BODIES_REMEMBERED {
-            sound.clear();
-        }
         for (key, touch, hash) in names {
             if step.checked.len() == SCRUB_STEP_NAMES || step.bytes >= SCRUB_STEP_BYTES {
                 step.next = Some(key);

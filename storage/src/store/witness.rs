@@ -5,6 +5,7 @@ use crate::disk::{Disk, ensure_unlinked, replace_durably};
 use crate::limits::{SCRUB_STEP_BYTES, SCRUB_STEP_NAMES};
 use crate::state::{Held, Release, held, release};
 use model::{BodyHash, GroupId};
+use std::collections::BTreeSet;
 use std::io;
 use std::sync::atomic::Ordering::SeqCst;
 
@@ -77,7 +78,12 @@ impl Store {
     }
 
     /// As [`Self::scrub_bodies`], for the bodies that a group holds.
-    pub(super) fn scrub_held(&self, group: GroupId, from: &[u8]) -> io::Result<ScrubStep> {
+    pub(super) fn scrub_held(
+        &self,
+        group: GroupId,
+        from: &[u8],
+        sound: &mut BTreeSet<BodyHash>,
+    ) -> io::Result<ScrubStep> {
         let (core, mut step) = (&self.inner.core, ScrubStep::default());
         let released = self.inner.groups.lock().get(&group).and_then(|(_, state)| state.released());
         let mut keys = held::keys_from(group, released.unwrap_or(held::UNHELD).saturating_add(1));
@@ -89,7 +95,10 @@ impl Store {
             }
             step.checked.push(row.hash);
             match core.bodies.scrub(&row.hash) {
-                Some(bytes) => step.bytes += bytes,
+                Some(bytes) => {
+                    step.bytes += bytes;
+                    sound.insert(row.hash);
+                }
                 None => step.suspects.extend([row.hash]),
             }
         }

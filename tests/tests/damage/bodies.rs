@@ -157,3 +157,29 @@ fn a_leaving_node_hands_over_the_last_sound_copy() {
     cluster.ended(1);
     assert_has(&imap(&cluster, 0, "FETCH 1 BODY.PEEK[]"), &text);
 }
+
+#[test]
+#[ignore = "long: .ci/full processes"]
+fn a_leaving_node_keeps_the_last_damaged_copy() {
+    let mut cluster = start(2, &[]);
+    let [(text, file)] = store(&cluster, 1, [LARGE]);
+    cut(&find(&cluster, 0, "bodies", &text).unwrap());
+    flip(&file);
+    cli(&cluster, 0, &["node", "remove", cluster.name(1), "--wait"], 0);
+    assert_has(&cluster.ended(1).1, "its file is kept");
+    assert!(find(&cluster, 1, "set-aside/damaged", &text.replace("1000 EUR", "9000 EUR")).is_some());
+}
+
+#[test]
+#[ignore = "long: .ci/full processes"]
+fn a_salvage_repairs_messages_from_a_node_that_was_down_during_its_removal() {
+    let mut cluster = start(3, &[]);
+    let [(text, _)] = store(&cluster, 2, [LARGE]);
+    cluster.kill(2);
+    for node in [0, 1] {
+        flip(&find(&cluster, node, "bodies", &text).unwrap());
+    }
+    cli(&cluster, 0, &["node", "remove", cluster.name(2), "--wait"], 0);
+    cli(&cluster, 0, &["cluster", "salvage", cluster.data(2).to_str().unwrap()], 0);
+    assert_has(&imap(&cluster, 1, "FETCH 1 BODY.PEEK[]"), &text);
+}
