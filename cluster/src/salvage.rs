@@ -34,7 +34,7 @@ pub struct Salvaged {
     pub is_inexact: bool,
 }
 
-/// Why a data directory was not salvaged, or not all of it. The command can be repeated.
+/// Why a data directory was not salvaged, or not all of it. But for `Unverified`, the command can be repeated.
 #[derive(Debug, thiserror::Error)]
 pub enum SalvageError {
     /// It lacks files that every node has.
@@ -52,6 +52,12 @@ pub enum SalvageError {
     /// The running cluster cannot be read.
     #[error("{0} has no leader just now; try again")]
     Unavailable(GroupId),
+    /// All else has succeeded.
+    #[error(
+        "the mail that only it had is being put back, but not all messages of {0} were compared: {1}. Keep it until \
+         `mailnode verify` finds no damage"
+    )]
+    Unverified(GroupId, io::Error),
     /// It is in use, or its database is damaged.
     #[error(transparent)]
     Open(#[from] OpenError),
@@ -121,10 +127,12 @@ async fn salvage(context: &NodeContext, other: &Store) -> Result<Salvaged, Salva
     }
     let began_empty = |group: GroupId| recovery.iter().flat_map(|row| &row.lost).any(|(lost, _)| *lost == group);
     blocking_with(other, |other| mark_salvaged(other.disk())).await?;
-    // First: a repetition after a failure must not set mail aside twice.
+    // A failure must not keep back the mail that only this directory has.
+    let mut verified = Ok(());
     for (replica, _) in &related {
         apply_rest(replica).await?;
-        hand_over_from(context, other, replica.group).await?;
+        let handed_over = hand_over_from(context, other, replica.group).await;
+        verified = verified.and(handed_over.map_err(|error| SalvageError::Unverified(replica.group, error)));
     }
     let mut salvaged = Salvaged::default();
     // The directory is first: its records say whose mail the others are.
@@ -146,7 +154,7 @@ async fn salvage(context: &NodeContext, other: &Store) -> Result<Salvaged, Salva
     };
     let _alone = context.peer_client.replacing.acquire_many(SNAPSHOTS_RECEIVED_MAX as u32).await;
     salvaged.messages += blocking_with(&context.store, finish).await?;
-    Ok(salvaged)
+    verified.map(|()| salvaged)
 }
 
 /// Its node, and the replicas that have data. Blocks.

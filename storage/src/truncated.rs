@@ -5,9 +5,10 @@
 //! beside it has its recipients.
 
 use crate::GroupState;
-use crate::bodies::{SET_ASIDE, copy_file, unless_damaged};
+use crate::bodies::{SET_ASIDE, copy_file};
 use crate::disk::{Disk, ensure_directory, ensure_unlinked};
 use crate::limits::COPY_PIECE_BYTES;
+use crate::salvage::unless_damaged;
 use crate::state::{Core, Shared};
 use crate::store::Store;
 use model::{BodyRef, Entry, GroupId, OperationId};

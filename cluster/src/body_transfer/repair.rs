@@ -57,6 +57,16 @@ impl BodyRepair {
         self.lookups.try_write().map(|_alone| self.store.bodies().missing())
     }
 
+    /// Whether any of `hashes` is among those, once the list is complete.
+    pub async fn lacks_any(&self, hashes: BTreeSet<BodyHash>) -> io::Result<bool> {
+        let lookups = self.lookups.clone();
+        blocking_with(&self.store, move |store| {
+            let _alone = lookups.write();
+            Ok(store.bodies().missing().iter().any(|hash| hashes.contains(hash)))
+        })
+        .await
+    }
+
     /// The first messages with such bodies.
     pub async fn lost_messages(&self) -> Vec<LostMessage> {
         let names: Vec<(BodyHash, BodyName)> = {

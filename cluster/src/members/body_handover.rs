@@ -3,8 +3,8 @@
 //! released every body. A salvage hands over the bodies of another data directory in the same way.
 
 use crate::context::NodeContext;
-use crate::limits::{BODY_REPAIR_INTERVAL, REPLACE_TIMEOUT, SALVAGE_BATCH_BODIES, SALVAGE_BATCH_BYTES};
-use crate::runtime::{Instant, blocking, blocking_with, sleep};
+use crate::limits::{REPLACE_TIMEOUT, SALVAGE_BATCH_BODIES, SALVAGE_BATCH_BYTES};
+use crate::runtime::{Instant, blocking, blocking_with};
 use crate::transport::Service;
 use bytes::Bytes;
 use futures::future::{join, join_all};
@@ -78,17 +78,12 @@ async fn offer_lacking(
     Ok(())
 }
 
-/// Stages a body, so that the replicas repair theirs from this node. One that cannot holds up the rest only briefly.
+/// Stages a body, so that the replicas repair theirs from this node. One that succeeds is enough.
 async fn offer(context: &NodeContext, other: &Store, group: GroupId, hash: BodyHash) -> io::Result<()> {
     let (_hold, source) = (context.store.bodies().hold(&[hash]), other.bodies());
     blocking_with(&context.store, move |store| store.bodies().stage_from(&source, hash)).await?;
-    let mut responses = ask_replicas(context, request(group, &[hash].into())).await?;
-    if responses.contains(&false) {
-        // A replica also denies while another repair is under way.
-        sleep(BODY_REPAIR_INTERVAL).await;
-        responses = ask_replicas(context, request(group, &[hash].into())).await?;
-    }
-    let failure = || io::Error::other(format!("{group} could not repair a damaged message from it; try again"));
+    let responses = ask_replicas(context, request(group, &[hash].into())).await?;
+    let failure = || io::Error::other("a damaged message was not repaired");
     responses.contains(&true).then_some(()).ok_or_else(failure)
 }
 
@@ -98,18 +93,16 @@ async fn ask_replicas(context: &NodeContext, request: Bytes) -> io::Result<Vec<b
     let (here, others) = join(take_over_bodies(context, &request), ask(context, &peers, request.clone())).await;
     let here = here.ok().and_then(|response| codec::decode(&response).ok());
     let responses = Vec::from_iter(others.into_iter().chain([here]).flatten());
-    if responses.is_empty() {
-        Err(io::Error::other("no replica has verified its messages; try again"))
-    } else {
-        Ok(responses)
-    }
+    if responses.is_empty() { Err(io::Error::other("no replica responds")) } else { Ok(responses) }
 }
 
 /// Without a sound copy anywhere, a damaged file may be all that is left of a message.
 async fn keep_remains(context: &NodeContext, group: GroupId, hash: BodyHash) -> io::Result<()> {
-    let is_here = blocking_with(&context.store, move |store| store.bodies().contains(&hash)).await?;
-    if is_here && confirming(context, connected(context), request(group, &[hash].into())).await.is_err() {
-        let file = blocking_with(&context.store, move |store| store.bodies().keep_remains(&hash)).await?;
+    let is_here = blocking_with(&context.store, move |store| store.bodies().contains(&hash)).await.unwrap_or(false);
+    if is_here
+        && confirming(context, connected(context), request(group, &[hash].into())).await.is_err()
+        && let Some(file) = blocking_with(&context.store, move |store| store.bodies().keep_remains(&hash)).await?
+    {
         tracing::warn!(%group, file, "other nodes may have no sound copy of a damaged message; its file is kept");
     }
     Ok(())
@@ -164,7 +157,7 @@ pub async fn take_over_bodies(context: &NodeContext, request: &[u8]) -> Result<B
     let store = context.store.clone();
     let unsound = blocking(move || store.unsound_among(&hashes)).await.map_err(|error| error.to_string())?;
     context.body_repair.repair(&context.transport, unsound.clone()).await.map_err(|error| error.to_string())?;
-    let missing = context.body_repair.missing();
-    let has_all = missing.is_some_and(|missing| !missing.iter().any(|hash| unsound.contains(hash)));
+    let has_all =
+        unsound.is_empty() || !context.body_repair.lacks_any(unsound).await.map_err(|error| error.to_string())?;
     Ok(codec::encode(&has_all).into())
 }

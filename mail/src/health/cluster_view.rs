@@ -158,7 +158,7 @@ impl ClusterView<'_> {
     /// Entries that a node's replica has not received yet.
     fn lag(&self, group: GroupId, node: NodeId) -> Option<u64> {
         let (_, leader) = self.newest(group).filter(|(_, status)| status.role == Role::Leader)?;
-        let mine = self.on(node, group)?;
+        let mine = self.on(node, group).filter(|mine| mine.role != Role::Stopped)?;
         Some(leader.last_log.unwrap_or(0).saturating_sub(mine.last_log.unwrap_or(0)))
     }
 

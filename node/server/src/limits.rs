@@ -367,7 +367,7 @@ pub const CLI_LOOK_PATIENCE: Duration = Duration::from_secs(20);
 /// How long it waits for the answer to one that changes something: several proposals of `ADMIN_PROPOSE_TIMEOUT`, or a
 /// batch of passwords to hash on a busy machine.
 pub const CLI_CHANGE_PATIENCE: Duration = Duration::from_secs(180);
-/// The same for `cluster salvage`, which compares all rows of a node.
+/// The same for `cluster salvage`, which reads all rows and messages of a node.
 pub const CLI_SALVAGE_PATIENCE: Duration = Duration::from_secs(24 * 3600);
 /// How often `--wait` looks how far it is.
 pub const CLI_WAIT_INTERVAL: Duration = Duration::from_millis(500);

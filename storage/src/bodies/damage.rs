@@ -5,8 +5,8 @@
 
 use super::copies::copy_file;
 use super::staging::staged_path;
-use super::{Bodies, Placed, is_unusable, place, shelf};
-use crate::disk::{self, DiskFile, Errno};
+use super::{Bodies, Placed, place, shelf};
+use crate::disk::{self, DiskFile};
 use crate::limits::{COPY_PIECE_BYTES, SET_ASIDE_FILES_MAX, SUSPECT_BODIES_MAX};
 use model::BodyHash;
 use std::collections::BTreeSet;
@@ -16,6 +16,9 @@ use std::sync::atomic::Ordering::Relaxed;
 
 /// The directory for damaged data that was replaced.
 pub const SET_ASIDE: &str = "set-aside";
+
+/// What one bad sector makes unreadable.
+const BLOCK_BYTES: usize = 4096;
 
 impl Bodies {
     /// Takes the bodies that readers found damaged or absent since the last call. Rows here may not name them.
@@ -78,22 +81,28 @@ impl Bodies {
         Ok(())
     }
 
-    /// Copies a damaged file to where it outlasts its replica. Returns that path.
-    pub fn keep_remains(&self, hash: &BodyHash) -> io::Result<String> {
+    /// Copies what can be read of a damaged file to where it outlasts its replica. Returns that path.
+    pub fn keep_remains(&self, hash: &BodyHash) -> io::Result<Option<String>> {
         let directory = format!("{SET_ASIDE}/damaged");
         let path = format!("{directory}/{}", hash.to_hex());
         // On a failing disk, an earlier attempt may have read more.
         if self.disk.stat(&path)?.is_some() {
-            return Ok(path);
+            return Ok(Some(path));
         }
+        let (Ok(Some(stat)), Ok(file)) = (self.disk.stat(&place(hash)), self.disk.open(&place(hash))) else {
+            return Ok(None);
+        };
         let unfinished = format!("{path}.new");
         disk::ensure_directory(&*self.disk, &directory)?;
         disk::ensure_unlinked(&*self.disk, &unfinished)?;
-        let copy = self.disk.create(&unfinished)?;
-        unless_damaged(self.disk.open(&place(hash)).and_then(|file| copy_file(&*file, &*copy)).map(drop))?;
+        let (copy, mut block) = (self.disk.create(&unfinished)?, [0; BLOCK_BYTES]);
+        for at in (0..stat.size).step_by(BLOCK_BYTES) {
+            let read = file.read_at(at, &mut block).unwrap_or(0);
+            copy.write_at(at, block.get(..read).unwrap_or_default())?;
+        }
         self.disk.sync_all()?;
         self.disk.rename(&unfinished, &path)?;
-        self.disk.sync_all().map(|()| path)
+        self.disk.sync_all().map(|()| Some(path))
     }
 
     /// Puts a staged body in its place, unless a sound file is there. `NotFound` when there is neither.
@@ -153,12 +162,6 @@ impl Bodies {
     pub(crate) fn is_sound(&self, path: &str, hash: &BodyHash) -> bool {
         self.is_whole(path, hash).unwrap_or(false)
     }
-}
-
-/// Ignores the failure to read a message: what was copied of it stays set aside, and is reported.
-pub(crate) fn unless_damaged(copied: io::Result<()>) -> io::Result<()> {
-    let is_damage = |error: &io::Error| is_unusable(error) || error.raw_os_error() == Some(Errno::IO.raw_os_error());
-    copied.or_else(|error| if is_damage(&error) { Ok(()) } else { Err(error) })
 }
 
 pub(super) fn set_aside_path(hash: &BodyHash) -> String {

@@ -22,7 +22,6 @@ mod staging;
 pub use copies::Linked;
 pub(crate) use copies::copy_file;
 pub use damage::SET_ASIDE;
-pub(crate) use damage::unless_damaged;
 pub use head::HEAD_BYTES;
 pub use hold::BodyHold;
 pub use open::is_unusable;
