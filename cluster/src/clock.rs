@@ -34,7 +34,8 @@ pub trait Clock: Send + Sync + 'static {
         (now, now)
     }
 
-    /// When the system clock made the jump that the node is ignoring.
+    /// When the system clock made the jump that the node is ignoring. For one before this start it is `MAX`: the node
+    /// continues a saved time, and the last run may have used later ones.
     fn jumped_at(&self) -> Option<UnixMillis> {
         None
     }

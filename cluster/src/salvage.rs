@@ -54,8 +54,8 @@ pub enum SalvageError {
     Unavailable(GroupId),
     /// All else has succeeded.
     #[error(
-        "the mail that only it had is being put back, but not all messages of {0} were compared: {1}. Keep it until \
-         `mailnode verify` finds no damage"
+        "the mail that only it had is being put back, but not all messages of {0} were compared: {1}. Keep the \
+         directory; if `mailnode verify` names damaged files, copy them from there"
     )]
     Unverified(GroupId, io::Error),
     /// It is in use, or its database is damaged.

@@ -30,7 +30,7 @@ impl Account for Odd {
         Ok(address.domain().len() % 2 == 1)
     }
 
-    fn is_duplicate(&mut self, key: &[u8; 32]) -> io::Result<bool> {
+    fn is_duplicate(&mut self, key: &[u8; 32], _: u64) -> io::Result<bool> {
         Ok(key[0] % 2 == 1)
     }
 

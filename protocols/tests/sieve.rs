@@ -65,7 +65,7 @@ impl Account for Scene<'_> {
         Ok(self.groups.contains(address))
     }
 
-    fn is_duplicate(&mut self, _: &[u8; 32]) -> io::Result<bool> {
+    fn is_duplicate(&mut self, _: &[u8; 32], _: u64) -> io::Result<bool> {
         Ok(self.is_seen)
     }
 

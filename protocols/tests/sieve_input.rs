@@ -31,7 +31,7 @@ impl Account for Willing {
         Ok(false)
     }
 
-    fn is_duplicate(&mut self, _: &[u8; 32]) -> io::Result<bool> {
+    fn is_duplicate(&mut self, _: &[u8; 32], _: u64) -> io::Result<bool> {
         Ok(true)
     }
 

@@ -3,8 +3,8 @@
 //! Each replacement has a directory with one numbered record for each [`Lost`] item. A message is beside its record as
 //! `NUMBER.eml`: a copy, since a link would count as a reference to the body. Events and contacts count as messages.
 
-use crate::bodies::{SET_ASIDE, copy_file, is_unusable};
-use crate::disk::{Disk, DiskFile, Errno, ensure_directory, ensure_tree_removed, ensure_unlinked, read_small};
+use crate::bodies::{SET_ASIDE, copy_file, is_damage};
+use crate::disk::{Disk, DiskFile, ensure_directory, ensure_tree_removed, ensure_unlinked, read_small};
 use crate::state::{Core, held, io_error};
 use crate::store::Store;
 use model::salvage::{Comparison, Lost};
@@ -70,7 +70,6 @@ impl<'a> Loser<'a> {
 
 /// Ignores the failure to read a message: what was copied of it stays set aside, and is reported.
 pub(crate) fn unless_damaged(copied: io::Result<()>) -> io::Result<()> {
-    let is_damage = |error: &io::Error| is_unusable(error) || error.raw_os_error() == Some(Errno::IO.raw_os_error());
     copied.or_else(|error| if is_damage(&error) { Ok(()) } else { Err(error) })
 }
 

@@ -56,8 +56,8 @@ pub struct Estimate {
     system: UnixMillis,
     read_at: Instant,
     started_at: Instant,
-    /// The last jump of the system clock, or else the start.
-    stepped_at: Instant,
+    /// The last jump of the system clock in this run.
+    stepped_at: Option<Instant>,
     /// The node's time less the system clock.
     correction_ms: i64,
     steady_from: Instant,
@@ -86,7 +86,7 @@ impl Estimate {
             system,
             read_at: at,
             started_at: at,
-            stepped_at: at,
+            stepped_at: None,
             correction_ms,
             steady_from: at + doubt,
             saved,
@@ -124,9 +124,9 @@ impl Estimate {
 
     /// See [`super::Clock::jumped_at`].
     pub fn jumped_at(&self) -> Option<UnixMillis> {
-        let since_ms = self.read_at.saturating_duration_since(self.stepped_at).as_millis() as u64;
+        let time_at = |at| self.time().saturating_sub(self.read_at.saturating_duration_since(at).as_millis() as u64);
         let is_ignoring = self.correction_ms != 0 && !matches!(self.trust, ClockTrust::Disagrees { .. });
-        is_ignoring.then(|| self.time().saturating_sub(since_ms))
+        is_ignoring.then(|| self.stepped_at.map_or(UnixMillis::MAX, time_at))
     }
 
     /// See [`super::Clock::leap`].
@@ -178,7 +178,7 @@ impl Estimate {
             *self = Estimate { leap: self.leap, observed_from, unobserved_ms, ..anew };
             return;
         }
-        self.stepped_at = at;
+        self.stepped_at = Some(at);
         self.steady_from = at + doubt_after(offset_ms);
         self.trust = match self.trust {
             ClockTrust::Disagrees { .. } => ClockTrust::Disagrees { offset_ms },

@@ -98,7 +98,7 @@ async fn ask_replicas(context: &NodeContext, request: Bytes) -> io::Result<Vec<b
 
 /// Without a sound copy anywhere, a damaged file may be all that is left of a message.
 async fn keep_remains(context: &NodeContext, group: GroupId, hash: BodyHash) -> io::Result<()> {
-    let is_here = blocking_with(&context.store, move |store| store.bodies().contains(&hash)).await.unwrap_or(false);
+    let is_here = blocking_with(&context.store, move |store| store.bodies().contains(&hash)).await.unwrap_or(true);
     if is_here
         && confirming(context, connected(context), request(group, &[hash].into())).await.is_err()
         && let Some(file) = blocking_with(&context.store, move |store| store.bodies().keep_remains(&hash)).await?

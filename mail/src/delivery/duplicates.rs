@@ -14,7 +14,7 @@ use model::mailbox::MailboxCommand;
 use model::mailbox::object::ObjectResult;
 use model::{AccountId, GroupId, MessageId, Reply as Applied};
 use protocols::smtp::Reply;
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 impl Delivery {
     /// Claims the ids that the scripts want remembered. True if another message has one: they must run again.
@@ -25,17 +25,17 @@ impl Delivery {
         decisions: &[Decision],
     ) -> Result<bool, Reply> {
         // Sorted, so that no two deliveries wait for each other.
-        let mut keys = BTreeSet::new();
+        let mut entries = BTreeMap::new();
         for (target, decision) in targets.iter().zip(decisions) {
             if let Decision::Sorted(sorted) = decision
                 && !faults::planted(Fault::DuplicatesUnclaimed)
             {
-                keys.extend(sorted.seen.iter().map(|entry| (target.account, entry.key)));
+                entries.extend(sorted.seen.iter().map(|entry| ((target.account, entry.key), *entry)));
             }
         }
         let (deadline, mut is_known) = (Instant::now() + DUPLICATE_CLAIM_TIMEOUT, false);
-        for key in keys {
-            is_known |= self.claim_id((shard, message), key, deadline).await?;
+        for ((account, _), entry) in entries {
+            is_known |= self.claim_id((shard, message), (account, entry), deadline).await?;
         }
         Ok(is_known)
     }
@@ -43,12 +43,12 @@ impl Delivery {
     async fn claim_id(
         &self,
         (shard, message): (GroupId, MessageId),
-        (account, key): (AccountId, [u8; 32]),
+        (account, entry): (AccountId, Entry),
         deadline: Instant,
     ) -> Result<bool, Reply> {
         loop {
             let (rows, query) = (self.rows(shard).await?, Query::new(message, &*self.clock));
-            let claim = blocking(move || memory::claim(&rows, account, key, query)).await;
+            let claim = blocking(move || memory::claim(&rows, account, &entry, query)).await;
             let is_busy = match claim.map_err(|error| unread(&error))?.map_err(|error| unread(&error))? {
                 Claim::Known => return Ok(true),
                 Claim::Own => false,

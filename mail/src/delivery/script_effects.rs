@@ -124,7 +124,7 @@ impl Filing<'_> {
             tracing::info!(%id, from, to, recipient, "{}", TraceEvent::DiscardedByScript);
         }
         for entry in &sorted.seen {
-            if let Err(reply) = delivery.remember_id((self.shard, id), target.account, entry.clone()).await {
+            if let Err(reply) = delivery.remember_id((self.shard, id), target.account, *entry).await {
                 Step::Script.report_failure(id, reply);
             }
         }
@@ -142,17 +142,15 @@ impl Filing<'_> {
     async fn may_send(&self, account: AccountId, mail: &NewMail) -> Result<bool, Reply> {
         match mail.purpose {
             Purpose::Notification | Purpose::Rejection | Purpose::Vacation { seconds: 0, .. } => Ok(true),
-            Purpose::Vacation { key, seconds } => {
-                self.remember(account, &Entry { key, lifetime_ms: seconds.saturating_mul(1000) }).await
-            }
+            Purpose::Vacation { key, seconds } => self.remember(account, &Entry::new(key, seconds)).await,
         }
     }
 
     /// Remembers an entry; false when another message is remembered by it.
     async fn remember(&self, account: AccountId, entry: &Entry) -> Result<bool, Reply> {
         let query = Query::new(self.arrival.id, &*self.delivery.clock);
-        let (rows, entry) = (self.delivery.rows(self.shard).await?, entry.clone());
-        let look = blocking(move || match memory::recall(&rows, account, &entry.key, query)? {
+        let (rows, entry) = (self.delivery.rows(self.shard).await?, *entry);
+        let look = blocking(move || match memory::recall(&rows, account, &entry, query)? {
             Recall::Known | Recall::Doubtful => Ok(None),
             Recall::Unknown => memory::remember(&rows, account, &entry, query).map(Some),
         });

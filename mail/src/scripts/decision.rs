@@ -431,7 +431,7 @@ fn sorted(owner: &Owner<'_>, outcome: Outcome, mut sorted: Sorted, is_silent: bo
         }
     }
     for duplicate in outcome.duplicates {
-        sorted.seen.push(Entry { key: duplicate.key, lifetime_ms: duplicate.seconds.saturating_mul(1000) });
+        sorted.seen.push(Entry::new(duplicate.key, duplicate.seconds));
     }
     Ok(Decision::Sorted(Box::new(sorted)))
 }

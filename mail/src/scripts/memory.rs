@@ -63,10 +63,10 @@ impl Query {
     }
 
     /// An entry has the same age by both times, unless what sets them apart has happened since it was made.
-    fn judge(&self, (by, until): (MessageId, UnixMillis)) -> Recall {
-        let (Query { message, now, rival, jumped_at }, made_at) = (*self, by.millis());
-        // The entry of a message that a clock has dated far ahead would have mail discarded until then.
-        let holds_at = |time: UnixMillis| until > time && !is_far_ahead(made_at, time.max(message.millis()));
+    fn judge(&self, (by, until): (MessageId, UnixMillis), lifetime_ms: u64) -> Recall {
+        let (Query { now, rival, jumped_at, .. }, made_at) = (*self, by.millis());
+        // One that a clock far ahead has made would have mail discarded until then.
+        let holds_at = |time: UnixMillis| until > time && !is_far_ahead(until, time.saturating_add(lifetime_ms));
         match (holds_at(now), holds_at(rival)) {
             (true, false) if until <= rival && jumped_at.is_some_and(|jump| made_at < jump) => Recall::Doubtful,
             (true, _) => Recall::Known,
@@ -77,7 +77,7 @@ impl Query {
 }
 
 /// Something to remember.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Entry {
     /// By what it is known.
     pub key: [u8; 32],
@@ -85,13 +85,20 @@ pub struct Entry {
     pub lifetime_ms: u64,
 }
 
+impl Entry {
+    /// As a script asks for it.
+    pub fn new(key: [u8; 32], seconds: u64) -> Entry {
+        Entry { key, lifetime_ms: seconds.saturating_mul(1000) }
+    }
+}
+
 /// Whether another message than this one is remembered by the key.
 ///
 /// # Errors
 /// When a row cannot be read.
-pub fn recall(rows: &dyn Read, account: AccountId, key: &[u8; 32], query: Query) -> Result<Recall, ReadError> {
-    let of_another = stored(rows, account, key)?.filter(|(by, _)| *by != query.message);
-    Ok(of_another.map_or(Recall::Unknown, |entry| query.judge(entry)))
+pub fn recall(rows: &dyn Read, account: AccountId, entry: &Entry, query: Query) -> Result<Recall, ReadError> {
+    let of_another = stored(rows, account, &entry.key)?.filter(|(by, _)| *by != query.message);
+    Ok(of_another.map_or(Recall::Unknown, |found| query.judge(found, entry.lifetime_ms)))
 }
 
 fn stored(rows: &dyn Read, account: AccountId, key: &[u8; 32]) -> Result<Option<(MessageId, UnixMillis)>, ReadError> {
@@ -103,12 +110,12 @@ fn stored(rows: &dyn Read, account: AccountId, key: &[u8; 32]) -> Result<Option<
 ///
 /// # Errors
 /// When a row cannot be read.
-pub fn claim(rows: &dyn Read, account: AccountId, key: [u8; 32], query: Query) -> Result<Claim, ReadError> {
-    Ok(match stored(rows, account, &key)? {
+pub fn claim(rows: &dyn Read, account: AccountId, entry: &Entry, query: Query) -> Result<Claim, ReadError> {
+    Ok(match stored(rows, account, &entry.key)? {
         Some((_, CLAIMED)) => Claim::Busy,
         Some((by, until)) if by == query.message && until > query.now.min(query.rival) => Claim::Own,
-        Some(entry) if query.judge(entry) != Recall::Unknown => Claim::Known,
-        _ => Claim::Free(write(rows, account, (key, CLAIMED), query)?),
+        Some(found) if query.judge(found, entry.lifetime_ms) != Recall::Unknown => Claim::Known,
+        _ => Claim::Free(write(rows, account, (entry, CLAIMED), query)?),
     })
 }
 
@@ -117,21 +124,23 @@ pub fn claim(rows: &dyn Read, account: AccountId, key: [u8; 32], query: Query) -
 /// # Errors
 /// When a row cannot be read.
 pub fn remember(rows: &dyn Read, account: AccountId, entry: &Entry, query: Query) -> Result<ObjectChanges, ReadError> {
-    // An entry may lie ahead only if its message does, which `Query::judge` notices.
+    // A message from before the doubt gets an entry that the other nodes accept too.
     let from = query.now.min(query.rival.max(query.message.millis()));
-    write(rows, account, (entry.key, from.saturating_add(entry.lifetime_ms)), query)
+    write(rows, account, (entry, from.saturating_add(entry.lifetime_ms)), query)
 }
 
 fn write(
     rows: &dyn Read,
     account: AccountId,
-    (key, until): ([u8; 32], UnixMillis),
+    (&Entry { key, lifetime_ms }, until): (&Entry, UnixMillis),
     query: Query,
 ) -> Result<ObjectChanges, ReadError> {
     let before = object::object(rows, account, Kind::SIEVE_MEMORY, &key)?;
     let known = before.as_ref().map(|row| codec::decode::<(MessageId, UnixMillis)>(&row.value)).transpose()?;
     // A duplicate that renews the entry is still a duplicate when it is retried.
-    let first = known.filter(|known| query.judge(*known) == Recall::Known).map_or(query.message, |(first, _)| first);
+    let first = known
+        .filter(|known| query.judge(*known, lifetime_ms) == Recall::Known)
+        .map_or(query.message, |(first, _)| first);
     let value = codec::encode(&(first, until)).into();
     let action = match before {
         Some(row) => ObjectAction::Update { value, unchanged_since: Some(row.changed) },
@@ -158,6 +167,10 @@ mod tests {
 
     const DAY: u64 = 86_400_000;
 
+    fn daily(key: [u8; 32]) -> Entry {
+        Entry { key, lifetime_ms: DAY }
+    }
+
     /// On day 900, unless it is day `rival`.
     fn doubted(message: MessageId, rival: u64) -> Query {
         Query { message, now: 900 * DAY, rival: rival * DAY, jumped_at: None }
@@ -165,7 +178,7 @@ mod tests {
 
     fn remember_for_a_day(sample: &mut Sample, key: [u8; 32], query: Query) {
         let account = sample.account;
-        let changes = remember(sample.rows(), account, &Entry { key, lifetime_ms: DAY }, query).unwrap();
+        let changes = remember(sample.rows(), account, &daily(key), query).unwrap();
         sample.apply(MailboxCommand::Objects { account, changes });
     }
 
@@ -176,10 +189,10 @@ mod tests {
         let [first, second] = [1, 2].map(|number| MessageId::new(DAY, [number; 10]));
         remember_for_a_day(&mut sample, key, Query::at(first, DAY));
         remember_for_a_day(&mut sample, [1; 32], doubted(second, 1));
-        assert_eq!(recall(sample.rows(), account, &key, doubted(second, 1)).unwrap(), Recall::Doubtful);
-        assert!(matches!(claim(sample.rows(), account, key, doubted(second, 1)), Ok(Claim::Known)));
-        assert!(matches!(claim(sample.rows(), account, key, doubted(first, 1)), Ok(Claim::Own)));
-        assert!(matches!(claim(sample.rows(), account, key, doubted(second, 2)), Ok(Claim::Free(_))));
+        assert_eq!(recall(sample.rows(), account, &daily(key), doubted(second, 1)).unwrap(), Recall::Doubtful);
+        assert!(matches!(claim(sample.rows(), account, &daily(key), doubted(second, 1)), Ok(Claim::Known)));
+        assert!(matches!(claim(sample.rows(), account, &daily(key), doubted(first, 1)), Ok(Claim::Own)));
+        assert!(matches!(claim(sample.rows(), account, &daily(key), doubted(second, 2)), Ok(Claim::Free(_))));
         remember_for_a_day(&mut sample, [1; 32], doubted(second, 2));
         assert_eq!(stored(sample.rows(), account, &key).unwrap(), None);
     }
@@ -187,11 +200,11 @@ mod tests {
     #[test]
     fn a_jump_that_is_ignored_puts_only_earlier_entries_in_doubt() {
         let [before, after, asking] = [100, 300, 400].map(|at| MessageId::new(at, [1; 10]));
-        let query = Query { message: asking, now: 400, rival: DAY, jumped_at: Some(200) };
-        assert_eq!(query.judge((before, 500)), Recall::Doubtful);
-        assert_eq!(query.judge((before, 400)), Recall::Unknown);
-        assert_eq!(query.judge((before, 2 * DAY)), Recall::Known);
-        assert_eq!(query.judge((after, 500)), Recall::Known);
+        let query = Query { message: asking, now: 400, rival: DAY / 2, jumped_at: Some(200) };
+        assert_eq!(query.judge((before, 500), DAY), Recall::Doubtful);
+        assert_eq!(query.judge((before, 400), DAY), Recall::Unknown);
+        assert_eq!(query.judge((before, DAY), DAY), Recall::Known);
+        assert_eq!(query.judge((after, 500), DAY), Recall::Known);
     }
 
     #[test]
@@ -199,15 +212,20 @@ mod tests {
         let mut sample = Sample::by(Rules::Format5);
         let [waited, next, ahead, its_copy] =
             [(1, 1), (1, 2), (900, 3), (900, 4)].map(|(day, number)| MessageId::new(day * DAY, [number; 10]));
+        remember_for_a_day(&mut sample, [0; 32], Query::at(waited, 900 * DAY));
+        assert_eq!(
+            recall(sample.rows(), sample.account, &daily([0; 32]), Query::at(next, DAY)).unwrap(),
+            Recall::Unknown
+        );
         remember_for_a_day(&mut sample, [1; 32], doubted(waited, 1));
         remember_for_a_day(&mut sample, [2; 32], doubted(ahead, 1));
         let knows = |key: u8, (message, now)| {
-            recall(sample.rows(), sample.account, &[key; 32], Query::at(message, now)).unwrap() == Recall::Known
+            recall(sample.rows(), sample.account, &daily([key; 32]), Query::at(message, now)).unwrap() == Recall::Known
         };
         assert!(knows(1, (next, DAY)) && !knows(1, (next, 2 * DAY)));
-        assert!(knows(2, (its_copy, DAY)) && !knows(2, (next, DAY)));
+        assert!(knows(2, (its_copy, 900 * DAY)) && !knows(2, (next, DAY)));
         let later = Query { now: 902 * DAY, ..doubted(its_copy, 1) };
-        assert!(matches!(claim(sample.rows(), sample.account, [2; 32], later), Ok(Claim::Free(_))));
+        assert!(matches!(claim(sample.rows(), sample.account, &daily([2; 32]), later), Ok(Claim::Free(_))));
         // The next message replaces it.
         remember_for_a_day(&mut sample, [2; 32], Query::at(next, DAY));
         assert_eq!(stored(sample.rows(), sample.account, &[2; 32]).unwrap(), Some((next, 2 * DAY)));
@@ -218,12 +236,12 @@ mod tests {
         let mut sample = Sample::by(Rules::Format5);
         let (account, key) = (sample.account, [7; 32]);
         let [first, second] = [1, 2].map(|number| MessageId::new(5, [number; 10]));
-        let Ok(Claim::Free(changes)) = claim(sample.rows(), account, key, Query::at(first, 5)) else {
+        let Ok(Claim::Free(changes)) = claim(sample.rows(), account, &daily(key), Query::at(first, 5)) else {
             panic!("not free")
         };
         sample.apply(MailboxCommand::Objects { account, changes });
-        assert!(matches!(claim(sample.rows(), account, key, Query::at(second, 5)), Ok(Claim::Busy)));
-        assert_eq!(recall(sample.rows(), account, &key, Query::at(second, 5)).unwrap(), Recall::Unknown);
+        assert!(matches!(claim(sample.rows(), account, &daily(key), Query::at(second, 5)), Ok(Claim::Busy)));
+        assert_eq!(recall(sample.rows(), account, &daily(key), Query::at(second, 5)).unwrap(), Recall::Unknown);
         // An entry with a lower key leaves the claim in place.
         let other = Entry { key: [1; 32], lifetime_ms: 5 };
         assert_eq!(remember(sample.rows(), account, &other, Query::at(second, 5)).unwrap().changes.len(), 1);
@@ -231,8 +249,8 @@ mod tests {
             let changes = remember(sample.rows(), account, &Entry { key, lifetime_ms }, Query::at(message, 6)).unwrap();
             sample.apply(MailboxCommand::Objects { account, changes });
         }
-        assert!(matches!(claim(sample.rows(), account, key, Query::at(first, 15)), Ok(Claim::Own)));
-        assert!(matches!(claim(sample.rows(), account, key, Query::at(second, 15)), Ok(Claim::Known)));
-        assert!(matches!(claim(sample.rows(), account, key, Query::at(second, 20)), Ok(Claim::Free(_))));
+        assert!(matches!(claim(sample.rows(), account, &daily(key), Query::at(first, 15)), Ok(Claim::Own)));
+        assert!(matches!(claim(sample.rows(), account, &daily(key), Query::at(second, 15)), Ok(Claim::Known)));
+        assert!(matches!(claim(sample.rows(), account, &daily(key), Query::at(second, 20)), Ok(Claim::Free(_))));
     }
 }

@@ -1,6 +1,6 @@
 //! What a running script may ask of its account, from the rows of its shard and the directory.
 
-use super::memory::{Query, Recall, recall};
+use super::memory::{Entry, Query, Recall, recall};
 use super::stored::{StoredScript, scripts};
 use super::targets::stays_here;
 use crate::contacts::{self, ContactIndex};
@@ -112,8 +112,8 @@ impl Account for Owner<'_> {
         self.policy.is_group(address).map_err(|reply| io::Error::other(reply.to_string()))
     }
 
-    fn is_duplicate(&mut self, key: &[u8; 32]) -> io::Result<bool> {
-        let recalled = recall(self.rows, self.account, key, self.query).map_err(unread)?;
+    fn is_duplicate(&mut self, key: &[u8; 32], seconds: u64) -> io::Result<bool> {
+        let recalled = recall(self.rows, self.account, &Entry::new(*key, seconds), self.query).map_err(unread)?;
         self.is_in_doubt |= recalled == Recall::Doubtful;
         Ok(recalled == Recall::Known)
     }

@@ -212,7 +212,7 @@ impl Account for Files {
         Ok(false)
     }
 
-    fn is_duplicate(&mut self, _: &[u8; 32]) -> io::Result<bool> {
+    fn is_duplicate(&mut self, _: &[u8; 32], _: u64) -> io::Result<bool> {
         Ok(false)
     }
 

@@ -5,7 +5,7 @@
 
 use super::copies::copy_file;
 use super::staging::staged_path;
-use super::{Bodies, Placed, place, shelf};
+use super::{Bodies, Placed, is_damage, place, shelf};
 use crate::disk::{self, DiskFile};
 use crate::limits::{COPY_PIECE_BYTES, SET_ASIDE_FILES_MAX, SUSPECT_BODIES_MAX};
 use model::BodyHash;
@@ -89,7 +89,9 @@ impl Bodies {
         if self.disk.stat(&path)?.is_some() {
             return Ok(Some(path));
         }
-        let (Ok(Some(stat)), Ok(file)) = (self.disk.stat(&place(hash)), self.disk.open(&place(hash))) else {
+        let source =
+            self.disk.open(&place(hash)).and_then(|file| Ok(self.disk.stat(&place(hash))?.map(|stat| (file, stat))));
+        let Some((file, stat)) = source.or_else(|error| if is_damage(&error) { Ok(None) } else { Err(error) })? else {
             return Ok(None);
         };
         let unfinished = format!("{path}.new");
@@ -97,7 +99,8 @@ impl Bodies {
         disk::ensure_unlinked(&*self.disk, &unfinished)?;
         let (copy, mut block) = (self.disk.create(&unfinished)?, [0; BLOCK_BYTES]);
         for at in (0..stat.size).step_by(BLOCK_BYTES) {
-            let read = file.read_at(at, &mut block).unwrap_or(0);
+            let read =
+                file.read_at(at, &mut block).or_else(|error| if is_damage(&error) { Ok(0) } else { Err(error) })?;
             copy.write_at(at, block.get(..read).unwrap_or_default())?;
         }
         self.disk.sync_all()?;

@@ -24,7 +24,7 @@ pub(crate) use copies::copy_file;
 pub use damage::SET_ASIDE;
 pub use head::HEAD_BYTES;
 pub use hold::BodyHold;
-pub use open::is_unusable;
+pub use open::{is_damage, is_unusable};
 pub use placing::{Placed, Removal};
 pub use reader::BodyReader;
 pub use staged::StagedBody;

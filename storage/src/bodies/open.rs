@@ -4,6 +4,7 @@ use super::blocks::{BlockHashes, mismatch, read_exact};
 use super::staging::staged_path;
 use super::{Bodies, BodyReader, place};
 use crate::disk::DiskFile;
+use crate::disk::Errno;
 use crate::limits::BODY_IN_MEMORY_BYTES_MAX;
 use faults::Fault;
 use model::BodyHash;
@@ -96,6 +97,11 @@ fn unreadable_is_damaged(error: io::Error) -> io::Error {
 /// Whether an error of opening a body means that this node has no sound copy.
 pub fn is_unusable(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::InvalidData)
+}
+
+/// Whether a file or the disk below it is at fault, so that another attempt would fail too.
+pub fn is_damage(error: &io::Error) -> bool {
+    is_unusable(error) || matches!(Errno::from_io_error(error), Some(Errno::IO | Errno::UCLEAN))
 }
 
 #[cfg(test)]

@@ -52,8 +52,8 @@ pub trait Account {
     /// Whether this is a local address whose mail reaches several recipients, as that of a team does.
     fn is_group(&mut self, address: &Address) -> io::Result<bool>;
 
-    /// Whether [`super::Duplicate::key`] is remembered.
-    fn is_duplicate(&mut self, key: &[u8; 32]) -> io::Result<bool>;
+    /// Whether [`super::Duplicate::key`] is remembered, for a test that keeps it so many `seconds`.
+    fn is_duplicate(&mut self, key: &[u8; 32], seconds: u64) -> io::Result<bool>;
 
     /// The value of an annotation of a mailbox, or of the account when none is named (RFC 5464). `entry` is in lower case.
     fn metadata(&mut self, mailbox: Option<&str>, entry: &str) -> io::Result<Option<String>>;

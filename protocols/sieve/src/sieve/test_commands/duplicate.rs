@@ -71,7 +71,7 @@ impl Test for Duplicate {
         run.spend(id.len() * 10 + 20_000)?;
         let handle = self.handle.as_ref().map(|handle| run.text(handle)).transpose()?;
         let key = key(handle.as_deref(), &id);
-        let is_known = run.account.is_duplicate(&key)?;
+        let is_known = run.account.is_duplicate(&key, self.seconds)?;
         // The time runs from the first message, or from the last one with `:last` (section 3.3).
         if !is_known || self.renews {
             run.remember(outcome::Duplicate { key, seconds: self.seconds, renews: self.renews });
