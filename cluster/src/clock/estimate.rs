@@ -56,7 +56,7 @@ pub struct Estimate {
     system: UnixMillis,
     read_at: Instant,
     started_at: Instant,
-    /// The last jump of the system clock in this run.
+    /// The last jump of the system clock, unless one from before this run is being ignored.
     stepped_at: Option<Instant>,
     /// The node's time less the system clock.
     correction_ms: i64,
@@ -170,6 +170,7 @@ impl Estimate {
         // Typically NTP, soon after a boot with a wrong hardware clock.
         let is_better_start = (self.correction_ms != 0 || step_ms < 0)
             && self.saved.is_some_and(|saved| is_plausible_stop(difference(system, saved)));
+        let is_from_start = self.correction_ms != 0 && self.stepped_at.is_none();
         self.correction_ms = -offset_ms;
         if was_unset || is_better_start || offset_ms.abs() <= CLOCK_TOLERANCE_MS {
             let anew = Estimate::start(self.saved, system, at);
@@ -178,7 +179,7 @@ impl Estimate {
             *self = Estimate { leap: self.leap, observed_from, unobserved_ms, ..anew };
             return;
         }
-        self.stepped_at = Some(at);
+        self.stepped_at = (!is_from_start).then_some(at);
         self.steady_from = at + doubt_after(offset_ms);
         self.trust = match self.trust {
             ClockTrust::Disagrees { .. } => ClockTrust::Disagrees { offset_ms },

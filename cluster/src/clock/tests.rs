@@ -219,4 +219,6 @@ fn a_clock_in_doubt_names_the_time_that_holds_if_it_is_wrong() {
     assert_eq!(single.nodes[0].jumped_at(), Some(BEGINNING as u64 + 1_000));
     single.restart(0, YEAR);
     assert_eq!(single.nodes[0].jumped_at(), Some(u64::MAX));
+    single.set(&[YEAR + HOUR]);
+    assert_eq!(single.nodes[0].jumped_at(), Some(u64::MAX));
 }

@@ -65,8 +65,11 @@ impl Query {
     /// An entry has the same age by both times, unless what sets them apart has happened since it was made.
     fn judge(&self, (by, until): (MessageId, UnixMillis), lifetime_ms: u64) -> Recall {
         let (Query { now, rival, jumped_at, .. }, made_at) = (*self, by.millis());
-        // One that a clock far ahead has made would have mail discarded until then.
-        let holds_at = |time: UnixMillis| until > time && !is_far_ahead(until, time.saturating_add(lifetime_ms));
+        // One that a longer period or a clock far ahead has made lasts only for this period after its message.
+        let ends = [until, until.min(made_at.saturating_add(lifetime_ms))];
+        let holds_at = |time: UnixMillis| {
+            ends.into_iter().any(|end| end > time && !is_far_ahead(end, time.saturating_add(lifetime_ms)))
+        };
         match (holds_at(now), holds_at(rival)) {
             (true, false) if until <= rival && jumped_at.is_some_and(|jump| made_at < jump) => Recall::Doubtful,
             (true, _) => Recall::Known,
@@ -213,10 +216,8 @@ mod tests {
         let [waited, next, ahead, its_copy] =
             [(1, 1), (1, 2), (900, 3), (900, 4)].map(|(day, number)| MessageId::new(day * DAY, [number; 10]));
         remember_for_a_day(&mut sample, [0; 32], Query::at(waited, 900 * DAY));
-        assert_eq!(
-            recall(sample.rows(), sample.account, &daily([0; 32]), Query::at(next, DAY)).unwrap(),
-            Recall::Unknown
-        );
+        let recalled_at = |now| recall(sample.rows(), sample.account, &daily([0; 32]), Query::at(next, now)).unwrap();
+        assert_eq!([DAY, 2 * DAY].map(recalled_at), [Recall::Known, Recall::Unknown]);
         remember_for_a_day(&mut sample, [1; 32], doubted(waited, 1));
         remember_for_a_day(&mut sample, [2; 32], doubted(ahead, 1));
         let knows = |key: u8, (message, now)| {
