@@ -59,6 +59,10 @@ impl BodyRepair {
 
     /// Whether any of `hashes` is among those, once the list is complete.
     pub async fn lacks_any(&self, hashes: BTreeSet<BodyHash>) -> io::Result<bool> {
+        // Another repair may have given up on one, and not have listed it yet.
+        if self.lost.lock().keys().any(|hash| hashes.contains(hash)) {
+            return Ok(true);
+        }
         let lookups = self.lookups.clone();
         blocking_with(&self.store, move |store| {
             let _alone = lookups.write();

@@ -3,8 +3,7 @@
 use super::blocks::{BlockHashes, mismatch, read_exact};
 use super::staging::staged_path;
 use super::{Bodies, BodyReader, place};
-use crate::disk::DiskFile;
-use crate::disk::Errno;
+use crate::disk::{DiskFile, Errno};
 use crate::limits::BODY_IN_MEMORY_BYTES_MAX;
 use faults::Fault;
 use model::BodyHash;
@@ -90,7 +89,7 @@ impl Bodies {
 
 /// A bad sector is repaired like a wrong byte.
 fn unreadable_is_damaged(error: io::Error) -> io::Error {
-    let is_unreadable = error.raw_os_error() == Some(crate::disk::Errno::IO.raw_os_error());
+    let is_unreadable = error.raw_os_error() == Some(Errno::IO.raw_os_error());
     if is_unreadable { io::Error::new(io::ErrorKind::InvalidData, error) } else { error }
 }
 
@@ -101,13 +100,13 @@ pub fn is_unusable(error: &io::Error) -> bool {
 
 /// Whether a file or the disk below it is at fault, so that another attempt would fail too.
 pub fn is_damage(error: &io::Error) -> bool {
-    is_unusable(error) || matches!(Errno::from_io_error(error), Some(Errno::IO | Errno::UCLEAN))
+    is_unusable(error) || matches!(Errno::from_io_error(error), Some(Errno::IO | Errno::UCLEAN | Errno::BADMSG))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::{Disk, Errno, Failure, FlawedDisk, RealDisk, ensure_directory};
+    use crate::disk::{Disk, Failure, FlawedDisk, RealDisk, ensure_directory};
     use crate::limits::BODY_BLOCK_BYTES;
     use std::sync::Arc;
 
