@@ -106,7 +106,7 @@ pub fn recall(rows: &dyn Read, account: AccountId, entry: &Entry, query: Query) 
 
 fn stored(rows: &dyn Read, account: AccountId, key: &[u8; 32]) -> Result<Option<(MessageId, UnixMillis)>, ReadError> {
     let row = object::object(rows, account, Kind::SIEVE_MEMORY, key)?;
-    Ok(row.map(|row| codec::decode(&row.value)).transpose()?)
+    row.map(|row| codec::decode(&row.value)).transpose()
 }
 
 /// Prepares a claim, which [`remember`] ends.
