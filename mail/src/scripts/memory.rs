@@ -65,13 +65,13 @@ impl Query {
     /// An entry has the same age by both times, unless what sets them apart has happened since it was made.
     fn judge(&self, (by, until): (MessageId, UnixMillis), lifetime_ms: u64) -> Recall {
         let (Query { now, rival, jumped_at, .. }, made_at) = (*self, by.millis());
-        // One that a longer period or a clock far ahead has made lasts only for this period after its message.
+        // An end further away than this period may be that of a clock far ahead. The message then gives the end.
         let ends = [until, until.min(made_at.saturating_add(lifetime_ms))];
         let holds_at = |time: UnixMillis| {
             ends.into_iter().any(|end| end > time && !is_far_ahead(end, time.saturating_add(lifetime_ms)))
         };
         match (holds_at(now), holds_at(rival)) {
-            (true, false) if until <= rival && jumped_at.is_some_and(|jump| made_at < jump) => Recall::Doubtful,
+            (true, false) if now < rival && jumped_at.is_some_and(|jump| made_at < jump) => Recall::Doubtful,
             (true, _) => Recall::Known,
             (false, true) if made_at.abs_diff(rival) <= made_at.abs_diff(now) => Recall::Doubtful,
             (false, _) => Recall::Unknown,
@@ -207,6 +207,7 @@ mod tests {
         assert_eq!(query.judge((before, 500), DAY), Recall::Doubtful);
         assert_eq!(query.judge((before, 400), DAY), Recall::Unknown);
         assert_eq!(query.judge((before, DAY), DAY), Recall::Known);
+        assert_eq!(query.judge((before, DAY), DAY / 24), Recall::Doubtful);
         assert_eq!(query.judge((after, 500), DAY), Recall::Known);
     }
 
