@@ -1,65 +1,17 @@
 //! The application layer: what sessions of every protocol ask for. Where addresses lead, who may log in, taking mail in,
-//! reading it back, changing it.
+//! reading it back, changing it. Re-exports the crates in the folders beside `src`.
 //!
 //! It runs on `cluster::runtime` alone, so that the simulation in `tests` drives the same code as the `mailnode` binary. It
 //! must not know sockets, actors, tokio's clock, tasks or network, or the text of any protocol.
 #![forbid(unsafe_code)]
-// The futures of requests nest deeper than the compiler lays out by default.
-#![recursion_limit = "256"]
 
-/// The target of log events that only `mailnode trace` shows.
-pub const TRACE: &str = "trace";
-
-pub mod accounts;
-pub mod auth;
-mod automatic;
-pub mod backup_settings;
-pub mod body;
-pub mod contacts;
-pub mod dav;
-pub mod dav_service;
-pub mod delegation;
-pub mod delivery;
-pub mod directory;
-pub mod dkim;
-pub mod dns;
-mod expiry;
-pub mod health;
-pub mod history;
-pub mod hold_reason;
-pub mod host_port;
-pub mod ids;
-pub mod imap;
-pub mod imip;
-pub mod inbound;
-pub mod ip;
-pub mod jmap;
-pub mod jobs;
-pub mod limits;
-pub mod live;
-pub mod mailbox;
-pub mod masks;
-pub mod metrics;
-pub mod optional;
-pub mod outbox;
-pub mod peer_messages;
-pub mod pop3;
-pub mod queue;
-pub mod quota;
-pub mod recipients;
-pub mod replication;
-pub mod reports;
-pub mod retry;
-pub mod runner;
-pub mod scripts;
-pub mod sending_rate;
-pub mod served;
-pub mod settings;
-pub mod sources;
-pub mod spam;
-pub mod submissions;
-pub mod threads;
-pub mod time;
-pub mod trace;
-pub mod undelete;
-pub mod units;
+pub use mail_access::{dav_service, imap, jmap, limits, pop3, served};
+pub use mail_core::{
+    TRACE, accounts, backup_settings, body, delegation, directory, dkim, dns, health, history, hold_reason, host_port,
+    ids, ip, live, masks, metrics, optional, peer_messages, quota, replication, retry, runner, settings, submissions,
+    threads, time, trace, units,
+};
+pub use mail_flow::{dav, delivery, imip, inbound, jobs, outbox, queue, recipients, reports, scripts, undelete};
+pub use mail_junk::spam;
+pub use mail_logins::{auth, sending_rate, sources};
+pub use mail_mailbox::{contacts, mailbox};

@@ -7,4 +7,5 @@ pub mod admin;
 pub mod alerts;
 pub mod backup;
 pub mod doctor;
+pub mod limits;
 mod listing;

@@ -212,7 +212,7 @@ pub const PUSH_KEY_WAIT: Duration = Duration::from_millis(500);
 // Operation.
 
 /// One request or reply on the admin socket, in bytes: 4 MiB, a full page of a listing and as much for its last item.
-pub const ADMIN_FRAME_BYTES_MAX: u32 = 2 * mail::limits::admin::ADMIN_PAGE_BYTES_MAX as u32;
+pub const ADMIN_FRAME_BYTES_MAX: u32 = 2 * mail_operations::limits::admin::ADMIN_PAGE_BYTES_MAX as u32;
 /// Bytes of a JMAP call's arguments in one frame, where their escapes may double them. Only a large vCard needs more.
 pub const JMAP_PIECE_BYTES_MAX: usize = ADMIN_FRAME_BYTES_MAX as usize / 8 * 3;
 /// Bytes of a file of contacts or identities that the command line reads: as many as an account can store.

@@ -11,7 +11,6 @@ use futures::{FutureExt, StreamExt, stream};
 use mail::directory::routing::{Endpoint, Hop};
 use mail::dns::list::{DnsList, ListFault, Purpose};
 use mail::health::{Finding, Kind, Level, is_disk_hung};
-use mail::limits::alerts::PROBE_TIMEOUT;
 use mail::limits::health::{
     LIST_PROBE_INTERVAL, LIST_SUSPECT_INTERVAL, MILTER_PROBE_INTERVAL, MILTER_SUSPECT_INTERVAL, PROBE_TICK,
     PROBES_AT_ONCE, RELAY_PROBE_INTERVAL, RELAY_SUSPECT_INTERVAL,
@@ -21,6 +20,7 @@ use mail::runner::JobHandle;
 use mail::settings::Values;
 use mail::settings::parse::public_zone;
 use mail_operations::doctor::SmtpProbe;
+use mail_operations::limits::alerts::PROBE_TIMEOUT;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;

@@ -2,7 +2,7 @@
 
 use chrono::{DateTime, Local, NaiveDate, NaiveDateTime, TimeZone};
 use cluster::{Clock, SystemClock};
-use mail::limits::admin::TOKEN_VALID_SECONDS_MAX;
+use mail_operations::limits::admin::TOKEN_VALID_SECONDS_MAX;
 use model::UnixMillis;
 
 const EXPECTED: &str = "expected an age (2h, 3d), a local time (2027-01-31, \"2027-01-31 14:30\") or RFC 3339";

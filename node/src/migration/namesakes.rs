@@ -1,7 +1,7 @@
 //! Asks what already names the addresses of the accounts and aliases that an import is about to make.
 
-use mail::limits::admin::IMPORT_BATCH_ACCOUNTS_MAX;
 use mail_api::admin::command;
+use mail_operations::limits::admin::IMPORT_BATCH_ACCOUNTS_MAX;
 use node_server::admin::{Client, ClientError};
 use std::path::Path;
 

@@ -7,10 +7,15 @@ use cargo_metadata::{DependencyKind, Metadata, MetadataCommand, Package};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 /// The protocol machines have no IO, tasks or randomness.
 const NOT_IN_PROTOCOLS: &[&str] =
     &["tokio", "tokio-util", "futures", "getrandom", "rocksdb", "openraft", "quinn", "ractor", "rustix"];
+
+/// The application layer reaches storage, the network and actors only through `cluster` and through traits.
+const NOT_IN_MAIL_CRATES: &[&str] =
+    &["openraft", "rocksdb", "ractor", "quinn", "rustls", "tokio-rustls", "rustix", "axum", "hickory-resolver"];
 
 /// Per crate: the crates of this workspace it may depend on, and libraries it must not.
 const CRATES: &[(&str, &[&str], &[&str])] = &[
@@ -61,15 +66,62 @@ const CRATES: &[(&str, &[&str], &[&str])] = &[
     ),
     ("storage", &["faults", "model"], &["openraft", "tokio", "ractor", "quinn", "rustls"]),
     ("cluster", &["faults", "model", "storage"], &["ractor", "rocksdb"]),
+    ("mail-core", &["faults", "model", "protocols", "storage", "cluster", "mail-api", "spam"], NOT_IN_MAIL_CRATES),
     (
-        "mail",
-        &["faults", "model", "protocols", "storage", "cluster", "mail-api", "spam", "words"],
-        &["openraft", "rocksdb", "ractor", "quinn", "rustls", "tokio-rustls", "rustix", "axum", "hickory-resolver"],
+        "mail-mailbox",
+        &["faults", "model", "protocols", "storage", "cluster", "mail-api", "mail-core", "words"],
+        NOT_IN_MAIL_CRATES,
     ),
     (
+        "mail-logins",
+        &["faults", "model", "protocols", "storage", "cluster", "mail-api", "mail-core", "mail-mailbox"],
+        NOT_IN_MAIL_CRATES,
+    ),
+    (
+        "mail-junk",
+        &["faults", "model", "protocols", "storage", "cluster", "mail-api", "mail-core", "mail-mailbox", "spam"],
+        NOT_IN_MAIL_CRATES,
+    ),
+    (
+        "mail-flow",
+        &[
+            "faults",
+            "model",
+            "protocols",
+            "storage",
+            "cluster",
+            "mail-api",
+            "mail-core",
+            "mail-mailbox",
+            "mail-logins",
+            "mail-junk",
+            "spam",
+        ],
+        NOT_IN_MAIL_CRATES,
+    ),
+    (
+        "mail-access",
+        &[
+            "faults",
+            "model",
+            "protocols",
+            "storage",
+            "cluster",
+            "mail-api",
+            "mail-core",
+            "mail-mailbox",
+            "mail-logins",
+            "mail-junk",
+            "mail-flow",
+            "words",
+        ],
+        NOT_IN_MAIL_CRATES,
+    ),
+    ("mail", &["mail-core", "mail-mailbox", "mail-logins", "mail-junk", "mail-flow", "mail-access"], &[]),
+    (
         "mail-operations",
-        &["faults", "model", "protocols", "storage", "cluster", "mail", "mail-api", "spam", "words"],
-        &["openraft", "rocksdb", "ractor", "quinn", "rustls", "tokio-rustls", "rustix", "axum", "hickory-resolver"],
+        &["faults", "model", "protocols", "storage", "cluster", "mail-api", "mail", "spam", "words"],
+        NOT_IN_MAIL_CRATES,
     ),
     ("spam", &["protocols-base"], NOT_IN_PROTOCOLS),
     ("mail-api", &[], &["tokio", "openraft", "rocksdb", "ractor", "quinn", "axum"]),
@@ -182,6 +234,26 @@ fn no_crate_knows_what_it_must_not() {
     }
 }
 
+/// Otherwise the README's second command compiles a library again, and everything that uses it.
+#[test]
+fn tests_use_libraries_with_the_features_of_the_product() {
+    let product = libraries_with_features(&["--package", "node", "--edges", "normal,build"]);
+    let tests = libraries_with_features(&["--workspace"]);
+
+    let differing = Vec::from_iter(product.difference(&tests));
+    assert!(product.len() > 300, "the libraries were found");
+    assert!(differing.is_empty(), "tests add features to these; set them in [workspace.dependencies]: {differing:#?}");
+}
+
+fn libraries_with_features(selection: &[&str]) -> BTreeSet<String> {
+    let mut tree = Command::new(env!("CARGO"));
+    tree.current_dir(root()).args(["tree", "--frozen", "--prefix", "none", "--format", "{p} {f}"]).args(selection);
+    let output = tree.output().expect("cargo tree runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+
+    String::from_utf8_lossy(&output.stdout).lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
+}
+
 #[test]
 fn big_libraries_are_named_in_their_folder_only() {
     for file in sources() {
@@ -196,7 +268,8 @@ fn big_libraries_are_named_in_their_folder_only() {
 
 #[test]
 fn mail_runs_on_the_runtime_of_cluster_alone() {
-    let folders = ["mail/src", "mail/operations/src"].map(|folder| root().join(folder));
+    let folders = ["core", "mailbox", "logins", "junk", "flow", "access", "operations"]
+        .map(|name| root().join("mail").join(name));
     let product = |file: &PathBuf| {
         folders.iter().any(|folder| file.starts_with(folder)) && !file.to_string_lossy().ends_with("tests.rs")
     };

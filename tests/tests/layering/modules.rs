@@ -60,7 +60,7 @@ fn no_module_imports_itself_through_others() {
 
 #[test]
 fn the_protocol_backends_of_mail_do_not_import_each_other() {
-    let graph = graph(&read_crate(&root().join("mail/src/lib.rs")), &[]);
+    let graph = graph(&read_crate(&root().join("mail/access/src/lib.rs")), &[]);
     for from in BACKENDS {
         assert!(graph.contains_key(from), "mail has no module {from}");
         for to in BACKENDS {

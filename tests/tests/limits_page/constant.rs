@@ -14,7 +14,7 @@ impl Constant {
     /// `path` is `crate::module::NAME`, with or without `limits::`, or `FILE::NAME`. `.field` may follow.
     pub fn read(root: &Path, path: &str) -> Constant {
         let (module, name) = path.rsplit_once("::").unwrap();
-        let source = fs::read_to_string(file(root, module)).unwrap_or_else(|error| panic!("{path}: {error}"));
+        let source: String = files(root, module).iter().filter_map(|file| fs::read_to_string(file).ok()).collect();
         let text = expression(&source, name).unwrap_or_else(|| panic!("{path} does not exist"));
         let argument = |call: &str| text.strip_prefix(call).and_then(|text| text.strip_suffix(')'));
         let (seconds, millis) = (argument("Duration::from_secs("), argument("Duration::from_millis("));
@@ -27,17 +27,17 @@ impl Constant {
     }
 }
 
-fn file(root: &Path, module: &str) -> PathBuf {
+/// The files that may hold a module's constants.
+fn files(root: &Path, module: &str) -> Vec<PathBuf> {
     if module.contains('.') {
-        return root.join(module);
+        return vec![root.join(module)];
     }
     let mut parts = module.split("::").filter(|part| *part != "limits");
     let folder = root.join(parts.next().unwrap());
     let within = format!("{}.rs", ["src/limits"].into_iter().chain(parts).collect::<Vec<_>>().join("/"));
-    // `protocols` re-exports the limits of the crates below it.
+    // `protocols` and `mail` re-export the limits of the crates below them, several of which may have this module.
     let below = fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path().join(&within));
-    let mut candidates = [folder.join(&within)].into_iter().chain(below);
-    candidates.find(|file| file.exists()).unwrap_or_else(|| panic!("{module} does not exist"))
+    [folder.join(&within)].into_iter().chain(below).collect()
 }
 
 fn expression<'a>(source: &'a str, name: &str) -> Option<&'a str> {

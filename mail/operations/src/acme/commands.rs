@@ -3,7 +3,7 @@
 use super::Acme;
 use super::rows::{Keys, Progress, Row, StoreError, unavailable};
 use super::snapshot::{Common, Role, Snapshot, ascii};
-use mail::limits::acme::COMMAND_TRIES_MAX;
+use crate::limits::acme::COMMAND_TRIES_MAX;
 use mail::replication::format::supports;
 use mail_api::admin::{AcmeOptions, AcmeStatus, AdminError, ErrorCode};
 use model::Feature;

@@ -3,7 +3,7 @@
 use super::rows::Progress;
 use super::snapshot::{Common, Role};
 use super::{Acme, Validity};
-use mail::limits::acme::{OUTAGE_FAILURES_MIN, PAGE_NAMES_MAX, WARNINGS_MAX};
+use crate::limits::acme::{OUTAGE_FAILURES_MIN, PAGE_NAMES_MAX, WARNINGS_MAX};
 use mail::time::rfc3339;
 use mail_api::admin::{AcmeStatus, AdminError, CertificateItem, CertificateList, CertificateState, LocalCertificate};
 use model::UnixMillis;

@@ -2,8 +2,8 @@
 //! Types that hold a secret have no `Debug` (I14).
 
 use super::Acme;
+use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::ids;
-use mail::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::replication::propose::propose_until;
 use mail_api::admin::ChallengeKind;
 use model::directory::registry::{self, SettingKey};

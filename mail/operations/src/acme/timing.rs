@@ -3,7 +3,7 @@
 use super::rows::{Backoff, Issued, Progress};
 use super::snapshot::Role;
 use super::{CaError, Configuration, RenewalWindow, Validity};
-use mail::limits::acme::*;
+use crate::limits::acme::*;
 use mail::time::is_far_ahead;
 use model::UnixMillis;
 use std::net::IpAddr;

@@ -1,8 +1,8 @@
 //! The lines of a file of accounts between parsing and import, for the command line and the API alike.
 
 use super::account_import::check_alone;
+use crate::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX, IMPORT_BATCH_PASSWORDS_MAX};
 use mail::auth::passwords::strength::Weak;
-use mail::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX, IMPORT_BATCH_PASSWORDS_MAX};
 use mail_api::admin::ImportItem;
 use std::collections::HashMap;
 

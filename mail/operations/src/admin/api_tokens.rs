@@ -2,10 +2,10 @@
 
 use super::errors::{explained, unreadable};
 use super::{Admin, roles};
+use crate::limits::admin::{API_TOKEN_NAME_BYTES_MAX, API_TOKEN_VALID_DAYS_MAX, API_TOKENS_MAX};
 use mail::auth::API_TOKEN_PREFIX;
 use mail::auth::api_tokens::{TokenRow as Row, made_by};
 use mail::ids;
-use mail::limits::admin::{API_TOKEN_NAME_BYTES_MAX, API_TOKEN_VALID_DAYS_MAX, API_TOKENS_MAX};
 use mail::time::rfc3339;
 use mail_api::admin::{AdminError, ApiTokenItem, Caller, Interface, Note, Role};
 use mail_api::execute;

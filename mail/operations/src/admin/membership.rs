@@ -3,10 +3,10 @@
 
 use super::Admin;
 use super::errors::{about, accepted, unreadable};
+use crate::limits::admin::{STALE_PLANS_MAX, TOKEN_VALID_SECONDS_MAX};
 use cluster::{Step, TokenError};
 use mail::health::ClusterOverview;
 use mail::health::witness::GUIDE;
-use mail::limits::admin::{STALE_PLANS_MAX, TOKEN_VALID_SECONDS_MAX};
 use mail::time::rfc3339;
 use mail_api::admin::{AdminError, ErrorKind, InvitationItem, MoveItem, TokenItem};
 use mail_api::execute;

@@ -1,6 +1,6 @@
 //! Cuts listings into pages, bounded in items and in bytes.
 
-use mail::limits::admin::{ADMIN_PAGE_BYTES_MAX, ADMIN_PAGE_ITEMS_MAX};
+use crate::limits::admin::{ADMIN_PAGE_BYTES_MAX, ADMIN_PAGE_ITEMS_MAX};
 use mail_api::admin::Page;
 use serde::Serialize;
 

@@ -2,8 +2,8 @@
 
 use super::Admin;
 use super::accounts::existing;
+use crate::limits::admin::TOKEN_VALID_SECONDS_MAX;
 use mail::auth::passwords::LinkToken;
-use mail::limits::admin::TOKEN_VALID_SECONDS_MAX;
 use mail::time::rfc3339;
 use mail_api::admin::AdminError;
 use mail_api::execute;

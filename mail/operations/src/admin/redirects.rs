@@ -3,9 +3,9 @@
 use super::Admin;
 use super::errors::blocking;
 use super::paging::fitting;
+use crate::limits::admin::{REDIRECT_SEARCH_ACCOUNTS_MAX, REDIRECT_SEARCH_BYTES_MAX};
 use mail::directory::login_name;
 use mail::directory::references::may_mean;
-use mail::limits::admin::{REDIRECT_SEARCH_ACCOUNTS_MAX, REDIRECT_SEARCH_BYTES_MAX};
 use mail::scripts::stored::{self, StoredScript};
 use mail_api::admin::{AdminError, Note};
 use model::directory::{tenants, view};

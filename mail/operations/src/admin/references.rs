@@ -1,8 +1,8 @@
 //! Finds what names an address, and targets that lead nowhere.
 
 use super::paging::fitting;
+use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail::directory::Directory;
-use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail_api::admin::Note;
 use model::directory::rename::{Referrer, refers_to};
 use model::directory::view::{self, NoTarget};

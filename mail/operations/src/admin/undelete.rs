@@ -3,9 +3,9 @@
 use super::arguments::address;
 use super::errors::{no_leader, unavailable, unreadable};
 use super::{Admin, accounts, withheld};
+use crate::limits::undelete::RETENTION_SECONDS_MAX;
 use mail::accounts::{Account, Proposer};
 use mail::jobs::EarlyErasure;
-use mail::limits::undelete::RETENTION_SECONDS_MAX;
 use mail::time::rfc3339;
 use mail::undelete::DeletedMail;
 use mail_api::admin::{AdminError, Caller};

@@ -2,9 +2,9 @@
 
 use super::Admin;
 use super::errors::blocking;
+use crate::limits::console::ANSWER_TIMEOUT;
 use cluster::runtime::timeout;
 use futures::future::join_all;
-use mail::limits::console::ANSWER_TIMEOUT;
 use mail::quota::usage_of;
 use mail_api::admin::AccountItem;
 use model::directory::quota::Usage;

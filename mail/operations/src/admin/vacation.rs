@@ -3,8 +3,8 @@
 use super::Admin;
 use super::accounts::owner;
 use super::jmap_objects::{Object, Properties};
+use crate::limits::admin::{VACATION_SUBJECT_BYTES_MAX, VACATION_TEXT_BYTES_MAX};
 use chrono::DateTime;
-use mail::limits::admin::{VACATION_SUBJECT_BYTES_MAX, VACATION_TEXT_BYTES_MAX};
 use mail::time::rfc3339;
 use mail_api::admin::{AdminError, Vacation};
 use mail_api::execute;

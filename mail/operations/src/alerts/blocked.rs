@@ -4,11 +4,11 @@
 use super::Alerts;
 use super::monitor::{Debounce, Observation};
 use super::state::{Kind, Problem, State};
+use crate::limits::alerts::{OBSERVATIONS_PER_DELAY, TICK};
 use cluster::DiskCondition;
 use cluster::runtime::{Instant, beat};
 use futures::FutureExt;
 use mail::health::{bounded, lost_quorum};
-use mail::limits::alerts::{OBSERVATIONS_PER_DELAY, TICK};
 use mail::runner::JobHandle;
 use model::GroupId;
 

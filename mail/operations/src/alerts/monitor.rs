@@ -2,9 +2,9 @@
 
 use super::Alerts;
 use super::state::{Kind, Problem, State};
+use crate::limits::alerts::{OBSERVATIONS_PER_DELAY, OPEN_PER_KIND_MAX, TICK};
 use cluster::runtime::{Instant, beat};
 use futures::future::BoxFuture;
-use mail::limits::alerts::{OBSERVATIONS_PER_DELAY, OPEN_PER_KIND_MAX, TICK};
 use mail::runner::{JobHandle, Runner, Scope};
 use model::GroupId;
 use std::sync::Arc;

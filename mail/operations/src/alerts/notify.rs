@@ -3,13 +3,13 @@
 
 use super::Alerts;
 use super::state::Notification;
+use crate::limits::alerts::{NOTIFICATION_LIFETIME_MS, RETRY_MAX, TICK, WEBHOOK_TIMEOUT};
 use cluster::runtime::{blocking, timeout};
 use faults::Fault;
 use futures::FutureExt;
 use futures::future::join_all;
 use mail::delivery::OwnMail;
 use mail::ids;
-use mail::limits::alerts::{NOTIFICATION_LIFETIME_MS, RETRY_MAX, TICK, WEBHOOK_TIMEOUT};
 use mail::live::Live;
 use mail::recipients::Policy;
 use mail::runner::{Runner, Schedule, Scope};

@@ -2,9 +2,9 @@
 //! into the outbox, so no change of leader repeats or loses one.
 
 use super::Alerts;
+use crate::limits::ADMIN_PROPOSE_TIMEOUT;
+use crate::limits::alerts::{DETAIL_BYTES_MAX, OUTBOX_MAX, SWAP_ATTEMPTS};
 use mail::ids;
-use mail::limits::ADMIN_PROPOSE_TIMEOUT;
-use mail::limits::alerts::{DETAIL_BYTES_MAX, OUTBOX_MAX, SWAP_ATTEMPTS};
 use mail::replication::format::supports;
 use mail::replication::propose::propose_until;
 use model::directory::DirectoryCommand;

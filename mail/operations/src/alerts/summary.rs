@@ -4,11 +4,11 @@
 use super::Alerts;
 use super::message::text_mail;
 use crate::admin::Admin;
+use crate::limits::alerts::{NOTIFICATION_LIFETIME_MS, RETRY_MAX, SUMMARY_DELAY_MS, TICK};
 use futures::FutureExt;
 use futures::future::join_all;
 use mail::delivery::OwnMail;
 use mail::history::summary::DAY_MS;
-use mail::limits::alerts::{NOTIFICATION_LIFETIME_MS, RETRY_MAX, SUMMARY_DELAY_MS, TICK};
 use mail::live::Live;
 use mail::recipients::Policy;
 use mail::runner::{Runner, Schedule, Scope};

@@ -6,11 +6,11 @@ use super::format::{Key, Repository, Work};
 use super::progress::{Job, Progress};
 use super::service::{Backup, paused};
 use super::{inspect, prune, restore};
+use crate::limits::backup::{FLUSH_TIMEOUT, POLL_WAIT};
 use cluster::runtime::{blocking_with, timeout};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::backup_settings::{Settings, State};
-use mail::limits::backup::{FLUSH_TIMEOUT, POLL_WAIT};
 use mail::mailbox::Mailboxes;
 use mail_api::admin::{
     BackupAccess, BackupItem, BackupPruned, BackupReply, BackupSaved, BackupSet, BackupTask, BackupVerified,

@@ -3,11 +3,11 @@
 use super::error::{BackupError, Result};
 use super::format::{Key, Work};
 use super::service::Backup;
+use crate::limits::ADMIN_PROPOSE_TIMEOUT;
+use crate::limits::backup::{KEEP_S, SNAPSHOT_EVERY_S};
 use cluster::runtime::{blocking, blocking_with};
 use mail::backup_settings::{Settings, State};
 use mail::ids;
-use mail::limits::ADMIN_PROPOSE_TIMEOUT;
-use mail::limits::backup::{KEEP_S, SNAPSHOT_EVERY_S};
 use mail::replication::format::supports;
 use mail::replication::propose::propose_until;
 use mail::replication::reading::read_until;

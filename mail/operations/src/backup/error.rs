@@ -1,6 +1,6 @@
 //! Why a backup cannot be written or read, and the problems that a command survives.
 
-use mail::limits::backup::PROBLEMS_NAMED_MAX;
+use crate::limits::backup::PROBLEMS_NAMED_MAX;
 use mail_api::admin::{AdminError, ErrorCode};
 
 pub type Result<T, E = BackupError> = std::result::Result<T, E>;

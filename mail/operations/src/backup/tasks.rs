@@ -2,10 +2,10 @@
 
 use super::error::{BackupError, Result};
 use super::format::Work;
+use crate::limits::backup::{ABANDONED_AFTER, COMMANDS_MAX, POLL_WAIT};
 use cluster::runtime::{spawn, timeout};
 use futures::FutureExt;
 use futures::future::{BoxFuture, Shared};
-use mail::limits::backup::{ABANDONED_AFTER, COMMANDS_MAX, POLL_WAIT};
 use mail_api::admin::BackupReply;
 use parking_lot::Mutex;
 use std::collections::BTreeMap;

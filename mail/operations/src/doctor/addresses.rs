@@ -1,13 +1,13 @@
 //! Checks how other servers see this host: its addresses, their reverse names, and block lists.
 
 use super::{Network, not_configured};
+use crate::limits::alerts::LOOKUP_TIMEOUT;
 use cluster::runtime::timeout;
 use futures::future::join_all;
 use futures::join;
 use mail::dns::Resolver;
 use mail::inbound::{DnsList, Listing};
 use mail::ip::is_public;
-use mail::limits::alerts::LOOKUP_TIMEOUT;
 use mail_api::admin::Finding;
 use mail_api::admin::Severity::{Problem, Skipped, Warning};
 use protocols::authentication::{Answer, Question};

@@ -1,10 +1,10 @@
 //! Checks that mail can leave: connects to the relay or to another mail server, once in each address family.
 
 use super::{Network, addresses_of, not_configured};
+use crate::limits::alerts::PROBE_TIMEOUT;
 use cluster::runtime::timeout;
 use futures::future::{BoxFuture, join_all};
 use mail::ip::is_public;
-use mail::limits::alerts::PROBE_TIMEOUT;
 use mail_api::admin::Finding;
 use mail_api::admin::Severity::{Problem, Warning};
 use std::io;

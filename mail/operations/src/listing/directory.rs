@@ -1,7 +1,7 @@
 //! The index of domains, accounts and aliases.
 
 use super::{Pattern, TextIndex};
-use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail::replication::index::Index;
 use model::directory::import::NewAccount;
 use model::directory::rename::Referrer;

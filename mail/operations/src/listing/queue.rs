@@ -1,9 +1,9 @@
 //! The index of one shard's queue.
 
 use super::TextIndex;
+use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use crate::limits::console::ID_DIGITS_MIN;
 use mail::hold_reason::{HoldReason, RelayFault};
-use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
-use mail::limits::console::ID_DIGITS_MIN;
 use mail::replication::index::Index;
 use mail_api::admin::QueueState;
 use model::mailbox::MailboxCommand;

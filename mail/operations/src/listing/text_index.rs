@@ -1,7 +1,7 @@
 //! An ordered map from keys to texts, with substring search. Entries are kept in blocks, each with a Bloom filter of its
 //! substrings of one to three bytes, so that a search skips most blocks without a match.
 
-use mail::limits::console::{BLOCK_ENTRIES_MAX, FILTER_WORDS};
+use crate::limits::console::{BLOCK_ENTRIES_MAX, FILTER_WORDS};
 use std::ops::{Bound, RangeBounds};
 use unicode_normalization::UnicodeNormalization;
 

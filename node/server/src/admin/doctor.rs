@@ -6,11 +6,11 @@ use crate::http_client::authorities;
 use futures::FutureExt;
 use futures::future::join_all;
 use mail::health::{Kind, bounded, is_disk_hung};
-use mail::limits::alerts::DOCTOR_DOMAINS_MAX;
 use mail_api::admin::{DoctorRequest, Finding, Severity};
 use mail_operations::admin::Admin;
 use mail_operations::admin::survey::{Depth, Survey};
 use mail_operations::doctor;
+use mail_operations::limits::alerts::DOCTOR_DOMAINS_MAX;
 use model::directory::view;
 use std::sync::Arc;
 

@@ -2,8 +2,8 @@
 
 use super::is_absent;
 use crate::limits::ABANDONED_UPLOAD_AGE;
-use mail::limits::backup::OBJECT_BYTES_MAX;
 use mail_operations::backup::{HEADER, Listed, Target};
+use mail_operations::limits::backup::OBJECT_BYTES_MAX;
 use rustix::io::Errno;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};

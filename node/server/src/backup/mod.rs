@@ -7,9 +7,9 @@ mod s3_transport;
 
 use cluster::{Clock, Cluster};
 use directory::DirectoryTarget;
-use mail::limits::backup::UPLOAD_INTERVAL;
 use mail_api::admin::BackupTarget;
 use mail_operations::backup::{Backup, Options, Target};
+use mail_operations::limits::backup::UPLOAD_INTERVAL;
 use s3::S3Target;
 use std::io;
 use std::path::Path;

@@ -13,7 +13,16 @@ const QUIET_LIBRARIES: &str =
 const QUIET_RESOLVER: &str = "hickory=info";
 
 /// Released module names, and where a part of what they name is now.
-const MOVED: [(&str, &str); 2] = [("mail::", "mail_operations::"), ("node::", "node_server::")];
+const MOVED: [(&str, &str); 8] = [
+    ("mail::", "mail_access::"),
+    ("mail::", "mail_core::"),
+    ("mail::", "mail_flow::"),
+    ("mail::", "mail_junk::"),
+    ("mail::", "mail_logins::"),
+    ("mail::", "mail_mailbox::"),
+    ("mail::", "mail_operations::"),
+    ("node::", "node_server::"),
+];
 
 /// The filter, and a warning for the operator. Directives without an overall level are added to the default.
 pub fn parse(text: &str) -> (EnvFilter, Option<String>) {
@@ -25,10 +34,8 @@ pub fn parse(text: &str) -> (EnvFilter, Option<String>) {
         Some(level) if level >= LevelFilter::WARN => &[QUIET_LIBRARIES],
         Some(_) => &[],
     };
-    let moved =
-        |directive: &str| MOVED.iter().find_map(|(old, new)| Some(format!("{new}{}", directive.strip_prefix(old)?)));
     let given = [defaults, &directives].concat();
-    let all = given.iter().flat_map(|directive| [Some((*directive).to_owned()), moved(directive)]).flatten();
+    let all = given.iter().flat_map(|directive| with_moved_names(directive));
     match EnvFilter::try_new(Vec::from_iter(all).join(",")) {
         Ok(filter) => {
             let word = directives.iter().find(|word| word.chars().all(char::is_alphabetic) && !is_level(word));
@@ -39,14 +46,21 @@ pub fn parse(text: &str) -> (EnvFilter, Option<String>) {
     }
 }
 
+/// The directive itself, and the same for each place that its module may have moved to.
+fn with_moved_names(directive: &str) -> impl Iterator<Item = String> {
+    let moved = MOVED.iter().filter_map(move |(old, new)| Some(format!("{new}{}", directive.strip_prefix(old)?)));
+    [directive.to_owned()].into_iter().chain(moved)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn a_module_is_selected_by_its_released_name() {
-        let filter = parse("node::outbound=debug, mail::backup=trace").0.to_string();
+        let filter = parse("node::outbound=debug, mail::backup=trace, mail::queue=debug").0.to_string();
         assert!(filter.contains("node_server::outbound=debug"), "{filter}");
         assert!(filter.contains("mail_operations::backup=trace"), "{filter}");
+        assert!(filter.contains("mail_flow::queue=debug"), "{filter}");
     }
 }

@@ -69,7 +69,8 @@ impl Site {
         let using = [using.as_slice(), &["https://www.fastmail.com/dev/maskedemail".to_owned()]].concat();
         let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] });
         let request = Request::parse(request.to_string().as_bytes()).unwrap();
-        let exchange = Box::pin(self.mailboxes.exchange(user, None, &self.outbox, request)).await.unwrap();
+        let exchange =
+            Box::pin(mail::jmap::exchange(&self.mailboxes, user, None, &self.outbox, request)).await.unwrap();
         exchange.response("0")["methodResponses"][0][1].clone()
     }
 

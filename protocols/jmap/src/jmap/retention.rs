@@ -1,4 +1,4 @@
-//! How long a folder keeps its mail: its owner's choice, or else the site's default. `mail/src/expiry/` removes the mail.
+//! How long a folder keeps its mail: its owner's choice, or else the site's default. `mail/junk/src/expiry/` removes the mail.
 //!
 //! A choice is an object of the account with the folder's id, so it follows a rename and applies to no other folder.
 //! A return to the default leaves an empty object, so that every choice has a MODSEQ, by which expiry notices it.

@@ -1,4 +1,4 @@
-//! Somebody who speaks JMAP: requests and uploads go to the application layer of a machine, as `mail/src/jmap/service/` gives them.
+//! Somebody who speaks JMAP: requests and uploads go to the application layer of a machine, as `mail/access/src/jmap/service/` gives them.
 //! There is no HTTP.
 
 use crate::checks::email_changes::Responses;
@@ -48,7 +48,7 @@ impl JmapClient {
             Box::pin(async move {
                 let outbox = outbox(mailboxes.proposer());
                 let request = Request::parse(request.as_bytes()).ok()?;
-                Some(mailboxes.exchange(&owner, None, &outbox, request).await.ok()?.response("0"))
+                Some(mail::jmap::exchange(&mailboxes, &owner, None, &outbox, request).await.ok()?.response("0"))
             })
         });
         let mut response = response.await?;
@@ -67,7 +67,7 @@ impl JmapClient {
     pub async fn upload(&self, bytes: Vec<u8>, patience: Duration) -> Option<String> {
         self.ask(patience, |mailboxes, owner| {
             Box::pin(async move {
-                let mut upload = mailboxes.upload(&owner);
+                let mut upload = mail::jmap::upload(&mailboxes, &owner);
                 upload.write(&bytes).await.ok()?;
                 let (id, _) = upload.finish().await.ok()?;
                 Some(BlobId::upload(id).to_string())

@@ -118,7 +118,7 @@ async fn call(world: &Arc<World>, method: &str, mut arguments: Value) -> Option<
             let outbox = Outbox { directory, ..outbox(mailboxes.proposer()) };
             let (owner, request) = (Account { address: ADDRESS.into(), ..owner }, Request::parse(request.as_bytes()));
             let mailboxes = mailboxes.with_mask_limit(limit.into());
-            Some(mailboxes.exchange(&owner, None, &outbox, request.ok()?).await.ok()?.response("0"))
+            Some(mail::jmap::exchange(&mailboxes, &owner, None, &outbox, request.ok()?).await.ok()?.response("0"))
         })
     });
     Some(response.await?["methodResponses"][0][1].take())

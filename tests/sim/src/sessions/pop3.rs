@@ -78,7 +78,7 @@ impl Driver {
 
     async fn open(&mut self, username: &str) -> Result<Maildrop, Refusal> {
         let account = account_of(username).ok_or(Refusal::NoAccount)?;
-        let inbox = self.mailboxes.open_inbox(owner(account)).await.map_err(|_| Refusal::Unavailable)?;
+        let inbox = mail::pop3::open_inbox(&self.mailboxes, owner(account)).await.map_err(|_| Refusal::Unavailable)?;
         Ok(self.inbox.insert(inbox).maildrop())
     }
 }

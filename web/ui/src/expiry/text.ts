@@ -17,6 +17,6 @@ export function duration(seconds: number): string {
   return (seconds / size).toLocaleString(locale(), { style: "unit", unit, unitDisplay: "long" });
 }
 
-/** Which mail does not expire. It follows `mail/src/expiry/`. */
+/** Which mail does not expire. It follows `mail/junk/src/expiry/`. */
 export const whatStays = (role: Mailbox["role"]): string =>
   t(role === "junk" ? "expiry.staysInJunk" : role === "trash" ? "expiry.staysInTrash" : "expiry.stays");

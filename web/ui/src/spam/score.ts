@@ -60,7 +60,7 @@ export function scoreOf(fields: HeaderField[]): Score | null {
   return index >= 0 && index < names.indexOf("received") ? parseScore(fields[index].value) : null;
 }
 
-/** Whether allow entries count for this author. It follows `mail/src/spam/sender.rs`. */
+/** Whether allow entries count for this author. It follows `mail/junk/src/spam/sender.rs`. */
 export function isAuthenticated(fields: HeaderField[], address: string): boolean {
   const results = resultsOf(fields);
   const dmarc = results.find(([result]) => /^dmarc=(pass|fail)$/.test(result));

@@ -3,9 +3,9 @@
 use super::subjects;
 use crate::admin::errors::{blocking, no_leader, unreadable};
 use crate::admin::{Admin, accounts};
+use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, AUDIT_SEARCHED_MAX, OPENINGS_LISTED_MAX};
 use cluster::ReadView;
 use futures::future::join_all;
-use mail::limits::admin::{ADMIN_PAGE_ITEMS_MAX, AUDIT_SEARCHED_MAX, OPENINGS_LISTED_MAX};
 use mail::time::rfc3339;
 use mail_api::admin::{AdminError, AuditItem, AuditPage, AuditQuery, Caller};
 use mail_api::execute;

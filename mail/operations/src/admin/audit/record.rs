@@ -1,8 +1,8 @@
 //! What the audit log says of each command.
 
 use crate::admin::{Admin, arguments};
+use crate::limits::admin::AUDIT_ACTION_CHARACTERS_MAX;
 use mail::ids;
-use mail::limits::admin::AUDIT_ACTION_CHARACTERS_MAX;
 use mail_api::admin::{AdminCommand, AdminError, Caller, Command, Descriptor, Risk, Shape, command};
 use model::audit::{IdempotencyKey, Record};
 

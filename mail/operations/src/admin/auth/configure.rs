@@ -5,7 +5,7 @@ use crate::admin::arguments::{existing_domain, group};
 use crate::admin::errors::{no_domain, unreadable};
 use crate::admin::paging::fitting;
 use crate::admin::{Admin, withheld};
-use mail::limits::admin::{
+use crate::limits::admin::{
     SOURCE_NAME_BYTES_MAX, SOURCE_PERIOD_SECONDS_MAX, SOURCE_TIMEOUT_SECONDS_MAX, SOURCES_BYTES_MAX,
 };
 use mail::sources::{Steps, adoption, configured};

@@ -4,8 +4,8 @@
 use crate::admin::Admin;
 use crate::admin::console::jobs::{new_id, on_its_node};
 use crate::admin::console::peers::Question;
+use crate::limits::admin::{SYNC_JOBS_MAX, SYNC_REPLY_WAIT};
 use cluster::runtime::{spawn, timeout};
-use mail::limits::admin::{SYNC_JOBS_MAX, SYNC_REPLY_WAIT};
 use mail::sources::sync::SyncOptions;
 use mail_api::admin::{AdminError, Source, SyncJob};
 use parking_lot::Mutex;

@@ -2,8 +2,8 @@
 
 use super::within_time_limit;
 use crate::admin::{Admin, arguments};
+use crate::limits::admin::SOURCE_TEST_TIMEOUT;
 use cluster::runtime::timeout;
-use mail::limits::admin::SOURCE_TEST_TIMEOUT;
 use mail::sources::SourceError::{self, Disabled, Rejected, Unavailable};
 use mail::sources::former::Bar;
 use mail::sources::{LoginSource, Proof, Sources, Steps, User, adoption};

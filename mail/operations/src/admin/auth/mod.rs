@@ -9,8 +9,8 @@ pub(super) use jobs::SyncJobs;
 
 use super::Admin;
 use super::errors::unreadable;
+use crate::limits::sources::TIME_LIMIT_MARGIN;
 use cluster::runtime::timeout;
-use mail::limits::sources::TIME_LIMIT_MARGIN;
 use mail::sources::sync::SyncOptions;
 use mail::sources::{Pending, SourceError, Sources, time_limit};
 use mail_api::admin::{AdminError, SECRET_MASK, SIGN_ON_CALLBACK, Source, SourceItem, SyncState, SyncStatus};

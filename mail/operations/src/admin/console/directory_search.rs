@@ -4,9 +4,9 @@ use super::page;
 use crate::admin::arguments::existing_domain;
 use crate::admin::errors::blocking;
 use crate::admin::{self, Admin};
+use crate::limits::console::SORTED_ACCOUNTS_MAX;
 use crate::listing::Pattern;
 use crate::listing::directory::{DirectoryIndex, account_text, alias_text};
-use mail::limits::console::SORTED_ACCOUNTS_MAX;
 use mail_api::admin::{
     AccountItem, AccountOrder, AccountPage, AccountSearch, AdminError, AliasPage, AliasSearch, Caller, DomainItem,
     DomainPage, DomainSearch,

@@ -8,7 +8,7 @@ use mail::metrics::Metrics;
 use mail_api::admin::{AdminError, History, HistorySpan};
 
 impl Admin {
-    /// To be called every [`mail::limits::console::SAMPLE_INTERVAL`].
+    /// To be called every [`crate::limits::console::SAMPLE_INTERVAL`].
     pub fn sample_history(&self, metrics: &Metrics) {
         self.console.history.lock().sample(self.services.clock.now(), metrics, disk_space(self));
     }

@@ -4,8 +4,8 @@
 use super::peers::{Peers, Question};
 use crate::admin::Admin;
 use crate::backup::BackupError;
+use crate::limits::backup::JOBS_KEPT_MAX;
 use mail::ids;
-use mail::limits::backup::JOBS_KEPT_MAX;
 use mail_api::admin::{AdminError, BackupJob, BackupReply};
 use model::{NodeId, hex};
 use parking_lot::Mutex;

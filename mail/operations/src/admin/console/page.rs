@@ -1,8 +1,8 @@
 //! The arguments that all searches share, and where a page ends.
 
 use crate::admin::fitting;
-use mail::limits::admin::ADMIN_PAGE_ITEMS_MAX;
-use mail::limits::console::{PAGE_ITEMS, SEARCH_BYTES_MAX};
+use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use crate::limits::console::{PAGE_ITEMS, SEARCH_BYTES_MAX};
 use mail_api::admin::AdminError;
 use serde::Serialize;
 
@@ -38,7 +38,7 @@ pub fn fill<K: Clone, T: Serialize, E>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail::limits::admin::ADMIN_PAGE_BYTES_MAX;
+    use crate::limits::admin::ADMIN_PAGE_BYTES_MAX;
 
     #[test]
     fn the_cursor_skips_no_key() {

@@ -2,9 +2,9 @@
 
 use super::{overview, queue_search};
 use crate::admin::Admin;
+use crate::limits::console::ANSWER_TIMEOUT;
 use bytes::Bytes;
 use futures::future::join_all;
-use mail::limits::console::ANSWER_TIMEOUT;
 use mail::peer_messages::Query;
 use mail_api::admin::{AdminError, HistorySpan, QueueSearch};
 use model::directory::row::NodeRow;

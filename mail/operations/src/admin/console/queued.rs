@@ -3,13 +3,13 @@
 use super::queue_search::catch_up;
 use crate::admin::Admin;
 use crate::admin::queue::{add_relays, find, id, item, readdressed};
+use crate::limits::THREAD_HEADER_BYTES_MAX;
+use crate::limits::console::HEADER_CHARACTERS_MAX;
 use crate::listing::queue::state;
 use cluster::Cluster;
 use cluster::runtime::blocking;
 use mail::body::beginning;
 use mail::hold_reason::HoldReason;
-use mail::limits::THREAD_HEADER_BYTES_MAX;
-use mail::limits::console::HEADER_CHARACTERS_MAX;
 use mail::optional::Step;
 use mail::retry::Expiry;
 use mail_api::admin::{AdminError, Caller, QueueDetails, QueueEntry, QueueState, RoleName};

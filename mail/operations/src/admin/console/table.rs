@@ -3,9 +3,9 @@
 
 use crate::admin::account_lines::{Entry, Line, check_lines, next_batch};
 use crate::admin::{Admin, rights};
+use crate::limits::console::{TABLE_IMPORT_TIME, TABLE_LINES_MAX};
 use cluster::runtime::{Instant, blocking};
 use mail::auth::passwords::generated;
-use mail::limits::console::{TABLE_IMPORT_TIME, TABLE_LINES_MAX};
 use mail_api::admin::{
     AccountTable, AdminError, Caller, Command, ImportItem, ImportOutcome, LineOutcome, TableLine, TableReport, command,
 };

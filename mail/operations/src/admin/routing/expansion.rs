@@ -1,8 +1,8 @@
 //! Names the aliases, forwardings and catch-alls that an address passes. Delivery decides the targets; this says why.
 
 use super::steps::Steps;
+use crate::limits::admin::EXPLAINED_NAMES_MAX;
 use mail::directory::routing::{ROLES, Routing};
-use mail::limits::admin::EXPLAINED_NAMES_MAX;
 use mail_api::admin::{GROUP_PREFIX, RouteStepKind as Kind};
 use model::directory::view::{self, Routes};
 use model::directory::{domain_aliases, domain_of, forward, groups, masks};

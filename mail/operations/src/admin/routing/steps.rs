@@ -1,7 +1,7 @@
 //! Collects the steps of one part of an explanation.
 
+use crate::limits::admin::EXPLAINED_STEPS_MAX;
 use mail::directory::routing::Rule;
-use mail::limits::admin::EXPLAINED_STEPS_MAX;
 use mail_api::admin::{RouteStep, RouteStepKind};
 
 #[derive(Default)]

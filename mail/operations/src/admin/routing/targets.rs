@@ -1,8 +1,8 @@
 //! Says what becomes of the final targets of a recipient, and which archives get a copy. Pure.
 
 use super::steps::Steps;
+use crate::limits::admin::EXPLAINED_STEPS_MAX;
 use mail::directory::routing::{Hop, Routing, Rule};
-use mail::limits::admin::EXPLAINED_STEPS_MAX;
 use mail::recipients::Resolved;
 use mail_api::admin::RouteStepKind as Kind;
 use model::directory::view::Target;

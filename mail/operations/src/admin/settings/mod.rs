@@ -11,7 +11,7 @@ mod unit_notes;
 use super::Admin;
 use super::errors::{explained, refusal_words, unavailable};
 use super::paging::fitting;
-use mail::limits::settings::CHANGE_ATTEMPTS_MAX;
+use crate::limits::settings::CHANGE_ATTEMPTS_MAX;
 use mail::replication::audit::AuditScope;
 use mail::replication::format::supports;
 use mail::settings::TABLE;

@@ -4,8 +4,8 @@
 use super::{configure, full_hostname, host};
 use crate::admin::arguments::{check_single, new_address};
 use crate::admin::{Admin, aliases, domains, password_link, rename, unreadable};
+use crate::limits::admin::{SETUP_ADDRESSES_MAX, SETUP_CORRECTION_MS, SETUP_LINK_VALID_SECONDS};
 use cluster::Cluster;
-use mail::limits::admin::{SETUP_ADDRESSES_MAX, SETUP_CORRECTION_MS, SETUP_LINK_VALID_SECONDS};
 use mail_api::admin::{AdminError, HostnameChange};
 use mail_api::password_link::LinkItem;
 use model::directory::registry;

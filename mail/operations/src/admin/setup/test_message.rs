@@ -2,8 +2,8 @@
 
 use super::{host, progress};
 use crate::admin::Admin;
+use crate::limits::admin::TEST_MESSAGE_LIFETIME_MS;
 use mail::delivery::OwnMail;
-use mail::limits::admin::TEST_MESSAGE_LIFETIME_MS;
 use mail::recipients::Policy;
 use mail::trace::TraceEvent;
 use mail::{TRACE, ids};

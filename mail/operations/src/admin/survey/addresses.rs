@@ -1,10 +1,10 @@
 //! Finds addresses whose mail is refused although nobody has asked for that: emptied lists, and the postmaster of a
 //! cluster without an administrator.
 
+use crate::limits::health::ROWS_PER_PAGE;
 use mail::health::Level::{Notice, Warning};
 use mail::health::fault_tolerance::some_of;
 use mail::health::{Finding, Findings, Kind};
-use mail::limits::health::ROWS_PER_PAGE;
 use model::directory::aliases::{self, Senders};
 use model::directory::view::{self, NoTarget, Routes};
 use model::directory::{domain_of, groups};

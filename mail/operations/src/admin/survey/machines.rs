@@ -1,11 +1,11 @@
 //! Collects the findings that only each node itself can make, by [`Query::Health`].
 
 use crate::admin::Admin;
+use crate::limits::console::ANSWER_TIMEOUT;
 use bytes::Bytes;
 use cluster::Cluster;
 use futures::future::join_all;
 use mail::health::{ClusterOverview, Finding, Findings, Kind, Level, free_space, stuck_removals};
-use mail::limits::console::ANSWER_TIMEOUT;
 use mail::peer_messages::Query;
 use mail_api::admin::{AdminError, NodeItem, Severity};
 use model::NodeId;

@@ -7,7 +7,7 @@
 //! object's name are authenticated: an object that was renamed does not open.
 
 use super::VERSION;
-use mail::limits::backup::{KEY_BYTES_MIN, OBJECT_BYTES_MAX};
+use crate::limits::backup::{KEY_BYTES_MIN, OBJECT_BYTES_MAX};
 use ring::aead::{AES_256_GCM, Aad, LessSafeKey, Nonce, UnboundKey};
 use std::io::{self, Cursor};
 

@@ -3,8 +3,8 @@
 use super::objects::{Kind, Location, Name, PACK_BYTES, Upload};
 use super::repository::GroupObjects;
 use crate::backup::error::{BackupError, Result};
+use crate::limits::backup::{CACHED_PACKS_MAX, PIECE_BYTES};
 use cluster::Bodies;
-use mail::limits::backup::{CACHED_PACKS_MAX, PIECE_BYTES};
 use model::BodyRef;
 use std::collections::VecDeque;
 

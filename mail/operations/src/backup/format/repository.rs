@@ -5,7 +5,7 @@ use super::envelope::Key;
 use super::objects::{Kind, Name};
 use crate::backup::error::{BackupError, Result};
 use crate::backup::target::{Listed, Target};
-use mail::limits::backup::{PREFETCH_MAX, REREADS_MAX};
+use crate::limits::backup::{PREFETCH_MAX, REREADS_MAX};
 use model::{GroupId, UnixMillis, codec};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};

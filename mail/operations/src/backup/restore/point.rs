@@ -3,7 +3,7 @@
 use super::replay::{Cutoff, Replay};
 use crate::backup::error::{BackupError, Problems, Result};
 use crate::backup::format::{Chain, Checkpoint, Generation, History, Kind, Repository};
-use mail::limits::backup::{CLOCK_SKEW_MS, KEEP_S, SNAPSHOT_EVERY_S};
+use crate::limits::backup::{CLOCK_SKEW_MS, KEEP_S, SNAPSHOT_EVERY_S};
 use mail::time::rfc3339_millis;
 use mail_api::admin::{RestoreOptions, RestoreReport};
 use model::{GroupId, UnixMillis};

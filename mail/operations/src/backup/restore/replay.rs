@@ -2,7 +2,7 @@
 
 use crate::backup::error::Result;
 use crate::backup::format::{Catalog, Chain, GroupObjects, Kind, Location, Manifest, Name, Repository, Rows, Segment};
-use mail::limits::backup::SEGMENTS_PER_SNAPSHOT_MAX;
+use crate::limits::backup::SEGMENTS_PER_SNAPSHOT_MAX;
 use mail::time::is_far_ahead;
 use model::backup::{PROJECTED_TABLES, body_of, touch_of};
 use model::mailbox::row;

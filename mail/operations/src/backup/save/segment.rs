@@ -3,9 +3,9 @@
 use crate::backup::error::Result;
 use crate::backup::format::{GroupObjects, Kind, PackWriter, Segment, Upload};
 use crate::backup::restore::each_body;
+use crate::limits::backup::SEGMENT_BYTES_MAX;
 use cluster::{Bodies, Clock, Export};
 use faults::Fault;
-use mail::limits::backup::SEGMENT_BYTES_MAX;
 use std::collections::BTreeSet;
 
 pub struct Uploaded {

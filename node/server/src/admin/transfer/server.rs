@@ -262,7 +262,9 @@ impl Session {
                 self.change(MailboxCommand::Adopt { account, adoption }).await
             }
             TransferRequest::KeepPop3Ids { folder, uidvalidity, ids } => {
-                let kept = self.mailboxes.keep_pop3_ids(&self.owner, (FolderId(folder), uidvalidity), &ids).await;
+                let kept =
+                    mail::pop3::keep_pop3_ids(&self.mailboxes, &self.owner, (FolderId(folder), uidvalidity), &ids)
+                        .await;
                 kept.map(|()| TransferReply::Done)
             }
             TransferRequest::FirstFolders { after } => self.list(Of::FirstFolders { after }).await,

@@ -200,7 +200,7 @@ impl Driver {
             AuthError::Unavailable => Refusal::Unavailable,
         })?;
         let account = login_name(&owner.address);
-        let inbox = self.mailboxes.open_inbox(owner).await.map_err(refusal)?;
+        let inbox = mail::pop3::open_inbox(&self.mailboxes, owner).await.map_err(refusal)?;
         self.context.permit.logged_in(&account).map_err(|reason| {
             tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
             Refusal::TooManySessions(self.context.permit.limit(reason))

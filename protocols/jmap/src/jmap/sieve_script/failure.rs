@@ -1,5 +1,5 @@
 //! The latest error of each Sieve script at a delivery. It is an object of the account with the script's id, which
-//! `mail/src/scripts/failures.rs` writes. SieveFailure/get is an extension of this server: RFC 9661 has no way to show it.
+//! `mail/flow/src/scripts/failures.rs` writes. SieveFailure/get is an extension of this server: RFC 9661 has no way to show it.
 
 use super::{Scripts, all_of, content, state_of, text};
 use crate::jmap::arguments::{check_account, read};

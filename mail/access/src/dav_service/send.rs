@@ -1,0 +1,163 @@
+//! Turns the mail of a plan into queue rows of its transaction, as mail that the calendar's owner submits. The queue
+//! signs it, and holds it if the account's outgoing mail is held.
+
+use super::DavBackend;
+use crate::limits::dav::INLINE_MAIL_BYTES_MAX;
+use bytes::Bytes;
+use mail_core::accounts::Account;
+use mail_core::trace::TraceEvent;
+use mail_flow::delivery::Message;
+use mail_flow::outbox::Addressed;
+use mail_flow::recipients::Resolved;
+use model::limits::INLINE_BODY_BYTES_MAX;
+use model::{BodyHash, BodyRef, UnixMillis};
+use protocols::address::Address;
+use protocols::dav::{self, Context, Error, Plan};
+use protocols::jmap::Refused;
+use protocols::mime::fields;
+use protocols::smtp::{Body, Mail, Recipient};
+use std::collections::BTreeSet;
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Readiness {
+    Ready,
+    /// The context has more undeliverable addresses, which the event must record.
+    PlanAgain,
+}
+
+/// A message whose recipients were all accepted.
+struct Accepted {
+    envelope: Mail,
+    recipients: Vec<Resolved>,
+    text: Vec<u8>,
+}
+
+impl DavBackend {
+    /// `charged` counts the recipients that earlier plans of this step have taken from the hourly limit.
+    pub(super) async fn add_mail(
+        &self,
+        owner: &Account,
+        plan: &mut Plan,
+        context: &mut Context,
+        event: TraceEvent,
+        charged: &mut usize,
+    ) -> Result<Readiness, Error> {
+        let (now, mut accepted, mut refused) = (context.now, Vec::new(), BTreeSet::new());
+        for mut mail in std::mem::take(&mut plan.messages) {
+            // So each new plan has fewer recipients to refuse.
+            mail.to.retain(|to| !context.undeliverable.contains(to));
+            if !mail.to.is_empty() {
+                accepted.extend(self.accept(owner, mail, now, &mut refused).await?);
+            }
+        }
+        if !refused.is_empty() {
+            context.undeliverable.extend(refused);
+            return Ok(Readiness::PlanAgain);
+        }
+        let recipients: usize = accepted.iter().map(|message| message.recipients.len()).sum();
+        if recipients > *charged {
+            self.outbox.charge(owner.id, recipients - *charged, now).map_err(refusal)?;
+            *charged = recipients;
+        }
+        let mut inline_bytes = 0;
+        for Accepted { envelope, recipients, text } in accepted {
+            let id = self.mailboxes.proposer.operation();
+            let addressed = self.outbox.address((owner.id, id), now, envelope, recipients).map_err(refusal)?;
+            let Addressed { message, local_top, outside_top } = addressed;
+            let local_body = local_top.map(|top| add_body(plan, &top, &text, &mut inline_bytes));
+            let outside_body = outside_top.map(|top| add_body(plan, &top, &text, &mut inline_bytes));
+            let message = Message { local_body, outside_body, ..message };
+            let rows = self.outbox.rows(&message, &text, now, event).await;
+            plan.transaction.messages.extend(rows.map_err(refusal)?);
+        }
+        Ok(Readiness::Ready)
+    }
+
+    /// `None` after adding to `refused`. What can never be sent does not stop the change: the event could not even be
+    /// deleted then.
+    async fn accept(
+        &self,
+        owner: &Account,
+        mail: dav::Mail,
+        now: UnixMillis,
+        refused: &mut BTreeSet<String>,
+    ) -> Result<Option<Accepted>, Error> {
+        let dav::Mail { from, to, message: text } = mail;
+        let mut refuse = |addresses: Vec<String>, reason: &str| {
+            tracing::info!(
+                account = owner.address,
+                recipients = addresses.len(),
+                reason,
+                "scheduling message not sent"
+            );
+            refused.extend(addresses);
+        };
+        if let Some(reason) = self.obstacle(owner, &from, text.len(), now)? {
+            refuse(to, reason);
+            return Ok(None);
+        }
+        let parsed = Vec::from_iter(to.iter().map(|address| Address::parse(address).ok()));
+        let recipients = Vec::from_iter(parsed.iter().flatten().cloned().map(Recipient::new));
+        let smtputf8 = !from.is_ascii()
+            || to.iter().any(|address| !address.is_ascii())
+            || fields(&text).any(|field| !field.whole.is_ascii());
+        let body = if text.is_ascii() { Body::SevenBit } else { Body::EightBit };
+        let envelope = Mail { sender: Address::parse(&from).ok(), body, smtputf8, ..Mail::default() };
+        let invalid = match self.outbox.resolve(owner.id, &envelope, &recipients, now).await {
+            Ok(recipients) if recipients.len() == to.len() => return Ok(Some(Accepted { envelope, recipients, text })),
+            Ok(_) => Vec::new(),
+            Err(Refused::Recipients(invalid)) => invalid,
+            Err(Refused::TooManyMembers(reason)) => {
+                refuse(to, &reason);
+                return Ok(None);
+            }
+            Err(other) => return Err(refusal(other)),
+        };
+        let is_invalid = |parsed: &Option<Address>| parsed.as_ref().is_none_or(|it| invalid.contains(&it.to_string()));
+        let named = to.into_iter().zip(parsed).filter(|(_, parsed)| is_invalid(parsed));
+        refuse(named.map(|(address, _)| address).collect(), "unknown recipients, or restricted lists");
+        Ok(None)
+    }
+
+    /// Why the owner cannot send this message to anybody.
+    fn obstacle(
+        &self,
+        owner: &Account,
+        from: &str,
+        size: usize,
+        now: UnixMillis,
+    ) -> Result<Option<&'static str>, Error> {
+        // A guest can still write to the calendar of a leaver.
+        if !self.outbox.directory.account_by_id(owner.id)?.is_some_and(|row| row.enabled) {
+            return Ok(Some("the account is disabled"));
+        }
+        let is_own = self.outbox.policy(now).may_send_as(owner.id, from).map_err(|_| Error::Unavailable)?;
+        if !is_own || Address::parse(from).is_err() {
+            return Ok(Some("the From address does not belong to the account"));
+        }
+        Ok((size as u64 > self.mailboxes.message_bytes_max()).then_some("the message exceeds message-size"))
+    }
+}
+
+/// Inside the entry while `inline_bytes` allows, and otherwise among the bodies to stage.
+fn add_body(plan: &mut Plan, top: &str, text: &[u8], inline_bytes: &mut usize) -> BodyRef {
+    let bytes = Bytes::from([top.as_bytes(), text].concat());
+    let (hash, size) = (BodyHash(*blake3::hash(&bytes).as_bytes()), bytes.len() as u64);
+    if bytes.len() <= INLINE_BODY_BYTES_MAX && *inline_bytes + bytes.len() <= INLINE_MAIL_BYTES_MAX {
+        *inline_bytes += bytes.len();
+        return BodyRef { hash, size, inline: Some(bytes) };
+    }
+    plan.large.push(bytes);
+    BodyRef { hash, size, inline: None }
+}
+
+fn refusal(refused: Refused) -> Error {
+    match refused {
+        Refused::TooMany(limit) | Refused::OverHourlyLimit(limit) => {
+            Error::Status(429, format!("An account can send mail to {limit} recipients within an hour."))
+        }
+        Refused::Recipients(_) | Refused::TooManyMembers(_) | Refused::TooLarge(_) | Refused::Unavailable => {
+            Error::Unavailable
+        }
+    }
+}

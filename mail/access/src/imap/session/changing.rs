@@ -1,0 +1,150 @@
+//! STORE, COPY, MOVE and EXPUNGE of a session.
+
+use super::super::copying;
+use super::access::Needs;
+use super::{Answer, MailboxSession, views};
+use crate::imap::cross_account_copy::{self, Between};
+use crate::imap::reading;
+use crate::imap::reads::{FolderNamed, Keywords, SeenBy, StoredStates};
+use crate::limits::READ_PATIENCE;
+use mail_mailbox::mailbox::parts::{self, PartOf, Transfer};
+use mail_mailbox::mailbox::throttle::Pace;
+use model::mailbox::MailboxCommand;
+use model::mailbox::seen::Seen;
+use model::{FolderId, ModSeq, UidSet};
+use protocols::imap::rights::store_steps;
+use protocols::imap::store::{Absent, FlagNames, Reply, Rights, StoreError, StoreMode, Stored};
+
+/// The rights to change all flags.
+const FLAGS: Rights = Rights::SEEN.with(SHARED_FLAGS);
+/// The rights to change those that a message has for all users of its mailbox.
+const SHARED_FLAGS: Rights = Rights::WRITE.with(Rights::DELETE_MESSAGES);
+
+/// What a STORE asks for.
+pub(super) struct Storing {
+    pub uids: UidSet,
+    pub mode: StoreMode,
+    pub flags: FlagNames,
+    pub unchanged_since: Option<ModSeq>,
+}
+
+impl MailboxSession {
+    pub(super) async fn copy(&self, source: FolderId, uids: UidSet, absent: Absent, to: &str, remove: bool) -> Answer {
+        let (owner, place) = (self.owner()?, self.place(to, Needs::all(Rights::INSERT)).await?);
+        let target = &place.owner;
+        let destination = reading::current(&self.mailboxes, target, FolderNamed(place.name.clone())).await?;
+        let destination = destination.ok_or(StoreError::NonExistent)?;
+        let user = self.user()?.id;
+        // One account can do it in one step, if all flags go along.
+        let is_one_step = target.id == owner.id && place.rights.contains(SHARED_FLAGS);
+        let (copied, read) = if is_one_step {
+            let read = match self.guest() {
+                Some(guest) => self.read(SeenBy { folder: source, guest }).await?,
+                None => Seen::default(),
+            };
+            let transfer = Transfer { source, destination, remove };
+            (copying::copy(&self.mailboxes, &owner, transfer, uids, absent).await?, read.uids().clone())
+        } else {
+            let (source, target) = ((&*owner, source), (&**target, destination));
+            let may_mute = self.may_mute(target.0).await?;
+            let between = Between { user, source, target, rights: place.rights, may_mute };
+            let copied = cross_account_copy::copy(&self.mailboxes, between, uids, absent).await;
+            copied.map_err(|error| self.mailboxes.name_quota(target.0, error))?
+        };
+        if target.id != user && place.rights.contains(Rights::SEEN) {
+            let read =
+                copied.pairs.iter().filter(|(original, _)| read.contains(*original)).map(|pair| pair.1).collect();
+            self.keep_seen((&**target, destination), &read).await;
+        }
+        if remove && !is_one_step {
+            let moved = copied.pairs.iter().map(|pair| pair.0).collect();
+            cross_account_copy::remove(&self.mailboxes, (&*owner, source), moved).await?;
+        }
+        Ok(Reply::Copied(copied))
+    }
+
+    pub(super) async fn expunge(&self, folder: FolderId, uids: UidSet) -> Answer {
+        let mut pace = Pace::new(&self.mailboxes.proposer.cluster, self.owner()?.shard);
+        for uids in self.parts(folder, uids, PartOf::Files).await? {
+            pace.next().await;
+            self.done(|account| MailboxCommand::Expunge { account, folder, uids: Some(uids) }).await?;
+        }
+        Ok(Reply::Done)
+    }
+
+    async fn parts(&self, folder: FolderId, uids: UidSet, of: PartOf) -> Result<Vec<UidSet>, StoreError> {
+        parts::divide(&self.mailboxes, &*self.owner()?, folder, uids, of).await
+    }
+
+    pub(super) async fn store(&mut self, folder: FolderId, rights: Rights, asked: Storing) -> Answer {
+        match self.guest() {
+            Some(guest) => self.store_as_guest((guest, folder), rights, asked).await,
+            None => self.store_flags(folder, rights, asked).await?.map(Reply::Stored).ok_or(StoreError::NotPermitted),
+        }
+    }
+
+    /// Changes the flags of messages that the rights allow to change; `None` when they allow none of those asked for.
+    pub(super) async fn store_flags(
+        &mut self,
+        folder: FolderId,
+        rights: Rights,
+        asked: Storing,
+    ) -> Result<Option<Stored>, StoreError> {
+        let Storing { mut uids, mode, flags, mut unchanged_since } = asked;
+        let keywords = match mode {
+            StoreMode::Replace if !rights.contains(FLAGS) => self.keywords_of(folder).await?,
+            _ => Vec::new(),
+        };
+        let steps = store_steps(mode, flags, rights, &keywords);
+        if steps.is_empty() {
+            return Ok(None);
+        }
+        let mut all = Stored::default();
+        for (mode, flags) in steps {
+            let storing = Storing { uids: uids.clone(), mode, flags, unchanged_since: unchanged_since.take() };
+            let stored = self.store_step(folder, storing).await?;
+            uids = uids.without(stored.modified.iter().copied());
+            let modified = [all.modified, stored.modified.clone()].concat();
+            all = Stored { modified, keywords: stored.keywords.clone().or(all.keywords), ..stored };
+        }
+        Ok(Some(all))
+    }
+
+    async fn keywords_of(&self, folder: FolderId) -> Result<Vec<String>, StoreError> {
+        self.read(Keywords(folder)).await?.ok_or(StoreError::NonExistent)
+    }
+
+    async fn store_step(&mut self, folder: FolderId, step: Storing) -> Result<Stored, StoreError> {
+        let Storing { uids, mode, flags, unchanged_since } = step;
+        let (mut done, mut table) = (Vec::new(), Vec::new());
+        let mut pace = Pace::new(&self.mailboxes.proposer.cluster, self.owner()?.shard);
+        for uids in self.parts(folder, uids, PartOf::Rows).await? {
+            pace.next().await;
+            let stored = self
+                .change(|account| MailboxCommand::Store {
+                    account,
+                    folder,
+                    uids: uids.clone(),
+                    mode,
+                    flags: flags.system,
+                    keywords: flags.keywords.clone(),
+                    unchanged_since,
+                })
+                .await?;
+            let model::Reply::Stored { changed, modified, keywords, modseq } = stored else {
+                return Err(StoreError::Internal);
+            };
+            table = keywords;
+            done.push(views::StoreDone { uids, changed, modified, modseq });
+        }
+        let modseq = done.last().map(|done| done.modseq);
+        let mut stored = match views::stored_as_replied(&done) {
+            Some(stored) => stored,
+            None => self.read_after(folder, modseq, READ_PATIENCE, StoredStates { folder, done }).await?,
+        };
+        self.selected.iter_mut().for_each(|selected| selected.stored = modseq);
+        stored.keywords = views::if_other(table, &self.keywords_known(folder));
+        self.note_keywords(folder, stored.keywords.as_ref());
+        Ok(stored)
+    }
+}

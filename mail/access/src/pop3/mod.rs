@@ -1,0 +1,16 @@
+//! The POP3 backend: the maildrop of a session, read from [`mail_mailbox::mailbox`]. Never imports `imap` or `jmap`.
+
+mod imported_ids;
+mod maildrop;
+mod retrieval;
+
+pub use imported_ids::keep_pop3_ids;
+pub use maildrop::{Inbox, Octets, open_inbox};
+
+use mail_core::delegation::Kinds;
+use mail_mailbox::mailbox::Mailboxes;
+
+pub(crate) fn add_kinds(kinds: &mut Kinds, mailboxes: &Mailboxes) {
+    kinds.query::<maildrop::List>();
+    kinds.call::<retrieval::Retrieve>(mailboxes);
+}

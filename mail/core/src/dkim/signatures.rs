@@ -1,0 +1,160 @@
+//! The DKIM-Signature fields of one message. It is read once for each form in which it goes out, however many hosts get it.
+
+use super::Form;
+use super::own_domain::fallback_domain;
+use super::signing::{Signers, SigningKeys};
+use super::trusted::answers_for_author;
+use crate::body::beginning;
+use crate::directory::normalise_domain;
+use cluster::runtime::blocking;
+use cluster::{BodyReader, Clock};
+use protocols::dkim::Signer;
+use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
+use protocols::mime::{addresses, fields};
+use protocols::smtp::received::{is_from_owner, is_from_trusted};
+use protocols::smtp::submission::{authors, has_unverified_author, is_on_behalf};
+use std::io;
+use std::sync::Arc;
+use tokio::sync::OnceCell;
+
+/// The fields, made when they are first needed.
+#[derive(Default)]
+pub struct Signatures {
+    /// Without it nothing is signed.
+    by: Option<By>,
+    as_it_is: OnceCell<String>,
+    short_lines: OnceCell<String>,
+    seven_bit: OnceCell<String>,
+}
+
+#[derive(Clone)]
+struct By {
+    keys: SigningKeys,
+    clock: Arc<dyn Clock>,
+    /// The domain of the envelope's sender; `None` for the null sender, which reports have.
+    sender: Option<String>,
+}
+
+impl Signatures {
+    /// Those of a message that this node sends. `sender` is that of the envelope, empty for the null sender.
+    pub fn new(keys: SigningKeys, clock: Arc<dyn Clock>, sender: &str) -> Signatures {
+        let sender = sender.rsplit_once('@').map(|(_, domain)| domain.to_owned());
+        Signatures { by: Some(By { keys, clock, sender }), ..Signatures::default() }
+    }
+
+    /// The fields to put above the message in this form; empty when none of our domains answers for it.
+    ///
+    /// # Errors
+    /// When the body cannot be read.
+    pub async fn of(&self, body: &Arc<BodyReader>, form: &Form) -> io::Result<String> {
+        let Some(by) = &self.by else { return Ok(String::new()) };
+        // Forwarded mail gets nothing, and needs no thread to find that out.
+        if !by.keys.seals.get() && body.in_memory().is_some_and(|bytes| !is_sent_here(bytes)) {
+            return Ok(String::new());
+        }
+        let cell = match form {
+            Form::AsItIs(_) => &self.as_it_is,
+            Form::ShortLines(_) => &self.short_lines,
+            Form::SevenBit(_) => &self.seven_bit,
+        };
+        let sign = || async {
+            let (by, body, form) = (by.clone(), Arc::clone(body), form.clone());
+            blocking(move || by.sign(&body, form)).await?
+        };
+        cell.get_or_try_init(sign).await.cloned()
+    }
+}
+
+impl By {
+    fn sign(&self, body: &BodyReader, mut form: Form) -> io::Result<String> {
+        let header = beginning(body, HEADER_SECTION_BYTES_MAX)?;
+        let (signers, results) = match self.signers(&header) {
+            Some(signers) => (signers, None),
+            None => match self.sealers(&header) {
+                Some((sealers, results)) => (sealers, Some(results)),
+                None => return Ok(String::new()),
+            },
+        };
+        let (mut signer, mut piece) = (Signer::default(), Vec::new());
+        loop {
+            form.read(body, &mut piece)?;
+            if piece.is_empty() {
+                break;
+            }
+            signer.push(&piece);
+            piece.clear();
+        }
+        let Some(message) = signer.finish() else { return Ok(String::new()) };
+        let now = self.clock.now();
+        Ok(match results {
+            Some(results) => signers.seal(&message, &results, now),
+            None => signers.sign(&message, now),
+        })
+    }
+
+    /// Who signs mail that was written here, by a user or by a trusted client. Mail of other hosts is not signed: it may name any author.
+    fn signers(&self, header: &[u8]) -> Option<Signers> {
+        let of_author = |or_above| self.find(&domain_of_author(header)?, or_above);
+        match &self.sender {
+            _ if is_written_here(header) => of_author(true),
+            _ if is_from_trusted(header) => {
+                of_author(true).filter(|_| answers_for_author(&self.keys.directory, header))
+            }
+            _ if !is_from_owner(header) => None,
+            Some(sender) if is_on_behalf(header) && may_vouch(sender, header) => None,
+            // Only the envelope was verified: the domain of From must not vouch for it.
+            sender if has_unverified_author(header) => self.find(sender.as_deref()?, false),
+            // Envelope and From were both compared with the login; DMARC wants the domain of From.
+            Some(sender) => self.find(sender, false).map(|of_sender| of_author(false).unwrap_or(of_sender)),
+            None => of_author(false),
+        }
+    }
+
+    /// Who seals mail of another host that an alias or a script forwards, with what this cluster has found: the domain of the node that found
+    /// it, else the default domain. Its results stand above its Received field (RFC 8601 section 4), so no other host can have written them.
+    fn sealers(&self, header: &[u8]) -> Option<(Signers, String)> {
+        let mut ours = fields(header).take_while(|field| self.keys.seals.get() && !field.is("Received"));
+        let first = ours.find(|field| field.is("Authentication-Results"))?;
+        let results = String::from_utf8(first.value.to_vec()).ok()?;
+        let host = results.split(';').next()?.trim();
+        let of_cluster = || self.find(&fallback_domain(&self.keys.directory).ok()??, false);
+        Some((self.find(host, true).or_else(of_cluster)?, results))
+    }
+
+    fn find(&self, domain: &str, or_above: bool) -> Option<Signers> {
+        self.keys.find(domain, or_above).unwrap_or_else(|error| {
+            tracing::error!(%error, "failed to read DKIM keys, sending the message unsigned");
+            None
+        })
+    }
+}
+
+/// Whether the site itself has sent the queued message that begins so, and not a stranger.
+pub fn is_sent_here(header: &[u8]) -> bool {
+    is_written_here(header) || is_from_owner(header) || is_from_trusted(header)
+}
+
+/// Whether it is a report, a vacation response or a notification: whatever came in has a Received field of ours.
+fn is_written_here(header: &[u8]) -> bool {
+    !fields(header).any(|field| field.is("Received"))
+}
+
+/// `header` is the start of the message. A longer header section may have further authors.
+fn may_vouch(domain: &str, header: &[u8]) -> bool {
+    let is_cut = fields(header).map(|field| field.whole.len()).sum::<usize>() >= HEADER_SECTION_BYTES_MAX;
+    is_cut || authors(header).iter().any(|author| may_align(domain, author))
+}
+
+/// Whether DMARC could count a signature of `domain` for this author. Relaxed alignment needs a common organisational
+/// domain, which has at least two labels.
+fn may_align(domain: &str, author: &str) -> bool {
+    let of_author = author.rsplit_once('@').and_then(|(_, domain)| normalise_domain(domain).ok());
+    let (Ok(domain), Some(of_author)) = (normalise_domain(domain), of_author) else { return true };
+    domain.rsplit('.').take(2).eq(of_author.rsplit('.').take(2))
+}
+
+fn domain_of_author(header: &[u8]) -> Option<String> {
+    let from = fields(header).find(|field| field.is("From"))?;
+    let author = addresses(from.value).into_iter().find(|address| !address.is_group_marker())?;
+    String::from_utf8(author.host?.to_vec()).ok()
+}

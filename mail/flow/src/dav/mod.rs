@@ -1,0 +1,65 @@
+//! Calendars and address books on the replicated rows: runs the planners of `protocols::dav`, and commits their plans.
+//! Delivery and administration use it too, so it imports neither. Requests are served by `dav_service`.
+
+mod commit;
+mod import;
+mod people;
+mod sharing;
+mod store;
+
+pub use commit::{Writing, mirror_step};
+pub use commit::{catch_up, commit, transact};
+pub use import::{ensure_collection, import};
+pub use people::{account_at, person};
+pub use people::{colleagues, in_directory, is_colleague};
+pub use sharing::grant;
+pub use sharing::{ensure_hint, grantee};
+pub use store::look;
+pub use store::read_shard;
+
+use mail_core::delegation::Kinds;
+use mail_core::replication::format::supports;
+use mail_mailbox::mailbox::Mailboxes;
+use model::Feature;
+use model::limits::{RESOURCE_BYTES_PER_KIND_MAX, RESOURCES_PER_KIND_MAX};
+use protocols::StoreError;
+use protocols::dav::{Error, Name};
+
+/// The refusal before the format is active.
+pub const NOT_STARTED: &str = "CalDAV and CardDAV start when all nodes are upgraded.";
+
+pub fn add_kinds(kinds: &mut Kinds) {
+    kinds.query::<commit::IsMirrorDue>();
+}
+
+/// 503 until every node knows calendars.
+pub async fn require_format(mailboxes: &Mailboxes) -> Result<(), Error> {
+    match supports(&mailboxes.proposer.cluster, Feature::Dav).await {
+        Ok(true) => Ok(()),
+        Ok(false) => Err(Error::Status(503, NOT_STARTED.to_owned())),
+        Err(_) => Err(Error::Unavailable),
+    }
+}
+
+/// What a client is told. Whatever may pass is 503, because clients take a 4xx for final.
+pub fn refusal(error: StoreError) -> Error {
+    match error {
+        StoreError::Limit | StoreError::Exceeded(_) => {
+            let text = format!(
+                "A limit is reached: an account can have {RESOURCES_PER_KIND_MAX} events and {} cards, with {} GiB \
+                 of each, and one change must fit into {} KiB.",
+                model::limits::OBJECTS_PER_KIND_MAX,
+                RESOURCE_BYTES_PER_KIND_MAX >> 30,
+                cluster::limits::ENTRY_BYTES_MAX >> 10,
+            );
+            Error::precondition(507, Name::dav("quota-not-exceeded"), text)
+        }
+        StoreError::DiskFull => {
+            Error::precondition(507, Name::dav("sufficient-disk-space"), "The server's disk is full.")
+        }
+        // The account is being removed.
+        StoreError::NotPermitted => Error::not_found(),
+        StoreError::Cannot => Error::Status(409, "This change is not possible.".to_owned()),
+        _ => Error::Unavailable,
+    }
+}

@@ -1,0 +1,35 @@
+//! Notifies the owner of an account that its outgoing mail is held. The id of the notice follows from the hold, so the
+//! shard takes it once, whichever nodes send it (I7).
+
+use super::Delivery;
+use super::owner_notice::header;
+use super::sending::caused_by;
+use crate::limits::ACCEPT_PATIENCE;
+use mail_core::ids;
+use model::{AccountId, MessageId};
+
+/// An intruder may read it, so it names neither the cause nor the counts.
+const TEXT: &str = "Your mail to addresses on other servers is being held. It is not lost: it waits\r\n\
+    until your administrator releases it. You can still receive mail, and write to\r\n\
+    addresses on this server.\r\n\r\n\
+    Please contact your administrator. You do not need to send anything again.\r\n";
+
+impl Delivery {
+    /// Does nothing unless the account is newly held. After a failure, the account's next message tries again.
+    pub(crate) async fn announce_hold(&self, account: AccountId) {
+        let Some(filter) = self.spam() else { return };
+        let Some((owner, since)) = filter.unannounced_hold(account) else { return };
+        let (message, now) = (caused_by(MessageId::new(since, [0; 10]), account, "hold notice"), self.clock.now());
+        let text = header(&owner.address, "Your outgoing mail is on hold", (message, now)) + TEXT;
+        // An account that has only sent mail is not in its shard yet.
+        let made = owner.make(&self.cluster, ids::operation(now), ACCEPT_PATIENCE).await;
+        let notified = match made {
+            Ok(_) => self.notify_owner((owner.shard, account), message, text).await,
+            Err(error) => Err(self.refusal(owner.shard, &error)),
+        };
+        match notified {
+            Ok(()) => filter.note_announced(account, since),
+            Err(reply) => tracing::warn!(account = owner.address, %reply, "failed to notify the owner of a hold"),
+        }
+    }
+}

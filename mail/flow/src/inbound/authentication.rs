@@ -1,0 +1,193 @@
+//! Finds out whether a message of another host comes from where it says, while it arrives and when it is complete, and what follows for it.
+//! The rules are in `protocols::authentication`; this asks the DNS, within its time.
+
+use super::gateway::{host_before, is_listed};
+use crate::limits::inbound::AUTHENTICATION_PATIENCE;
+use cluster::runtime::{Instant, timeout_at};
+use futures::future::{join, join_all};
+use ipnet::IpNet;
+use mail_core::directory::Directory;
+use mail_core::dns::Resolver;
+use mail_core::ip::is_public;
+use protocols::address::Address;
+use protocols::authentication::{Answers, Authentication, Client, Outcome, Policy, Results, Stripper, check_client};
+use protocols::dkim::Verifier;
+use protocols::smtp::received_from::Source;
+use protocols::smtp::{EnhancedCode, Envelope, Reply, srs};
+use std::net::IpAddr;
+use std::sync::Arc;
+
+/// What it takes.
+pub struct Authenticator {
+    /// Asked about senders.
+    pub dns: Arc<dyn Resolver>,
+    /// Knows the nodes, whose results are ours.
+    pub directory: Directory,
+    /// This host's name.
+    pub hostname: String,
+    /// Whether the policies of other domains are applied.
+    pub enforces: bool,
+    /// Domains whose ARC seal vouches for what they forward.
+    pub trusted_forwarders: Vec<String>,
+    /// Hosts whose Received fields are believed.
+    pub gateways: Vec<IpNet>,
+}
+
+/// Who brings a message that is checked.
+enum Bringer {
+    Host(Client),
+    /// With the envelope sender.
+    Gateway(Option<Address>),
+}
+
+/// A message while it arrives.
+pub struct Arriving {
+    /// Who brings it, when that is a host of others or a gateway: then it is checked.
+    checked: Option<(Bringer, Verifier)>,
+    stripper: Stripper,
+    passed: Vec<u8>,
+}
+
+impl Authenticator {
+    /// Whether a client passes on mail of other hosts. The site's own clients do not, whatever their address.
+    pub fn is_gateway(&self, from: super::Client, peer: IpAddr) -> bool {
+        !from.is_submitting() && from != super::Client::Unnamed && is_listed(&self.gateways, peer)
+    }
+
+    /// `None` for LMTP, whose clients are trusted: they may have written results under the name of this host. Hosts in
+    /// a private network are not checked: they are one's own, or a proxy hides the real one, and SPF says nothing about
+    /// either. Mail of a gateway is checked in both cases.
+    pub fn begin(&self, from: super::Client, peer: IpAddr, envelope: &Envelope) -> Option<Arriving> {
+        let is_gateway = self.is_gateway(from, peer);
+        if from == super::Client::Agent && !is_gateway {
+            return None;
+        }
+        let address = peer.to_canonical();
+        let bringer = || match (is_gateway, envelope.mail.sender.clone()) {
+            (true, sender) => Bringer::Gateway(sender),
+            (false, sender) => Bringer::Host(Client { address, helo: envelope.helo.clone(), sender }),
+        };
+        let is_checked = is_gateway || (from.is_stranger() && is_public(address));
+        let nodes = self.directory.hostnames().unwrap_or_default();
+        let names = nodes.iter().chain([&self.hostname]).cloned();
+        Some(Arriving {
+            checked: is_checked.then(|| (bringer(), Verifier::default())),
+            stripper: Stripper::new(names.filter(|name| !name.is_empty())),
+            passed: Vec::new(),
+        })
+    }
+
+    /// The results for a complete message; `None` when it is not checked. Trouble with the DNS is one of them and never an error. `now` is
+    /// in UTC seconds.
+    pub async fn judge(&self, arriving: Arriving, now: u64) -> Option<Results> {
+        let (bringer, verifier) = arriving.checked?;
+        let message = verifier.finish();
+        let (client, is_ambiguous) = match bringer {
+            Bringer::Host(client) => (Some(client), false),
+            Bringer::Gateway(sender) => match host_before(&self.gateways, message.header()) {
+                Source::Peer(host) => {
+                    let given = Client { address: host.address, helo: host.helo, sender };
+                    (Some(Box::pin(self.before_rewriting(given)).await), false)
+                }
+                source => (None, source == Source::Ambiguous),
+            },
+        };
+        let deadline = Instant::now() + AUTHENTICATION_PATIENCE;
+        let mut authentication = Authentication::new(client, message, now).trusting(&self.trusted_forwarders);
+        loop {
+            let questions = match authentication.results() {
+                // A client can make its own field ambiguous, which must not excuse it.
+                Ok(mut results) if is_ambiguous => {
+                    results.spf.outcome = Outcome::PermError;
+                    return Some(results);
+                }
+                // Without a host, only signatures are checked. SPF might have passed, so DMARC has not failed.
+                Ok(results) if results.client.is_none() && results.dmarc.outcome == Outcome::Fail => return None,
+                Ok(results) => return Some(results),
+                Err(questions) => questions,
+            };
+            let asked = join_all(questions.iter().map(|question| self.dns.answer(question)));
+            match timeout_at(deadline, asked).await {
+                Ok(answers) => {
+                    let known = questions.into_iter().zip(answers);
+                    known.for_each(|(question, answer)| authentication.answers().add(question, answer));
+                }
+                Err(_) => authentication.answers().end(),
+            }
+        }
+    }
+
+    /// The client with the sender that it gave to the gateway. An SRS address is the gateway's work, unless SPF shows
+    /// that the client is the forwarder. The client could have given either address, so SRS needs no verification here.
+    async fn before_rewriting(&self, given: Client) -> Client {
+        let Some(sender) = given.sender.as_ref().and_then(srs::unverified_original) else { return given };
+        let original = Client { sender: Some(sender), ..given.clone() };
+        let passed = join(self.responsible_domain(&original), self.responsible_domain(&given)).await;
+        match passed {
+            (None, Some(_)) => given,
+            _ => original,
+        }
+    }
+
+    /// The domain that lets a host send, by its SPF record, before the message comes.
+    pub async fn responsible_domain(&self, client: &Client) -> Option<String> {
+        self.spf(client).await.and_then(|(outcome, domain)| (outcome == Outcome::Pass).then_some(domain))
+    }
+
+    /// The result of SPF and the domain that it is about; `None` when the DNS takes too long.
+    pub async fn spf(&self, client: &Client) -> Option<(Outcome, String)> {
+        let (deadline, mut answers) = (Instant::now() + AUTHENTICATION_PATIENCE, Answers::default());
+        loop {
+            let question = match check_client(client, &answers) {
+                Ok(spf) => return Some((spf.outcome, spf.domain)),
+                Err(question) => question,
+            };
+            let answer = timeout_at(deadline, self.dns.answer(&question)).await.ok()?;
+            answers.add(question, answer);
+        }
+    }
+
+    /// What the author's domain asks for, when it is to be done.
+    pub fn policy(&self, results: &Results) -> Policy {
+        let applies = self.enforces && results.dmarc.outcome == Outcome::Fail && results.voucher().is_none();
+        if applies { results.dmarc.policy } else { Policy::None }
+    }
+}
+
+impl Arriving {
+    /// Whether there will be results.
+    pub fn is_checked(&self) -> bool {
+        self.checked.is_some()
+    }
+
+    /// Takes the next octets of the message and returns those that are to be stored: without results that claim to be ours.
+    pub fn take(&mut self, octets: &[u8]) -> &[u8] {
+        if let Some((_, verifier)) = &mut self.checked {
+            verifier.push(octets);
+        }
+        self.passed.clear();
+        self.stripper.push(octets, &mut self.passed);
+        &self.passed
+    }
+
+    /// The header section ends: what was held back of it.
+    pub fn end_header(&mut self) -> Vec<u8> {
+        let mut rest = Vec::new();
+        self.stripper.end_header(&mut rest);
+        rest
+    }
+
+    /// The message ends: what was held back.
+    pub fn rest(&mut self) -> Vec<u8> {
+        let mut rest = Vec::new();
+        self.stripper.finish(&mut rest);
+        rest
+    }
+}
+
+/// RFC 9989 section 7.2: the text names DMARC.
+pub fn refusal(results: &Results) -> Reply {
+    let domain: String = results.dmarc.domain.chars().filter(char::is_ascii_graphic).take(255).collect();
+    let text = format!("Rejected by the DMARC policy of {domain}");
+    Reply::new(550, EnhancedCode::new(5, 7, 1), text)
+}

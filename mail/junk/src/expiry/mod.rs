@@ -1,0 +1,28 @@
+//! Decides which mail expires or is evicted. Only reads: the job `jobs/expiry.rs` and delivery propose the commands.
+//!
+//! `protocols::jmap::retention` says which rule a folder has, `schedule` since when, `spared` what stays all the same,
+//! and `removal` how the rest goes.
+
+pub mod batch;
+pub mod eviction;
+pub mod removal;
+pub mod schedule;
+mod spared;
+#[cfg(test)]
+mod tests;
+
+use crate::spam::SpamFilter;
+use model::Feature;
+use protocols::jmap::retention::Defaults;
+
+impl SpamFilter {
+    /// The site's settings for expiry, as this node knows them.
+    pub fn retention_defaults(&self) -> Defaults {
+        let values = self.settings.current();
+        Defaults {
+            is_supported: Feature::FolderRetention.is_in(self.cluster.active_format_stale()),
+            folders: values.folder_retention.clone(),
+            junk_seconds: Some(values.junk_retention.as_secs()).filter(|seconds| *seconds > 0 && self.is_on()),
+        }
+    }
+}
