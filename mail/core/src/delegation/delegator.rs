@@ -1,18 +1,18 @@
 //! Runs work where its shard is, and moves it on when that node fails.
 
+use super::answers::{AnyAnswers, AnyOut, unboxed};
+use super::erased::{AnyWork, Bound, Terms};
 use super::resume::{Shard, is_passing, resuming};
-use super::route::Stop;
 use super::work::{Once, Reading, Sent};
-use super::{Answers, Call, Out, Query, Target, Work, is_delegate};
+use super::{Answers, Call, Query, Target, Work, is_delegate};
 use crate::limits::DELEGATE_VAIN_WAIT_MIN;
 use crate::replication::reading::{hurrying, is_hurried};
-use bytes::Bytes;
 use cluster::runtime::Instant;
 use cluster::{Cluster, DelegationError, ReadError};
 use faults::Fault;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use model::{GroupId, codec};
+use model::{GroupId, NodeId};
 use protocols::imap::store::StoreError;
 
 /// Takes work to its shard. Cheap to make and to clone.
@@ -22,11 +22,10 @@ pub struct Delegator {
     pub(super) has_index: bool,
 }
 
-/// A target, and the context in which work on it would run here.
-struct Targeted<C> {
+/// A target, and the way to it.
+struct Targeted {
     delegator: Delegator,
     target: Target,
-    context: C,
 }
 
 /// Why a node has not finished work.
@@ -56,7 +55,7 @@ impl Delegator {
     /// The answers of `work`, which begins when the first is asked for. `context` is used if it runs here. Once it has
     /// made progress, it waits up to [`crate::limits::RESUME_PATIENCE`] for a shard that cannot be read.
     pub fn stream<W: Work + Clone>(&self, target: impl Into<Target>, work: W, context: &W::Context) -> Answers<W> {
-        resuming(Targeted { delegator: self.clone(), target: target.into(), context: context.clone() }, work, false)
+        Answers::typed(resuming(self.targeted(target.into()), Bound::boxed(work, context), false))
     }
 
     /// As [`Self::call`] for a response that has begun and cannot go on without the answer: it waits as a stream does.
@@ -66,18 +65,21 @@ impl Delegator {
         call: C,
         context: &C::Context,
     ) -> BoxFuture<'static, Result<C::Answer, StoreError>> {
-        let shard = Targeted { delegator: self.clone(), target, context: context.clone() };
-        let mut answers = resuming(shard, Once(call), true);
-        async move { answers.next().await?.ok_or(StoreError::Internal) }.boxed()
+        let answers = resuming(self.targeted(target), Bound::boxed(Once(call), context), true);
+        answers.only().map(|answer| unboxed(answer?)).boxed()
+    }
+
+    fn targeted(&self, target: Target) -> Box<dyn Shard> {
+        Box::new(Targeted { delegator: self.clone(), target })
     }
 
     /// Tries the other nodes, and then this one.
-    fn attempt<W: Work>(&self, target: Target, work: W, context: &W::Context) -> Answers<W> {
-        let (delegator, context) = (self.clone(), context.clone());
-        Answers::<W>::of(|out| async move {
+    fn attempt(&self, target: Target, work: Box<dyn AnyWork>) -> AnyAnswers {
+        let delegator = self.clone();
+        AnyAnswers::of(|out| async move {
             let mut has_waited = is_hurried();
             match delegator.elsewhere(target, work, &out, &mut has_waited).await? {
-                Some(rest) => hurrying(has_waited, rest.run(context, out)).await,
+                Some(rest) => hurrying(has_waited, rest.run(out)).await,
                 None => Ok(()),
             }
         })
@@ -94,8 +96,8 @@ impl Delegator {
         if !call.searches_text() && self.runs_here(target.shard) {
             return call.run(context.clone()).boxed();
         }
-        let mut answers = self.attempt(target, Once(call), context);
-        async move { answers.next().await?.ok_or(StoreError::Internal) }.boxed()
+        let answers = self.attempt(target, Bound::boxed(Once(call), context));
+        answers.only().map(|answer| unboxed(answer?)).boxed()
     }
 
     /// The answer of `query` on the rows of the target's shard.
@@ -110,25 +112,26 @@ impl Delegator {
 
     /// Offers work to other nodes. Returns what remains to run here. `has_waited` says whether a node has waited for a
     /// leader in vain; the others then only look whether they know one (I10).
-    async fn elsewhere<W: Work>(
+    async fn elsewhere(
         &self,
         target: Target,
-        mut work: W,
-        out: &Out<W::Answer>,
+        mut work: Box<dyn AnyWork>,
+        out: &AnyOut,
         has_waited: &mut bool,
-    ) -> Result<Option<W>, StoreError> {
+    ) -> Result<Option<Box<dyn AnyWork>>, StoreError> {
         if is_delegate() {
             return Ok(Some(work));
         }
         let mut route = self.route(target.shard, work.searches_text()).await;
         while let Some(stop) = route.pop_front().filter(|_| !self.cluster.has_lost_quorum(target.shard)) {
             let (started, mut has_answered) = (Instant::now(), false);
-            let offered = self.offer((stop, *has_waited), target, &mut work, out, &mut has_answered).await;
+            let terms = Terms { needs_index: stop.needs_index, has_waited: *has_waited };
+            let offered = self.offer(stop.node, terms, target, &mut *work, out, &mut has_answered).await;
             let Err(interruption) = offered else { return Ok(None) };
             *has_waited &= !has_answered;
             match interruption {
                 Interruption::Node(DelegationError::Refused(reason)) => {
-                    tracing::debug!(node = stop.node.0, kind = W::KIND, reason, "delegated work refused");
+                    tracing::debug!(node = stop.node.0, kind = work.kind(), reason, "delegated work refused");
                     continue;
                 }
                 Interruption::Failed(error) if !(work.is_repeatable() && is_passing(error)) => return Err(error),
@@ -136,7 +139,7 @@ impl Delegator {
                 Interruption::Unreadable => break,
                 Interruption::Failed(_) => *has_waited |= !has_answered && started.elapsed() >= DELEGATE_VAIN_WAIT_MIN,
                 Interruption::Node(error) => {
-                    tracing::debug!(node = stop.node.0, kind = W::KIND, %error, "delegated work interrupted");
+                    tracing::debug!(node = stop.node.0, kind = work.kind(), %error, "delegated work interrupted");
                 }
             }
             if has_answered {
@@ -154,24 +157,25 @@ impl Delegator {
 
     /// Passes on the answers of one node, and leaves in `work` what remains after them. Only progress counts as an
     /// answer, or work that every node begins and none can continue would go round for ever.
-    async fn offer<W: Work>(
+    async fn offer(
         &self,
-        (stop, has_waited): (Stop, bool),
+        node: NodeId,
+        terms: Terms,
         target: Target,
-        work: &mut W,
-        out: &Out<W::Answer>,
+        work: &mut dyn AnyWork,
+        out: &AnyOut,
         has_answered: &mut bool,
     ) -> Result<(), Interruption> {
-        let request = Bytes::from(codec::encode(&(stop.needs_index, has_waited, &*work)));
-        let delegated = self.cluster.delegate(stop.node, (target.shard, target.account), W::KIND, request).await;
+        let request = work.encode(terms);
+        let delegated = self.cluster.delegate(node, (target.shard, target.account), work.kind(), request).await;
         let mut delegated = delegated.map_err(Interruption::Node)?;
         while let Some(encoded) = delegated.next().await.map_err(Interruption::Node)? {
-            let answer = match codec::decode::<Sent<W::Answer>>(&encoded) {
+            let answer = match work.decode_answer(&encoded) {
                 Ok(Sent::Answer(answer)) => answer,
                 Ok(Sent::Failed(error)) => return Err(Interruption::Failed(error)),
                 Ok(Sent::TooLarge) => return Err(Interruption::Unreadable),
                 Err(error) => {
-                    tracing::warn!(kind = W::KIND, %error, "failed to decode the answer of another node");
+                    tracing::warn!(kind = work.kind(), %error, "failed to decode the answer of another node");
                     return Err(Interruption::Unreadable);
                 }
             };
@@ -179,16 +183,16 @@ impl Delegator {
             if !faults::planted(Fault::DelegationRestarts) {
                 work.advance(&answer);
             }
-            *has_answered |= W::is_progress(&answer);
+            *has_answered |= work.is_progress(&answer);
             out.send(answer).await;
         }
         Ok(())
     }
 }
 
-impl<W: Work> Shard<W> for Targeted<W::Context> {
-    fn attempt(&self, work: W) -> Answers<W> {
-        self.delegator.attempt(self.target, work, &self.context)
+impl Shard for Targeted {
+    fn attempt(&self, work: Box<dyn AnyWork>) -> AnyAnswers {
+        self.delegator.attempt(self.target, work)
     }
 
     fn barrier(&self) -> BoxFuture<'_, Result<(), ReadError>> {

@@ -6,6 +6,7 @@
 
 mod answers;
 mod delegator;
+mod erased;
 mod kinds;
 mod resume;
 mod route;

@@ -1,6 +1,8 @@
 //! Keeps a response that has begun going while its shard cannot be read. Its client could only be disconnected.
 
-use super::{Answers, Work, is_delegate};
+use super::answers::AnyAnswers;
+use super::erased::{AnyWork, ResumableWork};
+use super::is_delegate;
 use crate::limits::{RESUME_ATTEMPTS_MAX, RESUME_PATIENCE, RESUME_WAIT};
 use cluster::ReadError;
 use cluster::runtime::{Instant, sleep, timeout_at};
@@ -8,9 +10,9 @@ use futures::future::BoxFuture;
 use protocols::imap::store::StoreError;
 
 /// Where work is tried.
-pub(super) trait Shard<W: Work>: Send + Sync + 'static {
+pub(super) trait Shard: Send + Sync + 'static {
     /// Tries every node once.
-    fn attempt(&self, work: W) -> Answers<W>;
+    fn attempt(&self, work: Box<dyn AnyWork>) -> AnyAnswers;
 
     /// Passes a read barrier.
     fn barrier(&self) -> BoxFuture<'_, Result<(), ReadError>>;
@@ -24,18 +26,18 @@ struct Stall {
 
 /// The answers of `work`. From its first progress on, or at once with `has_begun`, what remains after a passing error
 /// is tried again when the shard can be read.
-pub(super) fn resuming<W: Work + Clone>(shard: impl Shard<W>, mut work: W, mut has_begun: bool) -> Answers<W> {
-    Answers::<W>::of(move |out| async move {
+pub(super) fn resuming(shard: Box<dyn Shard>, mut work: Box<dyn ResumableWork>, mut has_begun: bool) -> AnyAnswers {
+    AnyAnswers::of(move |out| async move {
         let mut stall: Option<Stall> = None;
         loop {
-            let mut answers = shard.attempt(work.clone());
+            let mut answers = shard.attempt(work.copy());
             let error = loop {
                 let answer = match answers.next().await {
                     Ok(Some(answer)) => answer,
                     Ok(None) => return Ok(()),
                     Err(error) => break error,
                 };
-                if W::is_progress(&answer) {
+                if work.is_progress(&answer) {
                     (has_begun, stall) = (true, None);
                 }
                 work.advance(&answer);
@@ -46,7 +48,7 @@ pub(super) fn resuming<W: Work + Clone>(shard: impl Shard<W>, mut work: W, mut h
             }
             let stall = stall.get_or_insert_with(|| Stall { deadline: Instant::now() + RESUME_PATIENCE, attempts: 0 });
             stall.attempts += 1;
-            if stall.attempts > RESUME_ATTEMPTS_MAX || !is_readable_by::<W>(&shard, stall.deadline).await {
+            if stall.attempts > RESUME_ATTEMPTS_MAX || !is_readable_by(&*shard, stall.deadline).await {
                 return Err(error);
             }
         }
@@ -58,7 +60,7 @@ pub(super) fn is_passing(error: StoreError) -> bool {
     matches!(error, StoreError::Unavailable | StoreError::NoQuorum)
 }
 
-async fn is_readable_by<W: Work>(shard: &impl Shard<W>, deadline: Instant) -> bool {
+async fn is_readable_by(shard: &dyn Shard, deadline: Instant) -> bool {
     while Instant::now() < deadline {
         let passed = timeout_at(deadline, shard.barrier()).await;
         match passed {
@@ -73,7 +75,8 @@ async fn is_readable_by<W: Work>(shard: &impl Shard<W>, deadline: Instant) -> bo
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::delegation::Out;
+    use crate::delegation::erased::Bound;
+    use crate::delegation::{Answers, Out, Work};
     use futures::FutureExt;
     use serde::{Deserialize, Serialize};
     use std::time::Duration;
@@ -121,10 +124,9 @@ mod tests {
         }
     }
 
-    impl Shard<Count> for Outage {
-        fn attempt(&self, work: Count) -> Answers<Count> {
-            let outage = *self;
-            Answers::<Count>::of(move |out| work.run(outage, out))
+    impl Shard for Outage {
+        fn attempt(&self, work: Box<dyn AnyWork>) -> AnyAnswers {
+            AnyAnswers::of(|out| work.run(out))
         }
 
         fn barrier(&self) -> BoxFuture<'_, Result<(), ReadError>> {
@@ -135,7 +137,9 @@ mod tests {
     /// How many numbers arrive, in order, and the error after them.
     async fn count(from: u32, outage: Duration, lost: Option<u32>, has_begun: bool) -> (u32, Option<StoreError>) {
         let outage = Outage { from, until: Instant::now() + outage };
-        let (mut answers, mut received) = (resuming(outage, Count { next: 0, lost }, has_begun), 0);
+        let work = Bound::boxed(Count { next: 0, lost }, &outage);
+        let mut answers = Answers::<Count>::typed(resuming(Box::new(outage), work, has_begun));
+        let mut received = 0;
         loop {
             match answers.next().await {
                 Ok(Some(Some(number))) => {
