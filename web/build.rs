@@ -1,17 +1,14 @@
-//! Builds the webmail page (`ui/`) and writes a list of its files, compressed, for `src/page.rs` to embed. Needs Node and npm; without
+//! Builds the webmail page (`ui/`) and writes a list of its files, compressed, for `src/site/page.rs` to embed. Needs Node and npm; without
 //! them, or without the page, the list is empty and says why. `MAILNODE_PAGE_DIST` names a folder with a page that was built elsewhere;
 //! with it, a missing page fails the build.
 //!
 //! Everything happens in `OUT_DIR`: cargo locks it, and `ui/` has no generated files that would make it look changed.
 
-use flate2::Compression;
-use flate2::write::GzEncoder;
 use std::collections::hash_map::DefaultHasher;
 use std::env;
-use std::fmt::Write as _;
 use std::fs;
 use std::hash::{Hash, Hasher};
-use std::io::{self, Write as _};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -44,7 +41,7 @@ fn main() -> io::Result<()> {
         }
         Err(reason) => {
             warn_of_missing_page(&reason);
-            format!("pub const MISSING: &str = {reason:?};\npub static FILES: &[File] = &[];\n")
+            format!("pub const MISSING: &str = {reason:?};\npub static FILES: [page_file::File; 0] = [];\n")
         }
     };
     fs::write(out.join("page.rs"), list)
@@ -58,7 +55,7 @@ fn warn_of_missing_page(reason: &str) {
         "THE WEBMAIL PAGE IS MISSING FROM THIS BUILD. Mail clients will work; browsers get an error page.",
         &format!("Reason: {reason}"),
         &format!("Install Node {major}.{minor} or later with npm. Then repeat `cargo install` with --force,"),
-        "or in a checkout: touch web/build.rs && cargo build --release",
+        "or in a checkout: touch web/build.rs, and build again.",
         &frame,
     ] {
         println!("cargo::warning={line}");
@@ -165,34 +162,20 @@ fn embed(dist: &Path, files: &[PathBuf], into: &Path) -> Result<String> {
     }
     drop(fs::remove_dir_all(into));
     fs::create_dir_all(into).map_err(in_file("OUT_DIR"))?;
-    let mut list = "pub const MISSING: &str = \"\";\npub static FILES: &[File] = &[\n".to_owned();
+    let count = files.len();
+    let mut list = format!("pub const MISSING: &str = \"\";\npub static FILES: [page_file::File; {count}] = [\n");
     for (number, path) in files.iter().enumerate() {
         let plain = fs::read(dist.join(path)).map_err(in_file("dist"))?;
-        let member = |ending: &str, bytes: &[u8]| {
-            let file = into.join(format!("{number}.{ending}"));
-            fs::write(&file, bytes).map_err(in_file("OUT_DIR"))?;
-            Ok::<_, String>(format!("include_bytes!({:?})", file.display().to_string()))
-        };
+        let packed = brotli(&plain).map_err(in_file("brotli"))?;
+        let (form, bytes) = if packed.len() < plain.len() { ("Brotli", packed) } else { ("Plain", plain) };
+
+        let file = into.join(number.to_string());
+        fs::write(&file, bytes).map_err(in_file("OUT_DIR"))?;
+
         let name = path.to_string_lossy().replace('\\', "/");
-        write!(list, "File {{ path: {name:?}, plain: {}", member("plain", &plain)?)
-            .map_err(|error| error.to_string())?;
-        for (kind, packed) in [("brotli", brotli(&plain)), ("gzip", gzip(&plain))] {
-            let packed = packed.map_err(in_file(kind))?;
-            let value = match packed.len() < plain.len() {
-                true => format!("Some({})", member(kind, &packed)?),
-                false => "None".to_owned(),
-            };
-            write!(list, ", {kind}: {value}").map_err(|error| error.to_string())?;
-        }
-        list.push_str(" },\n");
+        list += &format!("page_file::File::new({name:?}, page_file::Embedded::{form}(include_bytes!({file:?}))),\n");
     }
     Ok(list + "];\n")
-}
-
-fn gzip(bytes: &[u8]) -> io::Result<Vec<u8>> {
-    let mut encoder = GzEncoder::new(Vec::new(), Compression::best());
-    encoder.write_all(bytes)?;
-    encoder.finish()
 }
 
 fn brotli(bytes: &[u8]) -> io::Result<Vec<u8>> {

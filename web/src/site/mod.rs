@@ -5,3 +5,4 @@ mod autodiscover;
 pub mod discovery;
 pub mod junk_link;
 pub mod page;
+mod page_file;

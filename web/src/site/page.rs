@@ -1,7 +1,8 @@
 //! The webmail page: files that `build.rs` has put into the binary. Any node may be asked for any of them; during an upgrade a node
 //! may not have the one that another node's page names, and the page loads itself anew then.
 
-use crate::handler::{Mail, accepts};
+use super::page_file::{Encoded, File};
+use crate::handler::Mail;
 use axum::Router;
 use axum::extract::Path;
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
@@ -9,19 +10,9 @@ use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::routing::get;
 use std::sync::Once;
 
-/// A file of the page.
-pub struct File {
-    /// Its path in the page's folder, such as `a/index-4f2c.js`.
-    path: &'static str,
-    plain: &'static [u8],
-    /// `None` where it would not be smaller.
-    brotli: Option<&'static [u8]>,
-    gzip: Option<&'static [u8]>,
-}
-
 /// `MISSING`, why there is no page, and `FILES`.
 mod built {
-    use super::File;
+    use super::super::page_file;
 
     include!(concat!(env!("OUT_DIR"), "/page.rs"));
 }
@@ -52,7 +43,7 @@ pub fn warn_if_missing() {
 /// `/`, the console at `/admin`, and their files.
 pub fn routes() -> Router<Mail> {
     Router::new()
-        .route("/", get(|headers: HeaderMap| async move { index(built::FILES, &headers) }))
+        .route("/", get(|headers: HeaderMap| async move { index(&built::FILES, &headers).await }))
         .route("/admin", get(console))
         .route("/admin/", get(|| async { Redirect::permanent("/admin") }))
         .route("/a/{*file}", get(|Path(file): Path<String>, headers| asset(format!("a/{file}"), headers)))
@@ -60,18 +51,18 @@ pub fn routes() -> Router<Mail> {
 }
 
 async fn console(headers: HeaderMap) -> Response {
-    if HAS_PAGE { respond(built::FILES, "admin.html", &headers) } else { missing() }
+    if HAS_PAGE { respond(&built::FILES, "admin.html", &headers).await } else { missing() }
 }
 
 async fn asset(path: String, headers: HeaderMap) -> Response {
-    respond(built::FILES, &path, &headers)
+    respond(&built::FILES, &path, &headers).await
 }
 
-fn index(files: &'static [File], headers: &HeaderMap) -> Response {
+async fn index(files: &'static [File], headers: &HeaderMap) -> Response {
     if files.is_empty() {
         return missing();
     }
-    respond(files, "index.html", headers)
+    respond(files, "index.html", headers).await
 }
 
 /// The page of a node that was built without the real one.
@@ -81,19 +72,17 @@ fn missing() -> Response {
         "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Mail</title><h1>Webmail is not part of this build</h1>\
          <p>Mail programs can connect by IMAP, SMTP and JMAP. The page was left out when this node was built:</p><pre>{reason}</pre>\
          <p>Install Node 20.19 or later with npm. Then repeat <code>cargo install</code> with <code>--force</code>, or in a \
-         checkout run <code>touch web/build.rs &amp;&amp; cargo build --release</code>.</p></html>"
+         checkout run <code>touch web/build.rs</code> and build again.</p></html>"
     );
     (StatusCode::NOT_IMPLEMENTED, [(header::CACHE_CONTROL, "no-store")], Html(text)).into_response()
 }
 
-fn respond(files: &'static [File], path: &str, headers: &HeaderMap) -> Response {
+async fn respond(files: &'static [File], path: &str, headers: &HeaderMap) -> Response {
     let Some(file) = files.iter().find(|file| file.path == path) else {
         return (StatusCode::NOT_FOUND, [(header::CACHE_CONTROL, "no-store")], "file not found\n").into_response();
     };
-    let (encoding, bytes) = match (file.brotli, file.gzip) {
-        (Some(bytes), _) if accepts(headers, "br") => (Some("br"), bytes),
-        (_, Some(bytes)) if accepts(headers, "gzip") => (Some("gzip"), bytes),
-        _ => (None, file.plain),
+    let Ok(Encoded { encoding, bytes }) = file.encoded_for(headers).await else {
+        return StatusCode::INTERNAL_SERVER_ERROR.into_response();
     };
     let cache = if path.starts_with("a/") { FOR_EVER } else { "no-cache" };
     let mut response = bytes.into_response();
@@ -127,28 +116,38 @@ fn media_type(path: &str) -> &'static str {
 mod tests {
     use super::*;
     use crate::router::tests::{ask_as, node};
+    use crate::site::page_file::Embedded;
     use axum::body::{Body, to_bytes};
     use axum::http::Request;
+    use std::io::Read;
 
-    static FILES: &[File] = &[
-        File { path: "index.html", plain: b"<p>", brotli: None, gzip: None },
-        File { path: "a/x-1.js", plain: b"plain", brotli: Some(b"br"), gzip: Some(b"gz") },
-    ];
+    /// 200 times `a`.
+    const PACKED: &[u8] = &[27, 199, 0, 248, 37, 194, 98, 177, 64, 32, 0];
+    static FILES: [File; 2] =
+        [File::new("index.html", Embedded::Plain(b"<p>")), File::new("a/x-1.js", Embedded::Brotli(PACKED))];
 
     async fn ask(path: &str, encodings: &str) -> (u16, HeaderMap, Vec<u8>) {
         let headers = HeaderMap::from_iter([(header::ACCEPT_ENCODING, encodings.parse().unwrap())]);
-        let response = if path.is_empty() { index(FILES, &headers) } else { respond(FILES, path, &headers) };
+        let response =
+            if path.is_empty() { index(&FILES, &headers).await } else { respond(&FILES, path, &headers).await };
         let (status, headers) = (response.status().as_u16(), response.headers().clone());
-        (status, headers, to_bytes(response.into_body(), 100).await.unwrap().to_vec())
+        (status, headers, to_bytes(response.into_body(), 1000).await.unwrap().to_vec())
     }
 
     #[tokio::test]
     async fn files_come_in_the_smallest_form_that_the_browser_takes() {
+        let plain = "a".repeat(200);
         for (encodings, body) in
-            [("gzip, deflate, br", "br"), ("gzip;q=1, br;q=0", "gz"), ("", "plain"), ("identity, brx", "plain")]
+            [("gzip, deflate, br", PACKED), ("", plain.as_bytes()), ("identity, brx", plain.as_bytes())]
         {
-            assert_eq!(ask("a/x-1.js", encodings).await.2, body.as_bytes(), "{encodings}");
+            assert_eq!(ask("a/x-1.js", encodings).await.2, body, "{encodings}");
         }
+
+        let (_, headers, body) = ask("a/x-1.js", "gzip;q=1, br;q=0").await;
+        let mut unpacked = String::new();
+        flate2::read::GzDecoder::new(&body[..]).read_to_string(&mut unpacked).unwrap();
+        assert!(headers["content-encoding"] == "gzip" && unpacked == plain);
+
         let (status, headers, _) = ask("a/x-1.js", "br").await;
         assert!(status == 200 && headers["cache-control"] == FOR_EVER && headers["content-encoding"] == "br");
         assert_eq!(headers["content-type"], "text/javascript; charset=utf-8");
