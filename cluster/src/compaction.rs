@@ -7,22 +7,14 @@ use crate::replicas::LocalReplicas;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::sync::Notify;
-use tokio_util::sync::CancellationToken;
 
 /// Runs until `stopping`. The groups' logs notify `wake`.
-pub async fn run(replicas: Arc<LocalReplicas>, wake: Arc<Notify>, stopping: CancellationToken) {
-    let work = async {
-        loop {
-            wake.notified().await;
-            let mut long = replicas.groups();
-            long.retain(|group| group.context().compaction_trigger.take());
-            futures::future::join_all(long.iter().map(|group| shorten(group))).await;
-        }
-    };
-    tokio::select! {
-        biased;
-        () = stopping.cancelled() => {}
-        () = work => {}
+pub async fn run(replicas: Arc<LocalReplicas>, wake: Arc<Notify>) {
+    loop {
+        wake.notified().await;
+        let mut long = replicas.groups();
+        long.retain(|group| group.context().compaction_trigger.take());
+        futures::future::join_all(long.iter().map(|group| shorten(group))).await;
     }
 }
 

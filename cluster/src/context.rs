@@ -18,6 +18,7 @@ use crate::quorum::QuorumMonitor;
 use crate::raft::{PeerClient, Proposal};
 use crate::replicas::{Directory, LocalReplicas};
 use crate::routing::{ReadView, Router};
+use crate::runner::{Runner, Scope};
 use crate::runtime::{self, Instant, random_bytes, timeout_at};
 use crate::scrub_state::ScrubState;
 use crate::shard_cache::ShardCache;
@@ -67,12 +68,21 @@ pub(crate) struct NodeContext {
     pub abandoned: AbandonedTable,
     /// One permit for each byte of a proposal in flight.
     pub in_flight: Semaphore,
+    pub runner: Runner,
     pub stopping: CancellationToken,
     pub tasks: TaskTracker,
 }
 
 impl NodeContext {
-    /// Runs a task until it ends or the node stops.
+    /// Starts one of the node's loops as a job: it is listed in `status`, and restarted after a panic.
+    pub fn serve<F>(self: &Arc<Self>, name: &'static str, body: impl Fn(Arc<Self>) -> F + Send + Sync + 'static)
+    where
+        F: Future<Output = ()> + Send + 'static,
+    {
+        self.runner.serve(name, Scope::Node, self.clone(), move |context, _| body(context));
+    }
+
+    /// Runs a short task until it ends or the node stops.
     pub fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
         let stopping = self.stopping.clone();
         let running = async move {

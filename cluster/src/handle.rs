@@ -267,6 +267,11 @@ impl Cluster {
         self.groups().filter_map(led).collect()
     }
 
+    /// Runs the cluster's own jobs.
+    pub fn runner(&self) -> &crate::runner::Runner {
+        &self.context.runner
+    }
+
     /// Purges the log of the local replica up to the applied entry `upto`, so that bodies which lost their last name
     /// until then are removed (C7). Returns whether it is purged. A replica that is further behind needs a snapshot.
     pub async fn purge_log(&self, group: GroupId, upto: u64) -> bool {

@@ -2,10 +2,8 @@
 //! it joins), opens the cluster port and then every group, a few at a time, with progress.
 
 use crate::abandoned::AbandonedTable;
-use crate::abandoned_sync;
 use crate::authority::Authority;
 use crate::body_transfer::BodyRepair;
-use crate::clock_monitor;
 use crate::compaction;
 use crate::context::NodeContext;
 use crate::delegation_table::DelegationTable;
@@ -24,10 +22,12 @@ use crate::raft::{Replay, SharedContext};
 use crate::replicas::{Directory, LocalReplicas};
 use crate::routing::Router;
 use crate::rpc_handler::RpcHandler;
-use crate::runtime::{self, blocking_with, ticks, timeout};
+use crate::runner::Runner;
+use crate::runtime::{blocking_with, ticks, timeout};
 use crate::scrub;
 use crate::scrub_state::ScrubState;
 use crate::shard_cache::ShardCache;
+use crate::sick;
 use crate::transport::{Peer, Transport, TransportError, TransportOptions};
 use model::directory::row::NodeFacts;
 use model::{GroupId, NodeId};
@@ -67,7 +67,7 @@ impl Cluster {
         let peers = blocking_with(&options.store, load_peers).await?;
         let (stopping, tasks) = (CancellationToken::new(), TaskTracker::new());
         let store = options.store.clone();
-        let clock = clock_monitor::open(&store, options.clock.clone()).await;
+        let clock = sick::clock::open(&store, options.clock.clone()).await;
         let replicas = LocalReplicas::new(store.clone(), identity, shared.clone(), stopping.clone(), tasks.clone());
         let router = Router::new(node, replicas.clone(), shared.peer_client.clone(), store.bodies(), stopping.clone());
         let body_repair = BodyRepair::new(store.clone());
@@ -87,6 +87,7 @@ impl Cluster {
             transport,
             peer_client: shared.peer_client.clone(),
             store,
+            runner: Runner::of_cluster(clock.clone(), stopping.clone(), tasks.clone()),
             clock,
             directory: Directory::new(replicas.clone()),
             quorums: QuorumMonitor::default(),
@@ -125,22 +126,21 @@ impl Cluster {
     ) -> Result<(), StartError> {
         let context = self.context();
         // First: replicas vote and lead while the rest of the start waits for the disk.
-        context.spawn(members::check_health(context.clone()));
-        clock_monitor::start(context).await;
-        abandoned_sync::start(context).await;
+        context.serve("node-health", members::check_health);
+        sick::clock::start(context).await;
+        sick::abandoned::start(context).await;
         start_groups(progress, &context.replicas, shared).await?;
         context.leaderless_times.start(context.replicas.groups().iter().map(|group| group.context().group));
-        let (replicas, notify) = (context.replicas.clone(), shared.compaction_notify.clone());
-        let compaction = compaction::run(replicas, notify, context.stopping.clone());
-        runtime::spawn(context.tasks.track_future(compaction));
+        let wake = shared.compaction_notify.clone();
+        context.serve("log-compaction", move |context| compaction::run(context.replicas.clone(), wake.clone()));
         members::register_founder(context).await?;
         members::start(context, peers);
-        context.spawn(crate::history_monitor::run(context.clone()));
+        context.serve("history", sick::history::run);
         if context.store.is_witness() {
-            context.spawn(crate::release::run(context.clone()));
+            context.serve("witness-release", crate::release::run);
         }
         if let Some(replicas) = context.replicas.given_up().await {
-            context.spawn(scrub::release_lost(context.clone(), replicas));
+            context.serve("former-replicas", move |context| scrub::release_lost(context, replicas.clone()));
         }
         context.tasks.close();
         self.wait_for_directory().await
@@ -188,7 +188,7 @@ impl Cluster {
             Err(_) => tracing::warn!("some proposals did not finish in time; their outcome is unknown"),
         }
         context.in_flight.close();
-        crate::history_monitor::save(context).await;
+        sick::history::save(context).await;
         members::step_down_all(context).await;
         context.stopping.cancel();
         context.replicas.settle().await;

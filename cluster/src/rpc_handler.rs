@@ -70,7 +70,7 @@ impl Handler for RpcHandler {
                     Ok(Bytes::new())
                 }
                 Service::Scrub => crate::scrub::handle(&context, from, &request).await,
-                Service::Abandoned => crate::abandoned_sync::handle(&context, &request).await,
+                Service::Abandoned => crate::sick::abandoned::handle(&context, &request).await,
                 Service::Question => context.questions.answer(request).await,
                 _ => Err(format!("node {} requested unsupported service {service:?}", from.0)),
             }

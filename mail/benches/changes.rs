@@ -45,7 +45,7 @@ async fn main() {
     let proposer = Proposer { cluster: cluster.clone(), clock: Arc::new(SystemClock) };
     let mailboxes = Mailboxes::start(proposer.clone(), Arc::new(Unsupervised(proposer.clone())), Pieces::default(), 2);
     mail::jobs::start(
-        &mail::runner::Runner::new(cluster.clone(), Default::default()),
+        &mail::runner::on_node(&cluster, Default::default()),
         &proposer,
         Default::default(),
         Default::default(),

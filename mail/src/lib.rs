@@ -11,7 +11,9 @@ pub use mail_core::{
     ids, ip, live, masks, metrics, optional, peer_messages, quota, replication, retry, runner, settings, submissions,
     threads, time, trace, units,
 };
-pub use mail_flow::{dav, delivery, imip, inbound, jobs, outbox, queue, recipients, reports, scripts, undelete};
+pub use mail_flow::{
+    dav, delivery, imip, inbound, jobs, outbox, queue, recipients, reports, salvage, scripts, snooze, undelete,
+};
 pub use mail_junk::spam;
 pub use mail_logins::{auth, sending_rate, sources};
-pub use mail_mailbox::{contacts, mailbox};
+pub use mail_mailbox::{contacts, mailbox, upkeep};

@@ -197,6 +197,7 @@ fn jobs_are_listed(node: &Node, started: f64) {
         job("setting-overrides")["last_success_at"].is_string() && job("setting-overrides")["last_error"].is_null()
     );
     assert_eq!(["backup", "acme", "snooze"].map(|name| job(name)["scope"].clone()), ["node", "directory", "shards"]);
+    assert_eq!(["placement", "clock", "node-health"].map(|name| job(name)["failing"].clone()), [false; 3]);
     let table = String::from_utf8(node.cli(&["status", "--jobs"]).stdout).unwrap();
     assert!(table.contains("LAST SUCCESS") && table.contains("junk-expiry"), "{table}");
 }

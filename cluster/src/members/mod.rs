@@ -51,14 +51,14 @@ use std::sync::Arc;
 
 /// Starts the background tasks of membership; they run until the node stops. `peers` are those that are set already.
 pub(crate) fn start(context: &Arc<NodeContext>, peers: BTreeMap<NodeId, Peer>) {
-    context.spawn(peer_sync::run(context.clone(), peers));
-    context.spawn(registration::register(context.clone()));
-    context.spawn(registration::register_zone(context.clone()));
-    context.spawn(replica_gc::run(context.clone()));
-    context.spawn(reconcile::run(context.clone()));
-    context.spawn(placement_controller::run(context.clone()));
-    context.spawn(balance::run(context.clone()));
-    context.spawn(context.body_repair.clone().run(context.transport.clone()));
-    context.spawn(format_version::run(context.clone()));
-    context.spawn(quorum_check::run(context.clone()));
+    context.serve("peers", move |context| peer_sync::run(context, peers.clone()));
+    context.serve("registration", registration::register);
+    context.serve("zone-registration", registration::register_zone);
+    context.serve("replica-removal", replica_gc::run);
+    context.serve("membership", reconcile::run);
+    context.serve("placement", placement_controller::run);
+    context.serve("leader-balance", balance::run);
+    context.serve("body-repair", |context| context.body_repair.clone().run(context.transport.clone()));
+    context.serve("format-version", format_version::run);
+    context.serve("quorum-check", quorum_check::run);
 }

@@ -21,7 +21,7 @@ use storage::ForeignSearch;
 impl Cluster {
     /// From now on this node scrubs when it is asked to, and every `interval`. To be called once.
     pub fn start_scrubbing(&self, interval: Option<Duration>) {
-        self.context().spawn(run(self.context().clone(), interval));
+        self.context().serve("scrub", move |context| run(context, interval));
     }
 }
 

@@ -22,7 +22,6 @@ pub mod host_port;
 pub mod ids;
 pub mod ip;
 pub mod limits;
-pub mod live;
 pub mod masks;
 pub mod metrics;
 pub mod optional;
@@ -37,3 +36,5 @@ pub mod threads;
 pub mod time;
 pub mod trace;
 pub mod units;
+
+pub use cluster::live;

@@ -52,9 +52,6 @@ pub const RESUME_WAIT: Duration = Duration::from_millis(250);
 pub const RESUME_ATTEMPTS_MAX: u32 = 3;
 /// The pause before a read is tried again.
 pub const READ_AGAIN_WAIT: Duration = Duration::from_millis(50);
-/// How often a node looks which groups it leads: news of an election, for work that is not in a hurry. 33 reads of a
-/// value in memory.
-pub const LEADERSHIP_LOOK_INTERVAL: Duration = Duration::from_millis(250);
 /// The pause before changes of a group are listened for again when its replica went away.
 pub const WATCH_AGAIN_WAIT: Duration = Duration::from_secs(1);
 

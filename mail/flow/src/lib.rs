@@ -13,5 +13,7 @@ pub mod outbox;
 pub mod queue;
 pub mod recipients;
 pub mod reports;
+pub mod salvage;
 pub mod scripts;
+pub mod snooze;
 pub mod undelete;

@@ -83,15 +83,8 @@ pub const NEW_FOLDER_GUESTS_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How often a leader looks for COPYs that lost their session.
 pub const COPY_LOOK_INTERVAL: Duration = Duration::from_secs(30);
-/// How often a node looks whether every other one has its release.
-pub const FORMAT_LOOK_INTERVAL: Duration = Duration::from_secs(1);
 /// How often a leader looks for accounts of an earlier release that must be indexed.
 pub const INDEX_LOOK_INTERVAL: Duration = Duration::from_secs(10);
-/// How often it looks in vain before it stops; the first two looks may coincide. Proposals of before the format rose
-/// are over by then.
-pub const INDEX_LOOKS: u32 = 4;
-/// Accounts to index that are looked up together.
-pub const INDEX_ACCOUNTS_AT_ONCE: usize = 1_000;
 
 // DKIM.
 

@@ -4,3 +4,4 @@
 pub mod contacts;
 pub mod limits;
 pub mod mailbox;
+pub mod upkeep;

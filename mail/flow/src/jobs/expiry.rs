@@ -1,7 +1,7 @@
 //! Removes mail that has been in Junk, Trash or another folder for that folder's retention, as [`mail_junk::expiry`] decides.
 //! What is removed is retained for undelete.
 
-use super::{timestamp, withheld_expiry};
+use super::withheld_expiry;
 use crate::delivery::Delivery;
 use crate::limits::expiry::{BATCHES_MAX, SEARCH_INTERVAL};
 use futures::FutureExt as _;
@@ -33,9 +33,9 @@ pub(super) struct Searches {
 /// Keeps [`registry::JUNK_SINCE`] in step with the settings.
 pub(super) async fn record_start(filter: &SpamFilter) -> Outcome {
     let is_on = filter.retention_defaults().junk_seconds.is_some();
-    let since = timestamp::read(filter, &registry::JUNK_SINCE)?;
+    let since = filter.context().stored_time(&registry::JUNK_SINCE)?;
     if since.is_some() != is_on {
-        timestamp::swap(filter, &registry::JUNK_SINCE, since, is_on.then(|| filter.clock.now())).await?;
+        filter.context().swap_time(&registry::JUNK_SINCE, since, is_on.then(|| filter.clock.now())).await?;
         tracing::info!("Junk expiry switched {}", if is_on { "on" } else { "off" });
     }
     Ok(())
@@ -84,7 +84,7 @@ fn moment(filter: &SpamFilter) -> Option<Moment> {
         now: filter.clock.trusted_now()?,
         leap: filter.clock.leap(),
         defaults: filter.retention_defaults(),
-        junk_since: timestamp::read(filter, &registry::JUNK_SINCE).ok().flatten(),
+        junk_since: filter.context().stored_time(&registry::JUNK_SINCE).ok().flatten(),
         notice: filter.digest_notice(),
     })
 }

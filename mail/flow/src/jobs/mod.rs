@@ -1,30 +1,9 @@
 //! The background jobs of the application layer, as a node and the simulation give them to the [`Runner`].
 
-mod account_upgrade;
-mod daily_reports;
-mod dkim_rotation;
-mod early_erasure;
-mod existing_mail;
 mod expiry;
 mod junk_digest;
-mod kept_mail;
-mod low_disk;
-mod queue_times;
-mod reaper;
-mod removed_accounts;
-mod retention;
-pub mod salvage;
-mod sharing_hints;
-pub mod snooze;
-mod timestamp;
 mod withheld_expiry;
 mod withheld_list;
-
-pub use daily_reports::{ReportPoster, Reporter};
-pub use dkim_rotation::Rotation;
-pub use early_erasure::EarlyErasure;
-pub use low_disk::shortage;
-pub use removed_accounts::remove_mailboxes;
 
 use crate::limits::jobs::{
     DKIM_LOOK_INTERVAL, DKIM_ROTATION_INTERVAL, ORPHAN_SCAN_INTERVAL, QUEUE_TIMES_INTERVAL, SHARING_HINTS_INTERVAL,
@@ -34,16 +13,21 @@ use crate::limits::reports::REPORTS_LOOK_INTERVAL;
 use crate::limits::spam::learning::{JOB_POLL_INTERVAL, JOB_RETRY_WAIT};
 use crate::limits::undelete::EXPIRY_INTERVAL;
 use crate::limits::{COPY_LOOK_INTERVAL, INDEX_LOOK_INTERVAL};
+use crate::reports::Reporter;
+use crate::undelete::retention;
+use crate::{queue, salvage, snooze};
 use futures::FutureExt;
 use mail_core::accounts::Proposer;
-use mail_core::dkim::KeyManager;
+use mail_core::dkim::{KeyManager, Rotation};
 use mail_core::live::Live;
 use mail_core::retry::Retry;
 use mail_core::runner::Scope::{Directory, Node, Shards};
 use mail_core::runner::{Runner, Schedule};
 use mail_core::settings::Settings;
 use mail_junk::spam::SpamFilter;
+use mail_junk::spam::learning::{existing_mail, kept_mail};
 use mail_logins::sources::Sources;
+use mail_mailbox::upkeep::{account_upgrade, reaper, removed_accounts, sharing_hints};
 use std::time::Duration;
 
 /// What the jobs work with.
@@ -151,7 +135,7 @@ pub fn start(runner: &Runner, proposer: &Proposer, retry: Live<Retry>, alert_del
     });
     let checks = Schedule::every(QUEUE_TIMES_INTERVAL);
     runner.repeat("queue-times", Shards, checks, (proposer.clone(), retry, None), |(proposer, retry, last), shard| {
-        queue_times::round(proposer, shard, retry, last).boxed()
+        queue::times::round(proposer, shard, retry, last).boxed()
     });
     start_retention(runner, proposer, alert_delay);
 }

@@ -1,4 +1,4 @@
-//! Bounds of the job runner, and of the jobs for removed accounts, DKIM keys, queue times and salvage.
+//! Bounds of the background jobs.
 
 pub use mail_core::limits::jobs::*;
 
@@ -10,14 +10,10 @@ pub const ORPHAN_SCAN_INTERVAL: Duration = Duration::from_secs(3600);
 pub const SHARING_HINTS_INTERVAL: Duration = Duration::from_secs(10);
 /// The longest pause after a failed search for missing sharing hints: a rollback often ends a long outage.
 pub const SHARING_HINTS_RETRY_WAIT: Duration = Duration::from_secs(30);
-/// Entries that reap one removed account before the rest is left to the next start: a thousand rows each.
-pub const REAP_ENTRIES_MAX: usize = 100_000;
 /// How often the leader of the directory looks for local domains without DKIM keys, which `domain add` makes itself.
 pub const DKIM_LOOK_INTERVAL: Duration = Duration::from_secs(60);
 /// How often it looks for keys to rotate, and for the records of their successors.
 pub const DKIM_ROTATION_INTERVAL: Duration = Duration::from_secs(3600);
-/// A key signs so long after its record was found: secondary name servers and caches have it by then.
-pub const DKIM_OVERLAP_MS: u64 = 2 * 24 * 3600 * 1000;
 /// Between checks whether a shard's queue must be searched for such times. A check reads no row.
 pub const QUEUE_TIMES_INTERVAL: Duration = Duration::from_secs(5);
 /// Between searches without a cause: another node may have queued mail just before it learned the time.

@@ -35,6 +35,7 @@ pub mod shares;
 mod slot;
 pub mod sorting;
 mod source;
+pub(crate) mod times;
 pub mod worker;
 
 pub use callout::Callout;

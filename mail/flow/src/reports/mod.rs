@@ -2,11 +2,13 @@
 //! destinations. `jobs` sends them.
 
 mod counts;
+mod daily;
 pub(crate) mod destinations;
 mod peer_query;
 pub mod schedule;
 mod tables;
 
 pub use counts::Counts;
+pub use daily::{ReportPoster, Reporter};
 pub use peer_query::Question;
 pub use tables::{Day, Messages, Table};

@@ -150,7 +150,7 @@ fn expected(from: &dyn Read, account: AccountId, items: &[Retained]) -> Result<N
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::jobs::snooze::plan::plan;
+    use crate::snooze::plan::plan;
     use mail_mailbox::mailbox::sample::{Sample, body_of};
     use model::MessageId;
     use model::mailbox::{Rules, retained};

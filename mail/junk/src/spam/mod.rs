@@ -28,6 +28,7 @@ use cluster::{Clock, Cluster};
 use mail_core::delegation::{Delegator, Kinds};
 use mail_core::directory::Directory;
 use mail_core::metrics::Metrics;
+use mail_core::runner::JobContext;
 use mail_core::settings::Settings;
 use model::Feature;
 use model::directory::view;
@@ -67,6 +68,17 @@ impl SpamFilter {
     pub fn add_kinds(&self, kinds: &mut Kinds) {
         kinds.call::<history::SearchShard>(self);
         learning::add_kinds(kinds, self);
+    }
+
+    /// The node that the filter runs on.
+    pub fn context(&self) -> JobContext {
+        let SpamFilter { cluster, directory, settings, clock, .. } = self;
+        JobContext {
+            cluster: cluster.clone(),
+            directory: directory.clone(),
+            settings: settings.clone(),
+            clock: clock.clone(),
+        }
     }
 
     fn delegator(&self) -> Delegator {

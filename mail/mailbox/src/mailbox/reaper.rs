@@ -1,5 +1,5 @@
 //! Takes away what deleted folders and failed COPYs left, a bounded piece per log entry, behind the acknowledgement.
-//! Started after every DELETE and failed COPY; `jobs::reaper` finishes what a crash interrupts.
+//! Started after every DELETE and failed COPY; `upkeep::reaper` finishes what a crash interrupts.
 
 use super::throttle::Pace;
 use crate::limits::{FILES_PER_ENTRY, REAP_RETRY_WAIT};
@@ -23,7 +23,7 @@ pub async fn reap(proposer: &Proposer, shard: GroupId, account: AccountId) {
     repeat(proposer, shard, command).await;
 }
 
-/// Undoes a failed COPY in the background. What cannot be done here is left to `jobs::reaper`.
+/// Undoes a failed COPY in the background. What cannot be done here is left to `upkeep::reaper`.
 pub fn start_undo(proposer: Proposer, shard: GroupId, account: AccountId, copy: OperationId) {
     cluster::runtime::spawn(async move {
         repeat(&proposer, shard, MailboxCommand::UndoCopy { account, copy }).await;

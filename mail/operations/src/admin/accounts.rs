@@ -1,5 +1,5 @@
 //! Accounts: made in the directory first, then in their shard; removed in the same order, then reaped. What a crash
-//! between the two leaves is healed by sessions (which make a missing mailbox) and by `jobs::removed_accounts`.
+//! between the two leaves is healed by sessions (which make a missing mailbox) and by `upkeep::removed_accounts`.
 
 use super::Admin;
 use super::arguments::{address, new_address};

@@ -3,7 +3,7 @@
 use super::{Admin, accounts};
 use cluster::{SalvageError, Salvaged};
 use mail::accounts::Account;
-use mail::jobs::salvage::{QUEUE, assign, waiting};
+use mail::salvage::{QUEUE, assign, waiting};
 use mail_api::admin::{AdminError, SetAsideItem};
 use mail_api::execute;
 use model::NodeId;

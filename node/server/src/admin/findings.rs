@@ -21,7 +21,7 @@ pub(super) async fn of_machine(NodeAdmin { services, facts }: &NodeAdmin) -> Fin
     );
     let mut all = Findings { found: services.outages.get(), unchecked: Vec::new() };
     all.found.extend(services.streaks.findings(name));
-    all.found.extend(services.runner.findings(name));
+    all.found.extend(mail::runner::findings(services.runner.jobs(), name));
     let values = if is_disk_hung(cluster) { services.settings.last() } else { services.settings.current() };
     all.found.extend(trusted_balancers(name, &values.trusted_networks, &services.config.proxy_protocol_from));
     match certificates {
@@ -41,7 +41,7 @@ pub(super) async fn of_machine(NodeAdmin { services, facts }: &NodeAdmin) -> Fin
         )
     });
     let notices = leftovers
-        .chain(mail::jobs::shortage(cluster).map(|_| DISK_IS_LOW.to_owned()))
+        .chain(mail::undelete::shortage(cluster).map(|_| DISK_IS_LOW.to_owned()))
         .chain(rewriting(cluster.store().rewrite_status()))
         .chain(indexing(facts.search.backlog()))
         .chain(extracting(facts.search.backlog_of_documents()));

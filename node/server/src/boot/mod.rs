@@ -57,7 +57,6 @@ use mail::metrics::Metrics;
 use mail::outbox::Outbox;
 use mail::queue::Callout;
 use mail::reports::Counts;
-use mail::runner::Runner;
 use mail::sending_rate::SendingRate;
 use mail::settings::Settings;
 use mail::sources::Sources;
@@ -304,7 +303,7 @@ async fn start_services(
     Ok(Services {
         backup: crate::backup::service(&cluster, Arc::clone(&clock), &config.data).await,
         spam: SpamFilter::new(cluster.clone(), directory.clone(), settings.clone(), clock.clone(), metrics.clone()),
-        runner: Runner::new(cluster.clone(), stop.clone()),
+        runner: mail::runner::on_node(&cluster, stop.clone()),
         cluster,
         directory,
         passwords,

@@ -4,7 +4,7 @@ use crate::http_client::Foreign;
 use crate::limits::REPORT_POST_TIMEOUT;
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use mail::jobs::ReportPoster;
+use mail::reports::ReportPoster;
 use std::io;
 
 /// Posts through the client for untrusted URLs.

@@ -113,7 +113,7 @@ impl Node {
         let actors = MailboxActors::start(proposer.clone(), None).await.unwrap();
         let mailboxes = Mailboxes::start(proposer, Arc::new(actors.clone()), Pieces::default(), 2);
         let stop = CancellationToken::new();
-        let runner = mail::runner::Runner::new(cluster.clone(), stop.clone());
+        let runner = mail::runner::on_node(&cluster, stop.clone());
         mail::jobs::start(&runner, mailboxes.proposer(), Default::default(), Default::default());
         let files = CertificateFiles { certificate: data.path().join("c.pem"), private_key: data.path().join("k.pem") };
         crate::tls::write_self_signed(&files, &["localhost".into()]).unwrap();

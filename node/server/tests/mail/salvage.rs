@@ -6,7 +6,6 @@ use cluster::{Clock, SystemClock};
 use mail::accounts::Proposer;
 use mail::delivery::{Answers, Message};
 use mail::recipients::Resolved;
-use mail::runner::Runner;
 use model::MessageId;
 use model::directory::view::Target;
 use model::salvage::Comparison;
@@ -51,7 +50,7 @@ async fn a_delivery_of_both_histories_is_kept_once_unless_its_bodies_differ() {
     }
 
     let stop = CancellationToken::new();
-    let runner = Runner::new(winner.cluster.clone(), stop.clone());
+    let runner = mail::runner::on_node(&winner.cluster, stop.clone());
     let proposer = Proposer { cluster: winner.cluster.clone(), clock: Arc::new(SystemClock) };
     mail::jobs::start(&runner, &proposer, Default::default(), Default::default());
     until("nothing is set aside", || store.salvage_records().is_ok_and(|records| records.is_empty())).await;

@@ -10,10 +10,12 @@ use futures::future::BoxFuture;
 use mail::accounts::Proposer;
 use mail::body::Pieces;
 use mail::dkim::KeyManager;
-use mail::jobs::{Intervals, Jobs, ReportPoster, Reporter, Rotation};
+use mail::dkim::Rotation;
+use mail::jobs::{Intervals, Jobs};
 use mail::mailbox::Mailboxes;
 use mail::mailbox::write_queue::Unsupervised;
-use mail::runner::Runner;
+use mail::reports::ReportPoster;
+use mail::reports::Reporter;
 use mail::settings::{Overrides, Settings};
 use mail::sources::{Connector, LoginSource, Sources};
 use mail::spam::SpamFilter;
@@ -78,7 +80,7 @@ async fn start_jobs(world: &World, proposer: Proposer, stop: CancellationToken) 
         site: None::<String>.into(),
         intervals: Intervals::default(),
     };
-    jobs.start(&Runner::new(cluster.clone(), stop));
+    jobs.start(&mail::runner::on_node(&cluster, stop));
 }
 
 async fn serve_imap(node: &Node, proposer: Proposer) -> Network {

@@ -8,12 +8,12 @@ use mail::directory::routing::{Relay, Routing, Rule};
 use mail::directory::{Directory, DirectorySource};
 use mail::dkim::SigningKeys;
 use mail::ids;
-use mail::jobs::Reporter;
 use mail::queue::destinations::Destinations;
 use mail::queue::shares::Shares;
 use mail::queue::{Callout, ClaimTerms, Worker};
 use mail::recipients::Resolved;
 use mail::reports::Counts;
+use mail::reports::Reporter;
 use mail::retry::Retry;
 use mail::scripts::Filters;
 use model::directory::DirectoryCommand;
@@ -264,7 +264,7 @@ impl World {
             claims: ClaimTerms::default(),
             metrics: Arc::default(),
         };
-        let runner = mail::runner::Runner::new(self.cluster.clone(), Default::default());
+        let runner = mail::runner::on_node(&self.cluster, Default::default());
         self.queue = Some(Queue::start(worker, &runner).await.unwrap());
     }
 

@@ -1,4 +1,4 @@
-//! Reminders of sent Emails that nobody answers, which `mail/flow/src/jobs/snooze/` carries out. The time is kept like that
+//! Reminders of sent Emails that nobody answers, which `mail/flow/src/snooze/` carries out. The time is kept like that
 //! of a snooze, under another id; Email/set changes it by the property `remind`.
 //!
 //! A reminder is pending while its Email has [`AWAITING`]. The entry that brings the Email to the inbox removes that

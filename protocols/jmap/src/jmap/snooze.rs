@@ -1,5 +1,5 @@
 //! Snoozed Emails: they wait in the mailbox Snoozed (RFC 9979 section 3.1) and return to the inbox at their time, which
-//! `mail/flow/src/jobs/snooze/` does. The time is an object of the account with the Email's id; Email/set changes it by the property `snoozed`.
+//! `mail/flow/src/snooze/` does. The time is an object of the account with the Email's id; Email/set changes it by the property `snoozed`.
 
 use super::email::facts::Facts;
 use super::email::header::utc_date;

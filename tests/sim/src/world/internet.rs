@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use mail::dns::Resolver;
-use mail::jobs::ReportPoster;
+use mail::reports::ReportPoster;
 use model::{MessageId, UnixMillis};
 use parking_lot::Mutex;
 use protocols::authentication::{Answer, Question};

@@ -28,7 +28,6 @@ use cluster::{Cluster, Join, LogBounds};
 use host::{Host, Image, Life, Started};
 use mail::accounts::Proposer;
 use mail::directory::{Directory, LocalDirectory};
-use mail::runner::Runner;
 use model::{AccountId, FORMAT, GroupId};
 use parking_lot::Mutex;
 use queue::Elsewhere;
@@ -179,7 +178,7 @@ impl World {
                 let clock = cluster.clock();
                 if world.is_witness(machine) {
                     let stop = CancellationToken::new();
-                    let runner = Runner::new(cluster.clone(), stop.clone());
+                    let runner = mail::runner::on_node(&cluster, stop.clone());
                     mail::jobs::start_on_witness(&runner, &Proposer { cluster, clock });
                     *life.jobs.lock() = Some(stop.drop_guard());
                     return;
@@ -188,7 +187,7 @@ impl World {
                 let spam = world.administration.get().map(|_| admin_node::idle_spam_filter(&cluster, &directory()));
                 let tallies = spam.as_ref().map(|spam| spam.tallies().clone()).unwrap_or_default();
                 let stop = CancellationToken::new();
-                let runner = Runner::new(cluster.clone(), stop.clone());
+                let runner = mail::runner::on_node(&cluster, stop.clone());
                 // The queue needs them for invitations. Seeds without DAV start them later, which keeps their traces.
                 let has_dav = world.book.lock().has_dav;
                 let early = has_dav.then(|| application::start(cluster.clone(), clock.clone()));

@@ -1,7 +1,9 @@
 //! Where samples come from: users' actions, trap addresses, existing mail, and files that an operator names.
 
 mod backlog;
+pub mod existing_mail;
 mod folders;
+pub mod kept_mail;
 mod message;
 mod purpose;
 mod selection;

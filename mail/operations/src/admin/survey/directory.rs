@@ -7,7 +7,7 @@ use crate::limits::health::{INCIDENT_SHOWN_MS, ROWS_POLLED_MAX, ROWS_SURVEYED_MA
 use mail::auth::api_tokens::{self, Orphan};
 use mail::health::Level::Warning;
 use mail::health::{Finding, Findings, Kind, RecordFaults};
-use mail::jobs::EarlyErasure;
+use mail::undelete::EarlyErasure;
 use mail_api::admin::{AdminError, DnsRecordItem};
 use model::directory::{registry, view};
 use model::{Read, ReadError, UnixMillis};

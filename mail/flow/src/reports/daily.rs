@@ -111,7 +111,7 @@ impl Counted<'_> {
 }
 
 impl Reporter {
-    pub(super) async fn round(&self, sent_until: &mut UnixMillis) -> Outcome {
+    pub(crate) async fn round(&self, sent_until: &mut UnixMillis) -> Outcome {
         if let Some(now) = self.clock.trusted_now() {
             *sent_until = self.send_due(now, *sent_until).await;
         }

@@ -45,7 +45,7 @@ impl EarlyErasure {
     }
 
     /// Can be repeated: it does nothing if the row already covers this erasure.
-    pub(super) async fn record(&self, proposer: &Proposer) -> Outcome {
+    pub(crate) async fn record(&self, proposer: &Proposer) -> Outcome {
         let cluster = &proposer.cluster;
         if !supports(cluster, Feature::Audit).await? {
             return Ok(());

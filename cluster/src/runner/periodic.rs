@@ -4,7 +4,7 @@
 use super::handle::backoff;
 use super::{JobHandle, Outcome, Runner, Scope, changed, is_current};
 use crate::live::Live;
-use cluster::runtime::{Instant, catch_panic, next_beat, timeout_at};
+use crate::runtime::{Instant, catch_panic, next_beat, timeout_at};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use model::GroupId;

@@ -1,8 +1,8 @@
 //! The runner on a paused clock, with leaderships that the test sets.
 
 use super::*;
-use crate::limits::jobs::{FAILING_AFTER, PANIC_MEMORY};
-use cluster::runtime::sleep;
+use crate::limits::{FAILING_AFTER, PANIC_MEMORY};
+use crate::runtime::sleep;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
@@ -58,6 +58,10 @@ impl Node {
     }
 }
 
+fn problems(runner: &Runner) -> Vec<String> {
+    runner.jobs().into_iter().filter_map(|job| job.problem).collect()
+}
+
 #[tokio::test(start_paused = true)]
 async fn a_job_that_panics_is_restarted_with_backoff_and_counted() {
     let (_, runner) = Node::start(&[]);
@@ -68,13 +72,13 @@ async fn a_job_that_panics_is_restarted_with_backoff_and_counted() {
         std::future::pending::<()>().await;
     });
     sleep(2 * SECOND).await;
-    assert_eq!((starts.load(Relaxed), runner.findings("a").len()), (2, 0));
+    assert_eq!((starts.load(Relaxed), problems(&runner).len()), (2, 0));
     sleep(6 * SECOND).await;
     let job = runner.jobs().remove(0);
     assert_eq!((job.runs, job.failures, job.panics, job.last_success), (4, 3, 3, Some(7)));
-    assert_eq!(runner.findings("a")[0].text, "the job fragile on a keeps failing: panicked: too early");
+    assert_eq!(problems(&runner), ["panicked: too early"]);
     sleep(PANIC_MEMORY).await;
-    assert_eq!(runner.findings("a"), []);
+    assert!(problems(&runner).is_empty());
 }
 
 #[tokio::test(start_paused = true)]
@@ -95,19 +99,17 @@ async fn lasting_failures_are_a_finding_until_a_success_or_the_end_of_the_leader
     node.0.lock().broken = Some(GroupId(1));
     runner.repeat("scan", Scope::Shards, Schedule::every(SECOND), node.clone(), Node::round);
     sleep(FAILING_AFTER / 2).await;
-    assert_eq!(runner.findings("a"), []);
+    assert!(problems(&runner).is_empty());
     sleep(FAILING_AFTER).await;
-    let found = runner.findings("a").remove(0);
-    assert_eq!((found.kind, found.subject.as_str()), (Kind::Job, "a"));
-    assert!(found.text.ends_with(&format!("{}: broken", GroupId(1))), "{}", found.text);
+    assert_eq!(problems(&runner), [format!("{}: broken", GroupId(1))]);
     node.0.lock().broken = Some(GroupId(2));
     sleep(2 * SECOND).await;
-    assert_eq!(runner.findings("a"), []);
+    assert!(problems(&runner).is_empty());
     sleep(2 * FAILING_AFTER).await;
-    assert_eq!(runner.findings("a").len(), 1);
+    assert_eq!(problems(&runner).len(), 1);
     node.lead(&[(1, 1)]);
     sleep(SECOND).await;
-    assert_eq!(runner.findings("a"), []);
+    assert!(problems(&runner).is_empty());
 }
 
 #[tokio::test(start_paused = true)]
@@ -118,7 +120,7 @@ async fn failures_without_a_quorum_are_counted_but_are_no_finding() {
     runner.repeat("scan", Scope::Node, Schedule::every(SECOND), node, Node::round);
     sleep(2 * FAILING_AFTER).await;
     assert!(runner.jobs()[0].failures > 100);
-    assert_eq!(runner.findings("a"), []);
+    assert!(problems(&runner).is_empty());
 }
 
 #[tokio::test(start_paused = true)]

@@ -1,11 +1,11 @@
 //! Replaces DKIM keys on a schedule. The node cannot change the DNS, so new keys sign only after their records are found
 //! there: an operator who publishes nothing keeps valid signatures by the old keys.
 
+use crate::dkim::{self, DomainKey, KeyManager, Record, UNPUBLISHED, public_key};
+use crate::dns::Resolver;
 use crate::limits::jobs::DKIM_OVERLAP_MS;
-use mail_core::dkim::{self, DomainKey, KeyManager, Record, UNPUBLISHED, public_key};
-use mail_core::dns::Resolver;
-use mail_core::live::Live;
-use mail_core::runner::Outcome;
+use crate::live::Live;
+use crate::runner::Outcome;
 use model::UnixMillis;
 use protocols::authentication::{Answer, Question};
 use std::sync::Arc;
@@ -23,7 +23,7 @@ pub struct Rotation {
 }
 
 impl Rotation {
-    pub(super) async fn step(&self) -> Outcome {
+    pub async fn step(&self) -> Outcome {
         let Some(now) = self.keys.clock.trusted_now() else { return Ok(()) };
         self.round(now).await
     }

@@ -7,7 +7,6 @@ mod waiting;
 
 pub use waiting::{QUEUE, assign, waiting};
 
-use super::sharing_hints;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::jobs::{SALVAGE_INTERVAL, SALVAGE_RETRY_WAIT};
 use crate::undelete::{DeletedMail, wake_timeless};
@@ -21,6 +20,7 @@ use mail_core::hold_reason::hold_salvaged;
 use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_until;
 use mail_core::runner::JobHandle;
+use mail_mailbox::upkeep::sharing_hints;
 use model::directory::import::{NewAccount, substitute_address, successor, was_contested, was_kept};
 use model::directory::members::MemberCommand;
 use model::directory::{DirectoryCommand, rename, view};

@@ -1,16 +1,16 @@
-//! Restores the hints of existing rights ([`mail_mailbox::mailbox::sharing`]). A restore or a quorum recovery can roll back a
+//! Restores the hints of existing rights ([`crate::mailbox::sharing`]). A restore or a quorum recovery can roll back a
 //! guest's shard or the directory without the owner's shard. Racing a revocation leaves at most a spare hint.
 //!
 //! A recovery or a cluster's restore restarts the node. Histories diverge only while a node is absent, and meet when it
 //! is back. So a scan follows each change of [`Signs`], and more follow at doubling pauses while other nodes settle.
 //! A salvage can return an account at any time, and calls [`restore_all`].
 
+use crate::mailbox::sharing::{DAV_HINTS, FOLDER_HINTS};
 use cluster::history::HistoryReport;
 use cluster::runtime::{Instant, blocking};
 use cluster::{Cluster, ReadView};
 use mail_core::accounts::Proposer;
 use mail_core::runner::Outcome;
-use mail_mailbox::mailbox::sharing::{DAV_HINTS, FOLDER_HINTS};
 use model::mailbox::journal::Kind;
 use model::mailbox::object;
 use model::mailbox::sharing::{Grantee, acls};
@@ -23,7 +23,7 @@ use std::time::Duration;
 
 /// The job's state for one shard and term.
 #[derive(Clone)]
-pub(super) struct Hints {
+pub struct Hints {
     proposer: Proposer,
     pause_max: Duration,
     last: Option<Scan>,
@@ -46,12 +46,12 @@ struct Scan {
 }
 
 impl Hints {
-    pub(super) fn new(proposer: Proposer, pause_max: Duration) -> Hints {
+    pub fn new(proposer: Proposer, pause_max: Duration) -> Hints {
         Hints { proposer, pause_max, last: None }
     }
 
     /// Covers the owners in one shard, if a scan is due.
-    pub(super) async fn round(&mut self, shard: GroupId) -> Outcome {
+    pub async fn round(&mut self, shard: GroupId) -> Outcome {
         let cluster = &self.proposer.cluster;
         let scan = Scan::due(self.last.as_ref(), Signs::of(cluster), Instant::now(), self.pause_max);
         let Some(scan) = scan else { return Ok(()) };
@@ -85,7 +85,7 @@ impl Scan {
 }
 
 /// Covers the owners in all shards, whichever node leads them.
-pub(super) async fn restore_all(proposer: &Proposer) -> Outcome {
+pub async fn restore_all(proposer: &Proposer) -> Outcome {
     let mut outcome: Outcome = Ok(());
     for shard in proposer.cluster.shards() {
         let restored = match proposer.cluster.read(shard).await {
@@ -139,8 +139,8 @@ fn grants(rows: &dyn Read) -> Result<Grants, ReadError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::mailbox::sample::Sample;
     use bytes::Bytes;
-    use mail_mailbox::mailbox::sample::Sample;
     use model::codec;
     use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges};
     use model::mailbox::sharing::{Acl, Grant, Rights};

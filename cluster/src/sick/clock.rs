@@ -43,9 +43,9 @@ pub async fn start(context: &Arc<NodeContext>) {
     if context.clock.trust() != ClockTrust::Unconfirmed || context.transport.peers().is_empty() {
         compare(context).await;
     }
-    context.spawn(watch(context.clone()));
+    context.serve("clock", watch);
     // A task of its own, because the disk may hang.
-    context.spawn(save_regularly(context.clone()));
+    context.serve("clock-file", save_regularly);
 }
 
 async fn watch(context: Arc<NodeContext>) {

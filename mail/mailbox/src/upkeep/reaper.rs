@@ -1,10 +1,10 @@
 //! Finishes the cleanup that a crash or a change of leader interrupted: deleted folders, abandoned COPYs, expired uploads.
 
+use crate::mailbox::parts;
+use crate::mailbox::reaper::{reap, repeat};
 use cluster::runtime::blocking;
 use mail_core::accounts::Proposer;
 use mail_core::runner::Outcome;
-use mail_mailbox::mailbox::parts;
-use mail_mailbox::mailbox::reaper::{reap, repeat};
 use model::mailbox::{MailboxCommand, upload};
 use model::{AccountId, GroupId, Read, ReadError, key};
 use std::collections::BTreeSet;
@@ -49,7 +49,7 @@ fn accounts_waiting(from: &dyn Read) -> Result<BTreeSet<AccountId>, ReadError> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_mailbox::mailbox::sample::Sample;
+    use crate::mailbox::sample::Sample;
 
     #[test]
     fn accounts_with_garbage_are_found() {

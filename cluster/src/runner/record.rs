@@ -1,8 +1,8 @@
 //! Counts the runs of one job, and decides whether it keeps failing.
 
 use super::{Instance, Leaderships, Scope, is_current};
-use crate::limits::jobs::{FAILING_AFTER, FAILURES_TOLERATED, PANIC_MEMORY};
-use cluster::runtime::Instant;
+use crate::limits::{FAILING_AFTER, FAILURES_TOLERATED, PANIC_MEMORY};
+use crate::runtime::Instant;
 use model::UnixMillis;
 use std::collections::BTreeMap;
 

@@ -2,7 +2,7 @@
 //! if it is interrupted, or a late delivery creates them again, the leader of the shard finds the orphaned mailboxes.
 
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
-use crate::limits::jobs::REAP_ENTRIES_MAX;
+use crate::limits::REAP_ENTRIES_MAX;
 use cluster::runtime::blocking;
 use cluster::{Clock, Cluster, ProposeError};
 use faults::Fault;
@@ -19,7 +19,7 @@ use model::{AccountId, GroupId, ReadError, Reply, key};
 use std::ops::ControlFlow;
 
 /// Removes the shard's mailboxes whose account the directory no longer knows.
-pub(super) async fn reap_orphans(Proposer { cluster, clock }: &Proposer, shard: GroupId) -> Outcome {
+pub async fn reap_orphans(Proposer { cluster, clock }: &Proposer, shard: GroupId) -> Outcome {
     if faults::planted(Fault::OrphansKept) {
         return Ok(());
     }

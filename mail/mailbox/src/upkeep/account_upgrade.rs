@@ -2,13 +2,13 @@
 //! headers of their mail and proposes part after part ([`model::mailbox::upgrade`]).
 
 use crate::limits::{FORMAT_LOOK_INTERVAL, INDEX_ACCOUNTS_AT_ONCE, INDEX_LOOKS, PROPOSAL_DEADLINE};
+use crate::mailbox::throttle::Pace;
 use cluster::runtime::{blocking, sleep};
 use cluster::{Bodies, ReadView};
 use mail_core::accounts::Proposer;
 use mail_core::replication::propose::propose_until;
 use mail_core::runner::Outcome;
 use mail_core::threads::keys_of_stored;
-use mail_mailbox::mailbox::throttle::Pace;
 use model::limits::INDEXED_PER_ENTRY_MAX;
 use model::mailbox::upgrade::{self, IndexPart};
 use model::mailbox::{MailboxCommand, Rules};

@@ -2,8 +2,8 @@
 
 use super::record::Record;
 use super::{Body, Instance, Outcome, Runner};
-use crate::limits::jobs::{BACKOFF_FIRST, ERROR_CHARS_MAX, RESTART_WAIT_MAX};
-use cluster::runtime::{JoinError, catch_panic, sleep};
+use crate::limits::{BACKOFF_FIRST, ERROR_CHARS_MAX, RESTART_WAIT_MAX};
+use crate::runtime::{JoinError, catch_panic, sleep};
 use futures::FutureExt;
 use model::GroupId;
 use std::fmt::Display;

@@ -1,23 +1,22 @@
 //! The directory's leader lets the spam filter learn from mail that it has not seen arrive: from an account after an
 //! import, and from all accounts after the filter was off. Rows say what is left, so the next leader continues.
 
-use super::timestamp;
 use crate::limits::spam::learning::{KEPT_AFTER, UNASKED_ACCOUNTS_PER_ROUND};
+use crate::spam::SpamFilter;
 use mail_core::runner::Outcome;
-use mail_junk::spam::SpamFilter;
 use model::directory::registry::{SPAM_UNLEARNED, SPAM_UNLEARNED_AFTER};
 use model::directory::view;
 use model::mailbox::row::seconds;
 use model::{AccountId, Feature};
 
-pub(super) async fn round(filter: &SpamFilter) -> Outcome {
+pub async fn round(filter: &SpamFilter) -> Outcome {
     if !filter.cluster.supports_stale(Feature::ExistingMail) {
         return Ok(());
     }
-    let after = timestamp::read(filter, &SPAM_UNLEARNED_AFTER)?;
+    let after = filter.context().stored_time(&SPAM_UNLEARNED_AFTER)?;
     if !filter.is_on() {
         if after != Some(0) {
-            timestamp::swap(filter, &SPAM_UNLEARNED_AFTER, after, Some(0)).await?;
+            filter.context().swap_time(&SPAM_UNLEARNED_AFTER, after, Some(0)).await?;
             tracing::info!("the spam filter is off, and will learn from existing mail when it is switched on");
         }
         return Ok(());
@@ -41,8 +40,8 @@ async fn learn_requested(filter: &SpamFilter) -> Outcome {
         }
         let name = SPAM_UNLEARNED.of(account);
         // A request that came meanwhile stays for the next round.
-        if timestamp::read(filter, &name)? == Some(request) {
-            timestamp::swap(filter, &name, Some(request), None).await?;
+        if filter.context().stored_time(&name)? == Some(request) {
+            filter.context().swap_time(&name, Some(request), None).await?;
         }
     }
     outcome
@@ -58,5 +57,5 @@ async fn learn_next_accounts(filter: &SpamFilter, after: u64) -> Outcome {
         filter.learn_unasked(*account, arrived_before).await?;
     }
     let last = accounts.last().filter(|_| accounts.len() == UNASKED_ACCOUNTS_PER_ROUND).map(|(account, _)| account.0);
-    timestamp::swap(filter, &SPAM_UNLEARNED_AFTER, Some(after), last).await
+    filter.context().swap_time(&SPAM_UNLEARNED_AFTER, Some(after), last).await
 }

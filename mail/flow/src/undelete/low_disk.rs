@@ -13,7 +13,7 @@ use std::time::Duration;
 
 /// The current period of low space, if there is one.
 #[derive(Clone, Default)]
-pub(super) struct LowDisk {
+pub(crate) struct LowDisk {
     since: Option<Instant>,
     /// When there was last too little deleted mail to help.
     futile_at: Option<Instant>,

@@ -16,7 +16,7 @@ use model::queue::{HELD, QueueCommand};
 use model::{Command, GroupId, MessageId, OperationId, Read, ReadError, UnixMillis};
 
 /// `previous` is the trusted time of the last round, if that left the shard in order.
-pub(super) async fn round(
+pub(crate) async fn round(
     proposer: &Proposer,
     shard: GroupId,
     retry: &Live<Retry>,

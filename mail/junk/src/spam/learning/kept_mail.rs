@@ -1,11 +1,10 @@
 //! Once a day, a shard's leader picks a few messages that were read or filed, and kept, as good mail. Each search
 //! continues where the last one ended, so a sample that was forgotten does not come back.
 
-use super::timestamp;
 use crate::limits::spam::learning::{KEPT_AFTER, KEPT_INTERVAL, KEPT_PER_SHARD_MAX, KEPT_SCAN_MAX, KEPT_WINDOW_MAX};
+use crate::spam::SpamFilter;
+use crate::spam::learning::{Candidate, Folders, newest};
 use mail_core::runner::Outcome;
-use mail_junk::spam::SpamFilter;
-use mail_junk::spam::learning::{Candidate, Folders, newest};
 use mail_mailbox::mailbox::signals::state::JUNK;
 use mail_mailbox::mailbox::signals::{Observation, Observer, Signal};
 use model::directory::registry;
@@ -16,11 +15,11 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// Searches if `due_at` has come, and sets it to the next search.
-pub(super) async fn round(filter: &SpamFilter, shard: GroupId, due_at: &mut UnixMillis) -> Outcome {
+pub async fn round(filter: &SpamFilter, shard: GroupId, due_at: &mut UnixMillis) -> Outcome {
     let Some(now) = filter.clock.trusted_now().filter(|now| *due_at <= *now && filter.is_on()) else { return Ok(()) };
     let [after, interval, window] = [KEPT_AFTER, KEPT_INTERVAL, KEPT_WINDOW_MAX].map(|time| time.as_millis() as u64);
     let name = registry::KEPT_UNTIL.of(shard);
-    let (previous, end) = (timestamp::read(filter, &name)?, now.saturating_sub(after));
+    let (previous, end) = (filter.context().stored_time(&name)?, now.saturating_sub(after));
     let start = previous.unwrap_or(0).max(end.saturating_sub(window));
     if end < start + interval {
         *due_at = start + interval + after;
@@ -28,7 +27,7 @@ pub(super) async fn round(filter: &SpamFilter, shard: GroupId, due_at: &mut Unix
     }
     let picked = filter.read_shard(shard, move |from| pick(from, &(seconds(start)..seconds(end)))).await?;
     if !picked.is_empty() {
-        timestamp::swap(filter, &name, previous, Some(end)).await?;
+        filter.context().swap_time(&name, previous, Some(end)).await?;
     }
     for (account, observation) in picked {
         filter.observe(account, vec![observation]);

@@ -55,8 +55,8 @@ pub async fn start(context: &Arc<NodeContext>) {
     };
     let records = blocking(load).await.ok().flatten().unwrap_or_default();
     context.abandoned.extend(&records);
-    context.spawn(save(context.clone()));
-    context.spawn(spread(context.clone()));
+    context.serve("abandoned-file", save);
+    context.serve("abandoned-sync", spread);
 }
 
 /// Handles [`Service::Abandoned`]. The records are used at once, and sent again until they are saved.

@@ -9,10 +9,9 @@ pub use handle::JobHandle;
 pub use periodic::Schedule;
 pub use record::JobStatus;
 
-use crate::health::{Finding, Kind, Level, Obstacle, Outages};
+use crate::clock::NodeClock;
 use crate::limits::LEADERSHIP_LOOK_INTERVAL;
-use cluster::Cluster;
-use cluster::runtime::{next_beat, spawn, timeout_at};
+use crate::runtime::{next_beat, spawn, timeout_at};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use model::{GroupId, UnixMillis};
@@ -94,26 +93,37 @@ impl Scope {
     }
 }
 
-impl Host for Cluster {
+/// The host of the cluster's own jobs, which run on every node from before it has any group.
+struct AnyNode(Arc<NodeClock>);
+
+impl Host for AnyNode {
     fn leaderships(&self) -> Leaderships {
-        Cluster::leaderships(self)
+        Leaderships::new()
     }
 
     fn is_impaired(&self) -> bool {
-        // An obstacle concerns only the groups with a replica here, but jobs also write to the others.
-        // A full witness stops only new mail.
-        !self.lost_quorums().is_empty()
-            || Obstacle::find(self, &Outages::default()).is_some_and(|obstacle| obstacle != Obstacle::WitnessFull)
+        false
     }
 
     fn now(&self) -> UnixMillis {
-        self.clock().now()
+        self.0.now()
     }
 }
 
 impl Runner {
+    /// The runner of the cluster's own jobs, which knows no leaderships.
+    pub(crate) fn of_cluster(clock: Arc<NodeClock>, stop: CancellationToken, tasks: TaskTracker) -> Runner {
+        let (_, led) = watch::channel(Leaderships::new());
+        Runner { host: Arc::new(AnyNode(clock)), led, records: Arc::default(), stop, tasks }
+    }
+
+    /// A runner with its own host, end and tasks, which shares this one's list of jobs.
+    pub fn with_host(&self, host: impl Host, stop: CancellationToken) -> Runner {
+        Runner { records: self.records.clone(), ..Runner::new(host, stop) }
+    }
+
     /// Its jobs end when `stop` is cancelled.
-    pub fn new(host: impl Host, stop: CancellationToken) -> Runner {
+    fn new(host: impl Host, stop: CancellationToken) -> Runner {
         let host: Arc<dyn Host> = Arc::new(host);
         let (sender, led) = watch::channel(host.leaderships());
         let polled = host.clone();
@@ -158,16 +168,6 @@ impl Runner {
     pub fn jobs(&self) -> Vec<JobStatus> {
         let led = self.led.borrow().clone();
         self.records.lock().values().map(|record| record.status(&led)).collect()
-    }
-
-    /// One for each job that keeps failing or panicking. `node` is this node's name.
-    pub fn findings(&self, node: &str) -> Vec<Finding> {
-        let finding = |job: JobStatus| {
-            let text = format!("the job {} on {node} keeps failing: {}", job.name, job.problem?);
-            let remedy = format!("on {node}, see the log and: mailnode status --jobs");
-            Some(Finding::new(Kind::Job, Level::Warning, node, text).remedy(remedy))
-        };
-        self.jobs().into_iter().filter_map(finding).collect()
     }
 
     fn spawn(&self, task: BoxFuture<'static, ()>) {
