@@ -150,6 +150,8 @@ pub const ALIAS_BYTES_MAX: usize = 900_000;
 pub const FORWARD_TARGETS_MAX: usize = 1_000;
 /// Alias to alias steps followed before it counts as a loop.
 pub const ALIAS_DEPTH_MAX: usize = 10;
+/// Aliases that a scan of all of them holds in memory at a time.
+pub const ALIASES_SCANNED_AT_ONCE: usize = 1_000;
 /// Different sub-addresses that aliases pass on for one recipient. Each expands nested lists anew.
 pub const ALIAS_FOLDERS_MAX: usize = 16;
 /// An address in bytes: local part, domain and the sign between.

@@ -35,6 +35,7 @@ mod tally;
 pub mod tenants;
 pub mod undelete;
 pub mod view;
+pub mod visitor;
 pub mod withheld;
 pub mod witnesses;
 pub mod zones;

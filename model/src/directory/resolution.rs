@@ -1,6 +1,7 @@
 //! Follows an address through masks, aliases, groups, domain aliases, catch-all addresses, forwarding and routes.
 
 use super::row::key;
+use super::visitor::{Hop, Next, Visitor};
 use super::withheld::{self, Withheld};
 use super::{
     aliases, domain_aliases, domain_of, forward, groups, holders, is_within_bounds, masks, rename, tenants, view,
@@ -94,12 +95,12 @@ pub fn is_diverted(from: &dyn Read, routes: &dyn Routes, address: &str, is_named
 /// Whom a normalised address stands for: what it names ([`named_by`]), or else the catch-all. Targets are unique and
 /// sorted. Forwarding is ignored: it gives nobody a claim to the address.
 pub fn resolve(from: &dyn Read, address: &str) -> Result<Result<Vec<Target>, NoTarget>, ReadError> {
-    Ok(Walk::run(from, address, Purpose::Resolve, None, &BTreeSet::new())?.map(|expansion| expansion.targets))
+    Ok(Walk::run(from, address, Purpose::Resolve, None, &BTreeSet::new(), None)?.map(|expansion| expansion.targets))
 }
 
 /// As [`resolve`], for a message that is being accepted: with forwarding and restrictions.
 pub fn expand(from: &dyn Read, address: &str) -> Result<Result<Expansion, NoTarget>, ReadError> {
-    Walk::run(from, address, Purpose::Expand, None, &BTreeSet::new())
+    Walk::run(from, address, Purpose::Expand, None, &BTreeSet::new(), None)
 }
 
 /// As [`expand`], with routes. They come before the catch-all, and also apply to the members of aliases.
@@ -117,7 +118,7 @@ pub fn expand_account(
     address: &str,
     routes: &dyn Routes,
 ) -> Result<Result<Expansion, NoTarget>, ReadError> {
-    Walk::run(from, address, Purpose::ExpandAccount, Some(routes), &BTreeSet::new())
+    Walk::run(from, address, Purpose::ExpandAccount, Some(routes), &BTreeSet::new(), None)
 }
 
 /// As [`expand_routed`], where the lists `closed` of [`Expansion::foreign`] lead nowhere.
@@ -127,7 +128,12 @@ pub fn expand_without(
     routes: &dyn Routes,
     closed: &BTreeSet<String>,
 ) -> Result<Result<Expansion, NoTarget>, ReadError> {
-    Walk::run(from, address, Purpose::Expand, Some(routes), closed)
+    Walk::run(from, address, Purpose::Expand, Some(routes), closed, None)
+}
+
+/// Shows the walk of [`expand_routed`] to a visitor.
+pub fn trace(from: &dyn Read, address: &str, routes: &dyn Routes, visitor: &mut dyn Visitor) -> Result<(), ReadError> {
+    Walk::run(from, address, Purpose::Expand, Some(routes), &BTreeSet::new(), Some(visitor)).map(drop)
 }
 
 /// The account, alias or mask that a normalised address names, and the folder of its sub-address. A mask counts first,
@@ -195,6 +201,7 @@ struct Walk<'a> {
     from: &'a dyn Read,
     purpose: Purpose,
     routes: Option<&'a dyn Routes>,
+    visitor: Option<&'a mut dyn Visitor>,
     targets: BTreeSet<Target>,
     restricted: BTreeSet<String>,
     foreign: BTreeSet<String>,
@@ -225,19 +232,21 @@ struct Step {
     folder: Option<usize>,
 }
 
-impl Walk<'_> {
+impl<'a> Walk<'a> {
     fn run(
-        from: &dyn Read,
+        from: &'a dyn Read,
         address: &str,
         purpose: Purpose,
-        routes: Option<&dyn Routes>,
-        closed: &BTreeSet<String>,
+        routes: Option<&'a dyn Routes>,
+        closed: &'a BTreeSet<String>,
+        visitor: Option<&'a mut dyn Visitor>,
     ) -> Result<Result<Expansion, NoTarget>, ReadError> {
         let (targets, restricted, foreign, domains, forwarding, visited, memberships, folders) = Default::default();
         let mut walk = Walk {
             from,
             purpose,
             routes,
+            visitor,
             targets,
             restricted,
             foreign,
@@ -273,11 +282,18 @@ impl Walk<'_> {
         Ok(Step { domain: Some(index), is_admitted, has_crossed, ..step })
     }
 
+    fn report(&mut self, address: &str, step: Step, hop: Hop<'_>) -> Result<Next, ReadError> {
+        self.visitor.as_mut().map_or(Ok(Next::Follow), |visitor| visitor.hop(address, step.depth, hop))
+    }
+
     fn visit(&mut self, address: &str, step: Step) -> Result<Reached, ReadError> {
         if step.depth > ALIAS_DEPTH_MAX {
             return Ok(Err(NoTarget::Loop));
         }
         if let Some(group) = groups::of_target(address).filter(|_| step.depth > 0) {
+            if self.report(address, step, Hop::Group)? == Next::Stop {
+                return Ok(Ok(true));
+            }
             let members = self.memberships.addresses(self.from, &group)?;
             return self.visit_each(members, step);
         }
@@ -290,7 +306,17 @@ impl Walk<'_> {
             return Ok(Ok(true));
         };
         let named = named_by(self.from, address)?;
-        if let Some(routed) = self.routed(address, named.as_ref().map(|(name, _)| name.as_str()))? {
+        let routed = self.routed(address, named.as_ref().map(|(name, _)| name.as_str()))?;
+        let is_taken_as_written =
+            routed.as_deref() == Some(address) || named.as_ref().is_some_and(|(named, _)| domain_of(named) == name);
+        if self.visitor.is_some()
+            && !is_taken_as_written
+            && let Some(main) = domain_aliases::target(self.from, name)?
+        {
+            self.report(address, step, Hop::DomainAlias { main: &main })?;
+        }
+        if let Some(routed) = routed {
+            self.report(address, step, Hop::Routed { form: &routed })?;
             self.targets.insert(Target::Outside(routed));
             return Ok(Ok(true));
         }
@@ -298,32 +324,58 @@ impl Walk<'_> {
             self.targets.insert(Target::Waiting { address, folder });
             return Ok(Ok(false));
         }
-        let Some((address, own_folder)) = named else {
-            // The catch-all takes mail that is sent to a removed address, but not that address's place in a list.
-            if (step.depth > 0 && was_named(self.from, address)?) || masks::is_reserved(self.from, address)? {
-                return Ok(Err(NoTarget::Unknown));
+        match named {
+            Some((name, own_folder)) => self.visit_named(address, name, own_folder, step),
+            None => self.visit_unnamed(address, domain.catch_all, step),
+        }
+    }
+
+    fn visit_unnamed(&mut self, address: &str, catch_all: Option<String>, step: Step) -> Result<Reached, ReadError> {
+        if masks::is_reserved(self.from, address)? {
+            self.report(address, step, Hop::Reserved)?;
+            return Ok(Err(NoTarget::Unknown));
+        }
+        // The catch-all takes mail that is sent to a removed address, but not that address's place in a list.
+        if step.depth > 0 && was_named(self.from, address)? {
+            return Ok(Err(NoTarget::Unknown));
+        }
+
+        let name = domain_of(address);
+        let main = domain_aliases::target(self.from, name)?.map(|main| view::domain(self.from, &main)).transpose()?;
+        match catch_all.or(main.flatten().and_then(|main| main.catch_all)) {
+            Some(target) if target != address => {
+                self.report(address, step, Hop::CatchAll { target: &target })?;
+                let step = self.enter(name, step)?;
+                self.follow(vec![target], None, step)
             }
-            let main =
-                domain_aliases::target(self.from, name)?.map(|main| view::domain(self.from, &main)).transpose()?;
-            return match domain.catch_all.or(main.flatten().and_then(|main| main.catch_all)) {
-                Some(target) if target != address => {
-                    let step = self.enter(name, step)?;
-                    self.follow(vec![target], None, step)
-                }
-                _ => Ok(Err(NoTarget::Unknown)),
-            };
-        };
+            _ => {
+                self.report(address, step, Hop::Unknown)?;
+                Ok(Err(NoTarget::Unknown))
+            }
+        }
+    }
+
+    /// `written` names the account, alias or mask at `address`.
+    fn visit_named(
+        &mut self,
+        written: &str,
+        address: String,
+        own_folder: Option<&str>,
+        step: Step,
+    ) -> Result<Reached, ReadError> {
         let inherited = step.folder.and_then(|index| self.folders.get(index).cloned());
         let passed_on = own_folder.or(inherited.as_deref());
         let Some(account) = view::account_id(self.from, &address)? else {
             return match masks::at(self.from, &address)? {
-                Some(mask) => self.visit_mask(&mask, passed_on),
-                None => self.visit_alias(&address, passed_on, step),
+                Some(mask) => self.visit_mask(written, &mask, passed_on, step),
+                None => self.visit_alias(written, &address, passed_on, step),
             };
         };
-        if !self.forward(account, &address, step)? {
+
+        if !self.forward(written, account, &address, step)? {
             let is_usable = own_folder.is_some() || can_have_folder(self.from, &address, passed_on)?;
             let folder = passed_on.filter(|_| is_usable).map(str::to_owned);
+            self.report(written, step, Hop::Mailbox(account))?;
             self.targets.insert(Target::Account { account, address, folder });
         }
         Ok(Ok(true))
@@ -354,17 +406,32 @@ impl Walk<'_> {
     }
 
     /// The account's forwarding is not followed: the next server's bounces would name the address behind the mask.
-    fn visit_mask(&mut self, mask: &masks::Mask, folder: Option<&str>) -> Result<Reached, ReadError> {
+    fn visit_mask(
+        &mut self,
+        written: &str,
+        mask: &masks::Mask,
+        folder: Option<&str>,
+        step: Step,
+    ) -> Result<Reached, ReadError> {
+        self.report(written, step, Hop::Mask(mask))?;
         let Some((account, row)) = mask.mailbox(self.from)? else { return Ok(Err(NoTarget::Unknown)) };
         let is_usable = can_have_folder(self.from, &row.address, folder)?;
         let folder = folder.filter(|_| is_usable).map(str::to_owned);
+        self.report(written, step, Hop::Mailbox(account))?;
         self.targets.insert(Target::Account { account, address: row.address, folder });
         Ok(Ok(true))
     }
 
-    fn visit_alias(&mut self, address: &str, folder: Option<&str>, step: Step) -> Result<Reached, ReadError> {
+    fn visit_alias(
+        &mut self,
+        written: &str,
+        address: &str,
+        folder: Option<&str>,
+        step: Step,
+    ) -> Result<Reached, ReadError> {
         let mut step = self.enter(domain_of(address), step)?;
         let targets = view::alias(self.from, address)?.map(|alias| alias.targets).unwrap_or_default();
+        self.report(written, step, Hop::Alias { name: address, targets: &targets })?;
         if targets == [address] && super::inventory::departure::is_emptied(self.from, address)? {
             return Ok(Err(NoTarget::Unknown));
         }
@@ -380,11 +447,14 @@ impl Walk<'_> {
     }
 
     /// Whether the mail goes elsewhere instead. It stays if forwarding reaches nobody now, or only the account.
-    fn forward(&mut self, account: AccountId, address: &str, step: Step) -> Result<bool, ReadError> {
+    fn forward(&mut self, written: &str, account: AccountId, address: &str, step: Step) -> Result<bool, ReadError> {
         if self.purpose == Purpose::Resolve || self.forwarding.contains(&account) {
             return Ok(false);
         }
         let Some(forward) = forward::of(self.from, account)? else { return Ok(false) };
+        if self.report(written, step, Hop::Forwarding { account, name: address, forward: &forward })? == Next::Stop {
+            return Ok(false);
+        }
         let step = self.enter(domain_of(address), step)?;
         self.forwarding.push(account);
         let reached = self.follow(forward.targets, None, Step { is_admitted: true, ..step })?;

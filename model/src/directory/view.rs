@@ -2,7 +2,7 @@
 
 pub use super::resolution::{
     Expansion, NoTarget, Routes, Target, expand, expand_account, expand_routed, expand_without, is_diverted,
-    is_removed, named_by, resolve, split_subaddress, with_subaddress,
+    is_removed, named_by, resolve, split_subaddress, trace, with_subaddress,
 };
 
 use super::recovery::FORMAT_COUNTER;

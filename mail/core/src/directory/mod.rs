@@ -32,6 +32,7 @@ use known::Known;
 use model::directory::registry::SettingKey;
 use model::directory::row::AccountRow;
 use model::directory::view::{self, Expansion, NoTarget, Target};
+use model::directory::visitor::Visitor;
 use model::directory::{domain_aliases, domain_of, forward};
 use model::{AccountId, GroupId, ReadError};
 use names::older_form;
@@ -156,6 +157,16 @@ impl Directory {
             return Ok(self.with_rows(|rows| view::expand_account(rows, &address, &*self.routing()))?.map(Arc::new));
         }
         Ok(found)
+    }
+
+    /// Shows the walk of [`Self::expand`] to a visitor. Nothing is remembered.
+    ///
+    /// # Errors
+    /// When the rows cannot be read, and those of the visitor.
+    pub fn trace(&self, address: &str, visitor: &mut dyn Visitor) -> Result<(), ReadError> {
+        let Ok(normalised) = normalise_address(address) else { return Ok(()) };
+        let rows = self.shared.source.rows()?;
+        view::trace(&*rows, &stored_names::recipient(&*rows, address, &normalised)?, &*self.routing(), visitor)
     }
 
     /// Whether `address` may lead to many members, also by forwarding or a catch-all, without expanding it.

@@ -3,23 +3,14 @@
 
 use crate::replication::index::Index;
 use model::directory::import::NewAccount;
+use model::directory::inventory::homes::{self, Home};
 use model::directory::rename::Referrer;
 use model::directory::sync::UserChange;
-use model::directory::{DirectoryCommand, aliases, domain_aliases, domain_of, forward, send_as, view};
-use model::{AccountId, Command, Read, ReadError, UnixMillis};
+use model::directory::{DirectoryCommand, domain_aliases, domain_of, view};
+use model::{Command, Read, ReadError, UnixMillis};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::sync::Arc;
-
-/// A row that names addresses.
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Home {
-    Alias(String),
-    Senders(String),
-    CatchAll(String),
-    Forward(AccountId),
-    Grants(AccountId),
-}
 
 #[derive(Debug, Default, PartialEq)]
 pub(super) struct ReferenceIndex {
@@ -36,19 +27,6 @@ pub(super) fn user_of(address: &str) -> &str {
 
 fn hash(text: &str) -> u64 {
     BuildHasherDefault::<DefaultHasher>::default().hash_one(text)
-}
-
-impl Home {
-    /// What it names now.
-    pub(super) fn entries(&self, rows: &dyn Read) -> Result<Vec<String>, ReadError> {
-        Ok(match self {
-            Home::Alias(alias) => view::alias(rows, alias)?.map(|row| row.targets).unwrap_or_default(),
-            Home::Senders(list) => Vec::from_iter(aliases::senders(rows, list)?.unwrap_or_default().listed),
-            Home::CatchAll(domain) => Vec::from_iter(view::domain(rows, domain)?.and_then(|row| row.catch_all)),
-            Home::Forward(account) => forward::of(rows, *account)?.map(|row| row.targets).unwrap_or_default(),
-            Home::Grants(account) => Vec::from_iter(send_as::grants(rows, *account)?),
-        })
-    }
 }
 
 impl ReferenceIndex {
@@ -117,21 +95,13 @@ impl ReferenceIndex {
 impl Index for ReferenceIndex {
     fn build(rows: &dyn Read, _: UnixMillis) -> Result<Self, ReadError> {
         let mut index = ReferenceIndex::default();
-        for (alias, row) in view::aliases(rows)? {
-            index.add(Home::Alias(alias), &row.targets);
-        }
-        for (list, senders) in view::restricted_lists(rows)? {
-            index.add(Home::Senders(list), &Vec::from_iter(senders.listed));
-        }
-        for (domain, _) in view::domains(rows)? {
-            index.read_domain(rows, &domain)?;
-        }
-        for (account, row) in forward::all(rows)? {
-            index.add(Home::Forward(account), &row.targets);
-        }
-        for (account, grants) in send_as::by_account(rows)? {
-            index.add(Home::Grants(account), &Vec::from_iter(grants));
-        }
+        homes::scan(rows, &mut |home, entries| match home {
+            Home::CatchAll(domain) => index.read_domain(rows, &domain),
+            home => {
+                index.add(home, &entries);
+                Ok(())
+            }
+        })?;
         Ok(index)
     }
 

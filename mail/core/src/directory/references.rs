@@ -2,10 +2,11 @@
 
 use super::Directory;
 use super::claims::{self, Claim};
-use super::reference_index::{Home, ReferenceIndex, user_of};
+use super::reference_index::{ReferenceIndex, user_of};
 use super::routing::{Action, Downstream, Pattern, Routing, Rule};
 use cluster::Cluster;
 use mail_api::admin::Note;
+use model::directory::inventory::homes::Home;
 use model::directory::{self, DirectoryCommand, domain_aliases, domain_of, view};
 use model::overlay::Overlay;
 use model::{GroupId, Outcome, Read, ReadError};
@@ -174,19 +175,26 @@ fn each_entry(
 ) -> Result<(), ReadError> {
     for home in homes {
         let entries = home.entries(rows)?;
-        let (words, name) = match home {
-            Home::Alias(alias) if entries.len() == 1 => ("the alias", Some(alias.clone())),
-            Home::Alias(list) => ("the list", Some(list.clone())),
-            Home::Senders(list) => ("the senders of", Some(list.clone())),
-            Home::CatchAll(domain) => ("the catch-all address of", Some(domain.clone())),
-            Home::Forward(owner) => ("the forwarding of", view::account(rows, *owner)?.map(|row| row.address)),
-            Home::Grants(holder) => ("the send-as grants of", view::account(rows, *holder)?.map(|row| row.address)),
+        let words = match home {
+            Home::Alias(_) if entries.len() == 1 => "the alias",
+            home => words_for(home),
         };
-        if let Some(name) = name {
+        if let Some(name) = home.name(rows)? {
             entries.iter().try_for_each(|entry| visit(words, &name, entry))?;
         }
     }
     Ok(())
+}
+
+/// What people call a row, before its [`Home::name`].
+pub fn words_for(home: &Home) -> &'static str {
+    match home {
+        Home::Alias(_) => "the list",
+        Home::Senders(_) => "the senders of",
+        Home::CatchAll(_) => "the catch-all address of",
+        Home::Forward(_) => "the forwarding of",
+        Home::Grants(_) => "the send-as grants of",
+    }
 }
 
 /// Whether an entry keeps meaning an account or alias that the directory tries before `address`.

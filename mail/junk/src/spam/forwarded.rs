@@ -1,4 +1,6 @@
-//! Who has a say on a message's way: the domain that it was sent to, and the accounts that forward it.
+//! Finds the accounts that forward a message, because their allow and block lists count for those behind them.
+//!
+//! If ann forwards her mail to bob and has blocked its author, bob must not get it in his inbox.
 
 use super::lists::ListScope;
 use super::sender::Sender;
@@ -7,9 +9,10 @@ use mail_core::accounts::Account;
 use mail_core::directory::{Resolution, normalise_domain};
 use model::directory::forward;
 use model::directory::view::Target;
+use model::directory::visitor::{Hop, Next, Visitor};
 use model::{AccountId, ReadError};
 use spam::{Author, Cause};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Where mail to an address gets if the accounts that block its author forward nothing.
 #[derive(Default)]
@@ -56,26 +59,58 @@ impl SpamFilter {
     /// # Errors
     /// When the directory cannot be read.
     pub fn way(&self, address: &str, authors: &[Author], sender: &Sender) -> Result<Way, ReadError> {
-        let (mut waiting, mut way) = (self.members(address)?, Way::default());
-        while let Some(id) = waiting.pop_first() {
-            if !way.reached.insert(id) {
-                continue;
-            }
-            let Some(forward) = self.directory.with_rows(|rows| forward::of(rows, id))? else { continue };
-            let Some(row) = self.directory.account_by_id(id)? else { continue };
-            let account = Account { id, shard: row.shard, address: row.address };
-            let listed = self.directory.with_rows(|rows| lists::reason(rows, Some(&account), authors, sender))?;
-            if listed.as_ref().is_some_and(|reason| reason.cause == Cause::Blocked) {
-                way.is_any_blocked = true;
-                continue;
-            }
-            for next in &forward.targets {
-                waiting.extend(self.members(next)?);
-            }
-            let expansion = self.directory.expand_account(&account.address)?;
-            let targets = expansion.map(|all| all.targets.to_vec()).unwrap_or_default();
-            way.forwarders.push(Forwarder { account, allows: listed.is_some(), targets });
+        let members = self.members(address)?;
+        let mut is_forwarded = false;
+        for member in &members {
+            is_forwarded |= self.directory.with_rows(|rows| forward::of(rows, *member))?.is_some();
         }
-        Ok(way)
+        // Most mail is not forwarded, and the members are remembered while a walk is not.
+        if !is_forwarded {
+            return Ok(Way { reached: members, ..Way::default() });
+        }
+
+        let mut follower = Follower { filter: self, authors, sender, way: Way::default(), decided: BTreeMap::new() };
+        self.directory.trace(address, &mut follower)?;
+        Ok(follower.way)
+    }
+}
+
+/// Stops the walk at each account that blocks the author.
+struct Follower<'a> {
+    filter: &'a SpamFilter,
+    authors: &'a [Author],
+    sender: &'a Sender,
+    way: Way,
+    decided: BTreeMap<AccountId, Next>,
+}
+
+impl Visitor for Follower<'_> {
+    fn hop(&mut self, _: &str, _: usize, hop: Hop<'_>) -> Result<Next, ReadError> {
+        let (Hop::Mailbox(account) | Hop::Forwarding { account, .. }) = hop else { return Ok(Next::Follow) };
+        self.way.reached.insert(account);
+
+        if matches!(hop, Hop::Forwarding { .. }) && !self.decided.contains_key(&account) {
+            let next = self.decide(account)?;
+            self.decided.insert(account, next);
+        }
+        Ok(self.decided.get(&account).copied().unwrap_or(Next::Follow))
+    }
+}
+
+impl Follower<'_> {
+    fn decide(&mut self, id: AccountId) -> Result<Next, ReadError> {
+        let directory = &self.filter.directory;
+        let Some(row) = directory.account_by_id(id)? else { return Ok(Next::Stop) };
+        let account = Account { id, shard: row.shard, address: row.address };
+
+        let listed = directory.with_rows(|rows| lists::reason(rows, Some(&account), self.authors, self.sender))?;
+        if listed.as_ref().is_some_and(|reason| reason.cause == Cause::Blocked) {
+            self.way.is_any_blocked = true;
+            return Ok(Next::Stop);
+        }
+
+        let targets = directory.expand_account(&account.address)?.map(|all| all.targets.to_vec()).unwrap_or_default();
+        self.way.forwarders.push(Forwarder { account, allows: listed.is_some(), targets });
+        Ok(Next::Follow)
     }
 }

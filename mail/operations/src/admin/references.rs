@@ -1,12 +1,14 @@
 //! Finds what names an address, and targets that lead nowhere.
 
 use super::paging::fitting;
-use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
 use mail::directory::Directory;
+use mail::directory::references::words_for;
 use mail_api::admin::Note;
-use model::directory::rename::{Referrer, refers_to};
+use model::directory::inventory::homes::{self, Home};
+use model::directory::inventory::ties::naming;
+use model::directory::rename::Referrer;
 use model::directory::view::{self, NoTarget};
-use model::directory::{aliases, domain_aliases, domain_of, forward, groups};
+use model::directory::{domain_aliases, domain_of, groups};
 use model::{Read, ReadError};
 
 /// An alias, catch-all or forwarding that names an address.
@@ -19,33 +21,19 @@ pub(super) struct Reference {
 /// Reads all aliases, domains and forwardings.
 pub(super) fn to(rows: &dyn Read, address: &str) -> Result<Vec<Reference>, ReadError> {
     let mut found = Vec::new();
-    let mut check = |referrer, name, targets: &[String]| {
-        let matches: Vec<bool> = targets.iter().map(|to| refers_to(rows, to, address)).collect::<Result<_, _>>()?;
-        if matches.contains(&true) {
-            found.push(Reference { referrer, name });
-        }
-        Ok::<_, ReadError>(())
-    };
-    let (mut page, mut as_sender) = (view::aliases_after(rows, None, ADMIN_PAGE_ITEMS_MAX)?, Vec::new());
-    while let Some((last, _)) = page.last() {
-        for (alias, row) in &page {
-            check(Referrer::Alias(alias.clone()), Note::new(alias, &[alias]), &row.targets)?;
-            if aliases::senders(rows, alias)?.is_some_and(|senders| senders.listed.contains(address)) {
-                let referrer = Referrer::Alias(alias.clone());
-                let name = Note::new(format!("the senders of {alias}"), &[alias]);
-                as_sender.push(Reference { referrer, name });
-            }
-        }
-        page = view::aliases_after(rows, Some(last), ADMIN_PAGE_ITEMS_MAX)?;
-    }
-    for (domain, row) in view::domains(rows)? {
-        let name = Note::new(format!("the catch-all address of {domain}"), &[&domain]);
-        check(Referrer::CatchAll(domain), name, row.catch_all.as_slice())?;
-    }
-    for (account, row) in forward::all(rows)? {
-        let owner = view::account(rows, account)?.map(|row| row.address).unwrap_or_default();
-        check(Referrer::Forward(account), Note::new(format!("the forwarding of {owner}"), &[&owner]), &row.targets)?;
-    }
+    let mut as_sender = Vec::new();
+    homes::scan(rows, &mut |home, entries| {
+        let (list, is_named) = match home {
+            Home::Senders(_) => (&mut as_sender, entries.iter().any(|entry| entry == address)),
+            _ => (&mut found, !naming(rows, &entries, &[address.to_owned()])?.is_empty()),
+        };
+        let Some(referrer) = home.clone().referrer().filter(|_| is_named) else { return Ok(()) };
+
+        let name = home.name(rows)?.unwrap_or_default();
+        let text = if let Home::Alias(_) = home { name.clone() } else { format!("{} {name}", words_for(&home)) };
+        list.push(Reference { referrer, name: Note::new(text, &[&name]) });
+        Ok(())
+    })?;
     found.append(&mut as_sender);
     Ok(found)
 }

@@ -6,6 +6,7 @@
 mod account;
 pub mod departure;
 mod domain;
+pub mod homes;
 #[cfg(test)]
 mod tests;
 pub mod ties;

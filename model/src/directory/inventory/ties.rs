@@ -1,11 +1,12 @@
 //! Finds the rows of others that name an account, and makes the commands that take it out of them and put it back.
 //! The proposer decides all of it; the commands are those of every other change.
 
+use super::homes::{self, Home};
 use super::{Holding, departure};
 use crate::directory::forward::{self, Forward};
 use crate::directory::links::{self, LinkKind};
 use crate::directory::rename::refers_to;
-use crate::directory::{DirectoryCommand, aliases, domain_aliases, groups, registry, send_as, view};
+use crate::directory::{DirectoryCommand, aliases, domain_aliases, groups, registry, view};
 use crate::ids::AccountId;
 use crate::txn::{Read, ReadError};
 use serde::{Deserialize, Serialize};
@@ -27,36 +28,34 @@ pub enum Tie {
 /// Reads all aliases, domains, forwardings and grants. The account's aliases come last: while they exist, a repeated
 /// removal still finds what names them.
 pub fn of(from: &dyn Read, account: AccountId, address: &str) -> Result<Vec<Tie>, ReadError> {
-    let (mut own, mut lists, mut addresses) = (Vec::new(), Vec::new(), vec![address.to_owned()]);
-    for (alias, row) in view::aliases(from)? {
-        // A list outlives its last member, or a catch-all would take its address.
-        if naming(from, &row.targets, &[address.to_owned()])?.len() == row.targets.len()
-            && aliases::senders(from, &alias)?.is_none()
-            && departure::detached(from, &alias)?.is_empty()
-        {
-            addresses.push(alias.clone());
-            own.push(Tie::Alias { alias, names: row.targets });
-        } else {
-            lists.push((alias, row.targets));
+    let mut own = Vec::new();
+    let mut others = Vec::new();
+    let mut addresses = vec![address.to_owned()];
+    homes::scan(from, &mut |home, entries| {
+        match home {
+            Home::Alias(alias) if is_alias_of(from, &alias, &entries, address)? => {
+                addresses.push(alias.clone());
+                own.push(Tie::Alias { alias, names: entries });
+            }
+            home => others.push((home, entries)),
         }
-    }
+        Ok(())
+    })?;
+
     let mut ties = Vec::new();
-    for (list, targets) in lists {
-        let listed = Vec::from_iter(aliases::senders(from, &list)?.unwrap_or_default().listed);
-        ties.push(Tie::Member { list: list.clone(), names: naming(from, &targets, &addresses)? });
-        ties.push(Tie::Sender { list, names: naming(from, &listed, &addresses)? });
+    for (home, entries) in others {
+        let mut names = naming(from, &entries, &addresses)?;
+        ties.extend(match home {
+            _ if names.is_empty() => None,
+            Home::Forward(owner) | Home::Grants(owner) if owner == account => None,
+            Home::Alias(list) => Some(Tie::Member { list, names }),
+            Home::Senders(list) => Some(Tie::Sender { list, names }),
+            Home::CatchAll(domain) => names.pop().map(|name| Tie::CatchAll { domain, name }),
+            Home::Forward(owner) => forward::of(from, owner)?.map(|whole| Tie::Forward { owner, names, whole }),
+            Home::Grants(holder) => Some(Tie::Grant { holder, names }),
+        });
     }
-    for (domain, row) in view::domains(from)? {
-        let name = naming(from, row.catch_all.as_slice(), &addresses)?.pop();
-        ties.extend(name.map(|name| Tie::CatchAll { domain, name }));
-    }
-    for (owner, whole) in forward::all(from)?.into_iter().filter(|(owner, _)| *owner != account) {
-        ties.push(Tie::Forward { owner, names: naming(from, &whole.targets, &addresses)?, whole });
-    }
-    for (holder, grants) in send_as::by_account(from)?.into_iter().filter(|(holder, _)| *holder != account) {
-        ties.push(Tie::Grant { holder, names: naming(from, &Vec::from_iter(grants), &addresses)? });
-    }
-    ties.retain(|tie| !tie.names().is_empty());
+
     let managed = links::of(from, account, LinkKind::Password)?.map(|link| link.managed.groups).unwrap_or_default();
     for group in groups::groups_of(from, account)? {
         ties.push(Tie::Group { is_from_source: managed.contains(&group), group });
@@ -65,8 +64,15 @@ pub fn of(from: &dyn Read, account: AccountId, address: &str) -> Result<Vec<Tie>
     Ok(ties)
 }
 
+/// Whether an alias stands for `address` alone. A list outlives its last member, or a catch-all would take its address.
+fn is_alias_of(from: &dyn Read, alias: &str, targets: &[String], address: &str) -> Result<bool, ReadError> {
+    Ok(naming(from, targets, &[address.to_owned()])?.len() == targets.len()
+        && aliases::senders(from, alias)?.is_none()
+        && departure::detached(from, alias)?.is_empty())
+}
+
 /// The entries that mean one of the addresses.
-fn naming(from: &dyn Read, entries: &[String], addresses: &[String]) -> Result<Vec<String>, ReadError> {
+pub fn naming(from: &dyn Read, entries: &[String], addresses: &[String]) -> Result<Vec<String>, ReadError> {
     let mut found = Vec::new();
     for entry in entries {
         for address in addresses {

@@ -5,11 +5,13 @@ use crate::admin::arguments::existing_domain;
 use crate::admin::errors::{no_domain, unreadable};
 use crate::admin::paging::fitting;
 use crate::admin::{Admin, domain_removal};
+use mail::directory::references::words_for;
 use mail::directory::routing::{Action, Pattern, Rule};
 use mail_api::admin::{AdminError, Inventory, InventoryItem, Note};
+use model::directory::inventory::homes::{self, Home};
 use model::directory::inventory::{DomainHolding, DomainRemoval};
 use model::directory::quota::Scope;
-use model::directory::{domain_aliases, domain_of, forward, registry, send_as, spam, view};
+use model::directory::{domain_aliases, domain_of, registry, spam, view};
 use model::{Read, ReadError};
 
 pub(super) async fn show(admin: &Admin, name: &str) -> Result<Inventory, AdminError> {
@@ -117,20 +119,10 @@ fn references(rows: &dyn Read, domain: &str) -> Result<Vec<Note>, ReadError> {
             found.push(Note::new(format!("{words} {home}"), &[home]));
         }
     };
-    let address = |account| view::account(rows, account).map(|row| row.map(|row| row.address).unwrap_or_default());
-    for (alias, row) in view::aliases(rows)? {
-        check("the alias", &alias, &row.targets);
-        let senders = model::directory::aliases::senders(rows, &alias)?.unwrap_or_default();
-        check("the senders of", &alias, &Vec::from_iter(senders.listed));
-    }
-    for (name, row) in view::domains(rows)? {
-        check("the catch-all address of", &name, row.catch_all.as_slice());
-    }
-    for (account, row) in forward::all(rows)? {
-        check("the forwarding of", &address(account)?, &row.targets);
-    }
-    for (account, grants) in send_as::by_account(rows)? {
-        check("the send-as grants of", &address(account)?, &Vec::from_iter(grants));
-    }
+    homes::scan(rows, &mut |home, entries| {
+        let words = if let Home::Alias(_) = home { "the alias" } else { words_for(&home) };
+        check(words, &home.name(rows)?.unwrap_or_default(), &entries);
+        Ok(())
+    })?;
     Ok(found)
 }

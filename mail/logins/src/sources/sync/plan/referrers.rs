@@ -2,9 +2,10 @@
 
 use super::Planner;
 use crate::sources::sync::withheld::is_withheld_as_target;
+use model::directory::inventory::homes;
 use model::directory::rename::{self, Referrer};
 use model::directory::sync::UserChange;
-use model::directory::{self, DirectoryCommand, aliases, forward, view};
+use model::directory::{self, DirectoryCommand, view};
 use model::overlay::Overlay;
 use model::{Outcome, Read, ReadError};
 use std::collections::BTreeMap;
@@ -54,23 +55,14 @@ impl Planner<'_> {
 
 fn read(rows: &dyn Read) -> Result<Referrers, ReadError> {
     let mut referrers = Referrers::new();
-    let mut add = |referrer: Referrer, targets: &[String]| {
-        for target in targets {
-            if let Some((name, _)) = view::named_by(rows, target)? {
+    homes::scan(rows, &mut |home, entries| {
+        let Some(referrer) = home.referrer() else { return Ok(()) };
+        for entry in entries {
+            if let Some((name, _)) = view::named_by(rows, &entry)? {
                 referrers.entry(name).or_default().push(referrer.clone());
             }
         }
-        Ok::<_, ReadError>(())
-    };
-    for (alias, mut row) in view::aliases(rows)? {
-        row.targets.extend(aliases::senders(rows, &alias)?.unwrap_or_default().listed);
-        add(Referrer::Alias(alias), &row.targets)?;
-    }
-    for (domain, row) in view::domains(rows)? {
-        add(Referrer::CatchAll(domain), row.catch_all.as_slice())?;
-    }
-    for (account, row) in forward::all(rows)? {
-        add(Referrer::Forward(account), &row.targets)?;
-    }
+        Ok(())
+    })?;
     Ok(referrers)
 }
