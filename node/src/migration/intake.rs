@@ -1,23 +1,18 @@
 //! Copies what a source has and the mailbox lacks, folder by folder. Nothing that happens to one message ends it.
 
-use super::brought::short;
-use super::first_folders::FirstFolders;
-use super::grown::{Growth, MboxStore};
-use super::known::Known;
 use super::line_ends::LineEnds;
-use super::moved::Seen;
 use super::names::{Target, avoid_snoozed, exact_targets, targets};
-use super::only_new::Recording;
 use super::progress::Progress;
+use super::record::{MboxStore, Record, Verdict, short};
 use super::report::Report;
-use super::source::{Item, Offer, Role, Source, SourceFolder, Stop, Taken};
-use mail::limits::{FLAGS_PER_ENTRY, MESSAGE_BYTES_MAX};
-use model::UidSet;
+use super::source::{Digest, Item, Offer, Role, Source, SourceFolder, Stop, Taken};
+use mail::limits::MESSAGE_BYTES_MAX;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
-use node_server::admin::{FolderItem, Labels, TransferClient, TransferRequest};
+use node_server::admin::{FolderItem, TransferClient, TransferRequest};
 use node_server::limits::{IMPORT_READ_BYTES, IMPORT_SETTLED_BYTES, IMPORT_SETTLED_MESSAGES, TRANSFER_IDLE_TIMEOUT};
 use std::collections::HashSet;
 use std::io::{self, Read};
+use std::path::Path;
 use std::time::Instant;
 
 /// What is said of a message that cannot be here.
@@ -99,12 +94,7 @@ pub struct Intake {
     pub(super) report: Report,
     /// Messages and bytes sent since the node last said that all are stored.
     pub(super) unsettled: (u64, u64),
-    pub(super) recording: Option<Recording>,
-    pub(super) mbox: Option<MboxStore>,
-    /// Of the current folder, in an mbox store.
-    pub(super) growth: Option<Growth>,
-    pub(super) seen: Seen,
-    pub(super) first_folders: FirstFolders,
+    pub(super) record: Record,
     buffer: Vec<u8>,
     /// The last bytes of the current message. A small one that is present already never goes to the node.
     unsent: Vec<u8>,
@@ -113,9 +103,9 @@ pub struct Intake {
 }
 
 /// Messages on their way into one folder.
+#[derive(Clone, Copy)]
 pub(super) struct Pass {
     pub folder: u64,
-    pub known: Known,
     /// Whether messages keep their UIDs.
     pub keeps_uids: bool,
 }
@@ -129,16 +119,19 @@ impl Intake {
             progress: Progress::new(0),
             report: Report::default(),
             unsettled: (0, 0),
-            recording: None,
-            mbox: None,
-            growth: None,
-            seen: Seen::default(),
-            first_folders: FirstFolders::default(),
+            record: Record::default(),
             buffer,
             unsent: Vec::new(),
             kept_alive: Instant::now(),
             wishes,
         }
+    }
+
+    /// For the mbox store at `path`: a last message that has grown replaces its truncated copy.
+    #[must_use]
+    pub fn following_growth(mut self, path: &Path) -> Intake {
+        self.record.mbox = Some(MboxStore::new(path));
+        self
     }
 
     /// Names the account in the progress, for imports that run side by side.
@@ -163,10 +156,7 @@ impl Intake {
         let folders = source.folders(&mut self.report)?;
         self.progress.set_total(folders.iter().map(|folder| folder.messages).sum());
         let here = self.node.folders()?;
-        self.first_folders = FirstFolders::check(&mut self.node, &here)?;
-        // An mbox store has its own record of truncated messages.
-        let is_mbox = self.mbox.is_some();
-        self.seen.hashes = (!is_mbox && here.iter().any(|folder| folder.messages > 0)).then(HashSet::new);
+        self.record.open(&mut self.node, &here)?;
         let targets = plan(source, &folders, &here, &self.wishes, &mut self.report);
         let mut order: Vec<usize> = (0..folders.len()).collect();
         // What other folders have is not copied again from the folder that has everything.
@@ -180,7 +170,7 @@ impl Intake {
                 copied?;
             }
         }
-        self.replace_moved()
+        self.record.finish(&mut self.node, &mut self.report)
     }
 
     fn copy_folder(
@@ -195,39 +185,32 @@ impl Intake {
             self.progress.advance(messages, 0);
             return Ok(());
         };
-        self.seen.first_uids.entry(here.id).or_insert(here.uidnext);
-        // A recording follows a rename here, but a node without that recording fills a folder of the planned name.
-        self.first_folders.enter(&FolderItem { name: target.name.clone(), ..here.clone() });
-        self.growth = self.mbox.as_mut().map(|store| store.enter(&folder.levels, self.first_folders.current()));
-        let items = source.items(at, &mut self.report)?;
-        let (mut count, before) = (items.len(), self.report.copied);
-        let (mut items, old) = self.split(items);
-        let recorded = self.recording.as_ref().map_or(0, |it| it.brought.count());
+
+        // `import postfix` follows a rename here, but a node without its record fills a folder of the planned name.
+        self.record.enter(folder, &FolderItem { name: target.name.clone(), ..here.clone() });
+        let mut items = source.items(at, &mut self.report)?;
+        let mut count = items.len();
+        let before = self.report.copied;
+        let old = self.record.split(&mut items);
         if self.wishes.keep_uids && folder.role != Some(Role::All) {
             items = self.copy_with_uids(source, at, &here, items, &old)?;
         }
-        let mut pass = Pass { folder: here.id, known: self.known(folder, &here)?, keeps_uids: false };
+
         let left = items.len() + old.len();
-        // These come first, so that a new copy of one of them is not taken for it.
-        for (_, (hash, gained)) in old {
-            self.seen.add([hash]);
-            pass.known.claim(&hash, &gained);
-        }
-        for hash in self.recording.iter().flat_map(|it| it.brought.hashes_after(recorded)) {
-            pass.known.claim(hash, &Labels::default());
-        }
-        let mut unread = pass.known.select(items);
+        let mut unread = self.record.select(&mut self.node, &here, items, &old)?;
         let skipped = (left - unread.len()) as u64;
         self.report.already_there += skipped;
         self.progress.advance(skipped, 0);
+
+        let pass = Pass { folder: here.id, keeps_uids: false };
         loop {
             if count as u64 >= folder.messages {
                 self.record_tail(source, at, &unread)?;
             }
-            if let Some(growth) = &mut self.growth {
-                growth.compare(&self.first_folders.tails, source, &unread)?;
+            if let Some(growth) = &mut self.record.folder.growth {
+                growth.compare(&self.record.replicated.tails, source, &unread)?;
             }
-            source.read(at, &unread, &mut |item, offer| self.take(&mut pass, item, offer))?;
+            source.read(at, &unread, &mut |item, offer| self.take(pass, item, offer))?;
             unread = source.more_items(at)?;
             if unread.is_empty() {
                 break;
@@ -236,40 +219,21 @@ impl Intake {
         }
         source.report_left_out(at, &mut self.report);
         self.settle()?;
-        self.seen.add(pass.known.claimed());
-        self.report_moved(&here, pass.known.moved());
-        self.report_unrecorded(&here, &pass.known)?;
-        if self.growth.is_none() {
-            self.remove_doubles(&here, &pass.known)?;
-        }
-        if folder.role != Some(Role::All) {
-            self.add_flags(here.id, pass.known)?;
-        }
-        self.finish_growth(here.id)?;
-        if let Some(recording) = &mut self.recording {
-            recording.brought.confirm_flags()?;
-        }
+
+        self.record.finish_folder(&mut self.node, &mut self.report, &here)?;
         let copied = self.report.copied.saturating_sub(before);
         self.progress.line(&format!("{}: {copied} of {count} messages copied", here.name));
         Ok(())
     }
 
-    /// With a recording, moved mail is not named: neither is deleted mail, which stays away too.
-    fn report_moved(&mut self, here: &FolderItem, count: u64) {
-        if count > 0 && self.recording.is_none() {
-            self.report.moved += count;
-            self.report
-                .note(&here.name, format!("messages moved to other folders here, and not copied again: {count}"));
-        }
-    }
-
-    /// Sets flags that the source has by now, in parts that others on the shard do not notice.
-    fn add_flags(&mut self, folder: u64, known: Known) -> Result<(), Stop> {
-        for (labels, uids) in known.lacking() {
-            for uids in uids.chunks(FLAGS_PER_ENTRY) {
-                let uids = uids.iter().copied().collect::<UidSet>().ranges().to_vec();
-                self.node.call(&TransferRequest::AddFlags { folder, uids, labels: labels.clone() })?;
-            }
+    /// Before the last batch of an mbox folder is copied, so that an interrupted run leaves no tail unrecorded.
+    fn record_tail(&mut self, source: &mut dyn Source, at: usize, batch: &[Item]) -> Result<(), Stop> {
+        if self.node.is_leased()
+            && let Some((growth, last)) = self.record.folder.growth.as_ref().zip(batch.last())
+            && let Some((keys, hash)) = growth.tail(source, at, last)?
+        {
+            self.settle()?;
+            self.record.replicated.add_tail(&mut self.node, &keys, hash)?;
         }
         Ok(())
     }
@@ -296,25 +260,14 @@ impl Intake {
         Ok(here)
     }
 
-    fn known(&mut self, folder: &SourceFolder, here: &FolderItem) -> Result<Known, Stop> {
-        let mut known = Known::new(here.messages);
-        let all = if folder.role == Some(Role::All) { self.node.folders()? } else { Vec::new() };
-        let ids = if all.is_empty() { vec![here.id] } else { all.iter().map(|folder| folder.id).collect() };
-        for id in ids {
-            self.node.messages(id, |item, labels| {
-                let labels = if id == here.id { labels } else { Labels::default() };
-                known.add(&item, labels);
-            })?;
-        }
-        if all.is_empty() {
-            known.add_moved(self.first_folders.hashes());
-        }
-        Ok(known)
-    }
-
     /// Copies one message unless it is there.
-    pub(super) fn take(&mut self, pass: &mut Pass, item: &Item, offer: Offer<'_>) -> Result<Taken, Stop> {
-        self.spend_followed_tail()?;
+    pub(super) fn take(&mut self, pass: Pass, item: &Item, offer: Offer<'_>) -> Result<Taken, Stop> {
+        // A tail that another message follows is complete.
+        if let Some(tail) = self.record.folder.growth.as_mut().and_then(|growth| growth.met.take()) {
+            self.settle()?;
+            self.record.replicated.spend_tail(&mut self.node, tail)?;
+        }
+
         let body = match offer.body {
             Ok(body) => body,
             Err(reason) => {
@@ -323,16 +276,17 @@ impl Intake {
                 return Ok(Taken::Done);
             }
         };
-        let (labels, dropped) = pass.known.admit(&item.labels);
+
+        let (labels, dropped) = self.record.folder.known.admit(&item.labels);
         let mut append = Some(TransferRequest::Append {
             folder: pass.folder,
             labels,
             internal_date: item.date,
             uid: item.uid.filter(|_| pass.keeps_uids),
-            first_folder: Some(self.first_folders.current()),
+            first_folder: Some(self.record.folder.key),
         });
-        if let Some(growth) = &mut self.growth {
-            growth.begin(&self.first_folders.tails, item);
+        if let Some(growth) = &mut self.record.folder.growth {
+            growth.begin(&self.record.replicated.tails, item);
         }
         let (size, hash) = match self.send(body, &mut append)? {
             Ok(sent) => sent,
@@ -342,42 +296,28 @@ impl Intake {
             }
         };
         self.progress.advance(1, size);
-        let is_fit = (1..=MESSAGE_BYTES_MAX).contains(&size);
-        let id = item.id.unwrap_or(short(&hash));
-        self.seen.add([short(&hash)]);
-        if is_fit && let Some(growth) = &mut self.growth {
-            growth.meet(&self.first_folders.tails, short(&hash));
+        if !(1..=MESSAGE_BYTES_MAX).contains(&size) {
+            self.end(append, false)?;
+            self.report.problem(offer.place, if size == 0 { "the message is empty".to_owned() } else { too_large() });
+            return Ok(Taken::Done);
         }
-        if is_fit && let Some((_, gained)) = self.earlier(id, item) {
-            pass.known.claim(&hash, &gained);
-            self.report.already_there += 1;
-            return self.end(append, false).map(|()| Taken::Done);
-        }
-        if is_fit && self.recording.as_ref().is_some_and(|it| it.brought.may_have_moved(it.folder, (id, short(&hash))))
-        {
-            self.report.leave_out(offer.place, "moved or copied here during this run; the next run brings a copy");
-            return self.end(append, false).map(|()| Taken::Done);
-        }
-        let is_there = is_fit && pass.known.claim(&hash, &item.labels);
-        if is_fit && let Some(recording) = &mut self.recording {
-            recording.brought.add(recording.folder, (id, short(&hash)), &item.labels, is_there);
-        }
-        if let Some(growth) = self.growth.as_mut().filter(|_| is_fit && !is_there) {
-            growth.add_copied(size, item);
-        }
-        self.end(append, is_fit && !is_there)?;
-        if is_fit && !dropped.is_empty() {
+
+        let verdict = self.record.judge(item, size, hash);
+        self.end(append, verdict == Verdict::New)?;
+        if matches!(verdict, Verdict::New | Verdict::Present) && !dropped.is_empty() {
             let reason = format!("a folder holds {KEYWORDS_PER_FOLDER_MAX} keywords; dropped: {}", dropped.join(" "));
             self.report.problem(&offer.place, reason);
         }
-        if !is_fit {
-            self.report.problem(offer.place, if size == 0 { "the message is empty".to_owned() } else { too_large() });
-        } else if is_there {
-            self.report.already_there += 1;
-        } else {
-            self.unsettled = (self.unsettled.0 + 1, self.unsettled.1 + size);
-            if self.unsettled.0 >= IMPORT_SETTLED_MESSAGES || self.unsettled.1 >= IMPORT_SETTLED_BYTES {
-                self.settle()?;
+        match verdict {
+            Verdict::Present | Verdict::Brought => self.report.already_there += 1,
+            Verdict::Undecided => {
+                self.report.leave_out(offer.place, "moved or copied here during this run; the next run brings a copy");
+            }
+            Verdict::New => {
+                self.unsettled = (self.unsettled.0 + 1, self.unsettled.1 + size);
+                if self.unsettled.0 >= IMPORT_SETTLED_MESSAGES || self.unsettled.1 >= IMPORT_SETTLED_BYTES {
+                    self.settle()?;
+                }
             }
         }
         Ok(Taken::Done)
@@ -390,8 +330,8 @@ impl Intake {
             self.report.copied += self.node.settle()?;
             self.report.bytes += bytes;
             self.unsettled = (0, 0);
-            if let Some(recording) = &mut self.recording {
-                recording.brought.confirm_sent()?;
+            if let Some(brought) = &mut self.record.brought {
+                brought.confirm_sent()?;
             }
         }
         Ok(())
@@ -402,12 +342,12 @@ impl Intake {
         &mut self,
         body: &mut dyn Read,
         append: &mut Option<TransferRequest>,
-    ) -> Result<io::Result<(u64, [u8; 32])>, Stop> {
+    ) -> Result<io::Result<(u64, Digest)>, Stop> {
         let (mut ends, mut hasher, mut size) = (LineEnds::default(), blake3::Hasher::new(), 0);
         self.unsent.clear();
         loop {
             let length = match body.read(&mut self.buffer) {
-                Ok(0) => return Ok(Ok((size, *hasher.finalize().as_bytes()))),
+                Ok(0) => return Ok(Ok((size, short(hasher.finalize())))),
                 Ok(length) => length,
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
                 Err(error) => return Ok(Err(error)),
@@ -416,12 +356,12 @@ impl Intake {
                 self.flush(append.take())?;
             }
             ends.push(self.buffer.get(..length).unwrap_or_default(), &mut self.unsent);
-            if let Some(growth) = &mut self.growth {
+            if let Some(growth) = &mut self.record.folder.growth {
                 growth.read(&hasher, size, &self.unsent);
             }
             size += self.unsent.len() as u64;
             if size > MESSAGE_BYTES_MAX {
-                return Ok(Ok((size, [0; 32])));
+                return Ok(Ok((size, Digest::default())));
             }
             hasher.update(&self.unsent);
         }

@@ -1,10 +1,8 @@
 //! An import into folders without other mail may keep the UIDs and the UIDVALIDITY of the source ([`model::mailbox::kept_uids`]). Where that
 //! is not possible, messages get new ones.
 
-use super::brought::hash;
 use super::intake::{Intake, Pass};
-use super::known::Known;
-use super::only_new::Earlier;
+use super::record::{digest, hash};
 use super::source::{Digest, Item, Source, Stop, Taken};
 use model::mailbox::name::INBOX;
 use node_server::admin::{Adopt, FolderItem, TransferRequest};
@@ -21,7 +19,7 @@ impl Intake {
         at: usize,
         here: &FolderItem,
         items: Vec<Item>,
-        old: &[(Item, Earlier)],
+        old: &[Item],
     ) -> Result<Vec<Item>, Stop> {
         let Some((uidvalidity, uidnext_there)) = source.uids() else {
             self.say(here, "the source has no UIDs");
@@ -31,7 +29,7 @@ impl Intake {
             return Ok(items);
         }
         // The pass below would copy it again, unless a record has taken it out of the items.
-        if self.recording.is_none() && self.first_folders.hashes().count() as u64 > here.messages {
+        if self.record.misses_moved(here) {
             self.say(here, "mail has been moved out of the folder");
             return Ok(items);
         }
@@ -42,13 +40,10 @@ impl Intake {
         // UIDs below were copied by an earlier run, or cannot be given any more.
         let (mut wanted, mut left): (Vec<Item>, Vec<Item>) =
             items.into_iter().partition(|item| item.uid.is_some_and(|uid| uid >= here.uidnext));
-        let recorded = self.recording.as_ref().map_or(0, |it| it.brought.count());
         let Some(copied) = self.copy_at(source, at, here, &wanted)? else {
             self.say(here, "new mail arrived during the import");
             // The next pass does not look for these among the folder's messages, and would copy them again.
-            if let Some(recording) = &self.recording {
-                recording.brought.remove_recorded_after(recorded, recording.folder, &mut wanted);
-            }
+            self.record.retry(&mut wanted);
             left.extend(wanted);
             return Ok(left);
         };
@@ -79,19 +74,18 @@ impl Intake {
         at: usize,
         here: &FolderItem,
         items: &[Item],
-        old: &[(Item, Earlier)],
+        old: &[Item],
     ) -> Result<Option<u64>, Stop> {
-        let all = items.iter().map(|item| (item, item.hash)).chain(old.iter().map(|(item, it)| (item, Some(it.0))));
-        let there: HashMap<u32, (&Item, Option<Digest>)> = all.filter_map(|it| Some((it.0.uid?, it))).collect();
+        let there: HashMap<u32, &Item> = items.iter().chain(old).filter_map(|item| Some((item.uid?, item))).collect();
         let (mut count, mut has_other) = (0, false);
         // The hashes here of messages that only look the same so far, by their numbers at the source.
-        let mut unproven: HashMap<usize, String> = HashMap::new();
+        let mut unproven: HashMap<usize, Option<Digest>> = HashMap::new();
         self.node.messages(here.id, |stored, _| {
             count += 1;
-            match there.get(&stored.uid).filter(|(item, _)| item.date == Some(stored.internal_date)) {
-                Some((_, Some(known))) => has_other |= !is_start(known, &stored.hash),
-                Some((item, None)) if item.size.is_none_or(|size| size == stored.size) => {
-                    unproven.insert(item.at, stored.hash.clone());
+            match there.get(&stored.uid).filter(|item| item.date == Some(stored.internal_date)) {
+                Some(item) if item.hash.is_some() => has_other |= item.hash != digest(&stored),
+                Some(item) if item.size.is_none_or(|size| size == stored.size) => {
+                    unproven.insert(item.at, digest(&stored));
                 }
                 _ => has_other = true,
             }
@@ -103,7 +97,7 @@ impl Intake {
         source.read(at, &unread, &mut |item, offer| {
             match offer.body.map(hash) {
                 Ok(Err(error)) => return Ok(Taken::Broken(error)),
-                Ok(Ok(found)) if unproven.get(&item.at).is_some_and(|stored| is_start(&found, stored)) => {
+                Ok(Ok(found)) if unproven.get(&item.at) == Some(&Some(found)) => {
                     unproven.remove(&item.at);
                 }
                 _ => {}
@@ -121,27 +115,19 @@ impl Intake {
         here: &FolderItem,
         wanted: &[Item],
     ) -> Result<Option<u64>, Stop> {
-        let mut pass = Pass { folder: here.id, known: Known::default(), keeps_uids: true };
+        let pass = Pass { folder: here.id, keeps_uids: true };
         let (copied, problems) = (self.report.copied, self.report.problem_count);
-        let done = source.read(at, wanted, &mut |item, offer| self.take(&mut pass, item, offer));
+        let done = source.read(at, wanted, &mut |item, offer| self.take(pass, item, offer));
         match done.and_then(|()| self.settle()) {
             Err(Stop::Node(error)) if error.is_refusal() => {
                 // All of them are tried again.
                 self.unsettled = (0, 0);
-                if let Some(recording) = &mut self.recording {
-                    recording.brought.forget_sent();
-                }
                 self.report.forget_problems_after(problems);
                 Ok(None)
             }
             done => done.map(|()| Some(self.report.copied - copied)),
         }
     }
-}
-
-/// Whether a hash in hexadecimal begins with this digest.
-fn is_start(digest: &Digest, hex: &str) -> bool {
-    hex.starts_with(&data_encoding::HEXLOWER.encode(digest))
 }
 
 /// The POP3 ids that can be kept. A client skips a message whose id it knows, so no id may name a second message or a future one.

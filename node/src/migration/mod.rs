@@ -3,42 +3,34 @@
 //!
 //! ```text
 //! Maildir ─┐                          ┌─ names: where folders go
-//! mbox ────┼─ source ─► intake ───────┼─ known: what is there already
-//! IMAP ────┘              │           ├─ brought: what earlier runs of `import postfix` have copied
-//!                         │           ├─ first_folders: what its user has moved since
-//!                         │           └─ report: what could not be copied
+//! mbox ────┼─ source ─► intake ───────┼─ record: what is there already
+//! IMAP ────┘              │           └─ report: what could not be copied
 //!                         ▼
 //!                   admin socket ─► export: Maildir, mbox
 //! ```
 
 pub mod aliases;
-mod brought;
 mod calendars;
-mod doubles;
 mod export;
-mod first_folders;
 mod folder_labels;
 mod folder_list;
-mod grown;
 mod imap;
 mod intake;
 mod kept_uids;
-mod known;
 mod labels;
 mod line_ends;
 mod lock;
 mod maildir;
 mod mbox;
-mod moved;
 mod names;
 mod namesakes;
 mod only_new;
 mod owner;
 pub mod postfix;
 mod progress;
+mod record;
 mod report;
 mod source;
-mod tails;
 
 pub use calendars::{CalendarFiles, Target, import_server};
 pub use export::{ExportFormat, Occupant, Unmarked, export, mark};

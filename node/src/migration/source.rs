@@ -1,6 +1,6 @@
 //! What an import reads from, whatever it is.
 
-use super::brought::Unfinished;
+use super::record::Unfinished;
 use super::report::Report;
 use node_server::admin::{ClientError, FolderUse, Labels};
 use std::io::{self, Read};

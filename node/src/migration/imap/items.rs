@@ -6,7 +6,7 @@ use super::super::report::Report;
 use super::super::source::{Item, Stop};
 use super::backoff::{Backoff, THROTTLED, classify};
 use super::connection::{Connection, GMAIL, ending};
-use super::hashes::digest;
+use super::digest;
 use super::listing::{Mailbox, Selected, attribute};
 use super::session::Session;
 use super::value::{Value, parse};

@@ -1,9 +1,9 @@
 //! The bytes of messages. Each is asked for by a command of its own, so that a server may refuse one of them; several commands are under way.
 
+use super::super::record::{Hashes, Hashing};
 use super::super::source::{Item, Offer, Stop, Take, Taken};
 use super::backoff::{REFUSED, THROTTLED, classify};
 use super::connection::{Connection, ending};
-use super::hashes::{Hashes, Hashing};
 use super::listing::attribute;
 use super::sizes::Sizes;
 use super::stand_ins::{UNREADABLE, is_stand_in};

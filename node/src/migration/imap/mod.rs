@@ -4,7 +4,6 @@
 mod backoff;
 mod connection;
 mod controls;
-mod hashes;
 mod items;
 mod listing;
 mod login;
@@ -16,10 +15,10 @@ mod stream;
 mod value;
 
 use super::intake::too_large;
+use super::record::{Hashes, short};
 use super::report::Report;
-use super::source::{Item, Source, SourceFolder, Stop, Take};
+use super::source::{Digest, Item, Source, SourceFolder, Stop, Take};
 use backoff::Backoff;
-use hashes::Hashes;
 use listing::Mailbox;
 pub use login::{Credentials, read_token};
 use mail::limits::MESSAGE_BYTES_MAX;
@@ -78,10 +77,17 @@ impl ImapSource {
     /// # Errors
     /// Why that does not work.
     pub fn open(server: ImapServer) -> Result<ImapSource, Stop> {
-        let (hashes, session) = (Hashes::read(&server), Session::open(server)?);
+        let source = digest(&format!("{}\n{}\n{}", server.host.to_lowercase(), server.port, server.user));
+        let hashes = Hashes::read(server.run.data.clone(), source);
+        let session = Session::open(server)?;
         let sizes = Sizes::default();
         Ok(ImapSource { session, mailboxes: Vec::new(), uids: None, hashes, sizes, not_mail: BTreeSet::new() })
     }
+}
+
+/// An id from the text that identifies something.
+fn digest(text: &str) -> Digest {
+    short(blake3::hash(text.as_bytes()))
 }
 
 impl Source for ImapSource {

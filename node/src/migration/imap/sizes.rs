@@ -1,8 +1,8 @@
 //! Tells a message that the server has cut short from one whose size it has only estimated.
 
+use super::super::record::Hashes;
 use super::super::report::Report;
 use super::super::source::{Digest, Item};
-use super::hashes::Hashes;
 use node_server::limits::{IMPORT_ESTIMATES_MIN, IMPORT_SHORTFALL_PERCENT_MAX};
 use std::collections::BTreeSet;
 

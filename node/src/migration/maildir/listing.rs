@@ -1,7 +1,7 @@
 //! The messages of one folder, in order and without their bytes. All else in `cur`, `new` and `tmp` is reported.
 
-use super::super::brought::short;
 use super::super::folder_labels::FolderLabels;
+use super::super::record::short;
 use super::super::report::Report;
 use super::super::source::Item;
 use super::beneath::Beneath;
@@ -70,7 +70,7 @@ pub fn list(top: &Beneath, folder: &Path, uids: &UidList, report: &mut Report) -
             date: Some(date),
             labels: name.labels(&keywords, &mut labels),
             uid: known.map(|known| known.uid),
-            id: Some(short(id.finalize().as_bytes())),
+            id: Some(short(id.finalize())),
             hash: None,
         });
     }

@@ -1,7 +1,7 @@
 //! Files that a delivery agent may be appending to. A message that is read half written has to be replaced when it is
 //! whole, so a doubtful last one is left out. That is a problem: a run without problems has brought everything.
 
-use super::super::brought::Unfinished;
+use super::super::record::Unfinished;
 use super::super::report::Report;
 use super::files::{Content, Kind, MailFile};
 use super::reader::{Reader, changed};

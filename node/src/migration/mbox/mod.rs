@@ -10,8 +10,8 @@ mod positions;
 mod reader;
 mod writers;
 
-use super::brought::Unfinished;
 use super::owner::Owner;
+use super::record::Unfinished;
 use super::report::Report;
 use super::source::{Extent, Fingerprint, Item, Offer, Source, SourceFolder, Span, Stop, Take, Taken};
 use chrono::{DateTime, Local};

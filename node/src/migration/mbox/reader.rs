@@ -1,6 +1,6 @@
 //! Feeds the scanner and the decoder from a file.
 
-use super::super::brought::short;
+use super::super::record::short;
 use super::super::source::{Extent, Fingerprint, Span};
 use super::files::{Content, Kind, MailFile};
 use super::writers::starts_message;
@@ -103,7 +103,7 @@ impl Reader {
                 left -= length;
             }
         }
-        Ok(Some(Fingerprint { bytes, hash: short(hasher.finalize().as_bytes()) }))
+        Ok(Some(Fingerprint { bytes, hash: short(hasher.finalize()) }))
     }
 
     /// The window from `offset` on, if it reaches that far.

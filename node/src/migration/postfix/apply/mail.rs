@@ -5,7 +5,7 @@ use super::super::change::{Change, Store};
 use super::super::plan::Step;
 use super::super::report::{Findings, Status};
 use super::Node;
-use crate::migration::brought::{Brought, Comparison, Unfinished};
+use crate::migration::record::{Brought, Comparison, Unfinished};
 use crate::migration::{
     ImportLock, Intake, MaildirSource, MboxSource, Owner, Report, Source, Stop, Wishes, open_for_import,
 };

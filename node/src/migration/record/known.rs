@@ -1,10 +1,12 @@
-//! Messages that a folder has already. A message is the same only when its bytes are (BLAKE3): its date and flags may
-//! differ, and different messages share size and date. One whose hash the source knows is not read again.
+//! The copies that count for the folder that is being filled: those in it, and those that were moved out of it. A
+//! folder may have one message twice, and the source three times, so each message of the source claims one copy. What
+//! remains unclaimed is what [`super::reconcile`] examines.
 
-use super::labels;
-use super::source::{Digest, Item};
+use super::super::labels;
+use super::super::source::{Digest, Item};
+use super::digest::digest;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
-use node_server::admin::{Labels, MessageItem};
+use node_server::admin::{FolderItem, Labels, MessageItem};
 use std::collections::{HashMap, HashSet};
 
 /// See the module.
@@ -37,9 +39,19 @@ const CLAIMED: u32 = 0;
 /// Nor this one. It stands for a message that has gone to another folder, and is claimed after the copies that stay.
 const MOVED: u32 = u32::MAX;
 
-/// The first bytes of a message's hash.
-pub fn digest(item: &MessageItem) -> Option<Digest> {
-    data_encoding::HEXLOWER.decode(item.hash.as_bytes()).ok()?.first_chunk().copied()
+/// How a message of the mailbox relates to the source.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Origin {
+    /// This run has stored it.
+    New,
+    /// It was here, and the source has it.
+    Matched,
+    /// It was here, and the source has nothing with these bytes.
+    Unmatched,
+    /// The same, but it has gone to another folder, for which the source may still have it.
+    Moved,
+    /// The reconciliation has removed it, or keeps it in place of a new message.
+    Resolved,
 }
 
 impl Known {
@@ -121,19 +133,20 @@ impl Known {
         self.is_sorted && self.entries.iter().any(|entry| entry.uid != CLAIMED)
     }
 
-    /// Whether this is such a message.
-    pub fn is_unclaimed(&self, item: &MessageItem) -> bool {
-        self.has(item, item.uid)
-    }
-
     /// Whether the source was compared, and lacks a message that was moved from there.
     pub fn has_unclaimed_moved(&self) -> bool {
         self.is_sorted && self.entries.iter().any(|entry| entry.uid == MOVED)
     }
 
-    /// Whether this message of another folder is such a one.
-    pub fn is_unclaimed_moved(&self, item: &MessageItem) -> bool {
-        self.has(item, MOVED)
+    /// Of a message in `folder`; `None` if it has nothing to do with `here`, the folder before it was filled.
+    pub fn origin(&self, here: &FolderItem, folder: &FolderItem, item: &MessageItem) -> Option<Origin> {
+        if folder.id != here.id {
+            self.has(item, MOVED).then_some(Origin::Moved)
+        } else if item.uid >= here.uidnext {
+            Some(Origin::New)
+        } else {
+            Some(if self.has(item, item.uid) { Origin::Unmatched } else { Origin::Matched })
+        }
     }
 
     fn has(&self, item: &MessageItem, uid: u32) -> bool {

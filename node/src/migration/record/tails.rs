@@ -1,10 +1,10 @@
-//! The messages that an import has read as the last one of an mbox folder, for [`super::grown`]. They are entries of
-//! the replicated record of [`super::first_folders`], under keys that no folder has, and last as long as their message.
+//! The messages that an import has read as the last one of an mbox folder, for [`super::growth`]. They are entries
+//! of [`super::replicated`], under keys that no folder has, and last as long as their message.
 //!
 //! A tail is spent once it was replaced or has proved complete: a message with its bytes is then never deleted, under
 //! any key. That entry also lasts as long as the message, since a restore or an interruption can bring a tail back.
 
-use super::source::Digest;
+use super::super::source::Digest;
 use mail::mailbox::first_folders::FolderKey;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,7 +15,7 @@ pub(super) const SPENT: FolderKey = [u8::MAX; 8];
 
 /// See the module.
 #[derive(Default)]
-pub(super) struct Tails {
+pub struct Tails {
     /// With the hash of the message.
     pub entries: BTreeSet<(FolderKey, Digest)>,
     /// Of those messages that the account has and that are not spent, by hash.

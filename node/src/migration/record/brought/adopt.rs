@@ -1,8 +1,9 @@
 //! An account that is merged may have mail of the source already, as after a restore, and its user may have moved it.
 //! So a record begins with the account's messages, which the comparison matches by their bytes.
 
-use super::super::source::{Digest, Stop};
+use super::super::digest::digest;
 use super::{Brought, Entry, marks};
+use crate::migration::source::{Digest, Stop};
 use model::mailbox::name::SEPARATOR;
 use node_server::admin::{Labels, TransferClient};
 
@@ -20,8 +21,7 @@ impl Brought {
         for here in node.folders()?.into_iter().filter(|here| here.messages > 0) {
             let folder = self.folder(&Vec::from_iter(here.name.split(SEPARATOR).map(str::to_owned)));
             node.messages(here.id, |item, _| {
-                let hash = data_encoding::HEXLOWER.decode(item.hash.as_bytes()).unwrap_or_default();
-                if let Some(&hash) = hash.first_chunk() {
+                if let Some(hash) = digest(&item) {
                     self.adopt_one(folder, hash);
                 }
             })?;

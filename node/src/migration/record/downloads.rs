@@ -2,15 +2,12 @@
 //! rerun finds a message in the mailbox without downloading it. Size and date cannot do that: different messages may
 //! share them, and Exchange only estimates sizes. The file says nothing about the mailbox, so it may be lost or stale.
 
-use super::super::brought::short;
-use super::super::line_ends::LineEnds;
 use super::super::progress::print_line;
 use super::super::source::Digest;
-use super::ImapServer;
 use node_server::limits::{IMPORT_FILE_BYTES_MAX, IMPORT_HASHES_SAVE_INTERVAL};
 use node_server::state_file;
 use std::collections::HashMap;
-use std::io::{self, Read};
+use std::io;
 use std::path::PathBuf;
 use std::time::Instant;
 
@@ -24,11 +21,10 @@ pub struct Hashes {
 }
 
 impl Hashes {
-    /// Those of earlier runs.
-    pub fn read(server: &ImapServer) -> Hashes {
-        let source = digest(&format!("{}\n{}\n{}", server.host.to_lowercase(), server.port, server.user));
+    /// Those of earlier runs. `source` identifies the server and the user.
+    pub fn read(data: Option<PathBuf>, source: Digest) -> Hashes {
         let name = format!("imap-import.{}", data_encoding::HEXLOWER.encode(&source));
-        let mut hashes = Hashes { data: server.run.data.clone(), name, by_id: HashMap::new(), unsaved_since: None };
+        let mut hashes = Hashes { data, name, by_id: HashMap::new(), unsaved_since: None };
         if let Err(error) = hashes.load() {
             hashes.warn(&error);
         }
@@ -78,43 +74,5 @@ impl Hashes {
 impl Drop for Hashes {
     fn drop(&mut self) {
         self.save();
-    }
-}
-
-/// An id from the text that identifies something.
-pub fn digest(text: &str) -> Digest {
-    short(blake3::hash(text.as_bytes()).as_bytes())
-}
-
-/// Hashes a message while it is read, with the line ends that it gets in the mailbox.
-pub struct Hashing<R> {
-    from: R,
-    ends: LineEnds,
-    piece: Vec<u8>,
-    hasher: blake3::Hasher,
-    is_complete: bool,
-}
-
-impl<R> Hashing<R> {
-    /// Before the first byte.
-    pub fn new(from: R) -> Hashing<R> {
-        let hasher = blake3::Hasher::new();
-        Hashing { from, ends: LineEnds::default(), piece: Vec::new(), hasher, is_complete: false }
-    }
-
-    /// `None` unless the message was read to its end.
-    pub fn hash(&self) -> Option<Digest> {
-        self.is_complete.then(|| short(self.hasher.finalize().as_bytes()))
-    }
-}
-
-impl<R: Read> Read for Hashing<R> {
-    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
-        let length = self.from.read(into)?;
-        self.is_complete |= length == 0 && !into.is_empty();
-        self.piece.clear();
-        self.ends.push(into.get(..length).unwrap_or_default(), &mut self.piece);
-        self.hasher.update(&self.piece);
-        Ok(length)
     }
 }

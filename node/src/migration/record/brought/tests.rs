@@ -1,7 +1,7 @@
 //! The record between runs.
 
-use super::super::{MaildirSource, Report, Source};
 use super::*;
+use crate::migration::{MaildirSource, Report, Source};
 use std::fs;
 use std::path::Path;
 
@@ -69,7 +69,7 @@ fn maildir(top: &Path, folders: &[&str]) -> MaildirSource {
 /// has it in `here`.
 fn brought_from(here: &[&str], [first, second, copying]: [&[&str]; 3]) -> Vec<String> {
     let (top, mut brought) = (tempfile::tempdir().unwrap(), Brought::default());
-    let hash = short(blake3::hash(TEXT.as_bytes()).as_bytes());
+    let hash = short(blake3::hash(TEXT.as_bytes()));
     for name in here {
         let folder = brought.folder(&[(*name).to_owned()]);
         brought.adopt_one(folder, hash);

@@ -6,29 +6,28 @@
 //! The copy need not be a beginning of the whole message: it may end in half a separator, quote or state field. So the
 //! bytes of the file that it was decoded from are recorded too, and the rerun also compares those.
 
-use super::brought::{self, short};
-use super::doubles::Placed;
-use super::intake::Intake;
-use super::known::{Known, digest};
-use super::source::{Digest, Fingerprint, Item, Source, Span, Stop, Taken};
+use super::super::source::{Digest, Fingerprint, Item, Source, Span, Stop, Taken};
+use super::digest::{self, short};
 use super::tails::{self, Tails};
 use mail::mailbox::first_folders::FolderKey;
-use node_server::admin::FolderItem;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-const UNRECORDED: &str = "this may be the beginning of a message that was copied now; both are kept, since no import \
-    has recorded that this file ended in that message";
 const SPANS: [Span; 2] = [Span::Whole, Span::WithoutState];
 
 /// The mbox store that is being imported.
-pub(super) struct MboxStore {
+pub struct MboxStore {
     path: PathBuf,
     /// How often this run has met each folder of the source. A Takeout has a label's folder once for each file.
     passes: BTreeMap<String, u32>,
 }
 
 impl MboxStore {
+    /// Before its first folder.
+    pub fn new(path: &Path) -> MboxStore {
+        MboxStore { path: path.canonicalize().unwrap_or_else(|_| path.to_owned()), passes: BTreeMap::new() }
+    }
+
     /// Begins a folder of the source that goes into `folder`.
     pub fn enter(&mut self, levels: &[String], folder: FolderKey) -> Growth {
         let name = levels.join("/");
@@ -40,12 +39,12 @@ impl MboxStore {
 
 /// Follows the messages of one folder, in their order.
 #[derive(Default)]
-pub(super) struct Growth {
+pub struct Growth {
     folder: FolderKey,
     /// Names the folder of the source.
     place: String,
     /// The message that has just ended, if it is a tail.
-    met: Option<Digest>,
+    pub met: Option<Digest>,
     /// The hash and size of each tail that was recorded in the place of the current message.
     candidates: Vec<(Digest, u64)>,
     /// The tails that it continues.
@@ -85,6 +84,24 @@ impl Growth {
         Ok(keys)
     }
 
+    /// The keys and the hash of the last message of the folder's last batch. `None` if it cannot be read.
+    pub fn tail(
+        &self,
+        source: &mut dyn Source,
+        at: usize,
+        last: &Item,
+    ) -> Result<Option<(Vec<FolderKey>, Digest)>, Stop> {
+        let keys = self.keys(source, last)?;
+
+        let mut hash = None;
+        source.read(at, std::slice::from_ref(last), &mut |_, offer| {
+            // The copying reports what cannot be read.
+            hash = offer.body.ok().and_then(|body| digest::hash(body).ok());
+            Ok(Taken::Done)
+        })?;
+        Ok(hash.map(|hash| (keys, hash)))
+    }
+
     /// Begins a batch.
     pub fn compare(&mut self, tails: &Tails, source: &mut dyn Source, batch: &[Item]) -> Result<(), Stop> {
         self.undecoded.clear();
@@ -111,7 +128,7 @@ impl Growth {
         for (hash, size) in &self.candidates {
             let rest = size.checked_sub(offset).filter(|rest| *rest < piece.len() as u64);
             if let Some(end) = rest.and_then(|rest| piece.get(..rest as usize))
-                && short(before.clone().update(end).finalize().as_bytes()) == *hash
+                && short(before.clone().update(end).finalize()) == *hash
             {
                 self.continued.push(*hash);
             }
@@ -131,13 +148,18 @@ impl Growth {
         *largest = size.max(*largest);
     }
 
+    /// Whether this run has copied a message into the folder.
+    pub fn has_copied(&self) -> bool {
+        !self.copied.is_empty()
+    }
+
     /// Whether a copied message may be the longer form of one with this size and date.
-    fn may_continue(&self, size: u64, date: i64) -> bool {
+    pub fn may_continue(&self, size: u64, date: i64) -> bool {
         [Some(date), None].iter().any(|date| self.copied.get(date).is_some_and(|largest| *largest > size))
     }
 
     /// The hashes of each tail that has grown, and of the whole message.
-    fn grown(&self) -> BTreeMap<Digest, Digest> {
+    pub fn grown(&self) -> BTreeMap<Digest, Digest> {
         let gone = self.wholes.iter().filter(|(tail, _)| !self.unchanged.contains(*tail));
         gone.map(|(tail, whole)| (*tail, *whole)).collect()
     }
@@ -147,108 +169,10 @@ fn fingerprint_key(anchor: FolderKey, fingerprint: &Fingerprint) -> FolderKey {
     tails::key(anchor, None, &fingerprint.hash)
 }
 
-impl Intake {
-    /// For the mbox store at `path`: a last message that has grown replaces its truncated copy.
-    #[must_use]
-    pub fn following_growth(mut self, path: &Path) -> Intake {
-        let path = path.canonicalize().unwrap_or_else(|_| path.to_owned());
-        self.mbox = Some(MboxStore { path, passes: BTreeMap::new() });
-        self
-    }
-
-    /// Before the last batch of a folder is copied, so that an interrupted run leaves no tail unrecorded.
-    pub(super) fn record_tail(&mut self, source: &mut dyn Source, at: usize, batch: &[Item]) -> Result<(), Stop> {
-        let (Some(growth), Some(last), true) = (&self.growth, batch.last(), self.node.is_leased()) else {
-            return Ok(());
-        };
-        let (keys, mut tail) = (growth.keys(source, last)?, None);
-        source.read(at, std::slice::from_ref(last), &mut |_, offer| {
-            // The copying reports what cannot be read.
-            tail = offer.body.ok().and_then(|body| brought::hash(body).ok());
-            Ok(Taken::Done)
-        })?;
-        let Some(tail) = tail else { return Ok(()) };
-        self.settle()?;
-        Ok(self.first_folders.add_tail(&mut self.node, &keys, tail)?)
-    }
-
-    /// Before each message: a tail that it follows is complete.
-    pub(super) fn spend_followed_tail(&mut self) -> Result<(), Stop> {
-        self.growth.as_mut().and_then(|growth| growth.met.take()).map_or(Ok(()), |tail| self.spend(tail))
-    }
-
-    fn spend(&mut self, tail: Digest) -> Result<(), Stop> {
-        self.settle()?;
-        Ok(self.first_folders.spend_tail(&mut self.node, tail)?)
-    }
-
-    /// Names what may be a truncated copy that the record lacks, as after an import in webmail. It may as well be a
-    /// message from another file, so it stays.
-    pub(super) fn report_unrecorded(&mut self, here: &FolderItem, known: &Known) -> Result<(), Stop> {
-        let Some(growth) = &self.growth else { return Ok(()) };
-        if growth.copied.is_empty() || !known.has_unclaimed() {
-            return Ok(());
-        }
-        let (grown, has_moved) = (growth.grown(), known.has_unclaimed_moved());
-        for folder in self.node.folders()?.iter().filter(|folder| has_moved || folder.id == here.id) {
-            let mut uids = Vec::new();
-            self.node.messages(folder.id, |item, _| {
-                let is_gone =
-                    if folder.id == here.id { known.is_unclaimed(&item) } else { known.is_unclaimed_moved(&item) };
-                let is_replaced = || digest(&item).is_some_and(|hash| grown.contains_key(&hash));
-                if is_gone && growth.may_continue(item.size, item.internal_date) && !is_replaced() {
-                    uids.push(item.uid);
-                }
-            })?;
-            for uid in uids {
-                self.report.note(format!("{}, UID {uid}", folder.name), UNRECORDED);
-            }
-        }
-        Ok(())
-    }
-
-    /// When the node has stored the messages of the current folder, which has this id here.
-    pub(super) fn finish_growth(&mut self, folder: u64) -> Result<(), Stop> {
-        let Some(growth) = self.growth.take() else { return Ok(()) };
-        growth.grown().into_iter().try_for_each(|(tail, whole)| self.replace_truncated(folder, tail, whole))
-    }
-
-    /// Replaces one truncated copy beside the whole message, and those that were moved or copied to other folders.
-    fn replace_truncated(&mut self, here: u64, truncated: Digest, whole: Digest) -> Result<(), Stop> {
-        let folders = self.node.folders()?;
-        let (mut beside, mut elsewhere, mut kept, mut has_twin) = (None, Vec::new(), None, false);
-        for folder in &folders {
-            self.node.messages(folder.id, |item, labels| {
-                let (hash, placed) = (digest(&item), Placed { folder, item, labels });
-                match (hash == Some(truncated), folder.id == here) {
-                    (true, true) if beside.is_none() => beside = Some(placed),
-                    (true, true) => has_twin = true,
-                    (true, false) => elsewhere.push(placed),
-                    // An interrupted run may have stored it, and it may have been moved since.
-                    (false, is_here) if hash == Some(whole) && (is_here || kept.is_none()) => kept = Some(placed),
-                    _ => {}
-                }
-            })?;
-        }
-        let Some(mut kept) = kept else { return Ok(()) };
-        // A rerun would take a twin for the copy beside, so the tail is spent before that copy goes. Otherwise all
-        // copies go, and a rerun can finish after an interruption or a refusal.
-        if has_twin {
-            self.spend(truncated)?;
-        }
-        let problems = self.report.problem_count;
-        beside.iter().chain(&elsewhere).try_for_each(|copy| self.replace_anywhere(copy, &mut kept))?;
-        if !has_twin && self.report.problem_count == problems {
-            self.spend(truncated)?;
-        }
-        Ok(())
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use super::super::{MboxSource, Report};
     use super::*;
+    use crate::migration::{MboxSource, Report};
 
     const FIRST: &str = "From x@y Sun Sep 13 12:26:40 2020\nX-Mozilla-Status: 0000\nFrom: x@y\nSubject: A\n\n\
         text\n>From here\n>>From there\n\n";
@@ -337,7 +261,7 @@ mod tests {
     }
 
     fn hash(message: &str) -> Digest {
-        short(blake3::hash(message.as_bytes()).as_bytes())
+        short(blake3::hash(message.as_bytes()))
     }
 
     fn enter(path: impl Into<PathBuf>) -> Growth {

@@ -4,14 +4,12 @@
 //! The source may be in use, and one pass can meet a moving message in two places. So all stores are listed twice, and
 //! only what both passes have met counts: all of that was there at the moment between them.
 
-use super::super::line_ends::LineEnds;
-use super::super::report::Report;
-use super::super::source::{Digest, Source, Stop, Taken};
+use super::super::digest::hash;
 use super::adopt::UNNAMED;
-use super::{Brought, Index, name, short};
-use mail::limits::MESSAGE_BYTES_MAX;
+use super::{Brought, Index, name};
+use crate::migration::report::Report;
+use crate::migration::source::{Digest, Source, Stop, Taken};
 use std::collections::HashMap;
-use std::io::{self, BufRead, BufReader, Read};
 
 /// See the module.
 pub struct Comparison<'a> {
@@ -115,22 +113,5 @@ impl<'a> Comparison<'a> {
                 (entry.name, *is_changed) = (*name, true);
             }
         }
-    }
-}
-
-/// Of the bytes as they would be stored.
-pub fn hash(body: &mut dyn Read) -> io::Result<Digest> {
-    let mut body = BufReader::new(Read::take(body, MESSAGE_BYTES_MAX + 1));
-    let (mut ends, mut hasher, mut stored) = (LineEnds::default(), blake3::Hasher::new(), Vec::new());
-    loop {
-        let piece = body.fill_buf()?;
-        let length = piece.len();
-        if length == 0 {
-            return Ok(short(hasher.finalize().as_bytes()));
-        }
-        stored.clear();
-        ends.push(piece, &mut stored);
-        hasher.update(&stored);
-        body.consume(length);
     }
 }

@@ -8,9 +8,10 @@ mod file;
 #[cfg(test)]
 mod tests;
 
-pub use compare::{Comparison, hash};
+pub use compare::Comparison;
 
-use super::source::{Digest, Item, Stop};
+use super::digest::short;
+use crate::migration::source::{Digest, Item, Stop};
 use node_server::admin::Labels;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -85,14 +86,9 @@ impl<K: Copy + Ord> Index<K> {
     }
 }
 
-/// The first bytes of a hash.
-pub fn short(hash: &[u8; 32]) -> Digest {
-    hash.first_chunk().copied().unwrap_or_default()
-}
-
 /// Identifies a message in a folder of the source. `id` is that of its item, or else its hash.
 fn name(folder: u32, id: Digest) -> Digest {
-    short(blake3::Hasher::new().update(&folder.to_le_bytes()).update(&id).finalize().as_bytes())
+    short(blake3::Hasher::new().update(&folder.to_le_bytes()).update(&id).finalize())
 }
 
 fn marks(labels: &Labels) -> Marks {
@@ -103,7 +99,7 @@ fn marks(labels: &Labels) -> Marks {
 
 impl Brought {
     /// The number of a folder of the source.
-    pub(super) fn folder(&mut self, levels: &[String]) -> u32 {
+    pub fn folder(&mut self, levels: &[String]) -> u32 {
         let folders = &mut self.head.folders;
         let known = folders.iter().position(|folder| folder.levels == levels);
         let number = known.unwrap_or_else(|| {
@@ -114,11 +110,11 @@ impl Brought {
     }
 
     /// The id of the folder here that it went into, and whether it has been subscribed to at the source.
-    pub(super) fn target(&self, folder: u32) -> (Option<u64>, bool) {
+    pub fn target(&self, folder: u32) -> (Option<u64>, bool) {
         self.head.folders.get(folder as usize).map_or((None, false), |known| (known.id, known.was_subscribed))
     }
 
-    pub(super) fn set_target(&mut self, folder: u32, id: u64, is_subscribed: bool) {
+    pub fn set_target(&mut self, folder: u32, id: u64, is_subscribed: bool) {
         if let Some(known) = self.head.folders.get_mut(folder as usize) {
             self.is_changed |= known.id.replace(id) != Some(id) || is_subscribed && !known.was_subscribed;
             known.was_subscribed |= is_subscribed;
@@ -126,23 +122,23 @@ impl Brought {
     }
 
     /// Whether the [`Comparison`] has met a message there that may not have been brought.
-    pub(super) fn has_news(&self, folder: u32) -> bool {
+    pub fn has_news(&self, folder: u32) -> bool {
         self.with_news.contains(&folder)
     }
 
     /// For a message that was not claimed: whether it has known bytes and came to its place after the [`Comparison`].
     /// Only the next one can tell whether it was moved or copied there.
-    pub(super) fn may_have_moved(&self, folder: u32, (id, hash): (Digest, Digest)) -> bool {
+    pub fn may_have_moved(&self, folder: u32, (id, hash): (Digest, Digest)) -> bool {
         !self.news.contains(&name(folder, id))
             && self.entries.iter().chain(&self.sent).chain(&self.found).any(|entry| entry.hash == hash)
     }
 
     /// What earlier runs have noted.
-    pub(super) fn unfinished(&self) -> &Unfinished {
+    pub fn unfinished(&self) -> &Unfinished {
         &self.head.unfinished
     }
 
-    pub(super) fn note_unfinished(&mut self, files: &Unfinished) -> Result<(), Stop> {
+    pub fn note_unfinished(&mut self, files: &Unfinished) -> Result<(), Stop> {
         for (path, size) in files {
             self.is_changed |= self.head.unfinished.insert(path.clone(), *size) != Some(*size);
         }
@@ -150,7 +146,7 @@ impl Brought {
     }
 
     /// If this message was brought: its hash, and the labels that it has gained at the source. Each copy is found once.
-    pub(super) fn claim(&mut self, folder: u32, id: Digest, labels: &Labels) -> Option<(Digest, Labels)> {
+    pub fn claim(&mut self, folder: u32, id: Digest, labels: &Labels) -> Option<(Digest, Labels)> {
         let at = self.expected.take(name(folder, id))?;
         let (entry, now) = (self.entries.get(at)?, marks(labels));
         let ([flags, keywords @ ..], [_, keywords_now @ ..]) = (entry.marks, now);
@@ -162,50 +158,50 @@ impl Brought {
     }
 
     /// How many messages are recorded.
-    pub(super) fn count(&self) -> usize {
+    pub fn count(&self) -> usize {
         self.entries.len()
     }
 
     /// Of the messages that were recorded since there were so many.
-    pub(super) fn hashes_after(&self, count: usize) -> impl Iterator<Item = &Digest> {
+    pub fn hashes_after(&self, count: usize) -> impl Iterator<Item = &Digest> {
         self.entries.iter().skip(count).map(|entry| &entry.hash)
     }
 
     /// Takes the messages that were recorded since there were `count` out of the `items` of a folder.
-    pub(super) fn remove_recorded_after(&self, count: usize, folder: u32, items: &mut Vec<Item>) {
+    pub fn remove_recorded_after(&self, count: usize, folder: u32, items: &mut Vec<Item>) {
         let recent = self.entries.iter().enumerate().skip(count);
         let mut recent = Index(recent.map(|(at, entry)| (entry.name, at)).collect());
         items.retain(|item| item.id.and_then(|id| recent.take(name(folder, id))).is_none());
     }
 
     /// Notes a message that was sent to the node, or that `is_there` already.
-    pub(super) fn add(&mut self, folder: u32, (id, hash): (Digest, Digest), labels: &Labels, is_there: bool) {
+    pub fn add(&mut self, folder: u32, (id, hash): (Digest, Digest), labels: &Labels, is_there: bool) {
         let entry = Entry { hash, name: name(folder, id), folder, marks: marks(labels) };
         let pending = if is_there { &mut self.found } else { &mut self.sent };
         pending.push(entry);
     }
 
     /// The node may have stored only some of what was sent.
-    pub(super) fn forget_sent(&mut self) {
+    pub fn forget_sent(&mut self) {
         self.sent.clear();
     }
 
     /// The copying of a store has ended, perhaps early.
-    pub(super) fn forget_unconfirmed(&mut self) {
+    pub fn forget_unconfirmed(&mut self) {
         self.forget_sent();
         self.found.clear();
         self.reflagged.clear();
     }
 
     /// The node has stored what was sent.
-    pub(super) fn confirm_sent(&mut self) -> Result<(), Stop> {
+    pub fn confirm_sent(&mut self) -> Result<(), Stop> {
         self.is_changed |= !self.sent.is_empty();
         self.entries.append(&mut self.sent);
         self.save()
     }
 
     /// The node has the flags of the current folder.
-    pub(super) fn confirm_flags(&mut self) -> Result<(), Stop> {
+    pub fn confirm_flags(&mut self) -> Result<(), Stop> {
         self.is_changed |= !self.found.is_empty() || !self.reflagged.is_empty();
         self.entries.append(&mut self.found);
         for (at, marks) in self.reflagged.drain(..) {
@@ -217,10 +213,7 @@ impl Brought {
     }
 
     /// Lets `import` read and extend what was done about Sieve scripts. That is saved also if it fails.
-    pub(super) fn with_scripts(
-        &mut self,
-        import: impl FnOnce(&mut BTreeSet<String>) -> Result<(), Stop>,
-    ) -> Result<(), Stop> {
+    pub fn with_scripts(&mut self, import: impl FnOnce(&mut BTreeSet<String>) -> Result<(), Stop>) -> Result<(), Stop> {
         let before = self.head.scripts.clone();
         let done = import(&mut self.head.scripts);
         self.is_changed |= self.head.scripts != before;

@@ -1,7 +1,7 @@
 //! The record of one account in the data directory: a line of JSON, then 33 bytes for each message.
 
-use super::super::source::Stop;
 use super::{Brought, Entry};
+use crate::migration::source::Stop;
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
 use node_server::state_file;
 use std::io;

@@ -1,65 +1,58 @@
-//! The folder in which each message of an account was first seen, from the account's replicated record. A message that
-//! has left that folder and is still in the account was moved, and counts as present there. The mailbox alone cannot
-//! show that: the same bytes in another folder may have come from another source.
+//! The replicated part of the record. A user moves an imported message from INBOX to Tax, and a rerun must not bring
+//! it again. The mailbox alone cannot show the move: the same bytes in Tax may have come from another source. So the
+//! account has an entry for each message, with the folder in which it was first seen. [`super::tails`] adds entries for
+//! messages that may be incomplete.
 //!
 //! Each run checks the record against the mailbox, so no entry keeps out a message that the account lacks. That allows
 //! the node to store an entry before its message, and an interrupted run leaves no message unrecorded.
 
-use super::known::digest;
-use super::names::IMPORTED_SNOOZED;
-use super::source::Digest;
+use super::super::names::IMPORTED_SNOOZED;
+use super::super::source::Digest;
+use super::digest::digest;
 use super::tails::{SPENT, TAIL_BIT, Tails};
 use mail::limits::FIRST_FOLDERS_PER_CHUNK;
+use mail::mailbox::first_folders::FolderKey;
 use model::limits::OBJECTS_PER_ENTRY_MAX;
 use model::mailbox::name::SNOOZED;
 use node_server::admin::{ClientError, FolderItem, TransferClient, TransferRequest};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Stands for a folder. See [`key`].
-type Key = [u8; 8];
-
 /// One copy of a message. The record has the bytes of the two fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Entry {
-    folder: Key,
+    folder: FolderKey,
     hash: Digest,
-}
-
-impl Entry {
-    fn is_tail(&self) -> bool {
-        self.folder[0] & TAIL_BIT != 0
-    }
 }
 
 /// See the module.
 #[derive(Default)]
-pub(super) struct FirstFolders {
+pub struct Replicated {
     /// The messages that the account had when the run began, sorted.
     entries: Vec<Entry>,
-    /// The folder that is being filled.
-    current: Key,
     pub tails: Tails,
 }
 
-impl FirstFolders {
+impl Replicated {
     /// Begins a run. Afterwards the record has one entry for each message in the account's `folders`, and their tails.
-    pub(super) fn check(node: &mut TransferClient, folders: &[FolderItem]) -> Result<FirstFolders, ClientError> {
-        if !node.is_leased() {
-            return FirstFolders::of_snoozed(node, folders);
-        }
-        let (mut ids, mut runs) = (Vec::<Vec<u8>>::new(), BTreeMap::<Vec<u8>, Vec<Entry>>::new());
-        while let Some(chunk) = node.first_folders(ids.last().cloned())? {
+    ///
+    /// Without a lease there is no record, and only what an earlier release has imported into Snoozed is known.
+    pub fn check(node: &mut TransferClient, folders: &[FolderItem]) -> Result<Replicated, ClientError> {
+        let is_kept = node.is_leased();
+        let mut ids = Vec::<Vec<u8>>::new();
+        let mut runs = BTreeMap::<Vec<u8>, Vec<Entry>>::new();
+        while is_kept && let Some(chunk) = node.first_folders(ids.last().cloned())? {
             let run = chunk.id.split_last_chunk::<4>().map(|(run, _)| run.to_vec()).unwrap_or_default();
             runs.entry(run).or_default().extend(chunk.entries.chunks_exact(size_of::<Entry>()).filter_map(parse));
             ids.push(chunk.id);
         }
+
         let mut recorded = runs.into_values().rev().reduce(unite).unwrap_or_default();
         let mut tails = Tails::default();
-        tails.entries.extend(recorded.iter().filter(|it| it.is_tail()).map(|it| (it.folder, it.hash)));
-        recorded.retain(|it| !it.is_tail());
+        tails.entries.extend(recorded.extract_if(.., |it| it.folder[0] & TAIL_BIT != 0).map(|it| (it.folder, it.hash)));
         let tail_hashes: BTreeSet<Digest> = tails.entries.iter().map(|(_, hash)| *hash).collect();
+
         let mut present = Vec::with_capacity(folders.iter().map(|here| here.messages as usize).sum());
-        for here in folders.iter().filter(|here| here.messages > 0) {
+        for here in folders.iter().filter(|here| here.messages > 0 && (is_kept || here.name == SNOOZED)) {
             let folder = key(here);
             node.messages(here.id, |item, _| {
                 let Some(hash) = digest(&item) else { return };
@@ -71,56 +64,38 @@ impl FirstFolders {
         }
         tails.prune();
         let entries = trace(recorded, present);
-        record(node, &entries)?;
-        record(node, &Vec::from_iter(tails.entries.iter().map(|&(folder, hash)| Entry { folder, hash })))?;
+
+        if is_kept {
+            write(node, &entries)?;
+            write(node, &Vec::from_iter(tails.entries.iter().map(|&(folder, hash)| Entry { folder, hash })))?;
+        }
         for ids in ids.chunks(OBJECTS_PER_ENTRY_MAX) {
             node.call(&TransferRequest::ForgetFirstFolders { ids: ids.to_vec() })?;
         }
-        Ok(FirstFolders { entries, current: Key::default(), tails })
-    }
-
-    /// Without a record, only what an earlier release may have imported into Snoozed is known.
-    fn of_snoozed(node: &mut TransferClient, folders: &[FolderItem]) -> Result<FirstFolders, ClientError> {
-        let mut entries = Vec::new();
-        if let Some(here) = folders.iter().find(|here| here.name == SNOOZED) {
-            let folder = key(here);
-            node.messages(here.id, |item, _| entries.extend(digest(&item).map(|hash| Entry { folder, hash })))?;
-        }
-        entries.sort_unstable();
-        Ok(FirstFolders { entries, ..FirstFolders::default() })
+        Ok(Replicated { entries, tails })
     }
 
     /// Records a tail under its keys. The node must have stored all that was sent.
-    pub(super) fn add_tail(&self, node: &mut TransferClient, keys: &[Key], hash: Digest) -> Result<(), ClientError> {
-        let is_known = |key: Key| [key, SPENT].iter().any(|key| self.tails.entries.contains(&(*key, hash)));
+    pub fn add_tail(&self, node: &mut TransferClient, keys: &[FolderKey], hash: Digest) -> Result<(), ClientError> {
+        let is_known = |key: FolderKey| [key, SPENT].iter().any(|key| self.tails.entries.contains(&(*key, hash)));
         let entries = keys.iter().filter(|key| !is_known(**key)).map(|&folder| Entry { folder, hash });
-        record(node, &Vec::from_iter(entries))
+        write(node, &Vec::from_iter(entries))
     }
 
     /// Records that a tail is spent. The node must have stored all that was sent.
-    pub(super) fn spend_tail(&mut self, node: &mut TransferClient, hash: Digest) -> Result<(), ClientError> {
+    pub fn spend_tail(&mut self, node: &mut TransferClient, hash: Digest) -> Result<(), ClientError> {
         self.tails.spend(hash);
-        record(node, &[Entry { folder: SPENT, hash }])
+        write(node, &[Entry { folder: SPENT, hash }])
     }
 
-    /// Begins a folder.
-    pub(super) fn enter(&mut self, here: &FolderItem) {
-        self.current = key(here);
-    }
-
-    /// Of the messages that were first seen in the current folder, wherever they are now. Ascending.
-    pub(super) fn hashes(&self) -> impl Iterator<Item = Digest> {
-        let start = self.entries.partition_point(|it| it.folder < self.current);
-        self.entries.iter().skip(start).take_while(move |it| it.folder == self.current).map(|it| it.hash)
-    }
-
-    /// Stands for the current folder.
-    pub(super) fn current(&self) -> Key {
-        self.current
+    /// Of the messages that were first seen in a folder, wherever they are now. Ascending.
+    pub fn hashes(&self, folder: FolderKey) -> impl Iterator<Item = Digest> {
+        let start = self.entries.partition_point(|it| it.folder < folder);
+        self.entries.iter().skip(start).take_while(move |it| it.folder == folder).map(|it| it.hash)
     }
 }
 
-fn record(node: &mut TransferClient, entries: &[Entry]) -> Result<(), ClientError> {
+fn write(node: &mut TransferClient, entries: &[Entry]) -> Result<(), ClientError> {
     for part in entries.chunks(FIRST_FOLDERS_PER_CHUNK) {
         let entries = part.iter().flat_map(|it| it.folder.into_iter().chain(it.hash)).collect();
         node.call(&TransferRequest::RecordFirstFolders { entries })?;
@@ -144,11 +119,11 @@ fn unite(mut later: Vec<Entry>, earlier: Vec<Entry>) -> Vec<Entry> {
 }
 
 /// By what an import chooses a folder, and not by its id: one that was renamed or deleted is created again.
-fn key(folder: &FolderItem) -> Key {
+pub fn key(folder: &FolderItem) -> FolderKey {
     // What an earlier release has imported into Snoozed counts as moved there.
     let name = if folder.name == IMPORTED_SNOOZED { SNOOZED } else { folder.name.as_str() };
     let text = folder.special_use.map_or_else(|| format!("name {name}"), |it| format!("use {it:?}"));
-    let mut key: Key = blake3::hash(text.as_bytes()).as_bytes().first_chunk().copied().unwrap_or_default();
+    let mut key: FolderKey = blake3::hash(text.as_bytes()).as_bytes().first_chunk().copied().unwrap_or_default();
     key[0] &= !TAIL_BIT;
     key
 }
@@ -160,13 +135,13 @@ fn trace(mut recorded: Vec<Entry>, mut present: Vec<Entry>) -> Vec<Entry> {
     present.sort_unstable_by_key(|it| (it.hash, it.folder));
     for copies in present.chunk_by_mut(|left, right| left.hash == right.hash) {
         let Some(hash) = copies.first().map(|it| it.hash) else { continue };
-        let mut unexplained = BTreeMap::<Key, usize>::new();
+        let mut unexplained = BTreeMap::<FolderKey, usize>::new();
         for copy in copies.iter() {
             *unexplained.entry(copy.folder).or_default() += 1;
         }
         let start = recorded.partition_point(|it| it.hash < hash);
         let folders = recorded.iter().skip(start).take_while(|it| it.hash == hash).map(|it| it.folder);
-        let left: Vec<Key> = folders.filter(|folder| !take_one(&mut unexplained, folder)).collect();
+        let left: Vec<FolderKey> = folders.filter(|folder| !take_one(&mut unexplained, folder)).collect();
         for (copy, folder) in copies.iter_mut().filter(|it| take_one(&mut unexplained, &it.folder)).zip(left) {
             copy.folder = folder;
         }
