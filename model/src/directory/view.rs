@@ -176,12 +176,6 @@ pub fn aliases(from: &dyn Read) -> Result<Vec<(String, AliasRow)>, ReadError> {
     Ok(rows.into_iter().map(|(key, row)| (address_of(&key), row)).collect())
 }
 
-/// All restricted lists with their senders, by domain and name.
-pub fn restricted_lists(from: &dyn Read) -> Result<Vec<(String, super::aliases::Senders)>, ReadError> {
-    let rows = read_all(from, b"p")?;
-    Ok(rows.into_iter().map(|(key, row)| (address_of(&key), row)).collect())
-}
-
 /// Up to `count` aliases behind this one (`None`: from the first), by domain and name.
 pub fn aliases_after(from: &dyn Read, after: Option<&str>, count: usize) -> Result<Vec<(String, AliasRow)>, ReadError> {
     let start = after.map_or_else(|| b"l".to_vec(), |address| [key::alias(address), vec![0]].concat());
