@@ -5,6 +5,7 @@
 
 pub mod dav;
 pub mod delivery;
+pub mod digest;
 pub mod imip;
 pub mod inbound;
 pub mod jobs;

@@ -149,7 +149,7 @@ impl Outbox {
         send_at: UnixMillis,
         event: TraceEvent,
     ) -> Result<Vec<NewQueued>, Refused> {
-        let queued = self.delivery.prepare_rows(self.delivery.queued(message, send_at)).await;
+        let queued = self.delivery.queue.prepare_rows(self.delivery.queued(message, send_at)).await;
         let (queued, id) = (queued.map_err(|_| Refused::Unavailable)?, message.id);
         if let Some(message_id) = HeaderNames::of(header).message_id {
             tracing::debug!(target: TRACE, %id, message_id, "{event}");

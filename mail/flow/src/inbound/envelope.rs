@@ -82,7 +82,10 @@ impl<F: ContentFilter> InboundSession<F> {
         }
         if !is_submitting {
             // A user's message to several people goes to the others at once; the queue tries this one again.
-            metrics.count(Refusal::Quota, self.services.delivery.check_room(&resolved, self.announced_bytes).await)?;
+            metrics.count(
+                Refusal::Quota,
+                self.services.delivery.quotas().check_room(&resolved, self.announced_bytes).await,
+            )?;
         }
         if let Err(limit) = self.fanout.check(&resolved) {
             return Err(Reply::new(452, TOO_MANY_RECIPIENTS, format!("Too many recipients ({limit})")));

@@ -2,7 +2,7 @@
 
 use super::Inbound;
 use super::spool::{Spool, is_local};
-use crate::delivery::wish::Doubtful;
+use crate::delivery::local::wish::Doubtful;
 use crate::limits::spam::evidence::HISTORY_TIMEOUT;
 use crate::recipients::{LocalTarget, Resolved, as_addressed};
 use mail_core::accounts::Account;
@@ -119,11 +119,11 @@ impl Forwarding<'_> {
         let Some(content) = content else { return Ok(false) };
         // Delivery may yet find a rule, and could not forward the message then.
         let Ok(rows) = read_until(&self.filter.cluster, account.shard, HISTORY_TIMEOUT).await else { return Ok(true) };
-        let (id, mail, delivery) = (self.assessment.id, spool.envelope().mail.clone(), self.services.delivery.clone());
+        let (id, mail, wishes) = (self.assessment.id, spool.envelope().mail.clone(), self.services.delivery.wishes());
         let target = LocalTarget::new(account.id, account.address.clone(), to.clone(), None);
         let found = spool.inspect(move |source, size| {
             let message = Doubtful { id, mail: &mail, excerpt: &content.0.excerpt, sender: &content.1 };
-            Step::Score.run(id, || delivery.is_wanted(&rows, &target, message, (&mut *source, size)))
+            Step::Score.run(id, || wishes.is_wanted(&rows, &target, message, (&mut *source, size)))
         });
         Ok(found.await?.unwrap_or(false))
     }

@@ -31,7 +31,7 @@ pub async fn check_sender(services: &Inbound, user: Option<&Account>, sender: Op
     if (services.is_full)() {
         return Err(Reply::new(452, EnhancedCode::new(4, 3, 1), "Insufficient storage, try again later"));
     }
-    services.delivery.check_quorum()?;
+    services.delivery.shards.check_quorum()?;
     // The null sender is for reports and notifications (RFC 5321 section 4.5.5); anybody may make one.
     let (Some(user), Some(sender)) = (user, sender) else { return Ok(()) };
     // Only the header tells whether it relays: see `check_masked_sender`.

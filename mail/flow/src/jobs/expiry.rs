@@ -1,8 +1,8 @@
 //! Removes mail that has been in Junk, Trash or another folder for that folder's retention, as [`mail_junk::expiry`] decides.
 //! What is removed is retained for undelete.
 
-use super::withheld_expiry;
 use crate::delivery::Delivery;
+use crate::digest::withheld_expiry;
 use crate::limits::expiry::{BATCHES_MAX, SEARCH_INTERVAL};
 use futures::FutureExt as _;
 use mail_core::accounts::Proposer;
@@ -129,7 +129,8 @@ async fn expire_folder(
         pace.next().await;
         let Some(moment) = moment(filter) else { break };
         let mut notice = filter.digest_notice_for(account);
-        notice.is_disabled |= is_junk && delivery.have_links_ended(shard, account).boxed().await;
+        notice.is_disabled |=
+            is_junk && delivery.forwarding().have_links_ended(delivery.spam(), shard, account).boxed().await;
         let moment = Moment { notice, ..moment };
         let batch = filter.read_shard(shard, move |from| {
             // The rule may have changed since the last batch.

@@ -1,10 +1,9 @@
 //! The background jobs of the application layer, as a node and the simulation give them to the [`Runner`].
 
 mod expiry;
-mod junk_digest;
-mod withheld_expiry;
-mod withheld_list;
 
+use crate::digest::job::Digests;
+use crate::digest::withheld_list::Lists;
 use crate::limits::jobs::{
     DKIM_LOOK_INTERVAL, DKIM_ROTATION_INTERVAL, ORPHAN_SCAN_INTERVAL, QUEUE_TIMES_INTERVAL, SHARING_HINTS_INTERVAL,
     SHARING_HINTS_RETRY_WAIT,
@@ -80,11 +79,11 @@ impl Jobs {
     /// Starts all jobs, including those of [`start`].
     pub fn start(self, runner: &Runner) {
         let Jobs { proposer, dkim_keys, dkim_rotation, reporter, spam, sources, settings, site, intervals } = self;
-        let digests = junk_digest::Digests::new(spam.clone(), reporter.delivery.clone(), site);
+        let digests = Digests::new(spam.clone(), reporter.delivery.clone(), site);
         let polls = Schedule::every(JOB_POLL_INTERVAL).backing_off(JOB_RETRY_WAIT);
         runner.repeat("junk-digest", Shards, polls, digests, |digests, shard| digests.round(shard).boxed());
         let (filter, delivery, hostname) = (spam.clone(), reporter.delivery.clone(), reporter.hostname.clone());
-        let lists = withheld_list::Lists { filter, delivery, hostname, last_round: 0 };
+        let lists = Lists { filter, delivery, hostname, last_round: 0 };
         let polls = Schedule::every(JOB_POLL_INTERVAL).backing_off(JOB_RETRY_WAIT);
         runner.repeat("held-spam-list", Directory, polls, lists, |lists, _| lists.round().boxed());
         start(runner, &proposer, reporter.delivery.retry_schedule(), settings.derived(|values| values.alert_delay));

@@ -16,6 +16,7 @@ use super::plan::{attempt, plan};
 use super::result::{Obstacle, RecipientResult};
 use super::sorting::{Sorted, sort};
 use super::worker::{Errand, Job, Worker, log};
+use crate::digest::receipt::Receipts;
 use crate::limits::queue::{
     CUT_REPORT_PATIENCE, DESTINATIONS_AT_ONCE, DISK_FULL_WAIT, QUEUE_TROUBLE_WAIT, REPORT_PATIENCE, SORTED_INLINE_MAX,
 };
@@ -127,8 +128,9 @@ impl Worker {
                 let counting = self.count_for_submitter(job, known.relayed, std::mem::take(&mut known.refused));
                 let may_be_digest = known.relayed > 0 && job.row.sender.is_empty();
                 let confirming = async move {
-                    if may_be_digest {
-                        self.delivery.note_relayed_digest(job.message, &job.row).boxed().await;
+                    if may_be_digest && let Some(filter) = self.delivery.spam() {
+                        let receipts = Receipts { filter, forwarding: self.delivery.forwarding() };
+                        receipts.note_relayed_digest(job.message, &job.row).boxed().await;
                     }
                 };
                 join(join(counting, confirming), self.finish(job, ending, known, noting)).map(drop).boxed()

@@ -1,8 +1,8 @@
-//! The queue's part in sending each recipient one copy of rescued or released spam. Delivery keeps the claims.
+//! The queue's part in sending each recipient one copy of rescued or released spam. The claims are rows of the directory.
 
 use super::result::{Obstacle, RecipientResult, Verdict};
 use super::worker::{Job, Worker};
-use crate::delivery::{Standing, copy_of};
+use crate::digest::copy_claim::{Standing, claim_copies, copy_of, record_arrivals};
 use crate::limits::queue::QUEUE_TROUBLE_WAIT;
 use cluster::runtime::sleep;
 use futures::FutureExt as _;
@@ -18,7 +18,7 @@ impl Worker {
         if names.is_empty() {
             return Vec::new();
         }
-        let claimed = self.delivery.claim_copies((job.shard, job.message), names.clone()).boxed().await;
+        let claimed = claim_copies(&self.delivery.shards, (job.shard, job.message), names.clone()).boxed().await;
         let (standings, mut results) = (claimed.unwrap_or_default(), Vec::new());
         for (place, name) in places.into_iter().zip(names) {
             let obstacle = match standings.get(&name) {
@@ -46,7 +46,9 @@ impl Worker {
         if names.is_empty() {
             return;
         }
-        while let Err(reply) = self.delivery.record_arrivals((job.shard, job.message), names.clone()).boxed().await {
+        while let Err(reply) =
+            record_arrivals(&self.delivery.shards, (job.shard, job.message), names.clone()).boxed().await
+        {
             tracing::warn!(id = %job.message, %reply, "failed to record that a copy has arrived, will retry");
             sleep(QUEUE_TROUBLE_WAIT).await;
         }

@@ -3,7 +3,7 @@
 use super::notice::envelope_recipient;
 use super::result::{Obstacle, RecipientResult, Verdict};
 use super::worker::{Job, Worker, body_ref, envelope, local_result};
-use crate::delivery::Handover;
+use crate::delivery::accept::handover::{Handover, hand_over};
 use crate::recipients::{Policy, WITHHELD, is_archive_copy};
 use crate::scripts::Arrival;
 use cluster::BodyReader;
@@ -31,7 +31,7 @@ impl Worker {
         let recorded_as = job.row.recorded_as();
         let arrival = Arrival { id: job.message, mail, body, submitter: job.submitter, recorded_as };
         let policy = Policy { directory: &self.directory, hostname: &self.hostname, now: self.clock.now() };
-        let outcomes = self.delivery.hand_over(policy, job.shard, &arrival, copies).await;
+        let outcomes = hand_over(&self.delivery.queue, policy, job.shard, &arrival, copies).await;
         let reply = Reply::new(250, EnhancedCode::new(2, 0, 0), "passed on to the address's new holder");
         // With a host, a JMAP submission shows the delivery as unknown, as for relayed mail.
         let passed_on = Obstacle { verdict: Verdict::Discarded, reply, host: Some(self.hostname.clone()) };

@@ -1,6 +1,7 @@
 //! The queue's part in holding an account's outgoing mail. [`mail_junk::spam::outgoing`] decides.
 
 use super::worker::{Job, Worker};
+use crate::delivery::commit::hold_notice::announce_hold;
 use crate::recipients::is_archive_copy;
 use futures::FutureExt as _;
 use mail_core::hold_reason::HoldReason;
@@ -38,7 +39,7 @@ impl Worker {
             bounced.retain(|at| job.row.recipients.get(*at).is_some_and(|to| !is_archive_copy(to)));
             spam.count_results(account, job.message, &job.row, (relayed, &bounced)).await;
             if !bounced.is_empty() {
-                self.delivery.announce_hold(account).boxed().await;
+                announce_hold(&self.delivery.shards, spam, account).boxed().await;
             }
         }
     }
@@ -70,7 +71,7 @@ impl Worker {
         if spam.is_released(account).await {
             self.change_hold(job, QueueCommand::Retry { message }).await;
         } else {
-            self.delivery.announce_hold(account).boxed().await;
+            announce_hold(&self.delivery.shards, spam, account).boxed().await;
         }
     }
 

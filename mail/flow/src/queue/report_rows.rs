@@ -2,7 +2,8 @@
 
 use super::plan::Notice;
 use super::worker::{Job, Worker};
-use crate::delivery::{address_to, record, record_as};
+use crate::delivery::plan::enqueue::{address_to, record_as};
+use crate::delivery::plan::record;
 use crate::limits::queue::NOTICE_BYTES_MAX;
 use model::directory::view::Target;
 use model::queue::row::{QueueRow, Record};
@@ -20,7 +21,8 @@ impl Worker {
         targets: &[Target],
     ) -> io::Result<Vec<NewQueued>> {
         let rows = address_to(report, targets).map_err(io::Error::other)?;
-        let mut rows = self.delivery.prepare_rows(rows).await.map_err(|reply| io::Error::other(reply.to_string()))?;
+        let mut rows =
+            self.delivery.queue.prepare_rows(rows).await.map_err(|reply| io::Error::other(reply.to_string()))?;
         record_as(&mut rows, record);
         if codec::encode(&rows).len() <= NOTICE_BYTES_MAX {
             return Ok(rows);

@@ -11,7 +11,7 @@ use crate::listing::queue::{ids_beginning, state, text};
 use cluster::ReadView;
 use futures::future::join_all;
 use mail::TRACE;
-use mail::delivery::Release;
+use mail::digest::{Release, allow_redirect, begin_release};
 use mail::directory::routing::Hop;
 use mail::directory::{Directory, Resolution};
 use mail::hold_reason::{HoldReason, RelayFault};
@@ -152,7 +152,7 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
         QueueChange::Release if !is_held(&row) => return refused("the message is not on hold"),
         QueueChange::Retry => QueueCommand::Retry { message },
         QueueChange::Release => {
-            let begun = Box::pin(admin.services.delivery.begin_release(shard, message, &row)).await;
+            let begun = begin_release(&admin.services.delivery, shard, message, &row).await;
             match begun.map_err(|reply| AdminError::unavailable(reply.to_string()))? {
                 Release::By(command) => *command,
                 Release::Replaced => removal_command().await?,
@@ -169,7 +169,7 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
         QueueChange::Redirect { from, to } => {
             let command = redirection(admin, message, row.clone(), from, &to).await?;
             if let QueueCommand::Redirect { to, .. } = &command {
-                let allowed = Box::pin(admin.services.delivery.allow_redirect((shard, message), &row, to)).await;
+                let allowed = allow_redirect(&admin.services.delivery, (shard, message), &row, to).await;
                 allowed.map_err(|reply| AdminError::unavailable(reply.to_string()))?;
             }
             command

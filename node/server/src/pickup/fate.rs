@@ -26,7 +26,7 @@ pub async fn submit(smtp: &SmtpServices, allowed: &[String], spooled: Spooled) -
     let unproposed = Progress { proposed_at: None, ..file.progress() };
     if let Some(at) = file.progress().proposed_at {
         let id = message_id(&spooled, at);
-        match inbound.delivery.settle(id, &*inbound.clock).boxed().await? {
+        match inbound.delivery.settle(id, &*inbound.clock).await? {
             Fate::Queued => return Ok(change(&file, Handle::remove).await?),
             Fate::NotQueued => change(&file, move |file| file.record(unproposed)).await?,
             Fate::Forgotten => {

@@ -197,7 +197,8 @@ impl MailService for JmapService {
     fn junk_link<'a>(&'a self, token: &'a str, moves: bool) -> BoxFuture<'a, Result<Whereabouts, LinkRefusal>> {
         async move {
             let filter = self.backend.outbox.delivery.spam().ok_or(LinkRefusal::Invalid)?;
-            filter.follow_link(&self.backend.mailboxes, &self.backend.outbox.delivery, token, moves).await
+            let rescue = mail_flow::digest::Rescue::new(filter, &self.backend.outbox.delivery, &self.backend.mailboxes);
+            rescue.follow_link(token, moves).await
         }
         .boxed()
     }

@@ -45,7 +45,7 @@ impl SpamFilter {
         Notice { is_disabled: self.is_disabled(account).unwrap_or(true), ..self.digest_notice() }
     }
 
-    pub(super) fn is_disabled(&self, account: AccountId) -> Result<bool, ReadError> {
+    pub fn is_disabled(&self, account: AccountId) -> Result<bool, ReadError> {
         Ok(self.directory.account_by_id(account)?.is_some_and(|row| !row.enabled))
     }
 }

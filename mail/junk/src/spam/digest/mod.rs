@@ -1,25 +1,12 @@
-//! The Junk digest: lists doubtful unread mail to its owner before it expires, and gets a listed message back. The job
-//! `junk-digest` delivers what this module writes.
+//! The part of the Junk digest that expiry, eviction and scripts read: whether digests are on, what they have listed,
+//! and what that holds back. `mail_flow::digest` writes and sends them.
 
 pub(crate) mod announced;
-mod doubt;
-pub mod held;
-pub mod held_ledger;
-mod inert;
-mod ledger;
-mod letter;
-mod link;
+pub mod ledger;
 mod recognition;
-mod rescue;
-mod step;
-mod summary;
-mod switch;
+pub mod switch;
 #[cfg(test)]
 mod tests;
 
-pub use ledger::{Receipt, Sending, unconfirmed_id};
-pub use link::{named_account, named_email};
-pub use recognition::is_own_list;
-pub use rescue::PassesOn;
-pub use rescue::way_back;
+pub use recognition::{DIGEST_FIELD, HELD_FIELD, is_own_list};
 pub use switch::choose_digest;

@@ -1,11 +1,16 @@
 //! Recognises the digests and the lists of held spam that this cluster has written. Pure.
 
-use super::{held, letter};
 use protocols::mime::fields;
+
+/// Lets mail programs sort digests. Its value is the number of entries.
+pub const DIGEST_FIELD: &str = "X-Junk-Digest";
+
+/// Marks a list of held spam.
+pub const HELD_FIELD: &str = "X-Held-Spam";
 
 /// `head` is the beginning of a message from the null sender. What others write is below a Received field.
 pub fn is_own_list(head: &[u8]) -> bool {
-    fields(head).take_while(|field| !field.is("Received")).any(|field| field.is(letter::FIELD) || field.is(held::FIELD))
+    fields(head).take_while(|field| !field.is("Received")).any(|field| field.is(DIGEST_FIELD) || field.is(HELD_FIELD))
 }
 
 #[cfg(test)]

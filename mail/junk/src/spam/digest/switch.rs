@@ -1,6 +1,7 @@
 //! Whether digests are on: for the site by its setting, and for an account while anything can remove mail from its Junk
 //! folder, unless its owner has declined.
 
+use super::ledger::Ledger;
 use crate::limits::spam::digest::{DELAY_MAX, LINK_GRACE, NOTICE_MAX, SEARCH_INTERVAL};
 use crate::spam::SpamFilter;
 use mail_core::accounts::Account;
@@ -10,7 +11,7 @@ use model::mailbox::journal::Kind;
 use model::mailbox::object::object;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view::{self, FolderView};
-use model::{AccountId, Feature, Read, ReadError, codec};
+use model::{AccountId, Feature, GroupId, Read, ReadError, codec};
 use protocols::imap::store::StoreError;
 use protocols::jmap::retention::{self, Defaults};
 use std::time::Duration;
@@ -27,7 +28,7 @@ pub struct Removals {
 
 /// The times that follow from the retention of a Junk folder.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Periods {
+pub struct Periods {
     /// How long a message waits before it causes a digest.
     pub delay_ms: u64,
     /// How long it stays after that digest.
@@ -83,9 +84,35 @@ impl SpamFilter {
     }
 
     /// Blocks.
-    pub(super) fn has_quota(&self, account: AccountId) -> Result<bool, ReadError> {
+    fn has_quota(&self, account: AccountId) -> Result<bool, ReadError> {
         let Some(row) = self.directory.account_by_id(account)? else { return Ok(false) };
         self.directory.with_rows(|rows| Ok(Quota::of(rows, account, &row.address)?.is_limited()))
+    }
+
+    /// The fingerprint of the targets that mail was listed to; `None` if no digest would list it again.
+    pub async fn recorded_route(&self, shard: GroupId, account: AccountId) -> Result<Option<u64>, StoreError> {
+        let Some(removals) = self.digest_removals() else { return Ok(None) };
+        let filter = self.clone();
+        let read = self.read_shard(shard, move |from| {
+            let Some((junk, _)) = filter.watched_junk(from, account, &removals)? else { return Ok(None) };
+            let (ledger, _) = Ledger::read(from, account, &junk)?;
+            Ok(ledger.has_listed().then_some(ledger.route))
+        });
+        read.await
+    }
+
+    /// The Junk folder of an account that wants digests and can lose mail from it.
+    pub fn watched_junk(
+        &self,
+        from: &dyn Read,
+        account: AccountId,
+        removals: &Removals,
+    ) -> Result<Option<(FolderView, Periods)>, ReadError> {
+        if is_wanted(from, account)? {
+            removals.threatened(from, account, || self.has_quota(account))
+        } else {
+            Ok(None)
+        }
     }
 
     /// The owner's choice; `None` while the account would get no digests anyway.

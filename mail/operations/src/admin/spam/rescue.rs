@@ -1,7 +1,7 @@
 //! `spam rescue`: the way back from a Junk digest for a user who cannot follow its links.
 
 use crate::admin::{Admin, accounts};
-use mail::spam::digest::{named_account, named_email};
+use mail::digest::{Rescue, named_account, named_email};
 use mail_api::admin::AdminError;
 use mail_api::junk_link::Whereabouts;
 
@@ -10,7 +10,7 @@ pub(super) async fn run(admin: &Admin, name: &str, message: &str) -> Result<Stri
     let owner = accounts::owner(admin, name)?;
     let email = named_email(message).ok_or_else(|| AdminError::refused("not an ID or a link from a Junk digest"))?;
     let services = &admin.services;
-    let found = services.spam.rescue(&services.mailboxes, &services.delivery, &owner, email).await;
+    let found = Rescue::new(&services.spam, &services.delivery, &services.mailboxes).rescue(&owner, email).await;
     match found.map_err(|error| AdminError::unavailable(error.to_string()))? {
         Whereabouts::Inbox | Whereabouts::Forwarded => Ok(email.to_string()),
         Whereabouts::Unforwarded => {

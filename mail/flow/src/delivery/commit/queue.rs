@@ -1,0 +1,118 @@
+//! Writes messages to the outbound queue. All rows of a proposal are one entry, so all recipients are queued or none.
+
+use super::bodies::as_file;
+use super::shards::Shards;
+use crate::delivery::plan::enqueue;
+use crate::delivery::replies::{unavailable, unread};
+use crate::delivery::{Message, Withheld};
+use crate::limits::ACCEPT_PATIENCE;
+use crate::limits::queue::INLINE_ROWS_MAX;
+use cluster::ProposeError;
+use mail_core::TRACE;
+use mail_core::live::Live;
+use mail_core::metrics::Metrics;
+use mail_core::replication::propose::propose_until;
+use mail_core::retry::Retry;
+use model::queue::{NewQueued, QueueCommand, small_body};
+use model::{AccountId, BodyRef, Command, Feature, GroupId, MessageId, OperationId, Reply as Applied};
+use protocols::smtp::Reply;
+use std::sync::Arc;
+
+/// A proposal that was not confirmed.
+#[derive(Debug)]
+pub struct Unconfirmed {
+    /// Why.
+    pub reply: Reply,
+    /// Whether it may take effect nevertheless. [`crate::delivery::Delivery::settle`] finds out.
+    pub is_in_doubt: bool,
+}
+
+/// Proposes queue rows.
+#[derive(Clone)]
+pub struct Enqueuer {
+    pub shards: Shards,
+    /// For how long queued messages are tried.
+    pub retry: Live<Retry>,
+    pub metrics: Arc<Metrics>,
+}
+
+impl Enqueuer {
+    pub fn rows(&self, message: &Message, withheld: Option<&Withheld>) -> Vec<NewQueued> {
+        enqueue::rows(message, withheld, &self.retry.get())
+    }
+
+    /// The rows of a message as they are proposed: in the active format, and with small bodies staged as files if the
+    /// rows are many, since the entry would carry a copy for each.
+    ///
+    /// # Errors
+    /// The reply when they cannot be staged.
+    pub async fn prepare_rows(&self, mut queued: Vec<NewQueued>) -> Result<Vec<NewQueued>, Reply> {
+        // Not confirmed: the accounts come from the same local directory, and queuing must not wait for its leader.
+        // A copy waits only from that format on.
+        let has_waiting = queued.iter().flat_map(|new| &new.row.recipients).any(|to| to.progress.is_waiting());
+        let names_accounts = has_waiting || self.shards.cluster.supports_stale(Feature::SickNodes);
+        queued.iter_mut().for_each(|new| enqueue::to_format(&mut new.row, names_accounts));
+        if queued.len() <= INLINE_ROWS_MAX {
+            return Ok(queued);
+        }
+        let mut bodies: Vec<BodyRef> = queued.iter().map(|new| new.body.clone()).collect();
+        bodies.dedup_by_key(|body| body.hash);
+        for body in bodies {
+            let file = as_file(&self.shards.cluster, body).await.map_err(|error| unread(&error))?;
+            queued.iter_mut().filter(|new| new.body.hash == file.hash).for_each(|new| new.body = file.clone());
+        }
+        Ok(queued)
+    }
+
+    /// Queues `rows` for `messages` in the shard that follows from `operation`, so that any node can repeat it (I8).
+    pub async fn queue_once(
+        &self,
+        operation: OperationId,
+        messages: &[&Message],
+        rows: Vec<NewQueued>,
+    ) -> Result<(), Unconfirmed> {
+        let shard = self.shards.shard_of_operation(operation);
+        self.propose(shard, operation, rows, None).await?;
+
+        for message in messages {
+            trace_queued(message.id, shard);
+            self.metrics.messages_accepted.increment();
+        }
+        Ok(())
+    }
+
+    /// Proposes rows in the most compact command of the active format.
+    pub async fn propose(
+        &self,
+        shard: GroupId,
+        operation: OperationId,
+        rows: Vec<NewQueued>,
+        submitter: Option<AccountId>,
+    ) -> Result<(), Unconfirmed> {
+        let cluster = &self.shards.cluster;
+        let rows = self.prepare_rows(rows).await.map_err(|reply| Unconfirmed { reply, is_in_doubt: false })?;
+
+        let is_small = small_body::fit(&rows) && cluster.supports_stale(Feature::SmallQueueBodies);
+        // Not confirmed: queuing must not wait for the directory's leader, and the login has come from the same rows.
+        let command = match submitter {
+            Some(account) if cluster.supports_stale(Feature::SpamFilter) => {
+                QueueCommand::EnqueueFrom { account, small: is_small, messages: rows }
+            }
+            _ if is_small => QueueCommand::EnqueueSmall(rows),
+            _ => QueueCommand::Enqueue(rows),
+        };
+
+        match propose_until(cluster, shard, operation, Command::Queue(command), ACCEPT_PATIENCE).await {
+            Ok(Applied::Done) => Ok(()),
+            Ok(_) => Err(Unconfirmed { reply: unavailable(), is_in_doubt: false }),
+            Err(error) => Err(Unconfirmed {
+                reply: self.shards.refusal(shard, &error),
+                is_in_doubt: error == ProposeError::Unknown,
+            }),
+        }
+    }
+}
+
+pub fn trace_queued(id: MessageId, shard: GroupId) {
+    tracing::debug!(target: TRACE, %id, shard = shard.0, "queued, on a majority of the replicas");
+}

@@ -1,0 +1,257 @@
+//! Revises verdicts by what only delivery knows for certain: the account's rules and contacts, and through whose
+//! forwarding the message came. A revised verdict gets a copy of the body whose header says so.
+
+use super::wish::{Doubtful, Wishes};
+use crate::delivery::Delivery;
+use crate::delivery::commit::shards::Shards;
+use crate::delivery::plan::top::Top;
+use crate::delivery::replies::{try_blocking, unread};
+use crate::limits::DELIVERED_TO_COPIES_BYTES_MAX;
+use crate::recipients::LocalTarget;
+use crate::scripts::Arrival;
+use cluster::Bodies;
+use cluster::runtime::blocking;
+use futures::FutureExt as _;
+use mail_core::optional::Step;
+use mail_junk::spam::SpamFilter;
+use mail_junk::spam::forwarded::Way;
+use mail_junk::spam::sender::Sender;
+use mail_mailbox::mailbox::source::MessageSource;
+use model::directory::view::Target;
+use model::{AccountId, BodyHash, BodyRef, GroupId, Read};
+use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
+use protocols::mime::{fields, read_range};
+use protocols::smtp::Reply;
+use spam::{Cause, Excerpt, Reason, Verdict};
+use std::borrow::Cow;
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::io;
+
+/// By envelope recipient.
+type Ways = BTreeMap<String, Way>;
+/// The shards of the targets and of the accounts on their ways. Empty when nothing can be rescued.
+type Rows<'a> = BTreeMap<GroupId, &'a dyn Read>;
+
+/// One message on a blocking thread.
+struct Review {
+    wishes: Wishes,
+    filter: SpamFilter,
+    arrival: Arrival,
+    /// Of the header alone.
+    excerpt: Excerpt,
+    sender: Sender,
+}
+
+/// The targets with their final verdicts. What fails leaves a verdict as it is (I16).
+///
+/// # Errors
+/// When the message or the shard cannot be read. The message then waits, instead of going to Junk unchecked.
+pub async fn reconsider<'a>(
+    delivery: &Delivery,
+    shard: GroupId,
+    arrival: &Arrival,
+    targets: &'a [LocalTarget],
+) -> Result<Cow<'a, [LocalTarget]>, Reply> {
+    let Some(filter) = delivery.spam() else { return Ok(Cow::Borrowed(targets)) };
+    let forwarders = forwarders(filter, targets);
+    if forwarders.is_empty() && !targets.iter().any(can_be_rescued) {
+        return Ok(Cow::Borrowed(targets));
+    }
+    let revised = review(
+        &delivery.shards,
+        delivery.wishes(),
+        (shard, filter.clone()),
+        arrival.clone(),
+        targets.to_vec(),
+        forwarders,
+    )
+    .boxed();
+    Ok(revised.await?.map_or(Cow::Borrowed(targets), Cow::Owned))
+}
+
+async fn review(
+    shards: &Shards,
+    wishes: Wishes,
+    (shard, filter): (GroupId, SpamFilter),
+    arrival: Arrival,
+    targets: Vec<LocalTarget>,
+    forwarders: BTreeSet<String>,
+) -> Result<Option<Vec<LocalTarget>>, Reply> {
+    let id = arrival.id;
+    let begun = try_blocking(move || Step::Score.run(id, || Review::begin(wishes, filter, arrival)).transpose());
+    let begun = begun.await?;
+    let Some(review) = begun else { return Ok(None) };
+    let needs_rows = review.sender.is_authenticated && targets.iter().any(can_be_rescued);
+    if !needs_rows && forwarders.is_empty() {
+        return Ok(None);
+    }
+    let followed = blocking(move || {
+        let ways = Step::Score.run(id, || review.ways(forwarders)).unwrap_or_default();
+        (review, ways)
+    });
+    let (review, ways) = followed.await.map_err(|error| unread(&error))?;
+    let mut views = BTreeMap::new();
+    if needs_rows {
+        let mut groups = BTreeSet::from([shard]);
+        groups.extend(ways.values().flat_map(|way| &way.forwarders).map(|by| by.account.shard));
+        for group in groups {
+            views.insert(group, shards.rows(group).await?);
+        }
+    }
+    let revised = blocking(move || {
+        let rows: Rows<'_> = views.iter().map(|(group, rows)| (*group, rows as &dyn Read)).collect();
+        Step::Score.run(id, || review.revise((shard, &rows), &ways, targets))
+    });
+    revised.await.map_err(|error| unread(&error))
+}
+
+impl Review {
+    fn begin(wishes: Wishes, filter: SpamFilter, arrival: Arrival) -> io::Result<Review> {
+        let mut header = beginning(&filter.cluster.bodies(), &arrival.body)?;
+        let header_bytes = fields(&header).map(|field| field.whole.len()).sum();
+        header.truncate(header_bytes);
+        header.extend_from_slice(b"\r\n");
+        let excerpt = Excerpt::of(&header);
+        let sender = Sender::of_stored(&excerpt, &header);
+        Ok(Review { wishes, filter, arrival, excerpt, sender })
+    }
+
+    fn ways(&self, addresses: BTreeSet<String>) -> Ways {
+        let follow = |address: String| {
+            let way = self.filter.way(&address, &self.excerpt.authors, &self.sender);
+            Some((address, self.or_report(way.map(Some).map_err(io::Error::other))?))
+        };
+        addresses.into_iter().filter_map(follow).collect()
+    }
+
+    fn revise(
+        &self,
+        (shard, rows): (GroupId, &Rows<'_>),
+        ways: &Ways,
+        mut targets: Vec<LocalTarget>,
+    ) -> Vec<LocalTarget> {
+        let (unblocked, wanted) = (unblocked(ways, &targets), self.wanted_on_the_way(rows, ways, &targets));
+        let mut copies = HashMap::new();
+        for target in &mut targets {
+            let Some(verdict) = target.verdict.clone().filter(|verdict| !verdict.is_certain()) else { continue };
+            let reason = match (rows.get(&shard), wanted.get(&target.account)) {
+                _ if !unblocked.contains(&target.account) => Some(Reason::decisive(Cause::ForwardedSpam)),
+                (_, Some(cause)) if verdict.is_spam => Some(Reason::decisive(cause.clone())),
+                (Some(rows), None) if verdict.is_spam => self.rescue(*rows, target),
+                _ => None,
+            };
+            let is_new = |reason: &Reason| verdict.reasons.iter().all(|known| known.cause != reason.cause);
+            let Some(reason) = reason.filter(is_new) else { continue };
+            let verdict = Verdict::of([verdict.reasons, vec![reason]].concat(), verdict.threshold);
+            let body = target.body.as_ref().unwrap_or(&self.arrival.body);
+            if let Some(copy) = self.or_report(self.copy_with(body, verdict.field(), &mut copies)) {
+                target.body = Some(copy);
+            }
+            target.verdict = Some(verdict);
+        }
+        targets
+    }
+
+    /// The accounts for which a recipient's domain or a forwarding account wants the doubtful message. That holds for
+    /// all recipients of such an account (I21).
+    fn wanted_on_the_way(&self, rows: &Rows<'_>, ways: &Ways, targets: &[LocalTarget]) -> BTreeMap<AccountId, Cause> {
+        let (mut wanted, mut asked) = (BTreeMap::new(), BTreeMap::new());
+        let bodies = self.filter.cluster.bodies();
+        let source = MessageSource::of(&bodies, &self.arrival.body);
+        for target in targets.iter().filter(|target| can_be_rescued(target)) {
+            if self.filter.is_allowed_in(target.recipient.domain(), &self.excerpt.authors, &self.sender) {
+                wanted.insert(target.account, Cause::Allowed);
+                continue;
+            }
+            let is_target = |to: &Target| matches!(to, Target::Account { account, .. } if *account == target.account);
+            let Some(way) = ways.get(&envelope_recipient(target)) else { continue };
+            for by in way.forwarders.iter().filter(|by| by.account.id != target.account) {
+                let Some(rows) = rows.get(&by.account.shard) else { continue };
+                let ask = || {
+                    let at =
+                        LocalTarget::new(by.account.id, by.account.address.clone(), target.recipient.clone(), None);
+                    self.wishes.is_wanted(*rows, &at, self.doubtful(), (&mut &source, self.arrival.body.size))
+                };
+                if by.targets.iter().any(is_target) && (by.allows || *asked.entry(by.account.id).or_insert_with(ask)) {
+                    wanted.insert(target.account, Cause::ForwardedWanted);
+                }
+            }
+        }
+        wanted
+    }
+
+    /// The history is read again, because the shard may not have answered in time for the first verdict.
+    fn rescue(&self, rows: &dyn Read, target: &LocalTarget) -> Option<Reason> {
+        let (bodies, arrival) = (self.filter.cluster.bodies(), self.arrival.at(target));
+        let source = MessageSource::of(&bodies, &arrival.body);
+        self.wishes.wish(rows, target, self.doubtful(), (&mut &source, arrival.body.size))
+    }
+
+    fn doubtful(&self) -> Doubtful<'_> {
+        Doubtful { id: self.arrival.id, mail: &self.arrival.mail, excerpt: &self.excerpt, sender: &self.sender }
+    }
+
+    /// `body` with `field` in place of its verdict. `None` beyond [`DELIVERED_TO_COPIES_BYTES_MAX`].
+    fn copy_with(
+        &self,
+        body: &BodyRef,
+        field: String,
+        copies: &mut HashMap<(BodyHash, String), BodyRef>,
+    ) -> io::Result<Option<BodyRef>> {
+        let key = (body.hash, field);
+        if let Some(copy) = copies.get(&key) {
+            return Ok(Some(copy.clone()));
+        }
+        if body.size.saturating_mul(copies.len() as u64) > DELIVERED_TO_COPIES_BYTES_MAX {
+            return Ok(None);
+        }
+        let top = Top::of(&beginning(&self.filter.cluster.bodies(), body)?);
+        let Some(Top { end, verdict: Some((_, length)), .. }) = top else { return Ok(None) };
+        let bodies = self.filter.cluster.bodies();
+        let (source, mut staged) = (MessageSource::of(&bodies, body), bodies.stage());
+        source.pieces(0..end as u64, &mut |piece| staged.write(piece))?;
+        staged.write(key.1.as_bytes())?;
+        source.pieces((end + length) as u64..body.size, &mut |piece| staged.write(piece))?;
+        let copy = staged.finish()?;
+        copies.insert(key, copy.clone());
+        Ok(Some(copy))
+    }
+
+    fn or_report<T: Default>(&self, result: io::Result<T>) -> T {
+        result.inspect_err(|error| Step::Score.report_failure(self.arrival.id, error)).unwrap_or_default()
+    }
+}
+
+/// The accounts that some envelope recipient reaches without passing a block. Their other recipients count as
+/// unblocked too, or the account would get one copy in the inbox and another in Junk (I21).
+fn unblocked(ways: &Ways, targets: &[LocalTarget]) -> BTreeSet<AccountId> {
+    let is_unblocked = |target: &&LocalTarget| {
+        let way = ways.get(&envelope_recipient(target));
+        way.is_none_or(|way| !way.is_any_blocked || way.reached.contains(&target.account))
+    };
+    targets.iter().filter(is_unblocked).map(|target| target.account).collect()
+}
+
+fn beginning(bodies: &Bodies, body: &BodyRef) -> io::Result<Vec<u8>> {
+    let source = MessageSource::of(bodies, body);
+    read_range(&mut &source, 0..body.size, HEADER_SECTION_BYTES_MAX)
+}
+
+fn can_be_rescued(target: &LocalTarget) -> bool {
+    target.verdict.as_ref().is_some_and(Verdict::can_be_rescued)
+}
+
+/// The directory keeps local parts without quotes.
+fn envelope_recipient(target: &LocalTarget) -> String {
+    format!("{}@{}", target.recipient.local_part(), target.recipient.domain())
+}
+
+/// The envelope recipients that lead to a judged target only by an account's forwarding.
+fn forwarders(filter: &SpamFilter, targets: &[LocalTarget]) -> BTreeSet<String> {
+    let mut by_recipient: BTreeMap<String, BTreeSet<AccountId>> = BTreeMap::new();
+    for target in targets.iter().filter(|target| target.verdict.is_some() && target.other_recipient().is_some()) {
+        by_recipient.entry(envelope_recipient(target)).or_default().insert(target.account);
+    }
+    by_recipient.retain(|address, accounts| !filter.members(address).is_ok_and(|members| accounts.is_subset(&members)));
+    by_recipient.into_keys().collect()
+}

@@ -1,0 +1,240 @@
+//! The directory's leader mails postmasters a list of the spam that is held for the outside members of their aliases.
+//! [`super::withheld_expiry`] removes only what is on a confirmed list.
+
+use super::copy_claim::forget_copies;
+use super::receipt::Receipts;
+use super::withheld_ledger;
+use super::withheld_letter::{Held, describe_held, letter};
+use crate::delivery::Delivery;
+use crate::delivery::accept::own::{OwnMail, queue_own_for};
+use crate::delivery::commit::owner_notice::notify_owner;
+use crate::delivery::onward::digest_route::fingerprint;
+use crate::limits::spam::digest::{ENTRIES_MAX, GAP, NOTICE_MAX, SEARCH_INTERVAL};
+use crate::limits::spam::outgoing::{ARRIVAL_KEPT_MS, EXPIRY_BATCH};
+use crate::recipients::Policy;
+use cluster::runtime::blocking;
+use futures::FutureExt as _;
+use mail_core::hold_reason::HoldReason;
+use mail_core::runner::Outcome;
+use mail_junk::spam::SpamFilter;
+use mail_junk::spam::digest::ledger::{HeldLedger, Receipt, Sent, aliases};
+use model::directory::view::{self as directory, Target};
+use model::queue::view;
+use model::{GroupId, MessageId, ReadError, UnixMillis, codec};
+use protocols::address::Address;
+use protocols::imap::store::StoreError;
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+/// The job's state.
+#[derive(Clone)]
+pub struct Lists {
+    pub filter: SpamFilter,
+    pub delivery: Delivery,
+    pub hostname: String,
+    pub last_round: UnixMillis,
+}
+
+/// The spam that is held for the aliases of one domain.
+struct Domain {
+    name: String,
+    ledger: HeldLedger,
+    held: Vec<Held>,
+}
+
+/// By the postmaster's targets.
+type Postmasters = BTreeMap<Vec<Target>, (Address, Vec<Domain>)>;
+
+fn millis(time: Duration) -> u64 {
+    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
+}
+
+impl Lists {
+    /// Does nothing until the next search is due, or while spam does not expire: it can then be rescued at any time, so
+    /// the records of its copies are kept too.
+    pub async fn round(&mut self) -> Outcome {
+        let (seconds, now) = (self.filter.retention_defaults().junk_seconds, self.filter.clock.trusted_now());
+        let (Some(retention), Some(now)) = (seconds.map(Duration::from_secs), now) else { return Ok(()) };
+        if now.abs_diff(self.last_round) < millis(SEARCH_INTERVAL.min(retention / 4)) {
+            return Ok(());
+        }
+        if mail_core::backup_settings::may_be_trial(&self.filter.directory)? {
+            return Ok(());
+        }
+        let listed = self.list_all(retention, now).boxed().await;
+        if listed.is_ok() {
+            self.last_round = now;
+        }
+        let before = now.saturating_sub(millis(retention)).saturating_sub(ARRIVAL_KEPT_MS);
+        let forgotten = forget_copies(&self.delivery.shards, before).boxed().await;
+        listed?;
+        forgotten.map_err(|reply| format!("old records of rescued and released spam were not removed: {reply}"))?;
+        Ok(())
+    }
+
+    /// A domain or a postmaster that fails holds up no other. The first failure is returned at the end.
+    async fn list_all(&self, retention: Duration, now: UnixMillis) -> Outcome {
+        let kept_until = now.saturating_add(millis(NOTICE_MAX.min(retention / 2)));
+        // The rest of a wave of spam may still be arriving.
+        let settled = now.saturating_sub(millis(SEARCH_INTERVAL.min(retention / 100)));
+        let (mut outcomes, mut failed) = (Vec::<Outcome>::new(), BTreeSet::<String>::new());
+        for (name, ledger) in withheld_ledger::read(&self.filter).await? {
+            if let Err(error) = self.confirm_received(&name, ledger, now).await {
+                outcomes.push(Err(error));
+                // Its last list may have arrived, and must not be sent again.
+                failed.insert(name);
+            }
+        }
+        let mut held = self.held().await?;
+        let mut ledgers = withheld_ledger::read(&self.filter).await?;
+        let mut postmasters = Postmasters::new();
+        let mut names = BTreeSet::from_iter(held.keys().chain(ledgers.keys()).cloned());
+        names.retain(|name| !failed.contains(name));
+        for name in names {
+            let (held, ledger) = (held.remove(&name).unwrap_or_default(), ledgers.remove(&name).unwrap_or_default());
+            outcomes.push(self.prepare(Domain { name, ledger, held }, now, settled, &mut postmasters).await);
+        }
+        for (to, domains) in postmasters.into_values() {
+            if !domains.iter().any(|domain| domain.ledger.is_recent(now)) {
+                outcomes.push(self.list(to, domains, now, kept_until).await);
+            }
+        }
+        outcomes.into_iter().collect()
+    }
+
+    /// Updates a domain's ledger, and adds what was accepted until `settled` to its postmaster's mail.
+    async fn prepare(&self, domain: Domain, now: UnixMillis, settled: UnixMillis, all: &mut Postmasters) -> Outcome {
+        let Domain { name, mut ledger, mut held } = domain;
+        let postmaster = self.postmaster(&name, now)?;
+        let targets = postmaster.as_ref().map_or(0, |(_, targets)| fingerprint(targets));
+        let accepted = Vec::from_iter(held.iter().map(|it| (it.id, it.row.accepted_at)));
+        held.retain(|it| it.row.accepted_at <= settled);
+        let updated = blocking(move || {
+            ledger.update(&accepted, targets, now);
+            (ledger.make_room(), ledger)
+        });
+        let (has_room, mut ledger) = updated.await?;
+        withheld_ledger::store(&self.filter, &mut ledger, &name).await?;
+        match postmaster {
+            _ if !has_room => tracing::warn!(domain = name, "held spam is kept: too much is listed already"),
+            Some((to, targets)) => all.entry(targets).or_insert((to, Vec::new())).1.push(Domain { name, ledger, held }),
+            None if held.is_empty() => {}
+            None => tracing::warn!(domain = name, "held spam is kept: there is no postmaster or administrator"),
+        }
+        Ok(())
+    }
+
+    /// Sends one postmaster the oldest messages that need listing, if there are any.
+    async fn list(&self, to: Address, mut domains: Vec<Domain>, now: UnixMillis, kept_until: UnixMillis) -> Outcome {
+        let was_missed = domains.iter().any(|domain| domain.ledger.has_missed());
+        let mut new = Vec::<(usize, Held)>::new();
+        for (place, Domain { ledger, held, .. }) in domains.iter_mut().enumerate() {
+            held.retain(|it| ledger.needs_listing(it.id, it.row.accepted_at));
+            new.extend(std::mem::take(held).into_iter().map(|it| (place, it)));
+        }
+        new.sort_by_key(|(_, it)| it.row.accepted_at);
+        let more = new.len().saturating_sub(ENTRIES_MAX);
+        new.truncate(ENTRIES_MAX);
+        let Some(until) = new.last().map(|(_, it)| it.row.accepted_at) else { return Ok(()) };
+        // The same list has one id all day (I8).
+        let mut random = [0; 10];
+        let named = Vec::from_iter(new.iter().map(|(_, it)| (it.id, it.alias.clone())));
+        blake3::Hasher::new().update(&codec::encode(&(to.to_string(), named))).finalize_xof().fill(&mut random);
+        let id = MessageId::new(now - now % millis(GAP), random);
+        let (mut text, mut listed) = (String::new(), BTreeMap::<usize, BTreeSet<String>>::new());
+        for (place, entry) in new {
+            listed.entry(place).or_default().insert(entry.id.to_hex());
+            text += &describe_held(&self.filter, entry).await?;
+        }
+        let text = letter(&to, (id, now), &text, more, kept_until);
+        // Recorded first, or its arrival could be missed.
+        for (place, mut domain) in domains.into_iter().enumerate() {
+            let Some(messages) = listed.remove(&place) else { continue };
+            domain.ledger.push(Sent { id, at: now, messages, until, kept_until, receipt: Receipt::Missing });
+            withheld_ledger::store(&self.filter, &mut domain.ledger, &domain.name).await?;
+        }
+        self.send(OwnMail { id, to, text, lifetime_ms: millis(GAP) }, was_missed).await
+    }
+
+    /// Records the lists that a local postmaster has received. The queue records those that a remote host takes.
+    async fn confirm_received(&self, domain: &str, ledger: HeldLedger, now: UnixMillis) -> Outcome {
+        let Some((_, targets)) = self.postmaster(domain, now)? else { return Ok(()) };
+        let receipts = Receipts { filter: &self.filter, forwarding: self.delivery.forwarding() };
+        for (id, recorded) in ledger.awaited(now) {
+            let receipt = receipts.receipt_of_list(targets.clone(), id).boxed().await?;
+            if receipt > recorded {
+                withheld_ledger::record(&self.filter, id, receipt).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// By the domain of the alias.
+    async fn held(&self) -> Result<BTreeMap<String, Vec<Held>>, StoreError> {
+        let mut all = BTreeMap::<String, Vec<Held>>::new();
+        for shard in Vec::from_iter(self.filter.cluster.shards()) {
+            let read = self.filter.read_shard(shard, move |from| {
+                let (mut found, mut after) = (Vec::new(), None);
+                loop {
+                    let page = view::list(from, after, EXPIRY_BATCH)?;
+                    let Some(&(last, _)) = page.last() else { return Ok(found) };
+                    after = Some(last);
+                    for (id, mut row) in page {
+                        if matches!(HoldReason::of(&row), Some(HoldReason::WithheldSpam(_))) {
+                            let aliases = aliases(&row);
+                            row.recipients = Vec::new();
+                            for (domain, alias) in aliases {
+                                found.push((domain, Held { shard, id, alias, row: row.clone() }));
+                            }
+                        }
+                    }
+                }
+            });
+            for (domain, held) in read.await? {
+                all.entry(domain).or_default().push(held);
+            }
+        }
+        Ok(all)
+    }
+
+    /// For a domain that is not local, or not known, this host's postmaster counts.
+    fn postmaster(&self, domain: &str, now: UnixMillis) -> Result<Option<(Address, Vec<Target>)>, ReadError> {
+        let policy = Policy { directory: &self.filter.directory, hostname: &self.hostname, now };
+        let local = policy.directory.is_local_domain(domain)?.then_some(domain);
+        for domain in local.into_iter().chain([policy.hostname]) {
+            let Ok(to) = Address::from_parts("postmaster", domain) else { continue };
+            let targets = policy.targets_of_own_mail(&to).map_err(|reply| ReadError(reply.to_string()))?;
+            if !targets.iter().all(Target::is_waiting) {
+                return Ok(Some((to, targets)));
+            }
+        }
+        Ok(None)
+    }
+
+    /// If the previous list `was_missed`, the oldest administrator's inbox gets a copy. Perhaps nobody reads that
+    /// inbox, so the copy does not count.
+    async fn send(&self, list: OwnMail, was_missed: bool) -> Outcome {
+        let (id, text) = (list.id, list.text.clone());
+        let now = self.filter.clock.now();
+        let policy = Policy { directory: &self.filter.directory, hostname: &self.hostname, now };
+        let failed = |reply: protocols::smtp::Reply| format!("a list of held spam was not sent: {reply}");
+        let targets = policy.targets_of_own_mail(&list.to).map_err(failed)?;
+        let readers = self.delivery.forwarding().readers(None, targets).boxed().await.map_err(failed)?;
+        if readers.is_empty() {
+            tracing::warn!(%id, "held spam is kept: no target of the postmaster takes its list");
+        } else {
+            queue_own_for(&self.delivery.queue, readers, list).await?;
+            tracing::info!(%id, "list of held spam sent to the postmaster");
+        }
+        if !was_missed {
+            return Ok(());
+        }
+        tracing::warn!(%id, "held spam is kept: the postmaster has not taken the previous list");
+        let admin = self.filter.read_shard(GroupId::DIRECTORY, |rows| directory::first_admin(rows)).await?;
+        if let Some((account, row)) = admin {
+            let stored = notify_owner(&self.delivery.shards, (row.shard, account), id, text).await;
+            stored.map_err(|reply| format!("a list of held spam was not delivered: {reply}"))?;
+        }
+        Ok(())
+    }
+}
