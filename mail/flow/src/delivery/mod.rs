@@ -18,13 +18,12 @@ pub(crate) mod effects;
 pub(crate) mod local;
 pub(crate) mod onward;
 pub(crate) mod plan;
-pub(crate) mod replies;
 
 pub use accept::answers::Answers;
-pub use accept::fate::Fate;
+
 pub use accept::own::{OwnMail, from_nobody};
 pub use accept::retries::Transmitted;
-pub use commit::queue::Unconfirmed;
+pub use commit::{Fate, Unconfirmed};
 pub use plan::enqueue::{address_to, bounded, overlaps};
 
 use crate::imip::Calendars;
@@ -33,9 +32,7 @@ use crate::recipients::{LocalTarget, Policy, Resolved};
 use crate::scripts::{Arrival, Filters};
 use accept::Acceptance;
 use cluster::{Clock, Cluster, Push};
-use commit::mailboxes::Results;
-use commit::queue::Enqueuer;
-use commit::shards::Shards;
+use commit::{Enqueuer, Results, Shards};
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use local::room::Quotas;
@@ -164,7 +161,7 @@ impl Delivery {
     /// [`Self::accept`] will name for such a message, as far as that can be known before it is complete.
     pub(crate) async fn push(&self, message: MessageId, mail: &Mail, recipients: &[Resolved]) -> Push {
         let shard = match accept::direct(self, mail, recipients).await {
-            Ok(Some((shard, _))) => shard,
+            Ok(Some(route)) => route.shard,
             _ => self.shards.queue_shard(message),
         };
         self.shards.cluster.push(shard).await
@@ -217,7 +214,7 @@ impl Delivery {
     /// # Errors
     /// The reply while the shard does not answer, or the age of the operation cannot be trusted.
     pub fn settle<'a>(&'a self, operation: OperationId, clock: &'a dyn Clock) -> BoxFuture<'a, Result<Fate, Reply>> {
-        accept::fate::settle(&self.shards, operation, clock).boxed()
+        commit::settle(&self.shards, operation, clock).boxed()
     }
 
     /// Queues mail that the cluster itself has written.
@@ -229,11 +226,6 @@ impl Delivery {
             let targets = policy.targets_of_own_mail(&mail.to).map_err(|reply| io::Error::other(reply.to_string()))?;
             accept::own::queue_own_for(&self.queue, targets, mail).await
         })
-    }
-
-    /// The waits of the queue.
-    pub(crate) fn retry_schedule(&self) -> Live<Retry> {
-        self.queue.retry.clone()
     }
 
     /// Notes that a message names no calendar's media type, so that its body is not read for one.

@@ -3,14 +3,13 @@
 //! An attempt claims the recipient in the directory before it sends, and records the arrival there before the queue
 //! forgets the recipient. A claim holds while its copy is pending, so after a bounce or a removal the next copy goes.
 
-use crate::delivery::commit::shards::Shards;
-use crate::delivery::replies::{try_blocking, unavailable, unread};
+use crate::delivery::commit::{Shards, unavailable, unread};
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, registry, view as directory};
 use model::limits::SETTINGS_PER_ENTRY_MAX;
 use model::queue::row::{Progress, QueueRecipient};
 use model::queue::view;
-use model::{AccountId, Command, GroupId, MessageId, ReadError, Reply as Applied, UnixMillis};
+use model::{AccountId, Command, GroupId, MessageId, Reply as Applied, UnixMillis};
 use protocols::smtp::Reply;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -104,14 +103,12 @@ pub async fn unchosen(shards: &Shards, message: MessageId, mut addresses: Vec<St
 
 /// Removes the rows that were written before this time.
 pub async fn forget_copies(shards: &Shards, before: UnixMillis) -> Result<(), Reply> {
-    let rows = shards.rows(GroupId::DIRECTORY).await?;
-    let old = try_blocking(move || -> Result<Stored, ReadError> {
-        let mut all = registry::SPAM_SENT.all(&rows)?;
+    let old = shards.read(GroupId::DIRECTORY, move |rows| {
+        let mut all = registry::SPAM_SENT.all(rows)?;
         all.retain(|_, value| parse(value).is_none_or(|record| record.at < before));
         Ok(all.into_iter().map(|(name, value)| (CopyName(name), Some(value))).collect())
     });
-    let old = old.await?;
-    replace(shards, old, None).await
+    replace(shards, old.await?, None).await
 }
 
 pub async fn standings(shards: &Shards, names: Vec<CopyName>) -> Result<BTreeMap<CopyName, Standing>, Reply> {
@@ -121,12 +118,12 @@ pub async fn standings(shards: &Shards, names: Vec<CopyName>) -> Result<BTreeMap
 
 /// The copies that a queued message has yet to deliver; none if it has left the queue.
 pub async fn pending_copies(shards: &Shards, shard: GroupId, message: MessageId) -> Result<BTreeSet<CopyName>, Reply> {
-    let rows = shards.rows(shard).await?;
-    try_blocking(move || -> Result<BTreeSet<CopyName>, ReadError> {
-        let recipients = view::message(&rows, message)?.map(|row| row.recipients).unwrap_or_default();
-        Ok(recipients.iter().filter_map(copy_of).collect())
-    })
-    .await
+    shards
+        .read(shard, move |rows| {
+            let recipients = view::message(rows, message)?.map(|row| row.recipients).unwrap_or_default();
+            Ok(recipients.iter().filter_map(copy_of).collect())
+        })
+        .await
 }
 
 /// A copy that arrives after `stored` was read can seem open, but its row has changed, so a claim fails.
@@ -153,21 +150,21 @@ async fn standings_by(shards: &Shards, stored: &Stored) -> Result<BTreeMap<CopyN
 }
 
 async fn read_rows(shards: &Shards, names: Vec<CopyName>) -> Result<Stored, Reply> {
-    let rows = shards.rows(GroupId::DIRECTORY).await?;
-    try_blocking(move || -> Result<Stored, ReadError> {
-        let mut stored = Stored::new();
-        for name in names {
-            let value = directory::setting(&rows, &registry::SPAM_SENT.of(name.0.as_str()))?;
-            stored.insert(name, value);
-        }
-        Ok(stored)
-    })
-    .await
+    shards
+        .read(GroupId::DIRECTORY, move |rows| {
+            let mut stored = Stored::new();
+            for name in names {
+                let value = directory::setting(rows, &registry::SPAM_SENT.of(name.0.as_str()))?;
+                stored.insert(name, value);
+            }
+            Ok(stored)
+        })
+        .await
 }
 
 /// Fails if one of the rows has changed.
 async fn replace(shards: &Shards, stored: Stored, new: Option<Record>) -> Result<(), Reply> {
-    let new = new.map(|record| serde_json::to_string(&record)).transpose().map_err(|error| unread(&error))?;
+    let new = new.map(|record| serde_json::to_string(&record)).transpose().map_err(unread)?;
     let mut all = Vec::new();
     for (name, old) in stored {
         all.push(Swap::new(registry::SPAM_SENT.of(name.0.as_str()), old, new.clone()));

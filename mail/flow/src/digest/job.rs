@@ -3,10 +3,7 @@
 use super::receipt::{Receipts, stored_id};
 use super::step::{accounts_for_digest, advance_digest, write_digest};
 use crate::delivery::Delivery;
-use crate::delivery::commit::bodies::{Content, stage};
-use crate::delivery::commit::owner_notice::notify_owner;
-use crate::delivery::commit::queue::Enqueuer;
-use crate::delivery::commit::shards::Shards;
+use crate::delivery::commit::{Content, Enqueuer, Shards, notify_owner, stage};
 use crate::delivery::onward::digest_route::DigestRoute;
 use faults::Fault;
 use futures::FutureExt as _;

@@ -4,7 +4,8 @@
 
 use super::rescue::way_back;
 use super::summary::is_doubtful_junk;
-use crate::delivery::plan::top::Top;
+use crate::delivery::commit::head;
+use crate::delivery::plan::Top;
 use crate::limits::TRACE_FIELDS_BYTES_MAX;
 use cluster::Bodies;
 use mail_core::threads::keys_of_stored;
@@ -17,7 +18,7 @@ use model::mailbox::row::{self, MessageRow};
 use model::mailbox::thread::{self, ThreadId, ThreadKey};
 use model::{AccountId, Flags, Read, ReadError, codec, key};
 use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
-use protocols::mime::{fields, read_range};
+use protocols::mime::fields;
 use spam::{Cause, Verdict};
 use std::io;
 
@@ -109,8 +110,7 @@ fn misfiled(
         return Ok(None);
     }
     let source = MessageSource::new(bodies, message.hash, message.size);
-    let head = read_range(&mut &source, 0..message.size, TRACE_FIELDS_BYTES_MAX)?;
-    let verdict = Top::of(&head).and_then(|top| top.verdict);
+    let verdict = Top::of(&head(&source, TRACE_FIELDS_BYTES_MAX)?).and_then(|top| top.verdict);
     let is_blocked = |verdict: &Verdict| verdict.reasons.iter().any(|reason| reason.cause == Cause::Blocked);
     let is_by_score = message.saved_at == message.internal_date
         && verdict.is_some_and(|(verdict, _)| verdict.is_spam && !is_blocked(&verdict));
@@ -132,7 +132,7 @@ fn hash_header(header: &[u8]) -> blake3::Hasher {
 }
 
 pub fn content(source: &MessageSource<'_>) -> io::Result<blake3::Hash> {
-    let header = read_range(&mut &*source, 0..source.size(), HEADER_SECTION_BYTES_MAX)?;
+    let header = head(source, HEADER_SECTION_BYTES_MAX)?;
     let header_bytes: u64 = fields(&header).map(|field| field.whole.len() as u64).sum();
     let mut hasher = hash_header(&header);
     source.pieces(header_bytes..source.size(), &mut |piece| {

@@ -10,7 +10,7 @@ use super::step::awaited_digests;
 use super::withheld_ledger;
 use crate::delivery::onward::Forwarding;
 use crate::delivery::onward::digest_route::account_of;
-use crate::delivery::plan::caused::caused_by;
+use crate::delivery::plan::caused_by;
 use crate::delivery::plan::enqueue::sibling;
 use mail_core::accounts::Account;
 use mail_core::runner::Outcome;

@@ -3,12 +3,11 @@
 use super::copy_claim::{record_choice, unchosen};
 use super::own_copy::content;
 use crate::delivery::Delivery;
+use crate::delivery::commit::{unavailable, unread};
 use crate::delivery::onward::Forwarding;
-use crate::delivery::replies::{unavailable, unread};
 use crate::recipients::{Policy, Sender};
 use cluster::Cluster;
 use cluster::runtime::blocking;
-use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use mail_core::directory::fold;
 use mail_core::hold_reason::HoldReason;
@@ -48,7 +47,46 @@ pub fn begin_release<'a>(
     message: MessageId,
     row: &'a QueueRow,
 ) -> BoxFuture<'a, Result<Release, Reply>> {
-    begin(delivery, shard, message, row).boxed()
+    Box::pin(async move {
+        let Delivery { shards, queue, .. } = delivery;
+        if !is_withheld(&shards.cluster, row).await? {
+            return Ok(Release::By(Box::new(QueueCommand::Retry { message })));
+        }
+        let former = unchosen(shards, message, former_members(delivery.forwarding(), row).await?).await?;
+        let mut rest = row.clone();
+        rest.recipients.retain(|to| to.progress.is_pending() && !former.contains(&to.address));
+        // Without the names of its aliases, the original recipient may be any that the sender has chosen.
+        if !former.is_empty() && (rest.recipients.is_empty() || named_aliases(row).is_empty()) {
+            return Ok(Release::Refused(former));
+        }
+        let (rows, bodies, hash, size) = (shards.rows(shard).await?, shards.cluster.bodies(), row.hash, row.size);
+        let read = blocking(move || -> io::Result<(blake3::Hash, BodyRef)> {
+            let inline = small_body::of(&rows, message).map_err(io::Error::other)?.map(Into::into);
+            let body = BodyRef { hash, size, inline };
+            let written = content(&MessageSource::of(&bodies, &body))?;
+            Ok((written, body))
+        });
+        let read = read.await.map_err(unread)?;
+        let (written, body) = read.map_err(|_| Reply::try_later("This node cannot read the message now"))?;
+        let (now, written) = (shards.clock.now(), *written.as_bytes());
+        let expires_at = now.saturating_add(queue.retry.get().lifetime_ms);
+        if former.is_empty() {
+            return Ok(Release::By(Box::new(QueueCommand::Release { message, content: written, expires_at })));
+        }
+        (rest.next_attempt_at, rest.expires_at) = (now, expires_at);
+        rest.send_once(written);
+        rest.recipients.iter_mut().for_each(|to| to.last_text.clear());
+        let id = ids::operation(now);
+        let command = QueueCommand::Enqueue(vec![NewQueued { message: id, body, row: rest }]);
+        if shards.propose_in(shard, id, Command::Queue(command)).await? != Applied::Done {
+            return Err(unavailable());
+        }
+        let (reason, said) = ("no alias of the message leads there now", format!("skipped; the others get it as {id}"));
+        for to in former {
+            tracing::debug!(target: TRACE, id = %message, %to, reason, %said, "{}", TraceEvent::ChangedByOperator);
+        }
+        Ok(Release::Replaced)
+    })
 }
 
 /// Lets a release send withheld spam to an address that an operator redirects it to.
@@ -65,47 +103,6 @@ pub fn allow_redirect<'a>(
     Box::pin(async move {
         if is_withheld(&shards.cluster, row).await? { record_choice(shards, queued, to).await } else { Ok(()) }
     })
-}
-
-async fn begin(delivery: &Delivery, shard: GroupId, message: MessageId, row: &QueueRow) -> Result<Release, Reply> {
-    let Delivery { shards, queue, .. } = delivery;
-    if !is_withheld(&shards.cluster, row).await? {
-        return Ok(Release::By(Box::new(QueueCommand::Retry { message })));
-    }
-    let former = unchosen(shards, message, former_members(delivery.forwarding(), row).await?).await?;
-    let mut rest = row.clone();
-    rest.recipients.retain(|to| to.progress.is_pending() && !former.contains(&to.address));
-    // Without the names of its aliases, the original recipient may be any that the sender has chosen.
-    if !former.is_empty() && (rest.recipients.is_empty() || named_aliases(row).is_empty()) {
-        return Ok(Release::Refused(former));
-    }
-    let (rows, bodies, hash, size) = (shards.rows(shard).await?, shards.cluster.bodies(), row.hash, row.size);
-    let read = blocking(move || -> io::Result<(blake3::Hash, BodyRef)> {
-        let inline = small_body::of(&rows, message).map_err(io::Error::other)?.map(Into::into);
-        let body = BodyRef { hash, size, inline };
-        let written = content(&MessageSource::of(&bodies, &body))?;
-        Ok((written, body))
-    });
-    let read = read.await.map_err(|error| unread(&error))?;
-    let (written, body) = read.map_err(|_| Reply::try_later("This node cannot read the message now"))?;
-    let (now, written) = (shards.clock.now(), *written.as_bytes());
-    let expires_at = now.saturating_add(queue.retry.get().lifetime_ms);
-    if former.is_empty() {
-        return Ok(Release::By(Box::new(QueueCommand::Release { message, content: written, expires_at })));
-    }
-    (rest.next_attempt_at, rest.expires_at) = (now, expires_at);
-    rest.send_once(written);
-    rest.recipients.iter_mut().for_each(|to| to.last_text.clear());
-    let id = ids::operation(now);
-    let command = QueueCommand::Enqueue(vec![NewQueued { message: id, body, row: rest }]);
-    if shards.propose_in(shard, id, Command::Queue(command)).await? != Applied::Done {
-        return Err(unavailable());
-    }
-    let (reason, said) = ("no alias of the message leads there now", format!("skipped; the others get it as {id}"));
-    for to in former {
-        tracing::debug!(target: TRACE, id = %message, %to, reason, %said, "{}", TraceEvent::ChangedByOperator);
-    }
-    Ok(Release::Replaced)
 }
 
 async fn is_withheld(cluster: &Cluster, row: &QueueRow) -> Result<bool, Reply> {
@@ -136,7 +133,7 @@ async fn leads_to(policy: Policy<'_>, alias: Address) -> Result<Vec<Target>, Rep
     let (directory, hostname, now) = (policy.directory.clone(), policy.hostname.to_owned(), policy.now);
     let to = alias.clone();
     let found = blocking(move || Policy { directory: &directory, hostname: &hostname, now }.targets_of_own_mail(&to));
-    let mut targets = match found.await.map_err(|error| unread(&error))? {
+    let mut targets = match found.await.map_err(unread)? {
         Err(reply) if reply.is_permanent() => Vec::new(),
         found => found?,
     };

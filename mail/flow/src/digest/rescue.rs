@@ -4,8 +4,7 @@
 use super::link::{Claim, Key};
 use super::summary::{Summary, summarise_junk};
 use crate::delivery::Delivery;
-use crate::delivery::commit::queue::Enqueuer;
-use crate::delivery::commit::shards::Shards;
+use crate::delivery::commit::{Enqueuer, Shards};
 use crate::delivery::onward::Forwarding;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
@@ -20,7 +19,6 @@ use model::mailbox::row::{self, MessageRow, SpecialUse};
 use model::mailbox::{MailboxCommand, StoreMode, lookup, view};
 use model::{AccountId, Flags, Read, ReadError, UidSet};
 use protocols::imap::store::StoreError;
-use protocols::smtp::Reply;
 
 /// Where an Email is.
 enum Found {
@@ -71,8 +69,11 @@ impl<'a> Rescue<'a> {
                 return Err(LinkRefusal::Expired);
             }
             let owner = Account { id: claim.account, shard: row.shard, address: row.address };
-            if claim.route != 0 && self.route(&owner).await.map_err(|_| LinkRefusal::Unavailable)? != claim.route {
-                return Err(LinkRefusal::Invalid);
+            if claim.route != 0 {
+                let route = self.forwarding.digest_route(&owner).boxed().await.map_err(|_| LinkRefusal::Unavailable)?;
+                if route.is_none_or(|route| route.fingerprint() != claim.route) {
+                    return Err(LinkRefusal::Invalid);
+                }
             }
             let found = if moves {
                 self.rescue(&owner, claim.email).await
@@ -128,11 +129,6 @@ impl<'a> Rescue<'a> {
             Found::Junk(row, _) | Found::Inbox(row) => self.pass_on(owner, row, false).await,
             Found::Other(whereabouts) => Ok(whereabouts),
         }
-    }
-
-    /// The fingerprint of the targets that get the account's digests now; 0 for none.
-    async fn route(self, owner: &Account) -> Result<u64, Reply> {
-        Ok(self.forwarding.digest_route(owner).boxed().await?.map_or(0, |route| route.fingerprint()))
     }
 
     /// Where the message is once it is in the inbox. If `sends` and the account would pass it on, queues it for the

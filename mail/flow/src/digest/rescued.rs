@@ -4,12 +4,10 @@ use super::copy_claim::{CopyName, Standing, pending_copies, standings};
 use super::own_copy::{Holding, Original};
 use super::rescue::{Rescue, way_back};
 use crate::delivery::Message;
-use crate::delivery::commit::bodies::{Content, stage};
+use crate::delivery::commit::{Content, head, stage, try_blocking, unavailable, unread};
 use crate::delivery::effects::lineage::first_fields;
 use crate::delivery::onward::{Edit, Onward, Scripts};
-use crate::delivery::plan::caused::caused_by;
-use crate::delivery::plan::top::Top;
-use crate::delivery::replies::{try_blocking, unavailable, unread};
+use crate::delivery::plan::{Top, caused_by};
 use crate::limits::TRACE_FIELDS_BYTES_MAX;
 use crate::limits::spam::digest::RESCUES_A_DAY_MAX;
 use crate::recipients::Resolved;
@@ -25,7 +23,7 @@ use model::mailbox::lookup;
 use model::mailbox::row::{MessageRow, seconds};
 use model::{AccountId, BodyRef, Feature, MessageId, UnixMillis};
 use protocols::address::Address;
-use protocols::mime::{fields, read_range};
+use protocols::mime::fields;
 use protocols::sieve::Edited;
 use protocols::smtp::received::by_script;
 use protocols::smtp::{Body, Mail, Reply};
@@ -89,14 +87,13 @@ impl Rescue<'_> {
 
     /// The target's filter learns nothing from it. Fails if the copy has expired meanwhile: the next rescue sends one.
     async fn move_to_inbox(&self, holder: &Account, email: EmailId) -> Result<(), Reply> {
-        let (rows, account) = (self.shards.rows(holder.shard).await?, holder.id);
-        let way = try_blocking(move || way_back(&rows, account, email)).await?;
+        let account = holder.id;
+        let way = self.shards.read(holder.shard, move |rows| way_back(rows, account, email)).await?;
         for command in way.map(|(_, commands)| commands).unwrap_or_default() {
             self.shards.change_in(holder.shard, command).await?;
         }
-        let rows = self.shards.rows(holder.shard).await?;
-        let has_moved = try_blocking(move || -> Result<bool, model::ReadError> {
-            Ok(lookup::email(&rows, account, email)?.is_some() && way_back(&rows, account, email)?.is_none())
+        let has_moved = self.shards.read(holder.shard, move |rows| {
+            Ok(lookup::email(rows, account, email)?.is_some() && way_back(rows, account, email)?.is_none())
         });
         if !has_moved.await? {
             return Err(unavailable());
@@ -212,7 +209,7 @@ impl Rescue<'_> {
         for Onward { to, .. } in &mut onward {
             for target in std::mem::take(&mut to.targets) {
                 if let Target::Account { account, .. } = target
-                    && let Some(holder) = directory.account_by_id(account).map_err(|error| unread(&error))?
+                    && let Some(holder) = directory.account_by_id(account).map_err(unread)?
                 {
                     let (rows, bodies) = (self.shards.rows(holder.shard).await?, self.shards.cluster.bodies());
                     let filter = self.filter.clone();
@@ -262,7 +259,7 @@ fn by_copy(content: &[u8; 32], onward: Vec<Onward>) -> (Copies, bool) {
 
 /// The envelope of a stored message, the verdict that keeps it out of the next Junk folder, and its way. Blocks.
 fn as_wanted(source: &MessageSource<'_>) -> io::Result<(Mail, Option<Verdict>, Scripts)> {
-    let head = read_range(&mut &*source, 0..source.size(), TRACE_FIELDS_BYTES_MAX)?;
+    let head = head(source, TRACE_FIELDS_BYTES_MAX)?;
     let path = fields(&head).next().filter(|field| field.is("Return-Path"));
     let path = path.map(|field| String::from_utf8_lossy(field.value).into_owned()).unwrap_or_default();
     let sender = path.trim().strip_prefix('<').and_then(|path| Address::parse(path.strip_suffix('>')?).ok());

@@ -7,8 +7,9 @@ use super::withheld_ledger;
 use super::withheld_letter::{Held, describe_held, letter};
 use crate::delivery::Delivery;
 use crate::delivery::accept::own::{OwnMail, queue_own_for};
-use crate::delivery::commit::owner_notice::notify_owner;
+use crate::delivery::commit::notify_owner;
 use crate::delivery::onward::digest_route::fingerprint;
+use crate::delivery::plan::record::hashed_id;
 use crate::limits::spam::digest::{ENTRIES_MAX, GAP, NOTICE_MAX, SEARCH_INTERVAL};
 use crate::limits::spam::outgoing::{ARRIVAL_KEPT_MS, EXPIRY_BATCH};
 use crate::recipients::Policy;
@@ -20,7 +21,7 @@ use mail_junk::spam::SpamFilter;
 use mail_junk::spam::digest::ledger::{HeldLedger, Receipt, Sent, aliases};
 use model::directory::view::{self as directory, Target};
 use model::queue::view;
-use model::{GroupId, MessageId, ReadError, UnixMillis, codec};
+use model::{GroupId, ReadError, UnixMillis, codec};
 use protocols::address::Address;
 use protocols::imap::store::StoreError;
 use std::collections::{BTreeMap, BTreeSet};
@@ -137,10 +138,9 @@ impl Lists {
         new.truncate(ENTRIES_MAX);
         let Some(until) = new.last().map(|(_, it)| it.row.accepted_at) else { return Ok(()) };
         // The same list has one id all day (I8).
-        let mut random = [0; 10];
+
         let named = Vec::from_iter(new.iter().map(|(_, it)| (it.id, it.alias.clone())));
-        blake3::Hasher::new().update(&codec::encode(&(to.to_string(), named))).finalize_xof().fill(&mut random);
-        let id = MessageId::new(now - now % millis(GAP), random);
+        let id = hashed_id(now - now % millis(GAP), &codec::encode(&(to.to_string(), named)));
         let (mut text, mut listed) = (String::new(), BTreeMap::<usize, BTreeSet<String>>::new());
         for (place, entry) in new {
             listed.entry(place).or_default().insert(entry.id.to_hex());

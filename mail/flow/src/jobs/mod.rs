@@ -86,7 +86,7 @@ impl Jobs {
         let lists = Lists { filter, delivery, hostname, last_round: 0 };
         let polls = Schedule::every(JOB_POLL_INTERVAL).backing_off(JOB_RETRY_WAIT);
         runner.repeat("held-spam-list", Directory, polls, lists, |lists, _| lists.round().boxed());
-        start(runner, &proposer, reporter.delivery.retry_schedule(), settings.derived(|values| values.alert_delay));
+        start(runner, &proposer, reporter.delivery.queue.retry.clone(), settings.derived(|values| values.alert_delay));
         start_spam(runner, spam, reporter.delivery.clone());
         runner.serve("source-sync", Directory, sources, Sources::run_sync_job);
         runner.serve("setting-overrides", Node, (settings, proposer.clone()), |(settings, proposer), _| {

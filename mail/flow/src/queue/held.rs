@@ -1,7 +1,7 @@
 //! The queue's part in holding an account's outgoing mail. [`mail_junk::spam::outgoing`] decides.
 
 use super::worker::{Job, Worker};
-use crate::delivery::commit::hold_notice::announce_hold;
+use crate::delivery::commit::announce_hold;
 use crate::recipients::is_archive_copy;
 use futures::FutureExt as _;
 use mail_core::hold_reason::HoldReason;

@@ -38,9 +38,8 @@ impl Worker {
 /// The same when an attempt whose results were lost is repeated, so that its report is queued once (I8).
 pub(super) fn operation_of(job: &Job, notice: &Notice, now: UnixMillis) -> OperationId {
     let places = Vec::from_iter(notice.results.iter().map(|result| result.recipient));
-    let (name, mut random) = (codec::encode(&(job.message, job.row.attempts, notice.kind as u8, places)), [0; 10]);
-    blake3::Hasher::new().update(&name).finalize_xof().fill(&mut random);
-    OperationId::new(job.row.next_attempt_at.max(job.row.accepted_at).min(now), random)
+    let name = codec::encode(&(job.message, job.row.attempts, notice.kind as u8, places));
+    record::hashed_id(job.row.next_attempt_at.max(job.row.accepted_at).min(now), &name)
 }
 
 /// The same for reports that tell the same of the same recipients, in whichever history (I7). `is_of_archive`: it goes

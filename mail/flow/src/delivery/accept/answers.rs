@@ -1,6 +1,6 @@
 //! Turns the outcomes of a direct delivery into replies, and into what is left for the queue. Pure.
 
-use crate::delivery::replies::unavailable;
+use crate::delivery::commit::unavailable;
 use crate::recipients::Resolved;
 use protocols::smtp::Reply;
 

@@ -4,12 +4,8 @@
 //! another attempt nor another copy serves a target twice, however much later it comes (I7). Diverged histories may
 //! queue different messages for a mailbox, which takes only one of them: see [`record`].
 
-use crate::delivery::commit::bodies::{Content, read_head};
-use crate::delivery::commit::queue::Enqueuer;
-use crate::delivery::plan::caused::caused_by;
-use crate::delivery::plan::top::Top;
-use crate::delivery::plan::{enqueue, record};
-use crate::delivery::replies::{try_blocking, unavailable, unread};
+use crate::delivery::commit::{Content, Enqueuer, read_head, try_blocking, unavailable, unread};
+use crate::delivery::plan::{Top, caused_by, enqueue, record};
 use crate::delivery::{Message, Withheld};
 use crate::recipients::{Fanout, JUNK, LIST_TOO_LARGE, Policy, Resolved, Sender, WITHHELD};
 use crate::scripts::Arrival;
@@ -37,6 +33,7 @@ pub type Outcomes = Vec<(u32, Result<(), Reply>)>;
 
 /// The queued message whose copies have waited.
 struct Waited<'a> {
+    queue: &'a Enqueuer,
     policy: Policy<'a>,
     shard: GroupId,
     arrival: &'a Arrival,
@@ -92,7 +89,7 @@ pub async fn hand_over(
         match waited.resolve(copy).await {
             Ok(found) => {
                 if fanout.check(&found.to).is_err() {
-                    outcomes.extend(hand_over_batch(queue, &waited, std::mem::take(&mut batch)).await);
+                    outcomes.extend(waited.hand_over_batch(std::mem::take(&mut batch)).await);
                     fanout = Fanout::default();
                 }
                 fanout.add(&found.to);
@@ -101,12 +98,12 @@ pub async fn hand_over(
             Err(reply) => outcomes.push((place, Err(reply))),
         }
     }
-    outcomes.extend(hand_over_batch(queue, &waited, batch).await);
+    outcomes.extend(waited.hand_over_batch(batch).await);
     outcomes
 }
 
 async fn waited<'a>(
-    queue: &Enqueuer,
+    queue: &'a Enqueuer,
     policy: Policy<'a>,
     shard: GroupId,
     arrival: &'a Arrival,
@@ -118,94 +115,90 @@ async fn waited<'a>(
     let header = read_head(&queue.shards.cluster, &arrival.body, HEADER_SECTION_BYTES_MAX).await?;
     let verdict = Top::of(&header).and_then(|top| top.verdict).map(|(verdict, _)| verdict);
     let is_own = arrival.mail.sender.is_none() && is_sent_here(&header);
-    Ok(Waited { policy, shard, arrival, verdict, is_own })
-}
-
-/// For copies whose targets fit into one entry.
-async fn hand_over_batch(queue: &Enqueuer, waited: &Waited<'_>, batch: Vec<Found>) -> Outcomes {
-    let mut outcomes = Outcomes::new();
-    for Found { place, to, .. } in &batch {
-        let waits = to.targets.iter().any(Target::is_waiting);
-        let outcome = if waits { Err(Reply::new(450, WITHHELD, "This mailbox is not ready")) } else { Ok(()) };
-        outcomes.push((*place, outcome));
-    }
-    if !batch.is_empty()
-        && let Err(reply) = queue_unserved(queue, waited, batch).await
-    {
-        outcomes.iter_mut().for_each(|(_, outcome)| *outcome = Err(reply.clone()));
-    }
-    outcomes
-}
-
-async fn queue_unserved(queue: &Enqueuer, waited: &Waited<'_>, batch: Vec<Found>) -> Result<(), Reply> {
-    let (shard, cause, directory) = (waited.shard, waited.arrival.id, waited.policy.directory);
-    let mut served = served(queue, shard, cause).await?;
-    let (mut recipients, mut held) = (Vec::new(), BTreeSet::new());
-    for Found { mut to, is_held, .. } in batch {
-        to.targets.retain(|target| served.admit(target));
-        held.extend(to.targets.iter().filter(|target| is_held && leaves_site(directory, target)).cloned());
-        if !to.targets.is_empty() {
-            recipients.push(to);
-        }
-    }
-    if recipients.is_empty() {
-        return Ok(());
-    }
-    let message = message_for(queue, waited, served.count, recipients).await?;
-    let summary = waited.verdict.as_ref().map(Verdict::summary).unwrap_or_default();
-    let rows = queue.rows(&message, Some(&Withheld { targets: held, summary }));
-    let mut messages = queue.prepare_rows(rows).await?;
-    enqueue::record_as(&mut messages, record::of_row(cause, waited.arrival.recorded_as, message.accepted_at));
-    let command = Command::Queue(QueueCommand::HandOver { message: cause, known: served.count, messages });
-    match queue.shards.propose_in(shard, message.id, command).await? {
-        Applied::Done => {
-            tracing::info!(id = %cause, sent = %message.id, "waiting copy queued for the address's new holder");
-            Ok(())
-        }
-        Applied::Refused(Refusal::Limit) => Err(too_many()),
-        _ => Err(unavailable()),
-    }
-}
-
-/// Not from the row as it was claimed: other rows of the message may have served more since.
-async fn served(queue: &Enqueuer, shard: GroupId, message: MessageId) -> Result<Served, Reply> {
-    let rows = queue.shards.rows(shard).await?;
-    try_blocking(move || -> Result<Option<Served>, ReadError> {
-        let row = view::message(&rows, message)?;
-        Ok(row.as_ref().and_then(handover::others).map(|others| Served {
-            count: others.count(),
-            accounts: others.accounts.iter().map(|(account, _)| *account).collect(),
-            addresses: others.addresses.iter().map(|address| fold(address)).collect(),
-        }))
-    })
-    .await?
-    .ok_or_else(unavailable)
-}
-
-async fn message_for(
-    queue: &Enqueuer,
-    waited: &Waited<'_>,
-    known: u64,
-    recipients: Vec<Resolved>,
-) -> Result<Message, Reply> {
-    let (arrival, now) = (waited.arrival, queue.shards.clock.now());
-    let targets = Vec::from_iter(recipients.iter().flat_map(|to| &to.targets));
-    let addresses = Vec::from_iter(targets.iter().map(|target| target.address()));
-    // Diverged histories often choose the same id, which spares other servers a copy. Shards remember it for the
-    // queue lifetime.
-    let at = now - now.saturating_sub(arrival.id.millis()) % RESUMABLE_FOR_MS;
-    let id = caused_by(MessageId::new(at, [0; 10]), AccountId(0), ("handover", arrival.id, known, addresses));
-    let is_outside = targets.iter().any(|target| !target.is_local());
-    let (body, lineage, received) = (arrival.body.clone(), String::new(), String::new());
-    let content = Content::Redirected { body, lineage, edited: None, received, verdict: waited.verdict.clone() };
-    let bodies = queue.shards.cluster.bodies();
-    let staged = try_blocking(move || is_outside.then(|| content.stage(&bodies, "")).transpose());
-    let outside_body = staged.await?;
-    let (mail, local_body) = (arrival.mail.clone(), Some(arrival.body.clone()));
-    Ok(Message { id, accepted_at: now, mail, recipients, local_body, outside_body, quarantine: None })
+    Ok(Waited { queue, policy, shard, arrival, verdict, is_own })
 }
 
 impl Waited<'_> {
+    /// For copies whose targets fit into one entry.
+    async fn hand_over_batch(&self, batch: Vec<Found>) -> Outcomes {
+        let mut outcomes = Outcomes::new();
+        for Found { place, to, .. } in &batch {
+            let waits = to.targets.iter().any(Target::is_waiting);
+            let outcome = if waits { Err(Reply::new(450, WITHHELD, "This mailbox is not ready")) } else { Ok(()) };
+            outcomes.push((*place, outcome));
+        }
+        if !batch.is_empty()
+            && let Err(reply) = self.queue_unserved(batch).await
+        {
+            outcomes.iter_mut().for_each(|(_, outcome)| *outcome = Err(reply.clone()));
+        }
+        outcomes
+    }
+
+    async fn queue_unserved(&self, batch: Vec<Found>) -> Result<(), Reply> {
+        let (shard, cause, directory) = (self.shard, self.arrival.id, self.policy.directory);
+        let mut served = self.served().await?;
+        let (mut recipients, mut held) = (Vec::new(), BTreeSet::new());
+        for Found { mut to, is_held, .. } in batch {
+            to.targets.retain(|target| served.admit(target));
+            held.extend(to.targets.iter().filter(|target| is_held && leaves_site(directory, target)).cloned());
+            if !to.targets.is_empty() {
+                recipients.push(to);
+            }
+        }
+        if recipients.is_empty() {
+            return Ok(());
+        }
+        let message = self.message_for(served.count, recipients).await?;
+        let summary = self.verdict.as_ref().map(Verdict::summary).unwrap_or_default();
+        let rows = self.queue.rows(&message, Some(&Withheld { targets: held, summary }));
+        let mut messages = self.queue.prepare_rows(rows).await?;
+        enqueue::record_as(&mut messages, record::of_row(cause, self.arrival.recorded_as, message.accepted_at));
+        let command = Command::Queue(QueueCommand::HandOver { message: cause, known: served.count, messages });
+        match self.queue.shards.propose_in(shard, message.id, command).await? {
+            Applied::Done => {
+                tracing::info!(id = %cause, sent = %message.id, "waiting copy queued for the address's new holder");
+                Ok(())
+            }
+            Applied::Refused(Refusal::Limit) => Err(too_many()),
+            _ => Err(unavailable()),
+        }
+    }
+
+    /// Not from the row as it was claimed: other rows of the message may have served more since.
+    async fn served(&self) -> Result<Served, Reply> {
+        let message = self.arrival.id;
+        self.queue
+            .shards
+            .read(self.shard, move |rows| {
+                let row = view::message(rows, message)?;
+                Ok(row.as_ref().and_then(handover::others).map(|others| Served {
+                    count: others.count(),
+                    accounts: others.accounts.iter().map(|(account, _)| *account).collect(),
+                    addresses: others.addresses.iter().map(|address| fold(address)).collect(),
+                }))
+            })
+            .await?
+            .ok_or_else(unavailable)
+    }
+
+    async fn message_for(&self, known: u64, recipients: Vec<Resolved>) -> Result<Message, Reply> {
+        let (arrival, now) = (self.arrival, self.queue.shards.clock.now());
+        let targets = Vec::from_iter(recipients.iter().flat_map(|to| &to.targets));
+        let addresses = Vec::from_iter(targets.iter().map(|target| target.address()));
+        // Diverged histories often choose the same id, which spares other servers a copy. Shards remember it for the
+        // queue lifetime.
+        let at = now - now.saturating_sub(arrival.id.millis()) % RESUMABLE_FOR_MS;
+        let id = caused_by(MessageId::new(at, [0; 10]), AccountId(0), ("handover", arrival.id, known, addresses));
+        let is_outside = targets.iter().any(|target| !target.is_local());
+        let (body, lineage, received) = (arrival.body.clone(), String::new(), String::new());
+        let content = Content::Redirected { body, lineage, edited: None, received, verdict: self.verdict.clone() };
+        let bodies = self.queue.shards.cluster.bodies();
+        let outside_body = try_blocking(move || is_outside.then(|| content.stage(&bodies, "")).transpose()).await?;
+        let (mail, local_body) = (arrival.mail.clone(), Some(arrival.body.clone()));
+        Ok(Message { id, accepted_at: now, mail, recipients, local_body, outside_body, quarantine: None })
+    }
+
     async fn resolve(&self, copy: Handover) -> Result<Found, Reply> {
         let Handover { place, recipient, is_archive_copy } = copy;
         let (policy, directory, arrival) = (self.policy, self.policy.directory, self.arrival);
@@ -213,7 +206,7 @@ impl Waited<'_> {
         let name = format!("{}@{}", address.local_part(), address.domain());
         let mut targets = if is_archive_copy {
             let found = directory.with_rows(|rows| directory.routing().archive_targets(rows, &fold(&name)));
-            found.map_err(|error| unread(&error))?.unwrap_or_default()
+            found.map_err(unread)?.unwrap_or_default()
         } else if self.is_own {
             policy.targets_of_own_mail(address)?
         } else {
@@ -226,7 +219,7 @@ impl Waited<'_> {
         }
         let is_spam = !is_archive_copy && self.verdict.as_ref().is_some_and(|verdict| verdict.is_spam);
         if is_spam {
-            keep_from_forwarding(directory, &name, &mut targets).map_err(|error| unread(&error))?;
+            keep_from_forwarding(directory, &name, &mut targets).map_err(unread)?;
         }
         let is_junk = address.sub_address().1 == Some(JUNK);
         let is_held = is_spam || (is_junk && arrival.submitter.is_none() && targets.iter().any(Target::is_local));

@@ -4,16 +4,14 @@
 //! directly only if all its targets are mailboxes of one shard. Any other message is one entry in a queue.
 
 pub mod answers;
-pub mod fate;
+
 pub mod handover;
 pub mod own;
 pub mod retries;
 
-use super::commit::mailboxes::{Attempt, Results};
-use super::commit::queue::{Unconfirmed, trace_queued};
+use super::commit::{Attempt, Results, Unconfirmed, trace_queued, unavailable};
 use super::local::delivered_to::prepare_copies;
 use super::local::{deliver_in, hold_bodies, shard_of};
-use super::replies::unavailable;
 use super::{Delivery, Handling, Message};
 use crate::recipients::{LocalTarget, Resolved, local_targets};
 use crate::scripts::Arrival;
@@ -26,7 +24,7 @@ use retries::store_once;
 
 /// Where the entry with a message is proposed.
 pub struct Route {
-    shard: GroupId,
+    pub shard: GroupId,
     /// The targets of all recipients in order, if all live in that shard; `None` for its queue.
     mailboxes: Option<Vec<LocalTarget>>,
 }
@@ -43,17 +41,14 @@ impl Acceptance<'_> {
     /// See [`Delivery::accept`].
     pub async fn run(self) -> Results {
         let Acceptance { delivery, message, answers, .. } = self;
-        let direct = match &message.quarantine {
+        let route = match &message.quarantine {
             Some(_) => Ok(None),
             None => direct(delivery, &message.mail, &message.recipients).await,
         };
-        let route = direct.map(|direct| match direct {
-            Some((shard, targets)) => Route { shard, mailboxes: Some(targets) },
-            None => Route { shard: delivery.shards.queue_shard(message.id), mailboxes: None },
-        });
 
+        let queued = || Route { shard: delivery.shards.queue_shard(message.id), mailboxes: None };
         let results = match route {
-            Ok(route) => store_once(&self, route).await,
+            Ok(direct) => store_once(&self, direct.unwrap_or_else(queued)).await,
             Err(reply) => Err(reply),
         };
 
@@ -133,11 +128,7 @@ pub fn is_taken(results: &Result<Results, Reply>) -> bool {
 }
 
 /// The one shard all recipients live in, and their mailboxes; `None` when the queue is needed.
-pub async fn direct(
-    delivery: &Delivery,
-    mail: &Mail,
-    recipients: &[Resolved],
-) -> Result<Option<(GroupId, Vec<LocalTarget>)>, Reply> {
+pub async fn direct(delivery: &Delivery, mail: &Mail, recipients: &[Resolved]) -> Result<Option<Route>, Reply> {
     // The queue takes all recipients or none in one entry, so a message is archived exactly if it is accepted.
     if recipients.iter().any(Resolved::is_archive_copy) {
         return Ok(None);
@@ -165,5 +156,5 @@ pub async fn direct(
     if let Some(reply) = gone {
         return if shard.is_some() { Ok(None) } else { Err(reply) };
     }
-    Ok(shard.filter(|_| !reports_success).map(|shard| (shard, targets)))
+    Ok(shard.filter(|_| !reports_success).map(|shard| Route { shard, mailboxes: Some(targets) }))
 }

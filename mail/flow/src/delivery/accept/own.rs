@@ -1,6 +1,6 @@
 //! Mail that the cluster itself writes to other hosts, such as reports: from the null sender, to one address, queued once.
 
-use crate::delivery::commit::queue::Enqueuer;
+use crate::delivery::commit::{self, Enqueuer};
 use crate::delivery::plan::enqueue::address_to;
 use crate::limits::ACCEPT_PATIENCE;
 use cluster::runtime::blocking;
@@ -12,6 +12,7 @@ use model::{BodyRef, Command, MessageId, Reply, UnixMillis};
 use protocols::address::Address;
 use protocols::smtp::received::return_path;
 use std::io;
+use std::sync::Arc;
 
 /// Such a mail.
 pub struct OwnMail {
@@ -29,18 +30,11 @@ pub struct OwnMail {
 /// Queues it for the targets that its address leads to. After an error it may be queued again.
 pub async fn queue_own_for(queue: &Enqueuer, targets: Vec<Target>, mail: OwnMail) -> io::Result<()> {
     let OwnMail { id, to, text, lifetime_ms } = mail;
-    let is_local = targets.iter().any(Target::is_local);
+    // RFC 5321 section 4.4: final delivery puts the reverse path on top.
+    let path = if targets.iter().any(Target::is_local) { return_path(None) } else { String::new() };
     let bodies = queue.shards.cluster.bodies();
-    let stage = blocking(move || {
-        let mut staged = bodies.stage();
-        if is_local {
-            // RFC 5321 section 4.4: final delivery puts the reverse path on top.
-            staged.write(return_path(None).as_bytes())?;
-        }
-        staged.write(text.as_bytes())?;
-        staged.finish()
-    });
-    let body = stage.await??;
+    let body = blocking(move || commit::Content::Written(Arc::new(text.into_bytes())).stage(&bodies, &path)).await??;
+
     let content = Content { smtp_utf8: !to.is_ascii(), ..Content::default() };
     let row = from_nobody(to.to_string(), &body, content, queue.shards.clock.now(), lifetime_ms);
     let rows = address_to(NewQueued { message: id, body, row }, &targets).map_err(io::Error::other)?;

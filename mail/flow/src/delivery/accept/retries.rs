@@ -4,9 +4,7 @@
 //! there are never fewer copies than acknowledgements. See docs/decisions/sender-retries.md.
 
 use super::{Acceptance, Route, is_taken};
-use crate::delivery::commit::mailboxes::{Attempt, Results};
-use crate::delivery::commit::shards::Shards;
-use crate::delivery::replies::unavailable;
+use crate::delivery::commit::{Attempt, Results, Shards, unavailable};
 use crate::delivery::{Delivery, Handling, Message};
 use crate::limits::ACCEPT_PATIENCE;
 use crate::limits::inbound::{RESUME_TRIES_MAX, STALLED_AFTER};

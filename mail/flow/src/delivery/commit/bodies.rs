@@ -1,13 +1,12 @@
 //! Stages the bodies that delivery writes itself: edited copies, redirected messages and new ones.
 
+use super::replies::try_blocking;
 use super::shards::Shards;
 use crate::delivery::Message;
-use crate::delivery::plan::top::{around_delivery_fields, leading_verdict};
-use crate::delivery::replies::try_blocking;
+use crate::delivery::plan::{around_delivery_fields, leading_verdict};
 use crate::limits::TRACE_FIELDS_BYTES_MAX;
 use crate::recipients::Resolved;
 use crate::scripts::Arrival;
-use cluster::runtime::blocking;
 use cluster::{Bodies, BodyHold, Cluster};
 use mail_mailbox::mailbox::source::MessageSource;
 use model::directory::view::Target;
@@ -19,6 +18,7 @@ use protocols::smtp::received::return_path;
 use protocols::smtp::{Mail, Reply};
 use spam::Verdict;
 use std::io;
+use std::ops::Range;
 use std::sync::Arc;
 
 /// The octets of a message that is sent.
@@ -65,7 +65,7 @@ impl Content {
                         write_pieces(&edited.body, &source, &mut |piece| staged.write(piece))?;
                     }
                     None => {
-                        let first = read_range(&mut &source, 0..body.size, TRACE_FIELDS_BYTES_MAX)?;
+                        let first = head(&source, TRACE_FIELDS_BYTES_MAX)?;
                         let (above, path, below) = around_delivery_fields(&first);
                         let begins = if above.is_empty() { (path.len() + own_verdict_bytes(below)) as u64 } else { 0 };
                         source.pieces(begins..body.size, &mut |piece| staged.write(piece))?;
@@ -85,7 +85,7 @@ fn is_altered(edited: &Edited, source: &MessageSource<'_>) -> io::Result<bool> {
             .filter(move |field| !is_private(field.name) || field.is("X-Authentication-Warning"))
             .map(|field| field.whole)
     }
-    let original = read_range(&mut &*source, 0..source.size(), HEADER_SECTION_BYTES_MAX)?;
+    let original = head(source, HEADER_SECTION_BYTES_MAX)?;
     let has_new_text = edited.body.iter().any(|piece| matches!(piece, Piece::New(_)));
     Ok(has_new_text || !visible(&edited.header).eq(visible(&original)))
 }
@@ -103,9 +103,9 @@ fn write_pieces(
 }
 
 /// The message as a script has changed it.
-pub async fn edited(cluster: &Cluster, arrival: &Arrival, edited: &Arc<Edited>) -> io::Result<BodyRef> {
+pub async fn edited(cluster: &Cluster, arrival: &Arrival, edited: &Arc<Edited>) -> Result<BodyRef, Reply> {
     let (bodies, body, edited) = (cluster.bodies(), arrival.body.clone(), Arc::clone(edited));
-    let stage = blocking(move || {
+    try_blocking(move || {
         let mut staged = bodies.stage();
         let (above, path, below) = around_delivery_fields(&edited.header);
         for part in [path, above, below] {
@@ -114,26 +114,26 @@ pub async fn edited(cluster: &Cluster, arrival: &Arrival, edited: &Arc<Edited>) 
         let source = MessageSource::of(&bodies, &body);
         write_pieces(&edited.body, &source, &mut |piece| staged.write(piece))?;
         staged.finish()
-    });
-    stage.await?
+    })
+    .await
 }
 
 /// A message that a script wrote, as its owner keeps it.
-pub async fn written(cluster: &Cluster, content: Vec<u8>) -> io::Result<BodyRef> {
+pub async fn written(cluster: &Cluster, content: Vec<u8>) -> Result<BodyRef, Reply> {
     let bodies = cluster.bodies();
-    blocking(move || Content::Written(content.into()).stage(&bodies, "")).await?
+    try_blocking(move || Content::Written(content.into()).stage(&bodies, "")).await
 }
 
 /// A small body as a staged file, so that an entry need not carry it.
-pub async fn as_file(cluster: &Cluster, body: BodyRef) -> io::Result<BodyRef> {
+pub async fn as_file(cluster: &Cluster, body: BodyRef) -> Result<BodyRef, Reply> {
     let Some(bytes) = body.inline else { return Ok(body) };
     let bodies = cluster.bodies();
-    let stage = blocking(move || {
+    let stage = try_blocking(move || {
         let mut staged = bodies.stage();
         staged.write(&bytes)?;
         staged.finish_as_file()
     });
-    Ok(BodyRef { hash: stage.await??, size: body.size, inline: None })
+    Ok(BodyRef { hash: stage.await?, size: body.size, inline: None })
 }
 
 /// The message with a body for its local targets and one for the others, as far as it has such targets.
@@ -162,11 +162,27 @@ pub fn leads(recipients: &[Resolved], outside: bool) -> bool {
     recipients.iter().flat_map(|to| &to.targets).any(|to| matches!(to, Target::Outside(_)) == outside)
 }
 
-/// At most `bytes_max` of the beginning of a body.
+/// A copy of `body` with `fields` in place of the bytes `replaced`. Blocks.
+pub fn with_fields(bodies: &Arc<Bodies>, body: &BodyRef, replaced: Range<u64>, fields: &str) -> io::Result<BodyRef> {
+    let source = MessageSource::of(bodies, body);
+    let mut staged = bodies.stage();
+    source.pieces(0..replaced.start, &mut |piece| staged.write(piece))?;
+    staged.write(fields.as_bytes())?;
+    source.pieces(replaced.end..body.size, &mut |piece| staged.write(piece))?;
+    staged.finish()
+}
+
+/// At most `bytes_max` of the beginning of a message. Blocks.
+pub fn head(mut source: &MessageSource<'_>, bytes_max: usize) -> io::Result<Vec<u8>> {
+    let size = source.size();
+    read_range(&mut source, 0..size, bytes_max)
+}
+
+/// [`head`] on a blocking thread.
 pub async fn read_head(cluster: &Cluster, body: &BodyRef, bytes_max: usize) -> Result<Vec<u8>, Reply> {
     let bodies = cluster.bodies();
     let body = body.clone();
-    try_blocking(move || read_range(&mut &MessageSource::of(&bodies, &body), 0..body.size, bytes_max)).await
+    try_blocking(move || head(&MessageSource::of(&bodies, &body), bytes_max)).await
 }
 
 /// Keeps the staged ones among `bodies` for later entries: an entry that is applied or rejected releases them.

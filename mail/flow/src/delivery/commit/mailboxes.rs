@@ -5,9 +5,9 @@
 
 use super::bodies::as_file;
 use super::filed;
+use super::replies::unavailable;
 use super::shards::Shards;
 use crate::delivery::plan::entries::{Batch, Entry};
-use crate::delivery::replies::{unavailable, unread};
 use crate::limits::{ACCEPT_PATIENCE, FILED_INLINE_BYTES_MAX};
 use crate::recipients::LocalTarget;
 use crate::scripts::Arrival;
@@ -117,7 +117,7 @@ impl Committer<'_> {
         for body in bodies {
             let bytes = body.inline.as_ref().map_or(0, |bytes| bytes.len());
             if inline_bytes + bytes > FILED_INLINE_BYTES_MAX {
-                *body = as_file(&self.shards.cluster, body.clone()).await.map_err(|error| unread(&error))?;
+                *body = as_file(&self.shards.cluster, body.clone()).await?;
             } else {
                 inline_bytes += bytes;
             }

@@ -1,11 +1,19 @@
 //! The writes of delivery: entries for mailboxes, rows for the queue, folders and notices. It decides nothing about a
 //! message; [`super::plan`] does.
 
-pub mod bodies;
+mod bodies;
 pub mod filed;
-pub mod hold_notice;
-pub mod mailboxes;
-pub mod new_folder;
-pub mod owner_notice;
-pub mod queue;
-pub mod shards;
+mod mailboxes;
+mod new_folder;
+mod owner_notice;
+mod queue;
+mod replies;
+mod shards;
+
+pub use bodies::{Content, edited, head, hold, leads, read_head, stage, with_fields, written};
+pub use mailboxes::{Attempt, Committer, Results, gone};
+pub use new_folder::create_folder;
+pub use owner_notice::{announce_hold, header, notify_owner, vacation_failure};
+pub use queue::{Enqueuer, Fate, Unconfirmed, settle, trace_queued};
+pub use replies::{try_blocking, unavailable, unread};
+pub use shards::{Shards, is_done};

@@ -1,8 +1,8 @@
 //! Creates the folder of `fileinto :create`, gives it its parent's rights (RFC 4314 section 4) and subscribes to it.
 //! These are separate entries. Until the folder has had a message, another call completes them after a crash.
 
+use super::replies::unavailable;
 use super::shards::Shards;
-use crate::delivery::replies::unavailable;
 use crate::limits::{ACCEPT_PATIENCE, NEW_FOLDER_GUESTS_MAX, NEW_FOLDER_GUESTS_TIMEOUT};
 use cluster::runtime::{blocking, timeout};
 use futures::future::join_all;
@@ -69,7 +69,7 @@ async fn propose_folder(
     if let Err(reason) = check_new(name) {
         // A stored folder may break the rule for new names.
         let found = view::folder_id(&shards.rows(account.shard).await?, account.id, name);
-        return Ok(found.map_err(|error| unreadable(&error))?.map(|_| false).ok_or_else(|| reason.to_string()));
+        return Ok(found.map_err(unreadable)?.map(|_| false).ok_or_else(|| reason.to_string()));
     }
     shards.make(account).await?;
     if let Some(feature) = role.and_then(SpecialUse::feature)
@@ -95,7 +95,7 @@ async fn propose_folder(
 async fn inherit_acl(shards: &Shards, owner: &Account, name: &str, is_created: bool) -> Result<NewFolders, Reply> {
     loop {
         let found = new_folders(&shards.rows(owner.shard).await?, owner.id, name, is_created);
-        let mut new = found.map_err(|error| unreadable(&error))?;
+        let mut new = found.map_err(unreadable)?;
         let Some(changes) = new.next_copy.take() else { return Ok(new) };
         match shards.change_in(owner.shard, MailboxCommand::Objects { account: owner.id, changes }).await? {
             Applied::Objects { results, .. } if results == [ObjectResult::Done] => {}
@@ -123,7 +123,7 @@ async fn subscribe_guests(
 ) -> Result<(), Reply> {
     let (cluster, of, list) = (shards.cluster.clone(), owner.clone(), acl.clone());
     let found = blocking(move || guests_of(&read_directory(&cluster)?, &of, &list)).await;
-    let (prefix, guests) = found.map_err(|_| unavailable())?.map_err(|error| unreadable(&error))?;
+    let (prefix, guests) = found.map_err(|_| unavailable())?.map_err(unreadable)?;
     let names = Vec::from_iter(folders.iter().map(|(_, name)| format!("{prefix}{name}")));
     let (parent, mut changes) = (format!("{prefix}{parent}"), Vec::new());
     for guest in &guests {
@@ -138,7 +138,7 @@ async fn subscribe_guests(
 
 async fn subscribe_guest(shards: &Shards, guest: &Account, parent: &str, names: &[String]) -> Result<(), Reply> {
     let subscription = shards.rows(guest.shard).await?.get(&key::subscription(guest.id, parent));
-    if subscription.map_err(|error| unreadable(&error))?.is_some() {
+    if subscription.map_err(unreadable)?.is_some() {
         for name in names {
             subscribe_to(shards, guest, name.clone()).await?;
         }
@@ -208,7 +208,7 @@ fn guests_of(rows: &dyn Read, owner: &Account, acl: &Acl) -> Result<(String, Vec
     Ok((format!("{namespace}{}/", owner.address), guests))
 }
 
-fn unreadable(error: &ReadError) -> Reply {
+fn unreadable(error: ReadError) -> Reply {
     tracing::error!(%error, "failed to read the rights of a new folder");
     unavailable()
 }

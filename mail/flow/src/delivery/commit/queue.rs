@@ -1,18 +1,19 @@
 //! Writes messages to the outbound queue. All rows of a proposal are one entry, so all recipients are queued or none.
 
 use super::bodies::as_file;
+use super::replies::unavailable;
 use super::shards::Shards;
 use crate::delivery::plan::enqueue;
-use crate::delivery::replies::{unavailable, unread};
 use crate::delivery::{Message, Withheld};
-use crate::limits::ACCEPT_PATIENCE;
 use crate::limits::queue::INLINE_ROWS_MAX;
+use crate::limits::{ACCEPT_PATIENCE, SETTLED_AGE_MS_MAX, SETTLED_LEAD_MS_MAX};
 use cluster::ProposeError;
 use mail_core::TRACE;
 use mail_core::live::Live;
 use mail_core::metrics::Metrics;
 use mail_core::replication::propose::propose_until;
 use mail_core::retry::Retry;
+use model::queue::row::Lease;
 use model::queue::{NewQueued, QueueCommand, small_body};
 use model::{AccountId, BodyRef, Command, Feature, GroupId, MessageId, OperationId, Reply as Applied};
 use protocols::smtp::Reply;
@@ -23,7 +24,7 @@ use std::sync::Arc;
 pub struct Unconfirmed {
     /// Why.
     pub reply: Reply,
-    /// Whether it may take effect nevertheless. [`crate::delivery::Delivery::settle`] finds out.
+    /// Whether it may take effect nevertheless. [`settle`] finds out.
     pub is_in_doubt: bool,
 }
 
@@ -58,7 +59,7 @@ impl Enqueuer {
         let mut bodies: Vec<BodyRef> = queued.iter().map(|new| new.body.clone()).collect();
         bodies.dedup_by_key(|body| body.hash);
         for body in bodies {
-            let file = as_file(&self.shards.cluster, body).await.map_err(|error| unread(&error))?;
+            let file = as_file(&self.shards.cluster, body).await?;
             queued.iter_mut().filter(|new| new.body.hash == file.hash).for_each(|new| new.body = file.clone());
         }
         Ok(queued)
@@ -115,4 +116,39 @@ impl Enqueuer {
 
 pub fn trace_queued(id: MessageId, shard: GroupId) {
     tracing::debug!(target: TRACE, %id, shard = shard.0, "queued, on a majority of the replicas");
+}
+
+/// What became of a proposal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fate {
+    /// It took effect.
+    Queued,
+    /// It did not, and no longer can. Another attempt needs another id.
+    NotQueued,
+    /// It is too old for the shard to remember.
+    Forgotten,
+}
+
+/// Decides an [`Enqueuer::queue_once`] whose outcome is unknown (I8). `clock` is the one that has dated
+/// `operation`.
+pub async fn settle(shards: &Shards, operation: OperationId, clock: &dyn cluster::Clock) -> Result<Fate, Reply> {
+    let (shard, at, now) = (shards.shard_of_operation(operation), operation.millis(), clock.now());
+    let is_recent = now.saturating_sub(at) <= SETTLED_AGE_MS_MAX && at.saturating_sub(now) <= SETTLED_LEAD_MS_MAX;
+
+    let is_queued = if is_recent {
+        // Uses the id up with a command that changes nothing, so that a proposal that is still under way has no effect.
+        // If that proposal came first, its reply is returned.
+        let lease = Lease { holder: shards.cluster.node(), until: 0 };
+        let fence = Command::Queue(QueueCommand::Claim { messages: Vec::new(), lease });
+        shards.propose_in(shard, operation, fence).await? == Applied::Done
+    } else {
+        // What the shard remembers, once all that is in its log has been applied.
+        shards.propose_in(shard, shards.operation(), Command::Noop).await?;
+        shards.is_queued(operation).await?
+    };
+    if is_queued {
+        return Ok(Fate::Queued);
+    }
+    let now = clock.trusted_now().ok_or_else(|| Reply::try_later("The clock of this node is in doubt"))?;
+    Ok(if now.saturating_sub(at) > SETTLED_AGE_MS_MAX { Fate::Forgotten } else { Fate::NotQueued })
 }

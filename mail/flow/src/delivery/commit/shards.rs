@@ -1,7 +1,7 @@
 //! Reads and proposals for a sender that waits. Each takes at most [`ACCEPT_PATIENCE`], and fails with the SMTP reply
 //! for that sender: without a quorum, for example, with `451 4.4.0` (I10).
 
-use crate::delivery::replies::{no_quorum, try_blocking, unavailable};
+use super::replies::{no_quorum, try_blocking, unavailable};
 use crate::limits::ACCEPT_PATIENCE;
 use crate::limits::queue::QUEUE_SHARD_TURN_MS;
 use cluster::limits::ENTRY_BYTES_MAX;

@@ -1,16 +1,11 @@
 //! What scripts cause besides copies: the messages that they write, what they remember, and notes of their failures.
 
 use super::Effects;
-use super::duplicates::remember_id;
 use super::legacy::{Places, Scheme, choose_scheme, id_of_vacation_notice, keep, mark};
-use crate::delivery::commit::bodies::written;
-use crate::delivery::commit::mailboxes::Committer;
-use crate::delivery::commit::new_folder::create_folder;
-use crate::delivery::commit::owner_notice::{notify_owner, vacation_failure};
-use crate::delivery::plan::caused::id_of_mail;
+use crate::delivery::commit::{Committer, create_folder, notify_owner, vacation_failure, written};
 use crate::delivery::plan::entries::OwnCopy;
-use crate::delivery::plan::{Plan, Planned, accepted, record};
-use crate::delivery::replies::{try_blocking, unread};
+use crate::delivery::plan::record::{self, id_of_mail};
+use crate::delivery::plan::{Plan, Planned, accepted};
 use crate::limits::VACATION_NOTICE_INTERVAL_MS;
 use crate::recipients::LocalTarget;
 use crate::scripts::failures::{self, Failure};
@@ -83,7 +78,7 @@ impl Effects<'_> {
             if let Some(mut copy) = copy {
                 self.make_folder(plan, &mut copy).await?;
                 let record = self.arrival.recorded_as.map(|cause| record::of_own_copy(cause, target, (number, &mail)));
-                let body = written(&self.shards.cluster, mail.content).await.map_err(|error| unread(&error))?;
+                let body = written(&self.shards.cluster, mail.content).await?;
                 copies.push(OwnCopy { record, copy: (body, copy) });
             }
         }
@@ -145,7 +140,7 @@ impl Effects<'_> {
             tracing::info!(%id, from, to, recipient, "{}", TraceEvent::DiscardedByScript);
         }
         for entry in &sorted.seen {
-            if let Err(reply) = remember_id(self.shards, (self.shard, id), target.account, *entry).await {
+            if let Err(reply) = self.remember_id(target.account, *entry).await {
                 Step::Script.report_failure(id, reply);
             }
         }
@@ -163,17 +158,16 @@ impl Effects<'_> {
     async fn may_send(&self, account: AccountId, mail: &NewMail) -> Result<bool, Reply> {
         match mail.purpose {
             Purpose::Notification | Purpose::Rejection | Purpose::Vacation { seconds: 0, .. } => Ok(true),
-            Purpose::Vacation { key, seconds } => self.remember(account, &Entry::new(key, seconds)).await,
+            Purpose::Vacation { key, seconds } => self.remember(account, Entry::new(key, seconds)).await,
         }
     }
 
     /// Remembers an entry; false when another message is remembered by it.
-    async fn remember(&self, account: AccountId, entry: &Entry) -> Result<bool, Reply> {
+    async fn remember(&self, account: AccountId, entry: Entry) -> Result<bool, Reply> {
         let query = Query::new(self.arrival.id, &*self.shards.clock);
-        let (rows, entry) = (self.shards.rows(self.shard).await?, *entry);
-        let look = try_blocking(move || match memory::recall(&rows, account, &entry, query)? {
+        let look = self.shards.read(self.shard, move |rows| match memory::recall(rows, account, &entry, query)? {
             Recall::Known | Recall::Doubtful => Ok(None),
-            Recall::Unknown => memory::remember(&rows, account, &entry, query).map(Some),
+            Recall::Unknown => memory::remember(rows, account, &entry, query).map(Some),
         });
 
         let Some(changes) = look.await? else { return Ok(false) };
@@ -201,7 +195,7 @@ impl Effects<'_> {
     async fn notify_of_vacation_failure(&self, target: &LocalTarget) -> Result<(), Reply> {
         let (account, cause, now) = (target.account, self.arrival.id, self.shards.clock.now());
         let entry = Entry { key: VACATION_NOTICE_KEY, lifetime_ms: VACATION_NOTICE_INTERVAL_MS };
-        if !self.remember(account, &entry).await? {
+        if !self.remember(account, entry).await? {
             return Ok(());
         }
         let root = self.arrival.recorded_as.map_or(cause, |record| record.root);

@@ -6,11 +6,10 @@
 //! A number does not say what was sent. So an attempt first reserves the numbers for its list of messages, and then
 //! looks for other reservations: of two different lists, at most one finds none.
 
-use crate::delivery::commit::mailboxes::Committer;
-use crate::delivery::commit::shards::{Shards, is_done};
-use crate::delivery::plan::caused::caused_by;
+use crate::delivery::commit::{Committer, Shards, is_done, try_blocking, unavailable};
+use crate::delivery::plan::caused_by;
 use crate::delivery::plan::entries::Entry;
-use crate::delivery::replies::{try_blocking, unavailable};
+use crate::delivery::plan::record::hashed_id;
 use crate::limits::{NUMBERED_MARGIN_MS, NUMBERED_PLACES_MAX};
 use crate::recipients::LocalTarget;
 use crate::scripts::Copy;
@@ -45,10 +44,8 @@ pub struct Places {
 
 impl Places {
     pub fn id(self, number: usize) -> MessageId {
-        let (mut hash, mut random) = (blake3::Hasher::new(), [0; 10]);
-        hash.update(&self.cause.0).update(&self.account.0.to_be_bytes()).update(&(number as u64).to_be_bytes());
-        hash.finalize_xof().fill(&mut random);
-        MessageId::new(self.cause.millis(), random)
+        let name = [&self.cause.0[..], &self.account.0.to_be_bytes(), &(number as u64).to_be_bytes()].concat();
+        hashed_id(self.cause.millis(), &name)
     }
 
     /// The operation that shows all of a reserved list to be queued, and its own ids to be used up.

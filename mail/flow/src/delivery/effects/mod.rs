@@ -2,16 +2,14 @@
 //! remember. Mail is staged before the copies are stored and queued after them, under ids that follow from the message,
 //! so that a retry sends nothing twice (I7, I8).
 
-pub mod duplicates;
+mod duplicates;
 mod follow_up;
 mod legacy;
 pub mod lineage;
 pub mod redirects;
 pub mod sending;
 
-use super::commit::queue::Enqueuer;
-use super::commit::shards::Shards;
-use super::replies::unavailable;
+use super::commit::{Enqueuer, Shards, unavailable};
 use crate::recipients::Policy;
 use crate::scripts::{Arrival, Filters};
 use model::GroupId;

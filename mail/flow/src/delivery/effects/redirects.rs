@@ -4,9 +4,9 @@
 use super::Effects;
 use super::lineage::Lineage;
 use super::sending::{resolve, trace_sent};
-use crate::delivery::commit::bodies::{Content, leads, read_head, stage};
-use crate::delivery::plan::caused::id_of_redirect;
-use crate::delivery::plan::{Plan, Sent, record};
+use crate::delivery::commit::{Content, leads, read_head, stage};
+use crate::delivery::plan::record::{self, id_of_redirect};
+use crate::delivery::plan::{Plan, Sent};
 use crate::limits::LINEAGE_HEADER_BYTES_MAX;
 use crate::recipients::{ARCHIVE_COPY, LocalTarget};
 use crate::scripts::{Arrival, Copy, is_spam};

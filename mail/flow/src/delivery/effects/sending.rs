@@ -2,7 +2,7 @@
 
 use super::Effects;
 use super::legacy::{Places, mark};
-use crate::delivery::commit::bodies::{Content, stage};
+use crate::delivery::commit::{Content, stage};
 use crate::delivery::plan::{Sent, enqueue};
 use crate::delivery::{Message, listed};
 use crate::recipients::{Fanout, LocalTarget, Policy, Resolved, Sender, WITHHELD};

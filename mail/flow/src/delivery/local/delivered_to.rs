@@ -4,7 +4,8 @@
 use super::verdicts::judge;
 use super::{directory_for_masks, masked};
 use crate::delivery::Delivery;
-use crate::delivery::plan::top::Top;
+use crate::delivery::commit::{head, with_fields};
+use crate::delivery::plan::Top;
 use crate::limits::{DELIVERED_TO_COPIES_BYTES_MAX, TRACE_FIELDS_BYTES_MAX};
 use crate::recipients::LocalTarget;
 use crate::scripts::Arrival;
@@ -18,7 +19,6 @@ use mail_core::replication::format::supports_if_known;
 use mail_mailbox::mailbox::source::MessageSource;
 use model::{AccountId, BodyRef, Feature};
 use protocols::address::Address;
-use protocols::mime::read_range;
 use protocols::smtp::received::delivered_to;
 use spam::Verdict;
 use std::borrow::Cow;
@@ -41,8 +41,11 @@ pub async fn prepare_copies(
 }
 
 async fn try_prepare_copies(delivery: &Delivery, arrival: &Arrival, targets: &mut [LocalTarget]) -> io::Result<()> {
-    let Some(top) = top(&delivery.shards.cluster, &arrival.body).await? else { return Ok(()) };
-    judge(&delivery.shards.cluster, delivery.spam(), arrival, &top, targets).await;
+    let cluster = &delivery.shards.cluster;
+    let Some(top) = top(cluster, &arrival.body).await? else { return Ok(()) };
+    if let Some(filter) = delivery.spam() {
+        judge(filter, arrival, &top, targets).await;
+    }
     if top.is_addressed || delivery.filters.is_none() {
         return Ok(());
     }
@@ -52,7 +55,7 @@ async fn try_prepare_copies(delivery: &Delivery, arrival: &Arrival, targets: &mu
         return Err(io::Error::other("cannot tell whether a recipient is a masked address"));
     }
     // Only a filing entry carries several bodies.
-    if !supports_if_known(&delivery.shards.cluster, Feature::Filing).await {
+    if !supports_if_known(cluster, Feature::Filing).await {
         return Ok(());
     }
     let replaced = top.verdict.filter(|_| targets.iter().all(|target| target.verdict.is_some()));
@@ -67,7 +70,7 @@ async fn try_prepare_copies(delivery: &Delivery, arrival: &Arrival, targets: &mu
     }
     let Some(added) = own_fields(&named, general.as_ref(), arrival.body.size) else { return Ok(()) };
     let replaced = top.end as u64..(top.end + length.unwrap_or(0)) as u64;
-    let (bodies, body) = (delivery.shards.cluster.bodies(), arrival.body.clone());
+    let (bodies, body) = (cluster.bodies(), arrival.body.clone());
     let copies = blocking(move || stage_copies(&bodies, &body, replaced, &added)).await??;
     targets.iter_mut().zip(copies).for_each(|(target, copy)| target.body = Some(copy));
     Ok(())
@@ -78,7 +81,7 @@ async fn top(cluster: &Cluster, body: &BodyRef) -> io::Result<Option<Top>> {
         return Ok(Top::of(&bytes));
     }
     let (bodies, body) = (cluster.bodies(), body.clone());
-    let read = move || read_range(&mut &MessageSource::of(&bodies, &body), 0..body.size, TRACE_FIELDS_BYTES_MAX);
+    let read = move || head(&MessageSource::of(&bodies, &body), TRACE_FIELDS_BYTES_MAX);
     Ok(Top::of(&blocking(read).await??))
 }
 
@@ -125,14 +128,9 @@ fn stage_copies(
     replaced: Range<u64>,
     added: &[String],
 ) -> io::Result<Vec<BodyRef>> {
-    let source = MessageSource::of(bodies, body);
     let mut copies: BTreeMap<&String, Option<BodyRef>> = added.iter().map(|fields| (fields, None)).collect();
     for (fields, copy) in &mut copies {
-        let mut staged = bodies.stage();
-        source.pieces(0..replaced.start, &mut |piece| staged.write(piece))?;
-        staged.write(fields.as_bytes())?;
-        source.pieces(replaced.end..body.size, &mut |piece| staged.write(piece))?;
-        *copy = Some(staged.finish()?);
+        *copy = Some(with_fields(bodies, body, replaced.clone(), fields)?);
     }
     Ok(added.iter().filter_map(|fields| copies.get(fields)?.clone()).collect())
 }

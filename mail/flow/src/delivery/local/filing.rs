@@ -7,15 +7,12 @@
 use super::filtering::decide;
 use super::room::{Quotas, Rooms};
 use super::scheduling::{Scheduler, keeper};
-use crate::delivery::commit::bodies::{edited, hold};
-use crate::delivery::commit::filed;
-use crate::delivery::commit::mailboxes::{Committer, Results};
+use crate::delivery::commit::{Committer, Results, edited, filed, hold};
 use crate::delivery::effects::Effects;
 use crate::delivery::effects::redirects::Redirects;
 use crate::delivery::plan::entries::{self, Closing, Filed, Share};
 use crate::delivery::plan::merge::{Wanted, drop_repeats, merge};
 use crate::delivery::plan::{Plan, Planned, accepted, refuse};
-use crate::delivery::replies::unread;
 use crate::imip::Scheduling;
 use crate::limits::DELIVERED_TO_COPIES_BYTES_MAX;
 use crate::recipients::LocalTarget;
@@ -75,8 +72,8 @@ impl Filing<'_, '_> {
 
     /// Runs the scripts and stages their redirects.
     async fn plan<'t>(&self, targets: &'t [LocalTarget]) -> Result<Accounts<'t>, Reply> {
-        let Effects { shards, filters, shard, arrival, .. } = self.effects;
-        let decisions = decide(shards, filters, shard, arrival, targets).await?;
+        let arrival = self.effects.arrival;
+        let decisions = decide(self.effects, targets).await?;
 
         let mut accounts = Accounts::new();
         let mut redirects = Redirects::new();
@@ -158,7 +155,7 @@ impl Filing<'_, '_> {
                 // Without new text only edits of the header are lost; the first copy may have had its text replaced.
                 Some(_) if edit.body.iter().all(|piece| matches!(piece, Piece::Original(_))) => arrival.body.clone(),
                 Some(body) => body,
-                None => edited(&shards.cluster, &arrival, edit).await.map_err(|error| unread(&error))?,
+                None => edited(&shards.cluster, &arrival, edit).await?,
             };
             first.get_or_insert_with(|| (target, body.clone()));
             copies.push((body, copy));

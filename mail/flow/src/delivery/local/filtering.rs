@@ -2,43 +2,32 @@
 
 use super::folders::rows_with_folders;
 use super::muted;
-use crate::delivery::commit::shards::Shards;
-use crate::delivery::effects::duplicates::claim_ids;
-use crate::delivery::replies::{try_blocking, unavailable, unread};
+use crate::delivery::commit::{try_blocking, unavailable, unread};
+use crate::delivery::effects::Effects;
 use crate::recipients::LocalTarget;
 use crate::scripts::memory::Query;
-use crate::scripts::{Arrival, Decision, Filters};
+use crate::scripts::{Decision, Filters};
 use cluster::Cluster;
 use futures::FutureExt as _;
 use mail_core::replication::format::supports;
-use model::{Feature, GroupId};
+use model::Feature;
 use protocols::smtp::Reply;
 use std::io;
 use std::sync::Arc;
 
 /// One decision for each target, in order.
-pub async fn decide(
-    shards: &Shards,
-    filters: Option<&Arc<Filters>>,
-    shard: GroupId,
-    arrival: &Arrival,
-    targets: &[LocalTarget],
-) -> Result<Vec<Decision>, Reply> {
-    let decisions = run_scripts(shards, filters, shard, arrival, targets).await?;
-    if claim_ids(shards, (shard, arrival.id), targets, &decisions).boxed().await? {
-        return run_scripts(shards, filters, shard, arrival, targets).await;
+pub async fn decide(effects: Effects<'_>, targets: &[LocalTarget]) -> Result<Vec<Decision>, Reply> {
+    let decisions = run_scripts(effects, targets).await?;
+    if effects.claim_ids(targets, &decisions).boxed().await? {
+        return run_scripts(effects, targets).await;
     }
     Ok(decisions)
 }
 
-async fn run_scripts(
-    shards: &Shards,
-    filters: Option<&Arc<Filters>>,
-    shard: GroupId,
-    arrival: &Arrival,
-    targets: &[LocalTarget],
-) -> Result<Vec<Decision>, Reply> {
-    let Some(filters) = filters else { return Ok(as_addressed(targets)) };
+async fn run_scripts(effects: Effects<'_>, targets: &[LocalTarget]) -> Result<Vec<Decision>, Reply> {
+    let Effects { shards, filters: Some(filters), shard, arrival, .. } = effects else {
+        return Ok(as_addressed(targets));
+    };
     if !supports(&shards.cluster, Feature::Filing).await.map_err(|_| unavailable())? {
         return Ok(as_addressed(targets));
     }
@@ -69,7 +58,7 @@ pub fn expects_no_scripts(
     if !cluster.supports_stale(Feature::UnfilteredDelivery) {
         return Ok(false);
     }
-    Ok(!filters.expects_scripts(targets).map_err(|error| unread(&error))?)
+    Ok(!filters.expects_scripts(targets).map_err(unread)?)
 }
 
 fn as_addressed(targets: &[LocalTarget]) -> Vec<Decision> {

@@ -1,8 +1,7 @@
 //! The folder that a recipient's mail goes to unless a script decides otherwise: Trash, Junk, that of its
 //! sub-address, or the inbox.
 
-use crate::delivery::commit::shards::Shards;
-use crate::delivery::replies::try_blocking;
+use crate::delivery::commit::{Shards, try_blocking};
 use crate::recipients::{JUNK, LocalTarget};
 use crate::scripts::is_spam;
 use cluster::ReadView;

@@ -1,7 +1,6 @@
 //! Marks the targets whose mail came through a masked address, and records that it came.
 
-use crate::delivery::commit::shards::Shards;
-use crate::delivery::replies::unread;
+use crate::delivery::commit::{Shards, unread};
 use crate::recipients::LocalTarget;
 use futures::FutureExt as _;
 use mail_core::directory::Directory;
@@ -21,7 +20,7 @@ pub async fn with_masks<'a>(
     let Some(directory) = directory else { return Ok(Cow::Borrowed(targets)) };
     let (mut targets, mut recorded, now) = (targets.to_vec(), Vec::new(), shards.clock.now());
     // Without a quorum of the directory the mail is still delivered, by what this node knows.
-    mark(directory, &mut targets).boxed().await.map_err(|error| unread(&error))?;
+    mark(directory, &mut targets).boxed().await.map_err(unread)?;
     for target in &targets {
         if let Some(Masked::Known(mask)) = &target.mask
             && !recorded.contains(&mask.address)

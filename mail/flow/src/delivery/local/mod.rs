@@ -16,11 +16,8 @@ mod verdicts;
 pub mod wish;
 
 use super::Delivery;
-use super::commit::bodies::hold;
-use super::commit::filed;
-use super::commit::mailboxes::{Attempt, Committer, Results, gone};
+use super::commit::{Attempt, Committer, Results, filed, gone, hold, unavailable};
 use super::effects::Effects;
-use super::replies::unavailable;
 use crate::recipients::LocalTarget;
 use crate::scripts::{Arrival, Copy};
 use cluster::{BodyHold, Cluster};
@@ -36,6 +33,7 @@ use model::mailbox::{LocalRecipient, MailboxCommand};
 use model::{GroupId, OperationId, Refusal, Reply as Applied};
 use protocols::smtp::Reply;
 use quota_warning::warn_owners;
+use reconsider::reconsider;
 use room::Rooms;
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
@@ -105,7 +103,7 @@ async fn deliver<'a>(
     let quotas = delivery.quotas();
 
     let _hold = hold_bodies(&shards.cluster, arrival, targets);
-    let targets = &*reconsider::reconsider(delivery, shard, arrival, targets).await?;
+    let targets = &*reconsider(delivery, shard, arrival, targets).await?;
     let _revised_hold = hold_bodies(&shards.cluster, arrival, targets);
     let targets = &*with_masks(shards, directory_for_masks(delivery, targets), shard, targets).await?;
     let targets = &*with_folders(shards, shard, arrival.submitter, targets).await?;

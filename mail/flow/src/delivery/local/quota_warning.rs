@@ -2,9 +2,8 @@
 //! changes. An object of the account records the warning, so it does not matter how the mailbox filled.
 
 use super::room::{Room, Rooms};
-use crate::delivery::commit::owner_notice::{header, notify_owner};
-use crate::delivery::commit::shards::Shards;
-use crate::delivery::plan::caused::caused_by;
+use crate::delivery::commit::{Shards, header, notify_owner};
+use crate::delivery::plan::caused_by;
 use crate::limits::queue::QUOTA_WARNING_PERCENT;
 use model::directory::quota::{Quota, Usage};
 use model::mailbox::MailboxCommand;

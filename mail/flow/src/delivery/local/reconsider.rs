@@ -3,9 +3,8 @@
 
 use super::wish::{Doubtful, Wishes};
 use crate::delivery::Delivery;
-use crate::delivery::commit::shards::Shards;
-use crate::delivery::plan::top::Top;
-use crate::delivery::replies::{try_blocking, unread};
+use crate::delivery::commit::{head, try_blocking, unread, with_fields};
+use crate::delivery::plan::Top;
 use crate::limits::DELIVERED_TO_COPIES_BYTES_MAX;
 use crate::recipients::LocalTarget;
 use crate::scripts::Arrival;
@@ -20,7 +19,7 @@ use mail_mailbox::mailbox::source::MessageSource;
 use model::directory::view::Target;
 use model::{AccountId, BodyHash, BodyRef, GroupId, Read};
 use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
-use protocols::mime::{fields, read_range};
+use protocols::mime::fields;
 use protocols::smtp::Reply;
 use spam::{Cause, Excerpt, Reason, Verdict};
 use std::borrow::Cow;
@@ -57,30 +56,21 @@ pub async fn reconsider<'a>(
     if forwarders.is_empty() && !targets.iter().any(can_be_rescued) {
         return Ok(Cow::Borrowed(targets));
     }
-    let revised = review(
-        &delivery.shards,
-        delivery.wishes(),
-        (shard, filter.clone()),
-        arrival.clone(),
-        targets.to_vec(),
-        forwarders,
-    )
-    .boxed();
+    let revised = review(delivery, (shard, filter.clone()), arrival.clone(), targets.to_vec(), forwarders).boxed();
     Ok(revised.await?.map_or(Cow::Borrowed(targets), Cow::Owned))
 }
 
 async fn review(
-    shards: &Shards,
-    wishes: Wishes,
+    delivery: &Delivery,
     (shard, filter): (GroupId, SpamFilter),
     arrival: Arrival,
     targets: Vec<LocalTarget>,
     forwarders: BTreeSet<String>,
 ) -> Result<Option<Vec<LocalTarget>>, Reply> {
     let id = arrival.id;
+    let wishes = delivery.wishes();
     let begun = try_blocking(move || Step::Score.run(id, || Review::begin(wishes, filter, arrival)).transpose());
-    let begun = begun.await?;
-    let Some(review) = begun else { return Ok(None) };
+    let Some(review) = begun.await? else { return Ok(None) };
     let needs_rows = review.sender.is_authenticated && targets.iter().any(can_be_rescued);
     if !needs_rows && forwarders.is_empty() {
         return Ok(None);
@@ -89,20 +79,20 @@ async fn review(
         let ways = Step::Score.run(id, || review.ways(forwarders)).unwrap_or_default();
         (review, ways)
     });
-    let (review, ways) = followed.await.map_err(|error| unread(&error))?;
+    let (review, ways) = followed.await.map_err(unread)?;
     let mut views = BTreeMap::new();
     if needs_rows {
         let mut groups = BTreeSet::from([shard]);
         groups.extend(ways.values().flat_map(|way| &way.forwarders).map(|by| by.account.shard));
         for group in groups {
-            views.insert(group, shards.rows(group).await?);
+            views.insert(group, delivery.shards.rows(group).await?);
         }
     }
     let revised = blocking(move || {
         let rows: Rows<'_> = views.iter().map(|(group, rows)| (*group, rows as &dyn Read)).collect();
         Step::Score.run(id, || review.revise((shard, &rows), &ways, targets))
     });
-    revised.await.map_err(|error| unread(&error))
+    revised.await.map_err(unread)
 }
 
 impl Review {
@@ -205,14 +195,10 @@ impl Review {
         if body.size.saturating_mul(copies.len() as u64) > DELIVERED_TO_COPIES_BYTES_MAX {
             return Ok(None);
         }
-        let top = Top::of(&beginning(&self.filter.cluster.bodies(), body)?);
-        let Some(Top { end, verdict: Some((_, length)), .. }) = top else { return Ok(None) };
         let bodies = self.filter.cluster.bodies();
-        let (source, mut staged) = (MessageSource::of(&bodies, body), bodies.stage());
-        source.pieces(0..end as u64, &mut |piece| staged.write(piece))?;
-        staged.write(key.1.as_bytes())?;
-        source.pieces((end + length) as u64..body.size, &mut |piece| staged.write(piece))?;
-        let copy = staged.finish()?;
+        let top = Top::of(&beginning(&bodies, body)?);
+        let Some(Top { end, verdict: Some((_, length)), .. }) = top else { return Ok(None) };
+        let copy = with_fields(&bodies, body, end as u64..(end + length) as u64, &key.1)?;
         copies.insert(key, copy.clone());
         Ok(Some(copy))
     }
@@ -233,8 +219,7 @@ fn unblocked(ways: &Ways, targets: &[LocalTarget]) -> BTreeSet<AccountId> {
 }
 
 fn beginning(bodies: &Bodies, body: &BodyRef) -> io::Result<Vec<u8>> {
-    let source = MessageSource::of(bodies, body);
-    read_range(&mut &source, 0..body.size, HEADER_SECTION_BYTES_MAX)
+    head(&MessageSource::of(bodies, body), HEADER_SECTION_BYTES_MAX)
 }
 
 fn can_be_rescued(target: &LocalTarget) -> bool {

@@ -1,9 +1,8 @@
 //! Quotas in delivery. Mail for a full mailbox is deferred, so that its sender tries again, unless old Junk makes room.
 
 use super::quota_warning::{Event, Warned, warn_owners};
-use crate::delivery::commit::shards::Shards;
+use crate::delivery::commit::{Shards, unavailable, unread};
 use crate::delivery::onward::Forwarding;
-use crate::delivery::replies::{try_blocking, unavailable, unread};
 use crate::limits::FILES_PER_ENTRY;
 use crate::limits::queue::JUNK_EVICTED_MAX;
 use crate::recipients::{LocalTarget, Resolved};
@@ -117,13 +116,13 @@ pub struct Quotas<'a> {
 impl Quotas<'_> {
     /// Leaves out the accounts that have the message already (I7): it must not be reported as refused.
     pub async fn rooms(&self, shard: GroupId, arrival: &Arrival, targets: &[LocalTarget]) -> Result<Rooms, Reply> {
-        if self.unlimited.holds(&self.shards.cluster).map_err(|error| unread(&error))? {
+        if self.unlimited.holds(&self.shards.cluster).map_err(unread)? {
             return Ok(Rooms::default());
         }
         let mut limited = BTreeMap::new();
-        let directory = read_directory(&self.shards.cluster).map_err(|error| unread(&error))?;
+        let directory = read_directory(&self.shards.cluster).map_err(unread)?;
         for target @ LocalTarget { account, address, .. } in targets {
-            let quota = Quota::of(&directory, *account, address).map_err(|error| unread(&error))?;
+            let quota = Quota::of(&directory, *account, address).map_err(unread)?;
             if quota.is_limited() && !faults::planted(Fault::QuotaIgnored) {
                 limited.insert(*account, (address.clone(), quota, arrival.at(target).body.size));
             }
@@ -131,17 +130,18 @@ impl Quotas<'_> {
         if limited.is_empty() {
             return Ok(Rooms::default());
         }
-        let (rows, message, record) = (self.shards.rows(shard).await?, arrival.id, arrival.record());
-        try_blocking(move || {
+        let message = arrival.id;
+        let record = arrival.record();
+        let read = self.shards.read(shard, move |rows| {
             let mut rooms = Rooms::default();
             for (id, (address, quota, bytes)) in limited {
-                if !(has_delivered(&rows, message, id)? || (record != message && has_delivered(&rows, record, id)?)) {
-                    rooms.0.insert(id, Room::read(&rows, Account { id, shard, address }, quota, bytes)?);
+                if !(has_delivered(rows, message, id)? || (record != message && has_delivered(rows, record, id)?)) {
+                    rooms.0.insert(id, Room::read(rows, Account { id, shard, address }, quota, bytes)?);
                 }
             }
-            Ok::<_, ReadError>(rooms)
-        })
-        .await
+            Ok(rooms)
+        });
+        read.await
     }
 
     /// The inner error is the quota's refusal. Junk does not displace Junk.
@@ -180,7 +180,7 @@ impl Quotas<'_> {
                 let command = current.make_room(&rows, terms)?;
                 Ok::<_, ReadError>((current, command))
             });
-            let (current, command) = planned.await.map_err(|_| unavailable())?.map_err(|error| unread(&error))?;
+            let (current, command) = planned.await.map_err(|_| unavailable())?.map_err(unread)?;
             *room = current;
             let Some(command) = command else { break };
             if let Some(removed @ 1..) = removal::count(&self.shards.change_in(shard, command).await?) {

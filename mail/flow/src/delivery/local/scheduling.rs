@@ -1,8 +1,8 @@
 //! Delivery's part in scheduling by mail: whose calendars a message may change, and the trace of what it did to each.
 
+use crate::delivery::commit::unavailable;
 use crate::delivery::listed;
 use crate::delivery::plan::{Plan, Planned, accepted};
-use crate::delivery::replies::unavailable;
 use crate::imip::{Calendars, Outcome, Recipient, Scheduling};
 use crate::limits::dav::SCHEDULED_ACCOUNTS_MAX;
 use crate::scripts::is_spam;

@@ -1,10 +1,10 @@
 //! The spam filter's part in delivery, direct or queued: each account's verdict.
 
-use crate::delivery::plan::top::Top;
+use crate::delivery::commit::head;
+use crate::delivery::plan::Top;
 use crate::limits::spam::evidence::CONCURRENT_VERDICTS_MAX;
 use crate::recipients::LocalTarget;
 use crate::scripts::Arrival;
-use cluster::Cluster;
 use cluster::runtime::blocking;
 use futures::{FutureExt as _, StreamExt as _, stream};
 use mail_junk::spam::SpamFilter;
@@ -12,18 +12,11 @@ use mail_junk::spam::judge::{Assessment, Content};
 use mail_junk::spam::sender::Sender;
 use mail_mailbox::mailbox::source::MessageSource;
 use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
-use protocols::mime::read_range;
 use std::sync::Arc;
 
 /// Gives each target its verdict, if the message was judged on reception.
-pub async fn judge(
-    cluster: &Cluster,
-    filter: Option<&SpamFilter>,
-    arrival: &Arrival,
-    top: &Top,
-    targets: &mut [LocalTarget],
-) {
-    let (Some(filter), Some((recorded, _))) = (filter, &top.verdict) else { return };
+pub async fn judge(filter: &SpamFilter, arrival: &Arrival, top: &Top, targets: &mut [LocalTarget]) {
+    let Some((recorded, _)) = &top.verdict else { return };
     // Only the filter records decisive reasons. They hold if it was switched off while the message was queued.
     if !filter.is_on() && !recorded.is_certain() {
         return;
@@ -31,7 +24,7 @@ pub async fn judge(
     if top.is_addressed {
         return targets.iter_mut().for_each(|target| target.verdict = Some(recorded.clone()));
     }
-    let content = content(cluster, filter, arrival).await;
+    let content = content(filter, arrival).await;
     let assessment = Assessment { id: arrival.id, content, reasons: recorded.shared_reasons() };
     let asked: Vec<_> =
         targets.iter().map(|target| filter.verdict(&assessment, Some(target.account)).boxed()).collect();
@@ -40,15 +33,15 @@ pub async fn judge(
 }
 
 /// Reads the message, unless its session on this node has. `None` when it cannot be parsed.
-async fn content(cluster: &Cluster, filter: &SpamFilter, arrival: &Arrival) -> Option<Arc<Content>> {
+async fn content(filter: &SpamFilter, arrival: &Arrival) -> Option<Arc<Content>> {
     if let Some(content) = filter.shared_content(arrival.id) {
         return Some(content);
     }
-    let (id, parser, bodies, body) = (arrival.id, filter.clone(), cluster.bodies(), arrival.body.clone());
+    let (id, parser, bodies, body) = (arrival.id, filter.clone(), filter.cluster.bodies(), arrival.body.clone());
     let read = blocking(move || {
         let source = MessageSource::of(&bodies, &body);
         let parsed = parser.parse(id, &mut &source)?;
-        let header = read_range(&mut &source, 0..body.size, HEADER_SECTION_BYTES_MAX).unwrap_or_default();
+        let header = head(&source, HEADER_SECTION_BYTES_MAX).unwrap_or_default();
         let sender = Sender::of_stored(&parsed.excerpt, &header);
         Some(Arc::new((parsed, sender)))
     });

@@ -2,7 +2,7 @@
 //! again, so a full mailbox may not evict it.
 
 use super::{Forwarding, Scripts};
-use crate::delivery::commit::bodies::Content;
+use crate::delivery::commit::Content;
 use crate::recipients::Resolved;
 use mail_core::accounts::Account;
 use mail_junk::spam::SpamFilter;

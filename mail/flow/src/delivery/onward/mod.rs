@@ -4,10 +4,8 @@
 pub mod digest_route;
 mod readers;
 
-use super::commit::bodies::Content;
-use super::commit::shards::Shards;
+use super::commit::{Content, Shards, try_blocking, unread};
 use super::effects::sending::resolve;
-use super::replies::{try_blocking, unread};
 use crate::recipients::{LocalTarget, Resolved, Sender};
 use crate::scripts::Filters;
 use mail_core::accounts::Account;
@@ -68,9 +66,9 @@ impl Forwarding<'_> {
         let address = parts.and_then(|(user, domain)| Address::from_parts(user, domain).ok());
         let (Some(filters), Some(address)) = (self.filters, address) else { return Ok(None) };
         let policy = filters.policy(self.shards.clock.now());
-        let row = policy.directory.account_by_id(owner.id).map_err(|error| unread(&error))?;
+        let row = policy.directory.account_by_id(owner.id).map_err(unread)?;
         let Some(is_enabled) = row.map(|row| row.enabled) else { return Ok(None) };
-        let forward = policy.directory.with_rows(|rows| forward::of(rows, owner.id)).map_err(|error| unread(&error))?;
+        let forward = policy.directory.with_rows(|rows| forward::of(rows, owner.id)).map_err(unread)?;
         let mut copies = Vec::new();
         let keeps_copy = forward.map(|forward| forward.keeps_copy);
         if let Some(keeps_copy) = keeps_copy.filter(|keeps_copy| !*keeps_copy || scripts == Scripts::AlsoCopying) {
@@ -110,8 +108,8 @@ impl Forwarding<'_> {
         let Some(filters) = self.filters else { return Ok(None) };
         let policy = filters.policy(self.shards.clock.now());
         if scripts == Scripts::Unconditional {
-            let (rows, account) = (self.shards.rows(owner.shard).await?, owner.id);
-            if !try_blocking(move || Filters::treats_all_alike(&rows, account)).await? {
+            let account = owner.id;
+            if !self.shards.read(owner.shard, move |rows| Filters::treats_all_alike(rows, account)).await? {
                 return Ok(None);
             }
         }

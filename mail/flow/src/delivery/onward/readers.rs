@@ -3,7 +3,7 @@
 
 use super::digest_route::blank;
 use super::{Forwarding, Scripts};
-use crate::delivery::replies::unread;
+use crate::delivery::commit::unread;
 use mail_core::accounts::Account;
 use model::directory::view::Target;
 use model::{AccountId, MessageId};
@@ -27,7 +27,7 @@ impl Forwarding<'_> {
                 readers.insert(target);
                 continue;
             };
-            let row = policy.directory.account_by_id(account).map_err(|error| unread(&error))?;
+            let row = policy.directory.account_by_id(account).map_err(unread)?;
             let Some(row) = row.filter(|row| row.enabled) else { continue };
             let holder = Account { id: account, shard: row.shard, address: row.address };
             let next: Vec<Target> = match self.onward(&holder, (id, &mail), &content, Scripts::Unconditional).await {

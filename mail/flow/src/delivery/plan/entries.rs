@@ -11,8 +11,8 @@
 //! If the node fails before step 4, a retry can still keep the message. A message that is kept needs only the main
 //! entry. Nodes of other releases recognise these ids, so neither the ids nor the order may change.
 
-use super::caused::caused_by;
-use super::{Planned, accepted, record};
+use super::record::{self, caused_by};
+use super::{Planned, accepted};
 use crate::recipients::LocalTarget;
 use crate::scripts::{Arrival, Copy};
 use faults::Fault;

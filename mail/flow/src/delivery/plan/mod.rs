@@ -1,12 +1,14 @@
 //! What is to become of a message, as data: the plan for each envelope recipient (I21), the entries for mailboxes and
 //! the rows for the queue. Nothing here reads or changes a row or a body.
 
-pub mod caused;
 pub mod enqueue;
 pub mod entries;
 pub mod merge;
 pub mod record;
-pub mod top;
+mod top;
+
+pub use record::caused_by;
+pub use top::{Top, around_delivery_fields, leading_verdict};
 
 use super::Message;
 use crate::recipients::{JUNK, LocalTarget};
@@ -25,7 +27,7 @@ pub type Planned<'a> = (usize, Result<Plan<'a>, Reply>);
 /// A message that is ready to be queued.
 pub struct Sent {
     pub message: Message,
-    /// What mailboxes record it under, if it is a redirect or its cause has [`Arrival::recorded_as`].
+    /// What mailboxes record it under, if it is a redirect or its cause has a record.
     pub record: Option<Record>,
     /// Whether the arrived message could vanish without it: a redirect, or the notice of a rejection.
     pub is_required: bool,

@@ -1,14 +1,15 @@
-//! The ids under which mailboxes record copies that have waited, redirects, reports and what these cause (I7). Pure.
+//! The ids of what a message causes, and those under which mailboxes record it (I7, I8). Pure.
 //!
-//! None that rows share depends on the id of a row, on how a handover groups its copies, or on the way by which a copy
-//! has come: diverged histories may differ in all of these.
+//! A retry must not redirect or answer a second time, so each id is a hash of its cause. After a recovery, two histories
+//! of a shard may each have queued a waiting copy or a redirect, in different rows. A mailbox must still take it once,
+//! so a record that rows share depends neither on a row's id, nor on how a handover groups its copies, nor on the way
+//! by which a copy has come.
 
-use super::caused::{caused_by, id_of_mail, id_of_redirect};
 use crate::limits::HANDOVER_RECORD_MS;
 use crate::recipients::LocalTarget;
 use mail_core::directory::fold;
 use model::queue::row::Record;
-use model::{AccountId, MessageId, UnixMillis};
+use model::{AccountId, MessageId, UnixMillis, codec};
 use protocols::sieve::{NewMail, Purpose};
 use serde::Serialize;
 
@@ -62,6 +63,38 @@ fn first(id: MessageId) -> Record {
     Record { root: id, id }
 }
 
+/// The id of what a message causes in an account: the same when the delivery is tried again. Its last byte is left to
+/// [`super::enqueue::rows`].
+pub fn caused_by(cause: MessageId, account: AccountId, what: impl Serialize) -> MessageId {
+    hashed_id(cause.millis(), &codec::encode(&(cause, account, what)))
+}
+
+/// An id with the time `at`, whose other bytes are a hash of `name`.
+pub fn hashed_id(at: UnixMillis, name: &[u8]) -> MessageId {
+    let mut random = [0; 10];
+    blake3::Hasher::new().update(name).finalize_xof().fill(&mut random);
+    MessageId::new(at, random)
+}
+
+/// The id of a redirect, by its folded target and what its lineage says of the message.
+pub fn id_of_redirect(cause: MessageId, account: AccountId, what: (&str, &Option<String>, bool)) -> MessageId {
+    let (to, message_id, has_left) = what;
+    caused_by(cause, account, ("redirect", to, message_id, has_left))
+}
+
+/// The id of the message that a run has written as its `number`th. Equal ones for several recipients share it.
+pub fn id_of_mail(cause: MessageId, target: &LocalTarget, (number, mail): (usize, &NewMail)) -> MessageId {
+    let account = target.account;
+    match mail.purpose {
+        Purpose::Vacation { key, .. } => caused_by(cause, account, ("vacation", key)),
+        Purpose::Rejection => caused_by(cause, account, ("rejection", fold(&target.recipient.to_string()))),
+        Purpose::Notification => {
+            let to = Vec::from_iter(mail.recipients.iter().map(ToString::to_string));
+            caused_by(cause, account, ("notification", number, to, &mail.subject))
+        }
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -106,5 +139,13 @@ mod tests {
     fn a_redirect_that_waits_again_keeps_its_record() {
         let record = redirect(first(MessageId::new(9, [1; 10])), 1, "list@example.org");
         assert_eq!([2, 3].map(|row| of_row(MessageId::new(5, [row; 10]), Some(record), 6)), [record; 2]);
+    }
+
+    #[test]
+    fn what_a_message_causes_has_one_id_for_each_account_and_purpose() {
+        let cause = MessageId::new(9, [1; 10]);
+        let id = |account, what| caused_by(cause, AccountId(account), what);
+        assert_eq!((id(1, "a"), id(1, "a").millis()), (id(1, "a"), 9));
+        assert!(id(1, "a") != id(1, "b") && id(1, "a") != id(2, "a"));
     }
 }

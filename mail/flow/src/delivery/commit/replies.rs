@@ -16,7 +16,7 @@ pub fn unavailable() -> Reply {
 }
 
 /// The reply when a script cannot be run, or what it wrote cannot be kept.
-pub fn unread(error: &dyn Display) -> Reply {
+pub fn unread(error: impl Display) -> Reply {
     tracing::error!(%error, "failed to filter a message");
     unavailable()
 }
@@ -25,5 +25,5 @@ pub fn unread(error: &dyn Display) -> Reply {
 pub async fn try_blocking<T: Send + 'static, E: Display + Send + 'static>(
     work: impl FnOnce() -> Result<T, E> + Send + 'static,
 ) -> Result<T, Reply> {
-    blocking(work).await.map_err(|error| unread(&error))?.map_err(|error| unread(&error))
+    blocking(work).await.map_err(unread)?.map_err(unread)
 }
