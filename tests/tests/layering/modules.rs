@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// Folders whose own modules form layers too: crate and module.
-const LAYERED_FOLDERS: [(&str, &str); 2] = [("cluster", "raft"), ("cluster", "transport")];
+const LAYERED_FOLDERS: [(&str, &str); 3] = [("cluster", "raft"), ("cluster", "transport"), ("mail_flow", "delivery")];
 
 /// The modules of `mail` that serve one protocol each. None may reach another, not even through a third module.
 const BACKENDS: [&str; 3] = ["imap", "jmap", "pop3"];

@@ -1,21 +1,30 @@
-//! A shard's leader delivers the Junk digests of its accounts.
+//! The job `junk-digest`: a shard's leader brings the ledgers of its accounts up to date, and delivers their digests.
 
+use super::letter::{self, Entry};
+use super::link::{Claim, Key};
 use super::receipt::{Receipts, stored_id};
-use super::step::{accounts_for_digest, advance_digest, write_digest};
+use super::summary::{is_doubtful_junk, summarise_junk};
 use crate::delivery::Delivery;
 use crate::delivery::commit::{Content, Enqueuer, Shards, notify_owner, stage};
 use crate::delivery::onward::digest_route::DigestRoute;
 use faults::Fault;
 use futures::FutureExt as _;
+use mail_api::junk_link::FOLDER;
 use mail_core::accounts::Account;
 use mail_core::ids;
 use mail_core::live::Live;
 use mail_core::runner::Outcome;
 use mail_junk::spam::SpamFilter;
-use mail_junk::spam::digest::ledger::Sending;
+use mail_junk::spam::digest::ledger::{Junk, Ledger, Sending};
 use mail_mailbox::mailbox::throttle::Pace;
+use model::directory::forward;
 use model::limits::RESUMABLE_FOR_MS;
-use model::{AccountId, GroupId, MessageId, UnixMillis};
+use model::mailbox::deliver::is_filtered;
+use model::mailbox::email::EmailId;
+use model::mailbox::object::ObjectResult;
+use model::mailbox::{lookup, view};
+use model::{AccountId, GroupId, MessageId, Read, ReadError, UnixMillis};
+use protocols::imap::store::StoreError;
 use protocols::smtp::{Body, Mail, Reply};
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,17 +32,14 @@ use std::time::Duration;
 /// The job's state for one shard.
 #[derive(Clone)]
 pub struct Digests {
-    filter: SpamFilter,
-    delivery: Delivery,
-    site: Live<Option<String>>,
-    last_round: UnixMillis,
+    pub filter: SpamFilter,
+    pub delivery: Delivery,
+    /// The origin of the links.
+    pub site: Live<Option<String>>,
+    pub last_round: UnixMillis,
 }
 
 impl Digests {
-    pub fn new(filter: SpamFilter, delivery: Delivery, site: Live<Option<String>>) -> Digests {
-        Digests { filter, delivery, site, last_round: 0 }
-    }
-
     /// Does nothing until the next search is due. One account's failure does not stop the others.
     pub async fn round(&mut self, shard: GroupId) -> Outcome {
         let (removals, now) = (self.filter.digest_removals(), self.filter.clock.trusted_now());
@@ -119,4 +125,107 @@ async fn store_digest(shards: &Shards, owner: &Account, id: MessageId, text: Str
         tracing::info!(%id, account = account.0, "Junk digest delivered");
     }
     Ok(())
+}
+
+/// The accounts for which [`advance_digest`] may have work.
+async fn accounts_for_digest(spam: &SpamFilter, shard: GroupId) -> Result<Vec<AccountId>, StoreError> {
+    let Some(removals) = spam.digest_removals() else { return Ok(Vec::new()) };
+    let (filter, now) = (spam.clone(), spam.clock.now());
+    let search = spam.read_shard(shard, move |from| {
+        let mut found = Vec::new();
+        for (account, _) in lookup::accounts(from, None, usize::MAX)? {
+            let Some((folder, _)) = &filter.watched_junk(from, account, &removals)? else { continue };
+            let (ledger, _) = Ledger::read(from, account, folder)?;
+            if ledger.has_work(&Junk { from, account, folder, now })
+                || (ledger.has_listed() && (ledger.route != 0 || may_have_left(&filter, from, account)?))
+            {
+                found.push(account);
+            }
+        }
+        Ok(found)
+    });
+    search.await
+}
+
+/// Whether the account is disabled, or its digests may go elsewhere than to its inbox.
+fn may_have_left(spam: &SpamFilter, from: &dyn Read, account: AccountId) -> Result<bool, ReadError> {
+    let forward = spam.directory.with_rows(|rows| forward::of(rows, account))?;
+    Ok(forward.is_some_and(|it| !it.keeps_copy) || spam.is_disabled(account)? || is_filtered(from, account)?)
+}
+
+/// Brings the account's ledger up to date. Returns the digest that must be delivered; the next call records that.
+/// `route` is the fingerprint of the targets that get its digests now.
+async fn advance_digest(
+    spam: &SpamFilter,
+    shard: GroupId,
+    account: AccountId,
+    route: u64,
+) -> Result<Option<Sending>, StoreError> {
+    let (Some(removals), Some(now)) = (spam.digest_removals(), spam.clock.trusted_now()) else { return Ok(None) };
+    let (filter, id) = (spam.clone(), ids::operation(now));
+    let planned = spam.read_shard(shard, move |from| {
+        let Some((folder, periods)) = &filter.watched_junk(from, account, &removals)? else {
+            return Ok((None, None));
+        };
+        // The doubtful mail of a disabled account waits.
+        let is_reachable = filter.directory.account_by_id(account)?.is_some_and(|row| row.enabled);
+        let (junk, (before, changed)) = (Junk { from, account, folder, now }, Ledger::read(from, account, folder)?);
+        let mut ledger = before.clone();
+        ledger.settle(&junk, is_reachable)?;
+        ledger.reroute(folder, route);
+        if filter.is_disabled(account)? {
+            ledger.start_over(folder);
+        }
+        ledger.examine(&junk, &|row| is_doubtful_junk(&filter, account, row))?;
+        if is_reachable {
+            ledger.begin(&junk, *periods, id)?;
+        }
+        let command = (ledger != before).then(|| ledger.store(account, changed));
+        Ok((command, ledger.sending))
+    });
+    let (command, sending) = planned.await?;
+    let Some(command) = command else { return Ok(sending) };
+    match spam.context().proposer().propose(shard, command).await {
+        Ok(model::Reply::Objects { results, .. }) if results == [ObjectResult::Done] => Ok(sending),
+        // Another leader was first, or the account is being removed.
+        Ok(_) | Err(StoreError::Stale | StoreError::NonExistent | StoreError::NotPermitted) => Ok(None),
+        Err(error) => Err(error),
+    }
+}
+
+/// The message; `None` when nothing is left to list. `site` is the origin of the links.
+async fn write_digest(
+    spam: &SpamFilter,
+    (shard, account): (GroupId, AccountId),
+    sending: Sending,
+    site: Option<String>,
+    route: u64,
+) -> Result<Option<String>, StoreError> {
+    let Some(removals) = spam.digest_removals() else { return Ok(None) };
+    let (filter, now) = (spam.clone(), spam.clock.now());
+    let written = spam.read_shard(shard, move |from| {
+        let Some(owner) = filter.directory.account_by_id(account)? else { return Ok(None) };
+        let Some((junk, periods)) = filter.watched_junk(from, account, &removals)? else { return Ok(None) };
+        // The UIDs mean nothing in another folder.
+        if Ledger::read(from, account, &junk)?.0.sending.as_ref() != Some(&sending) {
+            return Ok(None);
+        }
+        let until = u32::try_from(now.saturating_add(periods.link_ms) / 1000).unwrap_or(u32::MAX);
+        let (signer, mut entries) = (site.zip(Key::of(&filter.directory)?), Vec::new());
+        view::messages_of(from, account, junk.id, &sending.uids, &mut |_, row| {
+            let email = EmailId::of(&row.hash);
+            let token = |key: &Key| key.token(Claim { account, email, until, route }, owner.created_at);
+            let link = signer.as_ref().map(|(site, key)| format!("{site}{FOLDER}{}", token(key)));
+            entries.push(Entry {
+                summary: summarise_junk(&filter.cluster, &row),
+                received: row.internal_date,
+                email,
+                link,
+            });
+            Ok(())
+        })?;
+        let kept_until = now.saturating_add(sending.notice_ms);
+        Ok((!entries.is_empty()).then(|| letter::write(&owner.address, &sending, &entries, kept_until)))
+    });
+    written.await
 }

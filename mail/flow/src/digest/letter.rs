@@ -1,13 +1,15 @@
-//! The text of a digest. Nothing in its header comes from a sender. With Auto-Submitted and without Received, it is
-//! never learned. Pure.
+//! The texts of a digest and of a list of held spam. Nothing in their headers comes from a sender. With Auto-Submitted
+//! and without Received, they are never learned. Pure.
 
 use super::summary::Summary;
 use chrono::DateTime;
-use mail_junk::spam::digest::DIGEST_FIELD;
+use data_encoding::BASE64_MIME;
 use mail_junk::spam::digest::ledger::Sending;
-use model::UnixMillis;
+use mail_junk::spam::digest::{DIGEST_FIELD, HELD_FIELD};
 use model::directory::domain_of;
 use model::mailbox::email::EmailId;
+use model::mailbox::row::seconds;
+use model::{MessageId, UnixMillis};
 use protocols::address::Address;
 use protocols::mime::automatic::notice_header;
 
@@ -58,6 +60,34 @@ pub fn time(seconds: i64) -> String {
     let time = DateTime::from_timestamp(seconds, 0).unwrap_or_default().naive_utc().to_string();
     // Without the seconds.
     format!("{} UTC", time.rsplit_once(':').map_or(time.as_str(), |(minute, _)| minute))
+}
+
+/// The whole list of held spam for a postmaster, in 7 bits. `more` messages did not fit.
+pub fn write_list(
+    to: &Address,
+    (id, now): (MessageId, UnixMillis),
+    entries: &str,
+    more: usize,
+    kept_until: UnixMillis,
+) -> String {
+    let mut text = format!(
+        "The mail below was judged to be spam, so it was not forwarded to the remote\n\
+         members of these aliases. If you do nothing, it can be deleted after\n{}.\n\n\
+         Addresses and subjects were written by the senders and may be deceptive.\n\n{entries}",
+        time(seconds(kept_until))
+    );
+    if more > 0 {
+        text += &format!("{more} more did not fit. They are kept, and the next lists name them.\n\n");
+    }
+    text += "To send a message on, an administrator runs:\n\n    mailnode queue release ID\n\n\
+             All held mail is shown by:\n\n    mailnode queue list --held\n";
+    let text = text.replace('\n', "\r\n");
+    let (encoding, text) =
+        if text.is_ascii() { ("7bit", text) } else { ("base64", BASE64_MIME.encode(text.as_bytes())) };
+    let domain = idna::domain_to_ascii(to.domain()).unwrap_or_default();
+    let header = notice_header(&domain, Some(to), "Spam that was not forwarded", id, now);
+    let header = format!("{header}{HELD_FIELD}: list\r\n");
+    format!("{header}Content-Type: text/plain; charset=utf-8\r\nContent-Transfer-Encoding: {encoding}\r\n\r\n{text}")
 }
 
 #[cfg(test)]

@@ -15,11 +15,8 @@ pub(crate) mod receipt;
 mod release;
 mod rescue;
 mod rescued;
-mod step;
 mod summary;
 pub(crate) mod withheld_expiry;
-mod withheld_ledger;
-mod withheld_letter;
 pub(crate) mod withheld_list;
 
 pub use link::{named_account, named_email};

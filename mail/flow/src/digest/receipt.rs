@@ -3,11 +3,9 @@
 //! If the account's mail may go elsewhere, even as a copy, perhaps nobody reads its inbox, so only opening or removing
 //! that very message counts. No script runs on it that could do so.
 //!
-//! A digest that is forwarded has the null sender, so nobody learns of a bounce, and a remote host's acceptance confirms
-//! nothing.
+//! A digest that is forwarded has the null sender, so nobody learns of a bounce, and a remote host's acceptance
+//! confirms nothing.
 
-use super::step::awaited_digests;
-use super::withheld_ledger;
 use crate::delivery::onward::Forwarding;
 use crate::delivery::onward::digest_route::account_of;
 use crate::delivery::plan::caused_by;
@@ -15,14 +13,15 @@ use crate::delivery::plan::enqueue::sibling;
 use mail_core::accounts::Account;
 use mail_core::runner::Outcome;
 use mail_junk::spam::SpamFilter;
-use mail_junk::spam::digest::ledger::{Receipt, unconfirmed_id};
+use mail_junk::spam::digest::ledger::{HeldLedger, Ledger, Receipt, Sending, unconfirmed_id};
 use model::directory::forward;
 use model::directory::view::Target;
-use model::mailbox::deliver::delivered_to;
+use model::mailbox::deliver::{delivered_to, has_delivered};
 use model::mailbox::name::INBOX;
-use model::mailbox::row;
+use model::mailbox::row::{self, SpecialUse};
+use model::mailbox::view;
 use model::queue::row::QueueRow;
-use model::{AccountId, Flags, MessageId, Read, ReadError, UnixMillis};
+use model::{AccountId, Flags, GroupId, MessageId, Read, ReadError, UnixMillis};
 use protocols::imap::store::StoreError;
 use protocols::jmap::retention::{self, Defaults};
 
@@ -70,7 +69,7 @@ impl Receipts<'_> {
     /// After a failure its mail is listed again.
     pub async fn note_relayed_digest(&self, message: MessageId, row: &QueueRow) {
         let filter = self.filter;
-        if let Err(error) = withheld_ledger::record(filter, message, Receipt::Unconfirmed).await {
+        if let Err(error) = HeldLedger::record_receipt(filter, message, Receipt::Unconfirmed).await {
             tracing::warn!(id = %message, %error, "failed to record whether a list of held spam has arrived");
         }
         let original = row.recipients.first().and_then(|first| first.original.as_deref()?.split_once(';'));
@@ -147,6 +146,26 @@ fn state_of(
 /// The id under which the owner's inbox gets the digest `id`. A delivery under `id` itself would count.
 pub fn stored_id(id: MessageId, account: AccountId) -> MessageId {
     caused_by(id, account, "unread digest")
+}
+
+/// The digests that have been begun and may still be confirmed, with what is recorded of each.
+async fn awaited_digests(
+    spam: &SpamFilter,
+    shard: GroupId,
+    account: AccountId,
+) -> Result<Vec<(MessageId, Receipt)>, StoreError> {
+    let read = spam.read_shard(shard, move |from| {
+        let Some(junk) = view::special(from, account, Some(SpecialUse::Junk))? else { return Ok(Vec::new()) };
+        let (ledger, _) = Ledger::read(from, account, &junk)?;
+        let mut awaited =
+            Vec::from_iter(ledger.listed.iter().filter_map(|it| Some((it.awaited?, Receipt::Unconfirmed))));
+        if let Some(Sending { id, .. }) = ledger.sending {
+            let has_arrived = has_delivered(from, unconfirmed_id(id), account)?;
+            awaited.push((id, if has_arrived { Receipt::Unconfirmed } else { Receipt::Missing }));
+        }
+        Ok(awaited)
+    });
+    read.await
 }
 
 #[cfg(test)]

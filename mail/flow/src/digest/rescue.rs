@@ -4,8 +4,6 @@
 use super::link::{Claim, Key};
 use super::summary::{Summary, summarise_junk};
 use crate::delivery::Delivery;
-use crate::delivery::commit::{Enqueuer, Shards};
-use crate::delivery::onward::Forwarding;
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use mail_api::junk_link::{LinkRefusal, Whereabouts};
@@ -31,24 +29,12 @@ enum Found {
 /// What a rescue works with.
 #[derive(Clone, Copy)]
 pub struct Rescue<'a> {
-    pub(super) filter: &'a SpamFilter,
-    pub(super) shards: &'a Shards,
-    pub(super) queue: &'a Enqueuer,
-    pub(super) forwarding: Forwarding<'a>,
-    mailboxes: &'a Mailboxes,
+    pub filter: &'a SpamFilter,
+    pub delivery: &'a Delivery,
+    pub mailboxes: &'a Mailboxes,
 }
 
 impl<'a> Rescue<'a> {
-    pub fn new(filter: &'a SpamFilter, delivery: &'a Delivery, mailboxes: &'a Mailboxes) -> Self {
-        Rescue {
-            filter,
-            shards: &delivery.shards,
-            queue: &delivery.queue,
-            forwarding: delivery.forwarding(),
-            mailboxes,
-        }
-    }
-
     /// Says where the message of a link is, after moving it if `moves`.
     pub fn follow_link(self, token: &'a str, moves: bool) -> BoxFuture<'a, Result<Whereabouts, LinkRefusal>> {
         Box::pin(async move {
@@ -70,7 +56,13 @@ impl<'a> Rescue<'a> {
             }
             let owner = Account { id: claim.account, shard: row.shard, address: row.address };
             if claim.route != 0 {
-                let route = self.forwarding.digest_route(&owner).boxed().await.map_err(|_| LinkRefusal::Unavailable)?;
+                let route = self
+                    .delivery
+                    .forwarding()
+                    .digest_route(&owner)
+                    .boxed()
+                    .await
+                    .map_err(|_| LinkRefusal::Unavailable)?;
                 if route.is_none_or(|route| route.fingerprint() != claim.route) {
                     return Err(LinkRefusal::Invalid);
                 }

@@ -87,12 +87,13 @@ impl Rescue<'_> {
 
     /// The target's filter learns nothing from it. Fails if the copy has expired meanwhile: the next rescue sends one.
     async fn move_to_inbox(&self, holder: &Account, email: EmailId) -> Result<(), Reply> {
+        let shards = &self.delivery.shards;
         let account = holder.id;
-        let way = self.shards.read(holder.shard, move |rows| way_back(rows, account, email)).await?;
+        let way = shards.read(holder.shard, move |rows| way_back(rows, account, email)).await?;
         for command in way.map(|(_, commands)| commands).unwrap_or_default() {
-            self.shards.change_in(holder.shard, command).await?;
+            shards.change_in(holder.shard, command).await?;
         }
-        let has_moved = self.shards.read(holder.shard, move |rows| {
+        let has_moved = shards.read(holder.shard, move |rows| {
             Ok(lookup::email(rows, account, email)?.is_some() && way_back(rows, account, email)?.is_none())
         });
         if !has_moved.await? {
@@ -110,12 +111,14 @@ impl Rescue<'_> {
         sends: bool,
         misfiled: &mut Misfiled,
     ) -> Result<Whereabouts, Reply> {
+        let shards = &self.delivery.shards;
+        let forwarding = self.delivery.forwarding();
         let body = BodyRef { hash: row.hash, size: row.size, inline: None };
-        let (Some(filters), now) = (self.forwarding.filters, self.shards.clock.now()) else {
+        let (Some(filters), now) = (forwarding.filters, shards.clock.now()) else {
             return Ok(Whereabouts::Inbox);
         };
         let id = id_for_today(now, owner.id, ("rescued", body.hash.0));
-        let (bodies, stored) = (self.shards.cluster.bodies(), body.clone());
+        let (bodies, stored) = (shards.cluster.bodies(), body.clone());
         let read = try_blocking(move || as_wanted(&MessageSource::of(&bodies, &stored)));
         let (mail, verdict, scripts) = read.await?;
         // Users can upload anything to Junk. Below this field it is neither signed nor sealed.
@@ -127,17 +130,16 @@ impl Rescue<'_> {
             received: String::new(),
             verdict: verdict.clone(),
         };
-        let Some(onward) =
-            self.forwarding.onward(owner, (id, &mail), &content("", body.clone(), None), scripts).await?
+        let Some(onward) = forwarding.onward(owner, (id, &mail), &content("", body.clone(), None), scripts).await?
         else {
             return Ok(Whereabouts::Inbox);
         };
         let lineage = lineage_of(id, &owner.address, &onward);
         let whole = content(&lineage, body, None);
-        if !self.shards.cluster.supports_stale(Feature::JunkDigest) {
+        if !shards.cluster.supports_stale(Feature::JunkDigest) {
             return Err(unavailable());
         }
-        let bodies = self.shards.cluster.bodies();
+        let bodies = shards.cluster.bodies();
         let original = try_blocking(move || Original::read(&bodies, &row)).await?;
         let directory = filters.policy(now).directory;
         let (rows, account) = (directory.clone(), owner.id);
@@ -152,7 +154,7 @@ impl Rescue<'_> {
         for name in copies.keys() {
             todays.push(self.today(now, owner.id, name).await?);
         }
-        let standings = standings(self.shards, Vec::from_iter(copies.keys().cloned())).await?;
+        let standings = standings(shards, Vec::from_iter(copies.keys().cloned())).await?;
         let mut is_complete = !has_waiting;
         for ((name, (recipients, edited)), today) in copies.into_iter().zip(todays) {
             let standing = standings.get(&name).copied().unwrap_or(Standing::Open);
@@ -169,7 +171,7 @@ impl Rescue<'_> {
                         }
                         None => (mail.clone(), whole.clone()),
                     };
-                    let message = stage(self.shards, id, mail, recipients, text).await?;
+                    let message = stage(shards, id, mail, recipients, text).await?;
                     self.queue_copy(&message, written).await?;
                     tracing::info!(%id, account = owner.address, "rescued message forwarded");
                 }
@@ -180,12 +182,13 @@ impl Rescue<'_> {
     }
 
     async fn today(&self, now: UnixMillis, account: AccountId, name: &CopyName) -> Result<Today, Reply> {
+        let shards = &self.delivery.shards;
         for number in 0..RESCUES_A_DAY_MAX {
             let id = id_for_today(now, account, (name, number));
-            if !self.shards.is_queued(id).await? {
+            if !shards.is_queued(id).await? {
                 return Ok(Today::Next(id));
             }
-            if pending_copies(self.shards, self.shards.shard_of_operation(id), id).await?.contains(name) {
+            if pending_copies(shards, shards.shard_of_operation(id), id).await?.contains(name) {
                 return Ok(Today::Pending);
             }
         }
@@ -193,9 +196,9 @@ impl Rescue<'_> {
     }
 
     async fn queue_copy(&self, message: &Message, content: [u8; 32]) -> Result<(), Reply> {
-        let mut rows = self.queue.rows(message, None);
+        let mut rows = self.delivery.queue.rows(message, None);
         rows.iter_mut().for_each(|new| new.row.send_once(content));
-        self.queue.queue_once(message.id, &[message], rows).await.map_err(|unconfirmed| unconfirmed.reply)
+        self.delivery.queue.queue_once(message.id, &[message], rows).await.map_err(|unconfirmed| unconfirmed.reply)
     }
 
     /// Leaves out the accounts that have the message, as those do that got it when it arrived.
@@ -206,12 +209,13 @@ impl Rescue<'_> {
         mut onward: Vec<Onward>,
         misfiled: &mut Misfiled,
     ) -> Result<Vec<Onward>, Reply> {
+        let shards = &self.delivery.shards;
         for Onward { to, .. } in &mut onward {
             for target in std::mem::take(&mut to.targets) {
                 if let Target::Account { account, .. } = target
                     && let Some(holder) = directory.account_by_id(account).map_err(unread)?
                 {
-                    let (rows, bodies) = (self.shards.rows(holder.shard).await?, self.shards.cluster.bodies());
+                    let (rows, bodies) = (shards.rows(holder.shard).await?, shards.cluster.bodies());
                     let filter = self.filter.clone();
                     let holding = try_blocking(move || original.holding((&rows, &bodies), &filter, account));
                     match holding.await? {

@@ -1,14 +1,13 @@
 //! Removes expired spam that is held in the queue for the outside members of an alias. Its sender is probably
 //! forged, so there is no bounce. It stays until [`super::withheld_list`] has told the postmaster.
 
-use super::withheld_ledger;
 use crate::limits::spam::outgoing::{EXPIRY_BATCH, PROPOSE_TIMEOUT};
 use futures::future::join_all;
 use mail_core::hold_reason::HoldReason;
 use mail_core::ids;
 use mail_core::replication::propose::propose_until;
 use mail_junk::spam::SpamFilter;
-use mail_junk::spam::digest::ledger::may_expire;
+use mail_junk::spam::digest::ledger::{HeldLedger, may_expire};
 use model::mailbox::row::seconds;
 use model::queue::{QueueCommand, view};
 use model::{Command, Feature, GroupId, MessageId, Reply};
@@ -30,7 +29,7 @@ pub async fn expire(filter: &SpamFilter, shard: GroupId, before: i64) -> Result<
         if page.is_empty() {
             continue;
         }
-        let (ledgers, now) = (withheld_ledger::read(filter).await?, filter.clock.now());
+        let (ledgers, now) = (HeldLedger::read_all(filter).await?, filter.clock.now());
         page.retain(|(message, row)| may_expire(&ledgers, *message, row, now));
         let removals = Vec::from_iter(page.into_iter().map(|(message, _)| remove(filter, shard, message)));
         join_all(removals).await.into_iter().collect::<Result<(), _>>()?;

@@ -2,9 +2,9 @@
 //! [`super::withheld_expiry`] removes only what is on a confirmed list.
 
 use super::copy_claim::forget_copies;
+use super::inert;
+use super::letter::{self, time};
 use super::receipt::Receipts;
-use super::withheld_ledger;
-use super::withheld_letter::{Held, describe_held, letter};
 use crate::delivery::Delivery;
 use crate::delivery::accept::own::{OwnMail, queue_own_for};
 use crate::delivery::commit::notify_owner;
@@ -13,17 +13,23 @@ use crate::delivery::plan::record::hashed_id;
 use crate::limits::spam::digest::{ENTRIES_MAX, GAP, NOTICE_MAX, SEARCH_INTERVAL};
 use crate::limits::spam::outgoing::{ARRIVAL_KEPT_MS, EXPIRY_BATCH};
 use crate::recipients::Policy;
+use cluster::BodyReader;
 use cluster::runtime::blocking;
 use futures::FutureExt as _;
+use mail_core::dkim::Source;
 use mail_core::hold_reason::HoldReason;
+use mail_core::optional::Step;
 use mail_core::runner::Outcome;
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::digest::ledger::{HeldLedger, Receipt, Sent, aliases};
 use model::directory::view::{self as directory, Target};
-use model::queue::view;
-use model::{GroupId, ReadError, UnixMillis, codec};
+use model::mailbox::row::seconds;
+use model::queue::row::QueueRow;
+use model::queue::{small_body, view};
+use model::{GroupId, MessageId, ReadError, UnixMillis, codec};
 use protocols::address::Address;
 use protocols::imap::store::StoreError;
+use spam::Excerpt;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -34,6 +40,15 @@ pub struct Lists {
     pub delivery: Delivery,
     pub hostname: String,
     pub last_round: UnixMillis,
+}
+
+/// A held message.
+struct Held {
+    shard: GroupId,
+    id: MessageId,
+    alias: String,
+    /// Without its recipients.
+    row: QueueRow,
 }
 
 /// The spam that is held for the aliases of one domain.
@@ -79,7 +94,7 @@ impl Lists {
         // The rest of a wave of spam may still be arriving.
         let settled = now.saturating_sub(millis(SEARCH_INTERVAL.min(retention / 100)));
         let (mut outcomes, mut failed) = (Vec::<Outcome>::new(), BTreeSet::<String>::new());
-        for (name, ledger) in withheld_ledger::read(&self.filter).await? {
+        for (name, ledger) in HeldLedger::read_all(&self.filter).await? {
             if let Err(error) = self.confirm_received(&name, ledger, now).await {
                 outcomes.push(Err(error));
                 // Its last list may have arrived, and must not be sent again.
@@ -87,7 +102,7 @@ impl Lists {
             }
         }
         let mut held = self.held().await?;
-        let mut ledgers = withheld_ledger::read(&self.filter).await?;
+        let mut ledgers = HeldLedger::read_all(&self.filter).await?;
         let mut postmasters = Postmasters::new();
         let mut names = BTreeSet::from_iter(held.keys().chain(ledgers.keys()).cloned());
         names.retain(|name| !failed.contains(name));
@@ -115,7 +130,7 @@ impl Lists {
             (ledger.make_room(), ledger)
         });
         let (has_room, mut ledger) = updated.await?;
-        withheld_ledger::store(&self.filter, &mut ledger, &name).await?;
+        ledger.store(&self.filter, &name).await?;
         match postmaster {
             _ if !has_room => tracing::warn!(domain = name, "held spam is kept: too much is listed already"),
             Some((to, targets)) => all.entry(targets).or_insert((to, Vec::new())).1.push(Domain { name, ledger, held }),
@@ -146,12 +161,12 @@ impl Lists {
             listed.entry(place).or_default().insert(entry.id.to_hex());
             text += &describe_held(&self.filter, entry).await?;
         }
-        let text = letter(&to, (id, now), &text, more, kept_until);
+        let text = letter::write_list(&to, (id, now), &text, more, kept_until);
         // Recorded first, or its arrival could be missed.
         for (place, mut domain) in domains.into_iter().enumerate() {
             let Some(messages) = listed.remove(&place) else { continue };
             domain.ledger.push(Sent { id, at: now, messages, until, kept_until, receipt: Receipt::Missing });
-            withheld_ledger::store(&self.filter, &mut domain.ledger, &domain.name).await?;
+            domain.ledger.store(&self.filter, &domain.name).await?;
         }
         self.send(OwnMail { id, to, text, lifetime_ms: millis(GAP) }, was_missed).await
     }
@@ -163,7 +178,7 @@ impl Lists {
         for (id, recorded) in ledger.awaited(now) {
             let receipt = receipts.receipt_of_list(targets.clone(), id).boxed().await?;
             if receipt > recorded {
-                withheld_ledger::record(&self.filter, id, receipt).await?;
+                HeldLedger::record_receipt(&self.filter, id, receipt).await?;
             }
         }
         Ok(())
@@ -237,4 +252,20 @@ impl Lists {
         }
         Ok(())
     }
+}
+
+/// Its entry in the list.
+async fn describe_held(spam: &SpamFilter, held: Held) -> Result<String, StoreError> {
+    let (bodies, Held { shard, id, alias, row }) = (spam.cluster.bodies(), held);
+    let read = spam.read_shard(shard, move |from| {
+        let small = small_body::of(from, id)?.map(BodyReader::from);
+        let body = small.or_else(|| bodies.open_whole(&row.hash, row.size).ok());
+        let excerpt = body.and_then(|body| Step::Score.run(id, || Excerpt::read(&mut Source(&body)).ok()).flatten());
+        let author = excerpt.as_ref().and_then(|it| it.authors.first()).map_or(&row.sender, |it| &it.address);
+        let subject = excerpt.as_ref().map_or("(the message cannot be read now)", |it| it.subject.as_str());
+        let (author, alias, subject) = (inert::end(author), inert::end(&alias), inert::beginning(subject));
+        let date = time(seconds(row.accepted_at));
+        Ok(format!("From:    {author}\nTo:      {alias}\nSubject: {subject}\nDate:    {date}\nID:      {id}\n\n"))
+    });
+    read.await
 }

@@ -79,7 +79,7 @@ impl Jobs {
     /// Starts all jobs, including those of [`start`].
     pub fn start(self, runner: &Runner) {
         let Jobs { proposer, dkim_keys, dkim_rotation, reporter, spam, sources, settings, site, intervals } = self;
-        let digests = Digests::new(spam.clone(), reporter.delivery.clone(), site);
+        let digests = Digests { filter: spam.clone(), delivery: reporter.delivery.clone(), site, last_round: 0 };
         let polls = Schedule::every(JOB_POLL_INTERVAL).backing_off(JOB_RETRY_WAIT);
         runner.repeat("junk-digest", Shards, polls, digests, |digests, shard| digests.round(shard).boxed());
         let (filter, delivery, hostname) = (spam.clone(), reporter.delivery.clone(), reporter.hostname.clone());

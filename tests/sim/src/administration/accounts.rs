@@ -9,7 +9,6 @@ use crate::world::admin_node::Node;
 use crate::world::administration::{Administration, DOMAIN};
 use crate::world::application::pieces;
 use cluster::runtime::sleep;
-use futures::FutureExt;
 use mail::body::BodyWriter;
 use mail::recipients::LocalTarget;
 use mail::scripts::Arrival;
@@ -138,8 +137,7 @@ pub async fn deliver(node: Arc<Node>, address: String) -> Result<(), String> {
     let arrival = Arrival { id, mail: Mail::default(), body, submitter: None, recorded_as: None };
     let recipient = Address::parse(&address).map_err(text)?;
     let targets = [LocalTarget::new(account, address, recipient, None)];
-    let results =
-        node.delivery.deliver_in(row.shard, proposer.operation(), &arrival, &targets).boxed().await.map_err(text)?;
+    let results = node.delivery.deliver_in(row.shard, proposer.operation(), &arrival, &targets).await.map_err(text)?;
     results.into_iter().try_for_each(|result| result.map_err(text))
 }
 

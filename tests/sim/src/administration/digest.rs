@@ -8,7 +8,6 @@ use crate::world::administration::DOMAIN;
 use crate::world::application::pieces;
 use crate::world::{LOOK, World};
 use cluster::runtime::sleep;
-use futures::FutureExt;
 use mail::body::BodyWriter;
 use mail::recipients::LocalTarget;
 use mail::scripts::Arrival;
@@ -66,7 +65,7 @@ async fn deliver(node: Arc<Node>, id: MessageId) -> Option<()> {
     let body = body.finish(push).await.ok()?;
     let arrival = Arrival { id, mail: Mail::default(), body, submitter: None, recorded_as: None };
     let targets = [LocalTarget::new(account, address(), Address::parse(&address()).ok()?, Some("Junk".to_owned()))];
-    let results = node.delivery.deliver_in(row.shard, proposer.operation(), &arrival, &targets).boxed().await.ok()?;
+    let results = node.delivery.deliver_in(row.shard, proposer.operation(), &arrival, &targets).await.ok()?;
     results.iter().all(Result::is_ok).then_some(())
 }
 

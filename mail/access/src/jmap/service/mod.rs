@@ -196,8 +196,9 @@ impl MailService for JmapService {
 
     fn junk_link<'a>(&'a self, token: &'a str, moves: bool) -> BoxFuture<'a, Result<Whereabouts, LinkRefusal>> {
         async move {
-            let filter = self.backend.outbox.delivery.spam().ok_or(LinkRefusal::Invalid)?;
-            let rescue = mail_flow::digest::Rescue::new(filter, &self.backend.outbox.delivery, &self.backend.mailboxes);
+            let delivery = &self.backend.outbox.delivery;
+            let filter = delivery.spam().ok_or(LinkRefusal::Invalid)?;
+            let rescue = mail_flow::digest::Rescue { filter, delivery, mailboxes: &self.backend.mailboxes };
             rescue.follow_link(token, moves).await
         }
         .boxed()

@@ -4,7 +4,6 @@
 //! directly only if all its targets are mailboxes of one shard. Any other message is one entry in a queue.
 
 pub mod answers;
-
 pub mod handover;
 pub mod own;
 pub mod retries;

@@ -1,7 +1,6 @@
 //! Stages the bodies that delivery writes itself: edited copies, redirected messages and new ones.
 
-use super::replies::try_blocking;
-use super::shards::Shards;
+use super::shards::{Shards, try_blocking};
 use crate::delivery::Message;
 use crate::delivery::plan::{around_delivery_fields, leading_verdict};
 use crate::limits::TRACE_FIELDS_BYTES_MAX;

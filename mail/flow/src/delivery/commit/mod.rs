@@ -2,18 +2,15 @@
 //! message; [`super::plan`] does.
 
 mod bodies;
-pub mod filed;
 mod mailboxes;
 mod new_folder;
 mod owner_notice;
 mod queue;
-mod replies;
 mod shards;
 
 pub use bodies::{Content, edited, head, hold, leads, read_head, stage, with_fields, written};
-pub use mailboxes::{Attempt, Committer, Results, gone};
+pub use mailboxes::{Attempt, Committer, Results, gone, trace_filed};
 pub use new_folder::create_folder;
 pub use owner_notice::{announce_hold, header, notify_owner, vacation_failure};
 pub use queue::{Enqueuer, Fate, Unconfirmed, settle, trace_queued};
-pub use replies::{try_blocking, unavailable, unread};
-pub use shards::{Shards, is_done};
+pub use shards::{Shards, is_done, try_blocking, unavailable, unread};

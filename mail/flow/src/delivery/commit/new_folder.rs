@@ -1,8 +1,7 @@
 //! Creates the folder of `fileinto :create`, gives it its parent's rights (RFC 4314 section 4) and subscribes to it.
 //! These are separate entries. Until the folder has had a message, another call completes them after a crash.
 
-use super::replies::unavailable;
-use super::shards::Shards;
+use super::shards::{Shards, unavailable};
 use crate::limits::{ACCEPT_PATIENCE, NEW_FOLDER_GUESTS_MAX, NEW_FOLDER_GUESTS_TIMEOUT};
 use cluster::runtime::{blocking, timeout};
 use futures::future::join_all;

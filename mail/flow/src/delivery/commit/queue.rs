@@ -1,8 +1,7 @@
 //! Writes messages to the outbound queue. All rows of a proposal are one entry, so all recipients are queued or none.
 
 use super::bodies::as_file;
-use super::replies::unavailable;
-use super::shards::Shards;
+use super::shards::{Shards, unavailable};
 use crate::delivery::plan::enqueue;
 use crate::delivery::{Message, Withheld};
 use crate::limits::queue::INLINE_ROWS_MAX;
@@ -132,7 +131,9 @@ pub enum Fate {
 /// Decides an [`Enqueuer::queue_once`] whose outcome is unknown (I8). `clock` is the one that has dated
 /// `operation`.
 pub async fn settle(shards: &Shards, operation: OperationId, clock: &dyn cluster::Clock) -> Result<Fate, Reply> {
-    let (shard, at, now) = (shards.shard_of_operation(operation), operation.millis(), clock.now());
+    let shard = shards.shard_of_operation(operation);
+    let at = operation.millis();
+    let now = clock.now();
     let is_recent = now.saturating_sub(at) <= SETTLED_AGE_MS_MAX && at.saturating_sub(now) <= SETTLED_LEAD_MS_MAX;
 
     let is_queued = if is_recent {

@@ -1,10 +1,10 @@
 //! Reads and proposals for a sender that waits. Each takes at most [`ACCEPT_PATIENCE`], and fails with the SMTP reply
 //! for that sender: without a quorum, for example, with `451 4.4.0` (I10).
 
-use super::replies::{no_quorum, try_blocking, unavailable};
 use crate::limits::ACCEPT_PATIENCE;
 use crate::limits::queue::QUEUE_SHARD_TURN_MS;
 use cluster::limits::ENTRY_BYTES_MAX;
+use cluster::runtime::blocking;
 use cluster::{Clock, Cluster, ProposeError, ReadView};
 use mail_core::accounts::Account;
 use mail_core::ids;
@@ -15,6 +15,7 @@ use model::mailbox::deliver::has_delivered;
 use model::mailbox::{FilingRecipient, MailboxCommand};
 use model::{AccountId, Command, GroupId, MessageId, OperationId, Read, ReadError, Reply as Applied, codec, key};
 use protocols::smtp::{EnhancedCode, Reply};
+use std::fmt::Display;
 use std::sync::Arc;
 
 /// The Raft groups, and the clock that dates operation ids.
@@ -146,6 +147,30 @@ fn shard_for(shards: impl Iterator<Item = GroupId>, message: MessageId, leads: i
     let led: Vec<GroupId> = all.iter().copied().filter(|shard| leads(*shard)).collect();
     let choice = if led.is_empty() { all } else { led };
     choice.get((message.millis() / QUEUE_SHARD_TURN_MS) as usize % choice.len().max(1)).copied().unwrap_or(GroupId(1))
+}
+
+/// I10: a minority acknowledges nothing.
+fn no_quorum() -> Reply {
+    let text = "Other cluster nodes are unreachable, try again later";
+    Reply::new(451, EnhancedCode::new(4, 4, 0), text)
+}
+
+/// I10: nothing is acknowledged that is not certain.
+pub fn unavailable() -> Reply {
+    Reply::new(451, EnhancedCode::new(4, 4, 0), "The message cannot be stored now, try again later")
+}
+
+/// The reply when a script cannot be run, or what it wrote cannot be kept.
+pub fn unread(error: impl Display) -> Reply {
+    tracing::error!(%error, "failed to filter a message");
+    unavailable()
+}
+
+/// Runs `work` on a blocking thread. Its failure or panic is logged, and defers the message.
+pub async fn try_blocking<T: Send + 'static, E: Display + Send + 'static>(
+    work: impl FnOnce() -> Result<T, E> + Send + 'static,
+) -> Result<T, Reply> {
+    blocking(work).await.map_err(unread)?.map_err(unread)
 }
 
 #[cfg(test)]

@@ -9,11 +9,9 @@ pub mod lineage;
 pub mod redirects;
 pub mod sending;
 
-use super::commit::{Enqueuer, Shards, unavailable};
-use crate::recipients::Policy;
+use super::commit::{Enqueuer, Shards};
 use crate::scripts::{Arrival, Filters};
 use model::GroupId;
-use protocols::smtp::Reply;
 use std::sync::Arc;
 
 /// The effects of one message in the accounts of one shard.
@@ -24,10 +22,4 @@ pub struct Effects<'a> {
     pub filters: Option<&'a Arc<Filters>>,
     pub shard: GroupId,
     pub arrival: &'a Arrival,
-}
-
-impl Effects<'_> {
-    fn policy(&self) -> Result<Policy<'_>, Reply> {
-        Ok(self.filters.ok_or_else(unavailable)?.policy(self.shards.clock.now()))
-    }
 }

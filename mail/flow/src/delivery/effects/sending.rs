@@ -1,8 +1,9 @@
-//! Resolves and queues the mail that scripts send. Each message is queued once, under an id that follows from its cause.
+//! Resolves and queues the mail that scripts send. Each message is queued once, under an id that follows from its
+//! cause.
 
 use super::Effects;
 use super::legacy::{Places, mark};
-use crate::delivery::commit::{Content, stage};
+use crate::delivery::commit::{Content, stage, unavailable};
 use crate::delivery::plan::{Sent, enqueue};
 use crate::delivery::{Message, listed};
 use crate::recipients::{Fanout, LocalTarget, Policy, Resolved, Sender, WITHHELD};
@@ -27,6 +28,10 @@ fn without_waiting(reply: Reply) -> Reply {
 }
 
 impl Effects<'_> {
+    pub fn policy(&self) -> Result<Policy<'_>, Reply> {
+        Ok(self.filters.ok_or_else(unavailable)?.policy(self.shards.clock.now()))
+    }
+
     /// A message that a script wrote.
     pub async fn write(
         &self,

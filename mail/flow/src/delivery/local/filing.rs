@@ -7,7 +7,7 @@
 use super::filtering::decide;
 use super::room::{Quotas, Rooms};
 use super::scheduling::{Scheduler, keeper};
-use crate::delivery::commit::{Committer, Results, edited, filed, hold};
+use crate::delivery::commit::{Committer, Results, edited, hold, trace_filed};
 use crate::delivery::effects::Effects;
 use crate::delivery::effects::redirects::Redirects;
 use crate::delivery::plan::entries::{self, Closing, Filed, Share};
@@ -190,7 +190,7 @@ impl Filing<'_, '_> {
         }
 
         let plans = accounts.values().flat_map(|plans| accepted(plans));
-        filed::trace((shard, arrival.id), plans.map(|plan| (plan.target, &plan.sorted.copies[..])));
+        trace_filed((shard, arrival.id), plans.map(|plan| (plan.target, &plan.sorted.copies[..])));
         Ok(())
     }
 

@@ -1,6 +1,6 @@
-//! Delivery into mailboxes of this cluster, the same for the direct path and the queue: one entry per shard, each account
-//! at most once per message id (I7). For each recipient in an account it finds the folder, runs the scripts and checks
-//! the quota; then equal copies are merged (I21).
+//! Delivery into mailboxes of this cluster, the same for the direct path and the queue: one entry per shard, each
+//! account at most once per message id (I7). For each recipient in an account it finds the folder, runs the scripts and
+//! checks the quota; then equal copies are merged (I21).
 
 pub mod delivered_to;
 mod filing;
@@ -12,11 +12,10 @@ mod quota_warning;
 mod reconsider;
 pub mod room;
 pub mod scheduling;
-mod verdicts;
 pub mod wish;
 
 use super::Delivery;
-use super::commit::{Attempt, Committer, Results, filed, gone, hold, unavailable};
+use super::commit::{Attempt, Committer, Results, gone, hold, trace_filed, unavailable};
 use super::effects::Effects;
 use crate::recipients::LocalTarget;
 use crate::scripts::{Arrival, Copy};
@@ -161,7 +160,7 @@ async fn deliver_unfiltered(
     let stored = targets.iter().zip(&results).filter(|(_, result)| result.is_ok());
     let stored = Vec::from_iter(stored.map(|(target, _)| (*target, [Copy::as_addressed(target)])));
     stored.iter().for_each(|(target, _)| rooms.note_stored(target.account));
-    filed::trace((shard, arrival.id), stored.iter().map(|(target, copies)| (*target, &copies[..])));
+    trace_filed((shard, arrival.id), stored.iter().map(|(target, copies)| (*target, &copies[..])));
     Ok(Some(results))
 }
 

@@ -1,7 +1,8 @@
 //! Turns the plans for the accounts of one shard into log entries. Pure.
 //!
 //! A shard stores an entry for an account once for each record id, and a retry proposes all entries again (I7, I8). So
-//! the record that says "this message is done" must be written last. For example, Ann's script only redirects a message:
+//! the record that says "this message is done" must be written last. For example, Ann's script only redirects a
+//! message:
 //!
 //! 1. an entry without copies records the intent to redirect;
 //! 2. the main entry records the attempt under [`record::of_passing`];

@@ -1,9 +1,9 @@
 //! The ids of what a message causes, and those under which mailboxes record it (I7, I8). Pure.
 //!
-//! A retry must not redirect or answer a second time, so each id is a hash of its cause. After a recovery, two histories
-//! of a shard may each have queued a waiting copy or a redirect, in different rows. A mailbox must still take it once,
-//! so a record that rows share depends neither on a row's id, nor on how a handover groups its copies, nor on the way
-//! by which a copy has come.
+//! A retry must not redirect or answer a second time, so each id is a hash of its cause. After a recovery, two
+//! histories of a shard may each have queued a waiting copy or a redirect, in different rows. A mailbox must still take
+//! it once, so a record that rows share depends neither on a row's id, nor on how a handover groups its copies, nor on
+//! the way by which a copy has come.
 
 use crate::limits::HANDOVER_RECORD_MS;
 use crate::recipients::LocalTarget;

@@ -16,10 +16,15 @@ use super::switch::Periods;
 use crate::limits::spam::digest::{
     ENTRIES_MAX, EXAMINED_MAX, GAP, HELD_LEDGER_BYTES_MAX, KEPT_RANGES_MAX, REMEMBERED_MAX, WAITING_MAX,
 };
+use crate::spam::SpamFilter;
+use cluster::runtime::blocking;
 use mail_core::directory::normalise_domain;
+use mail_core::ids;
+use mail_core::runner::Outcome;
 use mail_core::time::is_far_ahead;
 use mail_mailbox::mailbox::signals::state::Role;
-use model::directory::domain_of;
+use model::directory::settings::Swap;
+use model::directory::{DirectoryCommand, domain_of, registry};
 use model::limits::{OPERATION_MEMORY_MS, RESUMABLE_FOR_MS};
 use model::mailbox::deliver::has_delivered;
 use model::mailbox::email::EmailId;
@@ -29,7 +34,11 @@ use model::mailbox::row::{self, MessageRow};
 use model::mailbox::view::{self, FolderView};
 use model::mailbox::{MailboxCommand, lookup};
 use model::queue::row::{Progress, QueueRow};
-use model::{AccountId, Flags, FolderId, MessageId, ModSeq, Read, ReadError, Uid, UidSet, UnixMillis, codec};
+use model::{
+    AccountId, Command, Flags, FolderId, GroupId, MessageId, ModSeq, Read, ReadError, Reply, Uid, UidSet, UnixMillis,
+    codec,
+};
+use protocols::imap::store::StoreError;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -304,13 +313,13 @@ pub(super) fn is_noticed(flags: Flags) -> bool {
     flags.intersects(Flags::SEEN | Flags::DELETED)
 }
 
-/// A domain's [`model::directory::registry::HELD_SPAM_LISTED`] row. Lists name their messages, since salvage or a
+/// A domain's [`registry::HELD_SPAM_LISTED`] row. Lists name their messages, since salvage or a
 /// wrong clock can put a message into the queue with an earlier date.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub struct HeldLedger {
     /// The row as it was read.
     #[serde(skip)]
-    pub stored: Option<String>,
+    stored: Option<String>,
     /// The fingerprint of the postmaster's targets.
     targets: u64,
     /// Mail that was accepted up to then and is on no list stays, and is not listed: its list did not fit any more.
@@ -341,14 +350,47 @@ impl Sent {
 
 impl HeldLedger {
     /// After a row that cannot be parsed, the mail is listed again.
-    pub fn parse(json: String) -> HeldLedger {
+    fn parse(json: String) -> HeldLedger {
         let ledger: HeldLedger = serde_json::from_str(&json).unwrap_or_default();
         HeldLedger { stored: Some(json), ..ledger }
     }
 
-    /// Whether it needs no row.
-    pub fn is_empty(&self) -> bool {
-        self.lists.is_empty() && self.forgotten_until.is_none()
+    /// By domain.
+    pub async fn read_all(filter: &SpamFilter) -> Result<BTreeMap<String, HeldLedger>, StoreError> {
+        let read = filter.read_shard(GroupId::DIRECTORY, |rows| {
+            let all = registry::HELD_SPAM_LISTED.all(rows)?;
+            Ok(BTreeMap::from_iter(all.into_iter().map(|(domain, json)| (domain, HeldLedger::parse(json)))))
+        });
+        read.await
+    }
+
+    /// Does nothing unless `message` is a list that has not got that far before.
+    pub async fn record_receipt(filter: &SpamFilter, message: MessageId, receipt: Receipt) -> Outcome {
+        for (domain, mut ledger) in Self::read_all(filter).await? {
+            if ledger.record(message, receipt, filter.clock.now()) {
+                ledger.store(filter, &domain).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Does nothing without a change, and fails if the row has changed since it was read.
+    pub async fn store(&mut self, filter: &SpamFilter, domain: &str) -> Outcome {
+        let is_empty = self.lists.is_empty() && self.forgotten_until.is_none();
+        let copy = self.clone();
+        let new = if is_empty { None } else { Some(blocking(move || serde_json::to_string(&copy)).await??) };
+        if new == self.stored {
+            return Ok(());
+        }
+
+        let swaps = vec![Swap::new(registry::HELD_SPAM_LISTED.of(domain), self.stored.clone(), new.clone())];
+        let command = Command::Directory(DirectoryCommand::SwapSettings { swaps });
+        let reply = filter.cluster.propose(GroupId::DIRECTORY, ids::operation(filter.clock.now()), command).await?;
+        if reply != Reply::Done {
+            return Err(format!("a list of held spam was not recorded: {reply:?}").into());
+        }
+        self.stored = new;
+        Ok(())
     }
 
     /// Whether the next list is not due yet.
@@ -414,7 +456,7 @@ impl HeldLedger {
     }
 
     /// Whether that changes it. The notice begins with the confirmation.
-    pub fn record(&mut self, id: MessageId, receipt: Receipt, now: UnixMillis) -> bool {
+    fn record(&mut self, id: MessageId, receipt: Receipt, now: UnixMillis) -> bool {
         let Some(sent) = self.lists.iter_mut().find(|sent| sent.id == id && sent.receipt < receipt) else {
             return false;
         };

@@ -10,7 +10,8 @@ pub(super) async fn run(admin: &Admin, name: &str, message: &str) -> Result<Stri
     let owner = accounts::owner(admin, name)?;
     let email = named_email(message).ok_or_else(|| AdminError::refused("not an ID or a link from a Junk digest"))?;
     let services = &admin.services;
-    let found = Rescue::new(&services.spam, &services.delivery, &services.mailboxes).rescue(&owner, email).await;
+    let rescue = Rescue { filter: &services.spam, delivery: &services.delivery, mailboxes: &services.mailboxes };
+    let found = rescue.rescue(&owner, email).await;
     match found.map_err(|error| AdminError::unavailable(error.to_string()))? {
         Whereabouts::Inbox | Whereabouts::Forwarded => Ok(email.to_string()),
         Whereabouts::Unforwarded => {
