@@ -6,6 +6,7 @@
 pub mod dav;
 pub mod delivery;
 pub mod digest;
+mod expiry;
 pub mod imip;
 pub mod inbound;
 pub mod jobs;

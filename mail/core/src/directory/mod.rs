@@ -256,6 +256,14 @@ impl Directory {
         view::account(&*self.shared.source.rows()?, account)
     }
 
+    /// Whether an account exists and is disabled.
+    ///
+    /// # Errors
+    /// When the rows cannot be read.
+    pub fn is_disabled(&self, account: AccountId) -> Result<bool, ReadError> {
+        Ok(self.account_by_id(account)?.is_some_and(|row| !row.enabled))
+    }
+
     /// Whether mail for this domain is ours.
     ///
     /// # Errors

@@ -16,6 +16,7 @@ use mail_core::live::Live;
 use mail_core::runner::Outcome;
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::digest::ledger::{Junk, Ledger, Sending};
+use mail_mailbox::mailbox::read_group;
 use mail_mailbox::mailbox::throttle::Pace;
 use model::directory::forward;
 use model::limits::RESUMABLE_FOR_MS;
@@ -131,7 +132,7 @@ async fn store_digest(shards: &Shards, owner: &Account, id: MessageId, text: Str
 async fn accounts_for_digest(spam: &SpamFilter, shard: GroupId) -> Result<Vec<AccountId>, StoreError> {
     let Some(removals) = spam.digest_removals() else { return Ok(Vec::new()) };
     let (filter, now) = (spam.clone(), spam.clock.now());
-    let search = spam.read_shard(shard, move |from| {
+    let search = read_group(&spam.cluster, shard, move |from| {
         let mut found = Vec::new();
         for (account, _) in lookup::accounts(from, None, usize::MAX)? {
             let Some((folder, _)) = &filter.watched_junk(from, account, &removals)? else { continue };
@@ -150,7 +151,7 @@ async fn accounts_for_digest(spam: &SpamFilter, shard: GroupId) -> Result<Vec<Ac
 /// Whether the account is disabled, or its digests may go elsewhere than to its inbox.
 fn may_have_left(spam: &SpamFilter, from: &dyn Read, account: AccountId) -> Result<bool, ReadError> {
     let forward = spam.directory.with_rows(|rows| forward::of(rows, account))?;
-    Ok(forward.is_some_and(|it| !it.keeps_copy) || spam.is_disabled(account)? || is_filtered(from, account)?)
+    Ok(forward.is_some_and(|it| !it.keeps_copy) || spam.directory.is_disabled(account)? || is_filtered(from, account)?)
 }
 
 /// Brings the account's ledger up to date. Returns the digest that must be delivered; the next call records that.
@@ -163,7 +164,7 @@ async fn advance_digest(
 ) -> Result<Option<Sending>, StoreError> {
     let (Some(removals), Some(now)) = (spam.digest_removals(), spam.clock.trusted_now()) else { return Ok(None) };
     let (filter, id) = (spam.clone(), ids::operation(now));
-    let planned = spam.read_shard(shard, move |from| {
+    let planned = read_group(&spam.cluster, shard, move |from| {
         let Some((folder, periods)) = &filter.watched_junk(from, account, &removals)? else {
             return Ok((None, None));
         };
@@ -173,7 +174,7 @@ async fn advance_digest(
         let mut ledger = before.clone();
         ledger.settle(&junk, is_reachable)?;
         ledger.reroute(folder, route);
-        if filter.is_disabled(account)? {
+        if filter.directory.is_disabled(account)? {
             ledger.start_over(folder);
         }
         ledger.examine(&junk, &|row| is_doubtful_junk(&filter, account, row))?;
@@ -203,7 +204,7 @@ async fn write_digest(
 ) -> Result<Option<String>, StoreError> {
     let Some(removals) = spam.digest_removals() else { return Ok(None) };
     let (filter, now) = (spam.clone(), spam.clock.now());
-    let written = spam.read_shard(shard, move |from| {
+    let written = read_group(&spam.cluster, shard, move |from| {
         let Some(owner) = filter.directory.account_by_id(account)? else { return Ok(None) };
         let Some((junk, periods)) = filter.watched_junk(from, account, &removals)? else { return Ok(None) };
         // The UIDs mean nothing in another folder.

@@ -14,6 +14,7 @@ use mail_core::accounts::Account;
 use mail_core::runner::Outcome;
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::digest::ledger::{HeldLedger, Ledger, Receipt, Sending, unconfirmed_id};
+use mail_mailbox::mailbox::read_group;
 use model::directory::forward;
 use model::directory::view::Target;
 use model::mailbox::deliver::{delivered_to, has_delivered};
@@ -94,7 +95,7 @@ impl Receipts<'_> {
             let Some(holder) = holder.filter(|holder| holder.enabled) else { continue };
             let (directory, filters, ids) = (filter.directory.clone(), self.forwarding.filters.cloned(), ids.to_vec());
             let (defaults, now) = (filter.retention_defaults(), filter.clock.now());
-            let read = filter.read_shard(holder.shard, move |from| {
+            let read = read_group(&filter.cluster, holder.shard, move |from| {
                 for id in ids {
                     match state_of(from, account, id, &defaults, now)? {
                         State::Missing => {}
@@ -154,7 +155,7 @@ async fn awaited_digests(
     shard: GroupId,
     account: AccountId,
 ) -> Result<Vec<(MessageId, Receipt)>, StoreError> {
-    let read = spam.read_shard(shard, move |from| {
+    let read = read_group(&spam.cluster, shard, move |from| {
         let Some(junk) = view::special(from, account, Some(SpecialUse::Junk))? else { return Ok(Vec::new()) };
         let (ledger, _) = Ledger::read(from, account, &junk)?;
         let mut awaited =

@@ -9,8 +9,8 @@ use futures::future::BoxFuture;
 use mail_api::junk_link::{LinkRefusal, Whereabouts};
 use mail_core::accounts::Account;
 use mail_junk::spam::SpamFilter;
-use mail_mailbox::mailbox::Mailboxes;
 use mail_mailbox::mailbox::signals::state::{JUNK, junk_flags};
+use mail_mailbox::mailbox::{Mailboxes, read_group};
 use model::mailbox::email::EmailId;
 use model::mailbox::name::INBOX;
 use model::mailbox::row::{self, MessageRow, SpecialUse};
@@ -84,7 +84,7 @@ impl<'a> Rescue<'a> {
         Box::pin(async move {
             let account = owner.id;
             let (row, commands) =
-                match self.filter.read_shard(owner.shard, move |from| find(from, account, email)).await? {
+                match read_group(&self.filter.cluster, owner.shard, move |from| find(from, account, email)).await? {
                     Found::Junk(row, commands) => (row, commands),
                     Found::Inbox(row) => (row, Vec::new()),
                     Found::Other(whereabouts) => return Ok(whereabouts),
@@ -94,7 +94,7 @@ impl<'a> Rescue<'a> {
             for command in commands {
                 if let Err(error) = self.mailboxes.change(owner, command).await {
                     // Another request, or expiry, may have been first.
-                    match self.filter.read_shard(owner.shard, move |from| find(from, account, email)).await? {
+                    match read_group(&self.filter.cluster, owner.shard, move |from| find(from, account, email)).await? {
                         Found::Junk(..) => return Err(error),
                         Found::Inbox(..) => break,
                         Found::Other(whereabouts) => return Ok(whereabouts),
@@ -110,7 +110,7 @@ impl<'a> Rescue<'a> {
 
     async fn whereabouts(self, owner: &Account, email: EmailId) -> Result<Whereabouts, StoreError> {
         let (cluster, account) = (self.filter.cluster.clone(), owner.id);
-        let read = self.filter.read_shard(owner.shard, move |from| match find(from, account, email)? {
+        let read = read_group(&self.filter.cluster, owner.shard, move |from| match find(from, account, email)? {
             Found::Junk(row, ..) => {
                 let Summary { from, subject } = summarise_junk(&cluster, &row);
                 Ok(Found::Other(Whereabouts::Junk { from, subject }))

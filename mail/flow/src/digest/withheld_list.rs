@@ -22,6 +22,7 @@ use mail_core::optional::Step;
 use mail_core::runner::Outcome;
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::digest::ledger::{HeldLedger, Receipt, Sent, aliases};
+use mail_mailbox::mailbox::read_group;
 use model::directory::view::{self as directory, Target};
 use model::mailbox::row::seconds;
 use model::queue::row::QueueRow;
@@ -94,7 +95,7 @@ impl Lists {
         // The rest of a wave of spam may still be arriving.
         let settled = now.saturating_sub(millis(SEARCH_INTERVAL.min(retention / 100)));
         let (mut outcomes, mut failed) = (Vec::<Outcome>::new(), BTreeSet::<String>::new());
-        for (name, ledger) in HeldLedger::read_all(&self.filter).await? {
+        for (name, ledger) in HeldLedger::read_all(&self.filter.cluster).await? {
             if let Err(error) = self.confirm_received(&name, ledger, now).await {
                 outcomes.push(Err(error));
                 // Its last list may have arrived, and must not be sent again.
@@ -102,7 +103,7 @@ impl Lists {
             }
         }
         let mut held = self.held().await?;
-        let mut ledgers = HeldLedger::read_all(&self.filter).await?;
+        let mut ledgers = HeldLedger::read_all(&self.filter.cluster).await?;
         let mut postmasters = Postmasters::new();
         let mut names = BTreeSet::from_iter(held.keys().chain(ledgers.keys()).cloned());
         names.retain(|name| !failed.contains(name));
@@ -188,7 +189,7 @@ impl Lists {
     async fn held(&self) -> Result<BTreeMap<String, Vec<Held>>, StoreError> {
         let mut all = BTreeMap::<String, Vec<Held>>::new();
         for shard in Vec::from_iter(self.filter.cluster.shards()) {
-            let read = self.filter.read_shard(shard, move |from| {
+            let read = read_group(&self.filter.cluster, shard, move |from| {
                 let (mut found, mut after) = (Vec::new(), None);
                 loop {
                     let page = view::list(from, after, EXPIRY_BATCH)?;
@@ -245,7 +246,7 @@ impl Lists {
             return Ok(());
         }
         tracing::warn!(%id, "held spam is kept: the postmaster has not taken the previous list");
-        let admin = self.filter.read_shard(GroupId::DIRECTORY, |rows| directory::first_admin(rows)).await?;
+        let admin = read_group(&self.filter.cluster, GroupId::DIRECTORY, |rows| directory::first_admin(rows)).await?;
         if let Some((account, row)) = admin {
             let stored = notify_owner(&self.delivery.shards, (row.shard, account), id, text).await;
             stored.map_err(|reply| format!("a list of held spam was not delivered: {reply}"))?;
@@ -257,7 +258,7 @@ impl Lists {
 /// Its entry in the list.
 async fn describe_held(spam: &SpamFilter, held: Held) -> Result<String, StoreError> {
     let (bodies, Held { shard, id, alias, row }) = (spam.cluster.bodies(), held);
-    let read = spam.read_shard(shard, move |from| {
+    let read = read_group(&spam.cluster, shard, move |from| {
         let small = small_body::of(from, id)?.map(BodyReader::from);
         let body = small.or_else(|| bodies.open_whole(&row.hash, row.size).ok());
         let excerpt = body.and_then(|body| Step::Score.run(id, || Excerpt::read(&mut Source(&body)).ok()).flatten());

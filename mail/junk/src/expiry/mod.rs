@@ -1,4 +1,4 @@
-//! Decides which mail expires or is evicted. Only reads: the job `jobs/expiry.rs` and delivery propose the commands.
+//! Decides which mail expires or is evicted. Only reads: the job `junk-expiry` and delivery propose the commands.
 //!
 //! `protocols::jmap::retention` says which rule a folder has, `schedule` since when, `spared` what stays all the same,
 //! and `removal` how the rest goes.

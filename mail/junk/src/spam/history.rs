@@ -11,6 +11,7 @@ use mail_core::accounts::Account;
 use mail_core::delegation::Call;
 use mail_core::threads::keys_of_relations;
 use mail_mailbox::contacts::ContactIndex;
+use mail_mailbox::mailbox::read_group;
 use model::directory::spam::{Label, is_correspondent, marked};
 use model::mailbox::row::SpecialUse;
 use model::mailbox::thread::{ThreadKeys, members};
@@ -77,7 +78,7 @@ impl Call for SearchShard {
 
     async fn run(self, filter: SpamFilter) -> Result<Self::Answer, StoreError> {
         let (SearchShard { shard, search }, contacts) = (self, filter.contacts());
-        filter.read_shard(shard, move |rows| search.find(&contacts, rows)).await
+        read_group(&filter.cluster, shard, move |rows| search.find(&contacts, rows)).await
     }
 }
 

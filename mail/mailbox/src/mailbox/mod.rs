@@ -350,6 +350,16 @@ impl Query for IsKnown {
     }
 }
 
+/// Reads a group's rows behind a read barrier, on a blocking thread.
+pub async fn read_group<T: Send + 'static>(
+    cluster: &Cluster,
+    group: GroupId,
+    read: impl FnOnce(&dyn Read) -> Result<T, ReadError> + Send + 'static,
+) -> Result<T, StoreError> {
+    let view = read_until(cluster, group, READ_PATIENCE).await.map_err(|_| StoreError::Unavailable)?;
+    on_blocking_thread(move || read(&view).map_err(|error| unread(&view, &error))).await
+}
+
 /// The work that all backends share.
 pub fn add_kinds(kinds: &mut Kinds, cluster: &Cluster) {
     kinds.query::<IsKnown>();

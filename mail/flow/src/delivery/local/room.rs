@@ -15,6 +15,7 @@ use mail_core::quota::{Unlimited, read_directory, usage_of};
 use mail_junk::expiry::eviction::{self, Terms};
 use mail_junk::expiry::removal;
 use mail_junk::spam::SpamFilter;
+use mail_junk::spam::digest::announced::Notice;
 use model::directory::quota::{Quota, Usage};
 use model::directory::view::{self, Target};
 use model::mailbox::MailboxCommand;
@@ -164,7 +165,7 @@ impl Quotas<'_> {
     }
 
     fn eviction_terms(&self, account: AccountId) -> Terms {
-        let notice = self.spam.map(|filter| filter.digest_notice_for(account)).unwrap_or_default();
+        let notice = self.spam.map(|filter| Notice::for_account(&filter.context(), account)).unwrap_or_default();
         Terms { notice, is_upgraded: self.shards.cluster.supports_stale(Feature::FolderRetention) }
     }
 

@@ -1,12 +1,12 @@
 //! Tells expiry and eviction whether a message in Junk may go. Reads only rows, never a body.
 //!
-//! Take a [`Notice`] from [`SpamFilter::digest_notice_for`], read [`Announced`] from the rows that the removal is
+//! Take a [`Notice`] from [`Notice::for_account`], read [`Announced`] from the rows that the removal is
 //! planned from, and ask [`Announced::may_go`] for each message. One that must stay says nothing about those behind it.
 
 use super::ledger::{Ledger, is_noticed};
 use super::switch;
-use crate::spam::SpamFilter;
 use cluster::clock::Leap;
+use mail_core::runner::JobContext;
 use model::limits::RESUMABLE_FOR_MS;
 use model::mailbox::row::SpecialUse;
 use model::mailbox::view;
@@ -32,21 +32,17 @@ pub(crate) struct Announced {
     held: Vec<UidSet>,
 }
 
-impl SpamFilter {
+impl Notice {
     /// Holds mail back even where no digest is sent yet: it must outlast an upgrade, or a new quota or retention.
-    /// Good only for a search through all accounts; a removal needs [`Self::digest_notice_for`].
-    pub fn digest_notice(&self) -> Notice {
-        let (is_on, now) = (self.settings.current().junk_digest, self.clock.trusted_now().unwrap_or(0));
-        Notice { is_on, now, leap: self.clock.leap(), is_disabled: false }
+    /// Good only for a search through all accounts; a removal needs [`Self::for_account`].
+    pub fn for_all(context: &JobContext) -> Notice {
+        let (is_on, now) = (context.settings.current().junk_digest, context.clock.trusted_now().unwrap_or(0));
+        Notice { is_on, now, leap: context.clock.leap(), is_disabled: false }
     }
 
     /// An account that cannot be read counts as disabled, which keeps more.
-    pub fn digest_notice_for(&self, account: AccountId) -> Notice {
-        Notice { is_disabled: self.is_disabled(account).unwrap_or(true), ..self.digest_notice() }
-    }
-
-    pub fn is_disabled(&self, account: AccountId) -> Result<bool, ReadError> {
-        Ok(self.directory.account_by_id(account)?.is_some_and(|row| !row.enabled))
+    pub fn for_account(context: &JobContext, account: AccountId) -> Notice {
+        Notice { is_disabled: context.directory.is_disabled(account).unwrap_or(true), ..Notice::for_all(context) }
     }
 }
 

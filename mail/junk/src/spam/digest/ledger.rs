@@ -17,11 +17,13 @@ use crate::limits::spam::digest::{
     ENTRIES_MAX, EXAMINED_MAX, GAP, HELD_LEDGER_BYTES_MAX, KEPT_RANGES_MAX, REMEMBERED_MAX, WAITING_MAX,
 };
 use crate::spam::SpamFilter;
+use cluster::Cluster;
 use cluster::runtime::blocking;
 use mail_core::directory::normalise_domain;
 use mail_core::ids;
 use mail_core::runner::Outcome;
 use mail_core::time::is_far_ahead;
+use mail_mailbox::mailbox::read_group;
 use mail_mailbox::mailbox::signals::state::Role;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, domain_of, registry};
@@ -356,8 +358,8 @@ impl HeldLedger {
     }
 
     /// By domain.
-    pub async fn read_all(filter: &SpamFilter) -> Result<BTreeMap<String, HeldLedger>, StoreError> {
-        let read = filter.read_shard(GroupId::DIRECTORY, |rows| {
+    pub async fn read_all(cluster: &Cluster) -> Result<BTreeMap<String, HeldLedger>, StoreError> {
+        let read = read_group(cluster, GroupId::DIRECTORY, |rows| {
             let all = registry::HELD_SPAM_LISTED.all(rows)?;
             Ok(BTreeMap::from_iter(all.into_iter().map(|(domain, json)| (domain, HeldLedger::parse(json)))))
         });
@@ -366,7 +368,7 @@ impl HeldLedger {
 
     /// Does nothing unless `message` is a list that has not got that far before.
     pub async fn record_receipt(filter: &SpamFilter, message: MessageId, receipt: Receipt) -> Outcome {
-        for (domain, mut ledger) in Self::read_all(filter).await? {
+        for (domain, mut ledger) in Self::read_all(&filter.cluster).await? {
             if ledger.record(message, receipt, filter.clock.now()) {
                 ledger.store(filter, &domain).await?;
             }

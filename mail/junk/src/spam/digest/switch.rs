@@ -5,7 +5,7 @@ use super::ledger::Ledger;
 use crate::limits::spam::digest::{DELAY_MAX, LINK_GRACE, NOTICE_MAX, SEARCH_INTERVAL};
 use crate::spam::SpamFilter;
 use mail_core::accounts::Account;
-use mail_mailbox::mailbox::Mailboxes;
+use mail_mailbox::mailbox::{Mailboxes, read_group};
 use model::directory::quota::Quota;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::object;
@@ -93,7 +93,7 @@ impl SpamFilter {
     pub async fn recorded_route(&self, shard: GroupId, account: AccountId) -> Result<Option<u64>, StoreError> {
         let Some(removals) = self.digest_removals() else { return Ok(None) };
         let filter = self.clone();
-        let read = self.read_shard(shard, move |from| {
+        let read = read_group(&self.cluster, shard, move |from| {
             let Some((junk, _)) = filter.watched_junk(from, account, &removals)? else { return Ok(None) };
             let (ledger, _) = Ledger::read(from, account, &junk)?;
             Ok(ledger.has_listed().then_some(ledger.route))
@@ -119,7 +119,7 @@ impl SpamFilter {
     pub async fn digest_choice(&self, owner: &Account) -> Result<Option<bool>, StoreError> {
         let Some(removals) = self.digest_removals() else { return Ok(None) };
         let (filter, account) = (self.clone(), owner.id);
-        let read = self.read_shard(owner.shard, move |from| {
+        let read = read_group(&self.cluster, owner.shard, move |from| {
             // An account that has had no mail has no folders yet.
             let is_offered = removals.defaults.junk_seconds.is_some()
                 || removals.threatened(from, account, || filter.has_quota(account))?.is_some();

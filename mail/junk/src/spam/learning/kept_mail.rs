@@ -5,6 +5,7 @@ use crate::limits::spam::learning::{KEPT_AFTER, KEPT_INTERVAL, KEPT_PER_SHARD_MA
 use crate::spam::SpamFilter;
 use crate::spam::learning::{Candidate, Folders, newest};
 use mail_core::runner::Outcome;
+use mail_mailbox::mailbox::read_group;
 use mail_mailbox::mailbox::signals::state::JUNK;
 use mail_mailbox::mailbox::signals::{Observation, Observer, Signal};
 use model::directory::registry;
@@ -25,7 +26,7 @@ pub async fn round(filter: &SpamFilter, shard: GroupId, due_at: &mut UnixMillis)
         *due_at = start + interval + after;
         return Ok(());
     }
-    let picked = filter.read_shard(shard, move |from| pick(from, &(seconds(start)..seconds(end)))).await?;
+    let picked = read_group(&filter.cluster, shard, move |from| pick(from, &(seconds(start)..seconds(end)))).await?;
     if !picked.is_empty() {
         filter.context().swap_time(&name, previous, Some(end)).await?;
     }

@@ -1,7 +1,6 @@
 //! Reads the messages in an account's folders as samples.
 
 use super::LearnError;
-use crate::limits::READ_PATIENCE;
 use crate::limits::spam::learning::HEAD_BYTES_MAX;
 use crate::spam::sender::Sender;
 use crate::spam::{SpamFilter, sample};
@@ -9,14 +8,13 @@ use mail_core::body::beginning;
 use mail_core::delegation::{self, Call};
 use mail_core::dkim::Source;
 use mail_core::optional::Step;
-use mail_core::replication::reading::read_until;
 use mail_mailbox::mailbox::signals::state::State;
-use mail_mailbox::mailbox::{on_blocking_thread, unread};
+use mail_mailbox::mailbox::on_blocking_thread;
 use model::directory::spam::{Label, Origin, Sample};
 use model::directory::view::{Target, resolve};
 use model::mailbox::row::MessageRow;
 use model::mailbox::view::{self, FolderView};
-use model::{AccountId, BodyHash, Flags, GroupId, Read, ReadError, UidSet};
+use model::{AccountId, BodyHash, Flags, Read, ReadError, UidSet};
 use protocols::imap::store::StoreError;
 use protocols::mime::fields;
 use protocols::smtp::received::is_from_owner;
@@ -71,16 +69,6 @@ impl SpamFilter {
             None => call.run(self.clone()).await,
         };
         answer.map_err(|_| LearnError::Unavailable)
-    }
-
-    /// Reads a shard's rows behind a read barrier, on a blocking thread.
-    pub async fn read_shard<T: Send + 'static>(
-        &self,
-        shard: GroupId,
-        read: impl FnOnce(&dyn Read) -> Result<T, ReadError> + Send + 'static,
-    ) -> Result<T, StoreError> {
-        let view = read_until(&self.cluster, shard, READ_PATIENCE).await.map_err(|_| StoreError::Unavailable)?;
-        on_blocking_thread(move || read(&view).map_err(|error| unread(&view, &error))).await
     }
 
     /// `None` when the body cannot be read, as after it was erased. Blocks.

@@ -1,9 +1,8 @@
 //! The background jobs of the application layer, as a node and the simulation give them to the [`Runner`].
 
-mod expiry;
-
 use crate::digest::job::Digests;
 use crate::digest::withheld_list::Lists;
+use crate::expiry::{self, Expiry};
 use crate::limits::jobs::{
     DKIM_LOOK_INTERVAL, DKIM_ROTATION_INTERVAL, ORPHAN_SCAN_INTERVAL, QUEUE_TIMES_INTERVAL, SHARING_HINTS_INTERVAL,
     SHARING_HINTS_RETRY_WAIT,
@@ -159,14 +158,13 @@ fn start_spam(runner: &Runner, filter: SpamFilter, delivery: crate::delivery::De
     runner.repeat("kept-mail", Shards, polls(), (filter.clone(), 0), |(filter, due_at), shard| {
         kept_mail::round(filter, shard, due_at).boxed()
     });
-    runner.repeat("junk-expiry-start", Directory, Schedule::every(JOB_POLL_INTERVAL), filter.clone(), |filter, _| {
-        expiry::record_start(filter).boxed()
+
+    let (context, metrics) = (filter.context(), filter.metrics.clone());
+    let job = Expiry { context, metrics, delivery, defaults: Live::new(move || filter.retention_defaults()) };
+    runner.repeat("junk-expiry-start", Directory, Schedule::every(JOB_POLL_INTERVAL), job.clone(), |job, _| {
+        expiry::record_start(job).boxed()
     });
-    runner.repeat(
-        "junk-expiry",
-        Shards,
-        polls(),
-        (filter, delivery, expiry::Searches::default()),
-        |(filter, delivery, searches), shard| expiry::round(filter, delivery, shard, searches).boxed(),
-    );
+    runner.repeat("junk-expiry", Shards, polls(), (job, expiry::Searches::default()), |(job, searches), shard| {
+        expiry::round(job, shard, searches).boxed()
+    });
 }

@@ -5,22 +5,36 @@ use crate::delivery::Delivery;
 use crate::digest::withheld_expiry;
 use crate::limits::expiry::{BATCHES_MAX, SEARCH_INTERVAL};
 use futures::FutureExt as _;
-use mail_core::accounts::Proposer;
-use mail_core::runner::Outcome;
+use mail_core::live::Live;
+use mail_core::metrics::Metrics;
+use mail_core::runner::{JobContext, Outcome};
 use mail_junk::expiry::batch::Batch;
 use mail_junk::expiry::removal;
 use mail_junk::expiry::schedule::{Moment, Schedule};
-use mail_junk::spam::SpamFilter;
+use mail_junk::spam::digest::announced::Notice;
 use mail_mailbox::mailbox::throttle::Pace;
-use mail_mailbox::mailbox::{on_blocking_thread, unread};
+use mail_mailbox::mailbox::{on_blocking_thread, read_group, unread};
 use model::directory::registry;
 use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::view::FolderView;
 use model::mailbox::{MailboxCommand, lookup};
 use model::{AccountId, FolderId, GroupId, Read, ReadError, Uid, UnixMillis};
 use protocols::imap::store::StoreError;
+use protocols::jmap::retention::Defaults;
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
+
+/// What the two jobs of expiry work with.
+#[derive(Clone)]
+pub(super) struct Expiry {
+    pub context: JobContext,
+    /// The site's retentions.
+    pub defaults: Live<Defaults>,
+    pub metrics: Arc<Metrics>,
+    /// Knows where an account's Junk digests go.
+    pub delivery: Delivery,
+}
 
 /// What a shard's leader remembers between rounds.
 #[derive(Clone, Default)]
@@ -31,24 +45,19 @@ pub(super) struct Searches {
 }
 
 /// Keeps [`registry::JUNK_SINCE`] in step with the settings.
-pub(super) async fn record_start(filter: &SpamFilter) -> Outcome {
-    let is_on = filter.retention_defaults().junk_seconds.is_some();
-    let since = filter.context().stored_time(&registry::JUNK_SINCE)?;
+pub(super) async fn record_start(job: &Expiry) -> Outcome {
+    let is_on = job.defaults.get().junk_seconds.is_some();
+    let since = job.context.stored_time(&registry::JUNK_SINCE)?;
     if since.is_some() != is_on {
-        filter.context().swap_time(&registry::JUNK_SINCE, since, is_on.then(|| filter.clock.now())).await?;
+        job.context.swap_time(&registry::JUNK_SINCE, since, is_on.then(|| job.context.clock.now())).await?;
         tracing::info!("Junk expiry switched {}", if is_on { "on" } else { "off" });
     }
     Ok(())
 }
 
 /// Does nothing until the next search is due.
-pub(super) async fn round(
-    filter: &SpamFilter,
-    delivery: &Delivery,
-    shard: GroupId,
-    searches: &mut Searches,
-) -> Outcome {
-    let Some(moment) = moment(filter) else { return Ok(()) };
+pub(super) async fn round(job: &Expiry, shard: GroupId, searches: &mut Searches) -> Outcome {
+    let Some(moment) = moment(job) else { return Ok(()) };
     let retentions = moment.defaults.folders.iter().map(|item| item.1).chain(moment.defaults.junk_seconds);
     let interval = retentions.map(|seconds| Duration::from_secs(seconds) / 2).fold(SEARCH_INTERVAL, Duration::min);
     let (now, has_expired_junk) = (moment.now, moment.junk_horizon().is_some());
@@ -56,36 +65,36 @@ pub(super) async fn round(
         return Ok(());
     }
     // Most searches find nothing, and need no quorum for that.
-    let rows = filter.cluster.read_stale(shard).map_err(|_| StoreError::Unavailable)?;
+    let rows = job.context.cluster.read_stale(shard).map_err(|_| StoreError::Unavailable)?;
     let accounts = on_blocking_thread(move || with_work(&rows, &moment).map_err(|error| unread(&rows, &error))).await?;
     if has_expired_junk || !accounts.is_empty() {
         // A stale copy of the directory may have a shorter retention.
-        filter.directory.catch_up().await.then_some(()).ok_or("the directory cannot be read")?;
+        job.context.directory.catch_up().await.then_some(()).ok_or("the directory cannot be read")?;
     }
     let mut unfinished = BTreeMap::new();
     for account in accounts {
-        for folder in record_rules(filter, shard, account).await? {
+        for folder in record_rules(job, shard, account).await? {
             let start = searches.unfinished.get(&(account, folder.id)).copied().unwrap_or(0);
-            let next = expire_folder(filter, delivery, shard, account, &folder, start).await?;
+            let next = expire_folder(job, shard, account, &folder, start).await?;
             unfinished.extend(next.map(|next| ((account, folder.id), next)));
         }
     }
     // The settings may have changed meanwhile.
-    if let Some(before) = self::moment(filter).filter(|_| has_expired_junk).and_then(|moment| moment.junk_horizon()) {
-        withheld_expiry::expire(filter, shard, row::seconds(before)).await?;
+    if let Some(before) = self::moment(job).filter(|_| has_expired_junk).and_then(|moment| moment.junk_horizon()) {
+        withheld_expiry::expire(&job.context, shard, row::seconds(before)).await?;
     }
     *searches = Searches { last: now, unfinished };
     Ok(())
 }
 
 /// `None` while the clock is not trusted.
-fn moment(filter: &SpamFilter) -> Option<Moment> {
+fn moment(job: &Expiry) -> Option<Moment> {
     Some(Moment {
-        now: filter.clock.trusted_now()?,
-        leap: filter.clock.leap(),
-        defaults: filter.retention_defaults(),
-        junk_since: filter.context().stored_time(&registry::JUNK_SINCE).ok().flatten(),
-        notice: filter.digest_notice(),
+        now: job.context.clock.trusted_now()?,
+        leap: job.context.clock.leap(),
+        defaults: job.defaults.get(),
+        junk_since: job.context.stored_time(&registry::JUNK_SINCE).ok().flatten(),
+        notice: Notice::for_all(&job.context),
     })
 }
 
@@ -103,43 +112,42 @@ fn with_work(from: &dyn Read, moment: &Moment) -> Result<Vec<AccountId>, ReadErr
 }
 
 /// Returns the folders in which mail may have expired.
-async fn record_rules(filter: &SpamFilter, shard: GroupId, account: AccountId) -> Result<Vec<FolderView>, StoreError> {
-    let Some(moment) = moment(filter) else { return Ok(Vec::new()) };
+async fn record_rules(job: &Expiry, shard: GroupId, account: AccountId) -> Result<Vec<FolderView>, StoreError> {
+    let Some(moment) = moment(job) else { return Ok(Vec::new()) };
     let Schedule { records, due } =
-        filter.read_shard(shard, move |from| Schedule::read(from, account, &moment)).await?;
+        read_group(&job.context.cluster, shard, move |from| Schedule::read(from, account, &moment)).await?;
     for command in records {
-        propose(filter, shard, command).await?;
+        propose(job, shard, command).await?;
     }
     Ok(due.into_iter().map(|due| due.folder).collect())
 }
 
 /// Returns where to continue, if the search has not reached the end.
 async fn expire_folder(
-    filter: &SpamFilter,
-    delivery: &Delivery,
+    job: &Expiry,
     shard: GroupId,
     account: AccountId,
     folder: &FolderView,
     mut start: Uid,
 ) -> Result<Option<Uid>, StoreError> {
     let (id, is_junk) = (folder.id, folder.row.special_use == Some(SpecialUse::Junk));
-    let counter = if is_junk { &filter.metrics.spam.expired } else { &filter.metrics.messages_expired_from_folders };
-    let mut pace = Pace::new(&filter.cluster, shard);
+    let counter = if is_junk { &job.metrics.spam.expired } else { &job.metrics.messages_expired_from_folders };
+    let mut pace = Pace::new(&job.context.cluster, shard);
     for _ in 0..BATCHES_MAX {
         pace.next().await;
-        let Some(moment) = moment(filter) else { break };
-        let mut notice = filter.digest_notice_for(account);
+        let Some(moment) = moment(job) else { break };
+        let mut notice = Notice::for_account(&job.context, account);
         notice.is_disabled |=
-            is_junk && delivery.forwarding().have_links_ended(delivery.spam(), shard, account).boxed().await;
+            is_junk && job.delivery.forwarding().have_links_ended(delivery.spam(), shard, account).boxed().await;
         let moment = Moment { notice, ..moment };
-        let batch = filter.read_shard(shard, move |from| {
+        let batch = read_group(&job.context.cluster, shard, move |from| {
             // The rule may have changed since the last batch.
             let due = Schedule::read(from, account, &moment)?.due.into_iter().find(|due| due.folder.id == id);
             due.map_or_else(|| Ok(Batch::default()), |due| Batch::read(from, account, &due, start, &moment))
         });
         let Batch { command, next } = batch.await?;
         if let Some(command) = command {
-            let Some(removed) = propose(filter, shard, command).await? else { continue };
+            let Some(removed) = propose(job, shard, command).await? else { continue };
             counter.add(removed);
             if removed > 0 {
                 tracing::info!(account = account.0, folder = id.0, removed, "expired mail removed");
@@ -152,9 +160,8 @@ async fn expire_folder(
 }
 
 /// Returns how many messages are gone; `None` when the command was outdated, or is no removal.
-async fn propose(filter: &SpamFilter, shard: GroupId, command: MailboxCommand) -> Result<Option<u64>, StoreError> {
-    let proposer = Proposer { cluster: filter.cluster.clone(), clock: filter.clock.clone() };
-    match proposer.propose(shard, command).await {
+async fn propose(job: &Expiry, shard: GroupId, command: MailboxCommand) -> Result<Option<u64>, StoreError> {
+    match job.context.proposer().propose(shard, command).await {
         Ok(reply) => Ok(removal::count(&reply)),
         Err(StoreError::Stale | StoreError::NonExistent | StoreError::NotPermitted) => Ok(None),
         Err(error) => Err(error),
