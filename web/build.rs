@@ -16,7 +16,7 @@ use std::process::Command;
 const NODE_MIN: (u32, u32) = (20, 19);
 /// What npm and the page's own tests write into `ui/`.
 const GENERATED: [&str; 5] = ["node_modules", "dist", "coverage", "test-results", ".svelte-kit"];
-/// Only the PDF viewer has larger files, for which the best quality would slow down every build.
+/// Only the PDF viewer has larger files, for which the best quality would slow down every release build.
 const BEST_BROTLI_BYTES_MAX: usize = 400_000;
 const BUILT_ELSEWHERE: &str = "MAILNODE_PAGE_DIST";
 
@@ -180,7 +180,8 @@ fn embed(dist: &Path, files: &[PathBuf], into: &Path) -> Result<String> {
 
 fn brotli(bytes: &[u8]) -> io::Result<Vec<u8>> {
     let mut packed = Vec::new();
-    let quality = if bytes.len() > BEST_BROTLI_BYTES_MAX { 5 } else { 11 };
+    let is_release = env::var_os("PROFILE").is_some_and(|profile| profile == "release");
+    let quality = if is_release && bytes.len() <= BEST_BROTLI_BYTES_MAX { 11 } else { 5 };
     let parameters = brotli::enc::BrotliEncoderParams { quality, ..Default::default() };
     brotli::BrotliCompress(&mut io::Cursor::new(bytes), &mut packed, &parameters)?;
     Ok(packed)

@@ -19,7 +19,7 @@ use crate::status::ClusterStatus;
 use crate::transport::{PeerStatus, Service};
 use crate::watch::Subscription;
 use bytes::Bytes;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use model::{AccountId, Command, Entry, GroupId, NodeId, OperationId, Reply};
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -73,42 +73,44 @@ impl Cluster {
     }
 
     /// As [`Self::propose`], with another timeout.
-    pub async fn propose_within(
+    pub fn propose_within(
         &self,
         group: GroupId,
         operation: OperationId,
         command: Command,
         patience: Duration,
-    ) -> Result<Reply, ProposeError> {
-        let started = Instant::now();
-        let deadline = started + patience;
-        let entry = Entry { operation, proposed_at: self.context.clock.now(), command };
-        // Boxed, or every proposal's future would hold a second one.
-        let skipped = match entry.command.creates_accounts() {
-            true => Box::pin(crate::absence::skip_account_ids(&self.context, deadline)).await,
-            false => Ok(()),
-        };
-        let result = match skipped {
-            Ok(()) => self.context.propose_entry(group, entry, deadline).await,
-            Err(error) => Err(error),
-        };
-        let counters = &self.context.counters;
-        match &result {
-            Ok(_) => counters.proposal.observe(started.elapsed()),
-            Err(ProposeError::Unknown) => {
-                counters.proposals_unknown.fetch_add(1, Relaxed);
+    ) -> BoxFuture<'_, Result<Reply, ProposeError>> {
+        Box::pin(async move {
+            let started = Instant::now();
+            let deadline = started + patience;
+            let entry = Entry { operation, proposed_at: self.context.clock.now(), command };
+            // Boxed, or every proposal's future would hold a second one.
+            let skipped = match entry.command.creates_accounts() {
+                true => Box::pin(crate::absence::skip_account_ids(&self.context, deadline)).await,
+                false => Ok(()),
+            };
+            let result = match skipped {
+                Ok(()) => self.context.propose_entry(group, entry, deadline).await,
+                Err(error) => Err(error),
+            };
+            let counters = &self.context.counters;
+            match &result {
+                Ok(_) => counters.proposal.observe(started.elapsed()),
+                Err(ProposeError::Unknown) => {
+                    counters.proposals_unknown.fetch_add(1, Relaxed);
+                }
+                Err(_) => {
+                    counters.proposals_failed.fetch_add(1, Relaxed);
+                }
             }
-            Err(_) => {
-                counters.proposals_failed.fetch_add(1, Relaxed);
-            }
-        }
-        result
+            result
+        })
     }
 
     /// Linearizable read: the rows of a group with every write that was acknowledged before the call. Fails at once
     /// while the group has no quorum. Reading rows may block on the disk: iterate on a blocking thread.
-    pub async fn read(&self, group: GroupId) -> Result<ReadView, ReadError> {
-        self.context.read(group).await
+    pub fn read(&self, group: GroupId) -> BoxFuture<'_, Result<ReadView, ReadError>> {
+        Box::pin(async move { self.context.read(group).await })
     }
 
     /// The rows of the local replica, which may lag behind acknowledged writes (I10).
@@ -180,27 +182,29 @@ impl Cluster {
 
     /// Starts sending a body to the group's replicas on other nodes while it arrives here, so that they need not fetch
     /// it when an entry names it. A body that no entry names is deleted there as it is here.
-    pub async fn push(&self, group: GroupId) -> Push {
-        let Ok(transport) = self.context.peer_client.transport() else { return Push::empty() };
-        let others = self.context.router.others_of(group).await;
-        if others.is_empty() {
-            return Push::empty();
-        }
-        let context = self.context.clone();
-        let mut receivers = others.clone();
-        // Every push would wait a moment for a distant witness. It fetches the body instead.
-        if context.router.spares_witness(group, &others) {
-            receivers.retain(|node| !context.router.vitals.is_witness(*node));
-        }
-        let omits_witness = receivers != others;
-        let quorum_state = move || {
-            let is_short = omits_witness && !context.router.spares_witness(group, &others);
-            match is_short || context.quorums.has_lost(group) {
-                true => QuorumState::Lost,
-                false => QuorumState::Leader(context.router.leader_of(group)),
+    pub fn push(&self, group: GroupId) -> BoxFuture<'_, Push> {
+        Box::pin(async move {
+            let Ok(transport) = self.context.peer_client.transport() else { return Push::empty() };
+            let others = self.context.router.others_of(group).await;
+            if others.is_empty() {
+                return Push::empty();
             }
-        };
-        self.context.peer_client.pushes.begin(&transport, &receivers).watching(Arc::new(quorum_state))
+            let context = self.context.clone();
+            let mut receivers = others.clone();
+            // Every push would wait a moment for a distant witness. It fetches the body instead.
+            if context.router.spares_witness(group, &others) {
+                receivers.retain(|node| !context.router.vitals.is_witness(*node));
+            }
+            let omits_witness = receivers != others;
+            let quorum_state = move || {
+                let is_short = omits_witness && !context.router.spares_witness(group, &others);
+                match is_short || context.quorums.has_lost(group) {
+                    true => QuorumState::Lost,
+                    false => QuorumState::Leader(context.router.leader_of(group)),
+                }
+            };
+            self.context.peer_client.pushes.begin(&transport, &receivers).watching(Arc::new(quorum_state))
+        })
     }
 
     /// Waits until it is certain that another process runs as this node, on a copy of its data directory, and that the
@@ -274,11 +278,13 @@ impl Cluster {
 
     /// Purges the log of the local replica up to the applied entry `upto`, so that bodies which lost their last name
     /// until then are removed (C7). Returns whether it is purged. A replica that is further behind needs a snapshot.
-    pub async fn purge_log(&self, group: GroupId, upto: u64) -> bool {
-        match self.context.group(group).and_then(|group| group.replica()) {
-            Some(replica) => replica.ensure_purged(upto).await,
-            None => false,
-        }
+    pub fn purge_log(&self, group: GroupId, upto: u64) -> BoxFuture<'_, bool> {
+        Box::pin(async move {
+            match self.context.group(group).and_then(|group| group.replica()) {
+                Some(replica) => replica.ensure_purged(upto).await,
+                None => false,
+            }
+        })
     }
 
     /// Rebuilds this node's replica of a group at once when it has failed and waits for its backoff.
@@ -364,12 +370,14 @@ impl Cluster {
     }
 
     /// Sends a notice to every other member, and waits until each has received it or is unreachable.
-    pub async fn notify_members(&self, notice: Bytes) {
-        for (node, received) in self.call_members(Service::Notice, notice, STATUS_TIMEOUT).await {
-            if let Err(error) = received {
-                tracing::debug!(node, error, "notice not delivered");
+    pub fn notify_members(&self, notice: Bytes) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            for (node, received) in self.call_members(Service::Notice, notice, STATUS_TIMEOUT).await {
+                if let Err(error) = received {
+                    tracing::debug!(node, error, "notice not delivered");
+                }
             }
-        }
+        })
     }
 
     /// Answers the questions of other nodes with `handler` from now on; only the first call counts.
@@ -378,17 +386,19 @@ impl Cluster {
     }
 
     /// Asks every other full node. Each node's name and its answer, or why there is none.
-    pub async fn ask_members(&self, question: Bytes) -> Vec<(String, Result<Bytes, String>)> {
-        self.call_members(Service::Question, question, QUESTION_TIMEOUT).await
+    pub fn ask_members(&self, question: Bytes) -> BoxFuture<'_, Vec<(String, Result<Bytes, String>)>> {
+        Box::pin(async move { self.call_members(Service::Question, question, QUESTION_TIMEOUT).await })
     }
 
     /// Asks one other node.
     ///
     /// # Errors
     /// Why there is no answer within `timeout`.
-    pub async fn ask(&self, node: NodeId, question: Bytes, timeout: Duration) -> Result<Bytes, String> {
-        let answer = self.context.transport.call(node, Service::Question, question, Instant::now() + timeout).await;
-        answer.map_err(|error| error.to_string())
+    pub fn ask(&self, node: NodeId, question: Bytes, timeout: Duration) -> BoxFuture<'_, Result<Bytes, String>> {
+        Box::pin(async move {
+            let answer = self.context.transport.call(node, Service::Question, question, Instant::now() + timeout).await;
+            answer.map_err(|error| error.to_string())
+        })
     }
 
     /// A witness hears notices, but is asked no question: it has no certificate, trace or count.

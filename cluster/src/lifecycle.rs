@@ -29,6 +29,7 @@ use crate::scrub_state::ScrubState;
 use crate::shard_cache::ShardCache;
 use crate::sick;
 use crate::transport::{Peer, Transport, TransportError, TransportOptions};
+use futures::future::BoxFuture;
 use model::directory::row::NodeFacts;
 use model::{GroupId, NodeId};
 use std::collections::BTreeMap;
@@ -49,73 +50,77 @@ impl Cluster {
     ///
     /// Returns when each group with only this replica has a leader and has applied its committed entries, and when the
     /// node has a copy of the directory; in a larger cluster that copy may lag.
-    pub async fn start(mut options: StartOptions) -> Result<Cluster, StartError> {
-        blocking_with(&options.store, members::check_supported).await?;
-        let (bind, socket) = bind_port(&mut options)?;
-        let facts = options.facts(bind);
-        let (identity, authority) = identify(&options, &facts).await?;
-        let (node, authority, shared) = (
-            identity.node,
-            Arc::new(authority),
-            SharedContext { log_bounds: options.log_bounds, ..SharedContext::default() },
-        );
-        if let Some(rate) = options.catch_up_bytes_per_second {
-            shared.peer_client.catch_up.set(rate);
-        }
-        shared.peer_client.load.set_busy_from(options.busy_proposals);
-        let facts = NodeFacts { key: authority.node_key_hash(), ..facts };
-        let peers = blocking_with(&options.store, load_peers).await?;
-        let (stopping, tasks) = (CancellationToken::new(), TaskTracker::new());
-        let store = options.store.clone();
-        let clock = sick::clock::open(&store, options.clock.clone()).await;
-        let replicas = LocalReplicas::new(store.clone(), identity, shared.clone(), stopping.clone(), tasks.clone());
-        let router = Router::new(node, replicas.clone(), shared.peer_client.clone(), store.bodies(), stopping.clone());
-        let body_repair = BodyRepair::new(store.clone());
-        router.fetch_missing_bodies(Arc::downgrade(&body_repair));
-        let rpc_handler = RpcHandler::new(replicas.clone(), router.clone(), shared.peer_client.clone(), store.bodies());
-        let handler = rpc_handler.clone();
-        let network = options.network.clone();
-        let transport = TransportOptions { bind, socket, authority: authority.clone(), node, handler, network };
-        let transport = Transport::bind(transport).await?;
-        transport.set_peers(peers.clone());
-        shared.connect(transport.clone());
-        let context = Arc::new(NodeContext {
-            node,
-            facts,
-            unregistered_zone: parking_lot::Mutex::new(options.zone.clone()),
-            authority,
-            transport,
-            peer_client: shared.peer_client.clone(),
-            store,
-            runner: Runner::of_cluster(clock.clone(), stopping.clone(), tasks.clone()),
-            clock,
-            directory: Directory::new(replicas.clone()),
-            quorums: QuorumMonitor::default(),
-            leaderless_times: LeaderlessTimes::default(),
-            replicas,
-            router,
-            counters: shared.counters.clone(),
-            shard_cache: ShardCache::default(),
-            shards: options.shards,
-            notices: Notices::default(),
-            questions: Questions::default(),
-            delegations: DelegationTable::default(),
-            body_repair,
-            scrub: ScrubState::default(),
-            abandoned: AbandonedTable::default(),
-            in_flight: Semaphore::new(PROPOSED_BYTES_MAX),
-            stopping,
-            tasks,
-        });
-        rpc_handler.open(&context);
-        let cluster = Cluster::new(context);
-        match cluster.begin(&options.progress, &shared, peers).await {
-            Ok(()) => Ok(cluster),
-            Err(error) => {
-                cluster.shutdown().await;
-                Err(error)
+    pub fn start(mut options: StartOptions) -> BoxFuture<'static, Result<Cluster, StartError>> {
+        Box::pin(async move {
+            blocking_with(&options.store, members::check_supported).await?;
+            let (bind, socket) = bind_port(&mut options)?;
+            let facts = options.facts(bind);
+            let (identity, authority) = identify(&options, &facts).await?;
+            let (node, authority, shared) = (
+                identity.node,
+                Arc::new(authority),
+                SharedContext { log_bounds: options.log_bounds, ..SharedContext::default() },
+            );
+            if let Some(rate) = options.catch_up_bytes_per_second {
+                shared.peer_client.catch_up.set(rate);
             }
-        }
+            shared.peer_client.load.set_busy_from(options.busy_proposals);
+            let facts = NodeFacts { key: authority.node_key_hash(), ..facts };
+            let peers = blocking_with(&options.store, load_peers).await?;
+            let (stopping, tasks) = (CancellationToken::new(), TaskTracker::new());
+            let store = options.store.clone();
+            let clock = sick::clock::open(&store, options.clock.clone()).await;
+            let replicas = LocalReplicas::new(store.clone(), identity, shared.clone(), stopping.clone(), tasks.clone());
+            let router =
+                Router::new(node, replicas.clone(), shared.peer_client.clone(), store.bodies(), stopping.clone());
+            let body_repair = BodyRepair::new(store.clone());
+            router.fetch_missing_bodies(Arc::downgrade(&body_repair));
+            let rpc_handler =
+                RpcHandler::new(replicas.clone(), router.clone(), shared.peer_client.clone(), store.bodies());
+            let handler = rpc_handler.clone();
+            let network = options.network.clone();
+            let transport = TransportOptions { bind, socket, authority: authority.clone(), node, handler, network };
+            let transport = Transport::bind(transport).await?;
+            transport.set_peers(peers.clone());
+            shared.connect(transport.clone());
+            let context = Arc::new(NodeContext {
+                node,
+                facts,
+                unregistered_zone: parking_lot::Mutex::new(options.zone.clone()),
+                authority,
+                transport,
+                peer_client: shared.peer_client.clone(),
+                store,
+                runner: Runner::of_cluster(clock.clone(), stopping.clone(), tasks.clone()),
+                clock,
+                directory: Directory::new(replicas.clone()),
+                quorums: QuorumMonitor::default(),
+                leaderless_times: LeaderlessTimes::default(),
+                replicas,
+                router,
+                counters: shared.counters.clone(),
+                shard_cache: ShardCache::default(),
+                shards: options.shards,
+                notices: Notices::default(),
+                questions: Questions::default(),
+                delegations: DelegationTable::default(),
+                body_repair,
+                scrub: ScrubState::default(),
+                abandoned: AbandonedTable::default(),
+                in_flight: Semaphore::new(PROPOSED_BYTES_MAX),
+                stopping,
+                tasks,
+            });
+            rpc_handler.open(&context);
+            let cluster = Cluster::new(context);
+            match cluster.begin(&options.progress, &shared, peers).await {
+                Ok(()) => Ok(cluster),
+                Err(error) => {
+                    cluster.shutdown().await;
+                    Err(error)
+                }
+            }
+        })
     }
 
     async fn begin(
@@ -177,29 +182,31 @@ impl Cluster {
 
     /// Rejects new proposals, waits for those in flight, transfers leadership, then stops every group. Everything
     /// acknowledged is durable before and after. The store stays open: its owner closes it.
-    pub async fn shutdown(&self) {
-        let context = self.context();
-        let all = u32::try_from(PROPOSED_BYTES_MAX).unwrap_or(u32::MAX);
-        context.store.give_up_waiting();
-        // Later proposals queue behind this permit and are rejected by `close`.
-        match timeout(DRAIN_TIMEOUT, context.in_flight.acquire_many(all)).await {
-            Ok(Ok(permit)) => permit.forget(),
-            Ok(Err(_)) => {}
-            Err(_) => tracing::warn!("some proposals did not finish in time; their outcome is unknown"),
-        }
-        context.in_flight.close();
-        sick::history::save(context).await;
-        members::step_down_all(context).await;
-        context.stopping.cancel();
-        context.replicas.settle().await;
-        // A failed start has not closed it yet, and an open tracker never finishes.
-        context.tasks.close();
-        context.tasks.wait().await;
-        context.transport.shutdown().await;
-        context.peer_client.disconnect();
-        context.replicas.close();
-        // It may hold a handle of this cluster.
-        context.body_repair.set_fallback(None);
+    pub fn shutdown(&self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            let context = self.context();
+            let all = u32::try_from(PROPOSED_BYTES_MAX).unwrap_or(u32::MAX);
+            context.store.give_up_waiting();
+            // Later proposals queue behind this permit and are rejected by `close`.
+            match timeout(DRAIN_TIMEOUT, context.in_flight.acquire_many(all)).await {
+                Ok(Ok(permit)) => permit.forget(),
+                Ok(Err(_)) => {}
+                Err(_) => tracing::warn!("some proposals did not finish in time; their outcome is unknown"),
+            }
+            context.in_flight.close();
+            sick::history::save(context).await;
+            members::step_down_all(context).await;
+            context.stopping.cancel();
+            context.replicas.settle().await;
+            // A failed start has not closed it yet, and an open tracker never finishes.
+            context.tasks.close();
+            context.tasks.wait().await;
+            context.transport.shutdown().await;
+            context.peer_client.disconnect();
+            context.replicas.close();
+            // It may hold a handle of this cluster.
+            context.body_repair.set_fallback(None);
+        })
     }
 }
 

@@ -81,9 +81,7 @@ fn beside(own: &Path) -> Result<PathBuf, String> {
 
 fn build(folder: &Path) -> PathBuf {
     let mut cargo = Command::new(env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
-    // There are no examples, but asking for them selects the features of `cargo test --workspace`: after that command
-    // nothing is left to compile.
-    cargo.args(["build", "--quiet", "--workspace", "--examples", "--bin", "mailnode"]);
+    cargo.args(["build", "--quiet", "--package", "node"]);
     cargo.current_dir(env!("CARGO_MANIFEST_DIR"));
     // Cargo has set these for the test; build scripts that read them would run again.
     let is_of_the_test = |name: &str| name.starts_with("CARGO_PKG_") || name.starts_with("CARGO_MANIFEST_");

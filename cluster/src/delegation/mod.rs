@@ -21,6 +21,7 @@ use crate::limits::{DELEGATION_OPEN_TIMEOUT, FRAME_BYTES_MAX};
 use crate::runtime::Instant;
 use crate::transport::{CallError, Duplex, Service};
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use futures::stream::BoxStream;
 use message::{Frame, Opening};
 use model::{AccountId, GroupId, NodeId};
@@ -51,28 +52,30 @@ impl Cluster {
     }
 
     /// Sends work to `node`, where it counts against the share of `account`. Does not wait for it to be accepted.
-    pub async fn delegate(
-        &self,
+    pub fn delegate<'a>(
+        &'a self,
         node: NodeId,
         (shard, account): (GroupId, AccountId),
-        kind: &str,
+        kind: &'a str,
         work: Bytes,
-    ) -> Result<Delegated, DelegationError> {
-        let context = self.context();
-        let head = Opening { shard, account, kind: kind.to_owned(), work }.encode();
-        if head.len() > FRAME_BYTES_MAX {
-            return Err(DelegationError::Refused(format!("work may have at most {FRAME_BYTES_MAX} bytes")));
-        }
-        let deadline = Instant::now() + context.peer_client.liveness.timeout(node, DELEGATION_OPEN_TIMEOUT);
-        let duplex = context.transport.open(node, Service::Delegate, head, deadline).await;
-        let duplex = duplex.map_err(|error| match error {
-            CallError::Unknown(reason) => DelegationError::Lost(reason),
-            CallError::Unreachable(reason) | CallError::Refused(reason) => DelegationError::Refused(reason),
-        })?;
-        context.counters.delegated.fetch_add(1, Relaxed);
-        let (peer_client, router) = (context.peer_client.clone(), context.router.clone());
-        let is_gone = move || peer_client.liveness.is_unresponsive(node);
-        Ok(Delegated::start(duplex, is_gone, move |leader| router.learn_leader(shard, leader)))
+    ) -> BoxFuture<'a, Result<Delegated, DelegationError>> {
+        Box::pin(async move {
+            let context = self.context();
+            let head = Opening { shard, account, kind: kind.to_owned(), work }.encode();
+            if head.len() > FRAME_BYTES_MAX {
+                return Err(DelegationError::Refused(format!("work may have at most {FRAME_BYTES_MAX} bytes")));
+            }
+            let deadline = Instant::now() + context.peer_client.liveness.timeout(node, DELEGATION_OPEN_TIMEOUT);
+            let duplex = context.transport.open(node, Service::Delegate, head, deadline).await;
+            let duplex = duplex.map_err(|error| match error {
+                CallError::Unknown(reason) => DelegationError::Lost(reason),
+                CallError::Unreachable(reason) | CallError::Refused(reason) => DelegationError::Refused(reason),
+            })?;
+            context.counters.delegated.fetch_add(1, Relaxed);
+            let (peer_client, router) = (context.peer_client.clone(), context.router.clone());
+            let is_gone = move || peer_client.liveness.is_unresponsive(node);
+            Ok(Delegated::start(duplex, is_gone, move |leader| router.learn_leader(shard, leader)))
+        })
     }
 
     /// Runs work of this kind for other nodes, for as long as the caller keeps `handler`.

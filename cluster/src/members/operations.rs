@@ -13,6 +13,7 @@ use crate::report::{NodeHealth, NodeReport};
 use crate::runtime::{Instant, random_bytes, sleep};
 use crate::transport::{CallError, Service, resolve};
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use model::directory::members::MemberCommand;
 use model::directory::row::{NodeRow, TokenId, TokenRow};
 use model::directory::view;
@@ -101,8 +102,8 @@ impl Cluster {
 
     /// The placement changes that come next; with `dry_run` off they are started at once. Empty when every group
     /// matches its row or is changing.
-    pub async fn rebalance(&self, dry_run: bool) -> Vec<Step> {
-        placement_controller::rebalance(self.context(), dry_run).await
+    pub fn rebalance(&self, dry_run: bool) -> BoxFuture<'_, Vec<Step>> {
+        Box::pin(async move { placement_controller::rebalance(self.context(), dry_run).await })
     }
 
     /// Whether the disk of `node` is too small to receive `shards`. `false` when that cannot be measured.
@@ -133,8 +134,8 @@ impl Cluster {
     }
 
     /// The status of every node that responds, this one included.
-    pub async fn overview(&self) -> BTreeMap<NodeId, NodeReport> {
-        status_poll::overview(self.context()).await
+    pub fn overview(&self) -> BoxFuture<'_, BTreeMap<NodeId, NodeReport>> {
+        Box::pin(async move { status_poll::overview(self.context()).await })
     }
 
     /// The health of this node. Reads memory only.

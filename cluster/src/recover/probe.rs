@@ -13,7 +13,7 @@ use crate::quorum::is_majority;
 use crate::runtime::{Instant, blocking_with};
 use crate::transport::{JoinError, join_request};
 use bytes::Bytes;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use model::NodeId;
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
@@ -23,21 +23,23 @@ use storage::Store;
 ///
 /// # Errors
 /// `PeersAlive` when they are a majority of those peers, or when this is a copy and its original runs among them.
-pub async fn probe_peers(store: &Store, node: NodeId) -> Result<Vec<String>, RecoverError> {
-    let load = |store: &Store| {
-        let files = Files::open(store.disk())?;
-        Ok::<_, StartError>((load_peers(&files)?, files.read("ca.crt")?.unwrap_or_default()))
-    };
-    let (mut peers, authority) = blocking_with(store, load).await?;
-    let own = peers.remove(&node).filter(|_| !peers.is_empty()).map(|peer| peer.address);
-    let authority = CertificateDer::from_pem_slice(&authority).ok();
-    let fingerprint = authority.and_then(|certificate| certificate_key_hash(&certificate));
-    let known = peers.len();
-    let addresses = peers.into_values().map(|peer| peer.address).chain(own.clone());
-    let asked = addresses.map(|address| async move { answers(&address, fingerprint).await.then_some(address) });
-    let alive: Vec<String> = join_all(asked).await.into_iter().flatten().collect();
-    let is_running = own.is_some_and(|own| alive.contains(&own)) || (known > 0 && is_majority(alive.len(), known));
-    if is_running { Err(RecoverError::PeersAlive(alive)) } else { Ok(alive) }
+pub fn probe_peers(store: &Store, node: NodeId) -> BoxFuture<'_, Result<Vec<String>, RecoverError>> {
+    Box::pin(async move {
+        let load = |store: &Store| {
+            let files = Files::open(store.disk())?;
+            Ok::<_, StartError>((load_peers(&files)?, files.read("ca.crt")?.unwrap_or_default()))
+        };
+        let (mut peers, authority) = blocking_with(store, load).await?;
+        let own = peers.remove(&node).filter(|_| !peers.is_empty()).map(|peer| peer.address);
+        let authority = CertificateDer::from_pem_slice(&authority).ok();
+        let fingerprint = authority.and_then(|certificate| certificate_key_hash(&certificate));
+        let known = peers.len();
+        let addresses = peers.into_values().map(|peer| peer.address).chain(own.clone());
+        let asked = addresses.map(|address| async move { answers(&address, fingerprint).await.then_some(address) });
+        let alive: Vec<String> = join_all(asked).await.into_iter().flatten().collect();
+        let is_running = own.is_some_and(|own| alive.contains(&own)) || (known > 0 && is_majority(alive.len(), known));
+        if is_running { Err(RecoverError::PeersAlive(alive)) } else { Ok(alive) }
+    })
 }
 
 async fn answers(address: &str, fingerprint: Option<[u8; 32]>) -> bool {

@@ -7,7 +7,7 @@ use crate::limits::{PROMOTION_RELEASE_TIMEOUT, REPLACE_POLL};
 use crate::members::measure;
 use crate::raft::Replica;
 use crate::runtime::{Instant, blocking, sleep, timeout};
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use std::io;
 
 impl Cluster {
@@ -16,25 +16,27 @@ impl Cluster {
     ///
     /// # Errors
     /// Why it cannot be promoted now.
-    pub async fn promote(&self) -> io::Result<()> {
-        let context = self.context();
-        if !self.is_witness() {
-            return Err(io::Error::other("this node is not a witness"));
-        }
-        check_peers(context).await?;
-        if !measure(context).await.map_err(io::Error::other)?.has_room_for_bodies() {
-            return Err(io::Error::other("the disk has no room for the mail of its shards; add disk space"));
-        }
-        // The shards may need this vote, so it is withheld only once the full nodes keep up.
-        wait_for_release(context).await?;
-        let intake = &context.peer_client.intake;
-        let paused = timeout(PROMOTION_RELEASE_TIMEOUT, intake.pause()).await;
-        let _pause = paused.map_err(|_| io::Error::other("this node is still catching up; try again later"))??;
-        wait_for_release(context).await?;
-        // The marker may exist even if writing it fails or is cancelled.
-        intake.close();
-        let written = write_marker(context, Outcome::Promoted).await;
-        written.map_err(|error| io::Error::other(format!("{error}; fix that and restart this node")))
+    pub fn promote(&self) -> BoxFuture<'_, io::Result<()>> {
+        Box::pin(async move {
+            let context = self.context();
+            if !self.is_witness() {
+                return Err(io::Error::other("this node is not a witness"));
+            }
+            check_peers(context).await?;
+            if !measure(context).await.map_err(io::Error::other)?.has_room_for_bodies() {
+                return Err(io::Error::other("the disk has no room for the mail of its shards; add disk space"));
+            }
+            // The shards may need this vote, so it is withheld only once the full nodes keep up.
+            wait_for_release(context).await?;
+            let intake = &context.peer_client.intake;
+            let paused = timeout(PROMOTION_RELEASE_TIMEOUT, intake.pause()).await;
+            let _pause = paused.map_err(|_| io::Error::other("this node is still catching up; try again later"))??;
+            wait_for_release(context).await?;
+            // The marker may exist even if writing it fails or is cancelled.
+            intake.close();
+            let written = write_marker(context, Outcome::Promoted).await;
+            written.map_err(|error| io::Error::other(format!("{error}; fix that and restart this node")))
+        })
     }
 }
 

@@ -8,44 +8,52 @@ use crate::limits::QUESTION_TIMEOUT;
 use crate::runtime::blocking_with;
 use crate::scrub_state::{Finding, ScrubProgress};
 use bytes::Bytes;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use model::{GroupId, NodeId, codec};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 impl Cluster {
     /// Each member's name and its report, or why there is none. With `start`, each first starts an unpaced scrub.
-    pub async fn damage_reports(&self, start: bool, timeout: Duration) -> Vec<(String, Result<DamageReport, String>)> {
-        let context = self.context();
-        let rows = context.directory.rows().await.unwrap_or_default();
-        let others = rows.members().filter(|(node, _)| *node != context.node).map(|(node, row)| async move {
-            (row.facts.name.clone(), call(context, node, &Request::Report { start }, timeout).await)
-        });
-        let mut reports = join_all(others).await;
-        reports.push((context.facts.name.clone(), Ok(report(context, start).await)));
-        reports.sort_by(|one, other| one.0.cmp(&other.0));
-        reports
+    pub fn damage_reports(
+        &self,
+        start: bool,
+        timeout: Duration,
+    ) -> BoxFuture<'_, Vec<(String, Result<DamageReport, String>)>> {
+        Box::pin(async move {
+            let context = self.context();
+            let rows = context.directory.rows().await.unwrap_or_default();
+            let others = rows.members().filter(|(node, _)| *node != context.node).map(|(node, row)| async move {
+                (row.facts.name.clone(), call(context, node, &Request::Report { start }, timeout).await)
+            });
+            let mut reports = join_all(others).await;
+            reports.push((context.facts.name.clone(), Ok(report(context, start).await)));
+            reports.sort_by(|one, other| one.0.cmp(&other.0));
+            reports
+        })
     }
 
     /// By the name of each member whose scrub has finished according to `reports`, its files outside of mailboxes.
-    pub async fn loose_files(
-        &self,
-        reports: &[(String, Result<DamageReport, String>)],
-    ) -> BTreeMap<String, LooseFiles> {
-        let context = self.context();
-        let rows = context.directory.rows().await.unwrap_or_default();
-        let mut found = BTreeMap::new();
-        for (name, report) in reports {
-            let is_finished = report.as_ref().is_ok_and(|report| report.scrub.position.is_none());
-            let node = rows.members().find(|(_, row)| row.facts.name == *name).map(|(node, _)| node);
-            let files = match node.filter(|_| is_finished) {
-                Some(node) if node == context.node => loose_files(context).await,
-                Some(node) => call(context, node, &Request::LooseFiles, QUESTION_TIMEOUT).await.unwrap_or_default(),
-                None => continue,
-            };
-            found.insert(name.clone(), files);
-        }
-        found
+    pub fn loose_files<'a>(
+        &'a self,
+        reports: &'a [(String, Result<DamageReport, String>)],
+    ) -> BoxFuture<'a, BTreeMap<String, LooseFiles>> {
+        Box::pin(async move {
+            let context = self.context();
+            let rows = context.directory.rows().await.unwrap_or_default();
+            let mut found = BTreeMap::new();
+            for (name, report) in reports {
+                let is_finished = report.as_ref().is_ok_and(|report| report.scrub.position.is_none());
+                let node = rows.members().find(|(_, row)| row.facts.name == *name).map(|(node, _)| node);
+                let files = match node.filter(|_| is_finished) {
+                    Some(node) if node == context.node => loose_files(context).await,
+                    Some(node) => call(context, node, &Request::LooseFiles, QUESTION_TIMEOUT).await.unwrap_or_default(),
+                    None => continue,
+                };
+                found.insert(name.clone(), files);
+            }
+            found
+        })
     }
 
     /// The running or last scrub of this node.

@@ -12,6 +12,7 @@ use crate::limits::{SALVAGE_CACHE_BYTES, SNAPSHOTS_RECEIVED_MAX};
 use crate::members::hand_over_from;
 use crate::raft::{Relation, ReplicaContext, SharedContext, apply_rest, codec};
 use crate::runtime::{JoinError, blocking, blocking_with};
+use futures::future::BoxFuture;
 use model::directory::view;
 use model::salvage::Comparison;
 use model::{GroupId, NodeId};
@@ -77,13 +78,15 @@ impl From<JoinError> for SalvageError {
 
 impl Cluster {
     /// Sets aside what only the data directory `data` has, and keeps a node from starting on it.
-    pub async fn salvage(&self, data: PathBuf) -> Result<Salvaged, SalvageError> {
-        let fingerprint = self.ca_fingerprint();
-        let other = blocking(move || open(&data, fingerprint)).await??;
-        let salvaged = salvage(self.context(), &other).await;
-        self.context().peer_client.histories.replaced.notify_one();
-        let closed = blocking(move || other.close()).await?;
-        salvaged.and_then(|salvaged| Ok(closed.map(|()| salvaged)?))
+    pub fn salvage(&self, data: PathBuf) -> BoxFuture<'_, Result<Salvaged, SalvageError>> {
+        Box::pin(async move {
+            let fingerprint = self.ca_fingerprint();
+            let other = blocking(move || open(&data, fingerprint)).await??;
+            let salvaged = salvage(self.context(), &other).await;
+            self.context().peer_client.histories.replaced.notify_one();
+            let closed = blocking(move || other.close()).await?;
+            salvaged.and_then(|salvaged| Ok(closed.map(|()| salvaged)?))
+        })
     }
 }
 

@@ -8,6 +8,7 @@ use crate::replication::format::supports;
 use crate::replication::propose::propose_until;
 use crate::replication::rules::by_latest_rules;
 use cluster::{Clock, Cluster, ProposeError};
+use futures::future::BoxFuture;
 use model::format::Feature;
 use model::limits::OBJECT_BYTES_MAX;
 use model::mailbox::MailboxCommand;
@@ -35,42 +36,46 @@ impl Proposer {
     /// # Errors
     /// What the rules refused, `Unavailable` when the outcome is unknown or there is no quorum (I10), `Limit` when the
     /// entry is too large, `UseAttribute` or `Exceeded` for a role, sort order or script that needs a newer format.
-    pub async fn carry_out(
-        &self,
-        owner: &Account,
+    pub fn carry_out<'a>(
+        &'a self,
+        owner: &'a Account,
         operation: OperationId,
         command: MailboxCommand,
-    ) -> Result<Reply, StoreError> {
-        if let Some(refusal) = refusal_before_upgrade(&command)
-            && !supports(&self.cluster, Feature::Conformance).await.map_err(|_| StoreError::Unavailable)?
-        {
-            return Err(refusal);
-        }
-        let command = match by_latest_rules(&self.cluster, command).await {
-            Ok(command) => command,
-            Err(error) => return outcome(owner.shard, operation, Err(error)),
-        };
-        let _hold = self.cluster.hold(&command);
-        let unknown = |reply: &Reply| match reply {
-            Reply::Refused(Refusal::NoAccount) => vec![owner.clone()],
-            _ => Vec::new(),
-        };
-        let by = (&self.cluster, &*self.clock);
-        let proposed = propose_for(by, (owner.shard, operation), command, PROPOSAL_DEADLINE, unknown).await;
-        outcome(owner.shard, operation, proposed)
+    ) -> BoxFuture<'a, Result<Reply, StoreError>> {
+        Box::pin(async move {
+            if let Some(refusal) = refusal_before_upgrade(&command)
+                && !supports(&self.cluster, Feature::Conformance).await.map_err(|_| StoreError::Unavailable)?
+            {
+                return Err(refusal);
+            }
+            let command = match by_latest_rules(&self.cluster, command).await {
+                Ok(command) => command,
+                Err(error) => return outcome(owner.shard, operation, Err(error)),
+            };
+            let _hold = self.cluster.hold(&command);
+            let unknown = |reply: &Reply| match reply {
+                Reply::Refused(Refusal::NoAccount) => vec![owner.clone()],
+                _ => Vec::new(),
+            };
+            let by = (&self.cluster, &*self.clock);
+            let proposed = propose_for(by, (owner.shard, operation), command, PROPOSAL_DEADLINE, unknown).await;
+            outcome(owner.shard, operation, proposed)
+        })
     }
 
     /// Proposes a command that names no body, and does not create an account that the shard lacks.
     ///
     /// # Errors
     /// As [`Self::carry_out`].
-    pub async fn propose(&self, shard: GroupId, command: MailboxCommand) -> Result<Reply, StoreError> {
-        let operation = self.operation();
-        let proposed = match by_latest_rules(&self.cluster, command).await {
-            Ok(command) => propose_until(&self.cluster, shard, operation, command, PROPOSAL_DEADLINE).await,
-            Err(error) => Err(error),
-        };
-        outcome(shard, operation, proposed)
+    pub fn propose(&self, shard: GroupId, command: MailboxCommand) -> BoxFuture<'_, Result<Reply, StoreError>> {
+        Box::pin(async move {
+            let operation = self.operation();
+            let proposed = match by_latest_rules(&self.cluster, command).await {
+                Ok(command) => propose_until(&self.cluster, shard, operation, command, PROPOSAL_DEADLINE).await,
+                Err(error) => Err(error),
+            };
+            outcome(shard, operation, proposed)
+        })
     }
 
     /// Expunges messages that have a copy in another account, without retaining them for undelete.

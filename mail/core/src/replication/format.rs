@@ -7,6 +7,7 @@ use cluster::runtime::blocking;
 use cluster::{Cluster, ProposeError};
 use faults::Fault;
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use model::directory::view;
 use model::{Feature, GroupId};
 
@@ -27,14 +28,16 @@ pub async fn supports_if_known(cluster: &Cluster, feature: Feature) -> bool {
 }
 
 /// The active format if it is below `needed`, otherwise one between the two. Fails as [`supports`] does.
-pub async fn active_format(cluster: &Cluster, needed: u32) -> Result<u32, ProposeError> {
-    let local = cluster.active_format_stale();
-    if local >= needed || faults::planted(Fault::FormatReadsStale) {
-        return Ok(local);
-    }
-    let rows = read_until(cluster, GroupId::DIRECTORY, READ_PATIENCE).boxed().await;
-    let rows = rows.map_err(|_| ProposeError::Unavailable)?;
-    blocking(move || view::active_format(&rows)).await.ok().and_then(Result::ok).ok_or(ProposeError::Unavailable)
+pub fn active_format(cluster: &Cluster, needed: u32) -> BoxFuture<'_, Result<u32, ProposeError>> {
+    Box::pin(async move {
+        let local = cluster.active_format_stale();
+        if local >= needed || faults::planted(Fault::FormatReadsStale) {
+            return Ok(local);
+        }
+        let rows = read_until(cluster, GroupId::DIRECTORY, READ_PATIENCE).boxed().await;
+        let rows = rows.map_err(|_| ProposeError::Unavailable)?;
+        blocking(move || view::active_format(&rows)).await.ok().and_then(Result::ok).ok_or(ProposeError::Unavailable)
+    })
 }
 
 #[cfg(test)]

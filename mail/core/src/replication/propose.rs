@@ -5,6 +5,7 @@ use super::audit::AuditScope;
 use crate::limits::{BODY_PATIENCE_MAX, PROPOSE_AGAIN_WAIT};
 use cluster::runtime::{Instant, sleep, timeout_at};
 use cluster::{Cluster, ProposeError};
+use futures::future::BoxFuture;
 use model::{Command, GroupId, OperationId, Reply};
 use std::time::Duration;
 
@@ -14,37 +15,39 @@ use std::time::Duration;
 ///
 /// # Errors
 /// `Unknown` when the command may still be carried out; otherwise it certainly was not.
-pub async fn propose_until(
+pub fn propose_until(
     cluster: &Cluster,
     group: GroupId,
     operation: OperationId,
     command: Command,
     patience: Duration,
-) -> Result<Reply, ProposeError> {
-    let (command, audit) = AuditScope::attach(command);
-    let began = Instant::now();
-    let (mut deadline, mut perhaps_applied) = (began + patience, false);
-    loop {
-        let left = deadline.saturating_duration_since(Instant::now());
-        let error = match cluster.propose_within(group, operation, command.clone(), left).await {
-            Ok(reply) => {
-                audit.inspect(|audit| audit.note(&reply));
-                return Ok(reply);
+) -> BoxFuture<'_, Result<Reply, ProposeError>> {
+    Box::pin(async move {
+        let (command, audit) = AuditScope::attach(command);
+        let began = Instant::now();
+        let (mut deadline, mut perhaps_applied) = (began + patience, false);
+        loop {
+            let left = deadline.saturating_duration_since(Instant::now());
+            let error = match cluster.propose_within(group, operation, command.clone(), left).await {
+                Ok(reply) => {
+                    audit.inspect(|audit| audit.note(&reply));
+                    return Ok(reply);
+                }
+                Err(error) => error,
+            };
+            perhaps_applied |= error == ProposeError::Unknown;
+            // An entry that may be in a blocked group's log is still worth waiting for.
+            let is_rejected = !perhaps_applied && cluster.is_blocked(group);
+            let again = may_succeed(&error) && !is_rejected && !cluster.has_lost_quorum(group);
+            if cluster.is_fetched(&command) && began.elapsed() < BODY_PATIENCE_MAX {
+                deadline = Instant::now() + patience;
             }
-            Err(error) => error,
-        };
-        perhaps_applied |= error == ProposeError::Unknown;
-        // An entry that may be in a blocked group's log is still worth waiting for.
-        let is_rejected = !perhaps_applied && cluster.is_blocked(group);
-        let again = may_succeed(&error) && !is_rejected && !cluster.has_lost_quorum(group);
-        if cluster.is_fetched(&command) && began.elapsed() < BODY_PATIENCE_MAX {
-            deadline = Instant::now() + patience;
+            if !again || Instant::now() + PROPOSE_AGAIN_WAIT >= deadline {
+                return Err(if perhaps_applied { ProposeError::Unknown } else { error });
+            }
+            sleep(PROPOSE_AGAIN_WAIT).await;
         }
-        if !again || Instant::now() + PROPOSE_AGAIN_WAIT >= deadline {
-            return Err(if perhaps_applied { ProposeError::Unknown } else { error });
-        }
-        sleep(PROPOSE_AGAIN_WAIT).await;
-    }
+    })
 }
 
 /// As [`propose_until`], for what no client waits for: goes on when the group has lost its quorum and got it back.

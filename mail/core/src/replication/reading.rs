@@ -3,6 +3,7 @@
 use crate::limits::{HURRIED_READ_TIMEOUT, READ_AGAIN_WAIT};
 use cluster::runtime::{Instant, sleep, timeout};
 use cluster::{Cluster, ReadError, ReadView};
+use futures::future::BoxFuture;
 use model::GroupId;
 use std::time::Duration;
 
@@ -25,21 +26,23 @@ pub(crate) fn is_hurried() -> bool {
 ///
 /// # Errors
 /// The last one.
-pub async fn read_until(cluster: &Cluster, group: GroupId, patience: Duration) -> Result<ReadView, ReadError> {
-    if is_hurried() {
-        return timeout(HURRIED_READ_TIMEOUT, cluster.read(group)).await.unwrap_or(Err(ReadError::Unavailable));
-    }
-    let deadline = Instant::now() + patience;
-    loop {
-        let error = match cluster.read(group).await {
-            Ok(view) => return Ok(view),
-            Err(error) => error,
-        };
-        let may_succeed = matches!(error, ReadError::Unavailable | ReadError::NotLeader { .. });
-        let again = may_succeed && !cluster.has_lost_quorum(group);
-        if !again || Instant::now() + READ_AGAIN_WAIT >= deadline {
-            return Err(error);
+pub fn read_until(cluster: &Cluster, group: GroupId, patience: Duration) -> BoxFuture<'_, Result<ReadView, ReadError>> {
+    Box::pin(async move {
+        if is_hurried() {
+            return timeout(HURRIED_READ_TIMEOUT, cluster.read(group)).await.unwrap_or(Err(ReadError::Unavailable));
         }
-        sleep(READ_AGAIN_WAIT).await;
-    }
+        let deadline = Instant::now() + patience;
+        loop {
+            let error = match cluster.read(group).await {
+                Ok(view) => return Ok(view),
+                Err(error) => error,
+            };
+            let may_succeed = matches!(error, ReadError::Unavailable | ReadError::NotLeader { .. });
+            let again = may_succeed && !cluster.has_lost_quorum(group);
+            if !again || Instant::now() + READ_AGAIN_WAIT >= deadline {
+                return Err(error);
+            }
+            sleep(READ_AGAIN_WAIT).await;
+        }
+    })
 }

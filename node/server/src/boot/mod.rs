@@ -47,6 +47,7 @@ use crate::tls::{CertificateFiles, Tls};
 use crate::{http_client, net, runtime};
 use cluster::{Clock, Cluster, StartOptions, SystemClock};
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use mail::auth::ByProposal;
 use mail::auth::logins::Logins;
 use mail::auth::passkeys::Passkeys;
@@ -84,33 +85,35 @@ pub enum AfterStop {
 ///
 /// # Errors
 /// When it cannot start; says what to do where something can be done.
-pub async fn run(config: Config, sockets: Sockets, is_setup: bool) -> Result<AfterStop, BootError> {
-    let config = Arc::new(config);
-    let mut signals = signals::listen().map_err(|error| BootError::Other(format!("signals: {error}")))?;
-    let started = tokio::select! {
-        started = start(&config, sockets, is_setup) => started?,
-        reason = signals.next() => {
-            // Nothing was promised to anybody yet, and what is on disk can be left at any moment.
-            tracing::info!(reason, "shutdown requested during startup");
-            return Ok(AfterStop::Exit);
-        }
-    };
-    let cluster = started.services.cluster.clone();
-    let restart = started.running.restart.cancelled().then(|()| tokio::time::sleep(RESTART_DELAY));
-    let (reason, outcome) = tokio::select! {
-        reason = signals.next() => (reason, Ok(AfterStop::Exit)),
-        () = restart => ("restart", config.can_restart.then_some(AfterStop::Restart).ok_or(BootError::StartAgain)),
-        why = cluster.evicted() => {
-            // Sessions are not waited for: what they ask is the other process's to answer.
-            return Err(BootError::Displaced(why));
-        }
-        damage = cluster.rebuild_scheduled() => ("damaged database", Err(BootError::Damaged(damage))),
-        () = cluster.removed() => ("removed from the cluster", Err(BootError::Removed(config.data.clone()))),
-    };
-    tracing::info!(reason, "stopping");
-    signals.end_at_once_when_told_again();
-    let stopped = stop(started).await;
-    outcome.and_then(|after| stopped.map(|()| after))
+pub fn run(config: Config, sockets: Sockets, is_setup: bool) -> BoxFuture<'static, Result<AfterStop, BootError>> {
+    Box::pin(async move {
+        let config = Arc::new(config);
+        let mut signals = signals::listen().map_err(|error| BootError::Other(format!("signals: {error}")))?;
+        let started = tokio::select! {
+            started = start(&config, sockets, is_setup) => started?,
+            reason = signals.next() => {
+                // Nothing was promised to anybody yet, and what is on disk can be left at any moment.
+                tracing::info!(reason, "shutdown requested during startup");
+                return Ok(AfterStop::Exit);
+            }
+        };
+        let cluster = started.services.cluster.clone();
+        let restart = started.running.restart.cancelled().then(|()| tokio::time::sleep(RESTART_DELAY));
+        let (reason, outcome) = tokio::select! {
+            reason = signals.next() => (reason, Ok(AfterStop::Exit)),
+            () = restart => ("restart", config.can_restart.then_some(AfterStop::Restart).ok_or(BootError::StartAgain)),
+            why = cluster.evicted() => {
+                // Sessions are not waited for: what they ask is the other process's to answer.
+                return Err(BootError::Displaced(why));
+            }
+            damage = cluster.rebuild_scheduled() => ("damaged database", Err(BootError::Damaged(damage))),
+            () = cluster.removed() => ("removed from the cluster", Err(BootError::Removed(config.data.clone()))),
+        };
+        tracing::info!(reason, "stopping");
+        signals.end_at_once_when_told_again();
+        let stopped = stop(started).await;
+        outcome.and_then(|after| stopped.map(|()| after))
+    })
 }
 
 /// Everything that runs, in the order it was started.

@@ -10,6 +10,7 @@ pub use probe::{Probe, read_greeting};
 use crate::config::Config;
 use crate::dns::Dns;
 use cluster::{Clock, SystemClock};
+use futures::future::BoxFuture;
 use mail::directory::routing::Endpoint;
 use mail::settings::Values;
 use mail_api::admin::{DoctorRequest, Finding, Severity};
@@ -23,19 +24,21 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 /// Checks the disk, the clock and, except on a witness, the network.
-pub async fn check(config: &Arc<Config>, values: &Values, request: DoctorRequest) -> Vec<Finding> {
-    let data = config.data.clone();
-    let (mut findings, disk, is_synchronized) = tokio::join!(
-        network(config, values, request),
-        spawn_blocking(move || disk(&data)),
-        timeout(LOOKUP_TIMEOUT, spawn_blocking(is_clock_synchronized)),
-    );
-    findings.extend(disk.ok());
-    let gateway = spawn_blocking(gateway::of_container).await.ok().flatten();
-    findings.extend(doctor::trusted_networks(&values.trusted_networks, &config.forwarded_from, gateway));
-    findings.extend(doctor::gateway_networks(&values.gateway_networks, &values.trusted_networks, gateway));
-    findings.push(doctor::clock(SystemClock.now(), is_synchronized.ok().and_then(Result::ok).flatten()));
-    findings
+pub fn check<'a>(config: &'a Arc<Config>, values: &'a Values, request: DoctorRequest) -> BoxFuture<'a, Vec<Finding>> {
+    Box::pin(async move {
+        let data = config.data.clone();
+        let (mut findings, disk, is_synchronized) = tokio::join!(
+            network(config, values, request),
+            spawn_blocking(move || disk(&data)),
+            timeout(LOOKUP_TIMEOUT, spawn_blocking(is_clock_synchronized)),
+        );
+        findings.extend(disk.ok());
+        let gateway = spawn_blocking(gateway::of_container).await.ok().flatten();
+        findings.extend(doctor::trusted_networks(&values.trusted_networks, &config.forwarded_from, gateway));
+        findings.extend(doctor::gateway_networks(&values.gateway_networks, &values.trusted_networks, gateway));
+        findings.push(doctor::clock(SystemClock.now(), is_synchronized.ok().and_then(Result::ok).flatten()));
+        findings
+    })
 }
 
 async fn network(config: &Arc<Config>, values: &Values, request: DoctorRequest) -> Vec<Finding> {
