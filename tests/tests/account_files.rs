@@ -28,6 +28,7 @@ fn utf16(text: &str) -> Vec<u8> {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn every_scheme_of_doveadm_logs_in_and_is_replaced() {
     if !installed(&["doveadm"]) {
         return;

@@ -165,6 +165,7 @@ fn queued_mail_goes_to_its_account_and_not_to_the_next_holder_of_the_address() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_bounce_goes_to_the_senders_account_and_not_to_the_next_holder_of_the_address() {
     if !installed(&["curl"]) {
         return;
@@ -211,6 +212,7 @@ fn removing_an_account_cancels_its_scheduled_mail() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn undelete_does_not_send_a_scheduled_message_after_all() {
     if !installed(&["curl"]) {
         return;
@@ -228,6 +230,7 @@ fn undelete_does_not_send_a_scheduled_message_after_all() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_deleted_scheduled_message_is_cancelled_when_its_submission_is_destroyed() {
     if !installed(&["curl"]) {
         return;
@@ -297,6 +300,7 @@ fn a_leaver_sends_nothing_more_and_a_colleague_gets_the_mailbox() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_deleted_message_that_was_scheduled_in_anothers_name_is_cancelled() {
     if !installed(&["curl"]) {
         return;
@@ -316,6 +320,7 @@ fn a_deleted_message_that_was_scheduled_in_anothers_name_is_cancelled() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn queued_mail_follows_an_undeleted_account_and_a_redirection_to_the_next_holder() {
     if !installed(&["curl"]) {
         return;
@@ -376,6 +381,7 @@ fn forwarding_and_the_vacation_reply() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn odd_targets_are_refused_named_or_delivered() {
     let office = Office::start(&[]);
     for targets in ["a@example.net,b@example.net", "mailto:a@example.net"] {
@@ -388,6 +394,7 @@ fn odd_targets_are_refused_named_or_delivered() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_command_without_effect_says_so() {
     let office = Office::start(&[]);
     office.run("domain alias example.com example.org");
@@ -407,6 +414,7 @@ fn a_command_without_effect_says_so() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_catch_all_does_not_join_a_closed_list() {
     let office = Office::start(&[]);
     office.node.add_account(&full("cleo@"), PASSWORD);
@@ -453,6 +461,7 @@ fn members_and_senders_of_a_list() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_restricted_list_refuses_a_member_that_fails_spf() {
     let office = Office::start(&["--proxy-protocol-from", "127.0.0.0/8"]);
     office.dns.text("example.net", "v=spf1 ip4:11.0.0.7 ~all");

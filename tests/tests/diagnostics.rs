@@ -52,6 +52,7 @@ fn only_a_valid_level_makes_the_log_quieter() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_host_without_a_domain_gets_no_spf_record_that_forbids_all_mail() {
     let data = tempfile::tempdir().unwrap();
     let zone = run(&start(&data, "vm", "warn"), 0, "dns example.org");
@@ -59,6 +60,7 @@ fn a_host_without_a_domain_gets_no_spf_record_that_forbids_all_mail() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn removing_the_last_administrator_names_postmaster() {
     let data = tempfile::tempdir().unwrap();
     let node = Node::start(data.path()).unwrap();
@@ -69,6 +71,7 @@ fn removing_the_last_administrator_names_postmaster() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn refusals_name_the_entry_or_the_limit() {
     let data = tempfile::tempdir().unwrap();
     let node = Node::start(data.path()).unwrap();

@@ -39,6 +39,7 @@ fn mail_ends_as_with_postfix_and_dovecot() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn mail_is_routed_as_by_postfix() {
     compare_with_postfix(&["--seeds=32..96".as_ref(), "--routing".as_ref()]);
 }
@@ -51,6 +52,7 @@ fn no_settings_relay_for_a_stranger() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn recipients_do_not_affect_each_other_and_trace_knows_their_fate() {
     if installed(&["python3"]) {
         run(&["--seeds=48..80".as_ref(), "--properties".as_ref()]);

@@ -109,6 +109,7 @@ fn the_release_of_format_2_opens_whole() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_release_of_format_11_opens_whole() {
     check_release(11);
 }
@@ -150,6 +151,7 @@ fn the_release_of_format_17_opens_whole() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_release_of_format_18_opens_whole() {
     check_release(18);
 }

@@ -129,6 +129,7 @@ fn a_host_moves_and_a_second_run_follows_its_changes() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn mail_reaches_only_its_owner_after_a_clash_a_rename_and_the_loss_of_the_record() {
     let directory = tempfile::tempdir().unwrap();
     let (root, data) = (directory.path().join("old"), directory.path().join("data"));

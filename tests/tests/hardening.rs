@@ -89,6 +89,7 @@ fn what_a_remote_server_said_does_nothing_to_a_terminal() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn idle_connections_keep_no_check_out_and_the_metrics_port_is_on_this_machine_only() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::start(directory.path()).unwrap();
@@ -101,6 +102,7 @@ fn idle_connections_keep_no_check_out_and_the_metrics_port_is_on_this_machine_on
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_node_whose_port_is_taken_does_not_join() {
     let (here, there) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let first = Node::start_with(here.path(), &["--name", "first"]).unwrap();

@@ -109,6 +109,7 @@ fn a_large_message_passes_both_ways_without_being_held() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn clients_that_do_not_read_hold_up_nobody() {
     let (_directory, node) = start();
     let mut imap = login(&node);
@@ -129,6 +130,7 @@ fn clients_that_do_not_read_hold_up_nobody() {
 
 /// More messages than any entry changes: STORE, COPY, MOVE and EXPUNGE are carried out in parts.
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn changes_of_many_messages_are_whole_before_and_after_a_kill() {
     const MANY: usize = 1_100;
     let (directory, mut node) = start();
@@ -190,6 +192,7 @@ fn until_busy(node: &Node, wanted: bool) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn searches_end_when_their_clients_hang_up_and_hold_up_no_other_account() {
     let (_directory, node) = start();
     node.add_account("ben@example.org", PASSWORD);
@@ -277,6 +280,7 @@ fn searches_find_the_same_before_and_after_mail_is_indexed() {
 
 /// More messages than are followed at a time are indexed as those of a new account are.
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn mail_that_comes_at_once_is_indexed_whole() {
     const MESSAGES: u64 = 1_000;
     let (directory, node) = start();

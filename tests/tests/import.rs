@@ -219,6 +219,7 @@ fn passwords_and_removal_work(node: &Node) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn weak_passwords_are_imported_with_a_warning() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::start(&directory.path().join("data")).unwrap();

@@ -58,6 +58,7 @@ fn a_node_starts_without_the_optional_listeners_whose_ports_are_in_use() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_configured_or_required_listener_stops_the_start() {
     let (directory, host) = (tempfile::tempdir().unwrap(), own_host(1));
     let (https, metrics) = (format!("https = \"{}\"", at(host, 443)), at(host, 7024).to_string());

@@ -140,6 +140,7 @@ fn mail_programs_may_keep_what_they_know() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_message_with_the_size_date_and_uid_of_another_is_not_taken_for_it() {
     let directory = tempfile::tempdir().unwrap();
     let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
@@ -189,6 +190,7 @@ fn a_rerun_brings_deleted_mail_again_and_moved_mail_not() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn snoozed_mail_arrives_in_a_folder_that_it_does_not_leave_by_itself() {
     let directory = tempfile::tempdir().unwrap();
     let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
@@ -214,6 +216,7 @@ fn snoozed_mail_arrives_in_a_folder_that_it_does_not_leave_by_itself() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_truncated_message_is_replaced_after_the_account_was_renamed() {
     let directory = tempfile::tempdir().unwrap();
     let (node, path) = (node(directory.path()), directory.path().join("inbox"));
@@ -229,6 +232,7 @@ fn a_truncated_message_is_replaced_after_the_account_was_renamed() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn moved_mail_is_recognised_after_an_undelete_into_another_account() {
     let directory = tempfile::tempdir().unwrap();
     let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
@@ -288,6 +292,7 @@ fn goes_out(node: &Node, directory: &Path) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_mbox_file_that_was_cut_is_copied_as_far_as_it_goes() {
     let directory = tempfile::tempdir().unwrap();
     let node = node(directory.path());
@@ -309,6 +314,7 @@ fn an_mbox_file_that_was_cut_is_copied_as_far_as_it_goes() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_message_with_a_nul_arrives_once_by_maildir_and_imap() {
     let directory = tempfile::tempdir().unwrap();
     let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
@@ -330,6 +336,7 @@ fn a_message_with_a_nul_arrives_once_by_maildir_and_imap() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_account_comes_from_an_imap_server() {
     let directory = tempfile::tempdir().unwrap();
     let node = node(directory.path());

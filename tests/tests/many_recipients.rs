@@ -37,6 +37,7 @@ fn files(directory: &Path, bytes: u64) -> usize {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_message_to_five_thousand_is_stored_once_and_sent_once_to_each_domain() {
     let hosts: Vec<Sink> = (0..DOMAINS).map(|_| Sink::start().unwrap()).collect();
     hosts.iter().for_each(Sink::close);

@@ -225,6 +225,7 @@ fn nothing_that_leaves_names_the_real_address() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_mask_is_exported_and_others_can_only_relay_its_mail() {
     const BOB: &str = "bob@example.org";
     let site = Site::start();

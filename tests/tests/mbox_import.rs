@@ -85,6 +85,7 @@ fn message(fields: &str, subject: &str) -> String {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn dovecots_mbox_arrives_as_dovecot_serves_it_and_survives_our_export() {
     compare_with_dovecot(100);
 }
@@ -181,6 +182,7 @@ fn a_takeout_archive_is_sorted_by_its_labels() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn lost_keywords_are_named_and_a_rerun_adds_flags_across_batches() {
     let mut world = World::start();
     world.write("many", message("", "same").repeat(300));
@@ -201,6 +203,7 @@ fn lost_keywords_are_named_and_a_rerun_adds_flags_across_batches() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_grown_message_replaces_its_beginning_and_one_that_begins_alike_does_not() {
     let world = World::start();
     let (first, short) = (message("", "first"), message("", "last"));

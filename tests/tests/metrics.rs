@@ -203,6 +203,7 @@ fn jobs_are_listed(node: &Node, started: f64) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_http_port_denies_metrics_to_public_clients_of_a_private_proxy() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::start_with(directory.path(), &["--proxy-protocol-from", "127.0.0.1/32"]).unwrap();

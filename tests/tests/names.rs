@@ -71,6 +71,7 @@ fn an_alias_leads_to_the_folder_it_names() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn what_is_no_domain_is_refused_with_the_reason() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::start(directory.path()).unwrap();
@@ -92,6 +93,7 @@ fn what_is_no_domain_is_refused_with_the_reason() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_account_stored_with_its_quotes_logs_in_takes_mail_and_is_administered() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::start(directory.path()).unwrap();
@@ -122,6 +124,7 @@ fn an_account_stored_with_its_quotes_logs_in_takes_mail_and_is_administered() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_alias_that_went_with_its_account_can_still_be_removed_once() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::start(directory.path()).unwrap();

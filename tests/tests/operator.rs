@@ -99,6 +99,7 @@ fn reports_of_other_hosts_are_listed() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn starts_and_stops_log_what_matters_once() {
     let directory = tempfile::tempdir().unwrap();
     Node::start(directory.path()).unwrap().stop();

@@ -220,6 +220,7 @@ fn mail_waits_while_the_relay_refuses_the_password_and_status_says_why() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn dns_covers_the_source_addresses_and_helo_names_of_all_nodes() {
     let (mut cluster, dns) = (Cluster::first(Shape { relays: false }), name_server().to_string());
     let (host, token) = cluster.invitation();

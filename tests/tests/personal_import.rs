@@ -31,6 +31,7 @@ fn expect(node: &Node, arguments: &[&str], input: &str, code: i32, texts: &[&str
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn exported_users_need_no_password_and_a_dead_address_passes_no_door() {
     let (directory, node) = start();
     let users = "Email Address [Required],Password [Required]\nbo@example.org,****\ncy @example.org,****\n";
@@ -109,6 +110,7 @@ fn scripts_that_move_with_the_mail_find_their_folders() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn too_many_redirects_fail_one_rule_until_the_limit_is_raised() {
     let (directory, node) = start();
     node.add_account("ben@example.org", PASSWORD);
@@ -181,6 +183,7 @@ fn contacts_and_identities_are_imported_once() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_directory_takes_the_export_of_one_account_and_keeps_what_it_has() {
     let (directory, node) = start();
     let path = |name: &str| directory.path().join(name).to_str().unwrap().to_owned();
@@ -215,6 +218,7 @@ fn a_directory_takes_the_export_of_one_account_and_keeps_what_it_has() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_export_of_an_earlier_release_is_continued_by_its_account_and_mixed_with_no_other() {
     let (directory, node) = start();
     let path = |name: &str| directory.path().join(name).to_str().unwrap().to_owned();

@@ -75,6 +75,7 @@ fn addresses_over_the_bounds_are_refused_by_name_and_stop_nothing() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn local_parts_that_mean_the_same_are_one_account_and_aliases_reach_folders() {
     let directory = tempfile::tempdir().unwrap();
     let node = Node::start(directory.path()).unwrap();

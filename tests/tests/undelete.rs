@@ -104,6 +104,7 @@ fn deleted_messages_are_selected_and_restored_within_the_quota() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_message_that_its_folder_has_again_is_restored_only_by_id() {
     let (_directory, node) = start();
     let mut imap = session(&node, ANN, PASSWORD);
@@ -116,6 +117,7 @@ fn a_message_that_its_folder_has_again_is_restored_only_by_id() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_deleted_folder_of_real_mail_returns_unchanged_after_a_kill() {
     let (directory, mut node) = start();
     let mut imap = session(&node, ANN, PASSWORD);
@@ -169,6 +171,7 @@ fn a_removed_account_returns_but_not_to_the_next_owner_of_its_address() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_undeleted_account_has_its_choices_of_retention() {
     let (_directory, node) = start();
     let run = |arguments: &[&str]| assert!(node.cli(arguments).status.success(), "{arguments:?}");
@@ -204,6 +207,7 @@ fn deleted_mail_expires_and_is_not_kept_when_undelete_is_off() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn deleted_mail_makes_room_on_a_low_disk() {
     let Some(disk) = Disk::mount(400) else { return };
     let node = Node::start(&disk.data()).unwrap();

@@ -70,6 +70,7 @@ impl Balanced {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn three_nodes_get_certificates_by_http_01_and_resume_the_order_of_a_killed_leader() {
     let Some(mut site) = Balanced::start("http-01", "http", 86_400) else { return };
     site.certify_all();

@@ -7,6 +7,7 @@ use tests::knot::SECRET;
 use tests::pebble::EXTERNAL_ACCOUNT;
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_external_account_and_tsig_keys_are_used_and_never_shown() {
     let Some(site) = Site::start(Options { requires_external_account: true, ..Options::default() }, &[]) else {
         return;

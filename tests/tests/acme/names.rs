@@ -50,6 +50,7 @@ fn a_name_is_ordered_once_it_points_here_and_is_served_on_every_port() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_failing_name_holds_up_no_other_and_is_retried_when_its_address_changes() {
     let Some(site) = Site::start(Options::default(), &[]) else { return };
     run(&site.node, &["settings", "set", "public-hostname", "imap.example.org"]);
@@ -66,6 +67,7 @@ fn a_failing_name_holds_up_no_other_and_is_retried_when_its_address_changes() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_new_key_waits_for_its_tlsa_record() {
     let Some(site) = Site::start(Options::default(), &[]) else { return };
     site.knot.add(&format!("{HOST_RECORD}\n_25._tcp.{HOST}. TLSA 3 1 1 {}", "ab".repeat(32)));
@@ -87,6 +89,7 @@ fn a_new_key_waits_for_its_tlsa_record() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_new_record_is_seen_while_the_resolver_still_denies_it() {
     let address = SocketAddr::new(free_address().ip(), 53);
     if std::net::UdpSocket::bind(address).is_err() {

@@ -80,6 +80,7 @@ fn renewal_information_brings_the_renewal_forward() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_deactivated_account_is_replaced_on_request_and_a_valid_one_is_kept() {
     let Some(site) = Site::start(Options::default(), &[]) else { return };
     let proxy = Proxy::start(&site.pebble);
@@ -101,6 +102,7 @@ fn a_deactivated_account_is_replaced_on_request_and_a_valid_one_is_kept() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_challenge_that_is_not_offered_is_skipped_and_one_that_keeps_failing_is_shown_and_awaited() {
     fn retrying(authorization: &mut Value) {
         let challenges = authorization["challenges"].as_array_mut().unwrap();
@@ -128,6 +130,7 @@ fn a_challenge_that_is_not_offered_is_skipped_and_one_that_keeps_failing_is_show
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_forgotten_account_is_registered_again_and_another_ca_replaces_the_certificates() {
     let Some(site) = Site::start(Options::default(), &[]) else { return };
     let proxy = Proxy::start(&site.pebble);

@@ -45,6 +45,7 @@ fn settings_that_stop_all_mail_are_findings_or_warnings() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_emptied_group_missing_records_a_refusing_list_and_no_administrator_are_findings() {
     let (home, webhook, dns) = (tempfile::tempdir().unwrap(), Webhook::start(), NameServer::start());
     dns.host("mail.example.org", [127, 0, 0, 1].into());

@@ -8,6 +8,7 @@ use tests::node::{Node, command};
 use tests::programs::free_address;
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn alerts_wait_after_a_restore_until_the_queue_is_released() {
     let (home, webhook, dns) = (tempfile::tempdir().unwrap(), Webhook::start(), NameServer::start());
     let path = |name: &str| home.path().join(name).display().to_string();

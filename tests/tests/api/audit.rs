@@ -48,6 +48,7 @@ fn changes_of_the_directory_a_shard_and_one_node_form_one_log() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_trace_hides_the_recipients_of_other_tenants() {
     let Server { node, admin, .. } = &two_tenants();
     let mut smtp = Smtp::connect(node.address("smtp")).unwrap();

@@ -49,6 +49,7 @@ fn lists_leave_with_an_account_and_return_with_its_undelete() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn every_door_names_what_a_new_account_inherits() {
     let Server { node, admin, .. } = &Server::start();
     node.add_account("lea@example.org", PASSWORD);
@@ -70,6 +71,7 @@ fn every_door_names_what_a_new_account_inherits() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_script_that_redirects_to_an_address_is_named_when_it_changes_hands() {
     let Server { node, admin, .. } = &Server::start();
     ["lea@example.org", "max@example.org"].iter().for_each(|address| node.add_account(address, PASSWORD));
@@ -103,6 +105,7 @@ fn a_cap_names_the_limit_that_is_reached() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_removed_domain_keeps_its_keys_and_loses_its_administrators() {
     let Server { node, admin, .. } = &Server::start();
     run(node, "domain add shop.example");

@@ -141,6 +141,7 @@ fn add_firm_and_shop(node: &Node) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn jmap_and_urls_end_at_the_tenant() {
     let Server { node, .. } = &Server::start();
     add_firm_and_shop(node);
@@ -184,6 +185,7 @@ fn jmap_and_urls_end_at_the_tenant() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_list_that_is_left_out_is_named_at_set_up_and_in_the_trace() {
     let Server { node, admin, .. } = &Server::start();
     add_firm_and_shop(node);

@@ -38,6 +38,7 @@ fn a_leaver_loses_role_tokens_sessions_and_link_for_good() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_last_reader_of_a_leavers_mailbox_does_not_leave_unnoticed() {
     let Server { node, admin, .. } = &Server::start();
     let [kim, max] = ["kim@example.org", "max@example.org"];
@@ -51,6 +52,7 @@ fn the_last_reader_of_a_leavers_mailbox_does_not_leave_unnoticed() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_hand_over_says_what_will_not_work_and_ends_a_temporary_password() {
     let Server { node, admin, .. } = &Server::start();
     let [kim, max] = ["kim@example.org", "max@example.org"];

@@ -63,6 +63,7 @@ fn each_member_gets_each_message_once(local: usize, outside: usize) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_list_of_several_queue_rows_gets_its_mail_once_by_every_protocol() {
     each_member_gets_each_message_once(5, 3_100);
 }
@@ -74,6 +75,7 @@ fn a_list_of_ten_thousand_accounts_and_as_many_others_gets_its_mail_once() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_list_that_no_message_could_reach_is_refused_when_it_is_made_or_permanently() {
     let site = start();
     add_alias(&site, "one", &addresses(0..15_000, "example.net"));

@@ -40,6 +40,7 @@ fn delivering_searching_and_reading_real_mail_causes_no_warning() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn mistakes_of_clients_cause_no_warning_and_the_hourly_limit_causes_one() {
     let site = Site::start("--recipients-per-hour 2", &[]);
     // A client that cancels its TLS handshake, and one that is set up for the wrong port.
@@ -67,6 +68,7 @@ fn mistakes_of_clients_cause_no_warning_and_the_hourly_limit_causes_one() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_log_cuts_a_command_with_many_addresses() {
     let site = Site::start("", &[("MAILNODE_LOG", "info")]);
     let members = String::from_iter((0..500).map(|number| format!(" u{number}@example.net")));

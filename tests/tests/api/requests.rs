@@ -54,6 +54,7 @@ fn bad_requests_get_problems_and_change_nothing() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn changes_are_made_once_and_outlive_their_client() {
     let cluster = Cluster::start_with(2, Shape { relays: false }, &[]);
     let admin = Client::token(cluster.node(0), "test --role admin");

@@ -102,6 +102,7 @@ fn only_the_session_of_an_own_page_counts_and_only_its_owner_confirms() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn sessions_work_on_any_node_and_without_a_quorum() {
     let mut cluster = Cluster::start_with(3, Shape { relays: false }, &[]);
     add_users(cluster.node(0));
@@ -141,6 +142,7 @@ fn sessions_work_on_any_node_and_without_a_quorum() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_console_opens_for_reading_on_a_full_disk() {
     let Some(disk) = tests::disk::Disk::mount(400) else { return };
     let node = Node::start(&disk.data()).unwrap();
@@ -161,6 +163,7 @@ fn the_console_opens_for_reading_on_a_full_disk() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_token_is_a_finding_while_its_creator_is_disabled() {
     let server = Server::start();
     add_users(&server.node);

@@ -56,6 +56,7 @@ fn what_destroys_asks_on_a_terminal_and_says_what_goes() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn wrong_units_and_the_loss_of_the_last_administrator_get_a_warning() {
     let server = Server::start();
     let node = &server.node;
@@ -123,6 +124,7 @@ fn lists_show_usage_and_last_login_and_sort_by_them() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_quota_of_zero_is_no_limit_and_a_former_address_takes_its_grants_along() {
     let server = Server::start();
     let node = &server.node;

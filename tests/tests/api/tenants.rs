@@ -39,6 +39,7 @@ fn a_trace_reveals_neither_other_recipients_nor_the_members_of_their_lists() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_alias_does_not_tell_which_addresses_another_domain_has() {
     let (_server, tenant) = &two_tenants();
     tenant.call("PUT /aliases/all@example.org", json!({ "targets": ["no@example.org", "no@other.example"] })).ok();
@@ -46,6 +47,7 @@ fn an_alias_does_not_tell_which_addresses_another_domain_has() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_token_does_not_inherit_the_audit_records_of_its_name() {
     let (Server { node, admin, .. }, _) = &two_tenants();
     admin.call("POST /accounts", json!({ "address": "bob@other.example" })).ok();
@@ -59,6 +61,7 @@ fn a_token_does_not_inherit_the_audit_records_of_its_name() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_implied_addresses_of_an_account_with_a_role_cannot_be_taken() {
     let (Server { node, .. }, _) = &two_tenants();
     run(node, "account role ann@example.org admin");
@@ -106,6 +109,7 @@ fn lesser_roles_change_neither_an_archive_nor_an_account_that_sends_as_anybody()
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn lesser_roles_cannot_take_an_account_out_of_its_archive_rule() {
     let (Server { node, admin, .. }, _) = &two_tenants();
     let tenant = Client::token(node, "both --role domain-admin --domain example.org --domain other.example");
@@ -152,6 +156,7 @@ fn lesser_roles_cannot_take_an_account_out_of_its_archive_rule() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn granting_a_role_revokes_a_password_link_that_someone_else_made() {
     let (Server { node, admin, .. }, tenant) = &two_tenants();
     for (maker, stays) in [(admin, true), (tenant, false)] {

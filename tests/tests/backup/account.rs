@@ -3,6 +3,7 @@
 use super::*;
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_renamed_account_is_restored_by_either_address() {
     let shell = Shell::new(None);
     let (_node, mut imap) = shell.start_live();
@@ -67,6 +68,7 @@ fn what_an_account_lacks_comes_back_once() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn restores_at_the_same_time_add_each_message_once() {
     let shell = Shell::new(None);
     let (_node, mut imap) = shell.start_live();

@@ -58,6 +58,7 @@ fn a_wrong_key_or_a_bad_object_restores_nothing() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_damaged_generation_is_reported_and_replaces_no_older_one() {
     let shell = Shell::new(None);
     let (node, mut imap) = shell.start_live();
@@ -75,6 +76,7 @@ fn a_damaged_generation_is_reported_and_replaces_no_older_one() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_absent_target_stops_no_mail_and_loses_no_moment() {
     let shell = Shell::new(None);
     let (node, mut imap) = shell.start_live();
@@ -129,6 +131,7 @@ fn a_gap_is_listed_and_a_restore_into_it_is_incomplete() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_full_target_keeps_what_it_has() {
     let Some(disk) = Disk::mount(16) else { return };
     let (shell, target) = (Shell::new(None), disk.data().display().to_string());

@@ -124,6 +124,7 @@ fn a_backup_of_version_1_is_restored() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn giving_up_history_warns_a_script_and_is_audited() {
     let shell = Shell::new(None);
     let _live = shell.start_live();

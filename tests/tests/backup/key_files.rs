@@ -4,6 +4,7 @@ use super::{KEY, Shell};
 use std::fs;
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_key_file_counts_as_its_bytes_and_else_as_its_text() {
     let shell = Shell::new(None);
     let _node = shell.start("live");

@@ -9,6 +9,7 @@ use std::net::TcpStream;
 use tests::cluster::wait_until;
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn only_an_account_that_was_created_again_gets_its_rules_as_they_were() {
     let shell = Shell::new(None);
     let (node, mut imap) = shell.start_live();
@@ -57,6 +58,7 @@ fn only_an_account_that_was_created_again_gets_its_rules_as_they_were() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_restore_follows_the_person_unless_it_is_told_to_copy() {
     let shell = Shell::new(None);
     let (node, mut imap) = shell.start_live();

@@ -46,6 +46,7 @@ fn fail_for(proxy: &FaultProxy, length: Duration, faults: Vec<Fault>) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_locked_versioned_bucket_without_bulk_delete_is_written_and_pruned() {
     let Some((shell, proxy)) = behind_proxy() else { return };
     let _live = shell.start_live();
@@ -70,6 +71,7 @@ fn a_locked_versioned_bucket_without_bulk_delete_is_written_and_pruned() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_restore_retries_resumes_and_skips_an_unreadable_object() {
     let Some((shell, proxy)) = behind_proxy() else { return };
     save_two_packs(&shell);
@@ -107,6 +109,7 @@ fn a_restore_retries_resumes_and_skips_an_unreadable_object() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn one_bad_response_is_not_believed() {
     let Some((shell, proxy)) = behind_proxy() else { return };
     save_two_packs(&shell);
@@ -123,6 +126,7 @@ fn one_bad_response_is_not_believed() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_outage_is_never_skipped_as_damage() {
     let Some((shell, proxy)) = behind_proxy() else { return };
     save_two_packs(&shell);

@@ -3,6 +3,7 @@
 use super::*;
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_choice_of_retention_returns_with_its_folder() {
     let shell = Shell::new(None);
     let (_node, mut imap) = shell.start_live();

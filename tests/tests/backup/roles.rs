@@ -9,6 +9,7 @@ const SCRIPT: &str = r#"require ["fileinto", "special-use"]; fileinto :specialus
 const FOLDER: &str = "\"100% done\"";
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_role_holds_in_every_protocol_and_returns_with_its_folder() {
     let shell = Shell::new(None);
     let (node, mut imap) = shell.start_live();

@@ -62,6 +62,7 @@ fn a_truncated_body_is_refused_by_pop3_imap_jmap_and_export() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_truncated_body_stays_in_the_queue() {
     let sink = Sink::start().unwrap();
     let Some((world, account)) = start(&sink) else { return };

@@ -192,6 +192,7 @@ assert read(sys.argv[1]) == read(sys.argv[2])
 ";
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn long_lines_and_bounces_of_a_host_outside_its_domains_verify_by_what_dns_prints() {
     let python = env::home_dir().unwrap_or_default().join(PYTHON);
     if !python.with_file_name("dkimverify").exists() {

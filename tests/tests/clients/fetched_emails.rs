@@ -69,6 +69,7 @@ fn round_trip(sample: usize, step: usize) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn fetched_emails_are_accepted_as_updates_and_as_new_ones() {
     round_trip(0, 3);
 }

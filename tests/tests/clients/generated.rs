@@ -71,6 +71,7 @@ fn check_written(message: &[u8]) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn generated_messages_pass_every_sieve_action_bounces_jmap_and_imap() {
     // One round has every pair of a field and a form.
     let count: usize = std::env::var("GENERATED_MESSAGES").map_or(66, |count| count.parse().unwrap());

@@ -21,6 +21,7 @@ fn logins_are_bound_to_the_connection_where_that_is_offered() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn scram_sha_1_works_with_the_present_password_where_it_is_offered() {
     let Some(world) = World::start_with(&["gsasl"], &["--scram-sha1", "--channel-binding"]) else { return };
     let log_in = |mechanism: &str, password: &str| {

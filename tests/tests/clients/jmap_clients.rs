@@ -58,6 +58,7 @@ fn wait_for_rounds(cluster: &Cluster, clients: &[Client], count: u64) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn jmap_clients_work_while_a_node_dies_and_returns() {
     if !installed(&["node"]) {
         return;

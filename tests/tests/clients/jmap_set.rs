@@ -11,6 +11,7 @@ fn every_type_follows_the_rules_of_set() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_failed_change_does_not_redirect_later_ones_to_a_hidden_mailbox() {
     let Some(world) = World::start(&[]) else { return };
     world.add_account("bob@example.org");
@@ -18,6 +19,7 @@ fn a_failed_change_does_not_redirect_later_ones_to_a_hidden_mailbox() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_setting_serves_methods_whose_capability_is_missing_in_using() {
     let Some(world) = World::start(&[]) else { return };
     let outcomes = || world.python("jmap_set.py").args(["using"]).run().ok();

@@ -19,6 +19,7 @@ fn refusals_name_their_limit_and_arrive_with_memory_capped() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn announced_sizes_can_be_used() {
     run("announced", "1M");
 }

@@ -177,6 +177,7 @@ fn a_decision_of_libmilter_holds_for_its_message_or_its_session() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn libmilter_gets_the_macros_of_steps_that_it_skips() {
     let home = tempfile::tempdir().unwrap();
     let Some((_filter, address)) = libmilter(home.path(), "end") else { return };

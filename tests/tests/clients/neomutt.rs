@@ -39,6 +39,7 @@ fn read(world: &World, file: &str) -> String {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn neomutt_sends_reads_and_changes() {
     let Some(world) = World::start(&["neomutt", "script"]) else { return };
     configure(&world);

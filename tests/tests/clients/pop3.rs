@@ -22,6 +22,7 @@ fn fetchmail(world: &World) -> tests::programs::Program {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn curl_lists_and_fetches_by_pop3() {
     let Some(world) = World::start(&["curl"]) else { return };
     fill(&world, &["one", "two"]);
@@ -83,6 +84,7 @@ fn fetchmail_takes_new_messages_only_and_deletes_when_it_is_asked_to() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn fetchmail_sorts_a_shared_mailbox_by_delivered_to() {
     let Some(world) = World::start(&["fetchmail"]) else { return };
     world.add_account("ben@example.org");
@@ -118,6 +120,7 @@ fn fetchmail_sorts_a_shared_mailbox_by_delivered_to() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn mpop_fetches_by_pipelining() {
     let Some(world) = World::start(&["mpop"]) else { return };
     fill(&world, &["one", "two", "three"]);

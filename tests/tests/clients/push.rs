@@ -218,6 +218,7 @@ fn a_verified_client_is_sent_encrypted_news_of_its_mail() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_browser_gets_no_push_for_a_draft() {
     let Some(world) = World::start_with(&["curl"], &["--push-networks", "127.0.0.0/8"]) else { return };
     let service = PushService::start(&world);
@@ -247,6 +248,7 @@ fn a_browser_gets_no_push_for_a_draft() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn dropped_connections_delay_no_other_subscription() {
     let Some(world) = World::start_with(&["curl"], &["--push-networks", "127.0.0.0/8"]) else { return };
     let service = PushService::start(&world);
@@ -272,6 +274,7 @@ fn dropped_connections_delay_no_other_subscription() {
 
 /// RFC 8620 section 7.2.
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_subscription_ends_with_the_session_that_made_it() {
     let Some(world) = World::start_with(&["curl"], &["--push-networks", "127.0.0.0/8"]) else { return };
     let (service, json_type) = (PushService::start(&world), ["-H", "Content-Type: application/json"]);

@@ -74,6 +74,7 @@ fn an_account_sends_as_what_an_administrator_allows() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_log_mode_accepts_any_author_and_still_checks_the_envelope() {
     let Some(world) = World::start(&["swaks"]) else { return };
     let status_warns = || world.cli(&["status"]).contains("mailnode account from-check enforce");

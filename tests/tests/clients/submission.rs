@@ -84,6 +84,7 @@ fn send_the_largest_attachment(message_size: Option<&str>) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_attachment_of_the_announced_size_is_sent() {
     send_the_largest_attachment(Some("256K"));
 }

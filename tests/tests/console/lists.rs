@@ -48,6 +48,7 @@ fn lists_show_each_change_and_only_the_callers_domains() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_checked_dns_record_says_what_was_found() {
     let site = Site::start(1);
     site.dns.text("_dmarc.example.org", "v=DMARC2; p=none");

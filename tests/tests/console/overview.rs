@@ -8,6 +8,7 @@ fn item<'a>(reply: &'a Value, kind: &str) -> &'a Value {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_overview_follows_the_cluster_until_it_has_no_quorum() {
     let mut site = Site::start(3);
     let [a, b, c] = [0, 1, 2].map(|node| site.cluster.name(node).to_owned());

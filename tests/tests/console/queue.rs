@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 use tests::cluster::PASSWORD;
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn quarantine_is_searched_across_nodes_and_only_administrators_see_headers() {
     let mut site = Site::start(4);
     site.run("settings set junk-score 1");

@@ -71,6 +71,7 @@ fn a_database_that_does_not_open_is_rebuilt_by_the_command_in_the_error() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_single_node_keeps_its_damaged_database_and_points_to_the_backup() {
     let mut cluster = with_tables(1);
     damage_a_table(&cluster, 0);

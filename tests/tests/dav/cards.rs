@@ -16,6 +16,7 @@ pub fn with_photo(uid: &str, bytes: usize) -> String {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_picture_of_five_mebibytes_returns_unchanged_and_survives_an_edit_by_jmap() {
     let site = Site::start(&[]);
     let (mut ann, path, sent) = (site.dav(ANN), address_book(ANN) + "zoe.vcf", with_photo("zoe", 5 << 20));
@@ -47,6 +48,7 @@ fn cards_and_events_count_towards_the_quota() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_contact_made_by_jmap_counts_for_no_quota() {
     let site = Site::start(&[]);
     site.run(&["quota", "set", ANN, "1k"]);

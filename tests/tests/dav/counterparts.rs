@@ -72,6 +72,7 @@ fn pythons_caldav_and_tsdav_create_find_change_and_delete() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn caldav_server_tester_finds_more_than_91_features_full_and_none_broken() {
     let Some(rig) = Rig::start(&[]) else { return };
     print!("{}", rig.script("with_server_tester.py", "localhost", "/dav/").args(["--attendee", BOB]).run().ok());
@@ -83,6 +84,7 @@ fn compare_expansions(count: &str) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn expansion_agrees_with_recurring_ical_events() {
     compare_expansions("200");
 }

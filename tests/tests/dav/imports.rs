@@ -127,6 +127,7 @@ fn googles_archive_is_imported_and_an_export_returns_whole() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_export_says_what_its_files_lack() {
     let site = Site::start(&[]);
     let (mut ann, calendars) = (site.dav(ANN), format!("/dav/calendars/{ANN}/"));
@@ -164,6 +165,7 @@ fn a_user_imports_by_post_but_not_into_a_shared_calendar() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_listing_shows_grants_and_links_and_a_doubtful_name_is_refused() {
     let site = Site::start(&[]);
     site.run(&["group", "add", "sales", BOB]);
@@ -194,6 +196,7 @@ fn another_node_is_copied_over_tls_with_a_trusted_certificate() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn radicale_is_copied_with_names_colours_and_bytes() {
     let python = env::home_dir().unwrap_or_default().join(".cache/mailnode-tools/dav-clients/python/bin/python");
     if !python.with_file_name("radicale").exists() {
@@ -226,6 +229,7 @@ fn a_hundred_thousand_events_are_imported_exported_and_copied() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_shared_default_gets_only_what_is_sent_there_and_namesakes_stay_apart() {
     let site = Site::start(&[]);
     site.run(&["calendar", "publish", ANN, "calendar"]);
@@ -249,6 +253,7 @@ fn a_shared_default_gets_only_what_is_sent_there_and_namesakes_stay_apart() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn undelete_returns_a_meeting_to_one_calendar_only() {
     let site = Site::start(&[]);
     let (mut ann, work) = (site.dav(ANN), format!("/dav/calendars/{ANN}/work/"));
@@ -264,6 +269,7 @@ fn undelete_returns_a_meeting_to_one_calendar_only() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_card_without_a_uid_is_not_doubled_by_its_own_export() {
     let site = Site::start(&[]);
     let (mut ann, book) = (site.dav(ANN), address_book(ANN));

@@ -95,6 +95,7 @@ fn both_protocols_edit_an_event_in_turn_and_a_guest_follows() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_node_without_the_shard_reads_elsewhere_and_schedules() {
     let cluster = Cluster::start(4);
     cluster.add_account(ANN);

@@ -126,6 +126,7 @@ fn replies_of_a_user_and_from_outside_reach_the_organiser_and_the_other_attendee
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn only_a_known_and_authenticated_organiser_enters_the_calendar_and_the_trace_says_why() {
     let world = World::start();
     let (site, mut ann) = (&world.site, world.site.dav(ANN));

@@ -84,6 +84,7 @@ fn invite_and_kill_the_leader(cluster: &mut Cluster, uid: &str, attendees: &[&st
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn no_update_or_invitation_is_lost_and_without_a_quorum_the_answer_is_503() {
     let mut cluster = start(&[]);
     one_of_two_puts_wins(&cluster);

@@ -40,6 +40,7 @@ fn with_master_user() -> Option<Dovecot> {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_token_logs_in_by_either_mechanism_until_it_expires() {
     let (to, mail) = (Destination::start(&[ANN, BOB]), real_mail(0));
     for (mechanisms, address) in [("plain xoauth2", ANN), ("plain oauthbearer", BOB)] {
@@ -61,6 +62,7 @@ fn a_token_logs_in_by_either_mechanism_until_it_expires() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn no_password_is_sent_against_logindisabled() {
     let Some(dovecot) = with_tokens("xoauth2") else { return };
     let to = Destination::start(&[ANN]);
@@ -103,6 +105,7 @@ fn a_master_user_imports_a_list_and_bad_rows_spoil_no_other() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_list_ends_when_no_login_succeeds() {
     let Some(dovecot) = Dovecot::start(MAILDIR, "") else { return };
     let addresses: Vec<String> = (0..11).map(|number| format!("user{number}@example.org")).collect();

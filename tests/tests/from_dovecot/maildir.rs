@@ -49,6 +49,7 @@ fn every_compression_and_both_layouts_arrive_as_dovecot_serves_them() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn encrypted_files_are_named_and_arrive_by_imap() {
     if !installed(&["openssl"]) {
         return;

@@ -30,6 +30,7 @@ fn import_with(faults: impl FnMut(&str) -> Fault + Send + 'static) -> Option<Str
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn connections_cut_in_a_listing_and_in_messages_lose_and_double_nothing() {
     // The last cut comes when a part of the message has gone to the node.
     let mut cuts = vec![("UID FETCH 1:*", 150), (DOWNLOAD, 500), (DOWNLOAD, 160_000)];

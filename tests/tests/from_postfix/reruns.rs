@@ -159,6 +159,7 @@ fn a_rerun_brings_only_what_is_new_at_the_source() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_account_that_was_here_gets_nothing_unasked_and_no_catch_all_takes_its_aliases() {
     let hosts = Hosts::new();
     let postconf = fs::read_to_string(hosts.root.join("postconf")).unwrap();
@@ -192,6 +193,7 @@ fn an_account_that_was_here_gets_nothing_unasked_and_no_catch_all_takes_its_alia
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn rules_follow_a_renamed_account_and_a_merged_one_gets_no_message_twice() {
     let hosts = Hosts::new();
     let rob = "rob@localhost.localdomain";
@@ -242,6 +244,7 @@ fn rules_follow_a_renamed_account_and_a_merged_one_gets_no_message_twice() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_rule_is_followed_through_two_renames_and_a_grown_message_replaces_its_beginning() {
     let hosts = Hosts::new();
     let [second, third] = ["bob2", "bob3"].map(|name| format!("{name}@localhost.localdomain"));

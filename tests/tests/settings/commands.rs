@@ -114,6 +114,7 @@ fn each_value_names_its_source() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn older_commands_share_the_rows_and_the_bounded_history() {
     let (_folder, node) = start();
     assert_eq!(json(&node, "undelete --retention")["retention_seconds"], 14 * 86_400);
@@ -133,6 +134,7 @@ fn older_commands_share_the_rows_and_the_bounded_history() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_stored_login_goes_to_another_relay_only_when_confirmed() {
     let (folder, node) = start();
     run(&node, "settings set relay 127.0.0.1:1");
@@ -150,6 +152,7 @@ fn a_stored_login_goes_to_another_relay_only_when_confirmed() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn lists_and_logins_are_read_whole_from_standard_input() {
     let (folder, node) = start();
     let piped = |name, input| node.cli_with_input(&["settings", "set", name, "-"], input).status.success();
@@ -163,6 +166,7 @@ fn lists_and_logins_are_read_whole_from_standard_input() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_variable_does_not_turn_off_a_switch_of_the_file() {
     let folder = tempfile::tempdir().unwrap();
     let file = write(&folder, "node.toml", "dane = true\ntls-reports = true");

@@ -23,6 +23,7 @@ fn assert_no_link(node: &Node, reason: &str) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_founder_s_link_works_once_until_it_expires() {
     if !installed(&["curl"]) {
         return;

@@ -25,6 +25,7 @@ fn an_interrupted_setup_keeps_its_answers_and_goes_on_beside_the_node() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_failed_join_and_a_mistyped_domain_can_be_corrected() {
     let Some(knot) = Knot::start() else { return };
     let machine = Machine::new(&knot);
@@ -40,6 +41,7 @@ fn a_failed_join_and_a_mistyped_domain_can_be_corrected() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn wrong_input_and_a_used_port_change_nothing() {
     let Some(knot) = Knot::start() else { return };
     let machine = Machine::new(&knot);
@@ -60,6 +62,7 @@ fn wrong_input_and_a_used_port_change_nothing() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn on_a_terminal_setup_asks_and_starts_the_service() {
     let Some(knot) = Knot::start().filter(|_| tests::programs::installed(&["script"])) else { return };
     let machine = Machine::new(&knot);

@@ -14,6 +14,7 @@ fn assert_fails(site: &Site, arguments: &[&str], reason: &str) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_message_is_tested_however_it_was_saved() {
     let (site, original) = (Site::start(&[]), message(SENDER, "test", GTUBE));
     let test = |content: &str| site.json(&["spam", "test", &site.file("message", content)]);
@@ -55,6 +56,7 @@ fn files_are_learned_and_forgotten_and_their_text_is_not_recorded() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn lists_rates_and_the_switch_are_shown() {
     let site = Site::start(&[]);
     site.run(&["spam", "allow", "Joe@Sender.Example", "--account", ANN]);

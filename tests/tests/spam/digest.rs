@@ -64,6 +64,7 @@ fn a_pop3_user_gets_doubtful_mail_back_from_the_digest() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_digest_and_rescued_mail_follow_a_forwarding_or_a_redirect_without_a_copy() {
     const CLEO: &str = "cleo@example.org";
     let site = Site::start(&[]);
@@ -99,6 +100,7 @@ fn the_digest_and_rescued_mail_follow_a_forwarding_or_a_redirect_without_a_copy(
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_link_and_a_release_at_the_same_time_send_a_remote_address_one_copy() {
     let site = Site::start(&[]);
     site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
@@ -126,6 +128,7 @@ fn a_link_and_a_release_at_the_same_time_send_a_remote_address_one_copy() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_link_says_that_a_copy_has_bounced_and_sends_only_that_one_again() {
     let site = Site::start(&[]);
     site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
@@ -148,6 +151,7 @@ fn a_link_says_that_a_copy_has_bounced_and_sends_only_that_one_again() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_targets_copy_moves_from_junk_to_its_inbox_and_unrescued_mail_expires_after_a_forwarded_digest() {
     let site = Site::start(&[]);
     site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
@@ -173,6 +177,7 @@ fn a_targets_copy_moves_from_junk_to_its_inbox_and_unrescued_mail_expires_after_
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn rescued_mail_also_goes_to_the_targets_of_an_account_that_keeps_a_copy() {
     let site = Site::start(&[]);
     site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
@@ -190,6 +195,7 @@ fn rescued_mail_also_goes_to_the_targets_of_an_account_that_keeps_a_copy() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_release_skips_former_members_and_keeps_the_message_if_none_is_left() {
     let site = Site::start(&[]);
     site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");
@@ -213,6 +219,7 @@ fn a_release_skips_former_members_and_keeps_the_message_if_none_is_left() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_digest_must_be_opened_only_where_a_script_may_divert_mail() {
     const CLEO: &str = "cleo@example.org";
     const DORA: &str = "dora@example.org";
@@ -247,6 +254,7 @@ fn a_digest_must_be_opened_only_where_a_script_may_divert_mail() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn mail_that_waits_for_its_digest_keeps_only_spam_out_of_a_full_mailbox() {
     let site = Site::start(&[]);
     site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");

@@ -17,6 +17,7 @@ fn receive(site: &Site, (source, from): (&str, &str), to: &str, fields: &str, te
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn imitations_follow_the_directory() {
     let site = Site::start(&[]);
     let field = |from: &str, to: &str| receive(&site, (PRIVATE, from), to, "", "Hello").field();
@@ -80,6 +81,7 @@ fn only_working_domain_lists_count_and_their_keys_stay_secret() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn history_counts_for_authenticated_senders_and_one_account() {
     let site = Site::start(&["--junk-score", "3"]);
     // This domain has no DMARC record.
@@ -103,6 +105,7 @@ fn history_counts_for_authenticated_senders_and_one_account() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn only_a_reply_to_sent_mail_is_rescued() {
     let site = Site::start(&["--junk-score", "3"]);
     for (topic, folder, source, is_rescued) in

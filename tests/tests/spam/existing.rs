@@ -46,6 +46,7 @@ fn spam_learn_takes_good_mail_from_every_folder_and_correspondents_from_sent() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_import_teaches_good_mail_and_correspondents_but_not_its_junk() {
     let (site, maildir) = (Site::start(&[]), tempfile::tempdir().unwrap());
     let received = || message("sue@sender.example", "News", "Some words.");
@@ -66,6 +67,7 @@ fn an_import_teaches_good_mail_and_correspondents_but_not_its_junk() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn uploads_into_sent_give_correspondents_also_beyond_the_backlog() {
     let site = Site::start(&[]);
     let mut imap = site.imap(ANN);
@@ -82,6 +84,7 @@ fn uploads_into_sent_give_correspondents_also_beyond_the_backlog() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_filter_that_is_switched_on_later_catches_up() {
     let site = Site::start(&[]);
     site.run(&["settings", "set", "spam-filter", "false"]);

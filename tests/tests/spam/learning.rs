@@ -91,6 +91,7 @@ fn imap_clients_correct_and_take_back() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_upload_to_an_ordinary_folder_only_takes_a_correction_back() {
     let site = Site::start(&[]);
     let imap = &mut site.imap(ANN);
@@ -123,6 +124,7 @@ fn a_waiting_correction_can_be_taken_back_through_another_node() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_orderly_stop_loses_no_correction() {
     let mut site = Site::start(&[]);
     append_many(&mut site.imap(ANN), "Junk", 400);
@@ -134,6 +136,7 @@ fn an_orderly_stop_loses_no_correction() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_account_that_fails_does_not_stop_the_others() {
     let site = Site::start(&[]);
     append(&mut site.imap(ANN), "INBOX", "", SENDER);
@@ -146,6 +149,7 @@ fn an_account_that_fails_does_not_stop_the_others() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn all_parts_of_a_large_copy_and_move_are_learned() {
     let site = Site::start(&[]);
     let imap = &mut site.imap(ANN);
@@ -157,6 +161,7 @@ fn all_parts_of_a_large_copy_and_move_are_learned() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn jmap_clients_correct_and_a_refused_update_teaches_nothing() {
     if !installed(&["curl"]) {
         return;
@@ -196,6 +201,7 @@ fn jmap_clients_correct_and_a_refused_update_teaches_nothing() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn folders_are_learned_once_with_counts_of_what_is_left_out() {
     let site = Site::start(&[]);
     site.send(PUBLIC, SENDER, &[ANN], &message(SENDER, "Caught", GTUBE));
@@ -215,6 +221,7 @@ fn folders_are_learned_once_with_counts_of_what_is_left_out() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn mail_that_the_filter_let_through_is_learned_only_once_read() {
     let site = Site::start(&[]);
     site.send(PUBLIC, SENDER, &[ANN], &message(SENDER, "Missed", "Cheap watches."));
@@ -266,6 +273,7 @@ fn folders_expire_without_the_filter_unless_their_owner_keeps_them() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn expired_junk_can_be_undeleted() {
     let site = Site::start(&[]);
     let imap = &mut site.imap(ANN);

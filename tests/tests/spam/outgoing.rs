@@ -66,6 +66,7 @@ impl Senders {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn spam_spread_over_nodes_is_held_on_all_until_a_release() {
     let site = Senders::start(3);
     for sent in 1..=4 {
@@ -148,6 +149,7 @@ fn forwarded_mail_with_a_forged_sender_does_not_count() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn scheduled_jmap_mail_is_held_and_can_be_discarded() {
     if !installed(&["curl"]) {
         return;

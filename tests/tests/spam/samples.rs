@@ -94,6 +94,7 @@ fn a_restore_has_the_model_and_the_lists() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_restored_account_has_its_samples_and_lists() {
     let (site, home) = (Site::start(&[]), tempfile::tempdir().unwrap());
     let (key, target) = (site.file("key", "a key for tests, long enough to be accepted"), home.path().join("target"));
@@ -121,6 +122,7 @@ fn a_restored_account_has_its_samples_and_lists() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_first_message_after_a_start_is_judged_by_the_model() {
     let mut cluster = Cluster::first(Shape { relays: false });
     cluster.add_account(ANN);

@@ -82,6 +82,7 @@ fn mail_from_outside_is_judged_and_that_of_users_is_not() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn each_account_gets_its_own_verdict_and_its_own_junk_folder() {
     let (site, cy) = (Site::start(&[]), "cy@example.org");
     site.node.add_account(cy, PASSWORD);
@@ -109,6 +110,7 @@ fn each_account_gets_its_own_verdict_and_its_own_junk_folder() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn content_is_neither_refused_nor_held_and_released_mail_is_no_spam() {
     let site = Site::start(&["--junk-score", "2", "--quarantine-score", "4", "--reject-score", "9"]);
     site.write_to(&[ANN], "content", GTUBE);
@@ -162,6 +164,7 @@ fn spam_is_not_forwarded_outside() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn spam_that_was_not_forwarded_expires_once_the_postmaster_knows_and_other_held_mail_stays() {
     let site = Site::start(&["--junk-score", "2", "--quarantine-score", "4"]);
     site.run(&["alias", "add", "away@example.org", "away@example.net"]);
@@ -189,6 +192,7 @@ fn spam_that_was_not_forwarded_expires_once_the_postmaster_knows_and_other_held_
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn only_scripts_that_test_for_spam_see_it_and_they_send_nothing_outside() {
     let site = Site::start(&[]);
     let aware = r#"require ["spamtest", "fileinto", "vacation", "envelope"];

@@ -50,6 +50,7 @@ fn send_doubtful(site: &Site, to: &str, subject: &str) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_sender_that_an_account_on_the_way_wants_is_wanted() {
     let site = Site::start(&["--junk-score", "3"]);
     site.run(&["account", "forward", ANN, BOB, "--no-copy"]);
@@ -70,6 +71,7 @@ fn a_sender_that_an_account_on_the_way_wants_is_wanted() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_allow_entry_holds_behind_a_redirect_and_that_of_a_domain_for_remote_members() {
     let site = Site::start(&["--junk-score", "3"]);
     activate(&site, ANN, r#"redirect "bob@example.org";"#);
@@ -84,6 +86,7 @@ fn an_allow_entry_holds_behind_a_redirect_and_that_of_a_domain_for_remote_member
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_block_holds_behind_forwarding() {
     let site = Site::start(&[]);
     site.run(&["spam", "block", SENDER, "--account", ANN]);
@@ -102,6 +105,7 @@ fn a_block_holds_behind_forwarding() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn junk_is_found_by_its_role_which_a_new_junk_gets_back() {
     let site = Site::start(&["--spam-filter=false"]);
     site.dns.text("_dmarc.careful.example", "v=DMARC1; p=quarantine");

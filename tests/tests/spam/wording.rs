@@ -7,6 +7,7 @@ const FORTUNE: &str = "Dear Beneficiary, the sum of US$10,500,000.00 was left by
     his next of kin. Send your full name, occupation and direct phone number.";
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_plain_scam_is_junk_until_one_like_it_is_learned_as_good() {
     let site = Site::start(&[]);
     site.send(PUBLIC, SENDER, &[ANN], &message(SENDER, "first", FORTUNE));

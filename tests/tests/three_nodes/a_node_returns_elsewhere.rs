@@ -28,6 +28,7 @@ fn takes_mail(cluster: &Cluster, node: usize) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_others_reach_a_node_at_its_new_address_and_count_on_it() {
     let mut cluster = whole_of(3);
     come_back_elsewhere(&mut cluster, 1);

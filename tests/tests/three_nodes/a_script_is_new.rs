@@ -37,6 +37,7 @@ fn inbox_and_archive(cluster: &Cluster) -> [u64; 2] {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_new_script_sorts_the_next_message_on_every_node_and_then_costs_no_second_entry() {
     a_new_script_sorts(1);
 }

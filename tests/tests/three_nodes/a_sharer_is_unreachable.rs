@@ -95,6 +95,7 @@ fn is_notified(cluster: &Cluster, imap: &mut Imap, expected: &str) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn its_folders_are_unavailable_and_never_missing() {
     if !installed(&["curl"]) {
         return;

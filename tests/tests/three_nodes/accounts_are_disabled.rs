@@ -7,6 +7,7 @@ use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape};
 const USER: &str = "ann@example.org";
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn all_nodes_refuse_it_and_take_its_mail() {
     let mut cluster = Cluster::first(Shape { relays: false });
     while cluster.size() < 3 {

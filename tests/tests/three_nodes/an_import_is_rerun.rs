@@ -8,6 +8,7 @@ use tests::dovecot::served;
 const USER: &str = "ann@example.org";
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn another_node_neither_copies_moved_mail_again_nor_leaves_a_truncated_copy() {
     let mut cluster = Cluster::start_with(3, Shape { relays: false }, &[]);
     cluster.add_account(USER);

@@ -110,6 +110,7 @@ fn pop3_shows_the_same_ids_on_each_node_and_deletes_for_all() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_idle_session_hears_of_mail_accepted_on_any_node() {
     let cluster = Cluster::start(3);
     cluster.add_account(USER);
@@ -140,6 +141,7 @@ fn an_idle_session_hears_of_mail_accepted_on_any_node() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn mail_for_accounts_of_several_shards_reaches_each_once() {
     let cluster = Cluster::start(3);
     let users: Vec<_> = (0..6).map(|number| format!("m{number}@example.org")).collect();

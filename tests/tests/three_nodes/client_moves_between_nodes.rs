@@ -32,6 +32,7 @@ fn resynchronise(imap: &mut Imap, cache: Known) -> (String, Vec<String>, Known) 
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn it_fetches_only_the_difference() {
     let mut cluster = Cluster::start(3);
     cluster.add_account(USER);

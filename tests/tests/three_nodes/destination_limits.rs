@@ -6,6 +6,7 @@ use tests::cluster::{Cluster, PATIENCE, Shape};
 use tests::sink::Sink;
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn two_nodes_open_no_more_connections_than_one_destination_may_have() {
     two_nodes_share_four_connections(str::to_owned);
 }

@@ -12,6 +12,7 @@ fn wait_for(cluster: &Cluster, node: usize, expected: &[(String, f64)]) {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn quorum_leaders_and_peers_are_shown_as_they_are() {
     let mut cluster = Cluster::start(3);
     cluster.wait_whole();

@@ -25,6 +25,7 @@ fn with_index(cluster: &Cluster) -> Vec<usize> {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn one_node_indexes_and_another_follows_a_search_after_its_death() {
     let mut cluster = Cluster::start(3);
     // Nodes have indexed more shards while the cluster was forming, and notice that only after seconds.

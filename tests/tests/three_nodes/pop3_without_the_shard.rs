@@ -78,6 +78,7 @@ fn text(bytes: &[u8]) -> String {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_node_without_the_shard_reads_many_messages_in_few_delegations() {
     let mut messages = Vec::from_iter((0..SMALL_MESSAGES).map(|number| message(number, 3)));
     messages.insert(20, message(SMALL_MESSAGES, 10_000));

@@ -27,6 +27,7 @@ fn seen(imap: &mut Imap) -> String {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn operators_mark_shared_accounts_and_make_groups() {
     let cluster = Cluster::start(3);
     cluster.add_account(ANN);

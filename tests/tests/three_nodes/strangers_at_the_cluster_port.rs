@@ -49,6 +49,7 @@ fn a_bad_token_is_refused_in_plain_words_on_both_sides() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_name_of_another_and_ones_own_address_are_refused() {
     let mut cluster = Cluster::first(Shape { relays: true });
     cluster.add_account("ann@example.org");
@@ -79,6 +80,7 @@ fn the_name_of_another_and_ones_own_address_are_refused() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_data_directory_of_another_cluster_or_node_is_refused_and_left_as_it_is() {
     let mut cluster = Cluster::first(Shape { relays: true });
     let members = cluster.names_of_members(0);
@@ -115,6 +117,7 @@ fn a_data_directory_of_another_cluster_or_node_is_refused_and_left_as_it_is() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_token_expires_and_a_clock_that_is_hours_off_stops_nobody() {
     let mut cluster = Cluster::first(Shape { relays: true });
     cluster.add_account("ann@example.org");

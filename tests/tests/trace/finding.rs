@@ -22,6 +22,7 @@ fn mail_is_found_by_its_headers_and_by_pasted_host_names() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn tracing_goes_on_after_its_folder_is_deleted() {
     let site = Site::start(&[]);
     assert!(site.send(PRIVATE, SENDER, ANN, "before"));

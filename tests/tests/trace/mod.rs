@@ -133,6 +133,7 @@ fn each_refusal_is_logged_once_and_found_by_sender_recipient_and_host() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn refusals_are_traced_on_all_ports_and_before_any_recipient() {
     let site = Site::start(&["--greeting-delay", "5"]);
     site.set_script();

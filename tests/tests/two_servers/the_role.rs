@@ -11,6 +11,7 @@ const MAIL_SERVICES: [&str; 10] =
 const HINT: &str = "two-nodes";
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_witness_only_votes_and_never_stands_beside_one_full_node() {
     let mut cluster = Cluster::first(Shape { relays: false });
     cluster.add_account(ANN);

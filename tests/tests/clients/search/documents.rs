@@ -126,6 +126,7 @@ fn words_in_documents_are_found_in_old_and_new_mail_while_the_switch_is_on() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_message_with_many_slow_documents_holds_up_neither_another_account_nor_a_stop() {
     const BOMBS: usize = 100;
     let directory = tempfile::tempdir().unwrap();
@@ -142,6 +143,7 @@ fn a_message_with_many_slow_documents_holds_up_neither_another_account_nor_a_sto
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn documents_wait_and_status_says_so_while_their_process_cannot_start() {
     const MESSAGES: usize = 100;
     if !installed(&["curl"]) {

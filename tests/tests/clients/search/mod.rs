@@ -111,6 +111,7 @@ fn searches_of_real_mail_find_what_a_plain_scan_finds() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn words_are_found_however_many_there_are_and_however_they_are_written() {
     if !installed(&["curl"]) {
         return;
@@ -162,6 +163,7 @@ fn words_are_found_however_many_there_are_and_however_they_are_written() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn words_are_found_under_wrong_labels_across_lines_and_with_their_symbols() {
     if !installed(&["curl"]) {
         return;
@@ -227,6 +229,7 @@ fn words_are_found_under_wrong_labels_across_lines_and_with_their_symbols() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_message_that_cannot_be_indexed_hides_neither_itself_nor_others() {
     if !installed(&["curl"]) {
         return;

@@ -52,6 +52,7 @@ fn a_source_is_checked_before_it_is_stored_and_its_secret_stays_hidden() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_login_test_names_the_cause_and_changes_nothing() {
     let Some(mut slapd) = Slapd::start(&["ann", "bob", "cat", "dan"]) else { return };
     let (_directory, node) = start_node(&[]);
@@ -88,6 +89,7 @@ fn a_login_test_names_the_cause_and_changes_nothing() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn account_commands_respect_a_link() {
     let Some(slapd) = Slapd::start(&["ann"]) else { return };
     let (_directory, node) = start_node(&[]);
@@ -146,6 +148,7 @@ fn a_slow_failing_or_stopped_run_is_reported() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_user_who_returns_with_a_new_id_can_be_linked_to_the_former_account() {
     let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
     let (_directory, node) = start_node(&[]);

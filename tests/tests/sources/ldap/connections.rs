@@ -58,6 +58,7 @@ fn certificates_and_options_are_checked() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn logins_survive_a_restart_and_pass_dead_and_hanging_replicas() {
     let users = ["ann", "bob", "cat", "dan"];
     let (Some(mut first), Some(mut second)) = (Slapd::start(&users), Slapd::start(&users)) else { return };
@@ -76,6 +77,7 @@ fn logins_survive_a_restart_and_pass_dead_and_hanging_replicas() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn referrals_are_followed_only_to_named_servers() {
     let (Some(home), Some(mut branch)) = (Slapd::start(&["ann"]), Slapd::start(&["bob"])) else { return };
     let referral = |to: &Slapd| {
@@ -101,6 +103,7 @@ fn referrals_are_followed_only_to_named_servers() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_directory_that_shows_no_user_is_an_outage() {
     let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
     let (_data, node) = start_node(&[]);

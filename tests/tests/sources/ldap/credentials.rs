@@ -9,6 +9,7 @@ use serde_json::json;
 use tests::programs::{Program, installed};
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn saslprep_applies_to_local_passwords_only() {
     let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
     let (_directory, node) = start_node(&[]);
@@ -23,6 +24,7 @@ fn saslprep_applies_to_local_passwords_only() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_client_that_prefers_scram_logs_in() {
     let Some(slapd) = Slapd::start(&["ann"]).filter(|_| installed(&["mbsync"])) else { return };
     let (directory, node) = start_node(&["--scram-sha1", "--channel-binding"]);

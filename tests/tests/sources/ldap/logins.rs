@@ -23,6 +23,7 @@ fn every_protocol_asks_the_directory() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn names_are_not_filters() {
     let Some(slapd) = Slapd::start(&["ann", "a*n"]) else { return };
     slapd.apply(&person("odd").replace("uid=odd", r"uid=o\\d(d)\, *"));
@@ -41,6 +42,7 @@ fn names_are_not_filters() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_password_policy_ends_sessions_and_locks_but_guesses_disable_nobody() {
     let Some(slapd) = Slapd::start(&["ann", "bob", "cat"]) else { return };
     slapd.apply(&format!(
@@ -68,6 +70,7 @@ fn a_password_policy_ends_sessions_and_locks_but_guesses_disable_nobody() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_repeated_stale_password_does_not_lock_the_user_out() {
     let Some(slapd) = Slapd::start(&["ann"]) else { return };
     slapd.apply(&format!(

@@ -68,6 +68,7 @@ fn read_element(from: &mut impl Read) -> io::Result<Vec<u8>> {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn an_empty_password_is_refused_and_all_ranges_are_read() {
     let (_data, node) = start_node(&[]);
     let site = Site(&node);
@@ -85,6 +86,7 @@ fn an_empty_password_is_refused_and_all_ranges_are_read() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_server_that_fails_after_the_bind_is_an_outage_and_is_passed_over() {
     let (_data, node) = start_node(&[]);
     let (site, good) = (Site(&node), start(None));

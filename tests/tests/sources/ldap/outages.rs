@@ -19,6 +19,7 @@ fn metric(node: &Node, sample: &str) -> f64 {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_grace_ends_with_its_time_a_rejection_or_a_new_stamp() {
     let users = ["ann", "rejected", "stamped"];
     let Some(mut slapd) = Slapd::start(&users) else { return };
@@ -58,6 +59,7 @@ fn the_grace_ends_with_its_time_a_rejection_or_a_new_stamp() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_hanging_source_leaves_room_for_local_accounts_behind_the_same_address() {
     // One address may have 64 logins under way, 48 of them at a source.
     let (clients, waiting) = (64, 48);

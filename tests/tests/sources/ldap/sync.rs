@@ -57,6 +57,7 @@ fn attributes_and_groups_are_copied_and_a_rename_keeps_the_mail() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn all_pages_are_read_and_a_short_listing_disables_nobody() {
     let names: Vec<_> = (0..510).map(|number| format!("u{number}")).collect();
     let Some(slapd) = Slapd::start(&Vec::from_iter(names.iter().map(String::as_str))) else { return };
@@ -87,6 +88,7 @@ fn all_pages_are_read_and_a_short_listing_disables_nobody() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn groups_neither_merge_nor_vanish_unasked() {
     let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
     let group = |rdns: &str, user: &str| format!("dn: {rdns},{BASE}\nobjectClass: groupOfNames\nmember: {}", dn(user));
@@ -125,6 +127,7 @@ fn a_list_follows_a_group() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_cap_defers_the_mail_of_a_new_user_and_a_tenant_takes_no_groups_along() {
     let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
     slapd.apply(&format!("dn: cn=staff,{BASE}\nobjectClass: groupOfNames\nmember: {}", dn("bob")));
@@ -160,6 +163,7 @@ fn a_cap_defers_the_mail_of_a_new_user_and_a_tenant_takes_no_groups_along() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn no_command_gives_a_withheld_address_to_its_former_holder_or_takes_it_out_of_lists() {
     let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
     let (_data, node) = start_node(&[]);
@@ -183,6 +187,7 @@ fn no_command_gives_a_withheld_address_to_its_former_holder_or_takes_it_out_of_l
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_withheld_own_address_goes_back_to_its_account_and_the_mailbox_to_nobody_else() {
     let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
     let (_data, node) = start_node(&[]);

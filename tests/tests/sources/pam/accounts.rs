@@ -44,6 +44,7 @@ fn regular_users_log_in_with_their_system_password() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn mail_programs_may_omit_the_domain_of_the_only_source() {
     let Some(machine) = Machine::new() else { return };
     let node = machine.node();
@@ -62,6 +63,7 @@ fn mail_programs_may_omit_the_domain_of_the_only_source() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_name_with_capitals_is_found_by_its_address() {
     let Some(machine) = Machine::new() else { return };
     machine.replace("ann:", "Ann:");
@@ -74,6 +76,7 @@ fn a_name_with_capitals_is_found_by_its_address() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_name_with_a_domain_gets_a_plain_address() {
     for flags in ["", " --link-by-uid"] {
         let Some(machine) = Machine::new() else { return };
@@ -89,6 +92,7 @@ fn a_name_with_a_domain_gets_a_plain_address() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_shadow_file_locks_and_expires_accounts() {
     let Some(machine) = Machine::new() else { return };
     let node = machine.node();
@@ -111,6 +115,7 @@ fn the_shadow_file_locks_and_expires_accounts() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_reused_uid_gets_no_mail_and_a_rename_by_the_guide_keeps_it() {
     let Some(machine) = Machine::new() else { return };
     let node = machine.node();
@@ -132,6 +137,7 @@ fn a_reused_uid_gets_no_mail_and_a_rename_by_the_guide_keeps_it() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn links_by_uid_follow_a_rename_and_refuse_another_uid() {
     let Some(machine) = Machine::new() else { return };
     let node = machine.node();
@@ -147,6 +153,7 @@ fn links_by_uid_follow_a_rename_and_refuse_another_uid() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn only_a_new_source_changes_how_accounts_are_linked() {
     let Some(machine) = Machine::new() else { return };
     let node = machine.node();

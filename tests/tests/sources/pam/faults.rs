@@ -49,6 +49,7 @@ fn a_broken_stack_is_never_a_wrong_password() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn a_hanging_module_ends_with_the_request_or_the_node() {
     let Some(machine) = Machine::new() else { return };
     machine.set_first_module(&format!("{} hang {}", faulty_module(&machine), machine.path("pids")));

@@ -52,6 +52,7 @@ fn the_helper_keeps_its_own_policy() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn pam_unix_works_with_privileges_and_is_unavailable_without() {
     let Some(machine) = Machine::new() else { return };
     let with_capabilities = |capabilities: &str| {
