@@ -21,8 +21,8 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          # The gate installs the program that checks the advisories.
-          - stages: gate advisories
+          # The first installs the program that checks the advisories.
+          - stages: checks gate advisories
             cache: gate
           - stages: install processes browser thunderbird api storage
             cache: full
