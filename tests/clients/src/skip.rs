@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::{env, thread};
 
 /// Reports that the current test, or a part of it, did not run. The line goes to standard error, past the harness's
-/// capture, and to the file that `MAILNODE_SKIPS` names, which `.ci/skips` judges.
+/// capture, and to the file that `MAILNODE_SKIPS` names, which `.cargo/runner` sums up and `.ci/skips` judges.
 ///
 /// # Panics
 /// When that file cannot be written.
