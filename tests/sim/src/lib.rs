@@ -33,5 +33,5 @@ mod upgrade;
 mod world;
 
 pub use run::{Outcome, run};
-pub use settings::Settings;
+pub use settings::{Scenario, Settings};
 pub use turns::take_turns;

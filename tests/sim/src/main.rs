@@ -18,7 +18,8 @@ const SEEDS_PER_PROCESS: u64 = 100;
 const NOT_FOUND: u8 = 3;
 
 const USAGE: &str = "usage: sim (--seed N | --seeds A..B | --forever [FROM] | --faults) [--twice] [--go-on]
-    [--find MARK,...] [--plant FAULT] [--machines COUNT] [--domains COUNT] [--KIND PERCENT]...
+    [--find MARK,...] [--plant FAULT] [--machines COUNT] [--domains COUNT] [--scenario NAME] [--KIND PERCENT]...
+NAME: disk, clock, boot-ahead, old-data, behind, retry, lost-full-node, promotion, two-joins
 KIND: sessions, jmap, dav, admin, mixed, backup, changes, upgrade, disk-errors, damage, sickness, divergence, zones,
     witness, masks, reminders
 RUST_LOG=info logs what happens";

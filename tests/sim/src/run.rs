@@ -124,7 +124,7 @@ fn simulate(seed: u64, settings: Settings) -> Outcome {
         if !diverges {
             live(&world, plan, settings, clients, (disks, damage), upgrade, (sick, witness)).await;
         } else if form(&world, settings.machines, FORMAT).await {
-            scenarios::divergence::run(&world, plan, settings.length).await;
+            scenarios::divergence::run(&world, plan, settings.length, settings.scenario).await;
         } else {
             world.violation("liveness: the cluster does not form".into());
         }
@@ -316,10 +316,10 @@ async fn live(
     // Damaged bodies are only repaired at the end, and an administrator's directory lacks the scenarios' accounts.
     let has_scenarios = administration.is_none() && damage.is_none();
     if let Some(random) = sick.filter(|_| has_scenarios) {
-        scenarios::run(world, random, has_sessions).await;
+        scenarios::run(world, random, has_sessions, settings.scenario).await;
     }
     if let Some(random) = witness_random.filter(|_| has_scenarios) {
-        scenarios::run_with_witness(world, random).await;
+        scenarios::run_with_witness(world, random, settings.scenario).await;
     }
     if world.layout.get().is_some() && damage.is_none() {
         zones::check(world).await;

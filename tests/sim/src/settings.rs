@@ -3,6 +3,46 @@
 use crate::network::Machine;
 use std::time::Duration;
 
+/// A script that leads into a rare branch. Ordinary seeds draw one now and then; [`Settings::playing`] forces it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Scenario {
+    /// A node's disk hangs, is slow or is full.
+    Disk,
+    /// The clock of one node jumps, or those of all.
+    Clock,
+    /// A node boots with a clock that is weeks ahead.
+    BootAhead,
+    /// A node is rolled back, and a peer knows its later state.
+    OldData,
+    /// A node is catching up.
+    Behind,
+    /// A sender retries after a 451.
+    Retry,
+    /// One full node is away, the other is destroyed, and the witness has the mail.
+    LostFullNode,
+    /// The witness becomes a full node.
+    Promotion,
+    /// Two machines join in a history that is then lost, so that both histories have a quorum.
+    TwoJoins,
+}
+
+impl Scenario {
+    fn of_name(name: &str) -> Option<Self> {
+        Some(match name {
+            "disk" => Scenario::Disk,
+            "clock" => Scenario::Clock,
+            "boot-ahead" => Scenario::BootAhead,
+            "old-data" => Scenario::OldData,
+            "behind" => Scenario::Behind,
+            "retry" => Scenario::Retry,
+            "lost-full-node" => Scenario::LostFullNode,
+            "promotion" => Scenario::Promotion,
+            "two-joins" => Scenario::TwoJoins,
+            _ => return None,
+        })
+    }
+}
+
 /// How long and how much.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
@@ -52,6 +92,8 @@ pub struct Settings {
     /// How many seeds in a hundred, of those with JMAP clients, have one that asks for reminders. The others are as
     /// they are with 0.
     pub reminders_percent: u64,
+    /// What a seed plays instead of the scenario that it draws. Set by [`Settings::playing`].
+    pub scenario: Option<Scenario>,
 }
 
 impl Default for Settings {
@@ -77,11 +119,36 @@ impl Default for Settings {
             dav_percent: 0,
             masks_percent: 0,
             reminders_percent: 0,
+            scenario: None,
         }
     }
 }
 
 impl Settings {
+    /// Makes every seed play this scenario: turns on what it needs, and turns off what would prevent it.
+    pub fn playing(self, scenario: Scenario) -> Self {
+        let plain = Settings {
+            scenario: Some(scenario),
+            machines: 3,
+            admin_percent: 0,
+            changes_percent: 0,
+            damage_percent: 0,
+            divergence_percent: 0,
+            sickness_percent: 0,
+            upgrade_percent: 0,
+            ..self
+        };
+
+        match scenario {
+            Scenario::Disk | Scenario::Clock | Scenario::BootAhead | Scenario::OldData | Scenario::Behind => {
+                Settings { sickness_percent: 100, ..plain }
+            }
+            Scenario::Retry => Settings { sickness_percent: 100, sessions_percent: 100, ..plain },
+            Scenario::LostFullNode | Scenario::Promotion => Settings { witness_percent: 100, ..plain },
+            Scenario::TwoJoins => Settings { divergence_percent: 100, ..plain },
+        }
+    }
+
     /// Applies an option of `sim`; `None` when it or its value is invalid.
     pub fn set(&mut self, option: &str, value: &str) -> Option<()> {
         let percent = || value.parse::<u64>().ok();
@@ -104,6 +171,7 @@ impl Settings {
             "--dav" => self.dav_percent = percent()?,
             "--reminders" => self.reminders_percent = percent()?,
             "--masks" => self.masks_percent = percent()?,
+            "--scenario" => *self = self.playing(Scenario::of_name(value)?),
             _ => return None,
         }
         Some(())

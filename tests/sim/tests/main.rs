@@ -1,5 +1,6 @@
 //! A sample of seeds. `.ci/full` runs a thousand, optimised.
 
+mod branches;
 mod imap_and_jmap;
 mod named;
 mod seeds;

@@ -1,4 +1,5 @@
-//! Simulated clusters: the groups of `tests/named-seeds.txt`, and ranges of other seeds.
+//! Simulated clusters: the groups of `tests/named-seeds.txt`, and ranges of other seeds. What a given number
+//! reaches changes with the timing of the product, so the gate runs `branches.rs` instead.
 
 use crate::named::{run_once, run_twice, twice};
 use sim::{Settings, run};
@@ -18,11 +19,13 @@ fn named_seeds_have_one_trace_and_break_no_promise() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn seeds_with_mail_sessions_have_one_trace_and_break_no_promise() {
     run_twice("sessions");
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn seeds_with_failing_disks_have_one_trace_and_break_no_promise() {
     let settings = Settings {
         jmap_percent: 0,
@@ -37,6 +40,7 @@ fn seeds_with_failing_disks_have_one_trace_and_break_no_promise() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn damaged_files_and_rows_are_never_served_and_are_repaired() {
     run_twice("damage");
 }
@@ -54,6 +58,7 @@ fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() 
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn scheduled_messages_that_are_deleted_are_cancelled_and_all_others_leave() {
     let mut cancelled = 0;
     for seed in 0..8 {
@@ -71,21 +76,25 @@ fn a_deleted_message_that_falls_due_after_the_faults_is_cancelled() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn a_seed_with_an_administrator_has_one_trace_and_breaks_no_promise() {
     run_twice("admin");
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn an_administrator_and_mail_clients_together_break_no_promise() {
     run_once("mixed");
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn a_backup_during_faults_has_one_trace_and_restores_the_rows_of_the_replicas() {
     run_twice("backup");
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn rolling_upgrades_during_faults_break_no_promise() {
     for seed in 0..4 {
         let outcome = run(seed, Settings { upgrade_percent: 100, admin_percent: 0, ..without_sick_nodes() });
@@ -95,6 +104,7 @@ fn rolling_upgrades_during_faults_break_no_promise() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn diverged_histories_have_one_trace_and_lose_no_mail() {
     run_twice("divergence");
 }
@@ -106,11 +116,13 @@ fn histories_that_both_have_a_quorum_merge() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn a_seed_with_sick_nodes_has_one_trace_and_breaks_no_promise() {
     run_twice("sickness");
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn five_machines_lose_whichever_zone_status_names() {
     let few_clients = Settings { sessions_percent: 0, jmap_percent: 0, admin_percent: 0, ..without_sick_nodes() };
     let settings = Settings { upgrade_percent: 0, damage_percent: 0, changes_percent: 0, ..few_clients };
@@ -121,6 +133,7 @@ fn five_machines_lose_whichever_zone_status_names() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn a_witness_keeps_mail_for_an_absent_full_node_and_has_one_trace() {
     let few_clients = Settings { sessions_percent: 0, jmap_percent: 0, admin_percent: 0, ..without_sick_nodes() };
     let outcome = twice(0, Settings { witness_percent: 100, damage_percent: 0, changes_percent: 0, ..few_clients });
@@ -129,6 +142,7 @@ fn a_witness_keeps_mail_for_an_absent_full_node_and_has_one_trace() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn a_promoted_witness_gets_every_body_and_has_one_trace() {
     let few_clients = Settings { sessions_percent: 0, jmap_percent: 0, admin_percent: 0, ..without_sick_nodes() };
     let outcome = twice(2, Settings { witness_percent: 100, damage_percent: 0, changes_percent: 0, ..few_clients });
@@ -137,6 +151,7 @@ fn a_promoted_witness_gets_every_body_and_has_one_trace() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn calendars_and_cards_lose_no_change_and_have_one_trace() {
     let few_clients = Settings { sessions_percent: 0, jmap_percent: 0, admin_percent: 0, ..without_sick_nodes() };
     let mut reached = BTreeSet::new();
@@ -152,6 +167,7 @@ fn calendars_and_cards_lose_no_change_and_have_one_trace() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn masked_addresses_work_on_every_node_and_have_one_trace() {
     let few_clients = Settings { sessions_percent: 0, jmap_percent: 0, admin_percent: 0, ..without_sick_nodes() };
     let mut reached = BTreeSet::new();
@@ -164,6 +180,7 @@ fn masked_addresses_work_on_every_node_and_have_one_trace() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn reminders_and_muted_mail_come_once_and_have_one_trace() {
     let with_jmap = Settings { sessions_percent: 0, jmap_percent: 100, admin_percent: 0, ..without_sick_nodes() };
     let mut reached = BTreeSet::new();
@@ -177,6 +194,7 @@ fn reminders_and_muted_mail_come_once_and_have_one_trace() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn diverged_histories_lose_no_event_and_mislead_no_sync() {
     let outcome = run(0, Settings { dav_percent: 100, divergence_percent: 100, ..Settings::default() });
     assert_eq!(outcome.violations, Vec::<String>::new());
@@ -184,6 +202,7 @@ fn diverged_histories_lose_no_event_and_mislead_no_sync() {
 }
 
 #[test]
+#[ignore = "long: .ci/full simulation"]
 fn seeds_break_no_promise() {
     // Two threads: the machines that check this have two cores, and a seed has one.
     let half = |remainder: u64| {

@@ -9,6 +9,7 @@ use crate::checks::{acknowledged, bodies, incidents, liveness, outside, replicas
 use crate::client::look;
 use crate::network::Machine;
 use crate::random::Random;
+use crate::settings::Scenario;
 use crate::world::{World, groups, shard_of};
 use crate::{changes, nemesis};
 use cluster::runtime::{sleep, timeout};
@@ -56,12 +57,13 @@ enum Evidence {
 }
 
 /// A whole seed, from a cluster that has just formed. In half of them the nemesis strikes for `length` as they meet.
-pub async fn run(world: &Arc<World>, random: Random, length: Duration) {
+pub async fn run(world: &Arc<World>, random: Random, length: Duration, forced: Option<Scenario>) {
     let scenario = async {
         let Some(mut stage) = Stage::prepare(world, random, CLIENT).await else { return };
         dav::visit(world).await;
-        let has_joins = stage.random.chance(30);
-        let histories = if has_joins { diverge_with_joins(&mut stage).await } else { diverge(&mut stage).await };
+        let has_joins = stage.random.chance(30) || forced == Some(Scenario::TwoJoins);
+        let histories =
+            if has_joins { diverge_with_joins(&mut stage, forced).await } else { diverge(&mut stage).await };
         let Some(histories) = histories else { return };
         if stage.random.chance(50) {
             nemesis::run(world.clone(), stage.random.fork(), length).await;
@@ -113,7 +115,7 @@ async fn diverge(stage: &mut Stage) -> Option<[History; 2]> {
 }
 
 /// One or two machines join in the lost history, and get replicas. The other one continues with the first three.
-async fn diverge_with_joins(stage: &mut Stage) -> Option<[History; 2]> {
+async fn diverge_with_joins(stage: &mut Stage, forced: Option<Scenario>) -> Option<[History; 2]> {
     let world = stage.world.clone();
     let [holder, other] = stage.peers;
     world.elsewhere.lock().is_down = true;
@@ -127,7 +129,8 @@ async fn diverge_with_joins(stage: &mut Stage) -> Option<[History; 2]> {
         world.start(other);
     }
     let last = world.machines().into_iter().max()?;
-    let newcomers = last + 1..=last + if stage.random.chance(30) { 2 } else { 1 };
+    let has_two = stage.random.chance(30) || forced == Some(Scenario::TwoJoins);
+    let newcomers = last + 1..=last + if has_two { 2 } else { 1 };
     for machine in newcomers.clone() {
         changes::join(&world, machine).await;
     }

@@ -13,6 +13,7 @@ mod timing;
 
 use crate::checks::liveness;
 use crate::random::Random;
+use crate::settings::Scenario;
 use crate::world::World;
 use cluster::runtime::timeout;
 use stage::Stage;
@@ -25,13 +26,13 @@ const SCENARIO_TIMEOUT: Duration = Duration::from_secs(600);
 const PROMOTION_PERCENT: u64 = 15;
 
 /// Runs one scenario of a witness. Does nothing unless the machines are two full nodes and a witness.
-pub async fn run_with_witness(world: &Arc<World>, random: Random) {
+pub async fn run_with_witness(world: &Arc<World>, random: Random, forced: Option<Scenario>) {
+    let is_promotion = match forced {
+        Some(scenario) => scenario == Scenario::Promotion,
+        None => random.clone().fork().chance(PROMOTION_PERCENT),
+    };
     let scenario = async {
-        if random.clone().fork().chance(PROMOTION_PERCENT) {
-            promotion::play(world, random).await
-        } else {
-            lost_full_node::play(world, random).await
-        }
+        if is_promotion { promotion::play(world, random).await } else { lost_full_node::play(world, random).await }
     };
     if timeout(SCENARIO_TIMEOUT, scenario).await.is_err() {
         world.violation(format!("liveness: the witness's scenario does not end; {}", liveness::replicas(world)));
@@ -39,16 +40,18 @@ pub async fn run_with_witness(world: &Arc<World>, random: Random) {
 }
 
 /// Runs one scenario. The checks at the end of the seed cover its mail too.
-pub async fn run(world: &Arc<World>, random: Random, has_sessions: bool) {
+pub async fn run(world: &Arc<World>, random: Random, has_sessions: bool, forced: Option<Scenario>) {
     let scenario = async {
         let Some(mut stage) = Stage::prepare(world, random, stage::CLIENT).await else { return };
-        match stage.random.below(if has_sessions { 10 } else { 7 }) {
-            0..2 => disk::run(&mut stage).await,
-            2..4 if stage.random.chance(15) => clock::boot_ahead(&mut stage).await,
-            2..4 => clock::run(&mut stage).await,
-            4..6 => old_data::run(&mut stage).await,
-            6 => behind::run(&mut stage).await,
-            _ => retry::run(&mut stage).await,
+        let chosen = forced.unwrap_or_else(|| draw(&mut stage.random, has_sessions));
+        match chosen {
+            Scenario::Disk => disk::run(&mut stage).await,
+            Scenario::BootAhead => clock::boot_ahead(&mut stage).await,
+            Scenario::Clock => clock::run(&mut stage).await,
+            Scenario::OldData => old_data::run(&mut stage).await,
+            Scenario::Behind => behind::run(&mut stage).await,
+            Scenario::Retry => retry::run(&mut stage).await,
+            Scenario::LostFullNode | Scenario::Promotion | Scenario::TwoJoins => return,
         }
         stage.recover().await;
         match stage.random.below(4) {
@@ -60,5 +63,16 @@ pub async fn run(world: &Arc<World>, random: Random, has_sessions: bool) {
     };
     if timeout(SCENARIO_TIMEOUT, scenario).await.is_err() {
         world.violation(format!("liveness: the scenario does not end; {}", liveness::replicas(world)));
+    }
+}
+
+fn draw(random: &mut Random, has_sessions: bool) -> Scenario {
+    match random.below(if has_sessions { 10 } else { 7 }) {
+        0..2 => Scenario::Disk,
+        2..4 if random.chance(15) => Scenario::BootAhead,
+        2..4 => Scenario::Clock,
+        4..6 => Scenario::OldData,
+        6 => Scenario::Behind,
+        _ => Scenario::Retry,
     }
 }
