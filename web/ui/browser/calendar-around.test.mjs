@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, afterEach, before, beforeEach, test } from "node:test";
 import { inspect, MARKUP, watch } from "./console.mjs";
-import { caller, PASSWORD, start, until, untilEqual } from "./harness.mjs";
+import { caller, LONG, PASSWORD, start, until, untilEqual } from "./harness.mjs";
 
 const MINUTE_MS = 60_000;
 /** Beyond the reach of reminders, and in the future, since nothing is sent for an event that is over. */
@@ -106,7 +106,7 @@ test("a calendar is made, filled, hidden, shared, published, exported and delete
   await page.getByRole("checkbox", { name: "Club" }).waitFor({ state: "detached" });
 });
 
-test("birthdays are shown, and a shared calendar is no shared mailbox", async () => {
+test("birthdays are shown, and a shared calendar is no shared mailbox", LONG, async () => {
   world.run("calendar", "share", "bob@example.org", "calendar", "ann@example.org", "--rights", "read");
   const anniversaries = { a: { kind: "birth", date: { month: 2, day: 29 } } };
   await world.ann(["ContactCard/set", { create: { card: { name: { full: "Lea Leap" }, anniversaries } } }]);

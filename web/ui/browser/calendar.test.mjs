@@ -14,7 +14,7 @@ import {
   ZONE,
 } from "./calendar.mjs";
 import { inspect, MARKUP, watch } from "./console.mjs";
-import { arrive, PASSWORD, start, until, untilEqual } from "./harness.mjs";
+import { arrive, LONG, PASSWORD, start, until, untilEqual } from "./harness.mjs";
 
 const PHONE = { viewport: { width: 390, height: 800 }, colorScheme: "dark", hasTouch: true };
 let world, dav, page;
@@ -46,7 +46,7 @@ const button = (name, on = page) => on.getByRole("button", { name, exact: true }
 const field = (name) => page.getByRole("dialog").getByLabel(name, { exact: true });
 const closed = () => untilEqual(() => page.getByRole("dialog").count(), 0);
 
-test("a crowded week in each view, light and on a dark phone", async () => {
+test("a crowded week in each view, light and on a dark phone", LONG, async () => {
   for (const [name, options] of Object.entries({ desk: {}, phone: PHONE })) {
     page = await open("month/2027-03-10", options);
     await page.locator('[data-entry="2027-03-10"]').click();
@@ -66,7 +66,7 @@ test("a crowded week in each view, light and on a dark phone", async () => {
   }
 });
 
-test("other languages fit a phone, and the week starts as it does there", async () => {
+test("other languages fit a phone, and the week starts as it does there", LONG, async () => {
   const firstDays = { "de-DE": 8, "es-ES": 8, "fr-FR": 8, "it-IT": 8, "nl-NL": 8, "pt-BR": 7, "ja-JP": 7 };
   for (const [locale, day] of Object.entries(firstDays)) {
     page = await open(`week/${MONDAY}`, { ...PHONE, locale });

@@ -1,4 +1,5 @@
 // A series is edited in the page and by CalDAV in turn, and the node that serves the page dies in between.
+// long: .ci/full browser
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { balance, HAPROXY } from "./balancer.mjs";

@@ -178,7 +178,7 @@ test("what users submit is not charted as incoming mail", async () => {
   await untilEqual(totals, [2, 1]);
 });
 
-test("a change of many spares the messages outside the tab and the search", async () => {
+longTest("a change of many spares the messages outside the tab and the search", async () => {
   await mail({ from: "virus@one.example" });
   await mail({ from: "virus@two.example" });
   await mail({ from: "eve@one.example", to: "sales@example.org" });

@@ -182,7 +182,7 @@ test("an administrator signs on to the console, and again for a dangerous action
   await alert(page, "“Issuer” must be");
 });
 
-test("the subject decides, and an address counts only if it is verified, ours and free", async () => {
+longTest("the subject decides, and an address counts only if it is verified, ours and free", async () => {
   provider.users["a*(\\"] = { email: "odd@example.org", email_verified: false };
   assert.equal(await outcomeOf("a*(\\"), "unverified");
   provider.users["a*(\\"].email_verified = true;
@@ -208,19 +208,19 @@ test("the subject decides, and an address counts only if it is verified, ours an
   await assertEverywhere("bob", await provider.token("bob"), "rejected");
 });
 
-test("the audit log names the issuer that is trusted", async () => {
+longTest("the audit log names the issuer that is trusted", async () => {
   assert.match(
     JSON.stringify(await run("audit")),
     new RegExp(`--issuer ${provider.issuer} --create-accounts`),
   );
 });
 
-test("a first login diverts no mail of another account", async () => {
+longTest("a first login diverts no mail of another account", async () => {
   for (const subject of ["ann+shop", "Postmaster", "abuse"])
     assert.equal(await outcomeOf(subject), "no-account", subject);
 });
 
-test("a refused user can log in as another, and a new subject ends that session", async () => {
+longTest("a refused user can log in as another, and a new subject ends that session", async () => {
   provider.users.private = { email: "kim@example.net" };
   const page = await signOn(await open(), "private");
   await alert(page, "No mail account");
@@ -232,31 +232,35 @@ test("a refused user can log in as another, and a new subject ends that session"
   assert.equal(await outcomeOf("successor"), "kim@example.org");
 });
 
-test("a user who signs on before LDAP is synchronised belongs to LDAP", { skip: !HAS_SLAPD }, async (t) => {
-  const slapd = await startSlapd(t);
-  slapd.add("leo");
-  const passwordFile = `${provider.secretFile}.ldap`;
-  await writeFile(passwordFile, MANAGER.password);
-  await run("auth set oidc --adopt");
-  await run(
-    `auth add ldap --domain example.org --url ${slapd.url} --plaintext --base-dn ${BASE} --sync-interval 0`,
-    ...["--bind-dn", MANAGER.dn, "--bind-password-file", passwordFile],
-  );
-  t.after(() => run("auth remove ldap"));
-  assert.equal(await outcomeOf("leo"), "leo@example.org");
-  await assert.rejects(run("account rename leo@example.org leon@example.org"), /login source ldap/);
-  assert.equal(await outcomeOf("guest"), "guest@example.org");
+longTest(
+  "a user who signs on before LDAP is synchronised belongs to LDAP",
+  { skip: !HAS_SLAPD },
+  async (t) => {
+    const slapd = await startSlapd(t);
+    slapd.add("leo");
+    const passwordFile = `${provider.secretFile}.ldap`;
+    await writeFile(passwordFile, MANAGER.password);
+    await run("auth set oidc --adopt");
+    await run(
+      `auth add ldap --domain example.org --url ${slapd.url} --plaintext --base-dn ${BASE} --sync-interval 0`,
+      ...["--bind-dn", MANAGER.dn, "--bind-password-file", passwordFile],
+    );
+    t.after(() => run("auth remove ldap"));
+    assert.equal(await outcomeOf("leo"), "leo@example.org");
+    await assert.rejects(run("account rename leo@example.org leon@example.org"), /login source ldap/);
+    assert.equal(await outcomeOf("guest"), "guest@example.org");
 
-  // Until the next run, only LDAP knows that an address has changed hands.
-  for (const uid of ["mia", "ned"]) slapd.add(uid);
-  await run("auth sync");
-  slapd.remove("mia");
-  assert.equal(await outcomeOf("mia"), "no-account");
-  slapd.add("successor", "mia@example.org");
-  assert.equal(await outcomeOf("mia"), "no-account");
-  await slapd.stop();
-  assert.equal(await outcomeOf("ned"), "unavailable");
-});
+    // Until the next run, only LDAP knows that an address has changed hands.
+    for (const uid of ["mia", "ned"]) slapd.add(uid);
+    await run("auth sync");
+    slapd.remove("mia");
+    assert.equal(await outcomeOf("mia"), "no-account");
+    slapd.add("successor", "mia@example.org");
+    assert.equal(await outcomeOf("mia"), "no-account");
+    await slapd.stop();
+    assert.equal(await outcomeOf("ned"), "unavailable");
+  },
+);
 
 test("a response works once and in its own browser, and a ticket in its own session", async () => {
   const [one, other] = [await visitor(), await visitor()];
@@ -296,7 +300,7 @@ test("opaque and signed access tokens work on every protocol, and no other token
   assert.deepEqual(await Promise.all(others.map((token) => imap("fay", token))), Array(6).fill("rejected"));
 });
 
-test("a new key works at once, and logins share the fetch", async () => {
+longTest("a new key works at once, and logins share the fetch", async () => {
   await outcomeOf("gus");
   const signed = () => provider.token("gus", { alg: "RS256" });
   const old = await signed();

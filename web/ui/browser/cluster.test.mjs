@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { after, afterEach, before, beforeEach, test } from "node:test";
 import { balance, HAPROXY } from "./balancer.mjs";
 import { Cluster, deliver } from "./cluster.mjs";
-import { caller, IS_FIREFOX, launch, PASSWORD, until, untilEqual } from "./harness.mjs";
+import { caller, IS_FIREFOX, launch, LONG, PASSWORD, until, untilEqual } from "./harness.mjs";
 import { skipFile } from "./programs.mjs";
 import { code } from "./totp.mjs";
 
@@ -168,7 +168,7 @@ test("a message with an attachment is sent", async () => {
   await page.getByText("Message sent").waitFor();
 });
 
-test("the node dies while a user writes", async (report) => {
+test("the node dies while a user writes", LONG, async (report) => {
   await write("Letter", "Before");
   await withoutNode(report, async () => {
     await page.keyboard.type(" and after");
@@ -181,7 +181,7 @@ test("the node dies while a user writes", async (report) => {
   assert.equal((await emails("ann", "drafts", "Letter")).length, 1);
 });
 
-test("the node dies in the middle of an upload", async (report) => {
+test("the node dies in the middle of an upload", LONG, async (report) => {
   if (IS_FIREFOX) return report.skip("only Chromium can be made to upload slowly");
   const content = Buffer.alloc(6_000_000, "0123456789\n");
   await write("Large", "With a file");
@@ -213,7 +213,7 @@ test("the node dies while a message is sent", async (report) => {
   assert.equal((await emails("ann", "sent", "Once")).length, 1);
 });
 
-test("the node dies while a message is taken back", async (report) => {
+test("the node dies while a message is taken back", LONG, async (report) => {
   await write("Too early", "Not yet");
   await button("Send").click();
   await page.getByText("Message sent").waitFor();
@@ -233,7 +233,7 @@ test("the node dies while a message is taken back", async (report) => {
   );
 });
 
-test("the node dies while a user reads", async (report) => {
+test("the node dies while a user reads", LONG, async (report) => {
   const html = (text) => `<p>${text}</p>`;
   await put([1, 2].map((number) => ({ subject: `Page ${number}.`, html: html(`Text of page ${number}`) })));
   await row("Page 1.").getByRole("link").click();
@@ -247,7 +247,7 @@ test("the node dies while a user reads", async (report) => {
   });
 });
 
-test("the node dies while a user scrolls through 2,000 messages", async (report) => {
+test("the node dies while a user scrolls through 2,000 messages", LONG, async (report) => {
   for (let start = 0; start < 2_000; start += 250) {
     await put(Array.from({ length: 250 }, (_, index) => ({ subject: `Note ${start + index}.` })));
   }

@@ -1,7 +1,7 @@
 // Writing in a real browser against a real node: what is typed is never lost, and nothing is sent twice.
 import assert from "node:assert/strict";
 import { after, before, beforeEach, test } from "node:test";
-import { arrive, start, until } from "./harness.mjs";
+import { arrive, LONG, start, until } from "./harness.mjs";
 
 let world, context, page;
 before(async () => (world = await start()));
@@ -114,7 +114,7 @@ test("what was typed survives a reload at once", async () => {
   assert.deepEqual((await emails("drafts")).map(textOf), ["Typed just now"]);
 });
 
-test("a file survives a reload in the middle of its upload", async () => {
+test("a file survives a reload in the middle of its upload", LONG, async () => {
   await context.route("**/jmap/upload/**", (route) => route.abort());
   await write(page);
   const files = page.locator(".actions input[type=file]");
@@ -131,7 +131,7 @@ test("a file survives a reload in the middle of its upload", async () => {
   );
 });
 
-test("typing goes on while no node answers", async () => {
+test("typing goes on while no node answers", LONG, async () => {
   await write(page, { text: "First" });
   await context.route("**/jmap/**", (route) => route.abort());
   await page.keyboard.type(" and second");
@@ -144,7 +144,7 @@ test("typing goes on while no node answers", async () => {
   );
 });
 
-test("a draft whose response was lost is not saved twice", async () => {
+test("a draft whose response was lost is not saved twice", LONG, async () => {
   const isLost = await loseResponse("Email/set");
   await write(page);
   await saved(page);
@@ -161,7 +161,7 @@ test("a message whose response was lost is sent once", async () => {
   await isSentOnce();
 });
 
-test("a message is sent once when the page is closed while it is sent", async () => {
+test("a message is sent once when the page is closed while it is sent", LONG, async () => {
   let arrived;
   const isSent = new Promise((resolve) => (arrived = resolve));
   await page.route("**/jmap/api", async (route) => {
@@ -178,24 +178,28 @@ test("a message is sent once when the page is closed while it is sent", async ()
   await isSentOnce();
 });
 
-test("the page asks before it is closed with an unsent message, and notices leave Send free", async () => {
-  let release;
-  const isReleased = new Promise((resolve) => (release = resolve));
-  await write(page);
-  await page.route("**/jmap/api", (route) => isReleased.then(() => route.continue()));
-  await send();
-  await page.getByText("Sending…").waitFor();
-  const asked = page.waitForEvent("dialog");
-  await page.close({ runBeforeUnload: true });
-  await (await asked).dismiss();
-  release();
-  await page.getByText("Message sent").waitFor();
-  await isSentOnce();
-  await page.getByRole("button", { name: "New message" }).click();
-  const button = await page.getByRole("button", { name: "Send", exact: true }).boundingBox();
-  const notice = await page.locator(".toast").boundingBox();
-  assert.ok(notice.y + notice.height <= button.y);
-});
+test(
+  "the page asks before it is closed with an unsent message, and notices leave Send free",
+  LONG,
+  async () => {
+    let release;
+    const isReleased = new Promise((resolve) => (release = resolve));
+    await write(page);
+    await page.route("**/jmap/api", (route) => isReleased.then(() => route.continue()));
+    await send();
+    await page.getByText("Sending…").waitFor();
+    const asked = page.waitForEvent("dialog");
+    await page.close({ runBeforeUnload: true });
+    await (await asked).dismiss();
+    release();
+    await page.getByText("Message sent").waitFor();
+    await isSentOnce();
+    await page.getByRole("button", { name: "New message" }).click();
+    const button = await page.getByRole("button", { name: "Send", exact: true }).boundingBox();
+    const notice = await page.locator(".toast").boundingBox();
+    assert.ok(notice.y + notice.height <= button.y);
+  },
+);
 
 test("undo makes a sent message a draft again", async () => {
   await write(page, { text: "Too early" });
@@ -205,7 +209,7 @@ test("undo makes a sent message a draft again", async () => {
   assert.deepEqual([(await emails("drafts")).length, (await emails("sent")).length], [1, 0]);
 });
 
-test("a message that is sent later can be taken back", async () => {
+test("a message that is sent later can be taken back", LONG, async () => {
   await write(page, { subject: "Tomorrow" });
   await page.getByRole("button", { name: "Send later" }).click();
   await page.getByRole("button", { name: "Tomorrow morning" }).click();
@@ -221,7 +225,7 @@ test("a message that is sent later can be taken back", async () => {
   assert.deepEqual([(await emails("drafts")).length, (await emails("sent")).length], [1, 0]);
 });
 
-test("plain text has no HTML, and quotes with signs", async () => {
+test("plain text has no HTML, and quotes with signs", LONG, async () => {
   await receive("<p>Are you <b>coming</b>?</p>");
   await reply();
   await page.getByRole("button", { name: "More" }).last().click();
@@ -234,7 +238,7 @@ test("plain text has no HTML, and quotes with signs", async () => {
   assert.match(textOf(sent), /^Yes\.\n\nOn .*, Bob wrote:\n> Are you coming\?$/);
 });
 
-test("two tabs that edit one draft keep both texts", async () => {
+test("two tabs that edit one draft keep both texts", LONG, async () => {
   await write(page, { subject: "Shared", text: "start" });
   await saved(page);
   await page.getByRole("button", { name: "Close and keep the draft" }).click();

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { inspect, MARKUP } from "./console.mjs";
-import { caller, PASSWORD, start, untilEqual } from "./harness.mjs";
-import { LONG, operator } from "./operator.mjs";
+import { caller, LONG, PASSWORD, start, untilEqual } from "./harness.mjs";
+import { operator } from "./operator.mjs";
 
 const [ANN, BOB] = ["ann@example.org", "bob@example.org"];
 const HOME = "me@home.example";

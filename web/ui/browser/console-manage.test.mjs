@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { inspect, MARKUP } from "./console.mjs";
-import { PASSWORD, start, until } from "./harness.mjs";
-import { LONG, operator } from "./operator.mjs";
+import { LONG, PASSWORD, start, until } from "./harness.mjs";
+import { operator } from "./operator.mjs";
 
 const [ANN, BOB] = ["ann@example.org", "bob@example.org"];
 let world;
@@ -88,7 +88,7 @@ test("a restore into a namesake's account says what it has left out", LONG, asyn
   await look("account-merged");
 });
 
-test("help desk restores mail without seeing its subject", async (t) => {
+test("help desk restores mail without seeing its subject", LONG, async (t) => {
   await deliver("Salary");
   await world.clear("Email");
   const { page, visit, press, sees } = await staff(t, "help-desk");
@@ -100,7 +100,7 @@ test("help desk restores mail without seeing its subject", async (t) => {
   assert.equal(await messageCount(), 1);
 });
 
-test("owners learn that an administrator has opened their mailbox", async (t) => {
+test("owners learn that an administrator has opened their mailbox", LONG, async (t) => {
   const bob = await operator(t, world, BOB);
   await bob.visit(`accounts/${ANN}/security`);
   await bob.press("Open: Mailbox access");

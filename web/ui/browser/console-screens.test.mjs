@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { inspect, MARKUP } from "./console.mjs";
-import { PASSWORD, start, until } from "./harness.mjs";
-import { LONG, operator } from "./operator.mjs";
+import { LONG, PASSWORD, start, until } from "./harness.mjs";
+import { operator } from "./operator.mjs";
 
 const [ANN, BOB] = ["ann@example.org", "bob@example.org"];
 const below = (path, ...parts) => parts.map((part) => `${path}/${part}`);

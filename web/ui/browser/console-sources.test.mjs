@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { inspect, MARKUP } from "./console.mjs";
-import { PASSWORD, start } from "./harness.mjs";
-import { LONG, operator } from "./operator.mjs";
+import { LONG, PASSWORD, start } from "./harness.mjs";
+import { operator } from "./operator.mjs";
 import { skipFile } from "./programs.mjs";
 import { BASE, HAS_SLAPD, MANAGER, startSlapd } from "./slapd.mjs";
 

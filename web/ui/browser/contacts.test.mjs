@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { after, before, beforeEach, test } from "node:test";
-import { start, untilEqual } from "./harness.mjs";
+import { LONG, start, untilEqual } from "./harness.mjs";
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 let world, context, page;
@@ -58,14 +58,14 @@ test("a contact is written, changed, found, deleted and brought back", async () 
   await untilEqual(cards, [before]);
 });
 
-test("a contact that another program adds appears by itself", async () => {
+test("a contact that another program adds appears by itself", LONG, async () => {
   await openBook();
   await page.getByText("No contacts yet").waitFor();
   await world.ann(["ContactCard/set", { create: { card: { name: { full: "Live Wire" } } } }]);
   await row("Live Wire").waitFor();
 });
 
-test("a form that was left can be continued", async () => {
+test("a form that was left can be continued", LONG, async () => {
   await openBook();
   // An empty book offers it twice.
   await page.getByRole("button", { name: "New contact", exact: true }).first().click();
@@ -99,7 +99,7 @@ test("a file is imported but for its broken cards, and exported", async () => {
   assert.equal(text.match(/^END:VCARD/gm).length, 2);
 });
 
-test("a sender becomes a contact, whom the composer knows", async () => {
+test("a sender becomes a contact, whom the composer knows", LONG, async () => {
   const [{ list }] = await world.ann(["Mailbox/get", {}]);
   const email = {
     mailboxIds: { [list.find(({ role }) => role === "inbox").id]: true },
@@ -121,7 +121,7 @@ test("a sender becomes a contact, whom the composer knows", async () => {
   assert.equal((await cards()).length, 1);
 });
 
-test("a CSV file and groups are imported, and what does not fit is named", async () => {
+test("a CSV file and groups are imported, and what does not fit is named", LONG, async () => {
   const upload = (name, text) =>
     page
       .locator("input[type=file]")

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, afterEach, before, test } from "node:test";
 import axe from "axe-core";
-import { IS_FULL, start, until, untilEqual } from "./harness.mjs";
+import { IS_FULL, LONG, start, until, untilEqual } from "./harness.mjs";
 
 let world, page;
 const errors = [];
@@ -80,7 +80,7 @@ test("messages within messages open with their images and files", async () => {
   await inspect("nested");
 });
 
-test("a bounce says who did not get the mail, and why", async () => {
+test("a bounce says who did not get the mail, and why", LONG, async () => {
   await read("sendmail-bounce-and-delay");
   await shows(/omar@partner.example did not get the message.\s+This address does not exist/);
   await shows("mia@branch.example has not got the message yet");
@@ -118,7 +118,7 @@ test("signed mail shows its text, claims no trust and is quoted", async () => {
   assert.match((await answer("Reply")).text, /The contract is ready/);
 });
 
-test("encrypted and damaged mail says what it is", async () => {
+test("encrypted and damaged mail says what it is", LONG, async () => {
   await read("openssl-smime-encrypted");
   await shows("This message is encrypted with S/MIME.");
   await hasFiles("smime.p7m");
@@ -128,7 +128,7 @@ test("encrypted and damaged mail says what it is", async () => {
   await shows("smime.p7m could not be unpacked");
 });
 
-test("an invitation is in the reader's time, or says that it is not", async () => {
+test("an invitation is in the reader's time, or says that it is not", LONG, async () => {
   await read("outlook-invitation");
   await shows(/\b0?4:00\s*–\s*0?5:00/);
   await read("outlook-invitation", (message) => message.replaceAll(/TZID=".*"/g, "TZID=Head office"));
@@ -142,7 +142,7 @@ async function viewerCloses() {
   await until("its history entry is left", () => page.evaluate(() => history.state === null));
 }
 
-test("Back closes the viewer, and leaves the message only after that", async () => {
+test("Back closes the viewer, and leaves the message only after that", LONG, async () => {
   await read("scanner-files-as-octet-stream");
   const url = page.url();
   for (const close of [() => page.goBack(), () => page.keyboard.press("Escape")]) {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { after, before, test } from "node:test";
 import { inspect } from "./console.mjs";
-import { IS_FULL, PASSWORD, start, until, untilEqual } from "./harness.mjs";
+import { IS_FULL, LONG, PASSWORD, start, until, untilEqual } from "./harness.mjs";
 import { MESSAGES } from "./messages.mjs";
 import { ENVIRONMENT } from "./process.mjs";
 import { pushService } from "./pushService.mjs";
@@ -100,7 +100,7 @@ test("a message that was never opened is read offline, in a frame without an ori
   );
 });
 
-test("signed text, invitations, bounces and winmail.dat are read offline", async (t) => {
+test("signed text, invitations, bounces and winmail.dat are read offline", LONG, async (t) => {
   t.after(() => context.setOffline(false));
   const cases = [
     ["openssl-smime-opaque", "opaque signature", "The contract is ready."],
@@ -185,7 +185,7 @@ test("logging out erases the mail and ends the subscription", async () => {
   assert.equal(await page.evaluate(() => localStorage.getItem("subscribed")), null);
 });
 
-test("a logout without a connection erases at once, and ends the login later", async (t) => {
+test("a logout without a connection erases at once, and ends the login later", LONG, async (t) => {
   t.after(() => context.setOffline(false));
   await logIn("ann");
   await page.reload();

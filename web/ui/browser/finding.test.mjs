@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, afterEach, before, beforeEach, test } from "node:test";
 import { inspect } from "./console.mjs";
-import { IS_FULL, start, untilEqual } from "./harness.mjs";
+import { IS_FULL, LONG, start, untilEqual } from "./harness.mjs";
 
 let world, context, page;
 const errors = [];
@@ -105,7 +105,7 @@ test("searches find what was meant, name folders and mistakes, and can be saved"
   await link("Reading").waitFor({ state: "detached" });
 });
 
-test("a selection of everything survives unticking a row", async () => {
+test("a selection of everything survives unticking a row", LONG, async () => {
   const total = IS_FULL ? 1200 : 70;
   await world.imap(
     ...Array.from({ length: total - 1 }, (_, index) => [
@@ -128,7 +128,7 @@ test("a selection of everything survives unticking a row", async () => {
   await world.imap("SELECT Archive", "STORE 1:* +FLAGS.SILENT (\\Deleted)", "CLOSE");
 });
 
-test("archiving a search result leaves Sent alone, and Undo leaves what was moved again", async () => {
+test("archiving a search result leaves Sent alone, and Undo leaves what was moved again", LONG, async () => {
   await world.imap(
     ['INBOX "01-Jan-2020 12:00:00 +0000"', message("Plan", { "Message-ID": "<plan@example.net>" })],
     ["Sent", message("Re: Plan", { From: "ann@example.org", References: "<plan@example.net>" })],
@@ -234,19 +234,23 @@ test("the menu of a row leads to filters and to the composer", { skip: !IS_FULL 
   await page.getByLabel("Message text").waitFor({ state: "detached" });
 });
 
-test("a label from another browser gets its name, although that is saved after its first use", async () => {
-  const url = `${world.base}/account/preferences`;
-  const asked = page.waitForResponse(url);
-  await world.imap(["INBOX (elsewhere)", message("Tagged")]);
-  const saved = await (await asked).json();
-  await row("Tagged").getByText("elsewhere").waitFor();
-  const labels = [{ keyword: "elsewhere", name: "From afar", colour: "teal" }];
-  await page.evaluate(
-    ([url, body]) => fetch(url, { method: "PUT", headers: { "Content-Type": "application/json" }, body }),
-    [url, JSON.stringify({ ...saved, labels })],
-  );
-  await row("Tagged").getByText("From afar").waitFor();
-});
+test(
+  "a label from another browser gets its name, although that is saved after its first use",
+  LONG,
+  async () => {
+    const url = `${world.base}/account/preferences`;
+    const asked = page.waitForResponse(url);
+    await world.imap(["INBOX (elsewhere)", message("Tagged")]);
+    const saved = await (await asked).json();
+    await row("Tagged").getByText("elsewhere").waitFor();
+    const labels = [{ keyword: "elsewhere", name: "From afar", colour: "teal" }];
+    await page.evaluate(
+      ([url, body]) => fetch(url, { method: "PUT", headers: { "Content-Type": "application/json" }, body }),
+      [url, JSON.stringify({ ...saved, labels })],
+    );
+    await row("Tagged").getByText("From afar").waitFor();
+  },
+);
 
 test("on a phone, a long touch opens the menu and the list has a compose button", async () => {
   await world.imap(["INBOX ($label4)", message("Touched")]);

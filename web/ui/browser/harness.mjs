@@ -16,6 +16,8 @@ import { findProgram } from "./programs.mjs";
 
 /** Whether the long variants of tests run. */
 export const IS_FULL = process.env.MAILNODE_FULL === "1";
+/** Options of a test that only `.ci/full browser` runs. */
+export const LONG = { skip: !IS_FULL && "long: .ci/full browser" };
 export const IS_FIREFOX = process.env.MAILNODE_BROWSER === "firefox";
 export const PASSWORD = "wind over water";
 const USING = ["core", "mail", "submission", "contacts", "sieve", "calendars"].map(

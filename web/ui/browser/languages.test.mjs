@@ -1,7 +1,7 @@
 // The page in other languages, in a real browser against a real node.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { PASSWORD, start } from "./harness.mjs";
+import { LONG, PASSWORD, start } from "./harness.mjs";
 
 /** A word that only this language's catalogue has. */
 const TRASH = {
@@ -18,7 +18,7 @@ let world;
 before(async () => (world = await start()));
 after(() => world?.stop());
 
-test("keys that an input method takes do nothing in the composer", async () => {
+test("keys that an input method takes do nothing in the composer", LONG, async () => {
   const page = await world.open(await world.context());
   await page.getByRole("button", { name: "New message" }).click();
   const field = page.getByRole("combobox", { name: "To", exact: true });

@@ -1,4 +1,5 @@
 // A conversation beyond one request, a thousand filter rules, and folders that another client has configured.
+// long: .ci/full browser
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { runnerImport } from "vite";

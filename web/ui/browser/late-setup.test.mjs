@@ -1,4 +1,5 @@
 // The wizard on a node that has been run from the command line.
+// long: .ci/full browser
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PASSWORD, start } from "./harness.mjs";

@@ -1,4 +1,5 @@
 // A message stays legible and usable: on a phone, with links within it, and where the sanitiser has dropped something.
+// long: .ci/full browser
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { start, until, untilEqual } from "./harness.mjs";

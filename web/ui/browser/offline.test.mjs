@@ -1,4 +1,5 @@
 // The page without a node: what the service worker and the browser's storage keep.
+// long: .ci/full browser
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { start } from "./harness.mjs";

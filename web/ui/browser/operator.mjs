@@ -3,9 +3,6 @@ import { join } from "node:path";
 import { inspect, watch } from "./console.mjs";
 import { IS_FULL, PASSWORD } from "./harness.mjs";
 
-/** Options of a test that only `.ci/full browser` runs. */
-export const LONG = { skip: !IS_FULL && "long: .ci/full browser" };
-
 /** Logs in with a browser of its own, which closes with the test. It confirms its identity whenever it is asked. */
 export async function operator(test, world, name, options = {}) {
   const defaults = { locale: "en-GB", viewport: { width: 1280, height: 850 }, serviceWorkers: "block" };

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, beforeEach, test } from "node:test";
 import { message } from "../../../tests/mail/generator.mjs";
-import { IS_FULL, start, until, untilEqual } from "./harness.mjs";
+import { IS_FULL, LONG, start, until, untilEqual } from "./harness.mjs";
 
 let world, context, page;
 before(async () => (world = await start()));
@@ -78,7 +78,7 @@ const RELATED = multipart(
   file("invoice.pdf", "application/pdf", { cid: "pdf@x" }),
 );
 
-test("of parts with a Content-ID only an image that the HTML shows is not offered", async () => {
+test("of parts with a Content-ID only an image that the HTML shows is not offered", LONG, async () => {
   await read(letter(RELATED));
   // While the frame is slow to report what it shows, all are offered.
   await untilEqual(() => tiles().allTextContents(), ["unused.png", "invoice.pdf"]);
@@ -88,25 +88,33 @@ test("of parts with a Content-ID only an image that the HTML shows is not offere
   assert.ok(sent.bodyValues[sent.htmlBody[0].partId].value.includes(`src="cid:${cid}"`));
 });
 
-test("a forward as plain text has the images as files, though the original is deleted meanwhile", async () => {
-  await read(letter(RELATED));
-  let downloads = 0;
-  page.on("requestfinished", (request) => (downloads += request.url().endsWith("octet-stream")));
-  const sent = await forward(async () => {
-    await until("the files are in the browser", () => downloads === 3);
-    await button("More").click();
-    await page.getByRole("menuitemradio", { name: "Plain text" }).click();
-    await world.imap("SELECT INBOX", "STORE 1:* +FLAGS (\\Deleted)", "EXPUNGE");
-  });
-  assert.deepEqual(filesOf(sent), ["attachment invoice.pdf", "attachment logo.png", "attachment unused.png"]);
-});
+test(
+  "a forward as plain text has the images as files, though the original is deleted meanwhile",
+  LONG,
+  async () => {
+    await read(letter(RELATED));
+    let downloads = 0;
+    page.on("requestfinished", (request) => (downloads += request.url().endsWith("octet-stream")));
+    const sent = await forward(async () => {
+      await until("the files are in the browser", () => downloads === 3);
+      await button("More").click();
+      await page.getByRole("menuitemradio", { name: "Plain text" }).click();
+      await world.imap("SELECT INBOX", "STORE 1:* +FLAGS (\\Deleted)", "EXPUNGE");
+    });
+    assert.deepEqual(filesOf(sent), [
+      "attachment invoice.pdf",
+      "attachment logo.png",
+      "attachment unused.png",
+    ]);
+  },
+);
 
-test("a calendar that is no invitation is offered as a file", async () => {
+test("a calendar that is no invitation is offered as a file", LONG, async () => {
   await read(letter(multipart("mixed", text("Dates"), file("dates.ics", "text/calendar"))));
   await tiles().getByText("dates.ics").waitFor();
 });
 
-test("a calendar with a card is a file too, and empty HTML gives way to the text", async () => {
+test("a calendar with a card is a file too, and empty HTML gives way to the text", LONG, async () => {
   const event = (day) =>
     `BEGIN:VEVENT\r\nDTSTART:2027010${day}T100000Z\r\nSUMMARY:Trip ${day}\r\nEND:VEVENT\r\n`;
   const calendar = text(`BEGIN:VCALENDAR\r\n${event(1)}${event(2)}END:VCALENDAR`, "calendar");
@@ -119,12 +127,12 @@ test("a calendar with a card is a file too, and empty HTML gives way to the text
   assert.match(sent.bodyValues[sent.htmlBody[0].partId].value, /Real text/);
 });
 
-test("an empty plain alternative gives way to the HTML in a forward", async () => {
+test("an empty plain alternative gives way to the HTML in a forward", LONG, async () => {
   await read(letter(multipart("alternative", text(" "), text("<p>Real text</p>", "html"))));
   assert.match(textOf(await forward()), /Real text/);
 });
 
-test("a reply reaches a quoted local part", async () => {
+test("a reply reaches a quoted local part", LONG, async () => {
   await read(letter(text("Hello")).replace(/From: .*/, 'From: Müller, Hans <"hans m"@example.net>'));
   await button("Reply").click();
   await button("Send").click();
@@ -133,7 +141,7 @@ test("a reply reaches a quoted local part", async () => {
   assert.match(textOf(sent), /Müller, Hans wrote/);
 });
 
-test("a draft keeps fields and charsets that the composer does not edit", async () => {
+test("a draft keeps fields and charsets that the composer does not edit", LONG, async () => {
   const list = file("list.csv", "text/csv; charset=iso-8859-1", { disposition: "attachment" });
   const header = "Reply-To: other@example.net\r\nX-Priority: 1\r\n";
   await world.imap(["Drafts (\\Draft)", letter(header + multipart("mixed", text("start"), list), "ann")]);
@@ -149,7 +157,7 @@ test("a draft keeps fields and charsets that the composer does not edit", async 
   );
 });
 
-test("folders open without an error on a phone", async () => {
+test("folders open without an error on a phone", LONG, async () => {
   const errors = [];
   page.on("pageerror", ({ message }) => errors.push(message));
   await world.imap(["INBOX", letter(text("in"))], ["Sent", letter(text("outgoing"), "ann")]);
@@ -161,7 +169,7 @@ test("folders open without an error on a phone", async () => {
   assert.deepEqual(errors, []);
 });
 
-test("all of 1,100 attachments are listed and forwarded", async () => {
+test("all of 1,100 attachments are listed and forwarded", LONG, async () => {
   const files = Array.from({ length: 1_100 }, (_, number) => file(`${number}.bin`, "application/x-data"));
   await read(letter(multipart("mixed", text("Many"), ...files)));
   await button("Show 1,000 more").click();
@@ -195,7 +203,7 @@ test("a draft that an IMAP client has changed stays, and so do the composer's fi
   assert.deepEqual(drafts.sort(), [["start mine", "attachment plan.pdf"], ["theirs"]]);
 });
 
-test("discarding leaves what an IMAP client has made of the page's own version", async () => {
+test("discarding leaves what an IMAP client has made of the page's own version", LONG, async () => {
   await openDraft(text("start"));
   await page.keyboard.type(" mine");
   await page.getByText("Draft saved").first().waitFor();
@@ -206,7 +214,7 @@ test("discarding leaves what an IMAP client has made of the page's own version",
   await until("one is left", async () => (await emails("drafts")).map(textOf).join() === "theirs");
 });
 
-test("a draft with a photo between texts keeps all three, also when discarding is undone", async () => {
+test("a draft with a photo between texts keeps all three, also when discarding is undone", LONG, async () => {
   await openDraft(text("before"), file("wall.png", "image/png"), text("behind"));
   await button("Discard draft").click();
   await until("it is gone", async () => (await emails("drafts")).length === 0);
@@ -215,7 +223,7 @@ test("a draft with a photo between texts keeps all three, also when discarding i
   assert.deepEqual([textOf(draft), ...filesOf(draft)], ["before\n\nbehind", "attachment wall.png"]);
 });
 
-test("a draft stays when its next version is refused", async () => {
+test("a draft stays when its next version is refused", LONG, async () => {
   await context.route("**/jmap/api", (route) =>
     route.continue({ postData: route.request().postData().replace('"subject":"Letter"', '"refused":1') }),
   );
@@ -225,7 +233,7 @@ test("a draft stays when its next version is refused", async () => {
   assert.deepEqual((await emails("drafts")).map(textOf), ["start"]);
 });
 
-test("a message that is sent later is marked as waiting, and as not to be sent in Trash", async () => {
+test("a message that is sent later is marked as waiting, and as not to be sent in Trash", LONG, async () => {
   await openDraft(text("later"));
   await button("Send later").click();
   await page.getByRole("button", { name: "Tomorrow morning" }).click();
@@ -242,7 +250,7 @@ test("a message that is sent later is marked as waiting, and as not to be sent i
   await page.getByText("This message will not be sent").waitFor();
 });
 
-test("a reply to broken fields is sent without them", async () => {
+test("a reply to broken fields is sent without them", LONG, async () => {
   const header = [
     "From: Bob <bob@example.org>\r\nReply-To: Bob <\r\nTo: ann@example.org, undisclosed\r\nCc: <cut@",
     "Date: Mon, 1 Jan 99999 10:00:00 +9999\r\nMessage-ID: <d@x.test>\r\nReferences: <a@x.test> <b@x\r\n <c@x.test>",

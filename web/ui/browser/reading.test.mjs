@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, beforeEach, test } from "node:test";
-import { start } from "./harness.mjs";
+import { LONG, start } from "./harness.mjs";
 
 let world, context, page, folders;
 before(async () => {
@@ -105,7 +105,7 @@ test("a snoozed message waits in its folder and returns by itself", async () => 
   await first.filter({ hasText: "Later" }).getByLabel("Returned from Snoozed").waitFor();
 });
 
-test("mail is dragged to a folder", async () => {
+test("mail is dragged to a folder", LONG, async () => {
   await receive({ subject: "Heavy" });
   page = await world.open(context);
   await row("Heavy").dragTo(page.getByRole("link", { name: "Archive" }));
@@ -131,28 +131,32 @@ test("an action concerns all that a search found, also what was never loaded", a
   assert.deepEqual([await count("trash"), await count("inbox")], [150, 1]);
 });
 
-test("rows that the server failed to give are loaded again, and new rows do not move the list", async () => {
-  await receive(...Array.from({ length: 200 }, (_, index) => ({ subject: `Message ${index}.` })));
-  page = await world.open(context);
-  await row("Message 0.").waitFor();
-  const failed = new Set();
-  await context.route("**/*", (route) => {
-    const position = route
-      .request()
-      .postData()
-      ?.match(/"position":(60|120)/)?.[1];
-    if (!position || failed.has(position)) return route.fallback();
-    failed.add(position);
-    return route.fulfill({ json: { methodResponses: [["error", { type: "serverFail" }, "query"]] } });
-  });
-  // Unlike a turn of the wheel, this does not depend on what a busy browser has painted.
-  await page.locator(".list-pane .scroller").evaluate((list) => list.scrollTo(0, 78 * 120));
-  await row("Message 121.").waitFor();
-  assert.ok(failed.has("120"));
-  await receive({ subject: "On top", receivedAt: "2026-01-03T00:00:00Z" });
-  await page.getByText("201 conversations").waitFor();
-  await row("Message 121.").waitFor();
-});
+test(
+  "rows that the server failed to give are loaded again, and new rows do not move the list",
+  LONG,
+  async () => {
+    await receive(...Array.from({ length: 200 }, (_, index) => ({ subject: `Message ${index}.` })));
+    page = await world.open(context);
+    await row("Message 0.").waitFor();
+    const failed = new Set();
+    await context.route("**/*", (route) => {
+      const position = route
+        .request()
+        .postData()
+        ?.match(/"position":(60|120)/)?.[1];
+      if (!position || failed.has(position)) return route.fallback();
+      failed.add(position);
+      return route.fulfill({ json: { methodResponses: [["error", { type: "serverFail" }, "query"]] } });
+    });
+    // Unlike a turn of the wheel, this does not depend on what a busy browser has painted.
+    await page.locator(".list-pane .scroller").evaluate((list) => list.scrollTo(0, 78 * 120));
+    await row("Message 121.").waitFor();
+    assert.ok(failed.has("120"));
+    await receive({ subject: "On top", receivedAt: "2026-01-03T00:00:00Z" });
+    await page.getByText("201 conversations").waitFor();
+    await row("Message 121.").waitFor();
+  },
+);
 
 test("markup in headers is text, and HTML runs no script", async () => {
   const canary = `<img src=x onerror="document.title='broken'">`;
@@ -192,7 +196,7 @@ test("a style sheet changes looks, and neither hides warnings nor loads anything
   );
 });
 
-test("a message can be opened while no node answers, and is shown when one does", async () => {
+test("a message can be opened while no node answers, and is shown when one does", LONG, async () => {
   await receive({ subject: "Patience", text: "Worth the wait" });
   page = await world.open(context);
   await row("Patience").waitFor();
@@ -204,7 +208,7 @@ test("a message can be opened while no node answers, and is shown when one does"
   await page.getByText("Reconnecting").waitFor({ state: "detached" });
 });
 
-test("the HTML of a message is asked for again when its node died", async () => {
+test("the HTML of a message is asked for again when its node died", LONG, async () => {
   await receive({ subject: "Formatted", html: "<p>Here at last</p>" });
   page = await world.open(context);
   await page.route("**/message/**", (route) => route.abort(), { times: 1 });
@@ -212,38 +216,42 @@ test("the HTML of a message is asked for again when its node died", async () => 
   await page.frameLocator("iframe").getByText("Here at last").waitFor();
 });
 
-test("an invitation through a list shows its event, and an answer puts it into the calendar", async () => {
-  const year = new Date().getFullYear() + 2;
-  const calendar = [
-    ...["BEGIN:VCALENDAR", "VERSION:2.0", "METHOD:REQUEST", "BEGIN:VEVENT", "UID:1@example.org"],
-    ...[`DTSTART;TZID=America/New_York:${year}0105T100000`, "DURATION:PT1H", "SUMMARY:Harbour tour"],
-    ...["LOCATION:Pier 4", 'ORGANIZER;CN="Bob":mailto:bob@example.org'],
-    ...["ATTENDEE;PARTSTAT=NEEDS-ACTION:mailto:crew@example.net", "END:VEVENT", "END:VCALENDAR", ""],
-  ].join("\r\n");
-  const parts = [
-    { partId: "1", type: "text/plain" },
-    { partId: "2", type: "text/calendar" },
-  ];
-  await receive({
-    subject: "Invitation",
-    textBody: undefined,
-    bodyStructure: { type: "multipart/alternative", subParts: parts },
-    bodyValues: { 1: { value: "Come with us" }, 2: { value: calendar } },
-  });
-  page = await world.open(context);
-  await row("Invitation").getByRole("link").click();
-  const event = page.getByRole("region", { name: "Event" });
-  await event.getByText("Harbour tour").waitFor();
-  // The browser's time zone is that of the machine.
-  const hour = new Date(`${year}-01-05T15:00:00Z`).toLocaleTimeString("en-GB", { timeStyle: "short" });
-  await event.getByText(hour).waitFor();
-  await event.getByRole("button", { name: "Accept" }).click();
-  await event.getByRole("button", { name: "Accept", pressed: true }).waitFor();
-  const [{ ids }] = await world.ann(["CalendarEvent/query", { filter: { uid: "1@example.org" } }]);
-  assert.equal(ids.length, 1);
-});
+test(
+  "an invitation through a list shows its event, and an answer puts it into the calendar",
+  LONG,
+  async () => {
+    const year = new Date().getFullYear() + 2;
+    const calendar = [
+      ...["BEGIN:VCALENDAR", "VERSION:2.0", "METHOD:REQUEST", "BEGIN:VEVENT", "UID:1@example.org"],
+      ...[`DTSTART;TZID=America/New_York:${year}0105T100000`, "DURATION:PT1H", "SUMMARY:Harbour tour"],
+      ...["LOCATION:Pier 4", 'ORGANIZER;CN="Bob":mailto:bob@example.org'],
+      ...["ATTENDEE;PARTSTAT=NEEDS-ACTION:mailto:crew@example.net", "END:VEVENT", "END:VCALENDAR", ""],
+    ].join("\r\n");
+    const parts = [
+      { partId: "1", type: "text/plain" },
+      { partId: "2", type: "text/calendar" },
+    ];
+    await receive({
+      subject: "Invitation",
+      textBody: undefined,
+      bodyStructure: { type: "multipart/alternative", subParts: parts },
+      bodyValues: { 1: { value: "Come with us" }, 2: { value: calendar } },
+    });
+    page = await world.open(context);
+    await row("Invitation").getByRole("link").click();
+    const event = page.getByRole("region", { name: "Event" });
+    await event.getByText("Harbour tour").waitFor();
+    // The browser's time zone is that of the machine.
+    const hour = new Date(`${year}-01-05T15:00:00Z`).toLocaleTimeString("en-GB", { timeStyle: "short" });
+    await event.getByText(hour).waitFor();
+    await event.getByRole("button", { name: "Accept" }).click();
+    await event.getByRole("button", { name: "Accept", pressed: true }).waitFor();
+    const [{ ids }] = await world.ann(["CalendarEvent/query", { filter: { uid: "1@example.org" } }]);
+    assert.equal(ids.length, 1);
+  },
+);
 
-test("a draft opens in the composer", async () => {
+test("a draft opens in the composer", LONG, async () => {
   await receive({ subject: "Half done", mailboxIds: { [folders.drafts]: true }, keywords: { $draft: true } });
   page = await world.open(context);
   await page.getByRole("link", { name: "Drafts" }).click();
@@ -281,7 +289,7 @@ test("a message that its author's domain does not answer for is marked", async (
   assert.equal(await page.getByRole("note").count(), 0);
 });
 
-test("a damaged message is marked and hides no other", async () => {
+test("a damaged message is marked and hides no other", LONG, async () => {
   await receive({ subject: "Before" }, { subject: "Rotten", text: "1000 EUR" }, { subject: "After" });
   const bodies = join(world.data, "bodies");
   const names = readdirSync(bodies, { recursive: true }).filter((name) => name.includes("/"));

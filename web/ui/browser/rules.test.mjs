@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import { runnerImport } from "vite";
 import { deliver } from "./cluster.mjs";
 import { inspect, MARKUP, watch } from "./console.mjs";
-import { IS_FULL, start, until, untilEqual } from "./harness.mjs";
+import { IS_FULL, LONG, start, until, untilEqual } from "./harness.mjs";
 
 let world, page, folders, account;
 before(async () => {
@@ -88,7 +88,7 @@ test("a rule made from a message sorts old and new mail, and blocking goes befor
   await untilEqual(() => subjects({ inMailbox: folders.junk }), ["Blocked"]);
 });
 
-test("blocking and unblocking leave a hand-written script as it was", async () => {
+test("blocking and unblocking leave a hand-written script as it was", LONG, async () => {
   const script = '# Mine\nrequire "imap4flags"; # for this:\naddflag "mine";\n';
   await activate("mine", script);
   await open("Other");
@@ -106,7 +106,7 @@ test("blocking and unblocking leave a hand-written script as it was", async () =
   await untilEqual(() => subjects({ hasKeyword: "mine" }), ["Forgiven", "Friend"]);
 });
 
-test("a rule matches the same existing mail as it did on arrival", async () => {
+test("a rule matches the same existing mail as it did on arrival", LONG, async () => {
   await go("mail/inbox");
   await world.clear("Email");
   const rules = [

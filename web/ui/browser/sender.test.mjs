@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, beforeEach, test } from "node:test";
 import { inspect, watch } from "./console.mjs";
-import { caller, start, until, untilEqual } from "./harness.mjs";
+import { caller, LONG, start, until, untilEqual } from "./harness.mjs";
 
 let world, context, page;
 before(async () => {
@@ -106,7 +106,7 @@ test("a list's mail to an alias is answered from the alias, also after the draft
 
 const store = (header) => world.imap(["INBOX", `${header}\r\nHello\r\n`]);
 
-test("a contact form is answered to the customer, and can be edited as new", async () => {
+test("a contact form is answered to the customer, and can be edited as new", LONG, async () => {
   await store(
     "From: Website <ann@example.org>\r\nTo: ann@example.org\r\nReply-To: eve@example.org\r\nSubject: Form\r\n",
   );
@@ -119,7 +119,7 @@ test("a contact form is answered to the customer, and can be edited as new", asy
   await untilEqual(() => page.getByRole("dialog").getByLabel("Subject").inputValue(), "Form");
 });
 
-test("the answered mark follows a reply that is sent from Drafts and taken back", async () => {
+test("the answered mark follows a reply that is sent from Drafts and taken back", LONG, async () => {
   const isAnswered = async () => (await emails("Inbox"))[0].keywords.$answered ?? false;
   await store(`${LETTER}To: ann@example.org\r\n`);
   const draft = {

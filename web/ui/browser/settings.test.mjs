@@ -1,7 +1,7 @@
 // The settings in a real browser against a real node.
 import assert from "node:assert/strict";
 import { after, before, beforeEach, test } from "node:test";
-import { PASSWORD, start, until } from "./harness.mjs";
+import { LONG, PASSWORD, start, until } from "./harness.mjs";
 import { code } from "./totp.mjs";
 
 let world, context, page;
@@ -21,7 +21,7 @@ const dialog = () => page.getByRole("dialog");
 const submit = (name) => dialog().getByRole("button", { name, exact: true }).click();
 const fill = (label, text) => dialog().getByLabel(label, { exact: true }).fill(text);
 
-test("folders are created, moved, renamed and deleted", async () => {
+test("folders are created, moved, renamed and deleted", LONG, async () => {
   await section("folders");
   await press("New folder");
   await fill("Name", "Travel");
@@ -39,7 +39,7 @@ test("folders are created, moved, renamed and deleted", async () => {
   await page.getByRole("button", { name: "Delete Journeys" }).waitFor({ state: "detached" });
 });
 
-test("a refused change keeps what was typed", async () => {
+test("a refused change keeps what was typed", LONG, async () => {
   await section("folders");
   await press("New folder");
   await fill("Name", "Sent");
@@ -84,7 +84,7 @@ test("rules are stored as a script and are there after a reload", async () => {
   assert.deepEqual(await rules.allInnerTexts(), ["Large", "Developers"]);
 });
 
-test("a script that was written by hand is edited as text, with its errors by line", async () => {
+test("a script that was written by hand is edited as text, with its errors by line", LONG, async () => {
   const [{ list }] = await world.ann(["SieveScript/get", { ids: null }]);
   const destroy = list.map(({ id }) => id);
   await world.ann(["SieveScript/set", { onSuccessDeactivateScript: true }], ["SieveScript/set", { destroy }]);

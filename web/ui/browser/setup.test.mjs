@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { after, before, test } from "node:test";
-import { PASSWORD, start } from "./harness.mjs";
+import { LONG, PASSWORD, start } from "./harness.mjs";
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 const NEW = "lanterns by the quay";
@@ -62,7 +62,7 @@ test("a link survives reloads and mistakes, sets the password once, and is in no
   );
 });
 
-test("the page is German on a dark phone, and recovers from a node that does not answer", async () => {
+test("the page is German on a dark phone, and recovers from a node that does not answer", LONG, async () => {
   const viewport = { width: 360, height: 740 };
   const page = await world.browser.newPage({
     locale: "de-DE",

@@ -1,4 +1,5 @@
 // Invitations, winmail.dat and missing folders in Bob's account, as Ann sees them in a real browser.
+// long: .ci/full browser
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { caller, PASSWORD, start, until, untilEqual } from "./harness.mjs";

@@ -2,11 +2,10 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { inspect, watch } from "./console.mjs";
-import { caller, IS_FULL, start, until, untilEqual } from "./harness.mjs";
+import { caller, LONG, start, until, untilEqual } from "./harness.mjs";
 
 const READ = { mayReadItems: true, maySetSeen: true };
 const WRITE = { ...READ, mayAddItems: true, mayRemoveItems: true, maySetKeywords: true };
-const LONG = { skip: !IS_FULL && "long: .ci/full browser" };
 let world, page, bob, team;
 
 before(async () => {
@@ -112,7 +111,7 @@ async function store(user, mailbox, subject, more) {
   ]);
 }
 
-test("a shared draft takes an own template, and is gone once it is sent", async () => {
+test("a shared draft takes an own template, and is gone once it is sent", LONG, async () => {
   await page.setViewportSize({ width: 1280, height: 850 });
   const [{ created }] = await world.ann(["Mailbox/set", { create: { folder: { name: "Templates" } } }]);
   await store(world.ann, created.folder.id, "With kind regards");

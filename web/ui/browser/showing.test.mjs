@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { after, before, test } from "node:test";
 import axe from "axe-core";
-import { IS_FULL, start, until, untilEqual } from "./harness.mjs";
+import { IS_FULL, LONG, start, until, untilEqual } from "./harness.mjs";
 import { DESKTOP, loadedFrames, MESSAGES, openMessage } from "./messages.mjs";
 
 let world, page;
@@ -45,13 +45,13 @@ test("a template keeps its hidden text, the size of blocked images, and its pict
   assert.equal(await styleOf(light.locator("h1"), "color"), "rgb(17, 17, 17)");
 });
 
-test("a narrowed picture keeps its proportions", async () => {
+test("a narrowed picture keeps its proportions", LONG, async () => {
   const frame = await open(html('<img src="cid:a" width=1920 height=960 style="width:20in;height:10in">'));
   const { width, height } = await frame.locator("img").boundingBox();
   assert.equal((width / height).toFixed(1), "2.0");
 });
 
-test("an invitation that comes twice is one file", async () => {
+test("an invitation that comes twice is one file", LONG, async () => {
   await open(MESSAGES.get("calendar-invitation"));
   await untilEqual(() => page.locator("[data-reader] article li bdi").allTextContents(), ["invite.ics"]);
 });
@@ -106,7 +106,7 @@ test("plain text is joined, has a direction for each paragraph, and keeps its co
   );
 });
 
-test("paragraphs of HTML have their own direction, and the page says when there is more", async () => {
+test("paragraphs of HTML have their own direction, and the page says when there is more", LONG, async () => {
   const part = `--b\r\n${html("<p>Hello</p><p>مرحبا!</p>")}\r\n`;
   const frame = await open(`Content-Type: multipart/mixed; boundary=b\r\n\r\n${part.repeat(101)}--b--\r\n`);
   assert.equal(await styleOf(frame.locator("p").nth(0), "direction"), "ltr");
@@ -114,7 +114,7 @@ test("paragraphs of HTML have their own direction, and the page says when there 
   await page.getByText("This long message is shortened").waitFor();
 });
 
-test("a closing quote is folded with its introduction", async () => {
+test("a closing quote is folded with its introduction", LONG, async () => {
   const own = ["gmail-reply", "iphone-reply", "thunderbird-html-reply", "outlook-web-reply"];
   const shared = [...MESSAGES.keys()].filter(
     (name) => IS_FULL && /talon-(html|android|gmail|outlook)/.test(name),
@@ -130,7 +130,7 @@ test("a closing quote is folded with its introduction", async () => {
   }
 });
 
-test("a quote stays open above an answer, in a forward, and alone", async () => {
+test("a quote stays open above an answer, in a forward, and alone", LONG, async () => {
   const alone = html('<blockquote type="cite">Shall we meet?</blockquote>');
   for (const message of [MESSAGES.get("gmail-answer-below-quote"), MESSAGES.get("outlook-forward"), alone])
     assert.match(await (await open(message)).locator("body").innerText(), /Shall we meet/);

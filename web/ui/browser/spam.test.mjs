@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { deliver } from "./cluster.mjs";
 import { inspect, MARKUP } from "./console.mjs";
-import { start, until, untilEqual } from "./harness.mjs";
-import { LONG, operator } from "./operator.mjs";
+import { LONG, start, until, untilEqual } from "./harness.mjs";
+import { operator } from "./operator.mjs";
 
 const [ANN, BOB, EVE] = ["ann@example.org", "bob@example.org", "eve@example.net"];
 const GTUBE = "XJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X";
@@ -148,7 +148,7 @@ test("Junk gives our reasons and a way out, and the inbox warns", async (t) => {
   await look("spam-warning");
 });
 
-test("the settings say how far training is, and switch the digest", async (t) => {
+test("the settings say how far training is, and switch the digest", LONG, async (t) => {
   const { page, go, sees, look } = await reader(t);
   const digest = page.getByRole("switch", { name: "Mail me a list of doubtful junk" });
   const stored = () => page.evaluate(async () => (await (await fetch("/account/spam")).json()).digest);

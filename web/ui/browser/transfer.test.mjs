@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { after, before, test } from "node:test";
-import { arrive, start } from "./harness.mjs";
+import { arrive, LONG, start } from "./harness.mjs";
 
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 let world, page;
@@ -106,11 +106,11 @@ const takeout = (labels, subject, body = "Text") => [
   "From 1669160939957813740@xxx Thu Jun 11 00:38:38 +0000 2020",
   ...["X-GM-THRID: 1", `X-Gmail-Labels: ${labels}`, `Subject: ${subject}`, "", body, ""],
 ];
-const LONG = "a line of text\n".repeat(150_000);
+const LONG_TEXT = "a line of text\n".repeat(150_000);
 
-test("Gmail's labels become folders, in a file of several windows", async () => {
+test("Gmail's labels become folders, in a file of several windows", LONG, async () => {
   const mbox = file("All mail.mbox", [
-    ...takeout('Opened,Starred,Important,"Work/Plans, old"', "Plan", `${LONG}\nFrom 9:30 on I am in.`),
+    ...takeout('Opened,Starred,Important,"Work/Plans, old"', "Plan", `${LONG_TEXT}\nFrom 9:30 on I am in.`),
     ...takeout("Spam,Unread,IMAP_<b>a b</b>", "Offer"),
   ]);
   const text = await importInto("Inbox", mbox, file("takeout.zip", ["PK\x03\x04"]));
@@ -127,8 +127,8 @@ test("Gmail's labels become folders, in a file of several windows", async () => 
   assert.deepEqual(await state("junk"), [["Offer", 24, []]]);
 });
 
-test("an import shows its progress, is cancelled, and is completed later", async () => {
-  const mbox = file("Sent.mbox", [...takeout("Sent", "Short"), ...takeout("Sent", "Long", LONG)]);
+test("an import shows its progress, is cancelled, and is completed later", LONG, async () => {
+  const mbox = file("Sent.mbox", [...takeout("Sent", "Short"), ...takeout("Sent", "Long", LONG_TEXT)]);
   let hold;
   const held = new Promise((done) => (hold = done));
   let windows = 0;

@@ -1,7 +1,7 @@
 // Recovering deleted mail in a real browser against a real node.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { start, untilEqual } from "./harness.mjs";
+import { LONG, start, untilEqual } from "./harness.mjs";
 
 let world;
 before(async () => (world = await start()));
@@ -36,7 +36,7 @@ test("destroyed messages are listed, the latest first, and recovered one by one 
   assert.equal(await count({}), 52);
 });
 
-test("a destroyed contact is listed apart from mail, and recovered", async () => {
+test("a destroyed contact is listed apart from mail, and recovered", LONG, async () => {
   const card = { addressBookIds: { contacts: true }, name: { full: "Zoe Berg" } };
   await world.ann(["ContactCard/set", { create: { card } }]);
   await world.clear("ContactCard");

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, beforeEach, test } from "node:test";
 import { TABLES } from "./clipboards.mjs";
 import { inspect, watch } from "./console.mjs";
-import { IS_FULL, start, until, untilEqual } from "./harness.mjs";
+import { IS_FULL, LONG, start, until, untilEqual } from "./harness.mjs";
 
 let world, context, page;
 before(async () => (world = await start()));
@@ -106,47 +106,51 @@ test("a reply is written below the last message, and survives leaving, reloading
   assert.deepEqual([sent.to[0].email, await emails("Drafts")], ["eve@example.org", []]);
 });
 
-test("an Arabic reply has a direction and a signature separator, and its notice leaves Send free", async (t) => {
-  const [{ list }] = await world.ann(["Identity/get", {}]);
-  const sign = (textSignature) =>
-    world.ann(["Identity/set", { update: { [list[0].id]: { textSignature } } }]);
-  await sign("Ann");
-  t.after(() => sign(""));
-  await world.imap(["INBOX", letter("bob", "<p>Well?</p>".repeat(30))]);
-  await row().click();
-  // The button moves when the frame grows to its content, and a click in that moment would miss it.
-  const frame = page.locator("[data-reader] iframe");
-  await until("the frame has grown", () => frame.evaluate(({ clientHeight }) => clientHeight > 500));
-  await button("Reply").click();
-  await focused();
-  await page.keyboard.insertText("شكرا!");
-  // The notice stays however slow the machine is.
-  await page.evaluate(() => {
-    const later = setTimeout;
-    window.setTimeout = (run, ms) => (ms === 15_000 ? 0 : later(run, ms));
-  });
-  const sent = await send();
-  assert.match(body(sent, "html"), /^<div dir="rtl">شكرا!/);
-  assert.match(body(sent, "text"), /\n-- \nAnn\n/);
-  await untilEqual(() => page.locator("[data-reader] article").count(), 2);
-  await button("Forward").waitFor();
-  for (const next of ["Reply", "Open in a window"]) {
-    await button(next).click();
-    for (const width of [1440, 780, PHONE.width]) {
-      await page.setViewportSize({ ...PHONE, width });
-      await button("Send").scrollIntoViewIfNeeded();
-      const free = await button("Send").boundingBox();
-      const notice = await page.locator(".toast", { hasText: "Message sent" }).boundingBox();
-      assert.ok(
-        notice.y + notice.height <= free.y || notice.x + notice.width <= free.x,
-        `${next} at ${width}`,
-      );
+test(
+  "an Arabic reply has a direction and a signature separator, and its notice leaves Send free",
+  LONG,
+  async (t) => {
+    const [{ list }] = await world.ann(["Identity/get", {}]);
+    const sign = (textSignature) =>
+      world.ann(["Identity/set", { update: { [list[0].id]: { textSignature } } }]);
+    await sign("Ann");
+    t.after(() => sign(""));
+    await world.imap(["INBOX", letter("bob", "<p>Well?</p>".repeat(30))]);
+    await row().click();
+    // The button moves when the frame grows to its content, and a click in that moment would miss it.
+    const frame = page.locator("[data-reader] iframe");
+    await until("the frame has grown", () => frame.evaluate(({ clientHeight }) => clientHeight > 500));
+    await button("Reply").click();
+    await focused();
+    await page.keyboard.insertText("شكرا!");
+    // The notice stays however slow the machine is.
+    await page.evaluate(() => {
+      const later = setTimeout;
+      window.setTimeout = (run, ms) => (ms === 15_000 ? 0 : later(run, ms));
+    });
+    const sent = await send();
+    assert.match(body(sent, "html"), /^<div dir="rtl">شكرا!/);
+    assert.match(body(sent, "text"), /\n-- \nAnn\n/);
+    await untilEqual(() => page.locator("[data-reader] article").count(), 2);
+    await button("Forward").waitFor();
+    for (const next of ["Reply", "Open in a window"]) {
+      await button(next).click();
+      for (const width of [1440, 780, PHONE.width]) {
+        await page.setViewportSize({ ...PHONE, width });
+        await button("Send").scrollIntoViewIfNeeded();
+        const free = await button("Send").boundingBox();
+        const notice = await page.locator(".toast", { hasText: "Message sent" }).boundingBox();
+        assert.ok(
+          notice.y + notice.height <= free.y || notice.x + notice.width <= free.x,
+          `${next} at ${width}`,
+        );
+      }
+      await look(`phone-${next.split(" ")[0]}`);
     }
-    await look(`phone-${next.split(" ")[0]}`);
-  }
-});
+  },
+);
 
-test("writing goes on below a pasted table, and its cells take typed and pasted lines", async () => {
+test("writing goes on below a pasted table, and its cells take typed and pasted lines", LONG, async () => {
   await write();
   await paste({ "text/html": '<table><tr><td>A</td><td width="50"></td><td>C</td></tr></table>' });
   const cells = text().locator("td");
@@ -167,39 +171,47 @@ test("writing goes on below a pasted table, and its cells take typed and pasted 
   assert.match(body(await send(), "text"), /C\nBelow\n3\. Third$/);
 });
 
-test("a paste is complete before the next key, is plain with Shift, and links selected text", async () => {
-  await write();
-  await text().evaluate((root) => {
-    window.pasted = [];
-    root.addEventListener("paste", () => window.pasted.push(root.textContent));
-  });
-  await paste({ "text/plain": "a" });
-  await paste({ "text/html": "<b>B</b>", "text/plain": "b" }, "Control+Shift+V");
-  await paste({ "text/html": "<b>C</b>", "text/plain": "c" });
-  assert.deepEqual(await page.evaluate(() => window.pasted.map((all, at) => all.slice(0, at + 1))), [
-    "a",
-    "ab",
-    "abC",
-  ]);
-  await page.keyboard.press("Shift+Home");
-  await paste({ "text/plain": "https://example.org/plan" });
-  const linked = await text().locator('a[href="https://example.org/plan"]').allInnerTexts();
-  assert.equal(linked.join(""), "abC");
-});
+test(
+  "a paste is complete before the next key, is plain with Shift, and links selected text",
+  LONG,
+  async () => {
+    await write();
+    await text().evaluate((root) => {
+      window.pasted = [];
+      root.addEventListener("paste", () => window.pasted.push(root.textContent));
+    });
+    await paste({ "text/plain": "a" });
+    await paste({ "text/html": "<b>B</b>", "text/plain": "b" }, "Control+Shift+V");
+    await paste({ "text/html": "<b>C</b>", "text/plain": "c" });
+    assert.deepEqual(await page.evaluate(() => window.pasted.map((all, at) => all.slice(0, at + 1))), [
+      "a",
+      "ab",
+      "abC",
+    ]);
+    await page.keyboard.press("Shift+Home");
+    await paste({ "text/plain": "https://example.org/plan" });
+    const linked = await text().locator('a[href="https://example.org/plan"]').allInnerTexts();
+    assert.equal(linked.join(""), "abC");
+  },
+);
 
-test("typing goes on after a link that is pasted over words, and an address replaces an address", async () => {
-  await write();
-  await paste({ "text/plain": "https://example.org/old" });
-  await page.keyboard.press("Shift+Home");
-  await paste({ "text/plain": "https://example.org/new" });
-  await page.keyboard.type(" or here");
-  await page.keyboard.press("Control+Shift+ArrowLeft");
-  await paste({ "text/plain": "https://example.net/" });
-  await page.keyboard.type(".");
-  assert.equal(body(await send(), "text"), "https://example.org/new or here <https://example.net/>.");
-});
+test(
+  "typing goes on after a link that is pasted over words, and an address replaces an address",
+  LONG,
+  async () => {
+    await write();
+    await paste({ "text/plain": "https://example.org/old" });
+    await page.keyboard.press("Shift+Home");
+    await paste({ "text/plain": "https://example.org/new" });
+    await page.keyboard.type(" or here");
+    await page.keyboard.press("Control+Shift+ArrowLeft");
+    await paste({ "text/plain": "https://example.net/" });
+    await page.keyboard.type(".");
+    assert.equal(body(await send(), "text"), "https://example.org/new or here <https://example.net/>.");
+  },
+);
 
-test("a link that is pasted over a sentence with an address keeps the sentence", async () => {
+test("a link that is pasted over a sentence with an address keeps the sentence", LONG, async () => {
   await write();
   await page.keyboard.type("Ask bob@example.org first");
   await page.keyboard.press("Shift+Home");
@@ -207,7 +219,7 @@ test("a link that is pasted over a sentence with an address keeps the sentence",
   assert.match(body(await send(), "text"), /^Ask bob@example.org first <https:/);
 });
 
-test("undoing a pasted image keeps the text before it", async () => {
+test("undoing a pasted image keeps the text before it", LONG, async () => {
   await write();
   await page.keyboard.type("Look:");
   await paste({ "image/png": PIXEL });
@@ -217,7 +229,7 @@ test("undoing a pasted image keeps the text before it", async () => {
   assert.equal(await text().textContent(), "Look:");
 });
 
-test("pasted text keeps its indentation, lines and bullets", async () => {
+test("pasted text keeps its indentation, lines and bullets", LONG, async () => {
   await write();
   await paste({ "text/plain": " a\n\tb\n  c\n" });
   await paste({
@@ -229,7 +241,7 @@ test("pasted text keeps its indentation, lines and bullets", async () => {
   assert.equal(body(await send(), "text"), " a\n    b\n  c\n d\n  e f\ng\n  h\n• i");
 });
 
-test("text from a dark page stays light only on a background of its own", async () => {
+test("text from a dark page stays light only on a background of its own", LONG, async () => {
   await write();
   const source = await context.newPage();
   await source.setContent(
@@ -283,7 +295,7 @@ test("pasted tables keep their cells and looks, and pasted images become parts",
   );
 });
 
-test("an empty message is asked about, and a refusal names the recipient", async () => {
+test("an empty message is asked about, and a refusal names the recipient", LONG, async () => {
   await button("New message").click();
   await to().focus();
   await paste({ "text/plain": "Stone, Bob <bob@example.org>; Chen, Mia <mia@example.org>" });
@@ -295,41 +307,45 @@ test("an empty message is asked about, and a refusal names the recipient", async
   assert.equal((await page.locator(".token.refused").innerText()).trim(), "Chen, Mia");
 });
 
-test("a forward keeps the layout of a style sheet, which loads nothing and styles nothing else", async () => {
-  const outside = [];
-  page.on("request", (request) => request.url().includes("//shop.example") && outside.push(request.url()));
-  const column = (name) =>
-    `<div class="half" id="${name}" style="display:inline-block;width:100%">${name}</div>`;
-  const html = `<style>@import "https://shop.example/a.css"; .window, button { display: none }
+test(
+  "a forward keeps the layout of a style sheet, which loads nothing and styles nothing else",
+  LONG,
+  async () => {
+    const outside = [];
+    page.on("request", (request) => request.url().includes("//shop.example") && outside.push(request.url()));
+    const column = (name) =>
+      `<div class="half" id="${name}" style="display:inline-block;width:100%">${name}</div>`;
+    const html = `<style>@import "https://shop.example/a.css"; .window, button { display: none }
     #left { color: green } div.half { color: red; background: url(https://shop.example/b.png) }
     @media only screen and (min-width:480px) { .half { width: 50% !important } }
     @media (max-width:479px) { .half { display: none !important } }</style>
     <!--[if mso]><style>.half { width: 100% !important }</style><![endif]-->
     <body bgcolor="#eeeeee">${column("left")}${column("right")}<p class="window">Preview</p></body>`;
-  await world.imap(["INBOX", letter("bob", html)]);
-  await row().click();
-  await button("Forward").click();
-  await to().fill("bob@example.org,");
-  await button("Show the quoted message").click();
-  const [left, right] = await Promise.all(
-    ["left", "right"].map((name) => text().getByText(name).boundingBox()),
-  );
-  assert.ok(left.y === right.y && left.x < right.x);
-  const email = await send();
-  assert.match(body(email, "text"), /left\nright$/);
-  const sent = body(email, "html");
-  for (const kept of [
-    /width: 50%/,
-    /green[^>]*>left/,
-    /url\(&quot;https:..shop.example.b.png/,
-    /238, 238, 238/,
-  ])
-    assert.match(sent, kept);
-  assert.doesNotMatch(sent, /<style|a\.css|data-/);
-  assert.deepEqual(outside, []);
-});
+    await world.imap(["INBOX", letter("bob", html)]);
+    await row().click();
+    await button("Forward").click();
+    await to().fill("bob@example.org,");
+    await button("Show the quoted message").click();
+    const [left, right] = await Promise.all(
+      ["left", "right"].map((name) => text().getByText(name).boundingBox()),
+    );
+    assert.ok(left.y === right.y && left.x < right.x);
+    const email = await send();
+    assert.match(body(email, "text"), /left\nright$/);
+    const sent = body(email, "html");
+    for (const kept of [
+      /width: 50%/,
+      /green[^>]*>left/,
+      /url\(&quot;https:..shop.example.b.png/,
+      /238, 238, 238/,
+    ])
+      assert.match(sent, kept);
+    assert.doesNotMatch(sent, /<style|a\.css|data-/);
+    assert.deepEqual(outside, []);
+  },
+);
 
-test("a message is forwarded as an attachment, with text in a colour, size and alignment", async () => {
+test("a message is forwarded as an attachment, with text in a colour, size and alignment", LONG, async () => {
   await world.imap(["INBOX", letter("bob", "Grüße\r\n")]);
   await row().click();
   await button("Forward").waitFor();
