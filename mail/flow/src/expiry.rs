@@ -138,7 +138,7 @@ async fn expire_folder(
         let Some(moment) = moment(job) else { break };
         let mut notice = Notice::for_account(&job.context, account);
         notice.is_disabled |=
-            is_junk && job.delivery.forwarding().have_links_ended(delivery.spam(), shard, account).boxed().await;
+            is_junk && job.delivery.forwarding().have_links_ended(job.delivery.spam(), shard, account).boxed().await;
         let moment = Moment { notice, ..moment };
         let batch = read_group(&job.context.cluster, shard, move |from| {
             // The rule may have changed since the last batch.

@@ -27,7 +27,7 @@ use super::views;
 use appending::Appending;
 use changing::Storing;
 use futures::FutureExt as _;
-use futures::future::join;
+use futures::future::{BoxFuture, join};
 use mail_core::accounts::Account;
 use mail_core::delegation::{Call, Target};
 use mail_logins::auth::passwords::AuthError;
@@ -94,11 +94,13 @@ impl MailboxSession {
     }
 
     /// Answers any request but [`Request::Fetch`], which is [`Self::fetch`]'s.
-    pub async fn answer(&mut self, request: Request) -> Answer {
-        let limit = limits::of(&request);
-        let answer = self.answer_request(request).await;
-        self.note_quorum();
-        answer.map_err(|error| self.explained(limit.map_or(error, |limit| limits::named(error, limit))))
+    pub fn answer(&mut self, request: Request) -> BoxFuture<'_, Answer> {
+        Box::pin(async move {
+            let limit = limits::of(&request);
+            let answer = self.answer_request(request).await;
+            self.note_quorum();
+            answer.map_err(|error| self.explained(limit.map_or(error, |limit| limits::named(error, limit))))
+        })
     }
 
     async fn answer_request(&mut self, mut request: Request) -> Answer {
@@ -407,16 +409,18 @@ impl MailboxSession {
     ///
     /// # Errors
     /// When nobody has logged in or the shard cannot be read.
-    pub async fn fetch(&mut self, plan: Arc<FetchPlan>) -> Result<FetchRun, StoreError> {
-        let (owner, folder) = self.owner_of(plan.folder)?;
-        let (mailboxes, mut request) = (self.mailboxes.clone(), Request::Fetch(plan.clone()));
-        // A guest's rights are read meanwhile, which saves a round trip. Without them, the run is dropped unseen.
-        let starting = FetchRun::start(&mailboxes, &owner, folder, plan, self.behind.patience());
-        let (admitted, started) = join(Box::pin(self.admit(&mut request)), starting).await;
-        let run = admitted.and(started).map_err(|error| self.explained(error))?;
-        self.behind.note_rows(run.is_stale());
-        self.note_quorum();
-        Ok(run)
+    pub fn fetch(&mut self, plan: Arc<FetchPlan>) -> BoxFuture<'_, Result<FetchRun, StoreError>> {
+        Box::pin(async move {
+            let (owner, folder) = self.owner_of(plan.folder)?;
+            let (mailboxes, mut request) = (self.mailboxes.clone(), Request::Fetch(plan.clone()));
+            // A guest's rights are read meanwhile, which saves a round trip. Without them, the run is dropped unseen.
+            let starting = FetchRun::start(&mailboxes, &owner, folder, plan, self.behind.patience());
+            let (admitted, started) = join(Box::pin(self.admit(&mut request)), starting).await;
+            let run = admitted.and(started).map_err(|error| self.explained(error))?;
+            self.behind.note_rows(run.is_stale());
+            self.note_quorum();
+            Ok(run)
+        })
     }
 }
 

@@ -4,6 +4,7 @@
 use super::request::drive;
 use super::sharing::{await_accounts, target};
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use mail_core::accounts::Account;
 use mail_core::delegation::{Call, is_delegate};
 use mail_core::replication::audit::AuditScope;
@@ -31,38 +32,40 @@ pub(super) struct AsJson<T>(T);
 /// # Errors
 /// When the account's rows cannot be read, or a node was lost while it made changes: the client cannot know what
 /// was carried out.
-pub async fn exchange(
-    mailboxes: &Mailboxes,
-    user: &Account,
-    credential: Option<&str>,
-    outbox: &Outbox,
+pub fn exchange<'a>(
+    mailboxes: &'a Mailboxes,
+    user: &'a Account,
+    credential: Option<&'a str>,
+    outbox: &'a Outbox,
     request: Request,
-) -> Result<Exchange, StoreError> {
-    let mut exchange = Exchange::new(request);
-    let stays_here = exchange.needs(user.id).into_iter().all(|needs| stays_here(mailboxes, user, outbox, needs));
-    // An audit scope does not travel.
-    if stays_here || AuditScope::current().is_some() {
-        return drive(mailboxes, user, user.id, credential, outbox, exchange).await;
-    }
-    let context = (mailboxes.clone(), outbox.clone());
-    let mut has_changed = false;
-    while let Some(batch) = exchange.next_batch(user.id) {
-        let (needs, call_ids) = (batch.needs, batch.call_ids());
-        let call = RunBatch { user: user.clone(), credential: credential.map(str::to_owned), batch: AsJson(batch) };
-        let running = if needs.effect == Effect::Creates {
-            call.run(context.clone()).boxed()
-        } else {
-            mailboxes.delegator.call(target(&outbox.directory, user, needs.account), call, &context)
-        };
-        match running.await {
-            Ok(AsJson(progress)) => exchange.absorb(progress),
-            // A client that does not hear that its message was sent would send it again.
-            Err(_) if has_changed => exchange.abandon(call_ids, needs.effect),
-            Err(error) => return Err(error),
+) -> BoxFuture<'a, Result<Exchange, StoreError>> {
+    Box::pin(async move {
+        let mut exchange = Exchange::new(request);
+        let stays_here = exchange.needs(user.id).into_iter().all(|needs| stays_here(mailboxes, user, outbox, needs));
+        // An audit scope does not travel.
+        if stays_here || AuditScope::current().is_some() {
+            return drive(mailboxes, user, user.id, credential, outbox, exchange).await;
         }
-        has_changed |= needs.effect != Effect::Reads;
-    }
-    Ok(exchange)
+        let context = (mailboxes.clone(), outbox.clone());
+        let mut has_changed = false;
+        while let Some(batch) = exchange.next_batch(user.id) {
+            let (needs, call_ids) = (batch.needs, batch.call_ids());
+            let call = RunBatch { user: user.clone(), credential: credential.map(str::to_owned), batch: AsJson(batch) };
+            let running = if needs.effect == Effect::Creates {
+                call.run(context.clone()).boxed()
+            } else {
+                mailboxes.delegator.call(target(&outbox.directory, user, needs.account), call, &context)
+            };
+            match running.await {
+                Ok(AsJson(progress)) => exchange.absorb(progress),
+                // A client that does not hear that its message was sent would send it again.
+                Err(_) if has_changed => exchange.abandon(call_ids, needs.effect),
+                Err(error) => return Err(error),
+            }
+            has_changed |= needs.effect != Effect::Reads;
+        }
+        Ok(exchange)
+    })
 }
 
 fn stays_here(mailboxes: &Mailboxes, user: &Account, outbox: &Outbox, needs: Needs) -> bool {

@@ -155,7 +155,7 @@ mod tests {
     fn following_the_commands_gives_what_a_scan_finds() {
         use DirectoryCommand::*;
         let at = |local: &str| format!("{local}@x.org");
-        let (account, credentials) = (AccountId(1), Credentials::foreign("{PLAIN}x".into()));
+        let (account, credentials) = (model::AccountId(1), Credentials::foreign("{PLAIN}x".into()));
         let (address, aliases) = (at("bob"), vec![at("b")]);
         let new = NewAccount { address, name: String::new(), shard: GroupId(1), credentials, admin: false, aliases };
         let senders = Some(Senders { listed: [at("sender")].into(), ..Senders::default() });

@@ -2,6 +2,7 @@
 
 use super::{catch_up, require_format, transact};
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use mail_core::accounts::Account;
 use mail_mailbox::mailbox::Mailboxes;
 use protocols::dav::import::{self, Ensured, Imported, Item, Wanted};
@@ -24,29 +25,31 @@ pub async fn ensure_collection(
 
 /// Stores items in the owner's collection with this `id`. Returns the results of the first ones, and why the others
 /// have none. After `Unavailable`, some of those may be stored too.
-pub async fn import(
-    mailboxes: &Mailboxes,
-    owner: &Account,
-    (service, id): (Service, &str),
+pub fn import<'a>(
+    mailboxes: &'a Mailboxes,
+    owner: &'a Account,
+    (service, id): (Service, &'a str),
     items: Vec<Item>,
-) -> (Vec<Imported>, Option<Error>) {
-    let (items, mut results) = (Arc::new(items), Vec::new());
-    if let Err(error) = prepare(mailboxes, owner, service).await {
-        return (results, Some(error));
-    }
-    while results.len() < items.len() {
-        let (items, id, done) = (items.clone(), id.to_owned(), results.len());
-        let plan = move |store: &dyn Store| {
-            let collection = collection::own(store, service)?.into_iter().find(|collection| collection.id == id);
-            let gone = || Error::Status(404, "The calendar or address book has been deleted.".to_owned());
-            import::plan(store, &collection.ok_or_else(gone)?, items.get(done..).unwrap_or_default())
-        };
-        match transact(mailboxes, owner, plan).boxed().await {
-            Ok(more) => results.extend(more),
-            Err(error) => return (results, Some(error)),
+) -> BoxFuture<'a, (Vec<Imported>, Option<Error>)> {
+    Box::pin(async move {
+        let (items, mut results) = (Arc::new(items), Vec::new());
+        if let Err(error) = prepare(mailboxes, owner, service).await {
+            return (results, Some(error));
         }
-    }
-    (results, None)
+        while results.len() < items.len() {
+            let (items, id, done) = (items.clone(), id.to_owned(), results.len());
+            let plan = move |store: &dyn Store| {
+                let collection = collection::own(store, service)?.into_iter().find(|collection| collection.id == id);
+                let gone = || Error::Status(404, "The calendar or address book has been deleted.".to_owned());
+                import::plan(store, &collection.ok_or_else(gone)?, items.get(done..).unwrap_or_default())
+            };
+            match transact(mailboxes, owner, plan).boxed().await {
+                Ok(more) => results.extend(more),
+                Err(error) => return (results, Some(error)),
+            }
+        }
+        (results, None)
+    })
 }
 
 /// Cards that only JMAP has written would be doubled.

@@ -4,6 +4,7 @@ use super::Inbound;
 use super::forwarding::Forwarding;
 use super::spool::{Spool, is_local};
 use crate::delivery::Withheld;
+use futures::future::BoxFuture;
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::judge::{Assessment, Content};
 use mail_junk::spam::sender::Sender;
@@ -59,29 +60,31 @@ fn withheld_from(mut targets: BTreeSet<Target>, spool: &Spool, verdict: &Verdict
 ///
 /// # Errors
 /// When the staged body is lost.
-pub async fn judge(
-    services: &Inbound,
-    filter: &SpamFilter,
-    spool: &mut Spool,
+pub fn judge<'a>(
+    services: &'a Inbound,
+    filter: &'a SpamFilter,
+    spool: &'a mut Spool,
     reasons: Vec<Reason>,
-) -> io::Result<Judged> {
-    let mut assessment = Assessment { id: spool.id(), content: None, reasons };
-    if let Some(parsed) = spool.parse(filter).await? {
-        assessment.reasons.extend(filter.content_reasons(spool.id(), &parsed, &*services.screening.dns).await);
-        let sender = Sender::of(&parsed.excerpt, spool.results());
-        let content = assessment.content.insert(Arc::new((parsed, sender)));
-        if spool.only_account().is_none() && !spool.is_editable() {
-            filter.share_content(spool.id(), content);
+) -> BoxFuture<'a, io::Result<Judged>> {
+    Box::pin(async move {
+        let mut assessment = Assessment { id: spool.id(), content: None, reasons };
+        if let Some(parsed) = spool.parse(filter).await? {
+            assessment.reasons.extend(filter.content_reasons(spool.id(), &parsed, &*services.screening.dns).await);
+            let sender = Sender::of(&parsed.excerpt, spool.results());
+            let content = assessment.content.insert(Arc::new((parsed, sender)));
+            if spool.only_account().is_none() && !spool.is_editable() {
+                filter.share_content(spool.id(), content);
+            }
         }
-    }
-    let mut withheld = None;
-    if !spool.given().iter().all(|to| to.targets.iter().all(is_local)) {
-        let general = filter.verdict(&assessment, None).await;
-        let forwarding = Forwarding { services, filter, assessment: &assessment, general: &general };
-        let targets = Box::pin(forwarding.withhold(spool)).await?;
-        withheld = withheld_from(targets, spool, &general);
-    }
-    let verdict = filter.verdict(&assessment, spool.only_account()).await;
-    spool.add_score(verdict.field());
-    Ok(Judged { is_junk: verdict.is_spam, withheld, content: assessment.content })
+        let mut withheld = None;
+        if !spool.given().iter().all(|to| to.targets.iter().all(is_local)) {
+            let general = filter.verdict(&assessment, None).await;
+            let forwarding = Forwarding { services, filter, assessment: &assessment, general: &general };
+            let targets = Box::pin(forwarding.withhold(spool)).await?;
+            withheld = withheld_from(targets, spool, &general);
+        }
+        let verdict = filter.verdict(&assessment, spool.only_account()).await;
+        spool.add_score(verdict.field());
+        Ok(Judged { is_junk: verdict.is_spam, withheld, content: assessment.content })
+    })
 }

@@ -9,6 +9,7 @@ use super::{Client, Findings, Inbound};
 use crate::delivery::{Delivery, Message};
 use crate::recipients::{JUNK, Resolved, Sender, forwarding_marks};
 use cluster::{Bodies, Push};
+use futures::future::BoxFuture;
 use mail_core::TRACE;
 use mail_core::body::{BodyWriter, Pieces};
 use mail_core::directory::Directory;
@@ -171,12 +172,18 @@ impl Spool {
     ///
     /// # Errors
     /// As [`Self::take`].
-    pub async fn judge(&mut self, by: &Authenticator, now: UnixMillis) -> io::Result<Option<&Results>> {
-        let Some(mut arriving) = self.arriving.take() else { return Ok(None) };
-        self.write(&arriving.rest()).await?;
-        let judged = Step::Score.run_async(self.id, by.judge(arriving, now / 1000)).await;
-        let Some(results) = judged.flatten() else { return Ok(None) };
-        Ok(Some(self.results.insert(results)))
+    pub fn judge<'a>(
+        &'a mut self,
+        by: &'a Authenticator,
+        now: UnixMillis,
+    ) -> BoxFuture<'a, io::Result<Option<&'a Results>>> {
+        Box::pin(async move {
+            let Some(mut arriving) = self.arriving.take() else { return Ok(None) };
+            self.write(&arriving.rest()).await?;
+            let judged = Step::Score.run_async(self.id, by.judge(arriving, now / 1000)).await;
+            let Some(results) = judged.flatten() else { return Ok(None) };
+            Ok(Some(&*self.results.insert(results)))
+        })
     }
 
     /// What [`Self::judge`] found out.
@@ -290,27 +297,34 @@ impl Spool {
     ///
     /// # Errors
     /// When a body cannot be staged.
-    pub async fn finish(mut self, hostname: &str, findings: Findings, accepted_at: UnixMillis) -> io::Result<Message> {
-        // The verdict may have changed the targets.
-        let leads = |here: bool| self.recipients.iter().flat_map(|to| &to.targets).any(|to| is_local(to) == here);
-        let local = self.local.take().filter(|_| leads(true));
-        let outside = self.outside.take().filter(|_| leads(false));
-        let (mut local_body, mut outside_body) = (None, None);
-        if let Some(body) = local {
-            local_body = Some(self.finish_body(body, self.local_top(hostname, &findings)?).await?);
-        }
-        if let Some(body) = outside {
-            let above = self.top.above("", hostname, self.results.as_ref(), &findings.changes)?;
-            outside_body = Some(self.finish_body(body, above).await?);
-        }
-        Ok(Message {
-            id: self.id,
-            accepted_at,
-            mail: self.envelope.mail,
-            recipients: self.recipients,
-            local_body,
-            outside_body,
-            quarantine: findings.quarantine,
+    pub fn finish(
+        mut self,
+        hostname: &str,
+        findings: Findings,
+        accepted_at: UnixMillis,
+    ) -> BoxFuture<'_, io::Result<Message>> {
+        Box::pin(async move {
+            // The verdict may have changed the targets.
+            let leads = |here: bool| self.recipients.iter().flat_map(|to| &to.targets).any(|to| is_local(to) == here);
+            let local = self.local.take().filter(|_| leads(true));
+            let outside = self.outside.take().filter(|_| leads(false));
+            let (mut local_body, mut outside_body) = (None, None);
+            if let Some(body) = local {
+                local_body = Some(self.finish_body(body, self.local_top(hostname, &findings)?).await?);
+            }
+            if let Some(body) = outside {
+                let above = self.top.above("", hostname, self.results.as_ref(), &findings.changes)?;
+                outside_body = Some(self.finish_body(body, above).await?);
+            }
+            Ok(Message {
+                id: self.id,
+                accepted_at,
+                mail: self.envelope.mail,
+                recipients: self.recipients,
+                local_body,
+                outside_body,
+                quarantine: findings.quarantine,
+            })
         })
     }
 

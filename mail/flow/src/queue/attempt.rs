@@ -94,55 +94,58 @@ fn unreadable(job: &Job, error: &io::Error, places: impl Iterator<Item = u32>) -
 
 impl Worker {
     /// Tries once. Without a report, because nothing could be proposed, it is tried again when the claim ends.
-    pub async fn attempt(&self, mut job: Job, cut: &Cut) {
-        let turn = job.turn.take();
-        if job.by.and_then(|by| by.returned_at()).is_none() {
-            job.row.expires_at = self.expires_at(&job).saturating_add(self.clock.leap().error_ms(job.row.accepted_at));
-        }
-        if self.clock.trusted_now().is_none() {
-            // For this attempt only: it neither gives up nor reports a delay (I19).
-            job.row.expires_at = u64::MAX;
-            job.row.delay_told = true;
-        }
-        let job = &job;
-        if job.row.was_held() && cut.now.run_until_cancelled(self.release(job)).boxed().await != Some(true) {
-            return;
-        }
-        let (mut known, mut noting) = (Known::default(), None);
-        // A machine that stood still looks at its claim before it sends on.
-        let ending = tokio::select! {
-            biased;
-            () = self.lose_claim(job) => {
-                tracing::warn!(id = %job.message, shard = job.shard.0, "lost the claim on a queued message");
-                Ending::Cut
+    pub fn attempt<'a>(&'a self, mut job: Job, cut: &'a Cut) -> BoxFuture<'a, ()> {
+        Box::pin(async move {
+            let turn = job.turn.take();
+            if job.by.and_then(|by| by.returned_at()).is_none() {
+                job.row.expires_at =
+                    self.expires_at(&job).saturating_add(self.clock.leap().error_ms(job.row.accepted_at));
             }
-            () = cut.now.cancelled() => Ending::Cut,
-            ending = self.deliver(job, turn, cut, &mut known, &mut noting) => ending,
-        };
-        if ending == Ending::Gone {
-            return;
-        }
-        let finish = match ending {
-            Ending::Held => self.hold(job).boxed(),
-            _ => {
-                let counting = self.count_for_submitter(job, known.relayed, std::mem::take(&mut known.refused));
-                let may_be_digest = known.relayed > 0 && job.row.sender.is_empty();
-                let confirming = async move {
-                    if may_be_digest && let Some(filter) = self.delivery.spam() {
-                        let receipts = Receipts { filter, forwarding: self.delivery.forwarding() };
-                        receipts.note_relayed_digest(job.message, &job.row).boxed().await;
-                    }
-                };
-                join(join(counting, confirming), self.finish(job, ending, known, noting)).map(drop).boxed()
+            if self.clock.trusted_now().is_none() {
+                // For this attempt only: it neither gives up nor reports a delay (I19).
+                job.row.expires_at = u64::MAX;
+                job.row.delay_told = true;
             }
-        };
-        tokio::select! {
-            biased;
-            () = finish => {}
-            () = cut.after(CUT_REPORT_PATIENCE) => {
-                tracing::warn!(id = %job.message, "could not record a delivery result before shutdown");
+            let job = &job;
+            if job.row.was_held() && cut.now.run_until_cancelled(self.release(job)).boxed().await != Some(true) {
+                return;
             }
-        }
+            let (mut known, mut noting) = (Known::default(), None);
+            // A machine that stood still looks at its claim before it sends on.
+            let ending = tokio::select! {
+                biased;
+                () = self.lose_claim(job) => {
+                    tracing::warn!(id = %job.message, shard = job.shard.0, "lost the claim on a queued message");
+                    Ending::Cut
+                }
+                () = cut.now.cancelled() => Ending::Cut,
+                ending = self.deliver(job, turn, cut, &mut known, &mut noting) => ending,
+            };
+            if ending == Ending::Gone {
+                return;
+            }
+            let finish = match ending {
+                Ending::Held => self.hold(job).boxed(),
+                _ => {
+                    let counting = self.count_for_submitter(job, known.relayed, std::mem::take(&mut known.refused));
+                    let may_be_digest = known.relayed > 0 && job.row.sender.is_empty();
+                    let confirming = async move {
+                        if may_be_digest && let Some(filter) = self.delivery.spam() {
+                            let receipts = Receipts { filter, forwarding: self.delivery.forwarding() };
+                            receipts.note_relayed_digest(job.message, &job.row).boxed().await;
+                        }
+                    };
+                    join(join(counting, confirming), self.finish(job, ending, known, noting)).map(drop).boxed()
+                }
+            };
+            tokio::select! {
+                biased;
+                () = finish => {}
+                () = cut.after(CUT_REPORT_PATIENCE) => {
+                    tracing::warn!(id = %job.message, "could not record a delivery result before shutdown");
+                }
+            }
+        })
     }
 
     /// Keeps what the log does not know yet. As long as it tries, this node does not begin the message again.

@@ -12,6 +12,7 @@ use crate::limits::queue::{CLAIMED_AT_ONCE_MAX, QUEUE_SLEEP_MAX, QUEUE_SLEEP_MIN
 use cluster::runtime::{Instant, spawn};
 use cluster::{BodyReader, Notice};
 use faults::Fault;
+use futures::future::BoxFuture;
 use mail_core::ids;
 use mail_core::replication::following::follow;
 use model::queue::deliver_by::{self, DeliverBy};
@@ -160,38 +161,40 @@ impl ShardQueue {
     }
 
     /// Claims and begins what is due. When nothing comes for the time returned, the owner has it handle [`Event::Look`].
-    pub async fn handle(&mut self, event: Event) -> Duration {
-        match event {
-            Event::Look => self.caller.is_called.store(false, Ordering::Release),
-            Event::Freed(destination) if !self.may_begin() => {
-                // Dropping the turn calls the next shard. This one asks for no more until it can use them.
-                if self.turn_for_line(&destination).is_some() {
+    pub fn handle(&mut self, event: Event) -> BoxFuture<'_, Duration> {
+        Box::pin(async move {
+            match event {
+                Event::Look => self.caller.is_called.store(false, Ordering::Release),
+                Event::Freed(destination) if !self.may_begin() => {
+                    // Dropping the turn calls the next shard. This one asks for no more until it can use them.
+                    if self.turn_for_line(&destination).is_some() {
+                        self.ready.push_back(destination);
+                    }
+                }
+                Event::Freed(destination) => {
                     self.ready.push_back(destination);
+                    self.unpark();
+                    if self.reserved.is_empty() {
+                        // Another shard was quicker. Nothing has changed here since the last look.
+                        return self.looks_at.saturating_duration_since(Instant::now()).max(QUEUE_SLEEP_MIN);
+                    }
+                }
+                Event::Led => {
+                    // What it claimed when it led before, and lost hold of since.
+                    self.candidates.extend(orphans(&self.start).await.unwrap_or_default());
+                    self.schedule = Schedule::new();
                 }
             }
-            Event::Freed(destination) => {
-                self.ready.push_back(destination);
-                self.unpark();
-                if self.reserved.is_empty() {
-                    // Another shard was quicker. Nothing has changed here since the last look.
-                    return self.looks_at.saturating_duration_since(Instant::now()).max(QUEUE_SLEEP_MIN);
-                }
+            if self.start.cut.stop.is_cancelled() {
+                self.reserved.clear();
+                return QUEUE_SLEEP_MAX;
             }
-            Event::Led => {
-                // What it claimed when it led before, and lost hold of since.
-                self.candidates.extend(orphans(&self.start).await.unwrap_or_default());
-                self.schedule = Schedule::new();
-            }
-        }
-        if self.start.cut.stop.is_cancelled() {
+            let rest = self.rests_until.saturating_duration_since(Instant::now());
+            let wait = if rest.is_zero() { self.begin_what_is_due().await } else { rest };
             self.reserved.clear();
-            return QUEUE_SLEEP_MAX;
-        }
-        let rest = self.rests_until.saturating_duration_since(Instant::now());
-        let wait = if rest.is_zero() { self.begin_what_is_due().await } else { rest };
-        self.reserved.clear();
-        self.looks_at = Instant::now() + wait;
-        wait
+            self.looks_at = Instant::now() + wait;
+            wait
+        })
     }
 
     fn may_begin(&self) -> bool {

@@ -6,6 +6,7 @@ use super::routed::passes_source_route;
 use super::srs::first_sender;
 use super::{Fanout, LIST_TOO_LARGE, Resolved, as_addressed};
 use cluster::runtime::blocking;
+use futures::future::BoxFuture;
 use mail_core::directory::routing::ROLES;
 use mail_core::directory::{Directory, Resolution, normalise_address};
 use mail_core::masks::{self, Masked};
@@ -163,22 +164,28 @@ impl Policy<'_> {
     ///
     /// # Errors
     /// The reply that refuses it.
-    pub async fn check_recipient(&self, sender: Sender<'_>, recipient: &Recipient) -> Result<Resolved, Reply> {
-        self.check_mask(&recipient.address).await?;
-        match self.look_up(sender, recipient).await {
-            Err(reply) if reply.is_permanent() => {
-                if self.directory.catch_up().await {
-                    self.look_up(sender, recipient).await
-                } else {
-                    Err(Reply::new(
-                        451,
-                        EnhancedCode::new(4, 4, 0),
-                        "Temporary recipient lookup failure, try again later",
-                    ))
+    pub fn check_recipient<'a>(
+        &'a self,
+        sender: Sender<'a>,
+        recipient: &'a Recipient,
+    ) -> BoxFuture<'a, Result<Resolved, Reply>> {
+        Box::pin(async move {
+            self.check_mask(&recipient.address).await?;
+            match self.look_up(sender, recipient).await {
+                Err(reply) if reply.is_permanent() => {
+                    if self.directory.catch_up().await {
+                        self.look_up(sender, recipient).await
+                    } else {
+                        Err(Reply::new(
+                            451,
+                            EnhancedCode::new(4, 4, 0),
+                            "Temporary recipient lookup failure, try again later",
+                        ))
+                    }
                 }
+                resolved => resolved,
             }
-            resolved => resolved,
-        }
+        })
     }
 
     /// A node that lags would give a new mask's mail to the catch-all, and take that of a deleted one.

@@ -24,6 +24,7 @@ use crate::limits::undelete::SETTLE_TIME_MAX;
 use cluster::Cluster;
 use cluster::runtime::Instant;
 use filter::{Filter, Found};
+use futures::future::BoxFuture;
 use mail_api::undelete::{DeletedPage, Selection};
 use mail_core::accounts::{Account, Proposer, remove_from_shard};
 use mail_core::delegation::{Call, Delegator, Query, Target};
@@ -75,12 +76,14 @@ impl DeletedMail {
     }
 
     /// A page of one kind, the oldest deletion first.
-    pub async fn list(&self, selection: &Selection) -> Result<DeletedPage, StoreError> {
-        let filter = Filter::new(self.account, selection)?.or_mail();
-        if !self.settle().await? {
-            return Ok(DeletedPage { next: Some(filter.start().to_hex()), ..DeletedPage::default() });
-        }
-        self.describe(filter, false).await
+    pub fn list<'a>(&'a self, selection: &'a Selection) -> BoxFuture<'a, Result<DeletedPage, StoreError>> {
+        Box::pin(async move {
+            let filter = Filter::new(self.account, selection)?.or_mail();
+            if !self.settle().await? {
+                return Ok(DeletedPage { next: Some(filter.start().to_hex()), ..DeletedPage::default() });
+            }
+            self.describe(filter, false).await
+        })
     }
 
     /// A page of one kind, the latest deletion first, and the number of all. A large folder that is still being reaped
@@ -100,46 +103,51 @@ impl DeletedMail {
     }
 
     /// As [`Self::restore`]. Unless the account `is_same_person`'s, it gets only what [`other_person`] allows.
-    pub async fn restore_for(
-        &self,
-        selection: &Selection,
-        into: &Account,
+    pub fn restore_for<'a>(
+        &'a self,
+        selection: &'a Selection,
+        into: &'a Account,
         is_same_person: bool,
-    ) -> Result<DeletedPage, StoreError> {
-        let (source, account, mut selection) = (self.account, into.id, selection.clone());
-        let mut start = present::take_start(&mut selection.cursor)?;
-        let filter = self.to_restore(&selection)?;
-        let may_skip = selection.ids.is_none() && self.proposer.cluster.active_format_stale() >= present::FORMAT_MIN;
-        if may_skip && selection.cursor.is_none() && !selection.is_of_resources() {
-            start = self.read(move |rows| lookup::index(rows, account)).await?.map(|index| index.modseq);
-        }
-        let is_first_page = filter.is_at_first_page() && !selection.is_of_resources();
-        let found = self.next_page(filter).await?;
-        if self.is_removed && is_first_page && !found.items.is_empty() {
-            self.copy_first_folders(into).await?;
-        }
-        let (mut found, skipped) = match start.filter(|_| selection.ids.is_none()) {
-            Some(start) => self.query(Skip { source, into: account, start, found }).await?,
-            None => (found, 0),
-        };
-        let returning = found.items.iter().filter(|(_, item)| !self.is_removed || item.cause == Cause::AccountRemoved);
-        let ids = Vec::from_iter(returning.filter(|(_, item)| is_resource(&item.item)).map(|(id, _)| *id));
-        let before = self.pending(&ids, into).await?;
-        self.check_quota(&found, before.bytes, into).await?;
-        let mut doubles = before.doubles;
-        if let Some(removal) = before.removal.filter(|_| selection.ids.is_some() && !self.is_removed) {
-            self.make_way(removal, into).await?;
-            doubles = self.pending(&ids, into).await?.doubles;
-        }
-        found.items.retain(|(id, _)| !doubles.contains(id));
-        let notes = if is_same_person { Vec::new() } else { self.sift(&mut found, into).await? };
-        let page = self.put_back(found, into, |items| MailboxCommand::Undelete { account, source, items }).await?;
-        let (mut notes, left) = ([notes, page.notes].concat(), self.pending(&ids, into).await?);
-        notes.extend((left.count > left.taken).then(|| NO_ROOM.to_owned()));
-        notes.extend((left.taken > 0 && !selection.is_of_resources()).then(|| TAKEN.to_owned()));
-        let skipped = if selection.is_of_resources() { left.taken } else { skipped };
-        let page = DeletedPage { skipped, notes, next: page.next.map(|next| present::with_start(next, start)), ..page };
-        Ok(with_resources(page, &selection, before.count.saturating_sub(left.count)))
+    ) -> BoxFuture<'a, Result<DeletedPage, StoreError>> {
+        Box::pin(async move {
+            let (source, account, mut selection) = (self.account, into.id, selection.clone());
+            let mut start = present::take_start(&mut selection.cursor)?;
+            let filter = self.to_restore(&selection)?;
+            let may_skip =
+                selection.ids.is_none() && self.proposer.cluster.active_format_stale() >= present::FORMAT_MIN;
+            if may_skip && selection.cursor.is_none() && !selection.is_of_resources() {
+                start = self.read(move |rows| lookup::index(rows, account)).await?.map(|index| index.modseq);
+            }
+            let is_first_page = filter.is_at_first_page() && !selection.is_of_resources();
+            let found = self.next_page(filter).await?;
+            if self.is_removed && is_first_page && !found.items.is_empty() {
+                self.copy_first_folders(into).await?;
+            }
+            let (mut found, skipped) = match start.filter(|_| selection.ids.is_none()) {
+                Some(start) => self.query(Skip { source, into: account, start, found }).await?,
+                None => (found, 0),
+            };
+            let returning =
+                found.items.iter().filter(|(_, item)| !self.is_removed || item.cause == Cause::AccountRemoved);
+            let ids = Vec::from_iter(returning.filter(|(_, item)| is_resource(&item.item)).map(|(id, _)| *id));
+            let before = self.pending(&ids, into).await?;
+            self.check_quota(&found, before.bytes, into).await?;
+            let mut doubles = before.doubles;
+            if let Some(removal) = before.removal.filter(|_| selection.ids.is_some() && !self.is_removed) {
+                self.make_way(removal, into).await?;
+                doubles = self.pending(&ids, into).await?.doubles;
+            }
+            found.items.retain(|(id, _)| !doubles.contains(id));
+            let notes = if is_same_person { Vec::new() } else { self.sift(&mut found, into).await? };
+            let page = self.put_back(found, into, |items| MailboxCommand::Undelete { account, source, items }).await?;
+            let (mut notes, left) = ([notes, page.notes].concat(), self.pending(&ids, into).await?);
+            notes.extend((left.count > left.taken).then(|| NO_ROOM.to_owned()));
+            notes.extend((left.taken > 0 && !selection.is_of_resources()).then(|| TAKEN.to_owned()));
+            let skipped = if selection.is_of_resources() { left.taken } else { skipped };
+            let page =
+                DeletedPage { skipped, notes, next: page.next.map(|next| present::with_start(next, start)), ..page };
+            Ok(with_resources(page, &selection, before.count.saturating_sub(left.count)))
+        })
     }
 
     fn to_restore(&self, selection: &Selection) -> Result<Filter, StoreError> {

@@ -4,6 +4,7 @@
 use super::SpamFilter;
 use super::sender::Sender;
 use cluster::runtime::blocking;
+use futures::future::BoxFuture;
 use mail_core::accounts::Account;
 use mail_core::dns::Resolver;
 use mail_core::optional::Step;
@@ -67,12 +68,14 @@ impl SpamFilter {
     }
 
     /// The verdict for an account, or without one for the cluster as a whole.
-    pub async fn verdict(&self, assessment: &Assessment, account: Option<AccountId>) -> Verdict {
-        let Assessment { id, content, reasons } = assessment;
-        let without_content = || Verdict::of(reasons.clone(), self.threshold());
-        let Some((parsed, sender)) = content.as_deref() else { return without_content() };
-        let verdict = Step::Score.run_async(*id, self.decide(parsed, sender, reasons.clone(), account)).await;
-        self.count_failure(verdict).unwrap_or_else(without_content)
+    pub fn verdict<'a>(&'a self, assessment: &'a Assessment, account: Option<AccountId>) -> BoxFuture<'a, Verdict> {
+        Box::pin(async move {
+            let Assessment { id, content, reasons } = assessment;
+            let without_content = || Verdict::of(reasons.clone(), self.threshold());
+            let Some((parsed, sender)) = content.as_deref() else { return without_content() };
+            let verdict = Step::Score.run_async(*id, self.decide(parsed, sender, reasons.clone(), account)).await;
+            self.count_failure(verdict).unwrap_or_else(without_content)
+        })
     }
 
     /// The verdict that a message would get now, even with the filter off. If it is a stored copy, what was found about

@@ -51,6 +51,7 @@ use cluster::{Cluster, Notice, ReadView};
 use email_indexes::EmailIndexes;
 use fanout::Fanout;
 use futures::FutureExt as _;
+use futures::future::BoxFuture;
 use lookup::Lookup;
 use mail_core::accounts::{Account, Proposer};
 use mail_core::body::Pieces;
@@ -176,12 +177,18 @@ impl Mailboxes {
     ///
     /// # Errors
     /// `OverQuota`; see [`Proposer::carry_out`].
-    pub async fn change(&self, owner: &Account, command: MailboxCommand) -> Result<Reply, StoreError> {
-        let apply = |command| self.apply_ordered(owner, command);
-        match self.active_observer() {
-            Some(observer) => self.observing(observer, owner, command, apply).boxed().await,
-            None => apply(command).await,
-        }
+    pub fn change<'a>(
+        &'a self,
+        owner: &'a Account,
+        command: MailboxCommand,
+    ) -> BoxFuture<'a, Result<Reply, StoreError>> {
+        Box::pin(async move {
+            let apply = |command| self.apply_ordered(owner, command);
+            match self.active_observer() {
+                Some(observer) => self.observing(observer, owner, command, apply).boxed().await,
+                None => apply(command).await,
+            }
+        })
     }
 
     async fn apply_ordered(&self, owner: &Account, command: MailboxCommand) -> Result<Reply, StoreError> {

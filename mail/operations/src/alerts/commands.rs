@@ -2,6 +2,7 @@
 
 use super::Alerts;
 use super::state::{Alert, Kind, Notification, Problem, State};
+use futures::future::BoxFuture;
 use mail::health::{Finding, Kind as Found, Level, is_disk_hung};
 use mail::recipients::Policy;
 use mail::time::rfc3339;
@@ -45,29 +46,33 @@ impl Alerts {
     ///
     /// # Errors
     /// `Unavailable` when the directory cannot be read; `Refused` without a destination.
-    pub async fn test(&self) -> Result<Vec<AlertTestItem>, AdminError> {
-        let recipients = self.recipients().await.map_err(AdminError::unavailable)?;
-        let webhook = self.host.options().webhook.is_some();
-        if recipients.is_empty() && !webhook {
-            return Err(AdminError::refused("alerts have no destination")
-                .remedy("set one: mailnode settings set alert-to ADDRESS"));
-        }
-        let problem = Problem::new(Kind::Test, &self.hostname, "This is a test. Nothing is wrong.");
-        let notification = Notification::new(Alert::new(problem, self.clock.now()), None);
-        let mut items = Vec::new();
-        let policy = Policy { directory: &self.directory, hostname: &self.hostname, now: self.clock.now() };
-        for destination in recipients {
-            let error = match Address::parse(&destination).map(|to| policy.targets_of_own_mail(&to)) {
-                Ok(Ok(targets)) if targets.is_empty() => Some("no such local address".to_owned()),
-                _ => self.mail(&notification, &destination).await.err().map(|error| error.to_string()),
-            };
-            items.push(AlertTestItem { destination, error });
-        }
-        if webhook {
-            items
-                .push(AlertTestItem { destination: "webhook".to_owned(), error: self.post(&notification).await.err() });
-        }
-        Ok(items)
+    pub fn test(&self) -> BoxFuture<'_, Result<Vec<AlertTestItem>, AdminError>> {
+        Box::pin(async move {
+            let recipients = self.recipients().await.map_err(AdminError::unavailable)?;
+            let webhook = self.host.options().webhook.is_some();
+            if recipients.is_empty() && !webhook {
+                return Err(AdminError::refused("alerts have no destination")
+                    .remedy("set one: mailnode settings set alert-to ADDRESS"));
+            }
+            let problem = Problem::new(Kind::Test, &self.hostname, "This is a test. Nothing is wrong.");
+            let notification = Notification::new(Alert::new(problem, self.clock.now()), None);
+            let mut items = Vec::new();
+            let policy = Policy { directory: &self.directory, hostname: &self.hostname, now: self.clock.now() };
+            for destination in recipients {
+                let error = match Address::parse(&destination).map(|to| policy.targets_of_own_mail(&to)) {
+                    Ok(Ok(targets)) if targets.is_empty() => Some("no such local address".to_owned()),
+                    _ => self.mail(&notification, &destination).await.err().map(|error| error.to_string()),
+                };
+                items.push(AlertTestItem { destination, error });
+            }
+            if webhook {
+                items.push(AlertTestItem {
+                    destination: "webhook".to_owned(),
+                    error: self.post(&notification).await.err(),
+                });
+            }
+            Ok(items)
+        })
     }
 }
 

@@ -15,6 +15,7 @@ pub use outgoing::{NextHop, SmtpProbe};
 pub use records::{address_record, domain, is_needed, is_open, result, to_publish, zone};
 pub use trust::{trusted_balancers, trusted_networks};
 
+use futures::future::BoxFuture;
 use mail::dns::Resolver;
 use mail_api::admin::{Finding, Severity};
 use std::net::IpAddr;
@@ -46,10 +47,12 @@ pub struct Network<'a> {
 
 impl Network<'_> {
     /// Checks the resolver, addresses, reverse names, block lists and outgoing connections.
-    pub async fn check(&self) -> Vec<Finding> {
-        let (mut findings, outgoing) = futures::join!(self.check_addresses(), self.check_outgoing());
-        findings.extend(outgoing);
-        findings
+    pub fn check(&self) -> BoxFuture<'_, Vec<Finding>> {
+        Box::pin(async move {
+            let (mut findings, outgoing) = futures::join!(self.check_addresses(), self.check_outgoing());
+            findings.extend(outgoing);
+            findings
+        })
     }
 
     /// Whether mail is sent in the family of this address.

@@ -5,6 +5,7 @@ use super::access::MOVE;
 use super::limits::named;
 use super::{Answer, MailboxSession};
 use crate::limits::APPEND_KEYWORD_BYTES_MAX;
+use futures::future::BoxFuture;
 use mail_core::accounts::Account;
 use mail_mailbox::mailbox::append::Appends;
 use mail_mailbox::mailbox::parts;
@@ -104,10 +105,12 @@ impl MailboxSession {
     }
 
     /// The message begun with [`Request::AppendStart`] is complete.
-    pub async fn append_end(&mut self) {
-        if let Some(Appending { appends, .. }) = &mut self.appends {
-            appends.end().await;
-        }
+    pub fn append_end(&mut self) -> BoxFuture<'_, ()> {
+        Box::pin(async move {
+            if let Some(Appending { appends, .. }) = &mut self.appends {
+                appends.end().await;
+            }
+        })
     }
 
     /// Forgets every message since the last commit.

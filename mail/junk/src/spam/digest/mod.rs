@@ -1,7 +1,7 @@
 //! The part of the Junk digest that expiry, eviction and scripts read: whether digests are on, what they have listed,
 //! and what that holds back. `mail_flow::digest` writes and sends them.
 
-pub(crate) mod announced;
+pub mod announced;
 pub mod ledger;
 mod recognition;
 pub mod switch;

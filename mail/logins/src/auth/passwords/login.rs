@@ -2,6 +2,7 @@
 
 use super::{Account, AuthError, Grant, Known, Passwords, credential};
 use crate::auth::logins::{Attempt, Client, Queue, Reason, Refused};
+use futures::future::BoxFuture;
 use model::AccountId;
 use protocols::sasl::Password;
 use tokio::sync::oneshot;
@@ -25,43 +26,45 @@ impl Passwords {
     ///
     /// # Errors
     /// See [`AuthError`].
-    pub async fn identify(
-        &self,
-        client: &Client,
-        username: &str,
-        password: &Password,
-    ) -> Result<(Account, Grant), AuthError> {
-        let username = &*self.qualified(username)?;
-        if client.mechanism.takes_token() {
-            return self.by_token(client, username, password).await;
-        }
-        let first = self.known(username)?;
-        // Who has just shown the right password is not slowed down by others who guess at it.
-        let cached =
-            self.remembered(first.as_ref(), password).or_else(|| self.recently_accepted(first.as_ref()?, password));
-        if let Some((account, grant)) = cached {
-            self.for_programs(account.id)?;
-            self.shared.metrics.logins.increment();
-            return Ok((account, grant));
-        }
-        if let Some((account, grant)) = self.by_temporary(client, first.as_ref(), password) {
-            tracing::info!(account = account.address, address = %client.peer, "login with a temporary password");
-            self.shared.metrics.logins.increment();
-            return Ok((account, grant));
-        }
-        if let Some(found) = self.by_app_password(client, first.as_ref(), password)? {
-            self.shared.metrics.logins.increment();
-            return Ok(found);
-        }
-        let (attempt, account, grant) = self.attempt(client, username, password).await?;
-        if matches!(grant.credential, credential::Credential::Password(_))
-            && let Err(error) = self.for_programs(account.id)
-        {
-            attempt.not_checked();
-            return Err(error);
-        }
-        attempt.succeeded(username);
-        Ok((account, grant))
+    pub fn identify<'a>(
+        &'a self,
+        client: &'a Client,
+        username: &'a str,
+        password: &'a Password,
+    ) -> BoxFuture<'a, Result<(Account, Grant), AuthError>> {
+        Box::pin(async move {
+            let username = &*self.qualified(username)?;
+            if client.mechanism.takes_token() {
+                return self.by_token(client, username, password).await;
+            }
+            let first = self.known(username)?;
+            // Who has just shown the right password is not slowed down by others who guess at it.
+            let cached =
+                self.remembered(first.as_ref(), password).or_else(|| self.recently_accepted(first.as_ref()?, password));
+            if let Some((account, grant)) = cached {
+                self.for_programs(account.id)?;
+                self.shared.metrics.logins.increment();
+                return Ok((account, grant));
+            }
+            if let Some((account, grant)) = self.by_temporary(client, first.as_ref(), password) {
+                tracing::info!(account = account.address, address = %client.peer, "login with a temporary password");
+                self.shared.metrics.logins.increment();
+                return Ok((account, grant));
+            }
+            if let Some(found) = self.by_app_password(client, first.as_ref(), password)? {
+                self.shared.metrics.logins.increment();
+                return Ok(found);
+            }
+            let (attempt, account, grant) = self.attempt(client, username, password).await?;
+            if matches!(grant.credential, credential::Credential::Password(_))
+                && let Err(error) = self.for_programs(account.id)
+            {
+                attempt.not_checked();
+                return Err(error);
+            }
+            attempt.succeeded(username);
+            Ok((account, grant))
+        })
     }
 
     #[cfg(test)]

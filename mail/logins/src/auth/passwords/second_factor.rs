@@ -4,6 +4,7 @@
 use super::generated::{self, typed};
 use super::{AuthError, Grant, Origin, Passwords, unreadable};
 use crate::auth::logins::{Attempt, Client, Reason};
+use futures::future::BoxFuture;
 use hmac::{Hmac, Mac};
 use mail_core::ids;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor};
@@ -44,37 +45,39 @@ impl Passwords {
     ///
     /// # Errors
     /// See [`LogInError`].
-    pub async fn log_in(
-        &self,
-        client: &Client,
-        username: &str,
-        password: &Password,
-        code: Option<&str>,
-        name: &str,
+    pub fn log_in<'a>(
+        &'a self,
+        client: &'a Client,
+        username: &'a str,
+        password: &'a Password,
+        code: Option<&'a str>,
+        name: &'a str,
         origin: Origin,
-    ) -> Result<String, LogInError> {
-        let username = &*self.qualified(username)?;
-        let (attempt, account, grant) = self.attempt(client, username, password).await?;
-        // A second factor may have been set a moment ago on another node.
-        if !self.shared.directory.catch_up().await {
-            attempt.not_checked();
-            return Err(AuthError::Unavailable.into());
-        }
-        let factor = self.second_factor(account.id);
-        let checked = match (&factor, code) {
-            (Err(error), _) => Err((*error).into()),
-            (Ok(None), _) => Ok(()),
-            (Ok(Some(_)), None) => Err(LogInError::CodeNeeded),
-            (Ok(Some(factor)), Some(code)) => self.use_up(account.id, factor, code).await,
-        };
-        conclude(attempt, username, checked).await?;
-        let token = self.open_session(account.id, name, origin).await?;
-        // A new password or second factor ends the sessions that exist; this one may have been added just after that.
-        if let Err(error) = self.check_unchanged(&grant, factor?).await {
-            self.end_session(account.id, token.id).await?;
-            return Err(error);
-        }
-        Ok(token.write())
+    ) -> BoxFuture<'a, Result<String, LogInError>> {
+        Box::pin(async move {
+            let username = &*self.qualified(username)?;
+            let (attempt, account, grant) = self.attempt(client, username, password).await?;
+            // A second factor may have been set a moment ago on another node.
+            if !self.shared.directory.catch_up().await {
+                attempt.not_checked();
+                return Err(AuthError::Unavailable.into());
+            }
+            let factor = self.second_factor(account.id);
+            let checked = match (&factor, code) {
+                (Err(error), _) => Err((*error).into()),
+                (Ok(None), _) => Ok(()),
+                (Ok(Some(_)), None) => Err(LogInError::CodeNeeded),
+                (Ok(Some(factor)), Some(code)) => self.use_up(account.id, factor, code).await,
+            };
+            conclude(attempt, username, checked).await?;
+            let token = self.open_session(account.id, name, origin).await?;
+            // A new password or second factor ends the sessions that exist; this one may have been added just after that.
+            if let Err(error) = self.check_unchanged(&grant, factor?).await {
+                self.end_session(account.id, token.id).await?;
+                return Err(error);
+            }
+            Ok(token.write())
+        })
     }
 
     /// Fails unless the account still has the password and the second factor with which a page has logged in.

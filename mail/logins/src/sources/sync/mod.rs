@@ -19,6 +19,7 @@ pub use withheld::{is_withheld, is_withheld_as_target, way_out, withheld_aliases
 use super::{Listing, SourceError, Sources};
 use crate::limits::sync::{LISTING_TIMEOUT, LISTINGS_PER_RUN_MAX};
 use cluster::runtime::{blocking, timeout};
+use futures::future::BoxFuture;
 use mail_api::admin::{AdminError, Source, SyncReport, SyncState, SyncStatus};
 use model::directory::links::LinkKind;
 use std::fmt::Display;
@@ -39,15 +40,21 @@ impl Sources {
     ///
     /// # Errors
     /// When the source or the directory is unavailable. The next run continues one that was interrupted.
-    pub async fn sync(&self, source: &Source, options: SyncOptions) -> Result<SyncReport, AdminError> {
-        if !source.has_passwords() {
-            return Err(AdminError::refused(format!("{}: an OpenID provider cannot list its users", source.name)));
-        }
-        let result = self.run(source, options).await;
-        if !options.dry_run {
-            self.metrics.source_syncs.increment(&source.name, log(&source.name, &result));
-        }
-        result
+    pub fn sync<'a>(
+        &'a self,
+        source: &'a Source,
+        options: SyncOptions,
+    ) -> BoxFuture<'a, Result<SyncReport, AdminError>> {
+        Box::pin(async move {
+            if !source.has_passwords() {
+                return Err(AdminError::refused(format!("{}: an OpenID provider cannot list its users", source.name)));
+            }
+            let result = self.run(source, options).await;
+            if !options.dry_run {
+                self.metrics.source_syncs.increment(&source.name, log(&source.name, &result));
+            }
+            result
+        })
     }
 
     async fn run(&self, source: &Source, options: SyncOptions) -> Result<SyncReport, AdminError> {

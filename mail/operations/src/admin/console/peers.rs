@@ -4,7 +4,7 @@ use super::{overview, queue_search};
 use crate::admin::Admin;
 use crate::limits::console::ANSWER_TIMEOUT;
 use bytes::Bytes;
-use futures::future::join_all;
+use futures::future::{BoxFuture, join_all};
 use mail::peer_messages::Query;
 use mail_api::admin::{AdminError, HistorySpan, QueueSearch};
 use model::directory::row::NodeRow;
@@ -64,18 +64,20 @@ impl Admin {
     ///
     /// # Errors
     /// Why there is no answer, in words.
-    pub async fn answer_peer(&self, message: &[u8]) -> Result<Bytes, String> {
-        let question = serde_json::from_slice(message.get(1..).unwrap_or_default());
-        let answer = match question.map_err(|error| error.to_string())? {
-            Question::Machine => serde_json::to_vec(&overview::Machine::local(self).await),
-            Question::Job(id) => serde_json::to_vec(&self.console.jobs.get(&id)),
-            Question::SyncJob(id) => serde_json::to_vec(&self.sync_jobs.get(&id)),
-            Question::History(span) => serde_json::to_vec(self.console.history.lock().ring(span)),
-            Question::Queue { shards, search } => {
-                let part = queue_search::local(self, shards, search.as_ref()).await;
-                serde_json::to_vec(&part.map_err(|error| error.to_string())?)
-            }
-        };
-        answer.map(Bytes::from).map_err(|error| error.to_string())
+    pub fn answer_peer<'a>(&'a self, message: &'a [u8]) -> BoxFuture<'a, Result<Bytes, String>> {
+        Box::pin(async move {
+            let question = serde_json::from_slice(message.get(1..).unwrap_or_default());
+            let answer = match question.map_err(|error| error.to_string())? {
+                Question::Machine => serde_json::to_vec(&overview::Machine::local(self).await),
+                Question::Job(id) => serde_json::to_vec(&self.console.jobs.get(&id)),
+                Question::SyncJob(id) => serde_json::to_vec(&self.sync_jobs.get(&id)),
+                Question::History(span) => serde_json::to_vec(self.console.history.lock().ring(span)),
+                Question::Queue { shards, search } => {
+                    let part = queue_search::local(self, shards, search.as_ref()).await;
+                    serde_json::to_vec(&part.map_err(|error| error.to_string())?)
+                }
+            };
+            answer.map(Bytes::from).map_err(|error| error.to_string())
+        })
     }
 }

@@ -61,12 +61,14 @@ impl Admin {
     }
 
     /// The findings of a full survey, even if the nodes cannot be polled.
-    pub async fn findings(&self) -> Findings {
-        let checks = services::check(self, Depth::Full).boxed();
-        let (nodes, own, (mut findings, _)) =
-            futures::join!(self.poll_nodes().boxed(), self.services.local_node.findings(), checks);
-        findings.merge(own);
-        with_nodes(findings, nodes.map(|nodes| nodes.findings))
+    pub fn findings(&self) -> BoxFuture<'_, Findings> {
+        Box::pin(async move {
+            let checks = services::check(self, Depth::Full).boxed();
+            let (nodes, own, (mut findings, _)) =
+                futures::join!(self.poll_nodes().boxed(), self.services.local_node.findings(), checks);
+            findings.merge(own);
+            with_nodes(findings, nodes.map(|nodes| nodes.findings))
+        })
     }
 }
 
