@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Prints the interfaces of a mailnode binary, one per line, as found from outside with one node on loopback.
 
-    tests/released/interfaces.py BINARY > tests/released/VERSION.txt
+    tests/released/interfaces.py BINARY [VERSION]
 
-writes the list of a release; tests/tests/released.rs checks that the built binary still has every line of every list.
+With a version, it instead appends the new ones to interfaces.txt, as those of that release. tests/tests/released.rs
+checks that the built binary still has every line of that list.
 Commands, flags, settings, variables, listeners and metrics are discovered. Routes and the steps that fill JSON output
 are listed below: extend them before a release. A binary that lacks one just gets no line for it.
 """
@@ -26,6 +27,7 @@ from pathlib import Path
 
 Command = tuple[str, ...]
 
+RELEASED = Path(__file__).with_name("interfaces.txt")
 ANN = "ann@example.org"
 PASSWORD = "first of all"
 MESSAGE = b"From: bob@example.net\r\nSubject: hello\r\nMessage-ID: <1@example.net>\r\n\r\nworld\r\n"
@@ -500,15 +502,32 @@ def node(binary: Binary) -> Iterator[str]:
         yield "variable MAILNODE_LOG"
 
 
+def freeze(present: set[str], version: str) -> None:
+    if not re.fullmatch(r"\d+\.\d+\.\d+\S*", version):
+        sys.exit(f"not a version: {version}")
+
+    lines = RELEASED.read_text().splitlines()
+    released = {line.partition(" ")[2] for line in lines if not line.startswith("#")}
+    if lost := released - present:
+        sys.exit("\n".join(["released interfaces that the binary no longer has:", *sorted(lost)]))
+
+    with RELEASED.open("a") as file:
+        file.writelines(f"{version} {line}\n" for line in sorted(present - released))
+
+
 def main() -> None:
-    if len(sys.argv) != 2:
+    if len(sys.argv) not in (2, 3):
         sys.exit(__doc__)
     with tempfile.TemporaryDirectory() as directory:
         binary = Binary(sys.argv[1], Path(directory))
         lines = set(command_line(binary))
         flags = re.findall(r"^flag mailnode --(?!help$|version$)(\S+)", "\n".join(lines), re.MULTILINE)
         lines.update(settings(binary, flags), node(binary))
-    print("\n".join(sorted(lines)))
+
+    if len(sys.argv) == 3:
+        freeze(lines, sys.argv[2])
+    else:
+        print("\n".join(sorted(lines)))
 
 
 if __name__ == "__main__":

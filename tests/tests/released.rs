@@ -1,5 +1,5 @@
 //! The built binary still has every interface of every release: `tests/released/interfaces.py` lists those of a binary,
-//! and the text files beside it are its output for the releases.
+//! and `interfaces.txt` beside it has the released ones, each after the first release that had it.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -17,16 +17,15 @@ fn every_released_interface_is_kept() {
     let listed = Program::new("python3", home.path()).args(arguments).patience(Duration::from_secs(600)).run().ok();
     let present: BTreeSet<&str> = listed.lines().collect();
 
-    let files = fs::read_dir(&folder).unwrap().map(|entry| entry.unwrap().path());
-    let releases: BTreeSet<_> = files.filter(|path| path.extension().is_some_and(|ending| ending == "txt")).collect();
+    let list = fs::read_to_string(folder.join("interfaces.txt")).unwrap();
+    // A line that a later release has overruled is commented out, with the reason.
+    let lines = list.lines().filter(|line| !line.starts_with('#'));
+    let released: Vec<_> = lines.map(|line| line.split_once(' ').expect("a release and an interface")).collect();
+    let releases: BTreeSet<_> = released.iter().map(|(release, _)| release).collect();
     assert!(releases.len() >= 3, "{releases:?}");
-    let mut missing = Vec::new();
-    for release in releases {
-        let (name, frozen) = (release.file_name().unwrap().display(), fs::read_to_string(&release).unwrap());
-        assert!(frozen.contains("command mailnode status\n"), "{name} is incomplete");
-        // A line that a later release has overruled is commented out, with the reason.
-        let lost = frozen.lines().filter(|line| !line.starts_with('#') && !present.contains(*line));
-        missing.extend(lost.map(|line| format!("{name}: {line}")));
-    }
+    assert!(list.contains(" command mailnode status\n"), "the list is incomplete");
+
+    let lost = released.iter().filter(|(_, interface)| !present.contains(interface));
+    let missing: Vec<_> = lost.map(|(release, interface)| format!("{release}: {interface}")).collect();
     assert!(missing.is_empty(), "released interfaces that the binary no longer has:\n{}", missing.join("\n"));
 }
