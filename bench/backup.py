@@ -11,21 +11,21 @@ BENCH is the program `bench`. restic must be on the PATH. The target is a direct
 import argparse
 import json
 import os
-import re
 import secrets
 import smtplib
 import socket
 import subprocess
 import tempfile
-import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 
 from comparison.mix import Mix
-from jmap_bench import Node
+from harness.node import Node
+from nodes import new_node
 
 USERS = 20
 MESSAGES = 3030
@@ -44,14 +44,13 @@ def report(measured: str, **figures: float) -> None:
 
 @contextmanager
 def started(binary: str, directory: str, number: int, *flags: str) -> Iterator[Node]:
-    node = Node(binary, directory, number, *flags)
+    node = new_node(binary, directory, number, *flags).start()
     try:
         users = "".join(f"u{user}@bench.test,{PASSWORD}\n" for user in range(USERS))
         node.cli("account", "import", "-", text=f"address,password\n{users}")
         yield node
     finally:
-        node.process.terminate()
-        node.process.wait()
+        node.stop()
 
 
 def set_backup(node: Node) -> Path:
@@ -61,21 +60,9 @@ def set_backup(node: Node) -> Path:
     return target
 
 
-def side_by_side(count: int, work: Callable[[int], int]) -> int:
-    """The sum of the results. `concurrent.futures` would import the queue.py beside this file."""
-    results: list[int] = []
-    threads = [threading.Thread(target=lambda n: results.append(work(n)), args=(number,)) for number in range(count)]
-    for thread in threads:
-        thread.start()
-    for thread in threads:
-        thread.join()
-    assert len(results) == count
-    return sum(results)
-
-
 def deliver(node: Node, messages: list[bytes]) -> int:
     def send(user: int) -> int:
-        with smtplib.SMTP("127.0.0.1", node.port(25), "client.test") as client:
+        with smtplib.SMTP("127.0.0.1", node.ports["smtp"], "client.test") as client:
             client.ehlo()
             assert client.sock
             client.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
@@ -87,7 +74,8 @@ def deliver(node: Node, messages: list[bytes]) -> int:
                 assert client.getreply()[0] == 250
         return len(messages[user::USERS])
 
-    return side_by_side(USERS, send)
+    with ThreadPoolExecutor(USERS) as pool:
+        return sum(pool.map(send, range(USERS)))
 
 
 def megabytes(directory: Path) -> float:
@@ -103,7 +91,7 @@ def size_and_increment(node: Node, more: list[bytes]) -> None:
     restic = ["restic", "--quiet", "--no-cache", "--repo", f"{node.data}.restic", "--password-file", f"{node.data}.key"]
     for command in (["init"], ["backup", f"{node.data}/mail"]):
         subprocess.run([*restic, *command], check=True, stdout=subprocess.DEVNULL)
-    sizes = {name: megabytes(Path(node.data + end)) for name, end in (("restic", ".restic"), ("maildir", "/mail"))}
+    sizes = {name: megabytes(Path(f"{node.data}{end}")) for name, end in (("restic", ".restic"), ("maildir", "/mail"))}
     report("size, MB", backup=megabytes(target), **sizes)
     deliver(node, more)
     begun = time.monotonic()
@@ -140,15 +128,11 @@ def measure_mail(options: argparse.Namespace) -> None:
     report("accepted per second", with_backup=on, without=off, greatest_age_s=age)
 
 
-def peak_mib(pid: int) -> float:
-    return int(re.findall(r"VmHWM:\s+(\d+)", Path(f"/proc/{pid}/status").read_text())[0]) / 1024
-
-
 def peaks(binary: str, bench: str, messages: int) -> tuple[float, float]:
     """Peak memory in MiB of a restarted node during its first backup, and of the restore."""
     with tempfile.TemporaryDirectory() as directory:
         with started(binary, directory, 0, *NO_INDEX) as node:
-            ports = ["--smtp", f"127.0.0.1:{node.port(25)}", "--imap", f"127.0.0.1:{node.port(143)}"]
+            ports = ["--smtp", node.addresses["smtp"], "--imap", node.addresses["imap"]]
             fill = ["fill", "--messages", str(messages), "--users", "4", "--connections", "4"]
             subprocess.run([bench, *ports, "--pid", str(node.process.pid), *fill], check=True, stdout=subprocess.DEVNULL)
         with started(binary, directory, 0, *NO_INDEX) as node:
@@ -157,7 +141,7 @@ def peaks(binary: str, bench: str, messages: int) -> tuple[float, float]:
             Path(f"/proc/{node.process.pid}/clear_refs").write_text("5")
             target = set_backup(node)
             node.cli("backup", "now")
-            backup = peak_mib(node.process.pid)
+            backup = node.memory_kib("VmHWM") / 1024
         command = [binary, "restore", str(target), "--key-file", f"{node.data}.key", "--data", f"{directory}/restored"]
         restore = subprocess.Popen(command, stdout=subprocess.DEVNULL)
         _, status, usage = os.wait4(restore.pid, 0)

@@ -20,8 +20,9 @@ import tempfile
 import threading
 import time
 
-from beside import Session, report
-from jmap_bench import PASSWORD, Node, wait_for_index
+from harness.clients import Imap
+from nodes import PASSWORD, new_node, wait_for_index
+from pairs import report
 
 # Checked in microseconds, so that an import of 100,000 does not hash for an hour.
 HASH = "{SHA512}" + base64.b64encode(hashlib.sha512(PASSWORD.encode()).digest()).decode()
@@ -32,8 +33,8 @@ class Server:
     """A node that can be started again."""
 
     def __init__(self, options, number, *flags):
-        self.bench, self.arguments = f"{options.bin}/bench", (f"{options.bin}/mailnode", options.dir, number)
-        self.node = Node(*self.arguments, *flags)
+        self.bench = f"{options.bin}/bench"
+        self.node = new_node(f"{options.bin}/mailnode", options.dir, number).start(*flags)
 
     def add(self, addresses):
         """Imports accounts; the seconds that it takes."""
@@ -41,7 +42,7 @@ class Server:
         return seconds(lambda: self.node.cli("account", "import", "-", text=lines))
 
     def run(self, *workload):
-        ports = [f"127.0.0.1:{self.node.port(service)}" for service in (25, 143)]
+        ports = [self.node.addresses[service] for service in ("smtp", "imap")]
         command = [self.bench, "--smtp", ports[0], "--imap", ports[1], "--pid", str(self.node.process.pid), "--password", PASSWORD]
         return json.loads(subprocess.run([*command, *map(str, workload)], capture_output=True, text=True, check=True).stdout)
 
@@ -52,22 +53,18 @@ class Server:
         figures = self.run("mailbox", "--folder", "some", "--runs", 3)
         return figures["folder_messages"] * 1000 / figures["fetch_envelope_ms"]
 
-    def stop(self):
-        self.node.process.terminate()
-        self.node.process.wait()
-
     def restart(self):
         """Seconds from the launch after a clean stop until `status` answers."""
-        self.stop()
+        self.node.stop()
         began = time.time()
-        self.node = Node(*self.arguments)
+        self.node.start()
         return round(time.time() - began, 2)
 
     def command_ms(self, *arguments):
         return median_ms(lambda: self.node.cli(*arguments))
 
     def resident_mb(self):
-        return round(self.node.resident_kb() / 1024)
+        return round(self.node.memory_kib() / 1024)
 
 
 def seconds(work):
@@ -102,12 +99,12 @@ def accounts(server, empty, options):
 
 
 def folders(server, empty, options):
-    session = Session(server.node.port(143), "u1@bench.test")
+    session = Imap(server.node.ports["imap"], "u1@bench.test", PASSWORD, has_tls=False)
     # Some exist from the start, and 10,000 is the limit.
     for first, count in [(0, 100), (100, 1_000), (1_000, 9_990)]:
-        took = seconds(lambda: [session.command(b"CREATE f%d" % number) for number in range(first, count)])
-        commands = {"list_ms": b'LIST "" *', "list_status_ms": b'LIST "" * RETURN (STATUS (MESSAGES UNSEEN))', "list_one_ms": b'LIST "" f7',
-                    "status_ms": b"STATUS f7 (MESSAGES)", "append_ms": b"APPEND f7 {4+}\r\ntext", "select_ms": b"SELECT f8"}
+        took = seconds(lambda: [session.command(f"CREATE f{number}") for number in range(first, count)])
+        commands = {"list_ms": 'LIST "" *', "list_status_ms": 'LIST "" * RETURN (STATUS (MESSAGES UNSEEN))', "list_one_ms": 'LIST "" f7',
+                    "status_ms": "STATUS f7 (MESSAGES)", "append_ms": "APPEND f7 {4+}\r\ntext", "select_ms": "SELECT f8"}
         times = {name: median_ms(lambda: session.command(command)) for name, command in commands.items()}
         say(folders=count, create_ms=round(took * 1000 / (count - first), 2), **times)
 
@@ -115,7 +112,7 @@ def folders(server, empty, options):
 def spread(server, numbers, account_count):
     """Sends each message to a hundred accounts, which share its body."""
     def send():
-        with smtplib.SMTP("127.0.0.1", server.node.port(25)) as smtp:
+        with smtplib.SMTP("127.0.0.1", server.node.ports["smtp"]) as smtp:
             for number in numbers:
                 first = number * RECIPIENTS % account_count
                 text = f"From: <s@elsewhere.test>\r\nSubject: news {number}\r\nMessage-ID: <{number}@spread.test>\r\n\r\n{'text ' * 15}\r\n"
@@ -129,14 +126,13 @@ def spread(server, numbers, account_count):
 
 def join(server, options):
     """Starts a second node, and stops it once it is a voter of every group and lacks nothing."""
-    token = json.loads(server.node.cli("token", "create", "--json"))["token"]
-    second = Server(options, 3, "--join", f"127.0.0.1:{server.node.port(7025)}", "--token", token)
+    second = Server(options, 3, *server.node.join_flags())
     is_level = lambda shard: sum(replica["voter"] and replica["lag"] == 0 for replica in shard["replicas"]) == 2
     try:
         while not all(map(is_level, json.loads(server.node.cli("status", "--json"))["shards"])):
             time.sleep(1)
     finally:
-        second.stop()
+        second.node.stop()
 
 
 def mail(server, empty, options):
@@ -185,7 +181,7 @@ def main():
             PARTS[part](*servers, options)
         finally:
             for server in servers:
-                server.stop()
+                server.node.stop()
             if not options.keep:
                 shutil.rmtree(options.dir, ignore_errors=True)
 

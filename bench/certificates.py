@@ -13,8 +13,11 @@ import tempfile
 import time
 import urllib.request
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager, suppress
+from contextlib import contextmanager, suppress
 from pathlib import Path
+
+from harness.node import Node
+from harness.waiting import wait_for
 
 TOOLS = Path.home() / ".cache/mailnode-tools"
 LABELS = ["mta-sts", "autoconfig", "autodiscover"]
@@ -38,14 +41,15 @@ def running(command: str, program: Path, home: Path) -> Iterator[None]:
             process.wait()
 
 
-def wait(is_done: Callable[[], object], interval: float, seconds: float = 60) -> None:
-    deadline = time.monotonic() + seconds
-    while time.monotonic() < deadline:
-        with suppress(OSError, subprocess.CalledProcessError):
-            if is_done():
-                return
-        time.sleep(interval)
-    raise TimeoutError
+def wait(what: str, is_done: Callable[[], object], interval_s: float, timeout_s: float = 60) -> None:
+    """Connections and commands may fail meanwhile."""
+
+    def attempt() -> object:
+        with suppress(OSError, RuntimeError):
+            return is_done()
+        return False
+
+    wait_for(what, attempt, interval_s, timeout_s)
 
 
 def configure(home: Path, names: list[str]) -> None:
@@ -77,30 +81,25 @@ def trusting_pebble(home: Path) -> ssl.SSLContext:
     return ssl.create_default_context(cadata=opener.open(f"https://{IP}:{MANAGEMENT}/roots/0").read().decode())
 
 
-class Node:
+class Site(Node):
     def __init__(self, binary: Path, home: Path, domains: int) -> None:
-        self.binary, self.home, self.domains = binary, home, domains
-
-    def start(self) -> AbstractContextManager[None]:
         flags = (
-            f"--data {self.domains} --hostname mail.d0.example --bind {IP} --port-offset {OFFSET} --dns {IP}:{DNS} "
-            f"--relay 127.0.0.1:9 --acme --acme-directory https://{IP}:{CA}/dir --acme-ca ca.pem"
+            f"--hostname mail.d0.example --bind {IP} --port-offset {OFFSET} --dns {IP}:{DNS} "
+            f"--acme --acme-directory https://{IP}:{CA}/dir --acme-ca ca.pem"
         )
-        return running(flags, self.binary, self.home)
-
-    def cli(self, command: str) -> str:
-        arguments = [str(self.binary), *command.split(), "--data", str(self.domains)]
-        return subprocess.run(arguments, cwd=self.home, check=True, capture_output=True, text=True).stdout
+        super().__init__(binary, home / str(domains), *flags.split(), environment={}, cwd=home)
+        self.domains = domains
 
     def valid(self) -> int:
-        return sum(item["state"] == "valid" for item in json.loads(self.cli("certificate list --json"))["certificates"])
+        return sum(item["state"] == "valid" for item in self.listing("certificate", "list")["certificates"])
 
     def fill(self, names: int) -> None:
-        with self.start():
-            wait(self.valid, 0.2)
+        with self:
+            wait("the first certificate", self.valid, 0.2)
             for number in range(1, self.domains):
-                self.cli(f"domain add d{number}.example")
-            wait(lambda: self.valid() > self.domains * names, 1, 1800)
+                self.cli("domain", "add", f"d{number}.example")
+            wait("all certificates", lambda: self.valid() > self.domains * names, 1, 1800)
+            self.stop()
 
     def start_ms(self, trust: ssl.SSLContext) -> float:
         def greeting() -> bytes:
@@ -109,10 +108,13 @@ class Node:
                 return secure.recv(4)
 
         began = time.monotonic()
-        with self.start():
-            wait(lambda: greeting() == b"* OK", 0.002)
+        self.spawn()
+        try:
+            wait("a verified handshake", lambda: greeting() == b"* OK", 0.002)
             elapsed = time.monotonic() - began
-            wait(self.valid, 0.1)
+            wait("the list of certificates", self.valid, 0.1)
+        finally:
+            self.stop()
         return elapsed * 1000
 
 
@@ -130,7 +132,7 @@ def main() -> int:
             running("--config knot.conf", TOOLS / "knot/usr/sbin/knotd", home),
             running(f"-config pebble.json -dnsserver {IP}:{DNS}", TOOLS / "pebble/usr/bin/pebble", home),
         ):
-            nodes = [Node(given.binary.resolve(), home, domains) for domains in (1, given.domains)]
+            nodes = [Site(given.binary.resolve(), home, domains) for domains in (1, given.domains)]
             for node in nodes:
                 node.fill(given.names)
             trust = trusting_pebble(home)

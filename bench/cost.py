@@ -22,12 +22,14 @@ from contextlib import contextmanager
 from email.message import EmailMessage
 from typing import Any
 
-from jmap_bench import LOGIN, PASSWORD, USER, Jmap, Node
+from harness.clients import Jmap
+from harness.node import Node
+from nodes import PASSWORD, USER, new_node
 
 RATIO_MAX = 12
 PAGE = 250
 DELIVERIES = 20
-USING = [f"urn:ietf:params:jmap:{name}" for name in ["core", "mail", "contacts", "sieve"]]
+USING = ["core", "mail", "contacts", "sieve"]
 SCRIPT = b'require ["extlists", "imap4flags"]; if address :list "from" ":addrbook:default" { addflag "known"; }'
 
 # One round of a job, by its number.
@@ -37,22 +39,13 @@ Round = Callable[[int], None]
 class Account:
     def __init__(self, node: Node) -> None:
         node.cli("account", "add", USER, "--password-stdin", text=PASSWORD)
-        self.node, self.jmap = node, Jmap(node)
-        self.imap = imaplib.IMAP4("127.0.0.1", node.port(143))
+        self.node, self.jmap = node, Jmap(node.ports["https"], USER, PASSWORD, USING)
+        self.imap = imaplib.IMAP4("127.0.0.1", node.ports["imap"])
         self.imap.login(USER, PASSWORD)
 
-    def http(self, path: str, body: bytes | None = None) -> bytes:
-        headers = {"Content-Type": "application/json", **LOGIN}
-        self.jmap.connection.request("POST" if body else "GET", path, body, headers)
-        response = self.jmap.connection.getresponse()
-        content: bytes = response.read()
-        assert response.status < 300, content
-        return content
-
     def call(self, method: str, **arguments: object) -> dict[str, Any]:
-        request = {"using": USING, "methodCalls": [[method, {"accountId": self.jmap.account, **arguments}, "0"]]}
-        name, result, _ = json.loads(self.http("/jmap/api", json.dumps(request).encode()))["methodResponses"][0]
-        assert name == method and not result.get("notCreated") and not result.get("notUpdated"), result
+        result = self.jmap.call(method, **arguments)
+        assert not result.get("notCreated") and not result.get("notUpdated"), result
         return dict(result)
 
     def add_contacts(self, count: int) -> None:
@@ -61,7 +54,7 @@ class Account:
 
     def seconds_of(self, run: Round, number: int) -> float:
         # The node may have closed the connection while the other one worked.
-        self.jmap = Jmap(self.node)
+        self.jmap = Jmap(self.node.ports["https"], USER, PASSWORD, USING)
         # What clock_getcpuclockid(3) returns on Linux. /proc counts in steps of 10 ms.
         clock = (~self.node.process.pid << 3) | 2
         before = time.clock_gettime(clock)
@@ -83,7 +76,7 @@ def zip_of_attachments(account: Account, size: int) -> Round:
     path = f"/message/{account.jmap.account}/{account.call('Email/query')['ids'][0]}/attachments.zip"
 
     def run(_: int) -> None:
-        assert len(zipfile.ZipFile(io.BytesIO(account.http(path))).namelist()) == size
+        assert len(zipfile.ZipFile(io.BytesIO(account.jmap.request(path))).namelist()) == size
 
     return run
 
@@ -116,11 +109,11 @@ def sorted_contacts_in_pages(account: Account, size: int) -> Round:
 
 def deliveries_with_addrbook(account: Account, size: int) -> Round:
     account.add_contacts(size)
-    blob = json.loads(account.http(f"/jmap/upload/{account.jmap.account}", SCRIPT))["blobId"]
+    blob = json.loads(account.jmap.request(f"/jmap/upload/{account.jmap.account}", SCRIPT))["blobId"]
     account.call("SieveScript/set", create={"s": {"name": "s", "blobId": blob}}, onSuccessActivateScript="#s")
 
     def run(number: int) -> None:
-        with smtplib.SMTP("127.0.0.1", account.node.port(25), "x.test") as smtp:
+        with smtplib.SMTP("127.0.0.1", account.node.ports["smtp"], "x.test") as smtp:
             for at in range(DELIVERIES):
                 sender = f"p{at}@x.test" if at % 2 else "stranger@x.test"
                 smtp.sendmail(sender, USER, f"From: {sender}\r\nSubject: {number} {at}\r\n\r\ntext\r\n")
@@ -141,13 +134,9 @@ JOBS = {
 
 @contextmanager
 def new_account(binary: str, number: int) -> Iterator[Account]:
-    with tempfile.TemporaryDirectory() as directory:
-        node = Node(binary, directory, number, "--spam-filter=false", "--search-index=false")
-        try:
-            yield Account(node)
-        finally:
-            node.process.kill()
-            node.process.wait()
+    flags = ["--spam-filter=false", "--search-index=false"]
+    with tempfile.TemporaryDirectory() as directory, new_node(binary, directory, number, *flags) as node:
+        yield Account(node)
 
 
 def measure(binary: str, job: str, rounds: int) -> float:

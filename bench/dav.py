@@ -27,7 +27,9 @@ from statistics import median
 from xml.etree import ElementTree
 from xml.sax.saxutils import escape
 
-from jmap_bench import PASSWORD, TLS, Node
+from harness.clients import TLS
+from harness.node import Node
+from nodes import PASSWORD, new_node
 
 SPEEDUP_MIN, SLOWDOWN_MAX, GROWTH = 5, 2, 10
 EVENTS_PER_YEAR = 1000
@@ -199,7 +201,7 @@ def add_account(node: Node, user: str, numbers: range) -> Calendar:
     for first in range(0, len(numbers), EVENTS_PER_IMPORT):
         text = ics(numbers[first : first + EVENTS_PER_IMPORT])
         node.cli("import", "calendar", user, "-", "--calendar", "calendar", text=text)
-    connection = HTTPSConnection("127.0.0.1", node.port(443), timeout=TIMEOUT_S, context=TLS)
+    connection = HTTPSConnection("127.0.0.1", node.ports["https"], timeout=TIMEOUT_S, context=TLS)
     return Calendar(connection, user, f"/dav/calendars/{user}/calendar/", numbers)
 
 
@@ -248,9 +250,7 @@ def main() -> int:
         parser.error(f"{given.radicale} is not installed")
     with ExitStack() as cleanup:
         directory, numbers = cleanup.enter_context(tempfile.TemporaryDirectory()), around_origin(given.events)
-        node = Node(given.binary, directory, 1)
-        cleanup.callback(node.process.wait)
-        cleanup.callback(node.process.kill)
+        node = cleanup.enter_context(new_node(given.binary, directory, 1))
         ours = add_account(node, "ann@bench.test", numbers)
         radicale = start_radicale(given.radicale, Path(directory, "radicale"), numbers, cleanup)
         verdicts = compare_speed(ours, radicale, given.rounds)

@@ -8,11 +8,13 @@ clients may come from any address. While C clients of each kind from N addresses
 worst, others deliver by SMTP, log in to IMAP and ask /readyz; medians and p99 are printed for three phases: before,
 during, and 60 s after. Prints JSON; exits 1 when a legitimate request fails.
 """
-import argparse, asyncio, base64, json, os, random, signal, socket, ssl, subprocess, sys, tempfile, time
+import argparse, asyncio, base64, json, os, random, socket, ssl, sys, tempfile, time
+from pathlib import Path
+
+from harness.clients import TLS
+from harness.node import Node
 
 PASSWORD = "benchmark-secret"
-TLS = ssl.create_default_context()
-TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
 
 
 def user(number):
@@ -24,33 +26,14 @@ USER = user(0)
 
 class World:
     def __init__(self, binary, directory, addresses):
-        self.directory, self.binary = directory, binary
-        self.log = open(os.path.join(directory, "log"), "w")
-        arguments = [binary, "--data", directory + "/data", "--bind", "127.0.0.1", "--ephemeral-ports", "--domain",
-                     "bench.test", "--proxy-protocol-from", "127.0.0.0/8", "--dns", "127.0.0.1:9", "--relay", "127.0.0.1:9"]
-        self.node = subprocess.Popen(arguments, stdout=self.log, stderr=self.log)
-        path = directory + "/data/listeners.json"
-        while not os.path.exists(path) or self.cli("status").returncode != 0:
-            if self.node.poll() is not None:
-                sys.exit("the node did not start: " + directory + "/log")
-            time.sleep(0.2)
-        listeners = json.load(open(path))["listeners"]
-        self.ports = {item["name"]: int(item["address"].rsplit(":", 1)[1]) for item in listeners}
+        flags = ["--domain", "bench.test", "--proxy-protocol-from", "127.0.0.0/8"]
+        self.node = Node(binary, Path(directory, "data"), *flags).start()
+        self.ports = self.node.ports
         # Each phase logs in to accounts of its own, whose passwords the node does not remember yet.
         users = "address,password\n" + "".join(f"{user(number)},{PASSWORD}\n" for number in range(1000))
-        added = self.cli("account", "import", "-", text=users)
-        assert added.returncode == 0, added.stderr
+        self.node.cli("account", "import", "-", text=users)
         # Hosts of this world: one per network.
         self.hostile = [f"10.{n // 256}.{n % 256}.7" for n in range(addresses)]
-
-    def cli(self, *arguments, text=None):
-        command = [self.binary, "--data", self.directory + "/data", *arguments]
-        return subprocess.run(command, input=text, capture_output=True, text=True)
-
-    def memory_mb(self):
-        for line in open(f"/proc/{self.node.pid}/status"):
-            if line.startswith("VmRSS"):
-                return int(line.split()[1]) / 1024
 
     async def connect(self, service, host, tls=False):
         loop = asyncio.get_running_loop()
@@ -250,7 +233,7 @@ async def measure(world, seconds, first):
         for name, act in [("deliver", deliver), ("log in", log_in), ("ready", ready)]:
             tasks.append(asyncio.create_task(once(name, act, number)))
         number += 1
-        memory = max(memory, world.memory_mb())
+        memory = max(memory, world.node.memory_kib() / 1024)
         await asyncio.sleep(0.1)
     await asyncio.gather(*tasks)
     result = {"memory_mb": round(memory)}
@@ -311,8 +294,7 @@ if __name__ == "__main__":
         try:
             report = asyncio.run(main(arguments, world))
         finally:
-            world.node.send_signal(signal.SIGTERM)
-            world.node.wait(60)
-        report["log lines"] = sum(1 for _ in open(directory + "/log"))
+            world.node.stop()
+        report["log lines"] = sum(1 for _ in open(world.node.log))
         print(json.dumps(report, indent=1))
         sys.exit(1 if report["failures"] else 0)

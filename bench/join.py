@@ -10,80 +10,42 @@ per size. With `--dir`, the filled data directories stay there for further runs.
 import argparse
 import json
 import os
-import random
 import shutil
-import socket
-import subprocess
 import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
 from pathlib import Path
 
-ADDRESS, PASSWORD = "ann@bench.test", "a password for the benchmark"
+from harness.clients import Imap
+from harness.node import Node
+from nodes import PASSWORD, USER
+
 MESSAGES_PER_APPEND = 500
 # More than a log keeps, so that the new node needs a snapshot.
 LOG_ENTRIES = 4_500
-# Below the ephemeral ports.
-PORT_OFFSET = random.randrange(10_000, 20_000)
-
-
-@dataclass
-class Node:
-    command: list[str]
-    process: subprocess.Popen[bytes]
-    log: Path
-
-    def cli(self, *arguments: str, text: str = "") -> str:
-        command = [*self.command, *arguments]
-        return subprocess.run(command, input=text, capture_output=True, text=True, check=True).stdout
-
-    def pause(self) -> None:
-        if self.process.poll() is not None:
-            raise RuntimeError(f"the node exited:\n{self.log.read_text()}")
-        time.sleep(0.5)
-
-    def peak_mb(self) -> int:
-        status = Path(f"/proc/{self.process.pid}/status").read_text()
-        return int(status.split("VmHWM:")[1].split()[0]) // 1024
 
 
 @contextmanager
 def running(binary: str, data: Path, number: int, *flags: str) -> Iterator[Node]:
-    command = [binary, "--data", str(data)]
-    settings = ["--name", f"n{number}", "--domain", "bench.test", "--port-offset", str(PORT_OFFSET + number * 1000)]
-    settings += ["--bind", "127.0.0.1", "--dns", "127.0.0.1:9", "--relay", "127.0.0.1:9", *flags]
-    with data.with_suffix(".log").open("w") as log:
-        process = subprocess.Popen(command + settings, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-    node = Node(command, process, Path(log.name))
-    try:
-        while subprocess.run([*command, "status"], capture_output=True, check=False).returncode:
-            node.pause()
+    with Node(binary, data, "--name", f"n{number}", "--domain", "bench.test", *flags) as node:
         yield node
-    finally:
-        node.process.terminate()
-        node.process.wait()
+        node.stop()
 
 
-def imap_commands(messages: int) -> Iterator[str]:
-    yield f'LOGIN {ADDRESS} "{PASSWORD}"'
-    singly_from = max(messages - LOG_ENTRIES, 0)
-    starts = [*range(0, singly_from, MESSAGES_PER_APPEND), *range(singly_from, messages)]
-    for first, end in zip(starts, [*starts[1:], messages], strict=True):
-        texts = (f"Message-ID: <{n}@bench.test>\r\nSubject: {n}\r\n\r\ntext\r\n" for n in range(first, end))
-        yield "APPEND INBOX" + "".join(f" {{{len(text)}+}}\r\n{text}" for text in texts)
+def peak_mb(node: Node) -> int:
+    return node.memory_kib("VmHWM") // 1024
 
 
 def fill(binary: str, data: Path, messages: int) -> None:
+    singly_from = max(messages - LOG_ENTRIES, 0)
+    starts = [*range(0, singly_from, MESSAGES_PER_APPEND), *range(singly_from, messages)]
+
     with running(binary, data, 0) as node:
-        node.cli("account", "import", "-", text=f"address,password\n{ADDRESS},{PASSWORD}\n")
-        with socket.create_connection(("127.0.0.1", PORT_OFFSET + 143)) as imap, imap.makefile() as lines:
-            for command in imap_commands(messages):
-                imap.sendall(f"a {command}\r\n".encode())
-                response = next(line for line in lines if line.startswith("a "))
-                if not response.startswith("a OK"):
-                    raise RuntimeError(response)
+        node.cli("account", "import", "-", text=f"address,password\n{USER},{PASSWORD}\n")
+        with Imap(node.ports["imap"], USER, PASSWORD, has_tls=False) as imap:
+            for first, end in zip(starts, [*starts[1:], messages], strict=True):
+                imap.append(f"Message-ID: <{n}@bench.test>\r\nSubject: {n}\r\n\r\ntext\r\n" for n in range(first, end))
 
 
 def copy(filled: Path, data: Path) -> None:
@@ -100,19 +62,19 @@ def has_two_voters(leader: Node) -> bool:
 def join(binary: str, filled: Path, scratch: Path) -> dict[str, int]:
     copy(filled, scratch / "leader")
     with running(binary, scratch / "leader", 0) as leader:
-        token = json.loads(leader.cli("token", "create", "--json"))["token"]
-        before_mb, began = leader.peak_mb(), time.monotonic()
-        flags = ["--join", f"127.0.0.1:{PORT_OFFSET + 7025}", "--token", token]
+        flags = leader.join_flags()
+        before_mb, began = peak_mb(leader), time.monotonic()
         with running(binary, scratch / "joining", 1, *flags) as joining:
             while not has_two_voters(leader):
-                joining.pause()
+                joining.check_running()
+                time.sleep(0.5)
             if "received snapshot rows" not in joining.log.read_text():
                 raise RuntimeError("the node needed no snapshot: use more messages")
             return {
                 "join_s": round(time.monotonic() - began),
-                "joining_peak_mb": joining.peak_mb(),
+                "joining_peak_mb": peak_mb(joining),
                 "leader_peak_before_mb": before_mb,
-                "leader_peak_mb": leader.peak_mb(),
+                "leader_peak_mb": peak_mb(leader),
             }
 
 

@@ -4,9 +4,7 @@ Needs openssl, and slapd as .ci/setup unpacks it. Everything stays on loopback. 
 
 import argparse
 import asyncio
-import json
 import os
-import re
 import signal
 import socket
 import statistics
@@ -17,11 +15,11 @@ import time
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
-from http.client import HTTPConnection
 from pathlib import Path
 from typing import Any
 
 from certificates import TOOLS, wait
+from harness.node import Node
 
 SLAPD = TOOLS / "slapd/usr/sbin/slapd"
 CONFIGURATION = Path(__file__).resolve().parent.parent / "tests/tests/sources/ldap/slapd.conf"
@@ -57,21 +55,15 @@ def running(program: Path, flags: str, home: Path) -> Iterator[subprocess.Popen[
             process.kill()
 
 
-def metric(sample: str) -> int:
-    with closing(HTTPConnection(IP, OFFSET + 7024)) as connection:
-        connection.request("GET", "/metrics")
-        lines = connection.getresponse().read().decode().splitlines()
-    return int(dict(line.rsplit(" ", 1) for line in lines)[f"mailnode_{sample}"])
-
-
 class Site:
-    def __init__(self, binary: Path, home: Path, slapd: subprocess.Popen[bytes], node_pid: int) -> None:
-        self.binary, self.home, self.slapd, self.node_pid = binary, home, slapd, node_pid
+    def __init__(self, node: Node, slapd: subprocess.Popen[bytes]) -> None:
+        self.node, self.slapd = node, slapd
 
     def cli(self, command: str) -> Any:
-        arguments = [str(self.binary), *command.split(), "--json", "--data", "node"]
-        done = subprocess.run(arguments, cwd=self.home, input=b"secret\n", check=True, capture_output=True)
-        return json.loads(done.stdout)
+        return self.node.listing(*command.split(), text="secret\n")
+
+    def metric(self, sample: str) -> int:
+        return int(dict(line.rsplit(" ", 1) for line in self.node.metrics().splitlines())[f"mailnode_{sample}"])
 
     def sync_seconds(self, created: int) -> float:
         began = time.monotonic()
@@ -83,12 +75,12 @@ class Site:
         """Of two runs without changes. A run on request would add its audit record."""
         runs, applied = 'source_syncs_total{source="ldap",result="unchanged"}', "applied_entries_total"
         self.cli("auth set ldap --sync-interval 1s")
-        runs_before, applied_before = metric(runs), metric(applied)
-        wait(lambda: metric(runs) >= runs_before + 2, 0.2, 600)
-        return metric(applied) - applied_before
+        runs_before, applied_before = self.metric(runs), self.metric(applied)
+        wait("two runs", lambda: self.metric(runs) >= runs_before + 2, 0.2, 600)
+        return self.metric(applied) - applied_before
 
     def resident_mib(self) -> float:
-        return int(re.findall(r"VmRSS:\s+(\d+)", Path(f"/proc/{self.node_pid}/status").read_text())[0]) / 1024
+        return self.node.memory_kib() / 1024
 
 
 @contextmanager
@@ -102,14 +94,13 @@ def started(binary: Path, accounts: int) -> Iterator[Site]:
             f"{SLAPD} -T add -q -f slapd.conf -l all.ldif",
         ):
             subprocess.run(command.split(), cwd=home, check=True, capture_output=True)
-        flags = f"--data node --hostname mail.example.org --bind {IP} --port-offset {OFFSET}"
+        flags = f"--hostname mail.example.org --bind {IP} --port-offset {OFFSET}"
         with (
             running(SLAPD, f"-d 0 -f slapd.conf -h ldaps://{IP}:{LDAPS}", home) as slapd,
-            running(binary, f"{flags} --dns 127.0.0.1:9 --relay 127.0.0.1:9", home) as node,
+            Node(binary, home / "node", *flags.split(), cwd=home, banner="Try next") as node,
         ):
-            site = Site(binary, home, slapd, node.pid)
-            wait(lambda: "Try next" in (home / f"{binary.name}.log").read_text(), 0.1)
-            wait(lambda: socket.create_connection((IP, LDAPS)), 0.1)
+            site = Site(node, slapd)
+            wait("slapd", lambda: socket.create_connection((IP, LDAPS)), 0.1)
             site.cli(
                 f"auth add ldap --domain example.org --sync-interval 0 --url ldaps://{IP}:{LDAPS} "
                 f"--ca-file server.pem --base-dn {BASE} --bind-dn cn=mailnode,{BASE}"

@@ -18,7 +18,7 @@ import subprocess
 import tempfile
 import time
 
-from jmap_bench import Node, wait_for_index
+from nodes import new_node, wait_for_index
 
 PEER = os.path.join(os.path.dirname(os.path.abspath(__file__)), "peer.sh")
 USERS, LARGE, TOGETHER = 50, 100_000, 10_000
@@ -43,19 +43,18 @@ def start_nodes(nodes, options, directory):
     for number in range(1, options.nodes + 1):
         flags = ["--search-index", options.search_index]
         if nodes:
-            flags += ["--join", f"127.0.0.1:{nodes[0].port(7025)}", "--token", json.loads(nodes[0].cli("token", "create", "--json"))["token"]]
-        nodes.append(Node(f"{options.bin}/mailnode", directory, number, *flags))
+            flags += nodes[0].join_flags()
+        nodes.append(new_node(f"{options.bin}/mailnode", directory, number, *flags).start())
     nodes[0].cli("account", "import", "-", text="address,password\n" + "".join(f"u{n}@bench.test,benchmark-secret\n" for n in range(USERS)))
     while not is_even(json.loads(nodes[0].cli("status", "--json"))["shards"], len(nodes)):
         time.sleep(0.3)
-    addresses = lambda service: ",".join(f"127.0.0.1:{node.port(service)}" for node in nodes)
-    return ["--smtp", addresses(25), "--imap", addresses(143), "--pid", ",".join(str(node.process.pid) for node in nodes)]
+    addresses = lambda service: ",".join(node.addresses[service] for node in nodes)
+    return ["--smtp", addresses("smtp"), "--imap", addresses("imap"), "--pid", ",".join(str(node.process.pid) for node in nodes)]
 
 
 def kill_nodes(nodes):
     for node in nodes:
-        node.process.kill()
-        node.process.wait()
+        node.kill()
 
 
 def is_even(shards, nodes):

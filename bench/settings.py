@@ -13,15 +13,17 @@ import statistics
 import sys
 import tempfile
 import time
+from contextlib import ExitStack
 
-from jmap_bench import Node
+from harness.node import Node
+from nodes import new_node
 
 BAR_S = 2
 GIVE_UP_S = 30
 
 
 def announced_size(node: Node) -> int:
-    with smtplib.SMTP("127.0.0.1", node.port(25), "bench.test") as smtp:
+    with smtplib.SMTP("127.0.0.1", node.ports["smtp"], "bench.test") as smtp:
         smtp.ehlo()
         return int(smtp.esmtp_features["size"])
 
@@ -39,18 +41,11 @@ def main() -> int:
     parser.add_argument("binary")
     parser.add_argument("--rounds", type=int, default=30)
     given = parser.parse_args()
-    with tempfile.TemporaryDirectory() as directory:
-        nodes = [Node(given.binary, directory, 1)]
-        try:
-            for number in (2, 3):
-                token = json.loads(nodes[0].cli("token", "create", "--json"))["token"]
-                address = f"127.0.0.1:{nodes[0].port(7025)}"
-                nodes.append(Node(given.binary, directory, number, "--join", address, "--token", token))
-            times = [one_round(nodes, number) for number in range(given.rounds)]
-        finally:
-            for node in nodes:
-                node.process.kill()
-                node.process.wait()
+    with tempfile.TemporaryDirectory() as directory, ExitStack() as cleanup:
+        nodes = [cleanup.enter_context(new_node(given.binary, directory, 1))]
+        for number in (2, 3):
+            nodes.append(cleanup.enter_context(new_node(given.binary, directory, number, *nodes[0].join_flags())))
+        times = [one_round(nodes, number) for number in range(given.rounds)]
     print(json.dumps({"median_ms": round(statistics.median(times) * 1000), "max_ms": round(max(times) * 1000)}))
     return int(max(times) > BAR_S)
 

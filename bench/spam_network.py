@@ -7,15 +7,12 @@ import enum
 import re
 import smtplib
 import socket
-import socketserver
-import struct
-import threading
 from collections.abc import Iterator
+
+from harness.resolver import PTR, TXT, A, Empty, Resolver
 
 # The sending host only claims its address, in a PROXY header.
 HOST, HOST_ADDRESS, BALANCER = "mail.sender.example", "11.0.0.1", "127.0.0.2"
-A, PTR, TXT = 1, 12, 16
-DNS_HEADER_BYTES = 12
 
 
 class Delivery(enum.StrEnum):
@@ -31,46 +28,21 @@ def counted(*texts: str) -> bytes:
     return b"".join(bytes([len(text)]) + text.encode() for text in texts)
 
 
-def record(name: str, kind: int, delivery: Delivery) -> bytes | None:
+def record(name: str, kind: int, delivery: Delivery) -> bytes | Empty:
     if kind == A and name == HOST:
         return socket.inet_aton(HOST_ADDRESS)
     if kind == PTR and name.endswith(".in-addr.arpa"):
         return counted(*HOST.split("."), "")
     if kind == TXT and delivery is Delivery.AUTHENTICATED and "_domainkey" not in name:
         return counted("v=DMARC1; p=none" if name.startswith("_dmarc.") else f"v=spf1 ip4:{HOST_ADDRESS} -all")
-    return None
-
-
-def response(query: bytes, delivery: Delivery) -> bytes:
-    labels, at = [], DNS_HEADER_BYTES
-    while length := query[at]:
-        labels.append(query[at + 1 : at + 1 + length].decode("latin-1").lower())
-        at += 1 + length
-    kind = int.from_bytes(query[at + 1 : at + 3])
-    data = record(".".join(labels), kind, delivery)
-    answer = struct.pack("!HHHIH", 0xC000 + DNS_HEADER_BYTES, kind, 1, 3600, len(data)) + data if data else b""
-    return query[:2] + struct.pack("!5H", 0x8180, 1, bool(data), 0, 0) + query[DNS_HEADER_BYTES : at + 5] + answer
+    return Empty.NODATA
 
 
 @contextlib.contextmanager
 def network(delivery: Delivery) -> Iterator[list[str]]:
-    """The flags of a node. Its relay is a port that refuses connections."""
-
-    class Handler(socketserver.DatagramRequestHandler):
-        def handle(self) -> None:
-            self.wfile.write(response(self.rfile.read(), delivery))
-
-    with socketserver.UDPServer(("127.0.0.1", 0), Handler) as names, socket.socket() as relay:
-        relay.bind(("127.0.0.1", 0))
-        threading.Thread(target=names.serve_forever, daemon=True).start()
-        try:
-            yield [
-                *("--dns", f"127.0.0.1:{names.server_address[1]}"),
-                *("--relay", f"127.0.0.1:{relay.getsockname()[1]}"),
-                *("--proxy-protocol-from", f"{BALANCER}/32"),
-            ]
-        finally:
-            names.shutdown()
+    """The flags of a node."""
+    with Resolver(lambda name, kind: record(name, kind, delivery)) as names:
+        yield ["--dns", names.address, "--proxy-protocol-from", f"{BALANCER}/32"]
 
 
 def connect(port: int, delivery: Delivery) -> smtplib.SMTP:

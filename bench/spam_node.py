@@ -2,35 +2,22 @@
 
 import contextlib
 import imaplib
-import json
 import os
 import re
 import smtplib
-import subprocess
 import tempfile
-import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
+from harness.node import Node
+from harness.waiting import wait_for
 from spam_corpus import Message
 from spam_filters import Verdict
 from spam_network import Delivery, connect, envelope_sender, network
 
 PASSWORD = "a password for the benchmark"
-TIMEOUT_S = 60
 REFUSED_SCORE = 100
-
-Found = TypeVar("Found")
-
-
-def wait_for(what: str, find: Callable[[], Found | None], interval_s: float) -> Found:
-    deadline = time.monotonic() + TIMEOUT_S
-    while not (found := find()):
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"waited {TIMEOUT_S} s for {what}")
-        time.sleep(interval_s)
-    return found
 
 
 def address(account: int) -> str:
@@ -58,65 +45,33 @@ class Folder:
         return Verdict(float(score), self.name == "Junk", reasons, "dmarc=pass" in header)
 
 
-class Mailnode:
-    def __init__(self, command: list[str], flags: list[str], directory: Path, delivery: Delivery) -> None:
-        self.command, self.flags, self.directory, self.delivery = command, flags, directory, delivery
+class Mailnode(Node):
+    def __init__(self, binary: str, data: Path, flags: list[str], delivery: Delivery) -> None:
+        super().__init__(binary, data, "--name", "n1", "--hostname", "mx.bench.test", "--domain", "bench.test", *flags)
+        self.delivery = delivery
         self.folders: dict[int, list[Folder]] = {}
         self.smtp: smtplib.SMTP | None = None
-        self.ports: dict[str, int] = {}
-        self.process = self.spawn()
 
     @classmethod
     @contextlib.contextmanager
     def running(cls, binary: str, accounts: int, delivery: Delivery = Delivery.LOCAL) -> Iterator["Mailnode"]:
-        with tempfile.TemporaryDirectory() as directory, network(delivery) as flags:
-            node = cls([binary, "--data", f"{directory}/data"], flags, Path(directory), delivery)
-            try:
-                node.wait_until_ready()
-                node.switch(True)
-                for account in range(accounts):
-                    node.cli("account", "add", address(account), "--password-stdin", text=PASSWORD)
-                yield node
-            finally:
-                node.stop()
-
-    def spawn(self) -> subprocess.Popen[bytes]:
-        flags = "--name n1 --hostname mx.bench.test --domain bench.test --bind 127.0.0.1 --ephemeral-ports"
-        with (self.directory / "log").open("w") as log:
-            return subprocess.Popen([*self.command, *flags.split(), *self.flags], stdout=log, stderr=log)
-
-    def wait_until_ready(self) -> None:
-        listeners = self.directory / "data/listeners.json"
-
-        def is_ready() -> bool:
-            if self.process.poll() is not None:
-                raise SystemExit((self.directory / "log").read_text())
-            status = subprocess.run([*self.command, "status"], capture_output=True, check=False)
-            return status.returncode == 0 and listeners.exists()
-
-        wait_for("the node to start", is_ready, 0.2)
-        for listener in json.loads(listeners.read_text())["listeners"]:
-            self.ports[listener["name"]] = int(listener["address"].rpartition(":")[2])
-
-    def stop(self) -> None:
-        self.folders, self.smtp = {}, None
-        self.process.terminate()
-        self.process.wait()
+        with (
+            tempfile.TemporaryDirectory() as directory,
+            network(delivery) as flags,
+            cls(binary, Path(directory, "data"), flags, delivery) as node,
+        ):
+            node.switch(True)
+            for account in range(accounts):
+                node.cli("account", "add", address(account), "--password-stdin", text=PASSWORD)
+            yield node
 
     def restart(self) -> None:
+        self.folders, self.smtp = {}, None
         self.stop()
-        (self.directory / "data/listeners.json").unlink(missing_ok=True)
-        self.process = self.spawn()
-        self.wait_until_ready()
-
-    def cli(self, *arguments: str, text: str = "") -> str:
-        done = subprocess.run([*self.command, *arguments], input=text, capture_output=True, text=True, check=False)
-        if done.returncode:
-            raise SystemExit(done.stderr)
-        return done.stdout
+        self.start()
 
     def status(self) -> Any:
-        return json.loads(self.cli("spam", "status", "--json"))
+        return self.listing("spam", "status")
 
     def switch(self, is_on: bool) -> None:
         self.cli("settings", "set", "spam-filter", str(is_on).lower())
@@ -160,5 +115,4 @@ class Mailnode:
 
     def peak_mb(self) -> float:
         """Without the pages of the binary."""
-        sizes = dict(re.findall(r"(\w+):\s+(\d+) kB", Path(f"/proc/{self.process.pid}/status").read_text()))
-        return (int(sizes["VmHWM"]) - int(sizes["RssFile"])) * 1024 / 1e6
+        return (self.memory_kib("VmHWM") - self.memory_kib("RssFile")) * 1024 / 1e6

@@ -17,7 +17,10 @@ import types
 
 import backup
 import dav
-import jmap_bench
+import train_jmap
+from harness.clients import TLS
+from harness.node import Node
+from nodes import PASSWORD, USER
 from pairs import kill_nodes, start_nodes
 from train_mail import varied_mail
 
@@ -28,7 +31,7 @@ def in_and_out(bench, node):
     """SMTP, IMAP and POP3 with the load generator."""
     for workload in (
         # It needs an empty inbox.
-        ["pop3", "--pop3", f"127.0.0.1:{node.port(110)}", "--messages", 2000],
+        ["pop3", "--pop3", node.addresses["pop3"], "--messages", 2000],
         ["smtp", "--messages", 4000],
         ["smtp", "--messages", 4000, "--reuse"],
         ["smtp", "--messages", 200, "--size", 200_000],
@@ -42,9 +45,9 @@ def in_and_out(bench, node):
 
 def store_script(node):
     """By ManageSieve (RFC 5804)."""
-    login = base64.b64encode(f"\0{jmap_bench.USER}\0{jmap_bench.PASSWORD}".encode()).decode()
+    login = base64.b64encode(f"\0{USER}\0{PASSWORD}".encode()).decode()
     commands = [f'AUTHENTICATE "PLAIN" "{login}"', f'PUTSCRIPT "sort" {{{len(SCRIPT)}+}}\r\n{SCRIPT}', 'SETACTIVE "sort"', "LOGOUT"]
-    with socket.create_connection(("127.0.0.1", node.port(4190))) as connection:
+    with socket.create_connection(("127.0.0.1", node.ports["managesieve"])) as connection:
         connection.sendall("".join(f"{command}\r\n" for command in commands).encode())
         results = [line for line in connection.makefile() if line.startswith(("OK", "NO"))]
     assert [result[:2] for result in results] == ["OK"] * (1 + len(commands)), results
@@ -53,14 +56,14 @@ def store_script(node):
 def one_user(node):
     """A Sieve script, JMAP, and the IMAP commands that work on a whole mailbox."""
     store_script(node)
-    with smtplib.SMTP("127.0.0.1", node.port(25)) as smtp:
+    with smtplib.SMTP("127.0.0.1", node.ports["smtp"]) as smtp:
         for number in range(500):
-            smtp.sendmail("bob@x.test", [jmap_bench.USER], jmap_bench.message(1_000_000 + number))
-    jmap_bench.fill(node, 10_000)
-    for workload in (jmap_bench.lists, jmap_bench.changes, jmap_bench.searches):
+            smtp.sendmail("bob@x.test", [USER], train_jmap.message(1_000_000 + number))
+    train_jmap.fill(node, 10_000)
+    for workload in (train_jmap.lists, train_jmap.changes, train_jmap.searches):
         workload(node)
-    with imaplib.IMAP4_SSL("127.0.0.1", node.port(993), ssl_context=jmap_bench.TLS) as imap:
-        imap.login(jmap_bench.USER, jmap_bench.PASSWORD)
+    with imaplib.IMAP4_SSL("127.0.0.1", node.ports["imaps"], ssl_context=TLS) as imap:
+        imap.login(USER, PASSWORD)
         imap.select()
         for status, answer in (
             imap.sort("(DATE)", "UTF-8", "ALL"),
@@ -76,7 +79,7 @@ def one_user(node):
             assert status == "OK", answer
 
 
-def calendar(node: jmap_bench.Node) -> None:
+def calendar(node: Node) -> None:
     events = dav.add_account(node, "bob@bench.test", dav.around_origin(2000))
     events.first_sync()
     for _ in range(50):
@@ -89,7 +92,7 @@ def main():
     with tempfile.TemporaryDirectory(dir=binaries) as directory:
         try:
             servers = start_nodes(nodes, types.SimpleNamespace(bin=binaries, nodes=3, search_index="true"), directory)
-            nodes[0].cli("account", "add", jmap_bench.USER, "--password-stdin", text=jmap_bench.PASSWORD + "\n")
+            nodes[0].cli("account", "add", USER, "--password-stdin", text=PASSWORD + "\n")
             varied_mail(f"{binaries}/mailnode", nodes[0])
             calendar(nodes[0])
             backup.set_backup(nodes[0])

@@ -8,11 +8,14 @@ from email.message import EmailMessage
 from email.policy import SMTP
 from pathlib import Path
 
-from jmap_bench import PASSWORD, TLS, USER, Jmap, Node, wait_for_index
+from harness.clients import TLS, Jmap
+from harness.node import Node
+from harness.waiting import wait_for
+from nodes import PASSWORD, USER, wait_for_index
 from spam_forms import bulk_html
 from spam_network import Delivery, connect, envelope_sender
 from spam_node import PASSWORD as SENDER_PASSWORD
-from spam_node import Mailnode, address, wait_for
+from spam_node import Mailnode, address
 from spam_recent import WRITTEN_FILES, read_written
 
 BENCH = Path(__file__).resolve().parent
@@ -59,7 +62,7 @@ def receive(node: Mailnode, mail: list[EmailMessage]) -> None:
 def submit(sender: Mailnode, node: Node, mail: list[EmailMessage]) -> None:
     node.cli("domain", "add", RECIPIENT.partition("@")[2])
     node.cli("alias", "add", RECIPIENT, USER)
-    sender.cli("route", "add", f"{RECIPIENT}=127.0.0.1:{node.port(25)}")
+    sender.cli("route", "add", f"{RECIPIENT}={node.addresses['smtp']}")
     with smtplib.SMTP("127.0.0.1", sender.ports["smtp"]) as smtp:
         smtp.login(address(0), SENDER_PASSWORD)
         for letter in mail:
@@ -70,17 +73,17 @@ def submit(sender: Mailnode, node: Node, mail: list[EmailMessage]) -> None:
 
 def read(node: Node, count: int) -> None:
     wait_for_index(node)
-    with imaplib.IMAP4_SSL("127.0.0.1", node.port(993), ssl_context=TLS) as imap:
+    with imaplib.IMAP4_SSL("127.0.0.1", node.ports["imaps"], ssl_context=TLS) as imap:
         imap.login(USER, PASSWORD)
         assert imap.select()[1] == [b"%d" % count]
         for search in SEARCHES:
             assert imap.search(None, search)[0] == "OK"
         assert imap.fetch("1:*", "(BODYSTRUCTURE PREVIEW BODY.PEEK[1] BODY[])")[0] == "OK"
-    jmap = Jmap(node)
+    jmap = Jmap(node.ports["https"], USER, PASSWORD)
     for position in range(0, count, 20):
-        [found] = jmap.call(("Email/query", {"position": position, "limit": 20}))
-        jmap.call(("Email/get", {"ids": found["ids"], "fetchAllBodyValues": True}))
-        jmap.call(("SearchSnippet/get", {"emailIds": found["ids"], "filter": {"text": "account"}}))
+        ids = jmap.call("Email/query", position=position, limit=20)["ids"]
+        jmap.call("Email/get", ids=ids, fetchAllBodyValues=True)
+        jmap.call("SearchSnippet/get", emailIds=ids, filter={"text": "account"})
 
 
 def varied_mail(binary: str, node: Node) -> None:

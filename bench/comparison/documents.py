@@ -66,7 +66,7 @@ def main() -> int:
         for name in (RATE, UNTIL_REST):
             with_it, without = (statistics.median(figures[name] for figures in run.rounds) for run in runs)
             print(f"{name}: on {with_it:.2f}, off {without:.2f}, ratio {with_it / without:.2f}")
-        counts = dict(re.findall(r'mailnode_search_documents_total\{result="(.+)"\} (\d+)', on.metrics(0)))
+        counts = dict(re.findall(r'mailnode_search_documents_total\{result="(.+)"\} (\d+)', on.nodes[0].metrics()))
         print(f"{sent} documents: {counts}")
         return int(sum(int(count) for result, count in counts.items() if result != "deferred") < sent)
 

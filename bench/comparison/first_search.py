@@ -9,9 +9,9 @@ import columns
 import linked
 from clients import Imap
 from columns import positive
+from harness.waiting import wait_for
 from linked import LinkedCluster
 from mix import Message, Mix
-from servers import wait_for
 from table import Table, progress
 
 NODES = 3

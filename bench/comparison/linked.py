@@ -13,9 +13,10 @@ from pathlib import Path
 
 from clients import Imap, Smtp
 from columns import executable, positive
+from harness.waiting import wait_for
 from links import Links
 from mix import Message, address
-from servers import SMTP_SESSIONS, Cluster, concurrently, wait_for
+from servers import SMTP_SESSIONS, Cluster, concurrently
 
 # Longer than the wait before leaders are balanced (BALANCE_STABLE_AFTER).
 SETTLED_S = 7
@@ -78,7 +79,8 @@ class LinkedCluster(Cluster):
         """The sum of all groups' terms, each from the node that knows the latest. Causes no traffic between nodes."""
         terms: dict[str, int] = {}
         for node in self.living():
-            for group, term in re.findall(r"^mailnode_group_term\{(.*)\} (\d+)", self.metrics(node), re.MULTILINE):
+            metrics = self.nodes[node].metrics()
+            for group, term in re.findall(r"^mailnode_group_term\{(.*)\} (\d+)", metrics, re.MULTILINE):
                 terms[group] = max(terms.get(group, 0), int(term))
         if not terms:
             raise RuntimeError(f"{self.name} reports no terms")

@@ -29,8 +29,8 @@ SLOWEST = "slowest operation, ms"
 
 def resources(cluster: Cluster, node: int) -> dict[str, float]:
     """Memory leaves out mapped files, such as the search index, which the kernel takes back at will."""
-    status = Path(f"/proc/{cluster.processes[node].pid}/status").read_text()
-    metrics = dict(re.findall(r"^(\w+) (\S+)", cluster.metrics(node), re.MULTILINE))
+    status = Path(f"/proc/{cluster.nodes[node].process.pid}/status").read_text()
+    metrics = dict(re.findall(r"^(\w+) (\S+)", cluster.nodes[node].metrics(), re.MULTILINE))
     figures = {name: float(metrics[gauge]) / 2**20 for name, gauge in BOUNDED.items()}
     figures["other memory, MB"] = int(re.findall(r"RssAnon:\s*(\d+)", status)[0]) / 1024 - sum(figures.values())
     figures |= {name: float(metrics[gauge]) for name, gauge in GAUGES.items()}

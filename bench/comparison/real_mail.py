@@ -11,8 +11,9 @@ import columns
 import searches
 from clients import Imap
 from columns import positive
+from harness.waiting import wait_for
 from mix import Message, Mix
-from servers import Server, concurrently, wait_for
+from servers import Server, concurrently
 from table import Table, progress
 
 USERS = 20

@@ -10,8 +10,9 @@ from statistics import mean, median
 
 import linked
 from bars import Bars
-from clients import TIMEOUT_S, Smtp
+from clients import Smtp
 from columns import positive
+from harness.waiting import TIMEOUT_S
 from linked import LinkedCluster, small
 from servers import concurrently
 from table import Table, progress

@@ -1,20 +1,19 @@
 """The servers under test, on free loopback ports: Postfix with Dovecot, and clusters of mailnode."""
 
-import json
 import os
 import socket
 import subprocess
-import time
 from abc import ABC, abstractmethod
 from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack, closing, suppress
-from http.client import HTTPConnection
+from contextlib import ExitStack, suppress
 from pathlib import Path
 from typing import TypeVar
 
-from clients import PASSWORD, TIMEOUT_S, Imap, Smtp
+from clients import PASSWORD, Imap, Smtp
+from harness.node import Node
+from harness.waiting import wait_for
 from mix import Message, address
 
 PEER = Path(__file__).resolve().parent.parent / "peer.sh"
@@ -36,23 +35,6 @@ Item = TypeVar("Item")
 def concurrently(work: Callable[[Item], object], items: Iterable[Item]) -> None:
     with ThreadPoolExecutor(SMTP_SESSIONS) as pool:
         list(pool.map(work, items))
-
-
-def wait_for(what: str, condition: Callable[[], bool], interval_s: float = 0.2) -> None:
-    deadline = time.monotonic() + TIMEOUT_S
-    while not condition():
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"waited {TIMEOUT_S} s for {what}")
-        time.sleep(interval_s)
-
-
-def closed_address(kind: socket.SocketKind, cleanup: ExitStack) -> str:
-    """Reserves a port that refuses everybody: it does not listen, or for UDP only to itself."""
-    reserved = cleanup.enter_context(socket.socket(type=kind))
-    reserved.bind(("127.0.0.1", 0))
-    if kind == socket.SOCK_DGRAM:
-        reserved.connect(reserved.getsockname())
-    return f"127.0.0.1:{reserved.getsockname()[1]}"
 
 
 class Server(ABC):
@@ -148,7 +130,7 @@ class Cluster(Server):
         super().__init__(directory)
         self.binary, self.size, self.has_defaults = binary, size, has_defaults
         self.has_filter = self.name.startswith("filter")
-        self.processes: dict[int, subprocess.Popen[bytes]] = {}
+        self.nodes: dict[int, Node] = {}
         # By node: a command that executes the node's command.
         self.launchers: dict[int, list[str]] = {}
 
@@ -166,49 +148,39 @@ class Cluster(Server):
         return []
 
     def join_address(self) -> str:
-        return f"127.0.0.1:{self.ports['cluster'][0]}"
+        return self.nodes[0].addresses["cluster"]
 
-    def start_node(self, node: int, cleanup: ExitStack) -> None:
-        """Also starts a killed node again, with new ports for its clients."""
-        flags = f"--name n{node} --hostname n{node}.bench.test --domain bench.test --bind 127.0.0.1 --ephemeral-ports"
-        dns, relay = closed_address(socket.SOCK_DGRAM, cleanup), closed_address(socket.SOCK_STREAM, cleanup)
-        command = self.command(node, *flags.split(), "--dns", dns, "--relay", relay, *self.network_flags(node))
-        command = [*self.launchers.get(node, []), *command]
+    def new_node(self, node: int) -> Node:
+        flags = ["--name", f"n{node}", "--hostname", f"n{node}.bench.test", "--domain", "bench.test"]
+        flags += self.network_flags(node)
         if self.name == "scan1":
-            command += ["--search-index", "false"]
-        if node and node not in self.processes:
-            token = json.loads(self.cli("token", "create", "--json"))["token"]
-            command += ["--join", self.join_address(), "--token", token]
+            flags += ["--search-index", "false"]
+
         # A release without the filter ignores the variable, but would reject the flag.
         environment = {**os.environ, "MAILNODE_SPAM_FILTER": str(self.has_filter).lower()}
         if self.has_defaults:
             del environment["MAILNODE_SPAM_FILTER"]
-        log, listeners = self.directory / f"n{node}.log", self.directory / f"n{node}/listeners.json"
-        listeners.unlink(missing_ok=True)
-        with log.open("a") as output:
-            process = subprocess.Popen(command, env=environment, stdin=subprocess.DEVNULL, stdout=output, stderr=output)
-        cleanup.callback(process.wait)
-        cleanup.callback(process.kill)
-        self.processes[node] = process
-        self.pids.append(process.pid)
 
-        def is_ready() -> bool:
-            if process.poll() is not None:
-                raise RuntimeError(f"{self.name} did not start:\n{log.read_text()}")
-            status = subprocess.run(self.command(node, "status"), capture_output=True, check=False)
-            return status.returncode == 0 and listeners.exists()
+        data, launcher = self.directory / f"n{node}", self.launchers.get(node, [])
+        return Node(self.binary, data, *flags, environment=environment, launcher=launcher)
 
-        wait_for(f"{self.name} to start", is_ready)
-        for listener in json.loads(listeners.read_text())["listeners"]:
-            self.ports[listener["name"]][node : node + 1] = [int(listener["address"].rpartition(":")[2])]
+    def start_node(self, node: int, cleanup: ExitStack) -> None:
+        """Also starts a killed node again, with new ports for its clients."""
+        is_joining = node > 0 and node not in self.nodes
+        join = self.nodes[0].join_flags(self.join_address()) if is_joining else []
+        started = self.nodes[node] = self.new_node(node).start(*join)
+        cleanup.callback(started.kill)
+
+        self.pids.append(started.process.pid)
+        for service, port in started.ports.items():
+            self.ports[service][node : node + 1] = [port]
 
     def kill(self, node: int) -> None:
-        self.processes[node].kill()
-        self.processes[node].wait()
-        self.pids.remove(self.processes[node].pid)
+        self.nodes[node].kill()
+        self.pids.remove(self.nodes[node].process.pid)
 
     def living(self) -> list[int]:
-        return [node for node, process in self.processes.items() if process.pid in self.pids]
+        return [number for number, node in self.nodes.items() if node.process.pid in self.pids]
 
     def train(self, corpus: Path) -> None:
         self.cli("settings", "set", "junk-score", str(JUNK_SCORE))
@@ -217,26 +189,15 @@ class Cluster(Server):
             paths = sorted(corpus.glob(pattern), key=lambda path: path.suffixes)[:SPAM_SAMPLES]
             self.cli("spam", "learn", flag, *map(str, paths))
         for node in range(self.size):
-            status = json.loads(self.cli("spam", "status", "--json", node=node))
+            status = self.nodes[node].listing("spam", "status")
             if not (status["enabled"] and status["ready"]):
                 raise RuntimeError(f"{self.name} has no trained filter: {status}")
 
-    def command(self, node: int, *arguments: str) -> list[str]:
-        return [str(self.binary), "--data", str(self.directory / f"n{node}"), *arguments]
-
-    def cli(self, *arguments: str, node: int = 0, text: str = "") -> str:
-        done = subprocess.run(self.command(node, *arguments), input=text, capture_output=True, text=True, check=False)
-        if done.returncode:
-            raise RuntimeError(f"{self.name}, {' '.join(arguments)}: {done.stdout}{done.stderr}")
-        return done.stdout
-
-    def metrics(self, node: int) -> str:
-        with closing(HTTPConnection("127.0.0.1", self.ports["metrics"][node], TIMEOUT_S)) as connection:
-            connection.request("GET", "/metrics")
-            return connection.getresponse().read().decode()
+    def cli(self, *arguments: str, text: str = "") -> str:
+        return self.nodes[0].cli(*arguments, text=text)
 
     def is_balanced(self) -> bool:
-        shards = json.loads(self.cli("status", "--json"))["shards"]
+        shards = self.nodes[0].listing("status")["shards"]
         voters = {sum(replica["voter"] and replica["lag"] == 0 for replica in shard["replicas"]) for shard in shards}
         leaders = Counter(str(shard["leader"]) for shard in shards)
         return min(voters) >= min(self.size, REPLICAS) and self.is_even(leaders)
@@ -246,4 +207,4 @@ class Cluster(Server):
         return self.size > REPLICAS or max(leaders.values()) <= leaders.total() // self.size + 1
 
     def has_backlog(self) -> bool:
-        return any("search index:" in self.cli("status", node=node) for node in self.living())
+        return any("search index:" in self.nodes[node].cli("status") for node in self.living())

@@ -21,13 +21,13 @@ import linked
 import memory_limit
 import rest
 from bars import Bars
-from clients import TIMEOUT_S
 from columns import positive
 from distance import RISE_S
+from harness.waiting import TIMEOUT_S, wait_for
 from linked import LinkedCluster, small
 from mix import Message, Mix
 from real_mail import wait_until_visible
-from servers import Cluster, wait_for
+from servers import Cluster
 from table import Table, progress
 
 NODES, WITNESS, USERS = 3, 2, 20
@@ -58,7 +58,7 @@ class Pair(Cluster):
         return all(leaders[f"n{node}"] >= leaders.total() // len(FULL_NODES) for node in FULL_NODES)
 
     def metric(self, node: int, name: str) -> float:
-        return float(self.metrics(node).split(f"\n{name} ")[1].split()[0])
+        return float(self.nodes[node].metrics().split(f"\n{name} ")[1].split()[0])
 
     def release(self) -> None:
         wait_for("the witness to release its bodies", lambda: not self.metric(WITNESS, "mailnode_witness_held_bodies"))
@@ -86,12 +86,12 @@ def disk_bytes(directory: Path) -> int:
 
 
 def footprint(pair: Pair, node: int) -> dict[str, float]:
-    data, pid = pair.directory / f"n{node}", pair.processes[node].pid
+    data, pid = pair.directory / f"n{node}", pair.nodes[node].process.pid
     # The two logs may have the same entries, so only the larger is taken off.
     write_ahead = sum(file.stat().st_blocks * 512 for file in data.glob("rows/*.log"))
     log = max(write_ahead, pair.metric(node, "mailnode_log_bytes"))
     whole, ballast = disk_bytes(data), sum(file.stat().st_blocks * 512 for file in data.rglob("ballast"))
-    peak_kb = int(Path(f"/proc/{pid}/status").read_text().split("VmHWM:")[1].split()[0])
+    peak_kb = pair.nodes[node].memory_kib("VmHWM")
     return {
         MEMORY: peak_kb * 1024 / 1e6,
         "disk, MB": whole / 1e6,
@@ -115,7 +115,7 @@ def fill(
     start = time.monotonic()
     for number, first in enumerate(range(0, count, BATCH), 1):
         pair.deliver(mix.take(min(BATCH, count - first), text_bytes))
-        if (code := pair.processes[WITNESS].poll()) is not None:
+        if (code := pair.nodes[WITNESS].process.poll()) is not None:
             raise RuntimeError(f"the witness ended with {code} (-9 at its memory limit) after {mix.count} messages")
         if number % BATCHES_PER_REST == 0:
             pair.rest()

@@ -1,13 +1,11 @@
 // A node of its own with one large mailbox, and the two old protocols by which mail comes into it.
-import { spawn, spawnSync } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { setTimeout as pause } from "node:timers/promises";
+import { NodeProcess, PASSWORD } from "../../web/ui/browser/process.mjs";
 
 export const USER = "ann@bench.test";
-export const PASSWORD = "wind over water";
+export { PASSWORD };
 const EMAILS_PER_APPEND = 250;
 const NAMES = [
   "Ada Berg",
@@ -20,55 +18,27 @@ const NAMES = [
 ];
 
 /** Starts a node on free ports; its data stays in `directory`. */
-export async function startNode(
-  binary,
-  directory,
-  { dns = "127.0.0.1:9", relay = "127.0.0.1:9" } = {},
-) {
-  const data = join(directory, "node");
-  const args = [
-    "--data",
-    data,
-    "--ephemeral-ports",
-    "--bind",
-    "127.0.0.1",
-    "--domain",
-    "bench.test",
-    "--dns",
+export async function startNode(binary, directory, { dns, relay } = {}) {
+  // Reading the log would take time from the measuring process.
+  const node = new NodeProcess(join(directory, "node"), [], {
+    binary,
+    domain: "bench.test",
     dns,
-    "--relay",
     relay,
-  ];
-  const node = spawn(binary, args, { stdio: "ignore" });
-  const run = (...command) =>
-    spawnSync(binary, ["--data", data, ...command], {
-      input: `${PASSWORD}\n`,
-      encoding: "utf8",
-    });
-  while (run("status").status !== 0) {
-    if (node.exitCode !== null)
-      throw new Error(`the node ended with ${node.exitCode}`);
-    await pause(100);
-  }
-  const { listeners } = JSON.parse(
-    readFileSync(join(data, "listeners.json"), "utf8"),
-  );
-  const address = (wanted) =>
-    listeners.find(({ name }) => name === wanted).address;
-  run("account", "add", USER, "--password-stdin");
-  const stop = async () => {
-    const ended = new Promise((done) => node.once("exit", done));
-    node.kill();
-    await ended;
-  };
+    env: process.env,
+    stderr: "ignore",
+  });
+  await node.ready();
+  node.commandSync("account", "add", USER, "--password-stdin");
+
   return {
-    url: `https://${address("https")}`,
-    imap: address("imap"),
-    smtp: address("smtp"),
-    submission: address("submission"),
+    url: `https://${node.address("https")}`,
+    imap: node.address("imap"),
+    smtp: node.address("smtp"),
+    submission: node.address("submission"),
     pid: node.pid,
-    run,
-    stop,
+    run: (...words) => node.commandSync(...words),
+    stop: () => node.stop("SIGTERM"),
   };
 }
 

@@ -7,16 +7,16 @@ import json
 import re
 import select
 import socket
-import ssl
-import subprocess
 import threading
 
 import copies
+from harness import node
+from harness.clients import TLS
 from names import HOST, HOST_DOMAIN
-from processes import PATIENCE, server, wait_for
+from processes import PATIENCE
 
 OPTIONS = [
-    *("--ephemeral-ports", "--bind=127.0.0.1", f"--hostname={HOST}", f"--domain={HOST_DOMAIN}"),
+    *(f"--hostname={HOST}", f"--domain={HOST_DOMAIN}"),
     *("--spam-filter=false", "--search-index=false", "--recipients-per-hour=0", "--alert-to=none"),
     # What waits for a full mailbox is tried once.
     "--queue-retry-first=3600",
@@ -27,28 +27,19 @@ def base64_of(text):
     return base64.b64encode(text.encode()).decode()
 
 
-class Node:
-    def __init__(self, stack, binary, directory, options):
-        self.binary, self.data, self.log = binary, directory, directory.with_suffix(".log")
-        command = [binary, "--data", directory, "--name", directory.name, *OPTIONS, *options]
-        stack.enter_context(server(command, self.log, {}, "KILL"))
-        wait_for("a node", lambda: "Try next:" in self.log.read_text(), self.log)
-        listeners = json.loads((directory / "listeners.json").read_text())["listeners"]
-        self.ports = {listener["name"]: int(listener["address"].rpartition(":")[2]) for listener in listeners}
-        self.tls = ssl.create_default_context()
-        self.tls.check_hostname, self.tls.verify_mode = False, ssl.CERT_NONE
+class Node(node.Node):
+    def __init__(self, binary, directory, options):
+        flags = ["--name", directory.name, *OPTIONS, *options]
+        # Each site sets its own relay.
+        super().__init__(binary, directory, *flags, environment={}, banner="Try next:", has_relay=False)
         self.connections = threading.local()
-
-    def cli(self, *arguments):
-        command = [self.binary, "--data", self.data, *arguments]
-        return subprocess.run(command, env={}, capture_output=True, text=True, check=True).stdout.strip()
 
     def https(self, method, path, authorization, body=None):
         data = body if body is None or isinstance(body, bytes) else json.dumps(body).encode()
         headers = {"Authorization": authorization, "Content-Type": "application/json"}
         if not hasattr(self.connections, "own"):
             port = self.ports["https"]
-            self.connections.own = http.client.HTTPSConnection("127.0.0.1", port, timeout=PATIENCE, context=self.tls)
+            self.connections.own = http.client.HTTPSConnection("127.0.0.1", port, timeout=PATIENCE, context=TLS)
         connection = self.connections.own
         # An idle connection is readable only when the node has closed it.
         if connection.sock and select.select([connection.sock], [], [], 0)[0]:

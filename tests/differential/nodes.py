@@ -12,11 +12,11 @@ from urllib.parse import quote
 import copies
 import dialogue
 import message
+from harness.resolver import MX, Empty, Resolver
 from mailnode import Node
 from names import PASSWORD, real, tag_in
 from processes import wait_for, wait_until_settled
 from relay import Hops
-from resolver import Resolver
 from scenario import ALIAS_DOMAIN, DOMAIN, FOLDERS, PROXY, RELAY, SUBMITTER
 
 # An imported hash and an app password spare the slow hashing of a real password.
@@ -25,6 +25,11 @@ HASH = "{SHA256}" + base64.b64encode(hashlib.sha256(PASSWORD.encode()).digest())
 MESSAGE_LIMITS = {"roomy": 100_000, "full": 1}
 # Seconds. The node's shortest timeouts, for DNS and a PROXY header, and how long it avoids a hop after a callout's.
 STALL, STALL_REMEMBERED = 5, 30
+
+
+def no_name(_name, kind):
+    """Questions for MX fail, so mail without a next hop stays in the queue."""
+    return Empty.SERVFAIL if kind == MX else Empty.NXDOMAIN
 
 
 def is_deferred(item, has_routes):
@@ -39,14 +44,14 @@ def is_deferred(item, has_routes):
 class Cluster:
     def __init__(self, stack, directory, binary, size, pool):
         self.hops, self.pool, self.passwords = Hops(stack, directory / "node.sock"), pool, {}
-        options = [f"--dns=127.0.0.1:{stack.enter_context(Resolver()).port}", f"--proxy-protocol-from={PROXY}/32"]
-        first = Node(stack, binary, directory / "node1", options)
-        self.token = first.cli("api-token", "create", "test", "--role", "admin")
+        options = [f"--dns={stack.enter_context(Resolver(no_name)).address}", f"--proxy-protocol-from={PROXY}/32"]
+        first = stack.enter_context(Node(binary, directory / "node1", options))
+        self.token = first.cli("api-token", "create", "test", "--role", "admin").strip()
         self.nodes = [first]
         for number in range(2, size + 1):
             invitation = json.loads(first.cli("token", "create", "--json"))
             join = ["--join", invitation["address"], "--token", invitation["token"]]
-            self.nodes.append(Node(stack, binary, directory / f"node{number}", options + join))
+            self.nodes.append(stack.enter_context(Node(binary, directory / f"node{number}", options + join)))
         self.turns, self.has_stalled = itertools.cycle(self.nodes), False
         if size > 1:
             wait_for("three replicas", lambda: self.api("GET", "/status")["health"]["can_lose"] == 1)

@@ -1,22 +1,23 @@
-"""Starts servers so that they end with the test, and waits for conditions."""
+"""Starts Postfix and Dovecot so that they end with the test, and waits for conditions."""
 
 import socket
 import subprocess
-import time
 from contextlib import contextmanager
+
+from harness import waiting
 
 # Seconds that anything may take, on a machine that also compiles.
 PATIENCE = 180
 POLL_INTERVAL = 0.02
 # Ends the server when the pipe from the test closes, which it also does if the test is killed.
-GUARD = 'signal=$1; shift; "$@" & read -r _; kill "-$signal" $!; wait'
+GUARD = '"$@" & read -r _; kill $!; wait'
 
 
 @contextmanager
-def server(command, log, environment, signal="TERM"):
+def server(command, log, environment):
     with open(log, "ab") as output:
         guard = subprocess.Popen(
-            ["sh", "-c", GUARD, "guard", signal, *map(str, command)],
+            ["sh", "-c", GUARD, "guard", *map(str, command)],
             stdin=subprocess.PIPE,
             stdout=output,
             stderr=output,
@@ -28,13 +29,7 @@ def server(command, log, environment, signal="TERM"):
 
 
 def wait_for(what, condition, log=None):
-    """Returns the first true value of the condition."""
-    deadline = time.monotonic() + PATIENCE
-    while not (value := condition()):
-        if time.monotonic() > deadline:
-            raise TimeoutError(f"waited in vain for {what}\n{log.read_text()[-2000:] if log else ''}")
-        time.sleep(POLL_INTERVAL)
-    return value
+    return waiting.wait_for(what, condition, POLL_INTERVAL, PATIENCE, log)
 
 
 def wait_until_settled(what, is_quiet):

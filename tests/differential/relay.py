@@ -1,72 +1,11 @@
 """The outside world: SMTP and LMTP servers that keep what they get, on loopback or a Unix socket."""
 
-import re
-import socket
-import socketserver
-import threading
-from contextlib import suppress
+from functools import partial
 
 import copies
+from harness.sink import Sink
 from processes import reserved_port
 from scenario import DOWN, LMTP_HOPS, RELAY, SMTP_HOPS, UNIX_HOP
-
-
-class Handler(socketserver.StreamRequestHandler):
-    def reply(self, text):
-        self.wfile.write(f"{text}\r\n".encode())
-
-    def read_data(self):
-        lines = []
-        # Like a careless server, it also stops at a dot with a bare LF, so that smuggling would show.
-        while (line := self.rfile.readline()) not in (b".\r\n", b".\n", b""):
-            lines.append(line.removeprefix(b"."))
-        return b"".join(lines)
-
-    def handle(self):
-        # A client need not wait for the reply to QUIT.
-        with suppress(ConnectionError):
-            self.converse()
-
-    def converse(self):
-        hop, is_lmtp = self.server.hop, self.server.hop in LMTP_HOPS
-        self.reply("220 relay.example.net")
-        sender, recipients = "", []
-        for line in self.rfile:
-            verb, path = line[:4].upper(), re.search("<(.*?)>", line.decode(errors="replace"))
-            answer = "250 2.0.0 Ok"
-            if verb == (b"LHLO" if is_lmtp else b"EHLO"):
-                answer = "250-relay.example.net\r\n250-DSN\r\n250-SMTPUTF8\r\n250 8BITMIME"
-            elif verb in (b"LHLO", b"EHLO", b"HELO"):
-                return self.reply("554 5.5.1 Wrong protocol")
-            elif verb == b"MAIL":
-                sender, recipients = path[1], []
-            elif verb == b"RCPT" and path[1].startswith("gone"):
-                answer = "550 5.1.1 No such user"
-            elif verb == b"RCPT":
-                recipients.append(path[1])
-            elif verb == b"DATA":
-                self.reply("354 Go ahead")
-                data = self.read_data()
-                self.server.received.extend([copies.sent(hop, sender, recipient, data) for recipient in recipients])
-                answer = "\r\n".join([answer] * (len(recipients) if is_lmtp else 1))
-            elif verb == b"QUIT":
-                return self.reply("221 Bye")
-            self.reply(answer)
-
-
-class Sink(socketserver.ThreadingTCPServer):
-    daemon_threads = True
-    request_queue_size = 256
-
-    def __init__(self, hop, address, received):
-        self.address_family = socket.AF_UNIX if hop == UNIX_HOP else socket.AF_INET
-        self.hop, self.received = hop, received
-        super().__init__(address, Handler)
-        threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
-
-    def __exit__(self, *_):
-        self.shutdown()
-        self.server_close()
 
 
 class Hops:
@@ -76,12 +15,15 @@ class Hops:
         self.socket_path, self.received = socket_path, []
         self.ports = {DOWN: stack.enter_context(reserved_port())}
         for hop in (RELAY, *SMTP_HOPS, *LMTP_HOPS):
-            address = str(socket_path) if hop == UNIX_HOP else ("127.0.0.1", 0)
-            sink = stack.enter_context(Sink(hop, address, self.received))
+            path = socket_path if hop == UNIX_HOP else None
+            sink = stack.enter_context(Sink(partial(self.keep, hop), path, is_lmtp=hop in LMTP_HOPS))
             if hop != UNIX_HOP:
                 self.ports[hop] = sink.server_address[1]
         # The mail servers give up root.
         socket_path.chmod(0o666)
+
+    def keep(self, hop, mail):
+        self.received.extend([copies.sent(hop, mail.sender, recipient, mail.data) for recipient in mail.recipients])
 
     def for_mailnode(self, item):
         """An item of a setting, with the address of the hop that it names."""

@@ -18,13 +18,10 @@ import os
 import re
 import smtplib
 import socket
-import socketserver
-import ssl
 import subprocess
 import sys
 import tarfile
 import tempfile
-import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
@@ -33,6 +30,12 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from harness import node as harness_node
+from harness.clients import TLS
+from harness.resolver import Resolver
+from harness.sink import Mail, Sink
+from harness.waiting import wait_for
+
 HOST = "mail.example.org"
 ANN, BEN, ODD = "ann@example.org", "ben@example.org", '"odd two"@example.org'
 IMPORTED, DISABLED, GUARDED = "imported@example.org", "disabled@example.org", "guarded@example.org"
@@ -40,8 +43,6 @@ PASSWORD = "correct-horse-battery"
 SCRIPT = 'require "fileinto"; if header :contains "subject" "invoice" { fileinto "Projects/2026"; }\r\n'
 GLOBAL_SCRIPT = 'require "fileinto"; if header :contains "subject" "lottery" { fileinto "Junk"; stop; }\n'
 TIMEOUT_SECONDS = 120
-TLS = ssl.create_default_context()
-TLS.check_hostname, TLS.verify_mode = False, ssl.CERT_NONE
 SOURCES = {
     "pam": "--sync-interval 0",
     "ldap": "--sync-interval 0 --url ldaps://127.0.0.1:9 --base-dn dc=example --bind-dn cn=mail --outage-grace 8h",
@@ -51,58 +52,15 @@ CALENDAR, BOOK = f"/dav/calendars/{ANN}/work/", f"/dav/addressbooks/{ANN}/contac
 REMINDER = {"until": "2099-01-01T08:00:00Z"}
 
 
-class Relay(socketserver.ThreadingTCPServer):
-    """The next hop. It defers every session unless it `accepts`."""
-
-    daemon_threads = True
-
-    def __init__(self, accepts: bool) -> None:
-        super().__init__(("127.0.0.1", 0), RelaySession)
-        self.accepts = accepts
-        self.received: list[bytes] = []
-
-    def has(self, text: bytes) -> bool:
-        return any(text in message for message in self.received)
-
-
-class RelaySession(socketserver.StreamRequestHandler):
-    server: Relay
-
-    def handle(self) -> None:
-        self.wfile.write(b"220 relay\r\n" if self.server.accepts else b"421 later\r\n")
-        while self.server.accepts and (line := self.rfile.readline()):
-            if line.upper().startswith(b"DATA"):
-                self.wfile.write(b"354 go on\r\n")
-                lines = []
-                while (line := self.rfile.readline()) not in (b".\r\n", b""):
-                    lines.append(line)
-                self.server.received.append(b"".join(lines))
-            self.wfile.write(b"250 ok\r\n")
-
-
-class NoSuchName(socketserver.BaseRequestHandler):
-    """A name server that answers NXDOMAIN."""
-
-    def handle(self) -> None:
-        query, sender = self.request
-        sender.sendto(query[:2] + b"\x81\x83" + query[4:], self.client_address)
-
-
-class Node:
+class Node(harness_node.Node):
     """A running node, seen from outside."""
 
-    def __init__(self, binary: str, work: Path, relay: Relay) -> None:
-        self.binary, self.work, self.relay = binary, work, relay
-        self.ports: dict[str, int] = {}
+    def __init__(self, binary: str, work: Path, flags: list[str], relayed: list[Mail]) -> None:
+        super().__init__(binary, work / "data", "--hostname", HOST, "--name", "one", *flags, cwd=work, banner="imaps")
+        self.work, self.relayed = work, relayed
 
-    def run(self, *arguments: str, text: str = "") -> str:
-        command = [self.binary, "--data", "data", *arguments]
-        done = subprocess.run(command, cwd=self.work, input=text, text=True, capture_output=True, check=False)
-        assert done.returncode == 0, (arguments, done.stderr)
-        return done.stdout
-
-    def listing(self, *arguments: str) -> Any:
-        return json.loads(self.run(*arguments, "--json"))
+    def has_relayed(self, text: bytes) -> bool:
+        return any(text in mail.data for mail in self.relayed)
 
     def imap(self, user: str, password: str = PASSWORD) -> imaplib.IMAP4:
         imap = imaplib.IMAP4_SSL("127.0.0.1", self.ports["imaps"], ssl_context=TLS, timeout=TIMEOUT_SECONDS)
@@ -176,35 +134,22 @@ def sieve_response(stream: socket.socket, command: str) -> str:
 
 @contextmanager
 def running(binary: str, work: Path, format: int, relay_accepts: bool) -> Iterator[Node]:
-    relay, dns = Relay(relay_accepts), socketserver.UDPServer(("127.0.0.1", 0), NoSuchName)
-    for server in relay, dns:
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-    flags = ["--data", "data", "--ephemeral-ports", "--bind", "127.0.0.1", "--hostname", HOST, "--name", "one"]
-    flags += ["--relay", f"127.0.0.1:{relay.server_address[1]}", "--dns", f"127.0.0.1:{dns.server_address[1]}"]
-    flags += ["--scram-sha1"] if format >= 9 else []
-    banner, log = work / "banner", work / "log"
-    with banner.open("w") as output, log.open("w") as errors:
-        process = subprocess.Popen([binary, *flags], cwd=work, stdout=output, stderr=errors)
-    try:
-        wait_until("the node is ready", lambda: process.poll() is not None or "imaps" in banner.read_text())
-        assert process.poll() is None, "the node has not started"
-        node = Node(binary, work, relay)
-        node.ports = {item["name"]: int(item["address"].split(":")[1]) for item in node.listing("status")["listeners"]}
-        yield node
-        process.terminate()
-        assert process.wait(TIMEOUT_SECONDS) == 0 and "panicked at" not in log.read_text()
-    except BaseException:
-        print(log.read_text()[-4000:], file=sys.stderr)
-        raise
-    finally:
-        process.kill()
+    relayed: list[Mail] = []
+    with Sink(relayed.append, defers=not relay_accepts) as relay, Resolver() as dns:
+        flags = ["--relay", f"127.0.0.1:{relay.server_address[1]}", "--dns", dns.address]
+        flags += ["--scram-sha1"] if format >= 9 else []
+
+        with Node(binary, work, flags, relayed) as node:
+            try:
+                yield node
+                assert node.stop() == 0 and "panicked at" not in node.log.read_text()
+            except BaseException:
+                print(node.log.read_text()[-4000:], file=sys.stderr)
+                raise
 
 
 def wait_until(what: str, is_so: Callable[[], object]) -> None:
-    deadline = time.monotonic() + TIMEOUT_SECONDS
-    while not is_so():
-        assert time.monotonic() < deadline, f"timed out waiting until {what}"
-        time.sleep(0.05)
+    wait_for(f"this: {what}", is_so, 0.05, TIMEOUT_SECONDS)
 
 
 def encode(data: bytes) -> str:
@@ -290,12 +235,12 @@ def use_passkey(node: Node, passkey: dict[str, str]) -> None:
 
 
 def fill_format_2(node: Node) -> None:
-    node.run("domain", "add", "shop.example")
+    node.cli("domain", "add", "shop.example")
     for account in ANN, BEN, ODD:
-        node.run("account", "add", account, "--password-stdin", text=PASSWORD)
-    node.run("alias", "add", "sales@example.org", ANN, BEN)
-    node.run("alias", "add", "away@example.org", "carl@example.net")
-    node.run("catch-all", "shop.example", BEN)
+        node.cli("account", "add", account, "--password-stdin", text=PASSWORD)
+    node.cli("alias", "add", "sales@example.org", ANN, BEN)
+    node.cli("alias", "add", "away@example.org", "carl@example.net")
+    node.cli("catch-all", "shop.example", BEN)
     for number in range(5):
         node.deliver(ANN, message(f"number {number}", 1000 if number == 4 else 1))
     for recipient in "sales@example.org", "any@shop.example":
@@ -329,14 +274,14 @@ def fill_format_11(node: Node) -> dict[str, Any]:
         {"address": DISABLED, "password": PASSWORD, "disabled": True},
         {"address": GUARDED, "password": PASSWORD},
     ]
-    node.run("account", "import", "-", text="\n".join(map(json.dumps, accounts)))
-    node.run("account", "share", BEN)
-    node.run("group", "add", "board", BEN, GUARDED)
+    node.cli("account", "import", "-", text="\n".join(map(json.dumps, accounts)))
+    node.cli("account", "share", BEN)
+    node.cli("group", "add", "board", BEN, GUARDED)
     for scope, size in ("default", "5G"), ("shop.example", "1G"), (ANN, "50M"):
-        node.run("quota", "set", scope, size, "--messages", "1000")
-    node.run("queue", "limit", "example.com", "--connections", "3")
+        node.cli("quota", "set", scope, size, "--messages", "1000")
+    node.cli("queue", "limit", "example.com", "--connections", "3")
     (node.work / "global.sieve").write_text(GLOBAL_SCRIPT)
-    node.run("sieve", "global", "set", "before", "global.sieve")
+    node.cli("sieve", "global", "set", "before", "global.sieve")
     node.manage_sieve(
         f'PUTSCRIPT "sort" {{{len(SCRIPT)}+}}\r\n{SCRIPT}', 'PUTSCRIPT "spare" "keep;"', 'SETACTIVE "sort"'
     )
@@ -351,10 +296,10 @@ def fill_format_11(node: Node) -> dict[str, Any]:
     node.jmap("Identity/set", create={"i": {"name": "Sales", "email": "sales@example.org", "textSignature": "Ann"}})
     node.jmap("VacationResponse/set", update={"singleton": {"subject": "Away", "textBody": "Back soon"}})
     node.submit("held@example.net", message("held", 1, ANN))
-    node.run("queue", "hold", next(item["id"] for item in node.listing("queue", "list") if "held@" in str(item)))
+    node.cli("queue", "hold", next(item["id"] for item in node.listing("queue", "list") if "held@" in str(item)))
     cookie = node.http("/login", {"name": ANN, "password": PASSWORD})[1]
     assert cookie
-    factor = re.search(r"secret=(\w+)", node.run("second-factor", "on", GUARDED))
+    factor = re.search(r"secret=(\w+)", node.cli("second-factor", "on", GUARDED))
     assert factor
     wait_until("DKIM keys exist", lambda: len(node.listing("domain", "dkim", "list", "example.org")) >= 2)
     return {
@@ -362,35 +307,35 @@ def fill_format_11(node: Node) -> dict[str, Any]:
         "cookie_expires": node.listing("session", "list", ANN)[0]["expires"],
         "passkey": add_passkey(node, cookie),
         "factor": factor[1],
-        "app_password": node.run("app-password", "add", GUARDED, "phone").split()[-1],
+        "app_password": node.cli("app-password", "add", GUARDED, "phone").split()[-1],
     }
 
 
 def fill_format_12(node: Node) -> None:
-    node.run("account", "send-as", "add", ANN, "scanner@example.org", "@shop.example")
+    node.cli("account", "send-as", "add", ANN, "scanner@example.org", "@shop.example")
 
 
 def fill_format_13(node: Node) -> None:
-    node.run("undelete", "--retention", "3650d")
+    node.cli("undelete", "--retention", "3650d")
     imap = node.imap(BEN)
     ok(imap.create("Deleted"))
     ok(imap.append("Deleted", r"(\Flagged)", "", message("retained")))
     ok(imap.delete("Deleted"))
     wait_until("the message is retained", lambda: node.listing("undelete", BEN, "--list", "--folder", "Deleted"))
-    node.run("verify")
+    node.cli("verify")
     with tempfile.TemporaryDirectory() as target:
         for command in ("set", target, "--keep", "9d"), ("now",), ("off",):
-            node.run("backup", *command)
+            node.cli("backup", *command)
 
 
 def use_format_13(node: Node, work: Path) -> None:
-    node.run("undelete", BEN, "--folder", "Deleted")
+    node.cli("undelete", BEN, "--folder", "Deleted")
     assert has_mail(node, BEN, "Deleted", "retained")
-    assert "kept for 9 d" in node.run("backup", "set", str(work / "backup"))
+    assert "kept for 9 d" in node.cli("backup", "set", str(work / "backup"))
 
 
 def fill_format_14(node: Node) -> None:
-    node.run("account", "add", "lee@example.org", "--password-stdin", text=PASSWORD)
+    node.cli("account", "add", "lee@example.org", "--password-stdin", text=PASSWORD)
     for command in [
         "account rename lee@example.org berg@example.org",
         "account name berg@example.org Berg",
@@ -403,20 +348,20 @@ def fill_format_14(node: Node) -> None:
         "settings set alert-to none",
         "certificate on --acme-directory https://127.0.0.1:9/directory",
     ]:
-        node.run(*command.split())
+        node.cli(*command.split())
 
 
 def use_format_14(node: Node) -> None:
     node.deliver("lee+Archive@example.com", message("renamed"))
     for user, folder in ("berg@example.org", "Archive"), (BEN, "INBOX"):
         wait_until(f"{user} has new mail", partial(has_mail, node, user, folder, "renamed"))
-    assert "25M" in node.run("settings", "export")
-    assert "127.0.0.1:9/directory" in node.run("certificate", "list")
+    assert "25M" in node.cli("settings", "export")
+    assert "127.0.0.1:9/directory" in node.cli("certificate", "list")
 
 
 def fill_format_15(node: Node) -> dict[str, str]:
-    node.run("account", "role", BEN, "domain-admin", "--domain", "example.org")
-    node.run("account", "access", ANN)
+    node.cli("account", "role", BEN, "domain-admin", "--domain", "example.org")
+    node.cli("account", "access", ANN)
     token = node.listing("api-token", "create", "kept", "--role", "read-only", "--valid", "3650d")
     return {"token": token["secret"], "token_expires": token["expires"]}
 
@@ -430,16 +375,16 @@ def use_format_15(node: Node, secrets: dict[str, str]) -> None:
 
 def fill_format_16(node: Node) -> None:
     for kind, options in SOURCES.items():
-        node.run("domain", "add", f"{kind}.example")
-        node.run("auth", "add", kind, "--domain", f"{kind}.example", "--no-probe", *options.split(), text=PASSWORD)
-    node.run("account", "add", "eve@oidc.example", "--password-stdin", text=PASSWORD)
-    node.run("auth", "link", "eve@oidc.example", "--subject", "17")
+        node.cli("domain", "add", f"{kind}.example")
+        node.cli("auth", "add", kind, "--domain", f"{kind}.example", "--no-probe", *options.split(), text=PASSWORD)
+    node.cli("account", "add", "eve@oidc.example", "--password-stdin", text=PASSWORD)
+    node.cli("auth", "link", "eve@oidc.example", "--subject", "17")
 
 
 def use_format_16(node: Node) -> None:
-    node.run("auth", "unlink", "eve@oidc.example")
+    node.cli("auth", "unlink", "eve@oidc.example")
     for kind in SOURCES:
-        node.run("auth", "remove", kind, "--yes")
+        node.cli("auth", "remove", kind, "--yes")
 
 
 def sample_files(node: Node, label: str) -> list[str]:
@@ -451,29 +396,29 @@ def sample_files(node: Node, label: str) -> list[str]:
 
 def fill_format_17(node: Node) -> None:
     """Leaves the filter off: it would empty Junk as the archive ages."""
-    node.run("settings", "set", "spam-filter", "true")
-    node.run("spam", "learn", "--spam", *sample_files(node, "spam"))
-    node.run("spam", "learn", "--ham", *sample_files(node, "ham"), "--account", ANN)
-    node.run("spam", "block", "ads.example")
-    node.run("spam", "allow", "news@ads.example", "--domain", "example.org")
-    node.run("spam", "block", "bob@example.net", "--account", BEN)
+    node.cli("settings", "set", "spam-filter", "true")
+    node.cli("spam", "learn", "--spam", *sample_files(node, "spam"))
+    node.cli("spam", "learn", "--ham", *sample_files(node, "ham"), "--account", ANN)
+    node.cli("spam", "block", "ads.example")
+    node.cli("spam", "allow", "news@ads.example", "--domain", "example.org")
+    node.cli("spam", "block", "bob@example.net", "--account", BEN)
     node.submit("friend@example.net", message("queued with its account", 1, ANN))
-    node.run("settings", "set", "spam-filter", "false")
+    node.cli("settings", "set", "spam-filter", "false")
 
 
 def use_format_17(node: Node) -> None:
-    wait_until("the queued message is sent", partial(node.relay.has, b"queued with its account"))
-    node.run("settings", "set", "spam-filter", "true")
+    wait_until("the queued message is sent", partial(node.has_relayed, b"queued with its account"))
+    node.cli("settings", "set", "spam-filter", "true")
     node.deliver(BEN, message("blocked"))
     wait_until("blocked mail is in Junk", partial(has_mail, node, BEN, "Junk", "blocked"))
-    node.run("spam", "forget", *sample_files(node, "spam"))
+    node.cli("spam", "forget", *sample_files(node, "spam"))
     assert node.listing("spam", "status")["spam_samples"] == 0, "messages have kept their keys"
 
 
 def fill_format_18(node: Node) -> None:
     node.jmap("Mailbox/set", create={"new": {"name": "100% mine", "role": "templates", "sortOrder": 3}})
     node.jmap("Blob/upload", create={"new": {"data": [{"data:asText": "an upload"}]}})
-    node.run("alias", "add", "directors@example.org", "group:board")
+    node.cli("alias", "add", "directors@example.org", "group:board")
     script = "# a long script\r\n" * 20_000
     node.manage_sieve(f'PUTSCRIPT "large" {{{len(script)}+}}\r\n{script}')
     ok(node.imap(BEN).xatom("SETMETADATA", f'"Other Users/{ANN}/Archive" (/private/comment "of a guest")'))
@@ -533,17 +478,17 @@ def fill_calendars_and_contacts(node: Node) -> dict[str, str]:
     token = changes(node, "")[1]
     for path in CALENDAR + "deleted.ics", BOOK + "deleted.vcf":
         node.dav("DELETE", path)
-    node.run("import", "contacts", ANN, "-", "--address-book", "Club", text=vcard("member"))
-    node.run("calendar", "share", ANN, "work", BEN, "--rights", "read")
-    node.run("calendar", "share", ANN, "Club", "group:board", "--rights", "write", "--address-book")
-    link = node.run("calendar", "publish", ANN, "work").strip()
+    node.cli("import", "contacts", ANN, "-", "--address-book", "Club", text=vcard("member"))
+    node.cli("calendar", "share", ANN, "work", BEN, "--rights", "read")
+    node.cli("calendar", "share", ANN, "Club", "group:board", "--rights", "write", "--address-book")
+    link = node.cli("calendar", "publish", ANN, "work").strip()
     return {"sync_token": token, "calendar_link": link[link.index("/dav/") :]}
 
 
 def use_calendars_and_contacts(node: Node, secrets: dict[str, str]) -> None:
     assert changes(node, secrets["sync_token"])[0] == ["deleted"]
     for kind in "events", "contacts":
-        node.run("undelete", ANN, "--kind", kind)
+        node.cli("undelete", ANN, "--kind", kind)
     for path, text in resources().items():
         assert node.dav("GET", path) == text, path
     home = node.dav("PROPFIND", f"/dav/calendars/{BEN}/", user=BEN)
@@ -563,14 +508,14 @@ def email_id(node: Node, subject: str) -> str:
 
 def import_mbox(node: Node) -> None:
     (node.work / "old.mbox").write_text("From bob@example.net Wed Jan  1 00:00:00 2020\nSubject: moved\n\ntext\n\n")
-    node.run("import", "mbox", ANN, "old.mbox", "--folder", "Old")
+    node.cli("import", "mbox", ANN, "old.mbox", "--folder", "Old")
 
 
 def fill_format_19(node: Node) -> dict[str, Any]:
     """Only empty folders get a retention, and Junk stays empty, so that nothing changes as the archive ages."""
-    node.run("domain", "add", "tenant.example")
+    node.cli("domain", "add", "tenant.example")
     for name in "kim", "left", "handed":
-        node.run("account", "add", f"{name}@tenant.example", "--password-stdin", text=PASSWORD)
+        node.cli("account", "add", f"{name}@tenant.example", "--password-stdin", text=PASSWORD)
     ok(node.imap(ANN).create("News"))
     for command in [
         "quota set tenant.example 1G",
@@ -595,7 +540,7 @@ def fill_format_19(node: Node) -> dict[str, Any]:
         "settings set leader-zone berlin",
         "auth set ldap --group-prefix corp- --no-probe",
     ]:
-        node.run(*command.split())
+        node.cli(*command.split())
     states = {state: {"state": state, "description": f"is {state}"} for state in ("enabled", "disabled")}
     created = node.jmap("MaskedEmail/set", create=states | {"deleted": {"state": "enabled"}})["created"]
     node.jmap("MaskedEmail/set", destroy=[created["deleted"]["id"]])
@@ -635,10 +580,10 @@ def use_format_19(node: Node, secrets: dict[str, Any]) -> None:
     )
     source = "auth add oidc --domain tenant.example --no-probe --issuer https://127.0.0.1:9 --client-id mail --adopt"
     assert node.listing(*source.split())["adoptable"] == ["kim@tenant.example"], "the others had former holders"
-    node.run("auth", "remove", "oidc", "--yes")
-    node.run("undelete", "left@tenant.example")
+    node.cli("auth", "remove", "oidc", "--yes")
+    node.cli("undelete", "left@tenant.example")
     for alias in "gone", "team":
-        assert "left@tenant.example" in node.run("route", "explain", f"{alias}@tenant.example")
+        assert "left@tenant.example" in node.cli("route", "explain", f"{alias}@tenant.example")
 
 
 def mailbox(imap: imaplib.IMAP4) -> dict[str, Any]:
@@ -674,7 +619,7 @@ def observe(node: Node, format: int) -> dict[str, Any]:
         ok(imap.xatom("GETMETADATA", "Archive /private/comment"))
         seen["metadata"] = str(imap.response("METADATA")[1])
         seen["scripts"] = node.manage_sieve("LISTSCRIPTS", 'GETSCRIPT "sort"', 'GETSCRIPT "spare"')
-        seen["global script"] = node.run("sieve", "global", "show", "before")
+        seen["global script"] = node.cli("sieve", "global", "show", "before")
         seen |= {kind: node.jmap(f"{kind}/get")["list"] for kind in ("ContactCard", "Identity", "VacationResponse")}
         emails = node.jmap("Email/query", sort=[{"property": "size"}])["ids"]
         seen["Email"] = node.jmap("Email/get", ids=sorted(emails), properties=["threadId", "mailboxIds"])["list"]
@@ -740,11 +685,10 @@ def use_format_2(node: Node, format: int) -> None:
     for item in node.listing("queue", "list"):
         if "held@" not in str(item):
             # It may have left since it was listed.
-            command = [node.binary, "--data", "data", "queue", "retry", item["id"]]
-            subprocess.run(command, cwd=node.work, capture_output=True, check=False)
+            node.run("queue", "retry", item["id"])
     for subject, lines in ("queued small", 1), ("queued large", 1000):
         body = message(subject, lines).split(b"\r\n\r\n")[1]
-        wait_until(f"{subject} is sent", partial(node.relay.has, body))
+        wait_until(f"{subject} is sent", partial(node.has_relayed, body))
     for recipient, user in ("sales@example.org", ANN), ("new@shop.example", BEN), (ODD, ODD):
         node.deliver(recipient, message(f"later {len(recipient)}"))
         wait_until(f"{user} has new mail", partial(has_mail, node, user, "INBOX", f"later {len(recipient)}"))
@@ -768,9 +712,9 @@ def use_format_11(node: Node, secrets: dict[str, Any]) -> None:
     for subject, folder in ("invoice", "Projects/2026"), ("lottery", "Junk"):
         node.deliver(ANN, message(subject))
         assert has_mail(node, ANN, folder, subject)
-    assert not node.relay.has(b"end of held")
-    node.run("queue", "release", next(item["id"] for item in node.listing("queue", "list") if "held@" in str(item)))
-    wait_until("the held message is sent", partial(node.relay.has, b"end of held"))
+    assert not node.has_relayed(b"end of held")
+    node.cli("queue", "release", next(item["id"] for item in node.listing("queue", "list") if "held@" in str(item)))
+    wait_until("the held message is sent", partial(node.has_relayed, b"end of held"))
 
 
 def archive_of(format: int) -> Path:

@@ -17,13 +17,15 @@ import os
 import re
 import smtplib
 import socket
-import ssl
 import subprocess
 import sys
 import tempfile
 import time
 from collections.abc import Iterator
 from pathlib import Path
+
+from harness.clients import TLS
+from harness.node import Node
 
 Command = tuple[str, ...]
 
@@ -333,9 +335,7 @@ def request(
     """Status, `Allow` header and body."""
     connection = http.client.HTTPConnection(listener["address"], timeout=TIMEOUT_SECONDS)
     if listener["tls"] == "implicit":
-        unverified = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-        unverified.check_hostname, unverified.verify_mode = False, ssl.CERT_NONE
-        connection = http.client.HTTPSConnection(listener["address"], timeout=TIMEOUT_SECONDS, context=unverified)
+        connection = http.client.HTTPSConnection(listener["address"], timeout=TIMEOUT_SECONDS, context=TLS)
     connection.request(method, path, body, {name.replace("_", "-"): value for name, value in headers.items()})
     response = connection.getresponse()
     reply = response.status, response.getheader("Allow", ""), response.read().decode(errors="replace")
@@ -479,24 +479,17 @@ def node(binary: Binary) -> Iterator[str]:
         (binary.directory / name).write_text(text)
     flags = ["--hostname", "mail.example.org", "--bind", HOST, "--port-offset", str(PORT_OFFSET)]
     flags += ["--dns", CLOSED_PORT, "--relay", CLOSED_PORT, "--log-format", "json"]
-    log = binary.directory / "log"
     environment = binary.environment | {"MAILNODE_LOG": "info,node=debug,mail=debug"}
-    with log.open("w") as stderr:
-        process = subprocess.Popen(
-            [binary.path, *flags], cwd=binary.directory, env=environment, stdout=subprocess.PIPE, stderr=stderr
-        )
-    try:
-        banner = process.stdout.readline() if process.stdout else b""
-        if not banner:
-            sys.exit(f"the node did not start: {log.read_text()}")
-        if banner.startswith(b"{"):
+
+    data = binary.directory / "data"
+    with Node(binary.path, data, *flags, environment=environment, cwd=binary.directory, banner="\n") as running:
+        banner = running.output.read_text().splitlines()[0]
+        if banner.startswith("{"):
             yield from (f"json banner: {field}" for field in fields(json.loads(banner)))
         yield from running_node(binary)
-        process.terminate()
-        yield f"exit {process.wait(TIMEOUT_SECONDS)}: SIGTERM"
-    finally:
-        process.kill()
-    records = [json.loads(line) for line in log.read_text().splitlines()]
+        yield f"exit {running.stop()}: SIGTERM"
+
+    records = [json.loads(line) for line in running.log.read_text().splitlines()]
     yield from (f"json log: .{key}" for key in set.intersection(*(set(record) for record in records)))
     if any(record["level"] == "DEBUG" for record in records):
         yield "variable MAILNODE_LOG"

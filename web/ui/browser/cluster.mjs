@@ -1,14 +1,13 @@
 // Three nodes of one cluster, each a process of its own that can be killed and started again.
 import assert from "node:assert/strict";
-import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { BALANCER_ADDRESS } from "./balancer.mjs";
-import { PASSWORD, until } from "./harness.mjs";
-import { BINARY, ENVIRONMENT, NodeProcess } from "./process.mjs";
+import { until } from "./harness.mjs";
+import { NodeProcess } from "./process.mjs";
 
 const NODES = [0, 1, 2];
 /** On a machine that also compiles, syncs to disk take seconds. */
@@ -18,13 +17,15 @@ export class Cluster {
   #directory = mkdtempSync(join(tmpdir(), "webmail-cluster-"));
   /** Processes of nodes that are ready. */
   #processes = [];
+  /** The last process of each node, also if it was killed. */
+  #latest = [];
   /** All that were ever started. */
   #started = [];
 
   /** Call `stop` also when it fails. */
   async start() {
     await this.#spawn(0);
-    const address = this.#listener(0, "cluster");
+    const address = this.#latest[0].address("cluster");
     for (const index of NODES.slice(1)) {
       const { token } = JSON.parse(await this.run(0, "token", "create", "--json"));
       await this.#spawn(index, "--join", address, "--token", token);
@@ -39,7 +40,7 @@ export class Cluster {
 
   /** Runs a command for a node; returns what it prints. */
   async run(index, ...command) {
-    const { error, stdout } = await this.#command(index, command);
+    const { error, stdout } = await this.#latest[index].command(...command);
     assert.ifError(error);
     return stdout;
   }
@@ -50,7 +51,7 @@ export class Cluster {
   }
 
   port(index, service) {
-    return Number(this.#listener(index, service).split(":").at(-1));
+    return Number(this.#latest[index].address(service).split(":").at(-1));
   }
 
   /** Ends a node as a power cut does. */
@@ -73,33 +74,13 @@ export class Cluster {
     await Promise.all(stopped);
   }
 
-  #data(index) {
-    return join(this.#directory, `n${index + 1}`);
-  }
-
-  #command(index, command) {
-    return new Promise((done) => {
-      const args = ["--data", this.#data(index), ...command];
-      const child = execFile(BINARY, args, { env: ENVIRONMENT }, (error, stdout) => done({ error, stdout }));
-      child.stdin.on("error", () => {}).end(`${PASSWORD}\n`);
-    });
-  }
-
-  #listener(index, service) {
-    const { listeners } = JSON.parse(readFileSync(join(this.#data(index), "listeners.json"), "utf8"));
-    return listeners.find(({ name }) => name === service).address;
-  }
-
   async #spawn(index, ...more) {
     const names = ["--name", `n${index + 1}`, "--proxy-protocol-from", BALANCER_ADDRESS];
-    const node = new NodeProcess(this.#data(index), ...names, ...more);
+    const node = new NodeProcess(join(this.#directory, `n${index + 1}`), [...names, ...more]);
+    this.#latest[index] = node;
     this.#started.push(node);
-    const isReady = async () => {
-      node.assertRunning();
-      const { error, stdout } = await this.#command(index, ["status", "--json"]);
-      return !error && JSON.parse(stdout).available;
-    };
-    await until(`n${index + 1} is ready`, isReady, WAIT_MS_MAX);
+
+    await node.ready(WAIT_MS_MAX);
     this.#processes[index] = node;
   }
 
@@ -108,7 +89,7 @@ export class Cluster {
     for (const index of NODES) {
       let status;
       const isWhole = async () => {
-        const { error, stdout } = await this.#command(index, ["status", "--json"]);
+        const { error, stdout } = await this.#latest[index].command("status", "--json");
         status = error?.message ?? JSON.parse(stdout).outlook.join("; ");
         return status.startsWith("can lose any 1 node");
       };

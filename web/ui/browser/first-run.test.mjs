@@ -228,7 +228,7 @@ test("the join command adds a node, and the end of setup is final", async () => 
   await confirmUntil("mailnode --join");
   await inspect(page, "setup-nodes");
   const [, ...flags] = (await page.getByText("mailnode --join").innerText()).split(" ");
-  second = new NodeProcess(join(folder, "second"), ...flags, "--hostname", "mail2.example.org");
+  second = new NodeProcess(join(folder, "second"), [...flags, "--hostname", "mail2.example.org"]);
   await sees("The cluster has 2 nodes: mail, mail2");
   await press("Finish setup");
   await page.waitForURL(/#\/overview/);

@@ -1,43 +1,34 @@
 // A node of its own with two accounts, the built page in front of it, and a browser: for tests of the whole page.
 //   npm run build && MAILNODE_BINARY=../../target/release/mailnode npm run test:browser
 import assert from "node:assert/strict";
-import { spawnSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { afterEach } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
 import { chromium, firefox } from "playwright-core";
 import { preview } from "vite";
-import { BINARY, ENVIRONMENT, NodeProcess } from "./process.mjs";
+import { assertNoCrash, NodeProcess, PASSWORD, until, WAIT_MS_MAX } from "./process.mjs";
 import { findProgram } from "./programs.mjs";
+
+export { PASSWORD, until };
 
 /** Whether the long variants of tests run. */
 export const IS_FULL = process.env.MAILNODE_FULL === "1";
 /** Options of a test that only `.ci/full browser` runs. */
 export const LONG = { skip: !IS_FULL && "long: .ci/full browser" };
 export const IS_FIREFOX = process.env.MAILNODE_BROWSER === "firefox";
-export const PASSWORD = "wind over water";
 const USING = ["core", "mail", "submission", "contacts", "sieve", "calendars"].map(
   (name) => `urn:ietf:params:jmap:${name}`,
 );
-const WAIT_MS_MAX = 60_000;
 
 // The node has a self-signed certificate.
 process.env.NODE_TLS_REJECT_UNAUTHORIZED = "0";
 
-/** Waits until `check` returns something. */
-export async function until(what, check, waitMsMax = WAIT_MS_MAX) {
-  const end = Date.now() + waitMsMax;
-  for (;;) {
-    const value = await check();
-    if (value) return value;
-    if (Date.now() > end) throw new Error(`timed out: ${what}`);
-    await pause(100);
-  }
-}
+afterEach(assertNoCrash);
 
 /** Waits until `read` returns `expected`: for what page and node reach a moment apart. */
 export async function untilEqual(read, expected) {
@@ -50,29 +41,21 @@ export async function untilEqual(read, expected) {
 /** A node with the accounts of Ann and Bob; `run` calls its command line. */
 export async function startNode(...flags) {
   const data = mkdtempSync(join(tmpdir(), "webmail-"));
-  const node = new NodeProcess(data, ...flags);
-  const options = { input: `${PASSWORD}\n`, encoding: "utf8", env: ENVIRONMENT };
-  const attempt = (...command) => spawnSync(BINARY, ["--data", data, ...command], options);
+  const node = new NodeProcess(data, flags);
   const run = (...command) => {
-    const result = attempt(...command);
+    const result = node.commandSync(...command);
     assert.equal(result.status, 0, `${command.join(" ")}: ${result.stderr}`);
     return result;
   };
   const stop = () => node.stop("SIGTERM").finally(() => rmSync(data, { recursive: true }));
   try {
-    await until("the node is ready", () => {
-      node.assertRunning();
-      const { status, stdout } = attempt("status", "--json");
-      return status === 0 && JSON.parse(stdout).available;
-    });
+    await node.ready();
     for (const name of ["ann", "bob"]) run("account", "add", `${name}@example.org`, "--password-stdin");
   } catch (error) {
     await stop();
     throw error;
   }
-  const { listeners } = JSON.parse(readFileSync(join(data, "listeners.json"), "utf8"));
-  const url = `https://${listeners.find(({ name }) => name === "https").address}`;
-  return { url, run, stop, listeners, data };
+  return { url: `https://${node.address("https")}`, run, stop, listeners: node.listeners, data };
 }
 
 /** Calls the node as `name`, beside the browser; returns the arguments of the responses. */
