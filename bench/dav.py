@@ -5,6 +5,10 @@
 
 Needs Radicale: pip install radicale==3.9.4. A first sync, a month's query and a PUT must be 5 times as fast as there.
 With ten times the events over ten times the years, a month's query and an empty sync may take twice as long.
+
+Events are generated, with a time zone, descriptions, attendees and alarms; a tenth are finite weekly series with
+exceptions. The user attends none, so a PUT sends no mail. Radicale has neither TLS nor a password check; the node has
+both. Connecting is not timed, and an untimed round fills the caches. Both must find the same events in the month.
 """
 
 import argparse

@@ -3,7 +3,7 @@
 
     bench/spam.py BINARY CORPUS [--scams DIRECTORY] [--set tuning|held-out|all] [--only PART...]
 
-README.md describes the mail and the method. Choose rules and settings on the tuning set only.
+README.md describes the mail, and spam_bars.py the method. Choose rules and settings on the tuning set only.
 
 All mail, from a public address, beside SpamAssassin:
 untrained           the verdicts of a new filter

@@ -1,4 +1,17 @@
-"""The parts of `bench/spam.py` that deliver mail as the Internet does, beside SpamAssassin."""
+"""The parts of `bench/spam.py` that deliver mail as the Internet does, beside SpamAssassin.
+
+- Mail comes from a public address, claimed by the PROXY protocol. For authenticated mail, a name server on loopback
+  lets SPF and DMARC pass; `passed_dmarc` counts what the node found. A refused message counts as junked.
+- SpamAssassin runs as with `spamassassin -L` and `sa-learn`, in one process, without auto-learning. It gets neutral
+  Received fields and the invented free-mail domains. Its Bayes rules start at 25 samples of each label like the node's
+  model, instead of 200. It checks no senders, so one run stands for both deliveries, and its SPOOFED_FREEM rules add a
+  point or two to free mail of both labels.
+- `arrival`, `unseen` and `taste` run on the recent mail alone, and on all mail, in which that of 2002 arrives first.
+- `unseen` judges at the account that was trained, and also judges a quarter of the spam instead of learning it. The
+  recent mail without `letter` is the hardest case: only receipts, newsletters and scams are known.
+- `taste` spreads all mail but the newsletters over four accounts. Ann and Bob each get every second newsletter, and Ann
+  moves ten to Junk by IMAP.
+"""
 
 import sys
 from collections.abc import Iterator

@@ -2,6 +2,12 @@
 
 The archive of scams has lost its addresses, and written mail never had a header. So a scam gets a sender like those of
 the letters, and a letter gets the header fields and the MIME shape of a scam.
+
+- A scam gets an invented name and address at the letters' free-mail domains, and a second one if it had a Reply-To.
+- A letter also gets its scam's transfer encodings and style of Message-ID. As Reply-To it repeats its own address.
+- Receipts and newsletters get the forms of bulk mailers. In the form of scams they would teach the model that the form
+  means nothing, and make `unseen` too easy.
+- All written mail is dated close to some scam, and its attachments are noise. Each message has its own seed.
 """
 
 import base64

@@ -1,5 +1,9 @@
 """Times reads of one account on five nodes: on the three with its replica, and on one without. Exits with 1 if a read
-there takes more than 1.5 times as long as on the fastest replica plus three round trips, or a search copies a body."""
+there takes more than 1.5 times as long as on the fastest replica plus three round trips, or a search copies a body.
+
+Copies are counted as files that appear in staging/ and bodies/. Each read first runs untimed on the replicas, so that
+no column fills the caches for another. The run fails if the nodes' answers differ.
+"""
 
 import sys
 import time

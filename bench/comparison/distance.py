@@ -1,6 +1,9 @@
 """Raises the round trip between three nodes that were near each other. Times large mail before and after, then counts
 term changes under light load with one node far away and with all. Exits with 1 if the binary holds an election later
-than 5 s after the rise, or its mail is refused then. A transfer of leadership changes the term too, and is allowed."""
+than 5 s after the rise, or its mail is refused then. A transfer of leadership changes the term too, and is allowed.
+
+With --old, term changes are counted on both binaries at the same time.
+"""
 
 import argparse
 import base64

@@ -1,5 +1,8 @@
 """Kills the one of three nodes that has indexed an account, and times searches of it through another: before, first
-after the failover, right after that, and at rest. Each pair has a new account. Fails if the answers differ."""
+after the failover, right after that, and at rest. Each pair has a new account. Fails if the answers differ.
+
+The time in which the other nodes notice the death is left out.
+"""
 
 import json
 import time

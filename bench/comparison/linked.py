@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clients import Imap, Smtp
-from columns import executable, positive
+from columns import Help, executable, positive
 from harness.waiting import wait_for
 from links import Links
 from mix import Message, address
@@ -107,9 +107,7 @@ def small(user: int) -> Message:
 
 
 def new_parser(name: str, description: str | None, pairs: int, has_old: bool = False) -> argparse.ArgumentParser:
-    parser = argparse.ArgumentParser(
-        f"bench/run {name}", description=description, formatter_class=argparse.ArgumentDefaultsHelpFormatter
-    )
+    parser = argparse.ArgumentParser(f"bench/run {name}", description=description, formatter_class=Help)
     parser.add_argument("binary", type=executable, help="mailnode")
     parser.add_argument("--pairs", type=positive, default=pairs, help="samples of each figure")
     parser.set_defaults(old=None)

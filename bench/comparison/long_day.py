@@ -1,7 +1,11 @@
 """The working day for an hour on three nodes with default settings, with the same connections throughout. Prints each
 period's figures, then the medians of each quarter and the nodes' warnings. Exits with 1 if the memory, open files,
 threads or tasks of a node have not levelled off, or if an operation stalls. RocksDB's write buffers fill and empty in
-a cycle that is longer than a quarter, and its block cache fills slowly: both have a bound and are shown apart."""
+a cycle that is longer than a quarter, and its block cache fills slowly: both have a bound and are shown apart.
+
+Nodes are sampled between periods, and the last two quarters are compared. Users move old mail to Archive, because the
+cost of a search grows with its folder, and the load would not be steady.
+"""
 
 import argparse
 import re

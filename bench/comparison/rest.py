@@ -1,5 +1,9 @@
 """Measures three idle nodes, then kills one at a time and delivers to the accounts that it led. With --old, exits with
-1 unless CPU time and traffic are at most a third of that binary's, and failover is as fast."""
+1 unless CPU time and traffic are at most a third of that binary's, and failover is as fast.
+
+The bounds are for an --old release without idle groups, and failover may take 1.15 times as long. The idle periods of
+both binaries are measured at the same time.
+"""
 
 import sys
 import time

@@ -1,5 +1,20 @@
 """Measures two full nodes and a witness: the witness's memory with many messages; its disk and CPU time with mail of
-real sizes; delivery while it is far away; and failover. Exits with 1 if a figure misses its bar."""
+real sizes; delivery while it is far away; and failover. Exits with 1 if a figure misses its bar.
+
+memory (5 GB in TMPDIR) and size (15 GB): the witness must run within 512 MB. As root it starts in a cgroup, whose limit
+includes the page cache; otherwise the verdict says NOT ENFORCED. Peak memory is the resident size. In size it may take
+a third of a full node's CPU time over the whole run, and 3 percent of its disk beyond the log: all allocated blocks,
+less the larger of the Raft logs and RocksDB's write-ahead log. That includes the ballast and purged entries that are
+not compacted yet, so short runs miss the bar.
+
+distance: delivery must keep 0.9 of its rate. The relay limits each direction of the witness's line, and drops what
+would queue for over 100 ms. A far witness takes less of the shared cores and of the relay, which favours it. `status`
+is asked every second. It must not report an unreachable node or a blocked shard, nor say that a node may fail while the
+witness has applied fewer entries than a full node had 6 s earlier, and it must return to "can lose any 1 node". The
+verdict counts the samples with such a lag; if there are none, lower --megabits.
+
+failover: within 3 s of each kill of a full node, every account that it led must accept mail.
+"""
 
 import argparse
 import json

@@ -3,6 +3,8 @@
 //     [--size 100000] [--seconds 30]
 // Prints one line of JSON for each figure; exits with 1 when one is too high. Without `--old` the webmail's first load
 // is not compared. `--seconds` is the length of each of the nine periods in which CPU time is measured; 0 skips them.
+// Requests alternate between the nodes. An open console costs the large node's CPU time, less the mean of the periods
+// before and after. Each period is the median of its 10-second windows, which leaves out rarer work.
 import { createHash } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
