@@ -5,6 +5,7 @@ import ssl
 
 import message
 from dialogue import Verdict
+from harness.clients import TLS
 from mailnode import base64_of
 from processes import PATIENCE
 from scenario import PROXY, SUBMITTER
@@ -98,7 +99,7 @@ def send(node, case, real, password, may_send):
         if not is_direct:
             family, server = ("TCP6", "::1") if ":" in case.client else ("TCP4", "127.0.0.1")
             connection.sendall(f"PROXY {family} {case.client} {server} 1024 25\r\n".encode())
-        session = Session(connection, node.tls, real, password)
+        session = Session(connection, TLS, real, password)
         session.read()
         session.greet()
         for quirk in case.quirks:
