@@ -51,5 +51,6 @@ mod sources;
 mod spam;
 mod three_nodes;
 mod trace;
+mod tutorial;
 mod two_servers;
 mod undelete;
