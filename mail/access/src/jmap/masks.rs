@@ -3,7 +3,6 @@
 
 use crate::limits::{ADMIN_PROPOSE_TIMEOUT, MASK_TRIES_MAX};
 use cluster::runtime::blocking;
-use futures::FutureExt as _;
 use mail_core::directory::Directory;
 use mail_core::ids;
 use mail_core::masks::Limit;
@@ -58,7 +57,7 @@ async fn change_mask(mailboxes: &Mailboxes, request: &Request, change: Change) -
         let planned = read_masks(mailboxes, request, move |request, rows| request.plan(rows, &change, &random)).await;
         let (mask, note, command) = planned.ok_or(Refusal::Unavailable)??;
         let (operation, command) = (mailboxes.proposer.operation(), Command::Directory(command));
-        match propose_until(cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).boxed().await {
+        match propose_until(cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).await {
             Ok(Reply::Done) => return Ok((mask, note)),
             Ok(Reply::Refused(model::Refusal::Stale)) => {}
             _ => break,

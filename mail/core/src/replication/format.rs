@@ -6,7 +6,6 @@ use crate::limits::READ_PATIENCE;
 use cluster::runtime::blocking;
 use cluster::{Cluster, ProposeError};
 use faults::Fault;
-use futures::FutureExt;
 use futures::future::BoxFuture;
 use model::directory::view;
 use model::{Feature, GroupId};
@@ -34,7 +33,7 @@ pub fn active_format(cluster: &Cluster, needed: u32) -> BoxFuture<'_, Result<u32
         if local >= needed || faults::planted(Fault::FormatReadsStale) {
             return Ok(local);
         }
-        let rows = read_until(cluster, GroupId::DIRECTORY, READ_PATIENCE).boxed().await;
+        let rows = read_until(cluster, GroupId::DIRECTORY, READ_PATIENCE).await;
         let rows = rows.map_err(|_| ProposeError::Unavailable)?;
         blocking(move || view::active_format(&rows)).await.ok().and_then(Result::ok).ok_or(ProposeError::Unavailable)
     })

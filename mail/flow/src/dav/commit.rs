@@ -49,7 +49,7 @@ pub async fn commit(
             }
         })?;
     }
-    proposer.carry_out(account, proposer.operation(), command).boxed().await
+    proposer.carry_out(account, proposer.operation(), command).await
 }
 
 async fn stage(mailboxes: &Mailboxes, account: &Account, bytes: &[u8]) -> io::Result<BodyRef> {

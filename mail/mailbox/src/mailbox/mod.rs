@@ -201,7 +201,7 @@ impl Mailboxes {
         };
         let reply = match AuditScope::current() {
             // In the actor's task, the entry would lack its audit record.
-            Some(_) => self.proposer.carry_out(owner, self.proposer.operation(), command).boxed().await?,
+            Some(_) => self.proposer.carry_out(owner, self.proposer.operation(), command).await?,
             None => self.ordered.carry_out(owner, self.proposer.operation(), command).await?,
         };
         if let Some(trainer) = self.trainer.as_ref().filter(|_| !marks.is_empty()) {

@@ -151,8 +151,7 @@ async fn judge(filter: &SpamFilter, arrival: &Arrival, top: &Top, targets: &mut 
     }
     let content = content(filter, arrival).await;
     let assessment = Assessment { id: arrival.id, content, reasons: recorded.shared_reasons() };
-    let asked: Vec<_> =
-        targets.iter().map(|target| filter.verdict(&assessment, Some(target.account)).boxed()).collect();
+    let asked: Vec<_> = targets.iter().map(|target| filter.verdict(&assessment, Some(target.account))).collect();
     let verdicts = stream::iter(asked).buffered(CONCURRENT_VERDICTS_MAX).collect::<Vec<_>>().boxed().await;
     targets.iter_mut().zip(verdicts).for_each(|(target, verdict)| target.verdict = Some(verdict));
 }

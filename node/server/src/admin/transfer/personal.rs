@@ -39,7 +39,7 @@ pub async fn call(
     let using = Vec::from_iter(using.into_iter().chain(is_for_masks.then(|| Capability::MaskedEmail.uri().to_owned())));
     let request = json!({ "using": using, "methodCalls": [[method, arguments, "0"]] }).to_string();
     let request = Request::parse(request.as_bytes()).map_err(|_| refused("invalid JMAP request"))?;
-    let exchange = mail::jmap::exchange(mailboxes, owner, None, outbox, request).boxed().await.map_err(in_words)?;
+    let exchange = mail::jmap::exchange(mailboxes, owner, None, outbox, request).await.map_err(in_words)?;
     Ok(TransferReply::Jmap(exchange.response("").to_string()))
 }
 
