@@ -1,5 +1,5 @@
 """The known differences from Postfix and Dovecot. Each name in brackets is a row of the table in the manual
-(docs/guide/delivery.md). Any other difference fails the test."""
+(docs/reference/delivery.md). Any other difference fails the test."""
 
 import re
 from collections import defaultdict

@@ -1,5 +1,5 @@
 //! What daily reports to other domains are made of (RFC 8460, RFC 9990): each node's counts, the schedule, and the
-//! destinations. `jobs` sends them.
+//! destinations. `daily` sends them.
 
 mod counts;
 mod daily;

@@ -1,5 +1,5 @@
 //! This node's part in reports between mail hosts: it stores and lists the reports that others send, answers the other
-//! nodes' queries, and uploads by HTTPS. `mail::reports` counts, and `mail::jobs` sends the daily reports.
+//! nodes' queries, and uploads by HTTPS. `mail::reports` counts, and sends the daily reports.
 //!
 //! ```text
 //! a mail for the report address → received → journal → mailnode reports list
