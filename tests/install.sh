@@ -41,7 +41,7 @@ install_from_git() {
   grep -q '"name":"mailnode".*"fresh":false' "$folder/artifacts" || fail "cargo installed a binary of an earlier build"
   grep -q '"package_id":"path+[^"]*base2histogram' "$folder/artifacts" || fail "[patch] of Cargo.toml was not applied"
   local level
-  level=$(sed -n '/^\[profile.release\]/,/^\[/s/^opt-level = //p' "$root/Cargo.toml")
+  level=$(sed -n 's/^node\.opt-level = "\(.*\)"/\1/p' "$root/Cargo.toml")
   grep -q "\"name\":\"mailnode\".*\"opt_level\":\"$level\"" "$folder/artifacts" ||
     fail "[profile.release] of Cargo.toml was not applied"
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use tokio::sync::Notify;
 
-/// Runs until `stopping`. The groups' logs notify `wake`.
+/// Never returns. The groups' logs notify `wake`.
 pub async fn run(replicas: Arc<LocalReplicas>, wake: Arc<Notify>) {
     loop {
         wake.notified().await;

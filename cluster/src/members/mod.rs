@@ -44,6 +44,7 @@ pub use status_poll::{StatusResponse, answer_health, deferred_names, local_statu
 pub use usage::{answer_usage, measure};
 
 use crate::context::NodeContext;
+use crate::runner::Scope;
 use crate::transport::Peer;
 use model::NodeId;
 use std::collections::BTreeMap;
@@ -51,8 +52,9 @@ use std::sync::Arc;
 
 /// Starts the background tasks of membership; they run until the node stops. `peers` are those that are set already.
 pub(crate) fn start(context: &Arc<NodeContext>, peers: BTreeMap<NodeId, Peer>) {
+    let peers = Arc::new(parking_lot::Mutex::new(peers));
     context.serve("peers", move |context| peer_sync::run(context, peers.clone()));
-    context.serve("registration", registration::register);
+    context.runner.serve("registration", Scope::Node, context.clone(), registration::run);
     context.serve("zone-registration", registration::register_zone);
     context.serve("replica-removal", replica_gc::run);
     context.serve("membership", reconcile::run);

@@ -9,12 +9,14 @@ use crate::members::peers;
 use crate::runtime::blocking_with;
 use crate::transport::Peer;
 use model::NodeId;
+use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use storage::Store;
 
-/// Never returns. `peers` are those that are set already.
-pub async fn run(context: Arc<NodeContext>, mut peers: BTreeMap<NodeId, Peer>) {
+/// Never returns. `set` has the peers that the transport has, also for a restart after a panic.
+pub async fn run(context: Arc<NodeContext>, set: Arc<Mutex<BTreeMap<NodeId, Peer>>>) {
+    let mut peers = set.lock().clone();
     let mut watch = context.directory.watch();
     let mut witnesses = BTreeSet::new();
     loop {
@@ -30,6 +32,7 @@ pub async fn run(context: Arc<NodeContext>, mut peers: BTreeMap<NodeId, Peer>) {
         let now = discover_peers(&context, rows.as_deref(), known).await;
         if now != peers {
             context.transport.set_peers(now.clone());
+            set.lock().clone_from(&now);
             save(&context, now.clone()).await;
             peers = now;
         }

@@ -4,6 +4,7 @@
 use crate::context::NodeContext;
 use crate::error::{ProposeError, StartError};
 use crate::limits::{PROPOSE_TIMEOUT, REGISTRATION_BACKOFF_MAX, REGISTRATION_BACKOFF_MIN};
+use crate::runner::JobHandle;
 use crate::runtime::{self, Instant, sleep};
 use model::directory::members::MemberCommand;
 use model::directory::row::NodeFacts;
@@ -12,32 +13,34 @@ use model::{Command, Feature, GroupId, NodeId, Refusal, Reply};
 use std::sync::Arc;
 
 /// Registers this node in the directory; retries until the directory has its entry.
-pub async fn register(context: Arc<NodeContext>) {
+pub async fn run(context: Arc<NodeContext>, job: JobHandle) {
+    let Err(refusal) = register(&context).await else { return };
+    let reason = match refusal {
+        Refusal::Exists => "another node already has this name; keeping the previous name".to_owned(),
+        Refusal::Outdated => {
+            "this release is too old for the cluster; install the same release as the other nodes".to_owned()
+        }
+        other => format!("the directory answered {other:?}"),
+    };
+    tracing::error!("registration rejected: {reason}");
+    job.note(&Err::<(), _>(reason));
+
+    // A job that returns counts as done.
+    std::future::pending().await
+}
+
+async fn register(context: &NodeContext) -> Result<(), Refusal> {
     let mut wait = REGISTRATION_BACKOFF_MIN;
     loop {
         let (node, facts) = (context.node, context.facts.clone());
-        if is_registered(&context, node, &facts).await {
-            return;
+        if is_registered(context, node, &facts).await {
+            return Ok(());
         }
         match context.change_members(MemberCommand::Announce { node, facts }).await {
-            Ok(Reply::Done) => return,
-            Ok(Reply::Refused(Refusal::Exists)) => {
-                tracing::error!("registration rejected: another node already has this name; keeping the previous name");
-                return;
-            }
-            Ok(Reply::Refused(Refusal::Outdated)) => {
-                tracing::error!(
-                    "registration rejected: this release is too old for the cluster; install the same release as the \
-                     other nodes"
-                );
-                return;
-            }
-            Ok(Reply::Refused(refusal)) => {
-                tracing::error!(?refusal, "node registration rejected by the directory");
-                return;
-            }
+            Ok(Reply::Done) => return Ok(()),
+            Ok(Reply::Refused(refusal)) => return Err(refusal),
             Ok(reply) => tracing::error!(?reply, "unexpected reply to the registration"),
-            Err(ProposeError::Stopped) => return,
+            Err(ProposeError::Stopped) => return Ok(()),
             Err(error) => tracing::debug!(%error, "registration failed, will retry"),
         }
         sleep(wait).await;

@@ -10,7 +10,7 @@
 //! | `onward` | where an account's mail would be passed on to |
 //! | `effects` | what scripts send and remember |
 //! | `commit` | reads, proposals and staged bodies |
-//! | `plan` | plans, entries, queue rows and their ids; pure |
+//! | `plan` | plans, entries, queue rows and their ids; reads and proposes nothing |
 
 pub(crate) mod accept;
 pub(crate) mod commit;

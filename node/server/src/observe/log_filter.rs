@@ -13,7 +13,9 @@ const QUIET_LIBRARIES: &str =
 const QUIET_RESOLVER: &str = "hickory=info";
 
 /// Released module names, and where a part of what they name is now.
-const MOVED: [(&str, &str); 8] = [
+const MOVED: [(&str, &str); 10] = [
+    ("mail::jobs::", "mail_flow::"),
+    ("mail::runner", "cluster::runner"),
     ("mail::", "mail_access::"),
     ("mail::", "mail_core::"),
     ("mail::", "mail_flow::"),
