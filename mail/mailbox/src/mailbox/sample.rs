@@ -1,4 +1,4 @@
-//! For tests: an account in memory, changed by the real rules.
+//! For the tests of this crate and of those above it: an account in memory, changed by the real rules.
 
 use bytes::Bytes;
 use mail_core::threads::keys_of_relations;
@@ -27,6 +27,12 @@ pub struct Sample {
     index: u64,
     /// Whose.
     pub account: AccountId,
+}
+
+impl Default for Sample {
+    fn default() -> Sample {
+        Sample::new()
+    }
 }
 
 impl Sample {

@@ -80,7 +80,7 @@ async fn start_jobs(world: &World, proposer: Proposer, stop: CancellationToken) 
         site: None::<String>.into(),
         intervals: Intervals::default(),
     };
-    jobs.start(&mail::runner::on_node(&cluster, stop));
+    jobs.start(&mail::runner::on_node(cluster, stop));
 }
 
 async fn serve_imap(node: &Node, proposer: Proposer) -> Network {

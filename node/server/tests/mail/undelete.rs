@@ -186,7 +186,7 @@ async fn an_outvoted_edit_is_named_in_the_audit_log_or_stays_set_aside() {
             assert_eq!(cluster.store().set_aside_from(loser.world.cluster.store(), &comparison).unwrap(), 3);
         }
         let stop = CancellationToken::new();
-        let runner = mail::runner::on_node(&cluster, stop.clone());
+        let runner = mail::runner::on_node(cluster, stop.clone());
         mail::jobs::start(&runner, &winner.proposer, Default::default(), Default::default());
         let left = || cluster.store().salvage_records().map(|all| all.iter().filter(|it| it.is_message).count()).ok();
         let is_done = || winner.event("b").is_some() && left() == Some(if is_undelete_on { 0 } else { 2 });
