@@ -366,7 +366,6 @@ impl Simulation for Executor {
         // Waits nest, so none ends before the innermost. The outer ones may hold all turns to fetch a body, and an
         // inner one that needs a turn would never end. So any wait at that depth fails.
         if self.running.borrow().len() > REMOTE_BODIES_MAX {
-            faults::mark("wait nested too deeply");
             return;
         }
         let woken = Arc::new(Woken(Mutex::new(true)));

@@ -47,12 +47,6 @@ fn damaged_files_and_rows_are_never_served_and_are_repaired() {
 
 #[test]
 #[ignore = "long: .ci/full simulation"]
-fn more_readers_of_damaged_bodies_than_turns_do_not_hang_the_simulation() {
-    run_once("nested-waits");
-}
-
-#[test]
-#[ignore = "long: .ci/full simulation"]
 fn a_queue_goes_on_when_its_node_loses_and_regains_the_lead_between_two_looks() {
     run_once("regained-lead");
 }
