@@ -74,6 +74,11 @@ impl Address {
         &self.domain
     }
 
+    /// The address with its local part unquoted, as the directory stores addresses.
+    pub fn unquoted(&self) -> String {
+        format!("{}@{}", self.local_part, self.domain)
+    }
+
     /// The domain for people to read: A-labels turned into Unicode where that is valid.
     pub fn domain_unicode(&self) -> String {
         match idna::domain_to_unicode(&self.domain) {

@@ -7,7 +7,6 @@ mod header;
 mod key_record;
 mod lines;
 mod message;
-mod seal;
 mod sign;
 mod signature;
 mod signing_key;

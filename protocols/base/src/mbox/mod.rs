@@ -7,7 +7,6 @@ mod gmail;
 mod header;
 mod message;
 mod scanner;
-mod seams;
 mod separator;
 #[cfg(test)]
 mod tests;

@@ -1,7 +1,7 @@
 //! The base subject, by which SORT and THREAD compare messages (RFC 5256 section 2.1). Clients compute it too, so that it knows the marks
 //! of the RFC alone; threads of JMAP have rules of their own (`thread_subject.rs`).
 
-use super::thread_subject::{forwarded, without_brackets, without_trailers};
+use super::thread_subject::{forwarded, without_brackets, without_marks, without_trailers};
 
 /// A subject without what replies, forwards and mailing lists add.
 #[derive(Debug, PartialEq, Eq)]
@@ -35,18 +35,7 @@ impl BaseSubject {
 /// subj-middle = *subj-blob (subj-base / subj-fwd)   ; last subj-blob is subj-base if subj-base would otherwise be empty
 /// ```
 fn without_leaders<'a>(subject: &'a str, is_reply: &mut bool) -> &'a str {
-    let mut rest = subject.trim_start();
-    loop {
-        let (mut last, mut behind) = (rest, rest);
-        while let Some(next) = without_brackets(behind) {
-            (last, behind) = (behind, next);
-        }
-        match without_mark(behind) {
-            Some(next) => (rest, *is_reply) = (next, true),
-            None if behind.is_empty() => return last,
-            None => return behind,
-        }
-    }
+    without_marks(subject, |rest| without_mark(rest).inspect(|_| *is_reply = true))
 }
 
 /// ```text

@@ -35,7 +35,6 @@ mod scanner;
 mod search;
 mod search_grams;
 mod searched;
-mod searched_body;
 mod searched_parts;
 mod section;
 pub mod seven_bit;

@@ -62,7 +62,7 @@ const MARK_CHARACTERS_MAX: usize = 24;
 pub fn thread_subject(subject: &str) -> String {
     let mut rest = subject;
     loop {
-        rest = without_leaders(without_trailers(rest));
+        rest = without_marks(without_trailers(rest), without_mark);
         match forwarded(rest) {
             Some(inner) => rest = inner,
             None => break,
@@ -87,7 +87,7 @@ pub(super) fn without_trailers(subject: &str) -> &str {
 }
 
 /// Without marks, and without what stands in square brackets before or between them. Brackets are kept when nothing else is left.
-fn without_leaders(subject: &str) -> &str {
+pub(super) fn without_marks<'a>(subject: &'a str, mut without_mark: impl FnMut(&'a str) -> Option<&'a str>) -> &'a str {
     let mut rest = subject.trim_start();
     loop {
         let (mut last, mut behind) = (rest, rest);

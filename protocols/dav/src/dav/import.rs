@@ -13,7 +13,7 @@ use super::path::{self, Service};
 use super::plan::{Plan, over_quota};
 use super::resource::{Details, hash_of, uid_key};
 use super::store::Store;
-use super::write::check;
+use super::write::put;
 use crate::limits::dav::IMPORT_BYTES_PER_STEP_MAX;
 use bytes::Bytes;
 use model::limits::{
@@ -179,9 +179,9 @@ fn validate(collection: &Collection, bytes: &Bytes) -> Result<Valid, Error> {
     let repaired = without_controls(bytes).map(Bytes::from);
     let bytes = repaired.as_ref().unwrap_or(bytes);
     if collection.service == Service::AddressBooks {
-        return Ok(Valid { uid: check::card(bytes)?, bytes: bytes.clone(), object: None });
+        return Ok(Valid { uid: put::check_card(bytes)?, bytes: bytes.clone(), object: None });
     }
-    let (mut object, mut bytes) = (check::event(collection, bytes)?, bytes.clone());
+    let (mut object, mut bytes) = (put::check_event(collection, bytes)?, bytes.clone());
     if object.method().is_some() {
         object.calendar.remove("METHOD");
         bytes = object.write().into();

@@ -15,6 +15,19 @@ pub fn read<T: DeserializeOwned>(arguments: Map<String, Value>) -> Result<T, Met
     serde_json::from_value(Value::Object(arguments)).map_err(|error| MethodError::invalid_arguments(error.to_string()))
 }
 
+/// Reads arguments that have an `accountId`, and then checks that account.
+pub fn read_for<T: DeserializeOwned>(store: &dyn Store, arguments: Map<String, Value>) -> Result<T, MethodError> {
+    let account_id = text_member(&arguments, "accountId").to_owned();
+    let arguments = read(arguments)?;
+    check_account(store, &account_id)?;
+    Ok(arguments)
+}
+
+/// A member that is a string; empty otherwise.
+pub fn text_member<'a>(members: &'a Map<String, Value>, name: &str) -> &'a str {
+    members.get(name).and_then(Value::as_str).unwrap_or_default()
+}
+
 /// Checks that a method is asked of the account that the client may use.
 pub fn check_account(store: &dyn Store, account_id: &str) -> Result<(), MethodError> {
     if account_id == ids::account(store.account()) {

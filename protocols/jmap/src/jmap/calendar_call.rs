@@ -84,7 +84,6 @@ struct AnswerArguments {
     account_id: String,
     email_id: String,
     participation_status: String,
-    #[serde(default)]
     email: Option<String>,
     #[serde(default)]
     replace: bool,

@@ -1,7 +1,7 @@
 //! A request carried out: its calls in order, each with its response. Reads are answered at once. What methods cannot do themselves
 //! is handed out as work, and the exchange goes on with what became of it.
 
-use super::arguments::copy_target;
+use super::arguments::{copy_target, text_member};
 use super::calendar_call::{self, CalendarCall, CalendarMethod};
 use super::capability::Capability;
 use super::compose::Composition;
@@ -10,10 +10,9 @@ use super::error::MethodError;
 use super::reference::{Response, check_twice, resolve, resolve_targets};
 use super::request::{Call, Request};
 use super::store::Store;
-use super::submission::Outgoing;
+use super::submission::{self, Outgoing};
 use super::{
-    blob_methods, contacts, email, identity, ids, mailbox, push_subscription, quota, sieve_script, submission, thread,
-    vacation,
+    blob_methods, contacts, email, identity, ids, mailbox, push_subscription, quota, sieve_script, thread, vacation,
 };
 use crate::limits::jmap::REFERENCED_BYTES_MAX;
 use model::mailbox::MailboxCommand;
@@ -375,7 +374,7 @@ fn not_shared(kind: &'static str) -> MethodError {
 
 /// No other account has contacts for the user.
 fn copy_contacts(from: &dyn Store, arguments: Map<String, Value>, _: &Created) -> Result<Step, MethodError> {
-    let text = |name: &str| arguments.get(name).and_then(Value::as_str).unwrap_or_default();
+    let text = |name: &str| text_member(&arguments, name);
     let target = copy_target(from, text("fromAccountId"), text("accountId"))?;
     Ok(Step::in_account(target, |_, _| Err(not_shared("accountNotSupportedByMethod"))))
 }
@@ -412,7 +411,7 @@ fn find(name: &str) -> Option<(Capability, Method)> {
         "Email/import" => (Mail, Change(email::import::import)),
         "Email/parse" => (Mail, Read(email::parse::parse)),
         "Email/copy" => (Mail, Change(email::copy::copy)),
-        "Email/changes" => (Mail, Read(email::changes::changes)),
+        "Email/changes" => (Mail, Read(email::get::changes)),
         "Email/query" => (Mail, Read(email::query::query)),
         "Email/queryChanges" => (Mail, Read(email::query::changes)),
         "SearchSnippet/get" => (Mail, Read(email::snippet::get)),
@@ -432,7 +431,7 @@ fn find(name: &str) -> Option<(Capability, Method)> {
         "VacationResponse/set" => (Vacation, Change(vacation::set)),
         "SieveScript/get" => (Sieve, Read(sieve_script::get)),
         "SieveScript/set" => (Sieve, Change(sieve_script::set::set)),
-        "SieveScript/query" => (Sieve, Read(sieve_script::query::query)),
+        "SieveScript/query" => (Sieve, Read(sieve_script::query)),
         "SieveScript/validate" => (Sieve, Read(sieve_script::validate)),
         "SieveFailure/get" => (Sieve, Read(sieve_script::failure::get)),
         "Quota/get" => (Quota, ReadKnown(quota::get)),

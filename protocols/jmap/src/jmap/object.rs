@@ -1,7 +1,7 @@
 //! Types that are objects of the account (`model::mailbox::object`): what /get, /changes and /set of each have in common. Their
 //! values are kept as JSON.
 
-use super::arguments::{check_account, check_set_size, read};
+use super::arguments::{check_account, check_set_size, read, read_for};
 use super::error::{MethodError, SetError};
 use super::exchange::{Created, Done, Step, Work};
 use super::patch;
@@ -101,8 +101,7 @@ fn show<T: ObjectType>(id: &str, members: Members) -> Value {
 
 /// /get (RFC 8620 section 5.1).
 pub fn get<T: ObjectType>(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: Get = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Get = read_for(store, arguments)?;
     let known: Vec<&str> = T::PROPERTIES.iter().chain(T::SERVER_SET).copied().collect();
     let wanted = Wanted::new(arguments.properties, &known)?;
     let (mut all, state) = (all::<T>(store)?, state::<T>(store)?.to_string());
@@ -149,13 +148,9 @@ fn list_changes(
 #[serde(rename_all = "camelCase")]
 pub struct SetArguments {
     pub account_id: String,
-    #[serde(default)]
     pub if_in_state: Option<String>,
-    #[serde(default)]
     pub create: Option<BTreeMap<String, Members>>,
-    #[serde(default)]
     pub update: Option<BTreeMap<String, Members>>,
-    #[serde(default)]
     pub destroy: Option<Vec<String>>,
     /// Arguments that only some types have.
     #[serde(flatten)]

@@ -43,7 +43,6 @@ pub struct OwnAddress {
 #[serde(rename_all = "camelCase")]
 struct Arguments {
     account_id: String,
-    #[serde(default)]
     candidates: Option<Vec<String>>,
 }
 

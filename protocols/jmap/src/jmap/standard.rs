@@ -14,9 +14,7 @@ use std::collections::BTreeSet;
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Get {
     pub account_id: String,
-    #[serde(default)]
     pub ids: Option<Vec<String>>,
-    #[serde(default)]
     pub properties: Option<Vec<String>>,
 }
 
@@ -89,7 +87,6 @@ pub fn parse_state(store: &dyn Store, text: &str) -> Option<Since> {
 pub struct GetChanges {
     pub account_id: String,
     pub since_state: String,
-    #[serde(default)]
     pub max_changes: Option<u64>,
 }
 
@@ -156,9 +153,7 @@ fn yes() -> bool {
 #[serde(rename_all = "camelCase")]
 pub struct Query {
     pub account_id: String,
-    #[serde(default)]
     pub filter: Option<Value>,
-    #[serde(default)]
     pub sort: Option<Vec<Comparator>>,
     #[serde(default)]
     calculate_total: bool,
@@ -190,12 +185,9 @@ impl Query {
 #[serde(rename_all = "camelCase")]
 pub struct QueryChanges {
     pub account_id: String,
-    #[serde(default)]
     pub filter: Option<Value>,
-    #[serde(default)]
     pub sort: Option<Vec<Comparator>>,
     pub since_query_state: String,
-    #[serde(default)]
     max_changes: Option<u64>,
     #[serde(default)]
     calculate_total: bool,

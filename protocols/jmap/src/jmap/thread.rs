@@ -1,6 +1,6 @@
 //! Thread/get and Thread/changes (RFC 8621 section 3).
 
-use super::arguments::{check_account, read};
+use super::arguments::{read, read_for};
 use super::email::facts;
 use super::error::MethodError;
 use super::standard::{self, Get, GetChanges, Wanted};
@@ -22,8 +22,7 @@ pub fn members(store: &dyn Store, thread: ThreadId) -> Result<Option<Vec<EmailId
 }
 
 pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: Get = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Get = read_for(store, arguments)?;
     let wanted = Wanted::new(arguments.properties, &["id", "emailIds"])?;
     let Some(ids) = arguments.ids else {
         return Err(MethodError::new("requestTooLarge", "ids is required for threads"));

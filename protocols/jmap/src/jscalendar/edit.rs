@@ -1,17 +1,21 @@
 //! Creates, updates and destroys an event, one of its occurrences, or those from one on. Returns the texts to store.
+//!
+//! Before it is stored, an edited event gets its UID, SEQUENCE and time stamps, its zones, and its text.
 
 use super::change::Change;
 use super::show::{find, subject};
-use super::{Edited, Editor, Scope, invalid, participants, rules, version};
+use super::{Edited, Editor, Scope, invalid, participants, rules};
 use crate::jmap::error::SetError;
 use crate::limits::jscalendar::EVENT_UID_BYTES_MAX;
-use protocols_ical::ical::content::{Component, Property};
+use protocols_ical::ical::content::{Component, Invalid, Property, as_text};
+use protocols_ical::ical::itip;
 use protocols_ical::ical::object::{ComponentKind, Object, empty_calendar};
 use protocols_ical::ical::recurrence::edit::{self, Refusal, RuleText, Times};
 use protocols_ical::ical::recurrence::{self, Budget, Occurrence};
-use protocols_ical::ical::time::{Form, Time};
+use protocols_ical::ical::time::{Form, Time, format_utc};
 use protocols_ical::ical::zone::Zones;
 use serde_json::{Map, Value};
+use std::collections::BTreeMap;
 
 /// The iCalendar text of a new event.
 pub fn create(event: &Map<String, Value>, editor: &Editor<'_>) -> Result<String, SetError> {
@@ -31,7 +35,7 @@ pub fn create(event: &Map<String, Value>, editor: &Editor<'_>) -> Result<String,
     calendar.components.push(Component { properties: vec![Property::text("UID", &uid)], ..Component::new("VEVENT") });
     let (blank, zones) = (Object { calendar, uid, kind: ComponentKind::Event }, Zones::default());
     let change = Change::read(&blank, &zones, None, &event, &editor.viewer)?;
-    version::first(update_all(&blank, &zones, None, &change, editor)?, &blank.uid, editor)
+    first(update_all(&blank, &zones, None, &change, editor)?, &blank.uid, editor)
 }
 
 /// Whether it is read back as it is written.
@@ -60,13 +64,13 @@ pub fn update(
     {
         check_may_cut(object, editor)?;
         let (head, split) = (as_private_as(object, head), Some(update_tail(object, &zones, id, &change, editor)?));
-        return Ok(Edited { kept: Some(version::revised(object, head, editor)?), split });
+        return Ok(Edited { kept: Some(revised(object, head, editor)?), split });
     }
     let (before, after) = match (scope, id) {
         (Scope::This(_), Some(id)) => update_one(object, &zones, id, &change, editor)?,
         _ => (object.clone(), update_all(object, &zones, occurrence.as_ref(), &change, editor)?),
     };
-    let kept = if before == after { version::unchanged(object) } else { version::revised(&before, after, editor)? };
+    let kept = if before == after { unchanged(object) } else { revised(&before, after, editor)? };
     Ok(Edited { kept: Some(kept), split: None })
 }
 
@@ -84,7 +88,7 @@ pub fn destroy(object: &Object, scope: Scope<'_>, editor: &Editor<'_>) -> Result
         _ => None,
     };
     let rest = rest.map(|rest| as_private_as(object, rest));
-    Ok(Edited { kept: rest.map(|rest| version::revised(object, rest, editor)).transpose()?, split: None })
+    Ok(Edited { kept: rest.map(|rest| revised(object, rest, editor)).transpose()?, split: None })
 }
 
 /// The organiser would not learn of a shorter series, and their messages would not find one with another UID.
@@ -158,7 +162,7 @@ fn update_tail(
     // Before the relations of earlier splits.
     let relation = Property::text("RELATED-TO", &object.uid).with("RELTYPE", "SIBLING");
     tail.instances_mut().for_each(|instance| instance.properties.insert(0, relation.clone()));
-    version::first(tail, editor.fresh_uid, editor)
+    first(tail, editor.fresh_uid, editor)
 }
 
 fn update_all(
@@ -259,4 +263,62 @@ fn retimed(
         }
     }
     Ok(moved)
+}
+
+/// A change of these raises SEQUENCE (RFC 5546 section 2.1.4).
+const SIGNIFICANT: [&str; 7] = ["DTSTART", "DTEND", "DURATION", "RRULE", "RDATE", "EXDATE", "STATUS"];
+
+/// Stamps the instances that differ from `old`. The copy of another organiser's event keeps that one's SEQUENCE and
+/// DTSTAMP, with which their later messages are compared.
+fn revised(old: &Object, mut new: Object, editor: &Editor<'_>) -> Result<String, SetError> {
+    let id = |instance: &Component| instance.value("RECURRENCE-ID").map(str::to_owned);
+    let mut before: BTreeMap<Option<String>, Vec<&Component>> = BTreeMap::new();
+    for instance in old.instances() {
+        before.entry(id(instance)).or_default().push(instance);
+    }
+    let (is_origin, now) = (participants::is_origin(old, &editor.viewer), format_utc(editor.now));
+    for instance in new.instances_mut() {
+        let before = before.get(&id(instance)).map(Vec::as_slice).unwrap_or_default();
+        if before.contains(&&*instance) {
+            continue;
+        }
+        let is_alike = |old: &&Component| SIGNIFICANT.iter().all(|name| old.all(name).eq(instance.all(name)));
+        if is_origin && !before.iter().any(is_alike) {
+            let sequence = instance.value("SEQUENCE").and_then(|text| text.trim().parse::<u32>().ok());
+            instance.set(Property::new("SEQUENCE", &sequence.unwrap_or(0).saturating_add(1).to_string()));
+        }
+        if is_origin {
+            instance.set(Property::new("DTSTAMP", &now));
+        }
+        instance.set(Property::new("LAST-MODIFIED", &now));
+    }
+    text(new)
+}
+
+/// As the first version of an event with this UID.
+pub fn first(mut object: Object, uid: &str, editor: &Editor<'_>) -> Result<String, SetError> {
+    let now = format_utc(editor.now);
+    for instance in object.instances_mut() {
+        instance.set(Property::text("UID", uid));
+        instance.set(Property::new("SEQUENCE", "0"));
+        for name in ["DTSTAMP", "CREATED", "LAST-MODIFIED"] {
+            instance.set(Property::new(name, &now));
+        }
+    }
+    text(object)
+}
+
+pub fn unchanged(object: &Object) -> String {
+    as_text(&object.write()).into_owned()
+}
+
+/// Checked as a PUT checks it.
+fn text(mut object: Object) -> Result<String, SetError> {
+    itip::add_zones(&mut object);
+    let text = unchanged(&object);
+    match Object::parse(text.as_bytes()).and_then(|read| recurrence::check(&read)) {
+        Ok(()) => Ok(text),
+        Err(Invalid::TooLarge(reason)) => Err(SetError::new("tooLarge", reason)),
+        Err(Invalid::Syntax(reason) | Invalid::Object(reason)) => Err(SetError::new("invalidProperties", reason)),
+    }
 }

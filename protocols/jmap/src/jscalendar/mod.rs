@@ -11,7 +11,6 @@ mod show;
 #[cfg(test)]
 mod tests;
 mod times;
-mod version;
 
 pub use edit::{create, destroy, update};
 pub use show::{PROPERTIES, find, matches_text, occurrence_key, show};

@@ -85,7 +85,7 @@ pub(super) fn parse(letter: u8, data: &[u8]) -> Result<Said, Broken> {
 }
 
 fn rejected() -> Reply {
-    Reply::new(550, EnhancedCode::new(5, 7, 1), "Rejected by a content filter")
+    Reply::forbidden("Rejected by a content filter")
 }
 
 fn later() -> Reply {

@@ -132,6 +132,13 @@ pub struct Mail {
     pub deliver_by: Option<DeliverBy>,
 }
 
+impl Mail {
+    /// The sender's address; empty for the null sender.
+    pub fn sender_text(&self) -> String {
+        self.sender.as_ref().map(ToString::to_string).unwrap_or_default()
+    }
+}
+
 /// One recipient: what RCPT said.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Recipient {

@@ -72,6 +72,11 @@ impl Reply {
         Reply::new(451, EnhancedCode::new(4, 3, 0), text)
     }
 
+    /// A refusal by policy: 550 5.7.1.
+    pub fn forbidden(text: impl Into<Cow<'static, str>>) -> Reply {
+        Reply::new(550, EnhancedCode::new(5, 7, 1), text)
+    }
+
     /// The three digits.
     pub fn code(&self) -> u16 {
         self.code

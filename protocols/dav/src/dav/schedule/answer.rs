@@ -1,7 +1,7 @@
 //! Answers an invitation that a user has opened in their mail. Nothing proves who has written it, so it can add an
 //! event, but changes a stored one only if the user asks for that, and only as the same organiser's update could.
 
-use super::{copies, imip, operation, placement};
+use super::{copies, imip, operation};
 use crate::dav::collection;
 use crate::dav::context::{Context, Person};
 use crate::dav::error::Error;
@@ -79,7 +79,7 @@ pub fn answer(
             join(&mut invitation.object, address);
             let added = invitation.update(None, &[organizer], &own, &History::default());
             let mut object = added.map_err(|reason| refused(&format!("The event cannot be added: {reason}.")))?.object;
-            let calendar = placement::place(store, &calendars, &mut object, &own)?;
+            let calendar = copies::place(store, &calendars, &mut object, &own)?;
             (calendar.ok_or_else(|| refused("No calendar takes this event."))?, object, address.to_owned())
         }
         None => return Ok(Answered::Mismatch),

@@ -1,7 +1,6 @@
 //! What a scheduling message that arrives by mail changes in its recipient's account (RFC 6638 section 4).
 
 use super::copies::{self, Found};
-use super::placement;
 use crate::dav::collection::{self, Collection};
 use crate::dav::context::Person;
 use crate::dav::error::Error;
@@ -122,7 +121,7 @@ fn create(
 ) -> Result<(), Stop> {
     let own = arrival.recipient.addresses.as_slice();
     let mut object = message.update(None, &arrival.sender, own, &History::default())?.object;
-    let calendar = placement::place(store, calendars, &mut object, own)?.ok_or(Reason::Full)?;
+    let calendar = copies::place(store, calendars, &mut object, own)?.ok_or(Reason::Full)?;
     copies::rely_on_absence(calendars, calendar, plan);
     let scheduled_as = itip::acting_as(&object, &itip::invited_as(&object, &arrival.recipient.addresses));
     let details = Details { schedule_tag: Some(store.random()), scheduled_as, ..Details::default() };

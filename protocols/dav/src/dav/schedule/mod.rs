@@ -8,7 +8,6 @@ mod free_busy;
 mod imip;
 mod operation;
 mod own_reply;
-mod placement;
 #[cfg(test)]
 mod tests;
 

@@ -1,10 +1,9 @@
 //! The methods that change something. Each one turns a request and the rows into a plan, and commits nothing itself.
 
-pub(super) mod check;
 mod delete;
 pub(super) mod make;
 pub(super) mod patch;
-mod put;
+pub(super) mod put;
 mod share;
 mod target;
 #[cfg(test)]

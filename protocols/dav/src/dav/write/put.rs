@@ -1,9 +1,12 @@
 //! PUT of an event or a card. The client's bytes are stored, unless they have control characters, or scheduling or a
 //! guest's alarms change them.
+//!
+//! Also checks what a collection accepts (RFC 4791 section 5.3.2.1, RFC 6352 section 6.3.2.1), from PUT and from an
+//! import.
 
+use super::Step;
 use super::target::{Target, rely_on_card};
-use super::{Step, check};
-use crate::dav::collection::Rights;
+use crate::dav::collection::{Collection, Rights};
 use crate::dav::context::Context;
 use crate::dav::error::Error;
 use crate::dav::path::Service;
@@ -13,12 +16,15 @@ use crate::dav::resource::{Details, etag, hash_of, quoted_tag, uid_key};
 use crate::dav::response::Head;
 use crate::dav::schedule;
 use crate::dav::store::Store;
+use crate::dav::xml::Name;
 use crate::limits::dav::GUEST_ALARM_BYTES_MAX;
 use bytes::Bytes;
 use model::AccountId;
-use protocols_ical::ical::content::{Invalid, without_controls};
+use model::mailbox::dav::UidKey;
+use protocols_ical::ical::content::{Component, Invalid, without_controls};
 use protocols_ical::ical::object::Object;
-use protocols_ical::ical::view;
+use protocols_ical::ical::{recurrence, view};
+use protocols_ical::limits::ical::RESOURCE_BYTES_MAX;
 
 /// A calendar resource as it is or will be stored.
 #[derive(Clone)]
@@ -39,7 +45,7 @@ pub fn put(store: &dyn Store, context: &Context, request: &Request) -> Result<St
     }
     target.check_not_private(store)?;
     target.check_headers(&request.headers)?;
-    check::media_type(service, request.headers.content_type.as_deref())?;
+    check_media_type(service, request.headers.content_type.as_deref())?;
     let (mut plan, mut head) = (Plan::default(), Head::new(if target.stored.is_some() { 204 } else { 201 }));
     let is_served_as_sent = match service {
         Service::Calendars => {
@@ -62,7 +68,7 @@ pub fn put(store: &dyn Store, context: &Context, request: &Request) -> Result<St
 }
 
 fn put_card(store: &dyn Store, target: &Target, bytes: &Bytes, plan: &mut Plan) -> Result<(), Error> {
-    let uid = check::card(bytes)?;
+    let uid = check_card(bytes)?;
     target.check_uid(store, uid, None)?;
     if let Some(old) = &target.stored {
         rely_on_card(store, old, plan)?;
@@ -81,7 +87,7 @@ fn put_event(
     plan: &mut Plan,
 ) -> Result<Event, Error> {
     let (calendar, stored) = (&target.collection, target.stored.as_ref());
-    let sent = check::event(calendar, &request.body)?;
+    let sent = check_event(calendar, &request.body)?;
     if sent.method().is_some() {
         return Err(Invalid::Object("A calendar object resource has no METHOD.".into()).into());
     }
@@ -136,4 +142,63 @@ fn set_alarms(details: &mut Details, guest: AccountId, alarms: Vec<u8>) -> Resul
         return Err(Error::Status(507, "The event has too many alarms of guests.".into()));
     }
     Ok(())
+}
+
+/// A request without `Content-Type` is judged by its content.
+pub fn check_media_type(service: Service, content_type: Option<&str>) -> Result<(), Error> {
+    let Some(given) = content_type.and_then(|field| field.split(';').next()) else { return Ok(()) };
+    match (service, given.trim().to_ascii_lowercase().as_str()) {
+        (Service::Calendars, "text/calendar") => Ok(()),
+        (Service::AddressBooks, "text/vcard" | "text/x-vcard" | "text/directory") => Ok(()),
+        (Service::Calendars, _) => Err(refused(Name::caldav("supported-calendar-data"), "Send text/calendar.")),
+        (Service::AddressBooks, _) => Err(refused(Name::carddav("supported-address-data"), "Send text/vcard.")),
+    }
+}
+
+/// Reads a calendar object. It may have a METHOD.
+pub fn check_event(calendar: &Collection, bytes: &[u8]) -> Result<Object, Error> {
+    check_size(Name::caldav("max-resource-size"), bytes)?;
+    let object = Object::parse(bytes)?;
+    if object.calendar.value("VERSION").is_some_and(|version| version.trim() == "1.0") {
+        return Err(refused(Name::caldav("supported-calendar-data"), "vCalendar 1.0 is not supported."));
+    }
+    check_component(calendar, &object)?;
+    recurrence::check(&object)?;
+    Ok(object)
+}
+
+pub fn check_component(calendar: &Collection, object: &Object) -> Result<(), Error> {
+    let name = object.kind.name();
+    if calendar.components.iter().any(|supported| supported == name) {
+        return Ok(());
+    }
+    Err(refused(Name::caldav("supported-calendar-component"), &format!("This calendar holds no {name}.")))
+}
+
+/// Reads a vCard, and returns its UID if it has one.
+pub fn check_card(bytes: &[u8]) -> Result<Option<UidKey>, Error> {
+    check_size(Name::carddav("max-resource-size"), bytes)?;
+    let invalid = |text: &str| refused(Name::carddav("valid-address-data"), text);
+    let card = Component::parse(bytes).map_err(|error| match error {
+        Invalid::TooLarge(text) => refused(Name::carddav("max-resource-size"), &text),
+        Invalid::Syntax(text) | Invalid::Object(text) => invalid(&text),
+    })?;
+    match (card.name.as_str(), card.value("VERSION").map(str::trim)) {
+        ("VCARD", Some("3.0" | "4.0")) => {}
+        ("VCARD", Some(_)) => return Err(refused(Name::carddav("supported-address-data"), "Send vCard 3.0 or 4.0.")),
+        _ => return Err(invalid("This is no vCard with a VERSION.")),
+    }
+    let uid = card.property("UID").map(|uid| uid.text_value());
+    Ok(uid.as_deref().map(str::trim).filter(|uid| !uid.is_empty()).map(uid_key))
+}
+
+fn check_size(name: Name, bytes: &[u8]) -> Result<(), Error> {
+    if bytes.len() > RESOURCE_BYTES_MAX {
+        return Err(refused(name, &format!("A resource is limited to {RESOURCE_BYTES_MAX} bytes.")));
+    }
+    Ok(())
+}
+
+fn refused(name: Name, text: &str) -> Error {
+    Error::precondition(403, name, text)
 }

@@ -1,7 +1,7 @@
 //! MOVE and COPY of a resource within one account. Neither schedules (RFC 6638 sections 3.2.3.3 and 3.2.3.4).
 
 use super::target::{Target, check_user, precondition_failed, rely_on_card};
-use super::{Step, check};
+use super::{Step, put};
 use crate::dav::collection::Rights;
 use crate::dav::context::Context;
 use crate::dav::error::Error;
@@ -49,7 +49,7 @@ pub fn transfer(store: &dyn Store, context: &Context, request: &Request) -> Resu
         move_card(source, card, &to.collection.id, &mut plan)?
     } else {
         let (object, mut details) = (Object::parse(&bytes)?, Details::of(source));
-        check::component(&to.collection, &object)?;
+        put::check_component(&to.collection, &object)?;
         if !is_move {
             refuse_second_meeting(&details)?;
             plan.put_event(store, &to.collection, to.name, replaced, &object, bytes, &Details::default())?;

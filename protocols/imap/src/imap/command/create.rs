@@ -22,8 +22,7 @@ pub(super) fn start(mut name: String, special_use: &[SpecialUse]) -> Step {
         Ok(Reply::Created { folder }) => {
             Finish::ok("CREATE completed").with_code(format!("[MAILBOXID ({})]", mailbox_id(folder))).into()
         }
-        Ok(_) => Finish::internal().into(),
-        Err(error) => Finish::refused(error).into(),
+        other => Finish::failed(other).into(),
     })
 }
 

@@ -55,8 +55,7 @@ pub(super) fn start(core: &mut Core, tag: &str, sources: Vec<MailboxFilter>, arg
             Box::new(Searching { tag, arguments, returning, left: mailboxes, asks_modseq: false, current: None })
                 .next_mailbox(core)
         }
-        Ok(_) => Finish::internal().into(),
-        Err(error) => Finish::refused(error).into(),
+        other => Finish::failed(other).into(),
     })
 }
 

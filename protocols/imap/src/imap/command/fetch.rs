@@ -207,8 +207,7 @@ impl Running for Fetching {
                 self.unknown_encoding |= fetched.unknown_encoding;
                 self.next_batch(core)
             }
-            Ok(_) => Finish::internal().into(),
-            Err(error) => Finish::refused(error).into(),
+            other => Finish::failed(other).into(),
         }
     }
 

@@ -25,8 +25,7 @@ pub(super) fn start(core: &mut Core, arguments: ListArguments) -> Step {
     }
     call(Request::List, move |core, reply| match reply {
         Ok(Reply::Mailboxes(mailboxes)) => Box::new(Choosing::new(mailboxes, arguments)).resume(core),
-        Ok(_) => Finish::internal().into(),
-        Err(error) => Finish::refused(error).into(),
+        other => Finish::failed(other).into(),
     })
 }
 
@@ -177,8 +176,7 @@ fn with_status(mut lines: Vec<Line>, arguments: ListArguments, is_partial: bool)
             let statuses = counted(&mut lines, names.into_iter().zip(statuses));
             Box::new(Telling::new(lines, arguments, statuses, is_partial)).resume(core)
         }
-        Ok(_) => Finish::internal().into(),
-        Err(error) => Finish::refused(error).into(),
+        other => Finish::failed(other).into(),
     })
 }
 

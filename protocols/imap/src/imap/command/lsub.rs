@@ -17,8 +17,7 @@ pub(super) fn start(reference: Option<String>, pattern: Option<String>) -> Step 
             }
             Finish::ok("LSUB completed").into()
         }
-        Ok(_) => Finish::internal().into(),
-        Err(error) => Finish::refused(error).into(),
+        other => Finish::failed(other).into(),
     })
 }
 

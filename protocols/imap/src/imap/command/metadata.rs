@@ -15,8 +15,7 @@ use crate::limits::imap::METADATA_VALUE_BYTES_MAX;
 pub(super) fn get(wanted: GetMetadata) -> Step {
     call(Request::Metadata { mailbox: wanted.mailbox.clone() }, move |core, reply| match reply {
         Ok(Reply::Metadata(metadata)) => show(core, &wanted, &metadata).into(),
-        Ok(_) => Finish::internal().into(),
-        Err(error) => Finish::refused(error).into(),
+        other => Finish::failed(other).into(),
     })
 }
 

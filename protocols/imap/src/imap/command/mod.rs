@@ -25,7 +25,6 @@ mod logout;
 mod lsub;
 pub(crate) mod metadata;
 mod namespace;
-mod new_messages;
 pub(crate) mod news;
 mod noop;
 mod notify;

@@ -1,12 +1,8 @@
 //! NOTIFY (RFC 5465): what happens in mailboxes is told without being asked for, between commands too.
 
-use std::collections::{BTreeMap, VecDeque};
-
 use super::list::{self, Line, attributes, tree};
-use super::metadata;
-use super::new_messages;
-use super::status;
 use super::step::{Finish, News, Running, Step, call};
+use super::{metadata, status, updates};
 use crate::imap::core::Core;
 use crate::imap::mailbox_name::{is_below, of_other_user};
 use crate::imap::parser::list::{ListArguments, ListReturn, ListSelect, StatusItem};
@@ -15,6 +11,7 @@ use crate::imap::store::{AccountChanges, FolderId, Limit, MailboxInfo, MailboxSt
 use crate::imap::types::{ModSeq, Uid, UidSet};
 use crate::imap::watch::Watch;
 use crate::limits::imap::{METADATA_ENTRIES_MAX, NOTIFY_ENTRIES_MAX, NOTIFY_MAILBOXES_MAX, NOTIFY_OWN_NAMES_MAX};
+use std::collections::{BTreeMap, VecDeque};
 
 const SUPPORTED: &str = "[BADEVENT (MessageNew MessageExpunge FlagChange MailboxName SubscriptionChange \
     MailboxMetadataChange ServerMetadataChange)]";
@@ -30,8 +27,7 @@ pub(super) fn start(core: &mut Core, arguments: NotifyArguments) -> Step {
         let request = changes_since(&watch, None);
         return call(request, move |core, reply| match reply {
             Ok(Reply::AccountChanges(changes)) => begin(core, watch, *changes, with_status, done),
-            Ok(_) => Finish::internal().into(),
-            Err(error) => Finish::refused(error).into(),
+            other => Finish::failed(other).into(),
         });
     }
     replace(core, watch, done)
@@ -233,7 +229,7 @@ pub(super) fn show_new_messages(core: &mut Core, finish: Finish) -> Step {
     let (Some(new_from), Some(selected)) = (watch.new_from.take(), &watch.selected) else { return finish.into() };
     let items = selected.items.clone();
     let uids = UidSet::range(new_from, Uid::MAX).without(std::mem::take(&mut watch.own).iter());
-    new_messages::show(core, &uids, items, Box::new(move |_| finish.into()))
+    updates::show(core, &uids, items, Box::new(move |_| finish.into()))
 }
 
 /// Something to be told.

@@ -57,8 +57,7 @@ fn ask(done: &'static str) -> Step {
             write(core, &quotas);
             Finish::ok(done).into()
         }
-        Ok(_) => Finish::internal().into(),
-        Err(error) => Finish::refused(error).into(),
+        other => Finish::failed(other).into(),
     })
 }
 

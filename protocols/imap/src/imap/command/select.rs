@@ -39,8 +39,7 @@ fn open(arguments: SelectArguments) -> Step {
     };
     call(request, move |core, reply| match reply {
         Ok(Reply::Selected(selected)) => opened(core, &name, &arguments, &selected),
-        Ok(_) => Finish::internal().into(),
-        Err(error) => Finish::refused(error).into(),
+        other => Finish::failed(other).into(),
     })
 }
 

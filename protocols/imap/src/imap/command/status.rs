@@ -18,8 +18,7 @@ pub(super) fn start(core: &mut Core, name: String, items: Vec<StatusItem>) -> St
             }
             None => Finish::refused(StoreError::NonExistent).into(),
         },
-        Ok(_) => Finish::internal().into(),
-        Err(error) => Finish::refused(error).into(),
+        other => Finish::failed(other).into(),
     })
 }
 

@@ -126,6 +126,11 @@ impl Finish {
         Self::refused(StoreError::Internal)
     }
 
+    /// The store has refused, or has given another answer than the one asked for.
+    pub fn failed(reply: Result<Reply, StoreError>) -> Self {
+        reply.map_or_else(Self::refused, |_| Self::internal())
+    }
+
     /// The response codes of RFC 5530.
     pub fn refused(error: StoreError) -> Self {
         match error {

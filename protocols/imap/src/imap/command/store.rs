@@ -50,8 +50,7 @@ pub(super) fn start(core: &mut Core, arguments: StoreArguments, addressing: Addr
             };
             Box::new(Telling { positions, told: 0, items, overtaken: stored.overtaken, finish }).resume(core)
         }
-        Ok(_) => Finish::internal().into(),
-        Err(error) => Finish::refused(error).into(),
+        other => Finish::failed(other).into(),
     })
 }
 

@@ -1,24 +1,26 @@
 //! UPDATE (RFC 5267 section 4.3): after news of the mailbox, tells which messages joined the results of searches and which left
 //! them.
-
-use std::sync::Arc;
+//!
+//! Also writes FETCH responses about new messages that the client did not ask for by FETCH, but by UPDATE or NOTIFY
+//! (RFC 5465).
 
 use super::copy::runs;
-use super::new_messages;
 use super::scan::{Scan, Scanned};
 use super::step::{Finish, Running, Step};
+use super::sync::Then;
 use crate::imap::context::{Context, Found, Places};
 use crate::imap::core::Core;
-use crate::imap::fetch::FetchItem;
+use crate::imap::fetch::{FetchItem, FetchItems, FetchPlan, FetchTarget};
 use crate::imap::order::{Order, OrderPlan, Ordered};
 use crate::imap::parser::command::Addressing;
 use crate::imap::parser::search::SearchKey;
 use crate::imap::parser::sequence::{SequenceEnd, SequenceSet};
 use crate::imap::search::compile;
-use crate::imap::snapshot::{Applied, Snapshot};
+use crate::imap::snapshot::{Applied, Selection, Snapshot};
 use crate::imap::store::{Limit, Reply, Request, StoreError, Uid};
 use crate::imap::types::UidSet;
 use crate::limits::imap::{CONTEXT_KEYS_MAX, CONTEXT_RESULTS_MAX, CONTEXTS_MAX};
+use std::sync::Arc;
 
 /// What is kept of a search with UPDATE while it is carried out.
 pub(super) struct Update {
@@ -173,7 +175,7 @@ impl Updating {
             return self.add(core);
         }
         // RFC 5465 section 7: ahead of the ESEARCH response.
-        new_messages::show(core, &shown, items, Box::new(move |core| self.add(core)))
+        show(core, &shown, items, Box::new(move |core| self.add(core)))
     }
 
     fn write(&self, core: &mut Core, label: &str, places: &Places) {
@@ -252,5 +254,40 @@ impl Running for Updating {
             }
             _ => give_up(core, self.finish, "This result is no longer kept up to date"),
         }
+    }
+}
+
+/// Shows items of messages, then goes on. No message becomes `\Seen` by it. What cannot be had now is left out: the client fetches
+/// it when it needs it.
+pub(super) fn show(core: &mut Core, uids: &UidSet, items: Vec<FetchItem>, then: Then) -> Step {
+    let (utf8, implied) = (core.utf8(), core.implied());
+    let Some(snapshot) = &core.selected else { return then(core) };
+    let items = Arc::new(FetchItems::new(items, snapshot.keywords.clone(), utf8, implied));
+    Box::new(Showing { items, left: snapshot.known(uids), then }).resume(core)
+}
+
+struct Showing {
+    items: Arc<FetchItems>,
+    left: Selection,
+    then: Then,
+}
+
+impl Running for Showing {
+    fn resume(mut self: Box<Self>, core: &mut Core) -> Step {
+        let Some(snapshot) = &core.selected else { return (self.then)(core) };
+        let targets = self.left.take_front(snapshot.fetch_batch_messages()).into_iter().filter_map(|position| {
+            let (state, sequence) = (*snapshot.messages().get(position)?, u32::try_from(position + 1).ok()?);
+            Some(FetchTarget { sequence, state, flags_changed: false })
+        });
+        let messages: Vec<FetchTarget> = targets.collect();
+        if messages.is_empty() {
+            return (self.then)(core);
+        }
+        let plan = FetchPlan { folder: snapshot.folder, items: self.items.clone(), messages };
+        Step::Call(Request::Fetch(Arc::new(plan)), self)
+    }
+
+    fn reply(self: Box<Self>, core: &mut Core, reply: Result<Reply, StoreError>) -> Step {
+        if reply.is_ok() { self.resume(core) } else { (self.then)(core) }
     }
 }

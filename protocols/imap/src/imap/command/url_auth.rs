@@ -114,8 +114,7 @@ impl Running for Fetching {
                 core.line(&format!("NO [LIMIT] {limit}"));
                 self.reply(core, Ok(Reply::UrlData(None)))
             }
-            Ok(_) => Finish::internal().into(),
-            Err(error) => Finish::refused(error).into(),
+            other => Finish::failed(other).into(),
         }
     }
 

@@ -1,7 +1,7 @@
 //! ContactCard/get and ContactCard/changes (RFC 9610 sections 3.1 and 3.2).
 
 use super::{decode, each};
-use crate::jmap::arguments::{check_account, read};
+use crate::jmap::arguments::read_for;
 use crate::jmap::error::MethodError;
 use crate::jmap::object;
 use crate::jmap::reference::charge;
@@ -15,8 +15,7 @@ use serde_json::{Map, Value, json};
 
 /// All cards are returned for `ids: null` only when they are not more than a /get may name (RFC 8620 section 5.1).
 pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: Get = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Get = read_for(store, arguments)?;
     // JSContact can be extended: a property that this server does not know may exist (RFC 9553 section 1.8).
     let wanted = Wanted::any(arguments.properties);
     let kind = journal::kind(store.rows(), store.account(), Kind::CONTACT_CARD)?;

@@ -2,18 +2,15 @@
 
 pub(super) mod address_book;
 mod check;
-mod commit;
-mod empty_book;
 pub mod export;
 pub(super) mod get;
 pub mod import;
 pub mod mirror;
 pub(super) mod query;
-mod query_cache;
 pub(super) mod set;
 mod with_vcards;
 
-pub use query_cache::QueryCache;
+pub use query::QueryCache;
 
 use super::object::Members;
 use crate::limits::contacts::CARDS_PER_READ;

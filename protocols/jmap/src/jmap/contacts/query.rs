@@ -1,20 +1,25 @@
 //! ContactCard/query (RFC 9610 section 3.3). All cards of the account are read for the first page.
+//!
+//! [`QueryCache`] keeps the results of recent queries, so that a client that pages through its cards has them read and
+//! sorted once (I13).
 
-use super::query_cache::{Ids, Key};
 use super::{decode, each};
-use crate::jmap::arguments::{Moment, check_account, read};
+use crate::jmap::arguments::{Moment, read_for, text_member};
 use crate::jmap::error::MethodError;
 use crate::jmap::filter::Filter;
 use crate::jmap::object::Members;
 use crate::jmap::standard::{Comparator, Query, check_sort_size};
 use crate::jmap::store::Store;
-use crate::limits::contacts::QUERY_WORDS_MAX;
+use crate::limits::contacts::{CACHED_QUERIES_MAX, QUERY_WORDS_MAX};
 use chrono::DateTime;
+use model::AccountId;
 use model::mailbox::journal::{self, Kind};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value, json};
 use sha2::{Digest, Sha256};
+use std::collections::VecDeque;
+use std::sync::{Arc, Mutex, PoisonError};
 use words::{Phrase, WordList};
 
 #[derive(Deserialize)]
@@ -70,7 +75,7 @@ const TITLES: (&str, &[&str]) = ("titles", &["name"]);
 
 impl Condition {
     fn matches(&self, card: &Members) -> bool {
-        let text = |name: &str| card.get(name).and_then(Value::as_str).unwrap_or_default();
+        let text = |name: &str| text_member(card, name);
         let has = |set: &str, member: &str| card.get(set).is_some_and(|set| set.get(member).is_some());
         let equals = |wanted: &Option<String>, name: &str| wanted.as_ref().is_none_or(|wanted| wanted == text(name));
         // A card without a date is neither before nor after another one.
@@ -154,9 +159,7 @@ fn key(card: &Members, property: &str) -> Result<String, MethodError> {
         Some(("name", kind @ ("given" | "surname" | "surname2"))) => {
             Ok(components(card.get("name"), Some(kind)).into_iter().next().unwrap_or_default().to_lowercase())
         }
-        None if ["created", "updated"].contains(&property) => {
-            Ok(card.get(property).and_then(Value::as_str).unwrap_or_default().to_owned())
-        }
+        None if ["created", "updated"].contains(&property) => Ok(text_member(card, property).to_owned()),
         _ => {
             let text = "cards can only be sorted by created, updated, name/given, name/surname or name/surname2";
             Err(MethodError::new("unsupportedSort", text))
@@ -166,8 +169,7 @@ fn key(card: &Members, property: &str) -> Result<String, MethodError> {
 
 pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
     let query = Sha256::digest(json!([arguments.get("filter"), arguments.get("sort")]).to_string()).into();
-    let mut arguments: Query = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let mut arguments: Query = read_for(store, arguments)?;
     let filter = Filter::<Condition>::read(arguments.filter.take())?;
     let sort = arguments.sort.take().unwrap_or_default();
     check_sort_size(sort.len())?;
@@ -207,4 +209,35 @@ fn search(store: &dyn Store, filter: &Filter<Condition>, sort: &[Comparator]) ->
         orders.find(|order| order.is_ne()).unwrap_or(std::cmp::Ordering::Equal)
     });
     Ok(list.into_iter().map(|(_, id)| id).collect())
+}
+
+/// See the module. Clones share the results, of which the least recently used is first.
+#[derive(Clone, Default)]
+pub struct QueryCache(Arc<Mutex<VecDeque<(Key, Ids)>>>);
+
+pub(super) type Ids = Arc<[String]>;
+
+#[derive(PartialEq)]
+pub(super) struct Key {
+    pub account: AccountId,
+    pub state: u64,
+    /// The hash of filter and sort.
+    pub query: [u8; 32],
+}
+
+impl QueryCache {
+    pub(super) fn get(&self, key: &Key) -> Option<Ids> {
+        let results = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        results.iter().find(|(other, _)| other == key).map(|(_, ids)| ids.clone())
+    }
+
+    /// Replaces the result of the same query in any state.
+    pub(super) fn insert(&self, key: Key, ids: Ids) {
+        let mut results = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        results.retain(|(other, _)| (other.account, other.query) != (key.account, key.query));
+        if results.len() == CACHED_QUERIES_MAX {
+            results.pop_front();
+        }
+        results.push_back((key, ids));
+    }
 }

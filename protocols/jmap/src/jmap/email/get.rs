@@ -1,21 +1,25 @@
 //! Email/get (RFC 8621 section 4.2).
+//!
+//! Also Email/changes (section 4.3).
 
 use super::attached::has_attachment;
 use super::body::{Message, PartProperties, Shown};
 use super::facts::{self, Facts};
 use super::header::{self, HeaderProperty, people, utc_date};
 use super::{delivered_to, delivery_report, index_of, invitation, protection};
-use crate::jmap::arguments::{check_account, read};
+use crate::jmap::arguments::{read, read_for};
 use crate::jmap::blob::Source;
 use crate::jmap::error::MethodError;
+use crate::jmap::guest::Guest;
 use crate::jmap::ids::{self, BlobId};
-use crate::jmap::reminder;
-use crate::jmap::snooze;
-use crate::jmap::standard;
+use crate::jmap::standard::{self, GetChanges};
 use crate::jmap::store::Store;
+use crate::jmap::{reminder, snooze};
 use crate::limits::jmap::{BODY_VALUE_BYTES_MAX, BODY_VALUES_BYTES_MAX, PROPERTIES_MAX};
+use model::mailbox::changes::{self, Changes, Since};
 use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
+use model::{AccountId, Read, ReadError};
 use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
 use protocols_base::mime::{Digest, ReadAt, Structure, part_text, preview, read_range};
 use serde::Deserialize;
@@ -26,7 +30,6 @@ use std::collections::BTreeSet;
 #[serde(rename_all = "camelCase")]
 struct Arguments {
     account_id: String,
-    #[serde(default)]
     ids: Option<Vec<String>>,
     #[serde(flatten)]
     asked: Asked,
@@ -148,8 +151,7 @@ impl Wanted {
 }
 
 pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: Arguments = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Arguments = read_for(store, arguments)?;
     let wanted = Wanted::new(arguments.asked)?;
     let Some(ids) = arguments.ids else {
         return Err(MethodError::new("requestTooLarge", "ids is required; use Email/query to find them"));
@@ -365,4 +367,38 @@ fn embedded(structure: &Structure) -> BTreeSet<u32> {
         }
     }
     embedded
+}
+
+pub fn changes(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
+    let arguments: GetChanges = read(arguments)?;
+    let (since, most) = arguments.check(store)?;
+    let changes = changed(store.rows(), store.account(), store.guest(), &since, most)?;
+    let changes = changes.map(|changes| shown(store, changes)).transpose()?;
+    arguments.response(store, changes, |email| email.to_string()).map(Value::Object)
+}
+
+/// The Emails that changed for the owner or a guest; `None` when they cannot be calculated.
+pub fn changed(
+    from: &dyn Read,
+    account: AccountId,
+    guest: Option<&Guest>,
+    since: &Since,
+    most: usize,
+) -> Result<Option<Changes<EmailId>>, ReadError> {
+    match guest {
+        Some(guest) => guest.changed_emails(from, account, since, most),
+        None => changes::emails(from, account, since, most),
+    }
+}
+
+/// The changes as clients see them: an Email of which every place has `\Deleted` is destroyed (RFC 8621 section 4.1.1).
+fn shown(store: &dyn Store, changes: Changes<EmailId>) -> Result<Changes<EmailId>, MethodError> {
+    let mut shown = Changes { created: Vec::new(), updated: Vec::new(), ..changes };
+    for (ids, list) in [(changes.created, &mut shown.created), (changes.updated, &mut shown.updated)] {
+        for id in ids {
+            let is_there = facts::find(store, id)?.is_some();
+            if is_there { list.push(id) } else { shown.destroyed.push(id) }
+        }
+    }
+    Ok(shown)
 }

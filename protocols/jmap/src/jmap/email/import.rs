@@ -3,7 +3,7 @@
 use super::create::NewEmail;
 use super::parse::{beginning, is_message};
 use super::set::{Answer, Of, check_mailboxes, check_state};
-use crate::jmap::arguments::{check_account, read};
+use crate::jmap::arguments::read_for;
 use crate::jmap::blob;
 use crate::jmap::compose::Composition;
 use crate::jmap::error::{MethodError, SetError};
@@ -21,14 +21,12 @@ use std::collections::BTreeMap;
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct Arguments {
     account_id: String,
-    #[serde(default)]
     if_in_state: Option<String>,
     emails: BTreeMap<String, Map<String, Value>>,
 }
 
 pub fn import(store: &dyn Store, arguments: Map<String, Value>, created: &Created) -> Result<Step, MethodError> {
-    let arguments: Arguments = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Arguments = read_for(store, arguments)?;
     if arguments.emails.len() > OBJECTS_IN_SET_MAX {
         let text = format!("a request is limited to {OBJECTS_IN_SET_MAX} Emails");
         return Err(MethodError::new("requestTooLarge", text));

@@ -1,8 +1,8 @@
 //! Every Email of an account in memory, newest first: what lists are made of. Derived from the rows and kept beside them (I13);
 //! it follows their changes in time proportional to these and a copy.
 
-use super::changes::changed;
 use super::facts::{self, Facts};
+use super::get::changed;
 use crate::jmap::guest::Guest;
 use crate::limits::jmap::INDEX_CHANGES_MAX;
 use model::mailbox::changes::Since;

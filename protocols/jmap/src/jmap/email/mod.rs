@@ -2,7 +2,6 @@
 
 mod attached;
 pub mod body;
-pub mod changes;
 pub mod copy;
 pub mod create;
 pub mod delivered_to;
@@ -16,7 +15,6 @@ pub mod header_write;
 pub mod import;
 pub mod index;
 pub mod invitation;
-mod new_body;
 mod new_part;
 pub mod parse;
 mod protection;
@@ -24,7 +22,6 @@ pub mod query;
 pub mod set;
 pub mod snippet;
 pub mod sort;
-mod unchanged;
 mod update;
 
 use super::error::MethodError;

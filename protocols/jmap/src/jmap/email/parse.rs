@@ -1,12 +1,11 @@
 //! Email/parse (RFC 8621 section 4.9): blobs shown as messages, such as one that is attached to another.
 
 use super::get::{Asked, Bytes, OF_MESSAGE, Wanted, show};
-use crate::jmap::arguments::{check_account, read};
-use crate::jmap::blob;
+use crate::jmap::arguments::read_for;
 use crate::jmap::error::MethodError;
 use crate::jmap::ids::{BlobId, BlobOf, UNPACKED};
-use crate::jmap::standard;
 use crate::jmap::store::Store;
+use crate::jmap::{blob, standard};
 use crate::limits::jmap::BODY_VALUES_BYTES_MAX;
 use protocols_base::limits::mime::READ_CHUNK_BYTES;
 use protocols_base::mime::{Field, fields, read_range};
@@ -24,8 +23,7 @@ struct Arguments {
 }
 
 pub fn parse(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let mut arguments: Arguments = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let mut arguments: Arguments = read_for(store, arguments)?;
     let names = arguments.asked.properties.get_or_insert_with(|| OF_MESSAGE.into_iter().map(str::to_owned).collect());
     let has_id = names.iter().any(|name| name == "id");
     let wanted = Wanted::new(arguments.asked)?;

@@ -1,11 +1,11 @@
 //! Email/query and Email/queryChanges (RFC 8621 sections 4.4 and 4.5).
 
-use super::changes::changed;
 use super::filter::{Filter, Looked, Reading};
+use super::get::changed;
 use super::index::{EmailIndex, Item};
 use super::index_of;
 use super::sort::{Comparator, Sort, is_by_thread, is_usual, without_idle};
-use crate::jmap::arguments::{check_account, read};
+use crate::jmap::arguments::read_for;
 use crate::jmap::error::MethodError;
 use crate::jmap::standard::{self, Window};
 use crate::jmap::store::Store;
@@ -19,9 +19,7 @@ use std::collections::{BTreeSet, HashSet};
 #[serde(rename_all = "camelCase")]
 struct Arguments {
     account_id: String,
-    #[serde(default)]
     filter: Option<Value>,
-    #[serde(default)]
     sort: Option<Vec<Comparator>>,
     #[serde(default)]
     collapse_threads: bool,
@@ -113,8 +111,7 @@ fn matching(
 }
 
 pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: Arguments = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Arguments = read_for(store, arguments)?;
     let state = standard::state(store, index_of(store)?.emails);
     let index = store.emails()?;
     let sort = arguments.sort.unwrap_or_default();
@@ -154,16 +151,12 @@ pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, 
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct ChangesArguments {
     account_id: String,
-    #[serde(default)]
     filter: Option<Value>,
-    #[serde(default)]
     sort: Option<Vec<Comparator>>,
     #[serde(default)]
     collapse_threads: bool,
     since_query_state: String,
-    #[serde(default)]
     max_changes: Option<u64>,
-    #[serde(default)]
     up_to_id: Option<String>,
     #[serde(default)]
     calculate_total: bool,
@@ -171,8 +164,7 @@ struct ChangesArguments {
 
 /// Every changed Email leaves the list, and comes back at its place when it belongs there (RFC 8620 section 5.6 allows both).
 pub fn changes(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: ChangesArguments = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: ChangesArguments = read_for(store, arguments)?;
     let unknown = || MethodError::new("cannotCalculateChanges", "cannot calculate query changes since that state");
     let stripped = arguments.since_query_state.strip_suffix(WITH_DOCUMENTS);
     let had_documents = stripped.is_some();

@@ -3,18 +3,17 @@
 
 use super::create::{NewEmail, create};
 use super::{facts, index_of, update};
-use crate::jmap::arguments::{check_account, check_set_size, read};
+use crate::jmap::arguments::{check_set_size, read_for};
 use crate::jmap::compose::Composition;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Outcome, Step, Work};
-use crate::jmap::guest;
 use crate::jmap::ids::{BlobId, parse_mailbox};
 use crate::jmap::object::unknown;
 use crate::jmap::properties::Invalid;
-use crate::jmap::reminder;
 use crate::jmap::snooze::{self, Snoozes};
 use crate::jmap::standard::{self, or_null};
 use crate::jmap::store::Store;
+use crate::jmap::{guest, reminder};
 use model::limits::{KEYWORD_BYTES_MAX, KEYWORDS_PER_FOLDER_MAX};
 use model::mailbox::email::EmailId;
 use model::mailbox::email_set::{EmailChange, EmailChanges, EmailResult};
@@ -29,13 +28,9 @@ use std::collections::BTreeMap;
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct Arguments {
     account_id: String,
-    #[serde(default)]
     if_in_state: Option<String>,
-    #[serde(default)]
     create: Option<BTreeMap<String, Map<String, Value>>>,
-    #[serde(default)]
     update: Option<BTreeMap<String, Map<String, Value>>>,
-    #[serde(default)]
     destroy: Option<Vec<String>>,
 }
 
@@ -47,8 +42,7 @@ pub enum Of {
 }
 
 pub fn set(store: &dyn Store, arguments: Map<String, Value>, created: &Created) -> Result<Step, MethodError> {
-    let arguments: Arguments = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Arguments = read_for(store, arguments)?;
     let (new, update) = (arguments.create.unwrap_or_default(), arguments.update.unwrap_or_default());
     let destroy = arguments.destroy.unwrap_or_default();
     check_set_size(new.len() + update.len() + destroy.len())?;

@@ -1,10 +1,9 @@
 //! SearchSnippet/get (RFC 8621 section 5): where the words of a search stand in subject and text, marked for pages.
 
 use super::body::Shown;
-use super::facts;
 use super::filter::Reading;
-use super::header;
-use crate::jmap::arguments::{check_account, read};
+use super::{facts, header};
+use crate::jmap::arguments::read_for;
 use crate::jmap::error::MethodError;
 use crate::jmap::standard;
 use crate::jmap::store::Store;
@@ -106,8 +105,7 @@ fn around(text: &str, words: &[Phrase]) -> Option<String> {
 }
 
 pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: Arguments = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Arguments = read_for(store, arguments)?;
     // As Email/query reads it, so that the errors are the same.
     Reading::default().filter(Some(arguments.filter.clone()))?;
     let mut words = Words::default();

@@ -2,7 +2,7 @@
 
 use super::rights::{SHARE_WITH, share_with};
 use super::{Counts, all, changed};
-use crate::jmap::arguments::{check_account, read};
+use crate::jmap::arguments::{read, read_for};
 use crate::jmap::email::index_of;
 use crate::jmap::error::MethodError;
 use crate::jmap::ids;
@@ -26,8 +26,7 @@ const PROPERTIES: [&str; 12] = [
 ];
 
 pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: Get = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Get = read_for(store, arguments)?;
     let wants_shares = arguments.properties.iter().flatten().any(|name| name == SHARE_WITH);
     let wanted = Wanted::new(arguments.properties, &PROPERTIES)?;
     let state = standard::state(store, index_of(store)?.mailboxes);

@@ -1,6 +1,6 @@
 //! MailboxRetention/get and /set, an extension of this server: one object for each mailbox, under its id, for the owner.
 
-use crate::jmap::arguments::{check_account, read};
+use crate::jmap::arguments::{read, read_for};
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Step, Work};
 use crate::jmap::ids;
@@ -51,8 +51,7 @@ fn shown(defaults: &Defaults, FolderView { id, row }: &FolderView, days: Option<
 
 /// MailboxRetention/get. The state is that of the choices alone.
 pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: Get = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Get = read_for(store, arguments)?;
     let wanted = Wanted::new(arguments.properties, &PROPERTIES)?;
     let (all, defaults) = (all(store)?, store.retention_defaults());
     let ids = arguments.ids.map(standard::ids).transpose()?.unwrap_or_else(|| all.keys().cloned().collect());

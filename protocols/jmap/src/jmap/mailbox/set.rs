@@ -4,14 +4,13 @@ use super::given::{Given, SETTABLE};
 use super::rights::take_shares;
 use super::tree::{Commands, Tree, already_exists, not_found};
 use super::{Counts, all};
-use crate::jmap::arguments::{check_account, check_set_size, read};
+use crate::jmap::arguments::{check_set_size, read_for};
 use crate::jmap::email::index_of;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Outcome, Plan, Share, Step, Work};
-use crate::jmap::ids;
 use crate::jmap::properties::Invalid;
-use crate::jmap::standard;
 use crate::jmap::store::Store;
+use crate::jmap::{ids, standard};
 use model::limits::{ACL_ENTRIES_MAX, FOLDERS_PER_ACCOUNT_MAX, SUBSCRIPTIONS_PER_ACCOUNT_MAX};
 use model::mailbox::MailboxCommand;
 use model::mailbox::name::BadName;
@@ -27,13 +26,9 @@ use std::collections::BTreeMap;
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct Arguments {
     account_id: String,
-    #[serde(default)]
     if_in_state: Option<String>,
-    #[serde(default)]
     create: Option<BTreeMap<String, Value>>,
-    #[serde(default)]
     update: Option<BTreeMap<String, Value>>,
-    #[serde(default)]
     destroy: Option<Vec<String>>,
     #[serde(default)]
     on_destroy_remove_emails: bool,
@@ -61,8 +56,7 @@ pub fn set(
     arguments: Map<String, Value>,
     created: &BTreeMap<String, String>,
 ) -> Result<Step, MethodError> {
-    let arguments: Arguments = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Arguments = read_for(store, arguments)?;
     let changed: usize = arguments.create.iter().chain(&arguments.update).map(BTreeMap::len).sum();
     check_set_size(changed + arguments.destroy.as_ref().map_or(0, Vec::len))?;
     let old_state = standard::state(store, index_of(store)?.mailboxes);

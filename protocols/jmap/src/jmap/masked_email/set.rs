@@ -1,7 +1,7 @@
 //! MaskedEmail/set. Destroying a mask sets its state to `deleted`, since its address stays reserved.
 
 use super::{Change, Listing, Patch, Refusal, find, id, last_message, outcome, show, state, with_listing};
-use crate::jmap::arguments::{check_account, read};
+use crate::jmap::arguments::read_for;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Step, Work};
 use crate::jmap::object::{Members, Of, SetAnswer, SetArguments, not_found};
@@ -18,8 +18,7 @@ use serde_json::{Map, Value};
 const SETTABLE: &[&str] = &["state", "forDomain", "description", "url", "emailPrefix"];
 
 pub fn set(store: &dyn Store, arguments: Map<String, Value>, _: &Created) -> Result<Step, MethodError> {
-    let arguments: SetArguments = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: SetArguments = read_for(store, arguments)?;
     Ok(with_listing(move |store, listing| plan(store, arguments, &listing)))
 }
 

@@ -3,7 +3,7 @@
 
 pub mod query;
 
-use super::arguments::{check_account, read};
+use super::arguments::read_for;
 use super::capability::Capability;
 use super::error::MethodError;
 use super::standard::{self, Get, GetChanges, Wanted};
@@ -119,8 +119,7 @@ fn show(quota: &Quota) -> Value {
 
 /// Quota/get (RFC 9425 section 4.2).
 pub fn get(store: &dyn Store, arguments: Map<String, Value>, using: &[Capability]) -> Result<Value, MethodError> {
-    let arguments: Get = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Get = read_for(store, arguments)?;
     let wanted = Wanted::new(arguments.properties, &PROPERTIES)?;
     let usage = Usage::read(store.rows(), store.account())?;
     let known = known(store, usage, using);
@@ -137,8 +136,7 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>, using: &[Capability
 
 /// Quota/changes (RFC 9425 section 4.3).
 pub fn changes(store: &dyn Store, arguments: Map<String, Value>, using: &[Capability]) -> Result<Value, MethodError> {
-    let arguments: GetChanges = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: GetChanges = read_for(store, arguments)?;
     if arguments.max_changes == Some(0) {
         return Err(MethodError::invalid_arguments("maxChanges must be greater than 0"));
     }

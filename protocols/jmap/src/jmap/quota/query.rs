@@ -1,7 +1,7 @@
 //! Quota/query and Quota/queryChanges (RFC 9425 sections 4.4 and 4.5).
 
 use super::{Quota, Usage, changed, known, parts_of, unknown_state};
-use crate::jmap::arguments::{check_account, read};
+use crate::jmap::arguments::read_for;
 use crate::jmap::capability::Capability;
 use crate::jmap::error::MethodError;
 use crate::jmap::filter::Filter;
@@ -53,16 +53,14 @@ fn list(
 }
 
 pub fn query(store: &dyn Store, arguments: Map<String, Value>, using: &[Capability]) -> Result<Value, MethodError> {
-    let mut arguments: Query = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let mut arguments: Query = read_for(store, arguments)?;
     let usage = Usage::read(store.rows(), store.account())?;
     let list = list(&known(store, usage, using), arguments.filter.take(), arguments.sort.take())?;
     arguments.response(&usage.state().to_string(), true, &list)
 }
 
 pub fn changes(store: &dyn Store, arguments: Map<String, Value>, using: &[Capability]) -> Result<Value, MethodError> {
-    let mut arguments: QueryChanges = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let mut arguments: QueryChanges = read_for(store, arguments)?;
     let since = parts_of(&arguments.since_query_state).ok_or_else(unknown_state)?;
     let now = Usage::read(store.rows(), store.account())?;
     let known = known(store, now, using);

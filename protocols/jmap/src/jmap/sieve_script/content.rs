@@ -1,7 +1,7 @@
 //! The text of a script as a blob. Its id is a hash of the text, so that it never names another one.
 
 use super::{all, text};
-use crate::jmap::arguments::{check_account, read};
+use crate::jmap::arguments::read_for;
 use crate::jmap::blob;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::ids::{BlobId, BlobOf};
@@ -66,8 +66,7 @@ struct Validate {
 
 /// SieveScript/validate (RFC 9661 section 2.6). `warnings` is an extension, present only if there are any.
 pub fn validate(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: Validate = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Validate = read_for(store, arguments)?;
     Ok(match checked(store, &arguments.blob_id) {
         Ok((_, warnings)) if warnings.is_empty() => json!({ "accountId": arguments.account_id, "error": null }),
         Ok((_, warnings)) => json!({ "accountId": arguments.account_id, "error": null, "warnings": warnings }),

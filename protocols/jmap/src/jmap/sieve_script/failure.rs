@@ -2,7 +2,7 @@
 //! `mail/flow/src/scripts/failures.rs` writes. SieveFailure/get is an extension of this server: RFC 9661 has no way to show it.
 
 use super::{Scripts, all_of, content, state_of, text};
-use crate::jmap::arguments::{check_account, read};
+use crate::jmap::arguments::read_for;
 use crate::jmap::email::header::utc_date;
 use crate::jmap::error::MethodError;
 use crate::jmap::standard::{self, Get, Wanted};
@@ -65,8 +65,7 @@ pub fn failures(rows: &dyn Read, account: AccountId) -> Result<Vec<(String, Stri
 
 /// SieveFailure/get.
 pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: Get = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Get = read_for(store, arguments)?;
     let known = ["id", "blobId", "failedAt", "messageId", "line", "description"];
     let wanted = Wanted::new(arguments.properties, &known)?;
     let (rows, account) = (store.rows(), store.account());

@@ -1,21 +1,24 @@
 //! Sieve scripts (RFC 9661). Each is an object with `name`, `isActive` and `text`; clients read and write the text as a blob.
+//!
+//! SieveScript/query follows section 2.5.
 
 mod content;
 pub mod failure;
-pub mod query;
 pub mod set;
 
 pub use content::{find, validate};
 
-use super::arguments::{check_account, read};
+use super::arguments::read_for;
 use super::error::MethodError;
 use super::object::Members;
-use super::standard::{self, Get, Wanted};
+use super::standard::{self, Comparator, Get, Query, Wanted, check_sort_size};
 use super::store::Store;
+use crate::jmap::filter::Filter;
 use crate::limits::jmap::SIEVE_SCRIPTS_MAX;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::objects;
 use model::{AccountId, Read, ReadError};
+use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 
@@ -52,8 +55,7 @@ fn is_active(script: &Members) -> bool {
 
 /// SieveScript/get (RFC 9661 section 2.3).
 pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: Get = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Get = read_for(store, arguments)?;
     let wanted = Wanted::new(arguments.properties, &["id", "name", "blobId", "isActive"])?;
     let (mut scripts, state) = (all(store)?, state(store)?.to_string());
     let ids = match arguments.ids {
@@ -72,4 +74,41 @@ pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, Me
         })));
     }
     Ok(standard::got(&arguments.account_id, &state, list, not_found))
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct Condition {
+    name: Option<String>,
+    is_active: Option<bool>,
+}
+
+impl Condition {
+    fn matches(&self, script: &Members) -> bool {
+        let name = text(script, "name").to_lowercase();
+        self.name.as_ref().is_none_or(|part| name.contains(&part.to_lowercase()))
+            && self.is_active.is_none_or(|wanted| wanted == is_active(script))
+    }
+}
+
+pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
+    let mut arguments: Query = read_for(store, arguments)?;
+    let filter = Filter::<Condition>::read(arguments.filter.take())?;
+    let sort = arguments.sort.take().unwrap_or_default();
+    check_sort_size(sort.len())?;
+    let mut list: Vec<(String, Members)> = all(store)?.into_iter().collect();
+    list.retain(|(_, script)| filter.matches(&|condition: &Condition| condition.matches(script)));
+    for Comparator { property, is_ascending } in sort.into_iter().rev() {
+        let compare = match property.as_str() {
+            "name" => |one: &Members, two: &Members| text(one, "name").cmp(text(two, "name")),
+            "isActive" => |one: &Members, two: &Members| is_active(one).cmp(&is_active(two)),
+            _ => return Err(MethodError::new("unsupportedSort", "scripts can only be sorted by name or isActive")),
+        };
+        list.sort_by(|(_, one), (_, two)| {
+            let order = compare(one, two);
+            if is_ascending { order } else { order.reverse() }
+        });
+    }
+    let ids: Vec<String> = list.into_iter().map(|(id, _)| id).collect();
+    arguments.response(&state(store)?.to_string(), false, &ids)
 }

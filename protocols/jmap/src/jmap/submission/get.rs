@@ -2,7 +2,7 @@
 
 use super::scheduled::{IS_CANCELLED, has_returned};
 use super::{Kept, delivery_status};
-use crate::jmap::arguments::{check_account, read};
+use crate::jmap::arguments::read_for;
 use crate::jmap::email::header::utc_date;
 use crate::jmap::error::MethodError;
 use crate::jmap::object;
@@ -88,8 +88,7 @@ pub fn show(store: &dyn Store, id: &str, kept: &Kept) -> Result<Value, MethodErr
 }
 
 pub fn get(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let arguments: Get = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let arguments: Get = read_for(store, arguments)?;
     let wanted = Wanted::new(arguments.properties, &PROPERTIES)?;
     let state = state(store)?.to_string();
     let (mut list, mut not_found) = (Vec::new(), Vec::new());

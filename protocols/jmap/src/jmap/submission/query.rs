@@ -2,7 +2,7 @@
 
 use super::Kept;
 use super::get::{all, state, undo_status};
-use crate::jmap::arguments::{Moment, check_account, read};
+use crate::jmap::arguments::{Moment, read_for, text_member};
 use crate::jmap::error::MethodError;
 use crate::jmap::filter::Filter;
 use crate::jmap::standard::{Comparator, Query, check_sort_size};
@@ -25,7 +25,7 @@ struct Condition {
 
 impl Condition {
     fn matches(&self, kept: &Kept, now: UnixMillis) -> bool {
-        let text = |name: &str| kept.get(name).and_then(Value::as_str).unwrap_or_default();
+        let text = |name: &str| text_member(kept, name);
         let is_among =
             |ids: &Option<BTreeSet<String>>, name: &str| ids.as_ref().is_none_or(|ids| ids.contains(text(name)));
         let at = kept.get("sendAt").and_then(Value::as_i64).unwrap_or_default();
@@ -39,8 +39,7 @@ impl Condition {
 }
 
 pub fn query(store: &dyn Store, arguments: Map<String, Value>) -> Result<Value, MethodError> {
-    let mut arguments: Query = read(arguments)?;
-    check_account(store, &arguments.account_id)?;
+    let mut arguments: Query = read_for(store, arguments)?;
     let (filter, now) = (Filter::<Condition>::read(arguments.filter.take())?, store.now());
     let sort = arguments.sort.take().unwrap_or_default();
     check_sort_size(sort.len())?;

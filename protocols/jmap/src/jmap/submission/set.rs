@@ -5,7 +5,7 @@ use super::delivery_status::{OVERLAPS, submission_id};
 use super::get::{all, find, messages, send_at, show, state, undo_status};
 use super::scheduled::{Cancellation, IS_CANCELLED, IS_SCHEDULED, on_destroy};
 use super::{Kept, Prepared};
-use crate::jmap::arguments::read;
+use crate::jmap::arguments::{read, text_member};
 use crate::jmap::email::header::utc_date;
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Done, Step, Work};
@@ -212,7 +212,7 @@ fn expired(store: &dyn Store, count: usize) -> Result<Vec<SubmissionChange>, Met
 
 impl After {
     fn note(&mut self, id: &str, kept: &Kept) {
-        let email = kept.get("emailId").and_then(Value::as_str).unwrap_or_default();
+        let email = text_member(kept, "emailId");
         self.emails.insert(id.to_owned(), email.to_owned());
     }
 

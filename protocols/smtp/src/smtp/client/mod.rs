@@ -12,7 +12,6 @@ mod outcome;
 mod replies;
 mod stuffing;
 mod transaction;
-mod unfit;
 
 pub use outcome::{Outcome, Report, Stage};
 

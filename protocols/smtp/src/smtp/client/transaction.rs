@@ -2,9 +2,8 @@
 
 use super::super::envelope::{Body, Mail, Recipient};
 use super::super::reply::{EnhancedCode, Reply};
-use super::commands::{mail_line, notify_of, recipient_line};
+use super::commands::{mail_line, notify_of, recipient_line, unfit_recipients};
 use super::stuffing::DotEncoder;
-use super::unfit::unfit_recipients;
 use super::{Client, CloseReason, Event, Message, Mode, NotAwaited, Outcome, Report, Stage};
 use crate::limits::smtp::CLIENT_PIPELINED_RECIPIENTS;
 use protocols_base::address::Address;

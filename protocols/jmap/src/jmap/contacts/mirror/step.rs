@@ -1,22 +1,23 @@
 //! Brings vCards up to date with their cards: generates, patches or moves them, a bounded number at a time.
+//!
+//! [`complete`] extends the JSContact that was derived from a vCard with what only the account knows.
 
-use super::mark::Mark;
+use super::super::{UUID_PREFIX, book_of, check, decode, id_of};
 use super::writes::{NewVcard, Writes};
-use super::{both, derived_uid, mirrors, of_vcard, value};
-use crate::jmap::contacts::{UUID_PREFIX, book_of, decode};
-use crate::jmap::object::Members;
+use super::{Mark, both, derived_uid, mirrors, of_vcard};
+use crate::jmap::object::{Members, encoded};
 use crate::limits::contacts::{
-    CARDS_PER_READ, CARDS_PER_TRANSACTION, MIRROR_CHECK, MIRROR_READS_PER_STEP, MIRROR_UNREAD_MAX,
+    CARD_TITLE_BYTES_MAX, CARDS_PER_READ, CARDS_PER_TRANSACTION, MIRROR_CHECK, MIRROR_READS_PER_STEP, MIRROR_UNREAD_MAX,
 };
 use crate::vcard;
 use bytes::Bytes;
-use model::limits::{OBJECT_BYTES_PER_ENTRY_MAX, OBJECT_BYTES_PER_KIND_MAX, OBJECTS_PER_KIND_MAX};
+use model::limits::{OBJECT_BYTES_MAX, OBJECT_BYTES_PER_ENTRY_MAX, OBJECT_BYTES_PER_KIND_MAX, OBJECTS_PER_KIND_MAX};
 use model::mailbox::dav::{Condition, Stored, Transaction};
 use model::mailbox::journal::{self, Kind};
-use model::mailbox::object::{ObjectAction, ObjectRow};
+use model::mailbox::object::{ObjectAction, ObjectRow, object};
 use model::{AccountId, BodyRef, Read, ReadError};
 use protocols_ical::ical::content::{Component, Property};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 /// Whether [`catch_up`] may have a step. It reads a bounded number of cards, so it blocks.
@@ -200,5 +201,42 @@ fn derived_again(
         return Ok(None);
     }
     derived.card.extend(card.get("updated").map(|updated| ("updated".to_owned(), updated.clone())));
-    value::complete(rows, account, derived.card, card, (uid_of(card), book_of(card))).map(Some)
+    complete(rows, account, derived.card, card, (uid_of(card), book_of(card))).map(Some)
+}
+
+/// The value of the card's object. `old` is the card that it replaces, or empty.
+pub fn complete(
+    rows: &dyn Read,
+    account: AccountId,
+    mut card: Members,
+    old: &Members,
+    (uid, book): (&str, &str),
+) -> Result<Bytes, ReadError> {
+    card.retain(|name, value| check::fits(name, value));
+    let created = [old.get("created"), card.get("created"), card.get("updated")].into_iter().flatten().next().cloned();
+    card.extend(created.map(|created| ("created".to_owned(), created)));
+    let own = json!({ "@type": "Card", "version": "1.0", "uid": uid, "addressBookIds": { book: true } });
+    card.extend(own.as_object().cloned().unwrap_or_default());
+    let least = encoded(&card);
+    // vCard has no place for the members of vendors (RFC 9553 section 1.8.1).
+    card.extend(old.iter().filter(|(name, _)| name.contains(':')).map(|(name, value)| (name.clone(), value.clone())));
+    if let Some(Value::Object(members)) = card.get_mut("members") {
+        for (member, value) in std::mem::take(members) {
+            members.insert(as_spelled_by_its_card(rows, account, member)?, value);
+        }
+    }
+    Ok(Some(encoded(&card)).filter(|value| value.len() <= OBJECT_BYTES_MAX).unwrap_or(least))
+}
+
+/// In vCard, the members of a group and their UIDs may differ by `urn:uuid:`. JMAP compares them exactly.
+fn as_spelled_by_its_card(rows: &dyn Read, account: AccountId, member: String) -> Result<String, ReadError> {
+    let other = member.strip_prefix(UUID_PREFIX).map_or_else(|| format!("{UUID_PREFIX}{member}"), str::to_owned);
+    let exists = |uid: &str| object(rows, account, Kind::CONTACT_CARD, id_of(uid).as_bytes()).map(|row| row.is_some());
+    Ok(if !exists(&member)? && exists(&other)? { other } else { member })
+}
+
+pub fn title(card: &Members) -> String {
+    let mut name = vcard::name_of(card);
+    name.truncate(name.floor_char_boundary(CARD_TITLE_BYTES_MAX));
+    name
 }

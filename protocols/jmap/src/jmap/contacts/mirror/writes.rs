@@ -1,6 +1,6 @@
 //! Collects the cards and vCards of one transaction, within the limits of an entry and without clashes among them.
 
-use super::{details_of, uid_key, value};
+use super::{details_of, step, uid_key};
 use crate::jmap::contacts::book_of;
 use crate::jmap::object::Members;
 use crate::limits::contacts::{CARDS_PER_TRANSACTION, VCARD_BYTES_PER_STEP};
@@ -82,7 +82,7 @@ impl<'a> Writes<'a> {
         } else {
             self.large.push(bytes);
         }
-        let (body, title, details) = (BodyRef { hash, size, inline }, value::title(card), details_of(value));
+        let (body, title, details) = (BodyRef { hash, size, inline }, step::title(card), details_of(value));
         let resource = Resource { collection, name, uid, body, span: None, title, is_generated, details };
         self.change_vcard(id, replaces, ResourceAction::Put(resource));
         Ok(())
