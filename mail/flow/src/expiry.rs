@@ -2,7 +2,7 @@
 //! What is removed is retained for undelete.
 
 use crate::delivery::Delivery;
-use crate::digest::withheld_expiry;
+use crate::digest::withheld_list;
 use crate::limits::expiry::{BATCHES_MAX, SEARCH_INTERVAL};
 use futures::FutureExt as _;
 use mail_core::live::Live;
@@ -81,7 +81,7 @@ pub(super) async fn round(job: &Expiry, shard: GroupId, searches: &mut Searches)
     }
     // The settings may have changed meanwhile.
     if let Some(before) = self::moment(job).filter(|_| has_expired_junk).and_then(|moment| moment.junk_horizon()) {
-        withheld_expiry::expire(&job.context, shard, row::seconds(before)).await?;
+        withheld_list::expire(&job.context, shard, row::seconds(before)).await?;
     }
     *searches = Searches { last: now, unfinished };
     Ok(())

@@ -88,10 +88,6 @@ pub(super) fn bare(now: UnixMillis, user: Person, owner: Person) -> Context {
     }
 }
 
-pub(super) fn account(id: AccountId, row: AccountRow) -> Account {
-    Account { id, shard: row.shard, address: row.address }
-}
-
 fn from_directory(
     directory: &Directory,
     user: &Account,
@@ -103,7 +99,7 @@ fn from_directory(
     // As with mailboxes, what a disabled account has shared stays shared.
     let (owner, shown) = match request.path.owner().filter(|owner| *owner != user.id) {
         Some(id) => {
-            let owner = account(id, directory.account_by_id(id)?.ok_or_else(Error::not_found)?);
+            let owner = Account::of(id, directory.account_by_id(id)?.ok_or_else(Error::not_found)?);
             let shown = person(directory, &owner)?;
             (owner, shown)
         }
@@ -131,7 +127,7 @@ fn others(directory: &Directory, user: &Account, request: &Request) -> Result<Ve
         }
         let found = find(directory, named)?.filter(|(_, row)| row.enabled && is_colleague(&row.address, &user.address));
         let (id, row) = found.ok_or_else(Error::not_found)?;
-        return Ok(vec![person(directory, &account(id, row))?]);
+        return Ok(vec![person(directory, &Account::of(id, row))?]);
     }
     let terms = match request.path {
         Path::Collection(..) | Path::Resource(..) => return Ok(Vec::new()),

@@ -1,7 +1,7 @@
 //! Answers a request for busy time (RFC 6638 section 5) from the accounts of its attendees.
 
 use super::DavBackend;
-use super::context::{access, account, bare};
+use super::context::{access, bare};
 use crate::limits::dav::FREE_BUSY_READS_MAX;
 use cluster::runtime::blocking;
 use futures::future::join_all;
@@ -106,7 +106,7 @@ fn attendee(directory: &Directory, user: &Person, address: &str) -> Result<Optio
     if !directory.with_rows(|rows| tenants::accounts_may_share(rows, id, user.account))? {
         return Ok(None);
     }
-    let owner = account(id, row);
+    let owner = Account::of(id, row);
     let shown = person(directory, &owner)?;
     Ok(Some((owner, shown)))
 }

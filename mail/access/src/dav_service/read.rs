@@ -3,7 +3,7 @@
 
 use super::DavBackend;
 use super::admission::ANONYMOUS;
-use super::context::{account, bare};
+use super::context::bare;
 use bytes::Bytes;
 use futures::{StreamExt, stream};
 use mail_api::dav::DavResponse;
@@ -98,7 +98,7 @@ impl DavBackend {
         }
         let finding = in_directory(directory, move |directory| {
             let row = directory.account_by_id(owner)?.filter(|row| row.enabled);
-            let owner = account(owner, row.ok_or_else(Error::not_found)?);
+            let owner = Account::of(owner, row.ok_or_else(Error::not_found)?);
             person(directory, &owner).map(|shown| (owner, shown))
         });
         let (owner, shown) = finding.await?;

@@ -1,7 +1,6 @@
 //! Lists the collections that others share with a user: first the hints, then the rights in each owner's shard.
 
 use super::DavBackend;
-use super::context::account;
 use crate::limits::dav::OWNERS_PER_READ_MAX;
 use futures::future::try_join_all;
 use mail_core::accounts::Account;
@@ -124,7 +123,7 @@ fn candidates(
     let mut found = Vec::new();
     for owner in owners {
         if mailboxes.may_share(owner, user)? {
-            found.extend(directory.account_by_id(owner)?.map(|row| account(owner, row)));
+            found.extend(directory.account_by_id(owner)?.map(|row| Account::of(owner, row)));
         }
     }
     Ok(found)

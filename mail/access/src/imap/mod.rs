@@ -13,7 +13,6 @@ mod metadata_changes;
 mod reading;
 mod reads;
 mod search;
-mod search_prefilter;
 #[cfg(test)]
 mod seen_tests;
 mod session;

@@ -4,7 +4,6 @@ mod access;
 mod acl;
 mod appending;
 mod changing;
-mod guest;
 mod identities;
 mod limits;
 mod listing;

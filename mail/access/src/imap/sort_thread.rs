@@ -19,7 +19,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio_util::sync::CancellationToken;
 
-/// A SORT or THREAD as delegated work; see [`run`].
+/// A SORT or THREAD as delegated work.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Sort {
     pub owner: Account,
@@ -33,47 +33,38 @@ impl Call for Sort {
     type Context = Mailboxes;
     type Answer = (Ordered, bool);
 
+    /// The messages of a plan in order, which are in `folder`, whatever the plan calls it, and whether the rows were
+    /// stale. Those that are gone are left out.
+    ///
+    /// Dropping the future ends the work.
     async fn run(self, mailboxes: Mailboxes) -> Result<(Ordered, bool), StoreError> {
-        run(&mailboxes, &self.owner, self.folder, self.plan, self.patience).await
+        let Sort { owner, folder, plan, patience } = self;
+        let cancelled = CancellationToken::new();
+        let _ends_with_this_future = cancelled.clone().drop_guard();
+        let lookup = mailboxes.lookup(&owner, folder, patience, cancelled).await?;
+        let stale = lookup.stale;
+        let (orders, wanted, account) = (mailboxes.orders.clone(), plan.clone(), owner.id);
+        let known = on_blocking_thread(move || Ok(orders.take(account, folder, &wanted))).await?;
+        let mut ordering = Ordering { lookup, next: known.uids.len(), plan, known, absent: Vec::new() };
+        while !ordering.is_over() {
+            let turn = mailboxes.turns.take(owner.id).await;
+            ordering = on_blocking_thread(move || {
+                ordering.advance(turn.end())?;
+                Ok(ordering)
+            })
+            .await?;
+        }
+        let Ordering { mut known, plan, absent, .. } = ordering;
+        confirm_gone(&mailboxes, &owner, folder, absent, stale).await?;
+        let (turn, orders) = (mailboxes.turns.take(owner.id).await, mailboxes.orders.clone());
+        let ordered = on_blocking_thread(move || {
+            let _turn = turn;
+            let ordered = known.ordered(&plan.uids);
+            orders.keep(account, folder, plan.order.clone(), known);
+            Ok(ordered)
+        });
+        Ok((ordered.await?, stale))
     }
-}
-
-/// The messages of a plan in order, which are in `folder`, whatever the plan calls it, and whether the rows were stale.
-/// Those that are gone are left out.
-///
-/// Dropping the future ends the work.
-async fn run(
-    mailboxes: &Mailboxes,
-    owner: &Account,
-    folder: FolderId,
-    plan: Arc<OrderPlan>,
-    patience: Option<Duration>,
-) -> Result<(Ordered, bool), StoreError> {
-    let cancelled = CancellationToken::new();
-    let _ends_with_this_future = cancelled.clone().drop_guard();
-    let lookup = mailboxes.lookup(owner, folder, patience, cancelled).await?;
-    let stale = lookup.stale;
-    let (orders, wanted, account) = (mailboxes.orders.clone(), plan.clone(), owner.id);
-    let known = on_blocking_thread(move || Ok(orders.take(account, folder, &wanted))).await?;
-    let mut ordering = Ordering { lookup, next: known.uids.len(), plan, known, absent: Vec::new() };
-    while !ordering.is_over() {
-        let turn = mailboxes.turns.take(owner.id).await;
-        ordering = on_blocking_thread(move || {
-            ordering.advance(turn.end())?;
-            Ok(ordering)
-        })
-        .await?;
-    }
-    let Ordering { mut known, plan, absent, .. } = ordering;
-    confirm_gone(mailboxes, owner, folder, absent, stale).await?;
-    let (turn, orders) = (mailboxes.turns.take(owner.id).await, mailboxes.orders.clone());
-    let ordered = on_blocking_thread(move || {
-        let _turn = turn;
-        let ordered = known.ordered(&plan.uids);
-        orders.keep(account, folder, plan.order.clone(), known);
-        Ok(ordered)
-    });
-    Ok((ordered.await?, stale))
 }
 
 /// Messages on their way into the collector.

@@ -2,10 +2,10 @@
 
 use super::calendar_list::{Candidate, Sharing, calendar_sharers, shared_calendars};
 use super::shared_list::Freshness;
+use super::shared_watch::next_news;
 use crate::limits::{SHARED_ACCOUNTS_INTERVAL, SHARED_ACCOUNTS_WATCHED_MAX, WATCH_RETRY_WAIT};
-use cluster::runtime::{Instant, timeout_at};
+use cluster::runtime::Instant;
 use futures::FutureExt;
-use futures::future::select_all;
 use mail_core::accounts::Account;
 use mail_core::directory::Directory;
 use mail_mailbox::mailbox::{Listener, Mailboxes};
@@ -55,14 +55,7 @@ impl CalendarWatch {
             if let Some(change) = self.read_due().boxed().await {
                 return change;
             }
-            let mut news = vec![self.hints.news().map(|()| None).boxed()];
-            for (&id, listeners) in &mut self.listeners {
-                for listener in listeners {
-                    news.push(listener.news().map(move |()| Some(id)).boxed());
-                }
-            }
-            let changed = timeout_at(self.next_listing, select_all(news)).await.ok().map(|(id, ..)| id);
-            match changed {
+            match next_news(&mut self.hints, &mut self.listeners, self.next_listing).await {
                 Some(Some(id)) => self.due.extend([id]),
                 Some(None) => drop(self.list(Freshness::Barrier).boxed().await),
                 None => drop(self.list(Freshness::Local).boxed().await),

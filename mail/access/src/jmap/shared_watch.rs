@@ -54,14 +54,7 @@ impl SharedWatch {
             if let Some(change) = self.read_due().boxed().await {
                 return change;
             }
-            let mut news = vec![self.hints.news().map(|()| None).boxed()];
-            for (&id, listeners) in &mut self.listeners {
-                for listener in listeners {
-                    news.push(listener.news().map(move |()| Some(id)).boxed());
-                }
-            }
-            let changed = timeout_at(self.next_listing, select_all(news)).await.ok().map(|(id, ..)| id);
-            match changed {
+            match next_news(&mut self.hints, &mut self.listeners, self.next_listing).await {
                 Some(Some(id)) => self.due.extend([id]),
                 // A hint may reach this node before the ACL does.
                 Some(None) => self.list(Freshness::Barrier).boxed().await,
@@ -129,4 +122,19 @@ impl SharedWatch {
         };
         (before != state).then_some(state.unwrap_or_default())
     }
+}
+
+/// Waits for news of an account, or for a hint, which names none. `None` at the deadline.
+pub(super) async fn next_news<const N: usize>(
+    hints: &mut Listener,
+    listeners: &mut BTreeMap<AccountId, [Listener; N]>,
+    deadline: Instant,
+) -> Option<Option<AccountId>> {
+    let mut news = vec![hints.news().map(|()| None).boxed()];
+    for (&id, listeners) in listeners {
+        for listener in listeners {
+            news.push(listener.news().map(move |()| Some(id)).boxed());
+        }
+    }
+    timeout_at(deadline, select_all(news)).await.ok().map(|(id, ..)| id)
 }

@@ -25,7 +25,7 @@ use tokio_util::sync::CancellationToken;
 /// The account with this id, or `NonExistent`.
 pub(super) fn find_account(directory: &Directory, id: AccountId) -> Result<Account, StoreError> {
     let row = directory.account_by_id(id).map_err(|error| broken(&error))?.ok_or(StoreError::NonExistent)?;
-    Ok(Account { id, shard: row.shard, address: row.address })
+    Ok(Account::of(id, row))
 }
 
 /// Where a user's work on an account goes. It counts against the user's share, so that guests cannot starve an owner.

@@ -1,7 +1,10 @@
 //! The inbox as POP3 serves it: its messages at one moment, their octets, and the changes at the end of a session. Holds no lock and,
 //! for a client that waits, eight bytes for each message and the ids that imported ones have kept.
+//!
+//! Imported messages keep their unique ids, so that clients do not download them again. They are objects of the
+//! account, each with the ids of many messages, and count only while the folder has the UIDVALIDITY that they were
+//! stored for.
 
-use super::imported_ids;
 use super::retrieval::{Content, Found, Retrieve};
 use crate::limits::{READ_AHEAD_BYTES, READ_AHEAD_MESSAGES};
 use bytes::Bytes;
@@ -12,8 +15,10 @@ use mail_core::delegation::Query;
 use mail_mailbox::mailbox::parts::{self, PartOf};
 use mail_mailbox::mailbox::throttle::Pace;
 use mail_mailbox::mailbox::{BodyStream, Mailboxes};
+use model::mailbox::journal::Kind;
+use model::mailbox::object::objects;
 use model::mailbox::{MailboxCommand, StoreMode, view};
-use model::{AccountId, Flags, FolderId, Read, ReadError, Reply, Uid, UidSet};
+use model::{AccountId, Flags, FolderId, Read, ReadError, Reply, Uid, UidSet, codec};
 use protocols::imap::store::StoreError;
 use protocols::pop3::{Maildrop, Message};
 use serde::{Deserialize, Serialize};
@@ -102,7 +107,7 @@ impl Query for List {
             Ok(())
         })?;
         let exists = |uid: Uid| sizes.binary_search_by_key(&uid, |(uid, _)| *uid).is_ok();
-        let kept_ids = imported_ids::read(from, self.account, (folder, uidvalidity), exists)?;
+        let kept_ids = imported_ids(from, self.account, (folder, uidvalidity), exists)?;
         Ok(Some(Listing { folder, uidvalidity, sizes, kept_ids }))
     }
 }
@@ -253,4 +258,46 @@ impl Inbox {
     async fn change(&self, command: MailboxCommand) -> Result<Reply, StoreError> {
         self.mailboxes.change(&self.owner, command).await
     }
+}
+
+/// A folder and its UIDVALIDITY.
+type Scope = (FolderId, u32);
+
+/// An object's id is this and its first UID.
+fn prefix((folder, uidvalidity): Scope) -> Vec<u8> {
+    [&folder.0.to_be_bytes()[..], &uidvalidity.to_be_bytes()].concat()
+}
+
+/// Stores ids, by UID, that [`protocols::pop3::may_keep_id`] allows and that no other message has. May be repeated.
+///
+/// # Errors
+/// `Limit` when they do not fit into one object; else see [`Mailboxes::change`].
+pub async fn keep_pop3_ids(
+    mailboxes: &Mailboxes,
+    owner: &Account,
+    scope: Scope,
+    ids: &[(Uid, String)],
+) -> Result<(), StoreError> {
+    let Some((first, _)) = ids.first() else { return Ok(()) };
+    let id = [&prefix(scope)[..], &first.to_be_bytes()].concat();
+    mailboxes.put_object(owner, Kind::POP3_IDS, &id, codec::encode(&ids)).await
+}
+
+/// The ids of the messages that still exist. Blocks.
+fn imported_ids(
+    from: &dyn Read,
+    account: AccountId,
+    scope: Scope,
+    exists: impl Fn(Uid) -> bool,
+) -> Result<BTreeMap<Uid, String>, ReadError> {
+    let (prefix, mut all) = (prefix(scope), BTreeMap::new());
+    let mut after = prefix.clone();
+    while let Some((id, row)) = objects(from, account, Kind::POP3_IDS, Some(&after), 1)?.pop()
+        && id.starts_with(&prefix)
+    {
+        let ids: Vec<(Uid, String)> = codec::decode(&row.value)?;
+        all.extend(ids.into_iter().filter(|(uid, _)| exists(*uid)));
+        after = id;
+    }
+    Ok(all)
 }

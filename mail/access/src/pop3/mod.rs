@@ -1,11 +1,9 @@
 //! The POP3 backend: the maildrop of a session, read from [`mail_mailbox::mailbox`]. Never imports `imap` or `jmap`.
 
-mod imported_ids;
 mod maildrop;
 mod retrieval;
 
-pub use imported_ids::keep_pop3_ids;
-pub use maildrop::{Inbox, Octets, open_inbox};
+pub use maildrop::{Inbox, Octets, keep_pop3_ids, open_inbox};
 
 use mail_core::delegation::Kinds;
 use mail_mailbox::mailbox::Mailboxes;

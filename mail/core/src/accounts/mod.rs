@@ -1,19 +1,34 @@
 //! Who an account is, for every service, and how its shard learns of it.
+//!
+//! When an account is removed from its shard, its scheduled messages are cancelled, since their Emails are deleted with
+//! it.
+//!
+//! One of the first folders, such as Junk, gets its role back when its owner has deleted it and creates it again.
 
 mod proposer;
-mod removal;
 pub mod renamed;
-mod roles;
 
 pub use proposer::Proposer;
-pub use removal::remove_from_shard;
 
+use crate::hold_reason::HoldReason;
 use crate::ids;
+use crate::limits::{ADMIN_PROPOSE_TIMEOUT, READ_PATIENCE};
+use crate::replication::format::supports_if_known;
 use crate::replication::propose::propose_until;
-use crate::replication::rules::by_latest_rules;
+use crate::replication::reading::read_until;
+use crate::replication::rules::{by_latest_rules, queue_removal};
+use cluster::runtime::blocking;
 use cluster::{Clock, Cluster, ProposeError};
+use model::directory::row::AccountRow;
+use model::directory::view::Target;
 use model::mailbox::MailboxCommand;
-use model::{AccountId, Command, GroupId, OperationId, Reply};
+use model::mailbox::account::FIRST_FOLDERS;
+use model::mailbox::name::is_within;
+use model::mailbox::row::SpecialUse;
+use model::mailbox::view::{self, FolderView};
+use model::{AccountId, Command, Feature, GroupId, OperationId, Reply};
+use protocols::jmap::scheduled::{Cancellation, cancel_all};
+use std::error::Error;
 use std::time::Duration;
 
 /// An account and where its mailboxes are.
@@ -28,6 +43,11 @@ pub struct Account {
 }
 
 impl Account {
+    /// The account that has this row in the directory.
+    pub fn of(id: AccountId, row: AccountRow) -> Account {
+        Account { id, shard: row.shard, address: row.address }
+    }
+
     /// Makes the account in its shard; one that is there is left as it is.
     ///
     /// # Errors
@@ -66,4 +86,81 @@ pub async fn propose_for(
         account.make(cluster, ids::operation(clock.now()), patience).await?;
     }
     propose_until(cluster, shard, ids::operation(clock.now()), command, patience).await
+}
+
+/// The account of a target that is a mailbox here.
+pub fn account_of(target: &Target) -> Option<AccountId> {
+    match target {
+        Target::Account { account, .. } => Some(*account),
+        Target::Outside(_) | Target::Waiting { .. } => None,
+    }
+}
+
+/// Leaves its mail to be reaped.
+pub async fn remove_from_shard(
+    cluster: &Cluster,
+    clock: &dyn Clock,
+    shard: GroupId,
+    account: AccountId,
+) -> Result<(), ProposeError> {
+    let propose = |command| propose_until(cluster, shard, ids::operation(clock.now()), command, ADMIN_PROPOSE_TIMEOUT);
+    let rows = read_until(cluster, shard, READ_PATIENCE).await.map_err(|_| ProposeError::Unavailable)?;
+    let now = clock.now();
+    let cancel = move || cancel_all(&rows, account, now, |row| HoldReason::of(row) == Some(HoldReason::Leaver));
+    let found = blocking(cancel).await.map_err(|_| ProposeError::Unavailable)?;
+    let Cancellation { marks, messages } = found.map_err(|error| {
+        tracing::warn!(%shard, ?account, %error, "failed to read the submissions of a removed account");
+        ProposeError::Unavailable
+    })?;
+    // The Emails may be undeleted, and must not look sent then.
+    for mark in marks {
+        propose(by_latest_rules(cluster, mark).await?).await?;
+    }
+    for message in messages {
+        propose(Command::Queue(queue_removal(cluster, message).await?)).await?;
+        tracing::info!(id = %message, "scheduled message cancelled: its account was removed");
+    }
+    // Refused only when the shard never had it or has removed it before.
+    propose(by_latest_rules(cluster, MailboxCommand::RemoveAccount { account }).await?).await?;
+    Ok(())
+}
+
+impl Proposer {
+    /// To be called after a user has created the folder `name`. Imports and restores keep the roles of their source.
+    /// After a failure the folder has no role, and delivery finds Junk by its name.
+    pub async fn restore_role(&self, owner: &Account, name: &str) {
+        let first = FIRST_FOLDERS.into_iter().find(|(first, _)| first.eq_ignore_ascii_case(name));
+        let Some((_, Some(role))) = first else { return };
+        if supports_if_known(&self.cluster, Feature::Conformance).await
+            && let Err(error) = self.assign_if_vacant(owner, name.to_owned(), role).await
+        {
+            tracing::warn!(account = owner.address, folder = name, %error, "failed to give a new folder its role");
+        }
+    }
+
+    async fn assign_if_vacant(
+        &self,
+        owner: &Account,
+        name: String,
+        role: SpecialUse,
+    ) -> Result<(), Box<dyn Error + Send + Sync>> {
+        let (account, rows) = (owner.id, read_until(&self.cluster, owner.shard, READ_PATIENCE).await?);
+        let folders = blocking(move || view::folders(&rows, account)).await??;
+        let is_plain = folders.iter().any(|folder| folder.row.name == name && folder.row.special_use.is_none());
+        if is_plain && is_vacant(&folders, role) {
+            let special_use = Some(Some(role));
+            let command = MailboxCommand::ConfigureFolder { account, name, special_use, sort_order: None };
+            self.propose(owner.shard, command).await.map_err(|error| error.to_string())?;
+        }
+        Ok(())
+    }
+}
+
+/// Mail programs delete a folder by moving it below Trash, where it keeps its role.
+fn is_vacant(folders: &[FolderView], role: SpecialUse) -> bool {
+    let holder = |role: SpecialUse| folders.iter().find(|folder| folder.row.special_use == Some(role));
+    holder(role).is_none_or(|folder| {
+        holder(SpecialUse::Trash)
+            .is_some_and(|trash| trash.id != folder.id && is_within(&folder.row.name, &trash.row.name))
+    })
 }

@@ -7,12 +7,10 @@
 mod answers;
 mod delegator;
 mod erased;
-mod kinds;
 mod resume;
 mod route;
 mod work;
 
 pub use answers::{Answers, Out};
 pub use delegator::Delegator;
-pub use kinds::{Kinds, is_delegate};
-pub use work::{Call, Query, Target, Work};
+pub use work::{Call, Kinds, Query, Target, Work, is_delegate};

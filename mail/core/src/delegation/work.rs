@@ -1,16 +1,23 @@
 //! The three ways to write work: a stream of answers, one answer, and a plain read of rows.
+//!
+//! [`Kinds`] runs the work of other nodes.
 
-use super::Out;
+use super::answers::{AnyAnswer, AnyAnswers, unboxed};
+use super::erased::{AnyWork, Bound, Terms};
+use super::{Delegator, Out};
 use crate::accounts::Account;
-use crate::limits::READ_PATIENCE;
-use crate::replication::reading::read_until;
-use cluster::runtime::blocking;
-use cluster::{Cluster, ReadView};
-use model::{AccountId, GroupId, Read, ReadError};
+use crate::limits::{DELEGATED_ANSWER_BYTES_MAX, READ_PATIENCE};
+use crate::replication::reading::{hurrying, read_until};
+use bytes::Bytes;
+use cluster::runtime::{blocking, catch_panic};
+use cluster::{Cluster, ReadView, WorkHandler};
+use futures::stream::{self, BoxStream, StreamExt};
+use model::{AccountId, GroupId, Read, ReadError, codec};
 use protocols::imap::store::StoreError;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::fmt::Display;
+use std::sync::Arc;
 
 /// The shard that work reads, and the account against whose share of a delegate it counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -163,4 +170,91 @@ fn answer<Q: Query>(query: Q, view: &ReadView) -> Result<Q::Answer, StoreError> 
 pub(super) fn broken(error: &dyn Display) -> StoreError {
     tracing::error!(%error, "failed to read a mailbox");
     StoreError::Internal
+}
+
+tokio::task_local! {
+    static DELEGATE: ();
+}
+
+/// Whether this task runs work for another node. Blocking threads and spawned tasks do not inherit that.
+pub fn is_delegate() -> bool {
+    DELEGATE.try_with(|()| ()).is_ok()
+}
+
+type Decode = Box<dyn Fn(&[u8]) -> Result<Request, ReadError> + Send + Sync>;
+type Encode = fn(AnyAnswer) -> Result<Vec<u8>, StoreError>;
+
+/// Work that has arrived from another node.
+struct Request {
+    terms: Terms,
+    work: Box<dyn AnyWork>,
+    encode: Encode,
+}
+
+/// Kinds of work that this node runs for others, until this is dropped. It holds their contexts, so none may hold it.
+pub struct Kinds {
+    delegator: Delegator,
+    handlers: Vec<Arc<WorkHandler>>,
+}
+
+impl Kinds {
+    /// None yet.
+    pub fn new(delegator: &Delegator) -> Kinds {
+        Kinds { delegator: delegator.clone(), handlers: Vec::new() }
+    }
+
+    /// Serves `W` in `context`.
+    pub fn work<W: Work>(&mut self, context: &W::Context) {
+        let context = context.clone();
+        let decode: Decode = Box::new(move |request| {
+            let (terms, work): (Terms, W) = codec::decode(request)?;
+            Ok(Request { terms, work: Bound::boxed(work, &context), encode: encode_answer::<W::Answer> })
+        });
+        self.serve(W::KIND, decode);
+    }
+
+    fn serve(&mut self, kind: &'static str, decode: Decode) {
+        let has_index = self.delegator.has_index;
+        let handler: Arc<WorkHandler> =
+            Arc::new(move |request: Bytes| accept(decode(&request).map_err(|error| error.to_string())?, has_index));
+        self.delegator.cluster.serve_work(kind, &handler);
+        self.handlers.push(handler);
+    }
+
+    /// Serves `C` in `context`.
+    pub fn call<C: Call>(&mut self, context: &C::Context) {
+        self.work::<Once<C>>(context);
+    }
+
+    /// Serves `Q`.
+    pub fn query<Q: Query>(&mut self) {
+        let cluster = self.delegator.cluster.clone();
+        self.call::<Reading<Q>>(&cluster);
+    }
+}
+
+fn accept(Request { terms, work, encode }: Request, has_index: bool) -> Result<BoxStream<'static, Bytes>, String> {
+    if terms.needs_index && !has_index {
+        return Err("this node has no full-text index".into());
+    }
+
+    let answers = AnyAnswers::of(|out| async move {
+        let running = DELEGATE.scope((), async move { hurrying(terms.has_waited, work.run(out)).await });
+        // Were the stream only aborted, the work would panic on every replica in turn.
+        catch_panic(running).await.unwrap_or_else(|error| Err(broken(&error)))
+    });
+    Ok(stream::unfold(answers, move |answers| next_encoded(answers, encode)).boxed())
+}
+
+async fn next_encoded(mut answers: AnyAnswers, encode: Encode) -> Option<(Bytes, AnyAnswers)> {
+    let encoded = match answers.next().await.transpose()?.and_then(encode) {
+        Ok(encoded) if encoded.len() <= DELEGATED_ANSWER_BYTES_MAX => encoded,
+        Ok(_) => codec::encode(&Sent::<()>::TooLarge),
+        Err(error) => codec::encode(&Sent::<()>::Failed(error)),
+    };
+    Some((encoded.into(), answers))
+}
+
+fn encode_answer<A: Serialize + 'static>(answer: AnyAnswer) -> Result<Vec<u8>, StoreError> {
+    Ok(codec::encode(&Sent::Answer(unboxed::<A>(answer)?)))
 }

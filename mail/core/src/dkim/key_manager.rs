@@ -2,13 +2,12 @@
 
 use super::{DomainKey, KeyGenerator, generate};
 use crate::directory::Directory;
-use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::jobs::{DKIM_WRITE_ID_PERIOD_MS, DKIM_WRITE_IDS_MAX};
-use crate::replication::propose::propose_until;
+use crate::replication::propose::propose_in_directory;
 use crate::{dkim, ids};
 use cluster::{Clock, Cluster};
 use model::directory::view;
-use model::{Command, GroupId, OperationId, UnixMillis};
+use model::{OperationId, UnixMillis};
 use std::sync::Arc;
 
 /// Reads and writes the keys in the directory. Cheap to clone.
@@ -179,8 +178,8 @@ impl KeyManager {
     }
 
     async fn write(&self, domain: &str, keys: &[DomainKey], operation: OperationId) -> Result<(), String> {
-        let command = Command::Directory(dkim::store(domain, keys).map_err(|error| error.to_string())?);
-        let written = propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).await;
+        let command = dkim::store(domain, keys).map_err(|error| error.to_string())?;
+        let written = propose_in_directory(&self.cluster, operation, command).await;
         written.map(drop).map_err(|error| error.to_string())
     }
 

@@ -10,7 +10,6 @@ mod record;
 mod rotation;
 mod signatures;
 mod signing;
-mod trusted;
 
 pub use form::{Form, Source};
 pub use generate::{KeyGenerator, generate};

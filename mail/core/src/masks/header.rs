@@ -56,8 +56,7 @@ pub fn conceal(
     let Some(user) = User::find(rows, submitter, &written)? else { return Ok(Concealment::Needless) };
     let mut is_for_others = recipients.is_empty();
     for recipient in recipients {
-        is_for_others =
-            is_for_others || !user.is_real(&format!("{}@{}", recipient.local_part(), recipient.domain()))?;
+        is_for_others = is_for_others || !user.is_real(&recipient.unquoted())?;
     }
     if !is_for_others {
         return Ok(Concealment::Needless);

@@ -46,7 +46,7 @@ pub fn find(directory: &Directory, address: &Address) -> Result<Option<Masked>, 
     if !has_shape(address) {
         return Ok(None);
     }
-    directory.with_rows(|rows| find_in(rows, &format!("{}@{}", address.local_part(), address.domain())))
+    directory.with_rows(|rows| find_in(rows, &address.unquoted()))
 }
 
 fn find_in(rows: &dyn Read, written: &str) -> Result<Option<Masked>, ReadError> {

@@ -2,10 +2,11 @@
 //! Knows nothing of what is proposed.
 
 use super::audit::AuditScope;
-use crate::limits::{BODY_PATIENCE_MAX, PROPOSE_AGAIN_WAIT};
+use crate::limits::{ADMIN_PROPOSE_TIMEOUT, BODY_PATIENCE_MAX, PROPOSE_AGAIN_WAIT};
 use cluster::runtime::{Instant, sleep, timeout_at};
 use cluster::{Cluster, ProposeError};
 use futures::future::BoxFuture;
+use model::directory::DirectoryCommand;
 use model::{Command, GroupId, OperationId, Reply};
 use std::time::Duration;
 
@@ -80,4 +81,13 @@ pub async fn propose_through(
 
 fn may_succeed(error: &ProposeError) -> bool {
     matches!(error, ProposeError::Unknown | ProposeError::Unavailable | ProposeError::NotLeader { .. })
+}
+
+/// [`propose_until`] for a change of the directory, with the patience of an administrator's command.
+pub fn propose_in_directory(
+    cluster: &Cluster,
+    operation: OperationId,
+    command: DirectoryCommand,
+) -> BoxFuture<'_, Result<Reply, ProposeError>> {
+    propose_until(cluster, GroupId::DIRECTORY, operation, Command::Directory(command), ADMIN_PROPOSE_TIMEOUT)
 }

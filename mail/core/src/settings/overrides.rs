@@ -6,14 +6,11 @@ use super::stored::to_json;
 use super::{Definition, Settings, find};
 use crate::host_port::{HostPort, relay_host};
 use crate::ids;
-use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::settings::PUBLISH_RETRY_WAIT;
-use crate::replication::propose::propose_until;
+use crate::replication::propose::propose_in_directory;
 use cluster::{Clock, Cluster};
 use mail_api::admin::{SettingSource, SettingTexts};
-use model::directory::DirectoryCommand;
-use model::directory::registry;
-use model::{Command, GroupId};
+use model::directory::{DirectoryCommand, registry};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
@@ -84,8 +81,8 @@ impl Settings {
         loop {
             if self.0.directory.catch_up().await {
                 let is_recorded = self.0.directory.setting(&name).is_ok_and(|stored| stored.as_ref() == Some(&text));
-                let (operation, command) = (ids::operation(clock.now()), Command::Directory(set.clone()));
-                let record = propose_until(&cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT);
+                let (operation, command) = (ids::operation(clock.now()), set.clone());
+                let record = propose_in_directory(&cluster, operation, command);
                 if is_recorded || record.await.is_ok() {
                     return;
                 }

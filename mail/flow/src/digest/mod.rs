@@ -16,7 +16,6 @@ mod release;
 mod rescue;
 mod rescued;
 mod summary;
-pub(crate) mod withheld_expiry;
 pub(crate) mod withheld_list;
 
 pub use link::{named_account, named_email};

@@ -7,10 +7,9 @@
 //! confirms nothing.
 
 use crate::delivery::onward::Forwarding;
-use crate::delivery::onward::digest_route::account_of;
 use crate::delivery::plan::caused_by;
 use crate::delivery::plan::enqueue::sibling;
-use mail_core::accounts::Account;
+use mail_core::accounts::{Account, account_of};
 use mail_core::runner::Outcome;
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::digest::ledger::{HeldLedger, Ledger, Receipt, Sending, unconfirmed_id};

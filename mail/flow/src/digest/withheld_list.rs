@@ -1,5 +1,7 @@
 //! The directory's leader mails postmasters a list of the spam that is held for the outside members of their aliases.
-//! [`super::withheld_expiry`] removes only what is on a confirmed list.
+//!
+//! Expired spam is removed from the queue only when it is on a confirmed list. Its sender is probably forged, so there
+//! is no bounce.
 
 use super::copy_claim::forget_copies;
 use super::inert;
@@ -11,23 +13,27 @@ use crate::delivery::commit::notify_owner;
 use crate::delivery::onward::digest_route::fingerprint;
 use crate::delivery::plan::record::hashed_id;
 use crate::limits::spam::digest::{ENTRIES_MAX, GAP, NOTICE_MAX, SEARCH_INTERVAL};
-use crate::limits::spam::outgoing::{ARRIVAL_KEPT_MS, EXPIRY_BATCH};
+use crate::limits::spam::outgoing::{ARRIVAL_KEPT_MS, EXPIRY_BATCH, PROPOSE_TIMEOUT};
 use crate::recipients::Policy;
 use cluster::BodyReader;
 use cluster::runtime::blocking;
 use futures::FutureExt as _;
+use futures::future::join_all;
 use mail_core::dkim::Source;
 use mail_core::hold_reason::HoldReason;
+use mail_core::ids;
 use mail_core::optional::Step;
-use mail_core::runner::Outcome;
+use mail_core::replication::propose::propose_until;
+use mail_core::runner::{JobContext, Outcome};
 use mail_junk::spam::SpamFilter;
-use mail_junk::spam::digest::ledger::{HeldLedger, Receipt, Sent, aliases};
+use mail_junk::spam::digest::ledger::{HeldLedger, Receipt, Sent, aliases, may_expire};
 use mail_mailbox::mailbox::read_group;
-use model::directory::view::{self as directory, Target};
+use model::directory::view as directory;
+use model::directory::view::Target;
 use model::mailbox::row::seconds;
 use model::queue::row::QueueRow;
-use model::queue::{small_body, view};
-use model::{GroupId, MessageId, ReadError, UnixMillis, codec};
+use model::queue::{QueueCommand, small_body, view};
+use model::{Command, Feature, GroupId, MessageId, ReadError, Reply, UnixMillis, codec};
 use protocols::address::Address;
 use protocols::imap::store::StoreError;
 use spam::Excerpt;
@@ -269,4 +275,36 @@ async fn describe_held(spam: &SpamFilter, held: Held) -> Result<String, StoreErr
         Ok(format!("From:    {author}\nTo:      {alias}\nSubject: {subject}\nDate:    {date}\nID:      {id}\n\n"))
     });
     read.await
+}
+
+/// Removes what was accepted before `before`, in UTC seconds.
+pub async fn expire(context: &JobContext, shard: GroupId, before: i64) -> Result<(), StoreError> {
+    if !context.cluster.supports_stale(Feature::JunkDigest) {
+        return Ok(());
+    }
+    let mut after = None;
+    loop {
+        let mut page = read_group(&context.cluster, shard, move |from| view::list(from, after, EXPIRY_BATCH)).await?;
+        // The oldest come first.
+        page.retain(|(_, row)| seconds(row.accepted_at) < before);
+        let Some(&(last, _)) = page.last() else { return Ok(()) };
+        after = Some(last);
+        page.retain(|(_, row)| matches!(HoldReason::of(row), Some(HoldReason::WithheldSpam(_))));
+        if page.is_empty() {
+            continue;
+        }
+        let (ledgers, now) = (HeldLedger::read_all(&context.cluster).await?, context.clock.now());
+        page.retain(|(message, row)| may_expire(&ledgers, *message, row, now));
+        let removals = Vec::from_iter(page.into_iter().map(|(message, _)| remove(context, shard, message)));
+        join_all(removals).await.into_iter().collect::<Result<(), _>>()?;
+    }
+}
+
+async fn remove(context: &JobContext, shard: GroupId, message: MessageId) -> Result<(), StoreError> {
+    let (operation, command) = (ids::operation(context.clock.now()), Command::Queue(QueueCommand::Expire { message }));
+    let reply = propose_until(&context.cluster, shard, operation, command, PROPOSE_TIMEOUT).await;
+    if reply.map_err(|_| StoreError::Unavailable)? == Reply::Done {
+        tracing::info!(id = %message, "expired junk removed from the queue");
+    }
+    Ok(())
 }

@@ -65,7 +65,7 @@ fn local_attendees(
             && let Some((id, row)) = account_at(directory, address)?
             && directory.with_rows(|rows| accounts_may_share(rows, organizer, id))?
         {
-            let account = Account { id, shard: row.shard, address: row.address };
+            let account = Account::of(id, row);
             let attendee = person(directory, &account)?;
             found.insert(id, (account, attendee));
         }

@@ -13,7 +13,7 @@ use protocols::address::Address;
 use protocols::authentication::{Answers, Authentication, Client, Outcome, Policy, Results, Stripper, check_client};
 use protocols::dkim::Verifier;
 use protocols::smtp::received_from::Source;
-use protocols::smtp::{EnhancedCode, Envelope, Reply, srs};
+use protocols::smtp::{Envelope, Reply, srs};
 use std::net::IpAddr;
 use std::sync::Arc;
 
@@ -189,5 +189,5 @@ impl Arriving {
 pub fn refusal(results: &Results) -> Reply {
     let domain: String = results.dmarc.domain.chars().filter(char::is_ascii_graphic).take(255).collect();
     let text = format!("Rejected by the DMARC policy of {domain}");
-    Reply::new(550, EnhancedCode::new(5, 7, 1), text)
+    Reply::forbidden(text)
 }

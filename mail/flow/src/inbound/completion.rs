@@ -86,17 +86,19 @@ impl<F: ContentFilter> InboundSession<F> {
         let found = blocking(move || {
             directory.with_rows(|rows| masks::conceal(rows, (submitter, sender.as_ref()), &written, &recipients))
         });
-        let refused = |text: String| Reply::new(550, EnhancedCode::new(5, 7, 1), text);
+
         match found.await {
             Ok(Ok(Concealment::Needless)) => Ok(header),
             Ok(Ok(Concealment::Concealed { mask, header })) => {
                 // The trace fields have been written with it.
                 if self.sender.as_ref().is_some_and(|sender| !sender.to_string().eq_ignore_ascii_case(&mask)) {
-                    return Err(refused(format!("Mail from the masked address {mask} needs it in MAIL FROM too")));
+                    return Err(Reply::forbidden(format!(
+                        "Mail from the masked address {mask} needs it in MAIL FROM too"
+                    )));
                 }
                 Ok(header)
             }
-            Ok(Ok(Concealment::Refused(text))) => Err(refused(text)),
+            Ok(Ok(Concealment::Refused(text))) => Err(Reply::forbidden(text)),
             _ => Err(Reply::try_later("Temporary directory failure, try again later")),
         }
     }

@@ -11,7 +11,7 @@ use mail_core::metrics::Refusal;
 use mail_core::optional::Step;
 use mail_core::trace::TraceEvent;
 use protocols::authentication::Policy;
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols::smtp::Reply;
 use spam::Verdict;
 use spam::reason::{Cause, Reason};
 
@@ -98,7 +98,7 @@ impl<F: ContentFilter> InboundSession<F> {
         let (id, points) = (spool.id(), score.score.0.unsigned_abs() / 10);
         tracing::info!(%id, session = %self.id, points, junk_from = thresholds.junk, "{}", TraceEvent::Scored);
         if self.relayed.is_none() && thresholds.reject.is_some_and(|from| points >= from) {
-            let reply = Reply::new(550, EnhancedCode::new(5, 7, 1), format!("Rejected with {}", score.summary()));
+            let reply = Reply::forbidden(format!("Rejected with {}", score.summary()));
             return self.services.metrics.count(Refusal::Score, Err(reply));
         }
         if !score.reasons.is_empty() {

@@ -2,7 +2,7 @@
 
 use super::Inbound;
 use super::spool::{Spool, is_local};
-use crate::delivery::local::wish::Doubtful;
+use crate::delivery::local::reconsider::Doubtful;
 use crate::limits::spam::evidence::HISTORY_TIMEOUT;
 use crate::recipients::{LocalTarget, Resolved, as_addressed};
 use mail_core::accounts::Account;
@@ -96,7 +96,7 @@ impl Forwarding<'_> {
 
     /// The accounts that forward mail to `address`, up to those that block the author.
     fn forwarders(&self, address: &Address) -> Vec<Forwarder> {
-        let address = format!("{}@{}", address.local_part(), address.domain());
+        let address = address.unquoted();
         let way = match self.assessment.content.as_deref() {
             Some((parsed, sender)) => self.filter.way(&address, &parsed.excerpt.authors, sender),
             None => self.filter.way(&address, &[], &Sender::default()),
@@ -131,7 +131,7 @@ impl Forwarding<'_> {
 
 /// Where the address leads if no account forwards.
 fn members(directory: &Directory, address: &Address) -> Vec<Target> {
-    match directory.resolve(&format!("{}@{}", address.local_part(), address.domain())) {
+    match directory.resolve(&address.unquoted()) {
         Ok(Resolution::Targets(targets)) => as_addressed(address, &targets),
         _ => Vec::new(),
     }

@@ -7,8 +7,8 @@ use crate::recipients::Resolved;
 use mail_core::accounts::Account;
 use mail_core::trace::{ACCEPTED, REFUSED, TraceEvent};
 use mail_core::{TRACE, ids};
+use protocols::smtp::Reply;
 use protocols::smtp::server::{Abort, Refusal, Service, Stage};
-use protocols::smtp::{Mail, Reply};
 
 impl<F> InboundSession<F> {
     /// Logs a refusal that the protocol machine reports. Before DATA there is no message, so it gets an id of its own.
@@ -56,7 +56,7 @@ impl<F> InboundSession<F> {
     /// Logs a message that is dropped without a negative reply.
     pub(super) fn log_dropped(&self, spool: &Spool, event: TraceEvent, reason: Option<&str>) {
         let (id, session, peer, envelope) = (spool.id(), self.id, self.peer, spool.envelope());
-        let (helo, from) = (&envelope.helo, sender(&envelope.mail));
+        let (helo, from) = (&envelope.helo, envelope.mail.sender_text());
         let to = listed(envelope.recipients.iter().map(|to| to.address.to_string()));
         let (header_from, message_id) = self.logged_names();
         tracing::info!(
@@ -74,7 +74,7 @@ impl<F> InboundSession<F> {
         helo: &str,
         results: &[Result<(), Reply>],
     ) {
-        let (id, session, peer, from) = (message.id, self.id, self.peer, sender(&message.mail));
+        let (id, session, peer, from) = (message.id, self.id, self.peer, message.mail.sender_text());
         let taken = given.iter().zip(results.iter().cycle()).filter(|(_, result)| result.is_ok());
         let (recipients, bytes) = (taken.clone().count(), self.message_bytes);
         let to = listed(taken.map(|(to, _)| to.recipient.address.to_string()));
@@ -92,8 +92,4 @@ impl<F> InboundSession<F> {
     fn logged_names(&self) -> (Option<&str>, Option<&str>) {
         (self.names.from.as_deref(), self.names.message_id.as_deref())
     }
-}
-
-fn sender(mail: &Mail) -> String {
-    mail.sender.as_ref().map(ToString::to_string).unwrap_or_default()
 }

@@ -132,7 +132,7 @@ impl Screening {
         let reason = list.reason(&*self.dns, address).await.map(|reason| format!(": {reason}")).unwrap_or_default();
         let text = format!("{address} is listed by {}{reason}", list.name());
         let text: String = text.chars().map(|one| if one.is_ascii_graphic() { one } else { ' ' }).collect();
-        Reply::new(550, EnhancedCode::new(5, 7, 1), text)
+        Reply::forbidden(text)
     }
 
     /// Whether a name of the address has this address, where that matters. Trouble with the DNS is no fault of the
@@ -172,7 +172,7 @@ impl Host {
         self.client = Some(Client { address: self.address, helo: helo.to_owned(), sender: mail.sender.clone() });
         if helo.trim_end_matches('.').eq_ignore_ascii_case(hostname) {
             let text = format!("You are not {hostname}, use your own name in EHLO");
-            return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), text));
+            return Err(Reply::forbidden(text));
         }
         Ok(())
     }
@@ -275,7 +275,7 @@ impl Host {
 pub(super) fn check_rewritten(recipient: &Recipient, is_report: bool) -> Result<(), Reply> {
     if !is_report && is_rewritten(recipient.address.local_part()) {
         let text = "This address only accepts bounces of forwarded mail";
-        return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), text));
+        return Err(Reply::forbidden(text));
     }
     Ok(())
 }

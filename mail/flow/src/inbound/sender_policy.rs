@@ -92,7 +92,7 @@ pub async fn check_authors(
         }
         FromCheck::Log => return Ok(Authorship::Logged(foreign.clone())),
     }
-    Err(Reply::new(550, EnhancedCode::new(5, 7, 1), not_yours(user, foreign)))
+    Err(Reply::forbidden(not_yours(user, foreign)))
 }
 
 fn not_yours(user: &Account, address: &str) -> String {

@@ -401,7 +401,7 @@ fn received_field(
     if let Some(uid) = client.uid() {
         return received::by_sendmail(&services.hostname, uid, &id.to_hex(), seconds(now));
     }
-    let sender = || envelope.mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
+    let sender = || envelope.mail.sender_text();
     let only = match envelope.recipients.as_slice() {
         [only] => Some(&only.address),
         _ => None,

@@ -39,7 +39,7 @@ pub(super) fn of_recipient(
     directory: &Directory,
 ) -> Result<Holder, ReadError> {
     // The directory keeps local parts without quotes.
-    let address = format!("{}@{}", address.local_part(), address.domain());
+    let address = address.unquoted();
     if matches!(progress, Progress::PendingHandover(_)) {
         return of_handover(&address, directory);
     }

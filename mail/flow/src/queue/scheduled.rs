@@ -3,12 +3,12 @@
 //! hold if its account is disabled or removed.
 
 use super::worker::{Job, Worker};
+use mail_core::accounts::account_of;
 use mail_core::directory::Resolution;
 use mail_core::hold_reason::HoldReason;
 use mail_core::ids;
 use mail_core::replication::rules::{by_latest_rules, queue_removal};
 use model::directory::import::was_removed;
-use model::directory::view::Target;
 use model::mailbox::MailboxCommand;
 use model::{AccountId, Command, ReadError, Reply};
 use protocols::jmap::scheduled::{Due, due};
@@ -81,11 +81,7 @@ impl Worker {
         }
         let Some(sender) = self.sender(job, self.clock.now()).await? else { return Ok(Vec::new()) };
         let Resolution::Targets(targets) = self.directory.resolve(&sender)? else { return Ok(Vec::new()) };
-        let account = |target: &Target| match target {
-            Target::Account { account, .. } => Some(*account),
-            Target::Outside(_) | Target::Waiting { .. } => None,
-        };
-        Ok(targets.iter().filter_map(account).collect())
+        Ok(targets.iter().filter_map(account_of).collect())
     }
 
     async fn change_account(&self, job: &Job, command: MailboxCommand) -> Result<Reply, Failure> {

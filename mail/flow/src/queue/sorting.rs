@@ -192,7 +192,7 @@ impl<'a> Ways<'a> {
     fn resolve(&self, recipient: Recipient, progress: &Progress, is_copy: bool) -> Result<Way, ReadError> {
         let address = &recipient.address;
         // The directory keeps local parts without quotes.
-        let name = format!("{}@{}", address.local_part(), address.domain());
+        let name = address.unquoted();
         let is_bound = progress.account().is_some();
         let has_waited = matches!(progress, Progress::PendingHandover(_));
         if !is_bound && self.directory.downstream(&name)?.is_some() {
@@ -312,9 +312,7 @@ fn with_envelope_recipient(
         return targets;
     }
     // Before format 19 it may be any address that the client gave in ORCPT, so it counts only if it leads to the mailbox.
-    let Ok(Resolution::Targets(reached)) =
-        directory.resolve(&format!("{}@{}", original.local_part(), original.domain()))
-    else {
+    let Ok(Resolution::Targets(reached)) = directory.resolve(&original.unquoted()) else {
         return targets;
     };
     for target in &mut targets {

@@ -90,7 +90,7 @@ fn names(rows: &dyn Read, sender: Sender<'_>) -> Result<Vec<String>, ReadError> 
     let account = sender.account.map(|account| view::account(rows, account)).transpose()?.flatten();
     let mut names = Vec::from_iter(account.map(|row| row.address));
     if let Some(address) = sender.address
-        && let Ok(address) = normalise_address(&format!("{}@{}", address.local_part(), address.domain()))
+        && let Ok(address) = normalise_address(&address.unquoted())
         && (sender.account.is_some() || view::domain(rows, domain_of(&address))?.is_none())
     {
         names.extend([split_subaddress(&address).0, address]);

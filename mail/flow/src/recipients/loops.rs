@@ -6,12 +6,13 @@
 use super::Resolved;
 use super::srs::secret;
 use crate::limits::{FORWARDING_MARKS_MAX, FORWARDING_MARKS_PER_MESSAGE_MAX, ROUTED_ROUNDS_MAX};
+use mail_core::accounts::account_of;
 use mail_core::directory::{Directory, Resolution, fold};
 use mail_core::trace::TraceEvent;
 use mail_logins::auth::passwords::keyed;
 use model::directory::view::Target;
 use model::limits::OPERATION_MEMORY_MS;
-use model::{AccountId, MessageId, ReadError, hex};
+use model::{MessageId, ReadError, hex};
 use protocols::mime::fields;
 use protocols::mime::write::field;
 use std::collections::BTreeSet;
@@ -91,9 +92,7 @@ pub fn end_loops(
         let is_cut = |target: &Target| matches!(target, Target::Outside(address) if looping.contains(address));
         let mut rest = Vec::from_iter(to.targets.iter().filter(|target| !is_cut(target)).cloned());
         let address = &to.recipient.address;
-        if let Resolution::Targets(members) =
-            directory.resolve(&format!("{}@{}", address.local_part(), address.domain()))?
-        {
+        if let Resolution::Targets(members) = directory.resolve(&address.unquoted())? {
             let reached = BTreeSet::from_iter(rest.iter().filter_map(account_of));
             for member in members.iter() {
                 if let Target::Account { account, address, .. } = member
@@ -115,13 +114,6 @@ fn is_routed(directory: &Directory, to: &Resolved) -> bool {
     let named = to.recipient.address.to_string();
     matches!(&to.targets[..], [Target::Outside(address)] if *address == named)
         && directory.downstream(&named).is_ok_and(|reason| reason.is_some())
-}
-
-fn account_of(target: &Target) -> Option<AccountId> {
-    match target {
-        Target::Account { account, .. } => Some(*account),
-        Target::Outside(_) | Target::Waiting { .. } => None,
-    }
 }
 
 /// The outside addresses of a recipient, unless the sender has named them.

@@ -1,5 +1,6 @@
 //! The machine's own names, as its programs use them: `root`, `root@localhost`, `root@HOST`.
 
+use super::policy::unreadable;
 use super::{Policy, Resolved, Sender};
 use mail_core::directory::normalise_address;
 use mail_core::directory::routing::{Action, Downstream, ROLES};
@@ -75,7 +76,7 @@ fn stand_in(policy: Policy<'_>, address: &Address, is_first: bool) -> Result<Opt
     if !is_one_of(address, &SYSTEM_NAMES) || !directory.is_local_domain(address.domain())? {
         return Ok(None);
     }
-    let Ok(plain) = normalise_address(&format!("{}@{}", address.local_part(), address.domain())) else {
+    let Ok(plain) = normalise_address(&address.unquoted()) else {
         return Ok(None);
     };
     let is_claimed = match is_first && domain(policy).eq_ignore_ascii_case(address.domain()) {
@@ -105,9 +106,4 @@ pub fn report_recipient(policy: Policy<'_>, sender: Option<&Address>) -> Result<
 
 fn is_one_of(address: &Address, names: &[&str]) -> bool {
     names.iter().any(|name| address.sub_address().0.eq_ignore_ascii_case(name))
-}
-
-fn unreadable(error: &ReadError) -> Reply {
-    tracing::error!(%error, "the directory cannot be read");
-    Reply::try_later("Temporary directory failure, try again later")
 }

@@ -45,7 +45,7 @@ impl Policy<'_> {
     /// When the directory cannot be read.
     pub fn kind_of(&self, account: AccountId, written: &str) -> Result<Option<AddressKind>, ReadError> {
         let Ok(address) = Address::parse(written) else { return Ok(None) };
-        let unquoted = format!("{}@{}", address.local_part(), address.domain());
+        let unquoted = address.unquoted();
         let Ok(plain) = normalise_address(&unquoted) else { return Ok(None) };
         // Also a deleted one: its mail must not be answered from the real address.
         if let Some(mask) = self.directory.with_rows(|rows| masks::named_by(rows, &plain))? {

@@ -63,7 +63,7 @@ impl Policy<'_> {
     /// # Errors
     /// As [`Self::owns`].
     pub fn caught(&self, address: &Address) -> Result<Option<String>, Reply> {
-        let Ok(plain) = normalise_address(&format!("{}@{}", address.local_part(), address.domain())) else {
+        let Ok(plain) = normalise_address(&address.unquoted()) else {
             return Ok(None);
         };
         let is_named =
@@ -95,7 +95,7 @@ impl Policy<'_> {
         if self.owns(account, &address)? {
             return Ok(true);
         }
-        let Ok(plain) = normalise_address(&format!("{}@{}", address.local_part(), address.domain())) else {
+        let Ok(plain) = normalise_address(&address.unquoted()) else {
             return Ok(false);
         };
         let granted = self.directory.with_rows(|rows| {
@@ -232,7 +232,7 @@ impl Policy<'_> {
             Some(Err(_)) if self.is_downstream(address)? => {}
             Some(Err(_)) => {
                 let text = "This return address is forged or has expired";
-                return Err(Reply::new(550, EnhancedCode::new(5, 7, 1), text));
+                return Err(Reply::forbidden(text));
             }
         }
         let mut left_out = Vec::new();
@@ -288,7 +288,7 @@ impl Policy<'_> {
 
     pub(super) fn resolve(&self, address: &Address) -> Result<Resolution, Reply> {
         // The directory keeps local parts without quotes.
-        let plain = format!("{}@{}", address.local_part(), address.domain());
+        let plain = address.unquoted();
         self.directory.resolve(&plain).map_err(|error| unreadable(&error))
     }
 
@@ -311,7 +311,7 @@ impl Policy<'_> {
     /// # Errors
     /// As [`Self::owns`].
     pub fn targets_of_own_mail(&self, to: &Address) -> Result<Vec<Target>, Reply> {
-        let found = self.directory.expand_account(&format!("{}@{}", to.local_part(), to.domain()));
+        let found = self.directory.expand_account(&to.unquoted());
         self.own_targets(to, found.map_err(|error| unreadable(&error))?)
     }
 
@@ -410,7 +410,7 @@ fn closed_list() -> Reply {
 }
 
 fn relaying_denied() -> Reply {
-    Reply::new(550, EnhancedCode::new(5, 7, 1), "Relaying denied")
+    Reply::forbidden("Relaying denied")
 }
 
 pub(super) fn unreadable(error: &model::ReadError) -> Reply {

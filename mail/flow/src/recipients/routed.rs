@@ -5,14 +5,14 @@ use mail_core::directory::{fold, normalise_domain};
 use model::ReadError;
 use model::directory::view::Target;
 use protocols::address::Address;
-use protocols::smtp::{EnhancedCode, Reply};
+use protocols::smtp::Reply;
 
 impl Policy<'_> {
     /// Whether a rule refuses the sender.
     pub(super) fn check_access(&self, sender: Sender<'_>) -> Result<(), Reply> {
         let address = sender.address.filter(|_| !sender.may_relay());
         match address.is_some_and(|address| self.directory.routing().rejecting_rule(&address.to_string()).is_some()) {
-            true => Err(Reply::new(550, EnhancedCode::new(5, 7, 1), "Sender address rejected")),
+            true => Err(Reply::forbidden("Sender address rejected")),
             false => Ok(()),
         }
     }

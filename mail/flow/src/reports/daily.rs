@@ -3,7 +3,6 @@
 //! queued again.
 
 use crate::delivery::{Delivery, OwnMail};
-use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::reports::{REPORT_LIFETIME, REPORTS_AT_ONCE_MAX, REPORTS_PATIENCE, REPORTS_SLICES};
 use crate::recipients;
 use crate::reports::{Counts, Day, Messages, Question, destinations, schedule};
@@ -17,15 +16,14 @@ use mail_core::directory::Directory;
 use mail_core::dkim::{fallback_domain, local_domain_above};
 use mail_core::dns::Resolver;
 use mail_core::ids;
-use mail_core::replication::propose::propose_until;
+use mail_core::replication::propose::propose_in_directory;
 use mail_core::runner::Outcome;
-use model::directory::DirectoryCommand;
-use model::directory::registry;
+use model::directory::{DirectoryCommand, registry};
 use model::mailbox::row::seconds;
-use model::{Command, GroupId, OperationId, UnixMillis, hex};
+use model::{OperationId, UnixMillis, hex};
 use protocols::address::Address;
-use protocols::reports::tls::{Policy, Sessions};
-use protocols::reports::{Author, Destination, Envelope, Kind, Way, compose, dmarc, gzip, tls};
+use protocols::reports::tls::{self, Policy, Sessions};
+use protocols::reports::{Author, Destination, Envelope, Kind, Way, compose, dmarc, gzip};
 use std::collections::BTreeMap;
 use std::io;
 use std::sync::Arc;
@@ -253,9 +251,9 @@ impl Reporter {
     /// Notes how far reports are sent. Without that a new leader asks for their addresses again, and queues none twice.
     async fn note(&self, sent_until: UnixMillis) {
         let value = Some(sent_until.to_string().into());
-        let command = Command::Directory(DirectoryCommand::SetSetting { name: registry::REPORTS_SENT_UNTIL, value });
+        let command = DirectoryCommand::SetSetting { name: registry::REPORTS_SENT_UNTIL, value };
         let operation = ids::operation(self.clock.now());
-        let noted = propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).await;
+        let noted = propose_in_directory(&self.cluster, operation, command).await;
         if let Err(error) = noted {
             tracing::warn!(%error, "failed to record report sending progress");
         }

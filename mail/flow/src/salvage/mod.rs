@@ -412,7 +412,7 @@ impl Salvage {
                 || row.address == owner.address
                 || (trusts_id && was_kept(rows, id)?)
                 || rename::former_owner(rows, &owner.address)? == Some(id);
-            Ok(is_same.then_some(Account { id, shard: row.shard, address: row.address }))
+            Ok(is_same.then_some(Account::of(id, row)))
         })
         .await
     }
@@ -421,7 +421,7 @@ impl Salvage {
     async fn resolve_id(&self, id: AccountId) -> Result<Option<Account>> {
         self.read(GroupId::DIRECTORY, move |rows| {
             let row = if was_contested(rows, id)? { None } else { view::account(rows, id)? };
-            Ok(row.map(|row| Account { id, shard: row.shard, address: row.address }))
+            Ok(row.map(|row| Account::of(id, row)))
         })
         .await
     }

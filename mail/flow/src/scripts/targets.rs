@@ -59,7 +59,7 @@ pub fn of(shard: &dyn Read, directory: &Directory, account: AccountId) -> Result
 /// Whether the address leads to mailboxes of the owner's tenant and nowhere else. An unknown address of a local domain
 /// does not: it may be a return address of SRS, or belong to the other server of a split domain.
 pub(super) fn stays_here(directory: &Directory, owner: AccountId, address: &Address) -> Result<bool, ReadError> {
-    let expansion = directory.expand(&format!("{}@{}", address.local_part(), address.domain()))?;
+    let expansion = directory.expand(&address.unquoted())?;
     let Ok(found) = expansion else { return Ok(false) };
     for target in &found.targets {
         let stays = directory.with_rows(|rows| match target {

@@ -1,10 +1,7 @@
 //! Lists, restores and erases the retained mail, events and contacts of one account, a page per call, for
 //! administrators and owners alike. The caller decides whose they are. `retention` erases by age.
 
-mod early_erasure;
 mod filter;
-mod first_folders;
-mod headers;
 mod low_disk;
 pub mod other_person;
 mod pending;
@@ -12,12 +9,11 @@ mod present;
 mod reads;
 mod resources;
 pub(crate) mod retention;
-mod returned;
 mod timeless;
 
-pub use early_erasure::EarlyErasure;
 pub use low_disk::shortage;
 pub use reads::add_kinds;
+pub use retention::EarlyErasure;
 pub use timeless::{is_snoozed_folder, wake_timeless};
 
 use crate::limits::undelete::SETTLE_TIME_MAX;

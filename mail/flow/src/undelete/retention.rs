@@ -1,19 +1,28 @@
 //! Ends the retention of deleted mail. A shard's leader erases what has expired, any replica erases early when its own
 //! disk is low, and every replica purges its log after an urgent erasure so that the files go (C7).
+//!
+//! [`EarlyErasure`] records that a low disk has erased mail early: a row for listings and findings, written in one
+//! entry with its audit record (I17).
 
-use super::early_erasure::EarlyErasure;
 use super::low_disk::LowDisk;
+use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::undelete::{EXPIRY_INTERVAL, LOW_DISK_MESSAGES_MAX};
 use cluster::runtime::{Instant, blocking};
 use cluster::{Cluster, ReadView};
 use futures::future::join_all;
 use mail_core::accounts::Proposer;
 use mail_core::live::Live;
+use mail_core::replication::format::supports;
+use mail_core::replication::propose::propose_until;
 use mail_core::runner::Outcome;
+use mail_core::time::rfc3339;
 use mail_mailbox::mailbox::throttle::Pace;
-use model::directory::{DirectoryCommand, undelete};
+use model::audit::{Record, Row};
+use model::directory::settings::Swap;
+use model::directory::{DirectoryCommand, registry, undelete, view};
 use model::mailbox::{MailboxCommand, retained};
-use model::{Command, GroupId, Reply, UnixMillis};
+use model::{Command, Feature, GroupId, Read, ReadError, Reply, UnixMillis};
+use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
 /// What a local replica of a shard retains.
@@ -173,4 +182,67 @@ pub async fn forget_accounts(proposer: &Proposer) -> Outcome {
         cluster.propose(GroupId::DIRECTORY, proposer.operation(), Command::Directory(command)).await?;
     }
     Ok(())
+}
+
+/// The latest early erasure. Stored as JSON.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct EarlyErasure {
+    /// What was deleted before this time is erased.
+    pub before: UnixMillis,
+    /// When that began.
+    pub at: UnixMillis,
+    /// The name of the node whose disk was low.
+    pub node: String,
+}
+
+impl EarlyErasure {
+    /// `None` if there has been none.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    pub fn latest(rows: &dyn Read) -> Result<Option<EarlyErasure>, ReadError> {
+        Ok(view::setting(rows, &registry::UNDELETE_ERASED)?.as_deref().and_then(EarlyErasure::parse))
+    }
+
+    fn parse(row: &str) -> Option<EarlyErasure> {
+        serde_json::from_str(row).ok()
+    }
+
+    /// What was lost, and why.
+    pub fn text(&self) -> String {
+        let (before, node) = (rfc3339(self.before), &self.node);
+        format!("mail deleted before {before} was erased early, because the disk of {node} was low")
+    }
+
+    /// Can be repeated: it does nothing if the row already covers this erasure.
+    pub(crate) async fn record(&self, proposer: &Proposer) -> Outcome {
+        let cluster = &proposer.cluster;
+        if !supports(cluster, Feature::Audit).await? {
+            return Ok(());
+        }
+        let rows = cluster.read(GroupId::DIRECTORY).await?;
+        let stored = blocking(move || view::setting(&rows, &registry::UNDELETE_ERASED)).await??;
+        if stored.as_deref().and_then(EarlyErasure::parse).is_some_and(|known| known.before >= self.before) {
+            return Ok(());
+        }
+        let swaps = vec![Swap::new(registry::UNDELETE_ERASED, stored, Some(serde_json::to_string(self)?))];
+        let record = Record {
+            id: proposer.operation(),
+            actor: "mailnode".to_owned(),
+            interface: "job".to_owned(),
+            peer: None,
+            node: self.node.clone(),
+            action: format!("undelete: {}", self.text()),
+            domain: None,
+            opened: None,
+            idempotency_key: None,
+            is_unfinished: false,
+        };
+        let change = Command::Directory(DirectoryCommand::SwapSettings { swaps });
+        let command = Command::audited(Row { record, subjects: None }, Some(change));
+        match propose_until(cluster, GroupId::DIRECTORY, proposer.operation(), command, ADMIN_PROPOSE_TIMEOUT).await? {
+            Reply::Refused(refusal) => Err(format!("the record of an early erasure was rejected: {refusal:?}").into()),
+            _ => Ok(()),
+        }
+    }
 }

@@ -2,10 +2,10 @@
 //!
 //! If ann forwards her mail to bob and has blocked its author, bob must not get it in his inbox.
 
-use super::lists::ListScope;
+use super::SpamFilter;
+use super::lists::{self, ListScope};
 use super::sender::Sender;
-use super::{SpamFilter, lists};
-use mail_core::accounts::Account;
+use mail_core::accounts::{Account, account_of};
 use mail_core::directory::{Resolution, normalise_domain};
 use model::directory::forward;
 use model::directory::view::Target;
@@ -39,11 +39,7 @@ impl SpamFilter {
     /// When the directory cannot be read.
     pub fn members(&self, address: &str) -> Result<BTreeSet<AccountId>, ReadError> {
         let Resolution::Targets(targets) = self.directory.resolve(address)? else { return Ok(BTreeSet::new()) };
-        let account = |target: &Target| match target {
-            Target::Account { account, .. } => Some(*account),
-            Target::Outside(_) | Target::Waiting { .. } => None,
-        };
-        Ok(targets.iter().filter_map(account).collect())
+        Ok(targets.iter().filter_map(account_of).collect())
     }
 
     /// Whether the list of a recipient's domain allows the sender. A list that cannot be read does not (I16).
@@ -101,7 +97,7 @@ impl Follower<'_> {
     fn decide(&mut self, id: AccountId) -> Result<Next, ReadError> {
         let directory = &self.filter.directory;
         let Some(row) = directory.account_by_id(id)? else { return Ok(Next::Stop) };
-        let account = Account { id, shard: row.shard, address: row.address };
+        let account = Account::of(id, row);
 
         let listed = directory.with_rows(|rows| lists::reason(rows, Some(&account), self.authors, self.sender))?;
         if listed.as_ref().is_some_and(|reason| reason.cause == Cause::Blocked) {

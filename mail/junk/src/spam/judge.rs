@@ -114,7 +114,7 @@ impl SpamFilter {
         }
         // Delivery reports an account that cannot be looked up.
         let row = id.and_then(|id| self.directory.account_by_id(id).ok().flatten());
-        let account = id.zip(row).map(|(id, row)| Account { id, shard: row.shard, address: row.address });
+        let account = id.zip(row).map(|(id, row)| Account::of(id, row));
         reasons.extend(self.account_reasons(account.as_ref(), &parsed.excerpt, sender).await);
         let model = self.trained_model().await;
         let wording = parsed.wording.as_ref();

@@ -14,7 +14,6 @@ pub mod judge;
 pub mod learning;
 pub mod lists;
 pub mod outgoing;
-mod rules;
 mod rules_index;
 mod samples;
 pub mod sender;

@@ -1,17 +1,16 @@
 //! Turns messages into samples, and proposes changes to the filter's rows.
 
 use super::SpamFilter;
-use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::spam::samples::MESSAGE_KEY_WORDS;
 use cluster::ProposeError;
 use mail_core::directory::normalise_address;
 use mail_core::ids;
 use mail_core::replication::format::supports;
-use mail_core::replication::propose::propose_until;
+use mail_core::replication::propose::propose_in_directory;
 use model::directory::DirectoryCommand;
 use model::directory::spam::{AddressHash, Label, MessageKey, Origin, Sample, SpamCommand};
 use model::limits::{CORRESPONDENTS_PER_ENTRY_MAX, SPAM_FEATURES_MAX, SPAM_SAMPLES_PER_ENTRY_MAX};
-use model::{AccountId, Command, Feature, GroupId, Reply};
+use model::{AccountId, Feature, Reply};
 use spam::{Excerpt, Features};
 
 const _: () = assert!(spam::limits::FEATURES_MAX <= SPAM_FEATURES_MAX);
@@ -133,9 +132,8 @@ impl SpamFilter {
         if !supports(&self.cluster, Feature::SpamFilter).await? {
             return Err(ProposeError::Unavailable);
         }
-        let (operation, command) =
-            (ids::operation(self.clock.now()), Command::Directory(DirectoryCommand::Spam(command)));
-        propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).await
+        let (operation, command) = (ids::operation(self.clock.now()), DirectoryCommand::Spam(command));
+        propose_in_directory(&self.cluster, operation, command).await
     }
 
     async fn propose_counted(&self, command: SpamCommand) -> Result<u64, ProposeError> {

@@ -67,12 +67,7 @@ impl Filling {
     /// # Errors
     /// `DiskFull` when the node takes no new mail.
     pub fn start(&mut self, flags: FlagNames, internal_date: Option<i64>, uid: Option<Uid>) -> Result<(), StoreError> {
-        if self.mailboxes.proposer.cluster.disk().writes_hang {
-            return Err(StoreError::Unavailable);
-        }
-        if self.mailboxes.proposer.cluster.store().space().full || self.mailboxes.proposer.cluster.is_witness_full() {
-            return Err(StoreError::DiskFull);
-        }
+        self.mailboxes.check_disks()?;
         self.appends.start(flags, internal_date);
         self.uid = uid;
         Ok(())

@@ -12,7 +12,6 @@ mod fanout;
 pub mod first_folders;
 pub mod foreign_names;
 pub mod full_text;
-mod guest_view;
 mod handover;
 mod import_lease;
 pub mod inheritance;
@@ -23,7 +22,6 @@ mod objects;
 pub mod parts;
 pub mod preview;
 mod quota;
-pub mod reaper;
 pub mod sample;
 pub mod seen;
 pub mod sharing;
@@ -214,6 +212,21 @@ impl Mailboxes {
     pub async fn know(&self, owner: &Account) -> Result<(), StoreError> {
         if !self.delegator.query(owner, IsKnown { account: owner.id }).await? {
             self.proposer.create_account(owner).await?;
+        }
+        Ok(())
+    }
+
+    /// Whether this node takes new mail.
+    ///
+    /// # Errors
+    /// `Unavailable` while its writes hang; `DiskFull` when its disk or that of the witness is full.
+    pub fn check_disks(&self) -> Result<(), StoreError> {
+        let cluster = &self.proposer.cluster;
+        if cluster.disk().writes_hang {
+            return Err(StoreError::Unavailable);
+        }
+        if cluster.store().space().full || cluster.is_witness_full() {
+            return Err(StoreError::DiskFull);
         }
         Ok(())
     }

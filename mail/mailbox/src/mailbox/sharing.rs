@@ -1,12 +1,11 @@
 //! Changes the access control lists of mailboxes, and finds the owners who may share with a user. The lists are the
 //! truth ([`model::mailbox::sharing`]); a hint (`hints`) only says where to look.
 
-mod hint_rows;
 mod hints;
 #[cfg(test)]
 mod tests;
 
-pub use hint_rows::{DAV_HINTS, FOLDER_HINTS, HintRows};
+pub use hints::{DAV_HINTS, FOLDER_HINTS, HintRows};
 
 use super::metadata::{id, orphans};
 use super::{Mailboxes, broken};

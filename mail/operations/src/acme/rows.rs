@@ -2,14 +2,13 @@
 //! Types that hold a secret have no `Debug` (I14).
 
 use super::Acme;
-use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use mail::ids;
-use mail::replication::propose::propose_until;
+use mail::replication::propose::propose_in_directory;
 use mail_api::admin::ChallengeKind;
 use model::directory::registry::{self, SettingKey};
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
-use model::{Command, GroupId, Read, ReadError, Refusal, Reply, UnixMillis};
+use model::{Read, ReadError, Refusal, Reply, UnixMillis};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -207,9 +206,9 @@ impl Acme {
         if swaps.iter().all(|swap| swap.expected == swap.value) {
             return Ok(());
         }
-        let command = Command::Directory(DirectoryCommand::SwapSettings { swaps });
+        let command = DirectoryCommand::SwapSettings { swaps };
         let operation = ids::operation(self.clock.now());
-        let reply = propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).await;
+        let reply = propose_in_directory(&self.cluster, operation, command).await;
         match reply.map_err(unavailable)? {
             Reply::Refused(Refusal::Limit) => Err(StoreError::TooLarge),
             Reply::Refused(_) => Err(StoreError::Stale),

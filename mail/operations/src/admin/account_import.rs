@@ -3,7 +3,7 @@
 //! Makes entries of the directory only: a session or the first delivery makes the mailbox. The client sends batches, so
 //! that one request is one log entry at most.
 
-use super::errors::{accepted, blocking, refusal_words, unreadable};
+use super::errors::{accepted, blocking, refusal_words, transient, unreadable};
 use super::paging::fitting;
 use super::send_as::parse_grants;
 use super::{Admin, Services};
@@ -320,7 +320,7 @@ impl ShardCounts {
             let (directory, shards): (_, Vec<GroupId>) =
                 (services.directory.clone(), services.cluster.shards().collect());
             let count = cluster::runtime::blocking(move || directory.with_rows(|rows| count(rows, &shards))).await;
-            let count = count.map_err(|error| AdminError::unavailable(error.to_string()))?.map_err(unreadable)?;
+            let count = count.map_err(transient)?.map_err(unreadable)?;
             *counted = Some((Instant::now(), count));
         }
         let Some((_, counts)) = counted.as_mut() else { return Ok(vec![GroupId(1); accounts]) };
@@ -354,7 +354,7 @@ fn export(admin: &Admin, after: u64) -> Result<ExportPage, AdminError> {
         let accounts = view::accounts_after(rows, AccountId(after), IMPORT_BATCH_ACCOUNTS_MAX)?.into_iter();
         accounts.map(|(id, row)| Ok((id, row, send_as::grants(rows, id)?))).collect::<Result<Vec<_>, ReadError>>()
     };
-    let page = admin.services.directory.with_rows(page).map_err(unreadable)?;
+    let page = admin.with_rows(page)?;
     let page = fitting(page.into_iter().map(|(id, row, grants)| {
         let foreign = row.credentials.is_foreign();
         let hash = if row.credentials.is_external() { no_password() } else { row.credentials.argon2 };
@@ -386,7 +386,7 @@ fn export_aliases(admin: &Admin, after: Option<&str>) -> Result<Vec<AliasItem>, 
         }
         Ok(items)
     };
-    admin.services.directory.with_rows(page).map_err(unreadable)
+    admin.with_rows(page)
 }
 
 #[cfg(test)]

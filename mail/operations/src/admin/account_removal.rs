@@ -1,7 +1,7 @@
 //! Removing an account: first it leaves what names it, then the account, then its mail, which takes a while.
 
 use super::arguments::address;
-use super::errors::{about, blocking, unreadable};
+use super::errors::{about, blocking, transient, unreadable};
 use super::paging::fitting;
 use super::routing::mentions;
 use super::{Admin, departures, inventory};
@@ -60,7 +60,7 @@ async fn remove(admin: &Admin, name: &str) -> Result<RemovedAccount, AdminError>
     let mark = departure::was_disabled(account);
     if is_retained && services.directory.setting(&mark).map_err(unreadable)?.is_some() == found.enabled {
         let value = (!found.enabled).then(|| "yes".to_owned().into());
-        admin.change_directory(DirectoryCommand::SetSetting { name: mark, value }).await?;
+        admin.set_setting(mark, value).await?;
     }
     for kind in [LinkKind::Password, LinkKind::OpenId] {
         if let Some(bar) = admin.read_directory(move |rows| former::record(rows, account, kind, End::Removal)).await? {
@@ -99,7 +99,7 @@ async fn left(admin: &Admin, account: u64, shard: u32) -> Result<Option<u64>, Ad
         return Err(AdminError::not_found(format!("{shard}: no such shard")).see("mailnode shard list"));
     }
     let rows = admin.services.cluster.read(GroupId(shard)).await;
-    let rows = rows.map_err(|error| AdminError::unavailable(error.to_string()))?;
+    let rows = rows.map_err(transient)?;
     blocking(move || count(&rows, AccountId(account))).await
 }
 

@@ -4,7 +4,7 @@
 use super::Admin;
 use super::arguments::{address, new_address};
 use super::auth::links;
-use super::errors::{explained, no_account, not_local, taken_by_mask, unreadable};
+use super::errors::{explained, no_account, not_local, taken_by_mask, transient, unreadable};
 use super::routing::mentions;
 use crate::limits::TEMPORARY_PASSWORDS_MAX;
 use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
@@ -16,11 +16,11 @@ use mail_api::admin::{AccountDetails, AccountItem, AddressChange, AdminError, Fo
 use mail_api::execute;
 use model::directory::import::NewAccount;
 use model::directory::inventory::{Disable, Holding};
-use model::directory::last_login;
 use model::directory::links::Standing;
-use model::directory::registry;
 use model::directory::row::{AccountRow, Credentials};
-use model::directory::{DirectoryCommand, access, forward, holders, send_as, shared, undelete, view};
+use model::directory::{
+    DirectoryCommand, access, forward, holders, last_login, registry, send_as, shared, undelete, view,
+};
 use model::{AccountId, Feature, GroupId, Imported, Read, ReadError, Refusal, Reply};
 use std::time::Duration;
 
@@ -48,7 +48,7 @@ pub(super) async fn add(
     let address = new_address(admin, name)?;
     let (credentials, generated) = derive(password.clone()).await?;
     // Retained mail can be restored only within its shard, so an address returns to where it was.
-    let retired = admin.services.directory.with_rows(|rows| undelete::retired(rows, &address)).map_err(unreadable)?;
+    let retired = admin.with_rows(|rows| undelete::retired(rows, &address))?;
     let shard = match former_shard.or(retired.last().map(|old| old.shard)) {
         Some(shard) => shard,
         None => admin.shard_counts.place(&admin.services, 1).await?.first().copied().unwrap_or(GroupId(1)),
@@ -159,7 +159,7 @@ async fn still_barred(admin: &Admin, account: &Account) -> Result<Vec<Note>, Adm
 async fn set_shared(admin: &Admin, name: &str, shared: bool) -> Result<(), AdminError> {
     let (id, _) = existing(admin, name)?;
     let value = shared.then(|| "yes".to_owned().into());
-    admin.change_directory(DirectoryCommand::SetSetting { name: registry::SHARED_ACCOUNT.of(id), value }).await?;
+    admin.set_setting(registry::SHARED_ACCOUNT.of(id), value).await?;
     Ok(())
 }
 
@@ -168,27 +168,27 @@ async fn list(admin: &Admin, page: &Page) -> Result<Vec<AccountItem>, AdminError
         let accounts = view::accounts_by_address(rows, page.after.as_deref(), ADMIN_PAGE_ITEMS_MAX)?.into_iter();
         accounts.map(|(id, row)| item(rows, id, row)).collect()
     };
-    let mut items: Vec<AccountItem> = admin.services.directory.with_rows(look).map_err(unreadable)?;
-    super::usage::fill(admin, &mut items).await;
+    let mut items: Vec<AccountItem> = admin.with_rows(look)?;
+    super::quota::fill(admin, &mut items).await;
     Ok(items)
 }
 
 async fn show_with_usage(admin: &Admin, name: &str) -> Result<AccountDetails, AdminError> {
     let mut details = show(admin, name)?;
-    super::usage::fill(admin, std::slice::from_mut(&mut details.item)).await;
+    super::quota::fill(admin, std::slice::from_mut(&mut details.item)).await;
     Ok(details)
 }
 
 fn show(admin: &Admin, name: &str) -> Result<AccountDetails, AdminError> {
     let (id, row) = existing(admin, name)?;
     let read = |rows: &dyn Read| Ok((item(rows, id, row)?, send_as::grants(rows, id)?, forward::of(rows, id)?));
-    let (item, grants, forward) = admin.services.directory.with_rows(read).map_err(unreadable)?;
+    let (item, grants, forward) = admin.with_rows(read)?;
     let forward = forward.map(|row| Forwarding { targets: row.targets, keeps_copy: row.keeps_copy });
-    let factor = admin.services.directory.with_rows(|rows| access::second_factor(rows, id)).map_err(unreadable)?;
+    let factor = admin.with_rows(|rows| access::second_factor(rows, id))?;
     let (send_as, second_factor) = (Vec::from_iter(grants), factor.is_some());
     let password_source = links::to_passwords(admin, id)?.map(|link| link.source);
     let warnings = mentions::warnings(admin, &item.address)?;
-    let former_ids = admin.services.directory.with_rows(|rows| former_ids(rows, id)).map_err(unreadable)?;
+    let former_ids = admin.with_rows(|rows| former_ids(rows, id))?;
     Ok(AccountDetails { item, send_as, forward, second_factor, password_source, former_ids, warnings })
 }
 
@@ -229,7 +229,7 @@ pub(super) fn existing(admin: &Admin, name: &str) -> Result<(AccountId, AccountR
 
 /// As [`existing`], for work in its shard.
 pub(super) fn owner(admin: &Admin, name: &str) -> Result<Account, AdminError> {
-    existing(admin, name).map(|(id, row)| Account { id, shard: row.shard, address: row.address })
+    existing(admin, name).map(|(id, row)| Account::of(id, row))
 }
 
 /// What is kept of the password, and the password when it was made here.
@@ -239,6 +239,6 @@ async fn derive(password: Option<String>) -> Result<(Credentials, Option<String>
         return Err(AdminError::refused("a password is required"));
     };
     let derived = cluster::runtime::blocking(move || Passwords::derive(&password)).await;
-    let derived = derived.map_err(|error| AdminError::unavailable(error.to_string()))?;
+    let derived = derived.map_err(transient)?;
     Ok((derived.map_err(|error| AdminError::refused(error.to_string()))?, generated))
 }

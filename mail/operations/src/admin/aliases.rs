@@ -147,7 +147,7 @@ pub(super) async fn remove(admin: &Admin, alias: &str) -> Result<AddressChange, 
     super::departures::forget_members(admin, &list).await?;
     let name = removed_with_account(alias);
     if admin.services.directory.setting(&name).map_err(unreadable)?.is_some() {
-        admin.change_directory(DirectoryCommand::SetSetting { name, value: None }).await?;
+        admin.set_setting(name, None).await?;
     } else {
         explained(reply, alias, &[(Refusal::NotFound, no_alias())])?;
     }
@@ -264,14 +264,14 @@ fn find_members(
 }
 
 fn members(admin: &Admin, address: &str) -> Result<Option<Vec<String>>, AdminError> {
-    let row = admin.services.directory.with_rows(|rows| view::alias(rows, address)).map_err(unreadable)?;
+    let row = admin.with_rows(|rows| view::alias(rows, address))?;
     Ok(row.map(|row| row.targets))
 }
 
 async fn set_senders(admin: &Admin, alias: &str, typed: &[String]) -> Result<AddressChange, AdminError> {
     admin.needs_format(Feature::Lists, "restricting who may write to an alias").await?;
     let (address, senders) = (address(admin, alias)?, parse_senders(typed).map_err(AdminError::refused)?);
-    let old = admin.services.directory.with_rows(|rows| aliases::senders(rows, &address)).map_err(unreadable)?;
+    let old = admin.with_rows(|rows| aliases::senders(rows, &address))?;
     let replaced = if old.is_none() || old == senders { Vec::new() } else { words(old) };
     let listed = senders.iter().flat_map(|senders| &senders.listed);
     let addresses = listed.filter(|sender| !sender.starts_with('@')).cloned().collect();

@@ -39,7 +39,7 @@ pub(super) async fn take_domain(admin: &Admin, name: &str, domain: &str) -> Resu
 /// A warning for each valid token of an account that has lost the right to create it.
 pub(super) fn outliving(admin: &Admin, account: AccountId) -> Result<Vec<Note>, AdminError> {
     let now = admin.services.clock.now();
-    let names = admin.services.directory.with_rows(|rows| made_by(rows, account, now)).map_err(unreadable)?;
+    let names = admin.with_rows(|rows| made_by(rows, account, now))?;
     let text = |name| format!("its API token {name} still works; to end that, use: mailnode api-token revoke {name}");
     Ok(names.into_iter().map(|name| Note::for_admins(text(name))).collect())
 }
@@ -122,7 +122,7 @@ async fn swap(admin: &Admin, name: &str, old: Option<String>, new: Option<String
 
 fn stored(admin: &Admin, name: &str) -> Result<Option<String>, AdminError> {
     let setting = registry::API_TOKEN.of(name);
-    admin.services.directory.with_rows(|rows| view::setting(rows, &setting)).map_err(unreadable)
+    admin.with_rows(|rows| view::setting(rows, &setting))
 }
 
 fn unexpired(admin: &Admin, name: &str) -> Result<Option<Row>, AdminError> {

@@ -96,7 +96,7 @@ pub fn domain(text: &str) -> Result<String, AdminError> {
 /// As [`domain`], for a local one: the release of format 2 also stored names such as `*.example.org`.
 pub(super) fn existing_domain(admin: &Admin, text: &str) -> Result<String, AdminError> {
     let lower = text.to_lowercase();
-    let stored = admin.services.directory.with_rows(|rows| view::domain(rows, &lower)).map_err(unreadable)?;
+    let stored = admin.with_rows(|rows| view::domain(rows, &lower))?;
     if stored.is_some() { Ok(lower) } else { domain(text) }
 }
 

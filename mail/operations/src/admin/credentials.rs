@@ -2,7 +2,7 @@
 
 use super::Admin;
 use super::accounts::{existing, owner};
-use super::errors::{explained, unreadable};
+use super::errors::{explained, transient};
 use data_encoding::BASE32_NOPAD;
 use mail::accounts::Account;
 use mail::auth::passwords::{PAGE, app_password, otpauth, second_factor};
@@ -12,7 +12,6 @@ use mail_api::execute;
 use model::directory::DirectoryCommand;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow};
 use model::{Feature, Refusal};
-use protocols::imap::store::StoreError;
 use protocols::passkey::Passkey;
 
 /// The protocols that an app password can be for, as the password service names them.
@@ -21,7 +20,7 @@ const PROTOCOLS: [&str; 6] = ["imap", "pop3", "submission", "managesieve", "jmap
 execute! { admin: Admin;
     AccessList { address } => {
         let (account, _) = existing(admin, &address)?;
-        let all = admin.services.directory.with_rows(|rows| access::accesses(rows, account)).map_err(unreadable)?;
+        let all = admin.with_rows(|rows| access::accesses(rows, account))?;
         Ok(all.into_iter().map(item).collect())
     },
     AccessRemove { address, id } => change(admin, &address, AccessCommand::Remove(AccessId(id))).await,
@@ -30,12 +29,12 @@ execute! { admin: Admin;
     SecondFactorSet { address } => set_second_factor(admin, &address).await,
     SecondFactorRemove { address } => change(admin, &address, AccessCommand::SetFactor(None)).await,
     PasskeyList { address } => {
-        let all = admin.services.passkeys.list(&owner(admin, &address)?).await.map_err(unavailable)?;
+        let all = admin.services.passkeys.list(&owner(admin, &address)?).await.map_err(transient)?;
         Ok(all.into_iter().map(passkey_item).collect())
     },
     PasskeyRemove { address, id } => {
         let owner = owner(admin, &address)?;
-        let is_removed = admin.services.passkeys.remove(&owner, id, None).await.map_err(unavailable)?;
+        let is_removed = admin.services.passkeys.remove(&owner, id, None).await.map_err(transient)?;
         is_removed.then_some(()).ok_or_else(|| AdminError::not_found(format!("{}: no such passkey", owner.address)))
     },
 }
@@ -75,10 +74,6 @@ async fn set_second_factor(admin: &Admin, name: &str) -> Result<SecondFactorItem
     let set = admin.services.passwords.set_second_factor(owner.id, factor, None).await;
     set.map_err(|_| AdminError::unavailable("the directory cannot be updated right now"))?;
     Ok(SecondFactorItem { uri, secret, recovery_codes })
-}
-
-fn unavailable(error: StoreError) -> AdminError {
-    AdminError::unavailable(error.to_string())
 }
 
 fn passkey_item((id, passkey): (u64, Passkey)) -> AccessItem {

@@ -1,7 +1,6 @@
 //! Takes a removed account out of what names it, and puts an undeleted one back. Each tie is recorded before it
 //! changes, so a command that is repeated after an interruption loses none.
 
-use super::errors::unreadable;
 use super::inventory::describe;
 use super::{Admin, withheld};
 use mail_api::admin::{AdminError, Caller, Note};
@@ -28,7 +27,7 @@ pub(super) async fn leave(
     let (address, mut done) = (address.to_owned(), Departure { aliases, ..Departure::default() });
     for tie in admin.read_directory(move |rows| ties::of(rows, account, &address)).await? {
         let read = |rows: &dyn Read| Ok((describe(rows, &tie)?, tie.leaving(rows)?));
-        let (note, leaving) = admin.services.directory.with_rows(read).map_err(unreadable)?;
+        let (note, leaving) = admin.with_rows(read)?;
         if leaving == Leaving::Stays || tie.holding().decisions().removal != Removal::Leaves {
             done.staying.push(note);
             continue;
@@ -36,7 +35,7 @@ pub(super) async fn leave(
         apply_all(admin, departure::record(account, &tie, is_retained)).await?;
         if let Tie::Alias { alias, .. } = &tie {
             let (name, value) = (super::aliases::removed_with_account(alias), Some("yes".to_owned().into()));
-            admin.change_directory(DirectoryCommand::SetSetting { name, value }).await?;
+            admin.set_setting(name, value).await?;
         }
         // A list that refuses the change must not keep the account from being removed.
         if !has_left(admin, &tie, leaving).await? {
@@ -57,7 +56,7 @@ async fn has_left(admin: &Admin, tie: &Tie, leaving: Leaving) -> Result<bool, Ad
         return Ok(true);
     }
     admin.catch_up().await?;
-    let again = admin.services.directory.with_rows(|rows| tie.leaving(rows)).map_err(unreadable)?;
+    let again = admin.with_rows(|rows| tie.leaving(rows))?;
     let Leaving::By(command) = again else { return Ok(false) };
     is_applied(admin, *command).await
 }
@@ -82,7 +81,7 @@ pub(super) async fn come_back(
             continue;
         }
         let read = |rows: &dyn Read| Ok((tie.home(rows)?, tie.returning(rows, (old, new), address)?));
-        let (home, command) = admin.services.directory.with_rows(read).map_err(unreadable)?;
+        let (home, command) = admin.with_rows(read)?;
         let may_return = tie.holding().decisions().undelete == Return::Returns && is_callers(home);
         let Some(command) = command.filter(|_| may_return) else { continue };
         if is_applied(admin, command).await? {
@@ -109,13 +108,13 @@ pub(super) fn not_returned(rows: &dyn Read, account: AccountId, address: &str) -
 
 /// Whether all `entries` have left a list, or the grants of the account with the id `place`, with their accounts.
 pub(super) fn have_left(admin: &Admin, place: &str, entries: &[String]) -> Result<bool, AdminError> {
-    let detached = admin.services.directory.with_rows(|rows| departure::detached(rows, place)).map_err(unreadable)?;
+    let detached = admin.with_rows(|rows| departure::detached(rows, place))?;
     Ok(entries.iter().all(|entry| detached.contains(entry)))
 }
 
 /// A list was replaced or removed: its former members do not return to what has its address now.
 pub(super) async fn forget_members(admin: &Admin, list: &str) -> Result<(), AdminError> {
-    let detached = admin.services.directory.with_rows(|rows| departure::detached(rows, list)).map_err(unreadable)?;
+    let detached = admin.with_rows(|rows| departure::detached(rows, list))?;
     unmark(admin, list, &Vec::from_iter(detached)).await
 }
 
@@ -123,7 +122,7 @@ pub(super) async fn forget_members(admin: &Admin, list: &str) -> Result<(), Admi
 pub(super) async fn unmark(admin: &Admin, place: &str, entries: &[String]) -> Result<(), AdminError> {
     for entry in entries {
         let name = registry::detached_from(place).of(entry);
-        admin.change_directory(DirectoryCommand::SetSetting { name, value: None }).await?;
+        admin.set_setting(name, None).await?;
     }
     Ok(())
 }

@@ -47,7 +47,7 @@ pub(super) async fn release(admin: &Admin, domain: &str) -> Result<(), AdminErro
             Quota => {
                 let name = Scope::Domain(domain).setting();
                 if admin.services.directory.setting(&name).map_err(unreadable)?.is_some() {
-                    admin.change_directory(DirectoryCommand::SetSetting { name, value: None }).await?;
+                    admin.set_setting(name, None).await?;
                 }
             }
             // There are none, or the removal would have been refused.
@@ -69,10 +69,10 @@ pub(super) async fn prepare(admin: &Admin, domain: &str) -> Result<(), AdminErro
         return Ok(());
     };
     if directory.setting(&name).map_err(unreadable)?.is_none() {
-        admin.change_directory(DirectoryCommand::SetSetting { name, value: Some(keys.into()) }).await?;
+        admin.set_setting(name, Some(keys.into())).await?;
     }
     let name = registry::REMOVED_DKIM_KEYS.of(domain);
-    admin.change_directory(DirectoryCommand::SetSetting { name, value: None }).await?;
+    admin.set_setting(name, None).await?;
     admin.catch_up().await
 }
 
@@ -100,7 +100,7 @@ async fn leave_tokens(admin: &Admin, domain: &str) -> Result<(), AdminError> {
 async fn keep_keys(admin: &Admin, domain: &str) -> Result<(), AdminError> {
     let name = registry::DKIM_KEYS.of(domain);
     let read = |rows: &dyn Read| Ok((view::setting(rows, &name)?, undelete::retention_seconds(rows)?));
-    if let (Some(keys), 1..) = admin.services.directory.with_rows(read).map_err(unreadable)? {
+    if let (Some(keys), 1..) = admin.with_rows(read)? {
         admin.change_directory(departure::keep_keys(domain, &keys, admin.services.clock.now())).await?;
     }
     Ok(())

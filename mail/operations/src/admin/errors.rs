@@ -68,9 +68,14 @@ pub(super) fn taken_by_mask(directory: &Directory, address: &str) -> Result<Opti
     Ok(mask.map(|_| AdminError::exists("already exists as a masked address").see("mailnode route explain")))
 }
 
+/// A failure that may pass, so that the command can be repeated.
+pub fn transient(error: impl ToString) -> AdminError {
+    AdminError::unavailable(error.to_string())
+}
+
 /// The rows cannot be read.
 pub fn unreadable(error: ReadError) -> AdminError {
-    AdminError::unavailable(error.to_string())
+    transient(error)
 }
 
 /// Reads rows on a thread that may block.
@@ -78,7 +83,7 @@ pub(super) async fn blocking<T: Send + 'static>(
     read: impl FnOnce() -> Result<T, ReadError> + Send + 'static,
 ) -> Result<T, AdminError> {
     let read = cluster::runtime::blocking(read).await;
-    read.map_err(|error| AdminError::unavailable(error.to_string()))?.map_err(unreadable)
+    read.map_err(transient)?.map_err(unreadable)
 }
 
 /// A shard has failed in the middle of a command that can be repeated.

@@ -4,7 +4,7 @@ use super::Admin;
 use super::accounts::existing;
 use super::aliases::{foreign_lists, redirected};
 use super::arguments::target_addresses;
-use super::errors::{explained, too_many_targets, unreadable};
+use super::errors::{explained, too_many_targets};
 use super::references::is_routed;
 use mail::directory::Directory;
 use mail_api::admin::{AddressChange, AdminError, Forwarding, Note};
@@ -27,7 +27,7 @@ async fn set(admin: &Admin, name: &str, new: Option<Forwarding>) -> Result<Addre
     if targets.contains(&row.address) {
         return Err(AdminError::refused(format!("{name}: an account cannot be forwarded to itself")));
     }
-    let old = admin.services.directory.with_rows(|rows| forward::of(rows, account)).map_err(unreadable)?;
+    let old = admin.with_rows(|rows| forward::of(rows, account))?;
     let forward = new.map(|new| Forward { targets: targets.clone(), keeps_copy: new.keeps_copy });
     let reply = admin.try_to_change_directory(DirectoryCommand::SetForward { account, forward }).await?;
     let limit = AdminError::refused(too_many_targets("a forwarding", FORWARD_TARGETS_MAX));

@@ -5,8 +5,7 @@ use super::errors::{no_account, unreadable};
 use mail_api::admin::{AdminError, GroupItem};
 use mail_api::execute;
 use model::AccountId;
-use model::directory::registry;
-use model::directory::{DirectoryCommand, groups, view};
+use model::directory::{groups, registry, view};
 
 execute! { admin: Admin;
     Group { name, members, add } => change(admin, &name, &members, add).await,
@@ -32,7 +31,7 @@ async fn change(admin: &Admin, name: &str, members: &[String], add: bool) -> Res
     }
     for account in accounts {
         let (name, value) = (registry::groups_of(account).of(&group), add.then(|| "yes".to_owned().into()));
-        admin.change_directory(DirectoryCommand::SetSetting { name, value }).await?;
+        admin.set_setting(name, value).await?;
     }
     Ok(())
 }

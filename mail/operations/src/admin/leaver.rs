@@ -1,11 +1,12 @@
 //! `account leave`. Everything given is checked first; then each step looks at what is left to do, so the command
 //! can be repeated. The login ends first, which also suspends redirects and scheduled mail.
+//!
+//! Also finds the mailboxes of disabled accounts that lose their last reader with a leaver.
 
 use super::accounts::existing;
-use super::errors::{interrupted, unreadable};
+use super::errors::{blocking, interrupted, transient, unreadable};
 use super::leaver_calendars::{self, Collections};
 use super::leaver_mail::submitted;
-use super::leaver_shares::unread_without;
 use super::rights::domain_of;
 use super::{Admin, api_tokens, inventory, roles, sieve, vacation};
 use mail::accounts::Account;
@@ -16,10 +17,10 @@ use model::directory::access::{self, AccessCommand, AccessKind};
 use model::directory::inventory::departure;
 use model::directory::links::{self, LinkKind};
 use model::directory::row::key;
-use model::directory::{DirectoryCommand, forward, tenants};
+use model::directory::{DirectoryCommand, forward, tenants, view};
 use model::limits::ACL_ENTRIES_MAX;
-use model::mailbox::sharing::Rights;
-use model::{Feature, Read};
+use model::mailbox::sharing::{self, Grantee, Rights};
+use model::{AccountId, Feature, Read, ReadError};
 use protocols::{StoreError, dav};
 use serde_json::Value;
 
@@ -94,7 +95,7 @@ impl Leaving<'_> {
             return Err(AdminError::refused("the account is disabled").about(name));
         }
         let may_share = |rows: &dyn Read| tenants::may_share(rows, &self.owner.address, &colleague.address);
-        if !self.admin.services.directory.with_rows(may_share).map_err(unreadable)? {
+        if !self.admin.with_rows(may_share)? {
             return Err(AdminError::refused("folders cannot be shared with another tenant").about(name));
         }
         Ok(colleague)
@@ -150,9 +151,7 @@ impl Leaving<'_> {
         let (admin, account) = (self.admin, self.owner.id);
         if !self.report.dry_run {
             let value = Some(admin.services.clock.now().to_string().into());
-            admin
-                .change_directory(DirectoryCommand::SetSetting { name: departure::last_leave(account), value })
-                .await?;
+            admin.set_setting(departure::last_leave(account), value).await?;
         }
         let accesses = admin.read_directory(move |rows| access::accesses(rows, account)).await?;
         let (sessions, passwords): (Vec<_>, Vec<_>) =
@@ -322,4 +321,45 @@ fn unless_gone(outcome: Result<(), AdminError>) -> Result<(), AdminError> {
 
 fn counted(verb: &str, count: usize, noun: &str) -> String {
     format!("{verb} {count} {noun}{}", if count == 1 { "" } else { "s" })
+}
+
+/// Their addresses.
+async fn unread_without(admin: &Admin, reader: &Account) -> Result<Vec<String>, AdminError> {
+    let (id, services) = (reader.id, &admin.services);
+    let rows = services.cluster.read(reader.shard).await.map_err(transient)?;
+    let owners = blocking(move || sharing::owners(&rows, id, usize::MAX)).await?;
+    let mut addresses = Vec::new();
+    for owner in owners {
+        let row = services.directory.account_by_id(owner).map_err(unreadable)?;
+        let Some(row) = row.filter(|row| !row.enabled) else { continue };
+        let rows = services.cluster.read(row.shard).await.map_err(transient)?;
+        let directory = services.directory.clone();
+        if blocking(move || directory.with_rows(|names| is_last_reader(&rows, names, owner, id))).await? {
+            addresses.push(row.address);
+        }
+    }
+    Ok(addresses)
+}
+
+/// Whether a folder of `owner` is shared with `reader`, and with no group and no other enabled account.
+fn is_last_reader(
+    shard: &dyn Read,
+    directory: &dyn Read,
+    owner: AccountId,
+    reader: AccountId,
+) -> Result<bool, ReadError> {
+    for (folder, acl) in sharing::acls(shard, owner)? {
+        let (mut is_reader, mut has_other) = (false, false);
+        for grantee in acl.0.keys().filter(|grantee| acl.allows(grantee)) {
+            match grantee {
+                Grantee::Account(account) if *account == reader => is_reader = true,
+                Grantee::Account(other) => has_other |= view::account(directory, *other)?.is_some_and(|it| it.enabled),
+                Grantee::Anyone | Grantee::Group(_) => has_other = true,
+            }
+        }
+        if is_reader && !has_other && model::mailbox::row::folder(shard, owner, folder)?.is_some() {
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }

@@ -1,7 +1,7 @@
 //! The calendars of a leaver: what is left to do about their links and a colleague's rights, and doing it.
 
 use super::Admin;
-use super::errors::{blocking, interrupted};
+use super::errors::{blocking, interrupted, transient};
 use mail::accounts::Account;
 use mail::dav::{grant, transact};
 use mail_api::admin::AdminError;
@@ -23,7 +23,7 @@ pub(super) struct Collections {
 impl Collections {
     pub async fn read(admin: &Admin, owner: &Account) -> Result<Collections, AdminError> {
         let (id, rows) = (owner.id, admin.services.cluster.read(owner.shard).await);
-        let rows = rows.map_err(|error| AdminError::unavailable(error.to_string()))?;
+        let rows = rows.map_err(transient)?;
         let read = move || -> Result<Collections, ReadError> {
             let in_use = collections(&rows, id, Kind::EVENT)?.into_iter().filter(|(_, state)| state.count > 0);
             Ok(Collections { shared: sharing::all(&rows, id)?, in_use: in_use.map(|(id, _)| id).collect() })

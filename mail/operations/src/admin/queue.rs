@@ -2,7 +2,7 @@
 
 use super::Admin;
 use super::arguments::target_address;
-use super::errors::{accepted, blocking, unavailable, unreadable};
+use super::errors::{accepted, blocking, transient, unavailable, unreadable};
 use super::paging::fitting;
 use super::references::is_routed;
 use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
@@ -141,7 +141,7 @@ async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), Ad
     let is_release = change == QueueChange::Release;
     let removal_command = || async move {
         let command = Box::pin(queue_removal(&admin.services.cluster, message)).await;
-        command.map_err(|error| AdminError::unavailable(error.to_string()))
+        command.map_err(transient)
     };
     let command = match change {
         QueueChange::Retry if is_held(&row) => {

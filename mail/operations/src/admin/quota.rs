@@ -1,17 +1,22 @@
 //! Quotas of accounts, of domains and the default one.
+//!
+//! Also adds what accounts store to listings. A listing needs no quorum, so the figures may lag, or be absent.
 
 use super::Admin;
 use super::accounts::existing;
 use super::arguments::domain;
-use super::errors::{about, no_domain, unreadable};
+use super::errors::{about, blocking, no_domain, transient, unreadable};
+use crate::limits::console::ANSWER_TIMEOUT;
+use cluster::runtime::timeout;
+use futures::future::join_all;
 use mail::quota::usage_of;
-use mail_api::admin::{AdminError, QuotaItem};
+use mail_api::admin::{AccountItem, AdminError, QuotaItem};
 use mail_api::execute;
-use model::directory::DirectoryCommand;
 use model::directory::quota::{Quota, Scope, Usage, visit};
 use model::directory::row::SettingValue;
 use model::directory::view;
-use model::{AccountId, GroupId};
+use model::{AccountId, GroupId, ReadError};
+use std::collections::BTreeMap;
 
 /// What the default is called.
 const DEFAULT: &str = "default";
@@ -63,8 +68,7 @@ impl Subject {
 
 async fn change(admin: &Admin, name: &str, quota: Option<Quota>) -> Result<(), AdminError> {
     let subject = Subject::find(admin, name)?;
-    let has_default =
-        admin.services.directory.with_rows(|rows| Scope::Default.read(rows)).map_err(unreadable)?.is_some();
+    let has_default = admin.with_rows(|rows| Scope::Default.read(rows))?.is_some();
     if !has_default && quota.is_some() && subject.scope() != Scope::Default {
         // Without a default no quota is looked for.
         set(admin, Scope::Default, Some(Quota::default())).await?;
@@ -76,7 +80,7 @@ async fn change(admin: &Admin, name: &str, quota: Option<Quota>) -> Result<(), A
 
 async fn set(admin: &Admin, scope: Scope<'_>, quota: Option<Quota>) -> Result<(), AdminError> {
     let value = quota.map(|quota| SettingValue(quota.to_string()));
-    admin.change_directory(DirectoryCommand::SetSetting { name: scope.setting(), value }).await.map(drop)
+    admin.set_setting(scope.setting(), value).await.map(drop)
 }
 
 /// The quota that counts, and for an account what it stores.
@@ -92,7 +96,7 @@ async fn show(admin: &Admin, subject: &Subject) -> Result<[QuotaItem; 1], AdminE
         Subject::Account { id, shard, address } => {
             let quota = directory.with_rows(|rows| Quota::of(rows, *id, address)).map_err(unreadable)?;
             let rows = admin.services.cluster.read(*shard).await;
-            let rows = rows.map_err(|error| AdminError::unavailable(error.to_string()))?;
+            let rows = rows.map_err(transient)?;
             item(address, quota, Some(usage_of(&rows, *id).map_err(unreadable)?))
         }
     };
@@ -116,7 +120,7 @@ async fn list(admin: &Admin) -> Result<Vec<QuotaItem>, AdminError> {
     });
     let (mut items, accounts) = items.await?;
     let wanted = Vec::from_iter(accounts.iter().map(|(shard, id, ..)| (*shard, *id)));
-    let used = super::usage::of(admin, wanted).await;
+    let used = usages(admin, wanted).await;
     items.extend(accounts.into_iter().map(|(_, id, address, quota)| item(&address, quota, used.get(&id).copied())));
     Ok(items)
 }
@@ -129,4 +133,34 @@ fn item(of: &str, quota: Quota, used: Option<Usage>) -> QuotaItem {
         used_bytes: used.map(|used| used.bytes),
         used_messages: used.map(|used| used.messages),
     }
+}
+
+/// Fills in the usage of these accounts.
+pub(super) async fn fill(admin: &Admin, items: &mut [AccountItem]) {
+    let accounts = Vec::from_iter(items.iter().map(|item| (GroupId(item.shard), AccountId(item.id))));
+    let found = usages(admin, accounts).await;
+    for item in items {
+        let used = found.get(&AccountId(item.id));
+        (item.used_bytes, item.used_messages) = (used.map(|used| used.bytes), used.map(|used| used.messages));
+    }
+}
+
+/// Leaves out the accounts of shards that cannot be read.
+pub(super) async fn usages(admin: &Admin, accounts: Vec<(GroupId, AccountId)>) -> BTreeMap<AccountId, Usage> {
+    let mut by_shard: BTreeMap<GroupId, Vec<AccountId>> = BTreeMap::new();
+    for (shard, account) in accounts {
+        by_shard.entry(shard).or_default().push(account);
+    }
+    let reads = Vec::from_iter(by_shard.into_iter().map(|(shard, accounts)| in_shard(admin, shard, accounts)));
+    join_all(reads).await.into_iter().flatten().flatten().collect()
+}
+
+async fn in_shard(admin: &Admin, shard: GroupId, accounts: Vec<AccountId>) -> Option<Vec<(AccountId, Usage)>> {
+    let Ok(rows) = admin.services.cluster.read_stale(shard) else {
+        return timeout(ANSWER_TIMEOUT, admin.services.mailboxes.usages(shard, accounts)).await.ok()?.ok();
+    };
+    let read = move || -> Result<Vec<(AccountId, Usage)>, ReadError> {
+        accounts.into_iter().map(|account| usage_of(&rows, account).map(|used| (account, used))).collect()
+    };
+    blocking(read).await.ok()
 }

@@ -95,7 +95,7 @@ fn left_behind(rows: &dyn Read, account: AccountId, old: &str, new: &str) -> Res
 async fn update_referrers(admin: &Admin, old: &str) -> Result<Vec<Note>, AdminError> {
     let (address, mut updated) = (old.to_owned(), Vec::new());
     // When the command is repeated, what names the address may mean its new user.
-    if admin.services.directory.with_rows(|rows| is_withheld_as_target(rows, old)).map_err(unreadable)? {
+    if admin.with_rows(|rows| is_withheld_as_target(rows, old))? {
         return Ok(updated);
     }
     for reference in admin.read_directory(move |rows| references::to(rows, &address)).await? {

@@ -43,7 +43,7 @@ async fn set_aside(admin: &Admin, decision: Option<(String, String)>) -> Result<
             return Err(AdminError::not_found(format!("{owner}: no mail is set aside on this node")));
         }
         let (id, row) = accounts::existing(admin, &into)?;
-        assign(proposer, &owner, &Account { id, shard: row.shard, address: row.address }).await.map_err(failed)?;
+        assign(proposer, &owner, &Account::of(id, row)).await.map_err(failed)?;
     }
     waiting(proposer).await.map_err(failed)
 }

@@ -2,13 +2,12 @@
 
 use super::Admin;
 use super::accounts::existing;
-use super::errors::{explained, unreadable};
+use super::errors::explained;
 use mail::directory::{local_domain, normalise_new_address};
 use mail_api::admin::AdminError;
 use mail_api::execute;
-use model::directory::DirectoryCommand;
-use model::directory::registry;
 use model::directory::send_as::{self, FromCheck};
+use model::directory::{DirectoryCommand, registry};
 use model::limits::SEND_AS_PER_ACCOUNT_MAX;
 use model::{Feature, Refusal};
 use std::collections::BTreeSet;
@@ -40,7 +39,7 @@ async fn change(admin: &Admin, name: &str, senders: &[String], add: bool) -> Res
 
 async fn from_check(admin: &Admin, enforce: Option<bool>) -> Result<String, AdminError> {
     let mode = match enforce {
-        None => admin.services.directory.with_rows(FromCheck::read).map_err(unreadable)?,
+        None => admin.with_rows(FromCheck::read)?,
         Some(enforce) => {
             admin.needs_format(Feature::SendAs, "changing the mode of the From check").await?;
             let mode = if enforce { FromCheck::Enforce } else { FromCheck::Log };

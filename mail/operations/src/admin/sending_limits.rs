@@ -5,7 +5,6 @@ use super::arguments::domain;
 use mail::directory::routing::relay_name;
 use mail_api::admin::{AdminError, SendingLimitChange, SendingLimitItem};
 use mail_api::execute;
-use model::directory::DirectoryCommand;
 use model::directory::row::SettingValue;
 use model::directory::sending::{CONNECTIONS_DEFAULT, SendingLimit, as_source, setting, visit};
 
@@ -28,7 +27,7 @@ async fn change(admin: &Admin, name: &str, change: SendingLimitChange) -> Result
         SendingLimitChange::Remove => None,
     };
     let value = limit.map(|limit| SettingValue(limit.to_string()));
-    admin.change_directory(DirectoryCommand::SetSetting { name: setting(destination.as_deref()), value }).await?;
+    admin.set_setting(setting(destination.as_deref()), value).await?;
     Ok(())
 }
 

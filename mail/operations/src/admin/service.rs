@@ -3,7 +3,7 @@
 use super::LocalNode;
 use super::account_import::ShardCounts;
 use super::console::ConsoleState;
-use super::errors::{accepted, blocking, unavailable};
+use super::errors::{accepted, blocking, unavailable, unreadable};
 use super::paging::fitting;
 use crate::acme::Acme;
 use crate::backup::Backup;
@@ -24,6 +24,8 @@ use mail::sources::Sources;
 use mail::spam::SpamFilter;
 use mail_api::admin::{AdminError, ErrorCode, Note};
 use model::directory::DirectoryCommand;
+use model::directory::registry::SettingKey;
+use model::directory::row::SettingValue;
 use model::{Command, Feature, GroupId, Read, ReadError, Reply};
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
@@ -84,6 +86,16 @@ impl Admin {
     /// Proposes to the directory and forgets remembered answers, so that the change holds here at once.
     pub(super) async fn change_directory(&self, command: DirectoryCommand) -> Result<Reply, AdminError> {
         accepted(self.try_to_change_directory(command).await?)
+    }
+
+    /// Stores a row of the directory's settings, or removes it.
+    pub(super) async fn set_setting(&self, name: SettingKey, value: Option<SettingValue>) -> Result<Reply, AdminError> {
+        self.change_directory(DirectoryCommand::SetSetting { name, value }).await
+    }
+
+    /// Reads a few rows of this node's directory, on this thread.
+    pub(super) fn with_rows<T>(&self, read: impl FnOnce(&dyn Read) -> Result<T, ReadError>) -> Result<T, AdminError> {
+        self.services.directory.with_rows(read).map_err(unreadable)
     }
 
     /// As [`Self::change_directory`]; a refusal is a reply.

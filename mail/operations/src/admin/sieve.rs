@@ -2,7 +2,7 @@
 
 use super::Admin;
 use super::accounts::{existing, owner};
-use super::errors::{about, interrupted, unreadable};
+use super::errors::{about, interrupted, transient, unreadable};
 use mail::accounts::Account;
 use mail::scripts::global::GLOBAL_SCRIPT_BYTES_MAX;
 use mail::scripts::targets::{self, ScriptTargets};
@@ -10,9 +10,8 @@ use mail::scripts::{AccountScripts, stored};
 use mail::time::rfc3339;
 use mail_api::admin::{AdminError, SieveFailureItem, UserScriptItem, UserScriptText};
 use mail_api::execute;
-use model::directory::DirectoryCommand;
-use model::directory::registry;
 use model::directory::row::SettingValue;
+use model::directory::{DirectoryCommand, registry};
 use protocols::jmap::{SieveFailure, failures as latest};
 use protocols::managesieve::Scripts;
 use protocols::sieve::compile_new;
@@ -62,14 +61,13 @@ pub(super) async fn deactivate(admin: &Admin, owner: &Account) -> Result<(), Adm
 }
 
 fn list(admin: &Admin) -> Result<BTreeMap<String, String>, AdminError> {
-    admin.services.directory.with_rows(|rows| registry::SIEVE_SCRIPT.all(rows)).map_err(unreadable)
+    admin.with_rows(|rows| registry::SIEVE_SCRIPT.all(rows))
 }
 
 /// The latest failure of each script of an account.
 async fn failures(admin: &Admin, name: &str) -> Result<Vec<SieveFailureItem>, AdminError> {
     let (account, row) = existing(admin, name)?;
-    let rows =
-        admin.services.cluster.read(row.shard).await.map_err(|error| AdminError::unavailable(error.to_string()))?;
+    let rows = admin.services.cluster.read(row.shard).await.map_err(transient)?;
     let item = |(_, script, failure): (String, String, SieveFailure)| SieveFailureItem {
         script,
         failed: rfc3339(failure.failed_at),

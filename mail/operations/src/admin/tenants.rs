@@ -1,7 +1,7 @@
 //! The tenants and caps of domains. Apply enforces caps, and sessions confine sharing.
 
 use super::arguments::existing_domain;
-use super::errors::{no_domain, unreadable};
+use super::errors::no_domain;
 use super::quota::limit;
 use super::{Admin, tenant_ties};
 use mail_api::admin::{AdminError, Tenancy};
@@ -9,7 +9,7 @@ use mail_api::execute;
 use model::directory::caps::{Allotted, Cap, Room};
 use model::directory::registry::{self, SettingKey};
 use model::directory::row::SettingValue;
-use model::directory::{DirectoryCommand, tenants, view};
+use model::directory::{tenants, view};
 use model::limits::GROUP_NAME_BYTES_MAX;
 use model::{Feature, Read, ReadError};
 
@@ -43,13 +43,13 @@ async fn set_cap(admin: &Admin, typed: &str, cap: Cap) -> Result<Tenancy, AdminE
 
 async fn set(admin: &Admin, name: SettingKey, value: Option<String>) -> Result<(), AdminError> {
     admin.needs_format(Feature::Tenants, "giving a domain a tenant or a cap").await?;
-    admin.change_directory(DirectoryCommand::SetSetting { name, value: value.map(SettingValue) }).await?;
+    admin.set_setting(name, value.map(SettingValue)).await?;
     admin.catch_up().await
 }
 
 fn local(admin: &Admin, typed: &str) -> Result<String, AdminError> {
     let domain = existing_domain(admin, typed)?;
-    let row = admin.services.directory.with_rows(|rows| view::domain(rows, &domain)).map_err(unreadable)?;
+    let row = admin.with_rows(|rows| view::domain(rows, &domain))?;
     row.map(|_| domain).ok_or_else(|| no_domain().about(typed))
 }
 

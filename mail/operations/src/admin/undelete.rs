@@ -165,7 +165,7 @@ fn is_unused(admin: &Admin, name: &str) -> Result<bool, AdminError> {
 /// The mark tells an account that an undelete has created from a namesake who is only given the old mail.
 async fn mark(admin: &Admin, old: &Retired, is_undeleting: bool) -> Result<(), AdminError> {
     let (name, value) = (departure::undeleting(old.account), is_undeleting.then(|| "yes".to_owned().into()));
-    admin.change_directory(DirectoryCommand::SetSetting { name, value }).await?;
+    admin.set_setting(name, value).await?;
     Ok(())
 }
 
@@ -200,7 +200,7 @@ async fn retention(admin: &Admin, seconds: Option<u64>) -> Result<u64, AdminErro
 
 fn existing(admin: &Admin, name: &str) -> Result<Account, AdminError> {
     let (id, row) = accounts::existing(admin, name)?;
-    Ok(Account { id, shard: row.shard, address: row.address })
+    Ok(Account::of(id, row))
 }
 
 async fn retired(admin: &Admin, name: &str, id: u64) -> Result<Retired, AdminError> {

@@ -1,7 +1,6 @@
 //! What other commands do about an address that a login source withholds for a new user.
 
 use super::Admin;
-use super::errors::unreadable;
 use mail::sources::sync::{is_withheld, way_out, withheld_aliases, withheld_by};
 use mail_api::admin::{AddressChange, AdminError, Note};
 use model::directory::{DirectoryCommand, domain_of, registry, send_as, view};
@@ -10,7 +9,7 @@ use model::{AccountId, Read};
 /// The remedy, if the address is withheld.
 pub(super) fn remedy(admin: &Admin, address: &str) -> Result<Option<String>, AdminError> {
     let read = |rows: &dyn Read| is_withheld(rows, address)?.then(|| way_out(rows, address)).transpose();
-    admin.services.directory.with_rows(read).map_err(unreadable)
+    admin.with_rows(read)
 }
 
 pub(super) fn refusal(address: &str) -> AdminError {
@@ -20,10 +19,10 @@ pub(super) fn refusal(address: &str) -> AdminError {
 /// After an operator has given the address away, perhaps to its former holder.
 pub(super) async fn end(admin: &Admin, address: &str) -> Result<Option<Note>, AdminError> {
     let name = registry::AUTH_WITHHELD.of(address);
-    if admin.services.directory.with_rows(|rows| view::setting(rows, &name)).map_err(unreadable)?.is_none() {
+    if admin.with_rows(|rows| view::setting(rows, &name))?.is_none() {
         return Ok(None);
     }
-    admin.change_directory(DirectoryCommand::SetSetting { name, value: None }).await?;
+    admin.set_setting(name, None).await?;
     let text = format!("{address} is no longer withheld: the mail that has waited for it is delivered");
     Ok(Some(Note::new(text, &[address])))
 }
@@ -31,7 +30,7 @@ pub(super) async fn end(admin: &Admin, address: &str) -> Result<Option<Note>, Ad
 /// Ends the withholding of an account's own address, without asking the source or changing a link. `None` for any other
 /// address.
 pub(super) async fn give_back(admin: &Admin, address: &str) -> Result<Option<AddressChange>, AdminError> {
-    let account = admin.services.directory.with_rows(|rows| view::account_id(rows, address)).map_err(unreadable)?;
+    let account = admin.with_rows(|rows| view::account_id(rows, address))?;
     if account.is_none() || remedy(admin, address)?.is_none() {
         return Ok(None);
     }

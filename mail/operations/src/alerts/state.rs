@@ -2,15 +2,13 @@
 //! into the outbox, so no change of leader repeats or loses one.
 
 use super::Alerts;
-use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::alerts::{DETAIL_BYTES_MAX, OUTBOX_MAX, SWAP_ATTEMPTS};
 use mail::ids;
 use mail::replication::format::supports;
-use mail::replication::propose::propose_until;
-use model::directory::DirectoryCommand;
-use model::directory::registry;
+use mail::replication::propose::propose_in_directory;
 use model::directory::settings::Swap;
-use model::{Command, Feature, GroupId, Refusal, Reply, UnixMillis, hex};
+use model::directory::{DirectoryCommand, registry};
+use model::{Feature, Refusal, Reply, UnixMillis, hex};
 use serde::{Deserialize, Serialize};
 
 /// What an alert is about.
@@ -243,9 +241,9 @@ impl Alerts {
         if !supports(&self.cluster, Feature::SettingSwaps).await.map_err(|error| error.to_string())? {
             return Err("not all nodes are upgraded".to_owned());
         }
-        let command = Command::Directory(DirectoryCommand::SwapSettings { swaps: vec![swap] });
+        let command = DirectoryCommand::SwapSettings { swaps: vec![swap] };
         let operation = ids::operation(self.clock.now());
-        match propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).await {
+        match propose_in_directory(&self.cluster, operation, command).await {
             Ok(Reply::Refused(Refusal::Stale)) => Ok(false),
             Ok(Reply::Refused(refusal)) => Err(format!("rejected by the directory: {refusal:?}")),
             Ok(_) => Ok(true),

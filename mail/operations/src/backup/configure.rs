@@ -9,10 +9,10 @@ use cluster::runtime::{blocking, blocking_with};
 use mail::backup_settings::{Settings, State};
 use mail::ids;
 use mail::replication::format::supports;
-use mail::replication::propose::propose_until;
+use mail::replication::propose::propose_in_directory;
 use mail::replication::reading::read_until;
 use mail_api::admin::{BackupAccess, BackupSet, BackupTarget};
-use model::{Command, Feature, GroupId};
+use model::{Feature, GroupId};
 use std::path::Path;
 
 /// The target that `access` names. What it leaves out comes from the settings, if they have the same URL.
@@ -55,9 +55,9 @@ impl Backup {
 
     pub(super) async fn store(&self, settings: Settings) -> Result<()> {
         let directory = self.cluster.read_stale(GroupId::DIRECTORY)?;
-        let command = Command::Directory(blocking(move || settings.command(&directory)).await??);
+        let command = blocking(move || settings.command(&directory)).await??;
         let operation = ids::operation(self.clock.now());
-        propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT).await?;
+        propose_in_directory(&self.cluster, operation, command).await?;
         Ok(())
     }
 

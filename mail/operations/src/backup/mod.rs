@@ -11,7 +11,6 @@
 mod commands;
 mod configure;
 mod error;
-mod fallback;
 mod format;
 mod inspect;
 mod progress;
@@ -20,7 +19,6 @@ mod restore;
 mod save;
 mod service;
 mod target;
-mod tasks;
 
 pub use commands::{Run, Running};
 pub use configure::check_outside;

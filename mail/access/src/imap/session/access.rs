@@ -182,9 +182,14 @@ impl MailboxSession {
 
     /// The mailbox with a name. Whether the user's own ones exist is not looked up.
     pub(super) async fn place(&self, name: &str, needs: Needs) -> Result<Place, StoreError> {
+        self.place_by(name, Which::Named, needs).await
+    }
+
+    /// `which` chooses the mailbox whose rights count.
+    async fn place_by(&self, name: &str, which: fn(String) -> Which, needs: Needs) -> Result<Place, StoreError> {
         let Some((address, own_name)) = of_other_user(name) else { return self.own(name) };
         let owner = self.other_user(name, address)?;
-        let rights = self.rights(&owner, Which::Named(own_name.to_owned())).await?;
+        let rights = self.rights(&owner, which(own_name.to_owned())).await?;
         needs.check(rights)?;
         Ok(Place { owner, name: own_name.to_owned(), folder: FolderId(0), rights })
     }
@@ -227,11 +232,7 @@ impl MailboxSession {
 
     /// The account in which a mailbox may be made: the right to do so is that of the nearest mailbox above it.
     async fn place_above(&self, name: &str) -> Result<Place, StoreError> {
-        let Some((address, own_name)) = of_other_user(name) else { return self.own(name) };
-        let owner = self.other_user(name, address)?;
-        let rights = self.rights(&owner, Which::Above(own_name.to_owned())).await?;
-        Needs::all(Rights::CREATE).check(rights)?;
-        Ok(Place { owner, name: own_name.to_owned(), folder: FolderId(0), rights })
+        self.place_by(name, Which::Above, Needs::all(Rights::CREATE)).await
     }
 
     /// The mailbox with an id that this session was given.

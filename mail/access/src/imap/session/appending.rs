@@ -39,12 +39,7 @@ impl MailboxSession {
         if size_bytes > self.mailboxes.message_bytes_max() {
             return Err(StoreError::TooBig);
         }
-        if self.mailboxes.proposer.cluster.disk().writes_hang {
-            return Err(StoreError::Unavailable);
-        }
-        if self.mailboxes.proposer.cluster.store().space().full || self.mailboxes.proposer.cluster.is_witness_full() {
-            return Err(StoreError::DiskFull);
-        }
+        self.mailboxes.check_disks()?;
         let owner = self.owner()?;
         let replaces = match replaces {
             Some((shown, uid)) => {

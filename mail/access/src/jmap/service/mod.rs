@@ -1,5 +1,7 @@
 //! The service behind the HTTPS endpoints of `web`: logs users in and runs their JMAP requests, uploads and downloads.
 //! Implements the traits of `mail-api`; knows nothing of HTTP but its status codes.
+//!
+//! [`Uploads`] bounds the concurrent uploads of each account (`maxConcurrentUpload`, RFC 8620 section 2).
 
 mod account_settings;
 mod answers;
@@ -11,7 +13,6 @@ mod revocation;
 mod shared;
 mod signed_urls;
 mod spam_lists;
-mod upload_limit;
 mod user;
 mod websocket;
 
@@ -28,12 +29,15 @@ use mail_logins::auth::logins::Client;
 use mail_logins::auth::passkeys::Passkeys;
 use mail_logins::auth::passwords::{AuthError, Grant, Origin, PAGE, Passwords};
 use mail_mailbox::mailbox::Mailboxes;
+use model::AccountId;
+use parking_lot::Mutex;
+use protocols::limits::jmap::UPLOADS_AT_ONCE_MAX;
 use protocols::sasl::{Mechanism, typed_password};
+use std::collections::HashMap;
 use std::io;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use upload_limit::Uploads;
 use user::UserMail;
 
 /// The public side of the keys that a node holds.
@@ -210,5 +214,36 @@ impl MailService for JmapService {
 
     fn blob<'a>(&'a self, holder: &'a str, blob: &'a str) -> BoxFuture<'a, io::Result<Option<Content>>> {
         self.signed_blob(holder, blob).boxed()
+    }
+}
+
+/// Uploads under way, by account.
+#[derive(Clone, Default)]
+pub struct Uploads(Arc<Mutex<HashMap<AccountId, usize>>>);
+
+/// The right to send bytes; given back when dropped.
+pub struct UploadPlace(Uploads, AccountId);
+
+impl Uploads {
+    /// `None` when the account has as many as it may have.
+    pub fn begin(&self, account: AccountId) -> Option<UploadPlace> {
+        let mut uploads = self.0.lock();
+        let count = uploads.entry(account).or_default();
+        let is_free = *count < UPLOADS_AT_ONCE_MAX;
+        *count += usize::from(is_free);
+        is_free.then(|| UploadPlace(self.clone(), account))
+    }
+}
+
+impl Drop for UploadPlace {
+    fn drop(&mut self) {
+        let mut uploads = self.0.0.lock();
+        let left = uploads.get_mut(&self.1).map_or(0, |count| {
+            *count = count.saturating_sub(1);
+            *count
+        });
+        if left == 0 {
+            uploads.remove(&self.1);
+        }
     }
 }

@@ -203,7 +203,7 @@ impl Waited<'_> {
         let Handover { place, recipient, is_archive_copy } = copy;
         let (policy, directory, arrival) = (self.policy, self.policy.directory, self.arrival);
         let address = &recipient.address;
-        let name = format!("{}@{}", address.local_part(), address.domain());
+        let name = address.unquoted();
         let mut targets = if is_archive_copy {
             let found = directory.with_rows(|rows| directory.routing().archive_targets(rows, &fold(&name)));
             found.map_err(unread)?.unwrap_or_default()

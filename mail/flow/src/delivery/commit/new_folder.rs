@@ -201,7 +201,7 @@ fn guests_of(rows: &dyn Read, owner: &Account, acl: &Acl) -> Result<(String, Vec
             continue;
         }
         let row = directory::view::account(rows, id)?;
-        guests.extend(row.map(|row| Account { id, shard: row.shard, address: row.address }));
+        guests.extend(row.map(|row| Account::of(id, row)));
     }
     let namespace = if shared::is_shared(rows, owner.id)? { SHARED } else { OTHER_USERS };
     Ok((format!("{namespace}{}/", owner.address), guests))

@@ -135,7 +135,7 @@ impl Effects<'_> {
         let Plan { target, sorted, is_discarded, .. } = plan;
         let id = self.arrival.id;
         if *is_discarded {
-            let from = self.arrival.mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
+            let from = self.arrival.mail.sender_text();
             let (to, recipient) = (&target.address, target.other_recipient());
             tracing::info!(%id, from, to, recipient, "{}", TraceEvent::DiscardedByScript);
         }

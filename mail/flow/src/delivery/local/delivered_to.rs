@@ -1,9 +1,11 @@
 //! Gives the copy in each mailbox its Delivered-To field (RFC 9228) and its verdict. Recipients must not learn of each
 //! other, so each gets a body of its own. A message for one has both from its reception and is not copied.
+//!
+//! Also marks the targets whose mail came through a masked address, and records that it came.
 
-use super::{directory_for_masks, masked};
+use super::directory_for_masks;
 use crate::delivery::Delivery;
-use crate::delivery::commit::{head, with_fields};
+use crate::delivery::commit::{Shards, head, unread, with_fields};
 use crate::delivery::plan::Top;
 use crate::limits::spam::evidence::CONCURRENT_VERDICTS_MAX;
 use crate::limits::{DELIVERED_TO_COPIES_BYTES_MAX, TRACE_FIELDS_BYTES_MAX};
@@ -13,6 +15,7 @@ use cluster::runtime::blocking;
 use cluster::{Bodies, Cluster};
 use futures::{FutureExt as _, StreamExt as _, stream};
 use mail_core::body::header_in_memory;
+use mail_core::directory::Directory;
 use mail_core::masks::{self, Masked};
 use mail_core::optional::Step;
 use mail_core::replication::format::supports_if_known;
@@ -20,9 +23,11 @@ use mail_junk::spam::SpamFilter;
 use mail_junk::spam::judge::{Assessment, Content};
 use mail_junk::spam::sender::Sender;
 use mail_mailbox::mailbox::source::MessageSource;
-use model::{AccountId, BodyRef, Feature};
+use model::{AccountId, BodyRef, Feature, GroupId, ReadError};
 use protocols::address::Address;
+use protocols::jmap::masked_email::record_message;
 use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
+use protocols::smtp::Reply;
 use protocols::smtp::received::delivered_to;
 use spam::Verdict;
 use std::borrow::Cow;
@@ -54,7 +59,7 @@ async fn try_prepare_copies(delivery: &Delivery, arrival: &Arrival, targets: &mu
         return Ok(());
     }
     if let Some(directory) = directory_for_masks(delivery, targets)
-        && !masked::mark(directory, targets).boxed().await.map_err(|error| io::Error::other(error.to_string()))?
+        && !mark(directory, targets).boxed().await.map_err(|error| io::Error::other(error.to_string()))?
     {
         return Err(io::Error::other("cannot tell whether a recipient is a masked address"));
     }
@@ -170,6 +175,37 @@ async fn content(filter: &SpamFilter, arrival: &Arrival) -> Option<Arc<Content>>
         Some(Arc::new((parsed, sender)))
     });
     read.await.ok().flatten()
+}
+
+/// The record comes before the message, so a pending mask that has had mail never expires.
+pub async fn with_masks<'a>(
+    shards: &Shards,
+    directory: Option<&Directory>,
+    shard: GroupId,
+    targets: &'a [LocalTarget],
+) -> Result<Cow<'a, [LocalTarget]>, Reply> {
+    let Some(directory) = directory else { return Ok(Cow::Borrowed(targets)) };
+    let (mut targets, mut recorded, now) = (targets.to_vec(), Vec::new(), shards.clock.now());
+    // Without a quorum of the directory the mail is still delivered, by what this node knows.
+    mark(directory, &mut targets).boxed().await.map_err(unread)?;
+    for target in &targets {
+        if let Some(Masked::Known(mask)) = &target.mask
+            && !recorded.contains(&mask.address)
+        {
+            recorded.push(mask.address.clone());
+            shards.change_in(shard, record_message(target.account, mask, now)).boxed().await?;
+        }
+    }
+    Ok(Cow::Owned(targets))
+}
+
+/// Sets [`LocalTarget::mask`]. Returns whether it is certain that no other recipient is a mask.
+pub async fn mark(directory: &Directory, targets: &mut [LocalTarget]) -> Result<bool, ReadError> {
+    let is_current = directory.catch_up().await;
+    for target in targets.iter_mut() {
+        target.mask = masks::find(directory, &target.recipient)?;
+    }
+    Ok(is_current || targets.iter().all(|target| target.mask != Some(Masked::Possible)))
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@
 //! A shard takes a message for an account once. So while `ann+a@` is deferred, no copy is stored for `ann+b@` either,
 //! and the entries leave Ann's account out.
 
-use super::filtering::decide;
+use super::decide;
 use super::room::{Quotas, Rooms};
 use super::scheduling::{Scheduler, keeper};
 use crate::delivery::commit::{Committer, Results, edited, hold, trace_filed};

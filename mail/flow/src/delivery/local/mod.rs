@@ -1,41 +1,42 @@
 //! Delivery into mailboxes of this cluster, the same for the direct path and the queue: one entry per shard, each
 //! account at most once per message id (I7). For each recipient in an account it finds the folder, runs the scripts and
 //! checks the quota; then equal copies are merged (I21).
+//!
+//! The scripts are asked once for each envelope recipient that leads to them.
 
 pub mod delivered_to;
 mod filing;
-mod filtering;
 mod folders;
-mod masked;
 mod muted;
 mod quota_warning;
-mod reconsider;
+pub mod reconsider;
 pub mod room;
 pub mod scheduling;
-pub mod wish;
 
 use super::Delivery;
-use super::commit::{Attempt, Committer, Results, gone, hold, trace_filed, unavailable};
+use super::commit::{Attempt, Committer, Results, gone, hold, trace_filed, try_blocking, unavailable, unread};
 use super::effects::Effects;
 use crate::recipients::LocalTarget;
-use crate::scripts::{Arrival, Copy};
+use crate::scripts::memory::Query;
+use crate::scripts::{Arrival, Copy, Decision, Filters};
 use cluster::{BodyHold, Cluster};
-use delivered_to::prepare_copies;
+use delivered_to::{prepare_copies, with_masks};
 use filing::Filing;
-use filtering::expects_no_scripts;
-use folders::with_folders;
+use folders::{rows_with_folders, with_folders};
 use futures::FutureExt as _;
 use mail_core::directory::Directory;
 use mail_core::masks;
-use masked::with_masks;
+use mail_core::replication::format::supports;
 use model::mailbox::{LocalRecipient, MailboxCommand};
-use model::{GroupId, OperationId, Refusal, Reply as Applied};
+use model::{Feature, GroupId, OperationId, Refusal, Reply as Applied};
 use protocols::smtp::Reply;
 use quota_warning::warn_owners;
 use reconsider::reconsider;
 use room::Rooms;
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::sync::Arc;
 
 /// Delivers a queued message; answers for every target in order. Again is no error: nothing is delivered twice.
 pub async fn deliver_queued(delivery: &Delivery, arrival: &Arrival, targets: &[LocalTarget]) -> Results {
@@ -191,4 +192,54 @@ fn set(results: &mut [Result<(), Reply>], place: usize, result: Result<(), Reply
     if let Some(slot) = results.get_mut(place) {
         *slot = result;
     }
+}
+
+/// One decision for each target, in order.
+pub async fn decide(effects: Effects<'_>, targets: &[LocalTarget]) -> Result<Vec<Decision>, Reply> {
+    let decisions = run_scripts(effects, targets).await?;
+    if effects.claim_ids(targets, &decisions).boxed().await? {
+        return run_scripts(effects, targets).await;
+    }
+    Ok(decisions)
+}
+
+async fn run_scripts(effects: Effects<'_>, targets: &[LocalTarget]) -> Result<Vec<Decision>, Reply> {
+    let Effects { shards, filters: Some(filters), shard, arrival, .. } = effects else {
+        return Ok(as_addressed(targets));
+    };
+    if !supports(&shards.cluster, Feature::Filing).await.map_err(|_| unavailable())? {
+        return Ok(as_addressed(targets));
+    }
+    let rows = rows_with_folders(shards, shard, targets).await?;
+    let (filters, bodies) = (Arc::clone(filters), shards.cluster.bodies());
+    let query = Query::new(arrival.id, &*shards.clock);
+    let (arrival, targets) = (arrival.clone(), targets.to_vec());
+    // With it come the rules by which the shortcut leaves muted threads to this path.
+    let has_muting = shards.cluster.supports_stale(Feature::Muting);
+    try_blocking(move || {
+        let decided = filters.decide((&rows, &bodies), &arrival, &targets, query)?;
+        let mut decisions = decided.unwrap_or_else(|| as_addressed(&targets));
+        if has_muting {
+            muted::revise((&rows, &bodies), &arrival, &targets, &mut decisions);
+        }
+        Ok::<_, io::Error>(decisions)
+    })
+    .await
+}
+
+/// Whether to try the message without asking for scripts first, which takes a round trip to the leader.
+fn expects_no_scripts(
+    cluster: &Cluster,
+    filters: Option<&Arc<Filters>>,
+    targets: &[LocalTarget],
+) -> Result<bool, Reply> {
+    let Some(filters) = filters else { return Ok(false) };
+    if !cluster.supports_stale(Feature::UnfilteredDelivery) {
+        return Ok(false);
+    }
+    Ok(!filters.expects_scripts(targets).map_err(unread)?)
+}
+
+fn as_addressed(targets: &[LocalTarget]) -> Vec<Decision> {
+    targets.iter().map(|_| Decision::AsAddressed).collect()
 }

@@ -1,15 +1,17 @@
 //! Revises verdicts by what only delivery knows for certain: the account's rules and contacts, and through whose
 //! forwarding the message came. A revised verdict gets a copy of the body whose header says so.
+//!
+//! [`Wishes`] finds out whether an account asks for a doubtful message. Reception and delivery ask alike, or a message
+//! that is not forwarded would be rescued into an inbox that nobody reads.
 
-use super::wish::{Doubtful, Wishes};
 use crate::delivery::Delivery;
 use crate::delivery::commit::{head, try_blocking, unread, with_fields};
 use crate::delivery::plan::Top;
 use crate::limits::DELIVERED_TO_COPIES_BYTES_MAX;
 use crate::recipients::LocalTarget;
-use crate::scripts::Arrival;
-use cluster::Bodies;
+use crate::scripts::{Arrival, Filters};
 use cluster::runtime::blocking;
+use cluster::{Bodies, Clock};
 use futures::FutureExt as _;
 use mail_core::optional::Step;
 use mail_junk::spam::SpamFilter;
@@ -17,14 +19,15 @@ use mail_junk::spam::forwarded::Way;
 use mail_junk::spam::sender::Sender;
 use mail_mailbox::mailbox::source::MessageSource;
 use model::directory::view::Target;
-use model::{AccountId, BodyHash, BodyRef, GroupId, Read};
+use model::{AccountId, BodyHash, BodyRef, GroupId, MessageId, Read};
 use protocols::limits::mime::HEADER_SECTION_BYTES_MAX;
-use protocols::mime::fields;
-use protocols::smtp::Reply;
+use protocols::mime::{ReadAt, fields};
+use protocols::smtp::{Mail, Reply};
 use spam::{Cause, Excerpt, Reason, Verdict};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::io;
+use std::sync::Arc;
 
 /// By envelope recipient.
 type Ways = BTreeMap<String, Way>;
@@ -239,4 +242,56 @@ fn forwarders(filter: &SpamFilter, targets: &[LocalTarget]) -> BTreeSet<String> 
     }
     by_recipient.retain(|address, accounts| !filter.members(address).is_ok_and(|members| accounts.is_subset(&members)));
     by_recipient.into_keys().collect()
+}
+
+/// The message that is asked about.
+#[derive(Clone, Copy)]
+pub struct Doubtful<'a> {
+    pub id: MessageId,
+    pub mail: &'a Mail,
+    pub excerpt: &'a Excerpt,
+    pub sender: &'a Sender,
+}
+
+/// What an account's wishes are read with.
+pub struct Wishes {
+    pub filters: Option<Arc<Filters>>,
+    pub spam: Option<Arc<SpamFilter>>,
+    pub clock: Arc<dyn Clock>,
+}
+
+impl Wishes {
+    /// The rule, contact or thread that speaks for the message in the rows of the account's shard. What fails is
+    /// reported and left out (I16). Blocks.
+    pub fn wish(
+        &self,
+        rows: &dyn Read,
+        target: &LocalTarget,
+        Doubtful { id, mail, excerpt, sender }: Doubtful<'_>,
+        source: (&mut dyn ReadAt, u64),
+    ) -> Option<Reason> {
+        let address = sender.authenticated()?;
+        if let Some(filters) = &self.filters {
+            match filters.has_rule_for(rows, (id, mail), source, (target, address), self.clock.now()) {
+                Ok(true) => return Some(Reason::decisive(Cause::Rule)),
+                Ok(false) => {}
+                Err(error) => Step::Score.report_failure(id, error),
+            }
+        }
+        let question = self.spam.as_ref()?.history_of(target.account, excerpt, sender);
+        let found = question.and_then(|question| question.map_or(Ok(None), |question| question.answer(rows)));
+        found.inspect_err(|error| Step::Score.report_failure(id, error)).unwrap_or_default()
+    }
+
+    /// Whether [`Self::wish`] finds a reason that decides. Blocks.
+    pub fn is_wanted(
+        &self,
+        rows: &dyn Read,
+        target: &LocalTarget,
+        message: Doubtful<'_>,
+        source: (&mut dyn ReadAt, u64),
+    ) -> bool {
+        let wish = self.wish(rows, target, message, source);
+        wish.is_some_and(|reason| matches!(reason.cause, Cause::Rule | Cause::Contact))
+    }
 }

@@ -2,7 +2,6 @@
 //! so its Junk digest and what is rescued from its Junk go the same way. Rescued spam also goes where copies go.
 
 pub mod digest_route;
-mod readers;
 
 use super::commit::{Content, Shards, try_blocking, unread};
 use super::effects::sending::resolve;

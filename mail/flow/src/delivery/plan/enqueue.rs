@@ -83,7 +83,7 @@ fn part(
     }
     let returned_at = mail.deliver_by.and_then(|by| by.returned_at());
     let row = QueueRow {
-        sender: mail.sender.as_ref().map(ToString::to_string).unwrap_or_default(),
+        sender: mail.sender_text(),
         dsn: DsnEnvelope {
             return_full: mail.ret.map(|wanted| wanted == Return::Full),
             envelope_id: mail.envelope_id.clone(),

@@ -10,7 +10,6 @@ mod selection;
 mod sent;
 mod stored;
 mod traps;
-mod unasked;
 mod worker;
 
 pub(super) use backlog::Backlog;

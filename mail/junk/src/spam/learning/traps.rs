@@ -15,7 +15,7 @@ impl SpamFilter {
         if !values.spam_filter || values.spam_traps.is_empty() {
             return false;
         }
-        let Ok(plain) = normalise_address(&format!("{}@{}", address.local_part(), address.domain())) else {
+        let Ok(plain) = normalise_address(&address.unquoted()) else {
             return false;
         };
         // Another node may just have given the address to an account, or taken it off the list.

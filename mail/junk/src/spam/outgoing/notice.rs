@@ -13,7 +13,7 @@ impl SpamFilter {
             return None;
         }
         let row = self.directory.account_by_id(id).ok()??;
-        Some((Account { id, shard: row.shard, address: row.address }, since))
+        Some((Account::of(id, row), since))
     }
 
     pub fn note_announced(&self, account: AccountId, since: UnixMillis) {

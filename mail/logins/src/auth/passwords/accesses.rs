@@ -2,7 +2,7 @@
 
 use super::credential::{self, Credential, Grant};
 use super::generated::{self, typed};
-use super::{Account, AuthError, Known, Passwords, account, unreadable};
+use super::{Account, AuthError, Known, Passwords, unreadable};
 use crate::auth::logins::Client;
 use crate::limits::{ACCESS_USE_NOTED_AFTER, SESSION_LIFETIME};
 use base64::Engine as _;
@@ -130,7 +130,7 @@ impl Passwords {
         let Some(known) = known.filter(|known| known.enabled) else { return Ok(None) };
         self.note_use(token.account, token.id, &row, now);
         let credential = Credential::Session { id: token.id, origin, password: credential::of_password(&known) };
-        Ok(Some((account(token.account, known), Grant { account: token.account, credential })))
+        Ok(Some((Account::of(token.account, known), Grant { account: token.account, credential })))
     }
 
     /// Removes the sessions and app passwords that `is_chosen`, among all that any node has made so far.
@@ -180,7 +180,7 @@ impl Passwords {
         let Some((access, found)) = all.iter().find(|(_, access)| is_it(access)) else { return Ok(None) };
         self.note_use(*id, *access, found, now);
         let grant = Grant { account: *id, credential: Credential::AppPassword(*access) };
-        Ok((client.protocol != PAGE).then(|| (account(*id, row.clone()), grant)))
+        Ok((client.protocol != PAGE).then(|| (Account::of(*id, row.clone()), grant)))
     }
 
     /// Kept once a day: a login must not cost an entry in the log.

@@ -2,7 +2,7 @@
 //! password.
 
 use super::login::Checked;
-use super::{Account, AuthError, Grant, Known, Passwords, account, disabled, keyed, unreadable};
+use super::{Account, AuthError, Grant, Known, Passwords, disabled, keyed, unreadable};
 use crate::auth::logins::{Client, Reason};
 use crate::limits::sources::{ACCEPTED_LIFETIME, REJECTED_LIFETIME};
 use crate::sources::{Authenticated, Proof, SourceError, Sources, Steps, User};
@@ -172,7 +172,7 @@ impl Passwords {
         let source = self.sources.as_ref()?.named(&self.source_link(*id).ok()??.source).ok()??;
         (row.enabled && cached == self.cache_hash(&source, known, password)).then(|| {
             self.shared.metrics.source_logins.increment(&source.name, "cached");
-            (account(*id, row.clone()), Grant::by_password(*id, row))
+            (Account::of(*id, row.clone()), Grant::by_password(*id, row))
         })
     }
 
@@ -196,7 +196,7 @@ fn admit((id, row): Known) -> Result<Checked, AuthError> {
         return Err(disabled(&row));
     }
     let grant = Grant::by_password(id, &row);
-    Ok(Checked::Right(account(id, row), grant))
+    Ok(Checked::Right(Account::of(id, row), grant))
 }
 
 /// Logs the source's reason, which the client does not learn. A rejection becomes `wrong`.

@@ -1,5 +1,5 @@
 //! Password hashes of other servers in Dovecot's notation `{SCHEME}value`: parses them and bounds what checking one may
-//! cost. Checks nothing itself, see [`super::checks`].
+//! cost. Checks nothing itself, see [`super::local`].
 
 mod crypt;
 mod crypt_check;

@@ -81,7 +81,7 @@ const WEAK: &[&str] = &[
 ];
 
 fn fits(password: &[u8], hash: &str) -> bool {
-    super::checks::fits("ann@example.org", password, hash)
+    super::local::fits("ann@example.org", password, hash)
 }
 
 #[test]

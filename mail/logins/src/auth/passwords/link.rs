@@ -67,7 +67,7 @@ impl Passwords {
         let row = directory.account_by_id(token.account).map_err(unreadable)?;
         Ok(row
             .filter(|row| is_valid && row.enabled && !row.credentials.is_external())
-            .map(|row| super::account(token.account, row)))
+            .map(|row| Account::of(token.account, row)))
     }
 
     async fn set_by_link(&self, peer: IpAddr, token: &str, password: &str) -> Result<(), LinkError> {

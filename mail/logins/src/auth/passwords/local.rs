@@ -1,13 +1,21 @@
 //! Checks a password against the account's hash. Hashing runs on blocking threads, few at a time; right passwords are
 //! cached briefly under a keyed hash; unknown users cost as much as known ones.
+//!
+//! [`fits`] compares a password with a kept hash, our own or a foreign one. It takes a processor for milliseconds to
+//! seconds: only for blocking threads.
 
-use super::{Account, AuthError, Grant, Known, Passwords, account, checks, disabled, keyed, prepared};
+use super::foreign::{self, Foreign, Function};
+use super::{Account, AuthError, Grant, Known, Passwords, disabled, keyed, prepared};
 use crate::auth::logins::Queue;
 use crate::limits::logins::CHECK_PATIENCE;
 use crate::limits::{VERIFIED_PASSWORD_LIFETIME, VERIFIED_PASSWORDS_MAX};
+use argon2::Argon2;
+use argon2::password_hash::PasswordVerifier;
 use cluster::runtime::{Instant, blocking, timeout};
 use model::directory::row::AccountRow;
 use protocols::sasl::Password;
+use sha1::Sha1;
+use subtle::ConstantTimeEq;
 
 impl Passwords {
     /// Whether this is the account's local password. Counts no guess and writes nothing.
@@ -26,7 +34,7 @@ impl Passwords {
             // The replacement behind the first login has failed.
             self.replace_foreign(row, password);
         }
-        Some((account(*id, row.clone()), Grant::by_password(*id, row)))
+        Some((Account::of(*id, row.clone()), Grant::by_password(*id, row)))
     }
 
     pub(super) async fn verify_by(
@@ -50,7 +58,7 @@ impl Passwords {
         } else {
             self.complete_sha1_keys((*id, &row.address), password);
         }
-        Ok(Some((account(*id, row.clone()), Grant::by_password(*id, row))))
+        Ok(Some((Account::of(*id, row.clone()), Grant::by_password(*id, row))))
     }
 
     async fn check(&self, queue: Queue, address: String, hash: String, password: Password) -> Result<bool, AuthError> {
@@ -60,7 +68,7 @@ impl Passwords {
         if self.remembers(&self.memory_of(&hash, &password)) {
             return Ok(true);
         }
-        let check = blocking(move || checks::fits(&address, password.as_bytes(), &hash));
+        let check = blocking(move || fits(&address, password.as_bytes(), &hash));
         check.await.map_err(|_| AuthError::Unavailable)
     }
 
@@ -88,5 +96,41 @@ impl Passwords {
             verified.clear();
         }
         verified.entry(memory).or_insert_with(Instant::now);
+    }
+}
+
+/// Whether this is the password of a hash as the directory keeps it for the account `address`.
+pub fn fits(address: &str, password: &[u8], hash: &str) -> bool {
+    if hash.starts_with('{') {
+        foreign::parse(hash).is_ok_and(|foreign| fits_foreign(address, password, &foreign))
+    } else {
+        fits_argon2(password, hash)
+    }
+}
+
+fn fits_argon2(password: &[u8], hash: &str) -> bool {
+    PasswordVerifier::<str>::verify_password(&Argon2::default(), password, hash).is_ok()
+}
+
+fn fits_foreign(address: &str, password: &[u8], foreign: &Foreign) -> bool {
+    match foreign {
+        Foreign::Argon2(hash) => fits_argon2(password, hash),
+        Foreign::Crypt(crypt) => crypt.fits(password),
+        Foreign::DigestMd5(digest) => {
+            let (user, domain) = address.rsplit_once('@').unwrap_or_default();
+            // The realm is empty if the user name had no domain on the old server.
+            let of = |realm| Function::Md5.digest(&[format!("{user}:{realm}:").as_bytes(), password]);
+            (of(domain).ct_eq(digest) | of("").ct_eq(digest)).into()
+        }
+        Foreign::Scram { function, rounds, salt, key } => {
+            function.scram(password, salt, *rounds).is_some_and(|derived| derived.ct_eq(key).into())
+        }
+        Foreign::Otp { function, sequence, seed, key } => function.otp(password, seed, *sequence).ct_eq(key).into(),
+        Foreign::Pbkdf2 { salt, rounds, key } => {
+            let mut derived = [0; 20];
+            pbkdf2::pbkdf2_hmac::<Sha1>(password, salt.as_bytes(), *rounds, &mut derived);
+            derived.ct_eq(key).into()
+        }
+        Foreign::Digest { function, digest, salt } => function.digest(&[password, salt]).ct_eq(digest).into(),
     }
 }

@@ -6,7 +6,6 @@ mod access_tests;
 mod access_tokens;
 mod accesses;
 mod bare_name;
-mod checks;
 pub mod credential;
 mod derive;
 mod external;
@@ -39,7 +38,6 @@ mod tokens;
 mod watch;
 #[cfg(test)]
 mod watch_tests;
-mod writer;
 
 pub use accesses::{Origin, PAGE, app_password};
 pub use credential::Grant;
@@ -50,20 +48,23 @@ pub use scram::ScramStart;
 pub use second_factor::{LogInError, otpauth, second_factor};
 pub use temporary::TooMany;
 pub use watch::Watch;
-pub use writer::{ReadOnly, Writer};
 
 use super::logins::Logins;
 use crate::sources::Sources;
 use cluster::runtime::Instant;
+use futures::FutureExt;
+use futures::future::BoxFuture;
 use hmac::{Hmac, Mac};
 use mail_core::accounts::Account;
 use mail_core::directory::Directory;
 use mail_core::ids;
 use mail_core::live::Live;
 use mail_core::metrics::Metrics;
+use model::audit::Row;
+use model::directory::DirectoryCommand;
 use model::directory::access::AccessId;
 use model::directory::row::AccountRow;
-use model::{AccountId, ReadError};
+use model::{AccountId, ReadError, Reply};
 use parking_lot::Mutex;
 use sha2::Sha256;
 use std::collections::{HashMap, HashSet};
@@ -182,7 +183,7 @@ impl Passwords {
     pub fn opened_by(&self, grant: &Grant) -> Result<Account, AuthError> {
         let row = self.shared.directory.account_by_id(grant.account).map_err(unreadable)?;
         let row = row.ok_or(AuthError::BadCredentials)?;
-        if row.enabled { Ok(account(grant.account, row)) } else { Err(disabled(&row)) }
+        if row.enabled { Ok(Account::of(grant.account, row)) } else { Err(disabled(&row)) }
     }
 
     /// How often may be tried.
@@ -195,7 +196,7 @@ impl Passwords {
     /// # Errors
     /// When the directory cannot be read.
     pub fn account_by_address(&self, address: &str) -> Result<Option<Account>, ReadError> {
-        Ok(self.shared.directory.account(address)?.map(|(id, row)| account(id, row)))
+        Ok(self.shared.directory.account(address)?.map(|(id, row)| Account::of(id, row)))
     }
 
     /// The account with this id, disabled or not.
@@ -203,15 +204,11 @@ impl Passwords {
     /// # Errors
     /// When the directory cannot be read.
     pub fn account_by_id(&self, id: AccountId) -> Result<Option<Account>, ReadError> {
-        Ok(self.shared.directory.account_by_id(id)?.map(|row| account(id, row)))
+        Ok(self.shared.directory.account_by_id(id)?.map(|row| Account::of(id, row)))
     }
 }
 
 type Known = (AccountId, AccountRow);
-
-fn account(id: AccountId, row: AccountRow) -> Account {
-    Account { id, shard: row.shard, address: row.address }
-}
 
 fn disabled(row: &AccountRow) -> AuthError {
     tracing::info!(account = row.address, "login refused: the account is disabled");
@@ -229,4 +226,24 @@ pub fn keyed(key: &[u8; 32], parts: &[&[u8]]) -> [u8; 32] {
     let Ok(mut mac) = Hmac::<Sha256>::new_from_slice(key) else { return ids::random() };
     parts.iter().for_each(|part| mac.update(part));
     mac.finalize().into_bytes().into()
+}
+
+/// Proposes changes of the directory.
+pub trait Writer: Send + Sync + 'static {
+    /// One change; a refusal is a reply.
+    fn write(&self, command: DirectoryCommand) -> BoxFuture<'static, Result<Reply, String>>;
+
+    /// Stores an audit record, under the name of this node.
+    fn audit(&self, _: Row) -> BoxFuture<'static, Result<(), String>> {
+        std::future::ready(Err("there is no audit log here".to_owned())).boxed()
+    }
+}
+
+/// Changes nothing.
+pub struct ReadOnly;
+
+impl Writer for ReadOnly {
+    fn write(&self, _: DirectoryCommand) -> BoxFuture<'static, Result<Reply, String>> {
+        std::future::ready(Err("the directory is read-only here".to_owned())).boxed()
+    }
 }

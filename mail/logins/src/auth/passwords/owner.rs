@@ -4,7 +4,7 @@
 use super::accesses::{Origin, Token};
 use super::second_factor::{factor_with, step_of};
 use super::strength::{self, Weak};
-use super::{Account, AuthError, DeriveError, Passwords, account, app_password, keyed, prepared, unreadable};
+use super::{Account, AuthError, DeriveError, Passwords, app_password, keyed, prepared, unreadable};
 use crate::auth::logins::{Client, Reason, Refused};
 use crate::limits::PASSKEYS_PER_ACCOUNT_MAX;
 use model::directory::DirectoryCommand;
@@ -255,7 +255,7 @@ impl Passwords {
     /// See [`AuthError`].
     pub fn enabled(&self, id: AccountId) -> Result<Account, AuthError> {
         let row = self.shared.directory.account_by_id(id).map_err(unreadable)?.ok_or(AuthError::BadCredentials)?;
-        if row.enabled { Ok(account(id, row)) } else { Err(AuthError::Disabled) }
+        if row.enabled { Ok(Account::of(id, row)) } else { Err(AuthError::Disabled) }
     }
 
     /// Opens a session for somebody who has proven to be the owner by other means than a password; gives its token.

@@ -1,6 +1,6 @@
 //! The keys and randomness of SCRAM exchanges, which only local passwords support.
 
-use super::{Account, AuthError, Grant, Passwords, account, disabled};
+use super::{Account, AuthError, Grant, Passwords, disabled};
 use crate::auth::logins::{Attempt, Client, Reason, Refused};
 use mail_core::ids;
 use model::directory::row::ScramKeys as KeptKeys;
@@ -77,6 +77,6 @@ impl Passwords {
     /// See [`AuthError`].
     pub fn proven(&self, username: &str) -> Result<Account, AuthError> {
         let (id, row) = self.known(&self.qualified(username)?)?.ok_or(AuthError::BadCredentials)?;
-        if row.enabled { Ok(account(id, row)) } else { Err(disabled(&row)) }
+        if row.enabled { Ok(Account::of(id, row)) } else { Err(disabled(&row)) }
     }
 }

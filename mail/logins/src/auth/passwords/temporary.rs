@@ -3,7 +3,7 @@
 //! or with `account leave`.
 
 use super::credential::{Credential, Grant};
-use super::{Account, Known, Passwords, account, keyed};
+use super::{Account, Known, Passwords, keyed};
 use crate::auth::logins::Client;
 use crate::limits::TEMPORARY_PASSWORDS_MAX;
 use cluster::runtime::Instant;
@@ -86,7 +86,7 @@ impl Passwords {
         let grant = Grant { account: *id, credential: Credential::Temporary(entry.serial) };
         let then = (entry.hash == hash).then(|| entry.last_leave.clone())?;
         drop(passwords);
-        (self.last_leave(*id).ok()? == then).then(|| (account(*id, row.clone()), grant))
+        (self.last_leave(*id).ok()? == then).then(|| (Account::of(*id, row.clone()), grant))
     }
 
     /// Whether the temporary password with this serial number is still valid.

@@ -2,7 +2,7 @@
 //! Each holds a [`Watch`]; the node calls [`Passwords::signal_revoked`] after every change of the directory.
 
 use super::credential::{self, Credential, Grant};
-use super::{Account, AuthError, Passwords, account, unreadable};
+use super::{Account, AuthError, Passwords, unreadable};
 use futures::future::ready;
 use futures::{StreamExt, stream};
 use mail_api::mail::Content;
@@ -116,7 +116,7 @@ impl Passwords {
             let now = self.shared.logins.unix_millis();
             let read = |rows: &dyn model::Read| {
                 let Some(row) = view::account(rows, id)?.filter(|row| row.enabled) else { return Ok(None) };
-                Ok(credential::is_valid(rows, (id, &row), name, now)?.then(|| account(id, row)))
+                Ok(credential::is_valid(rows, (id, &row), name, now)?.then(|| Account::of(id, row)))
             };
             self.shared.directory.with_rows(read).map_err(unreadable)
         };

@@ -4,7 +4,6 @@ use super::plan::{Context, Plan, Step};
 use super::users::Users;
 use super::warnings::{Topic, Warnings};
 use super::{SyncOptions, link_kind, unavailable};
-use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::sync::{REFERRER_WEIGHT, REFUSED_PLANS_MAX, REPLAN_WAIT};
 use crate::sources::Sources;
 use cluster::Cluster;
@@ -14,12 +13,12 @@ use mail_core::accounts::{Account, Proposer, renamed};
 use mail_core::directory::{Directory, claims, references};
 use mail_core::ids;
 use mail_core::replication::format::supports;
-use mail_core::replication::propose::propose_until;
+use mail_core::replication::propose::propose_in_directory;
 use model::directory::DirectoryCommand;
 use model::directory::links::{self, Run};
 use model::directory::sync::{Linked, UserChange};
 use model::limits::SYNC_CHANGES_PER_ENTRY_MAX;
-use model::{Command, Feature, GroupId, Read, ReadError, Reply};
+use model::{Feature, Read, ReadError, Reply};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -165,10 +164,8 @@ impl Sources {
     }
 
     pub(in crate::sources) async fn propose(&self, command: DirectoryCommand) -> Result<Reply, AdminError> {
-        let (operation, command) = (ids::operation(self.clock.now()), Command::Directory(command));
-        propose_until(&self.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT)
-            .await
-            .map_err(unavailable)
+        let operation = ids::operation(self.clock.now());
+        propose_in_directory(&self.cluster, operation, command).await.map_err(unavailable)
     }
 
     pub(super) async fn catch_up(&self) -> Result<(), AdminError> {

@@ -1,7 +1,7 @@
 //! Reads the audit log, which is spread over all groups.
 
 use super::subjects;
-use crate::admin::errors::{blocking, no_leader, unreadable};
+use crate::admin::errors::{blocking, no_leader};
 use crate::admin::{Admin, accounts};
 use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, AUDIT_SEARCHED_MAX, OPENINGS_LISTED_MAX};
 use cluster::ReadView;
@@ -62,7 +62,7 @@ async fn opening_rows(admin: &Admin, address: &str) -> Result<Vec<Row>, AdminErr
 /// By this node's replica.
 pub fn with_key_in_directory(admin: &Admin, key: Option<IdempotencyKey>) -> Result<Option<Row>, AdminError> {
     let Some(key) = key else { return Ok(None) };
-    admin.services.directory.with_rows(|rows| audit::with_key(rows, &key)).map_err(unreadable)
+    admin.with_rows(|rows| audit::with_key(rows, &key))
 }
 
 /// With every acknowledged change.

@@ -46,7 +46,7 @@ impl Snapshot {
         let mut swaps = vec![Swap::new(registry::AUTH_REVISION, self.revision, Some(next.to_string()))];
         if json.is_none() {
             let row = registry::AUTH_STATUS.of(name);
-            let status = admin.services.directory.with_rows(|rows| view::setting(rows, &row)).map_err(unreadable)?;
+            let status = admin.with_rows(|rows| view::setting(rows, &row))?;
             swaps.push(Swap::new(row, status, None));
         }
         swaps.push(Swap::new(registry::AUTH_SOURCE.of(name), old, json));

@@ -23,7 +23,7 @@ pub(super) async fn link(
         Some(subject) => provider_user(admin, &row.address, &subject)?,
         None => password_user(admin, &address).await?,
     };
-    let former = admin.services.directory.with_rows(|rows| links::of(rows, account, kind)).map_err(unreadable)?;
+    let former = admin.with_rows(|rows| links::of(rows, account, kind))?;
     let is_linked = former.as_ref().is_some_and(|link| link.source == source.name && link.id == id);
     // Unlinking leaves no record of the user, so an account without a link is refused too.
     if !is_linked && let Some(remedy) = withheld::remedy(admin, &address)? {
@@ -77,7 +77,7 @@ pub(super) async fn unlink(
     source: Option<String>,
 ) -> Result<Option<AddressChange>, AdminError> {
     let (account, row) = existing(admin, name)?;
-    let all = admin.services.directory.with_rows(|rows| of(rows, account)).map_err(unreadable)?;
+    let all = admin.with_rows(|rows| of(rows, account))?;
     let (chosen, kept): (Vec<_>, Vec<_>) =
         all.into_iter().partition(|(_, link)| source.as_ref().is_none_or(|name| *name == link.source));
     if chosen.is_empty() {
@@ -121,7 +121,7 @@ pub fn of(rows: &dyn Read, account: AccountId) -> Result<Vec<(LinkKind, Link)>, 
 
 /// The link of an account to PAM or LDAP.
 pub fn to_passwords(admin: &Admin, account: AccountId) -> Result<Option<Link>, AdminError> {
-    admin.services.directory.with_rows(|rows| links::of(rows, account, LinkKind::Password)).map_err(unreadable)
+    admin.with_rows(|rows| links::of(rows, account, LinkKind::Password))
 }
 
 /// Refuses to change a `part` of an account that PAM or LDAP decides.
@@ -135,7 +135,7 @@ pub fn refuse_if_linked(admin: &Admin, name: &str, part: &str) -> Result<(), Adm
 /// For an account that has both a role and a link.
 pub fn role_warning(admin: &Admin, account: AccountId) -> Result<Option<Note>, AdminError> {
     let read = |rows: &dyn Read| Ok(roles::of(rows, account)?.and(of(rows, account)?.into_iter().next()));
-    Ok(admin.services.directory.with_rows(read).map_err(unreadable)?.map(|(_, Link { source, .. })| {
+    Ok(admin.with_rows(read)?.map(|(_, Link { source, .. })| {
         let advice = "keep a local administrator for outages";
         Note::new(format!("the operators of the login source {source} can use this role; {advice}"), &[&source])
     }))

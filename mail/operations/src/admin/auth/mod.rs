@@ -1,21 +1,25 @@
 //! Executes the `auth` commands, and reports the state of login sources.
+//!
+//! A synchronisation on request runs in a task of its own, so that it outlasts its request, and its log entries carry
+//! no audit records.
 
 mod configure;
-mod jobs;
 pub(super) mod links;
 mod login_test;
 
-pub(super) use jobs::SyncJobs;
-
 use super::Admin;
 use super::errors::unreadable;
+use crate::admin::console::jobs::{new_id, on_its_node};
+use crate::admin::console::peers::Question;
+use crate::limits::admin::{SYNC_JOBS_MAX, SYNC_REPLY_WAIT};
 use crate::limits::sources::TIME_LIMIT_MARGIN;
-use cluster::runtime::timeout;
+use cluster::runtime::{spawn, timeout};
 use mail::sources::sync::SyncOptions;
 use mail::sources::{Pending, SourceError, Sources, time_limit};
-use mail_api::admin::{AdminError, SECRET_MASK, SIGN_ON_CALLBACK, Source, SourceItem, SyncState, SyncStatus};
+use mail_api::admin::{AdminError, SECRET_MASK, SIGN_ON_CALLBACK, Source, SourceItem, SyncJob, SyncState, SyncStatus};
 use mail_api::execute;
 use model::ReadError;
+use parking_lot::Mutex;
 use std::collections::BTreeMap;
 
 execute! { admin: Admin;
@@ -27,9 +31,9 @@ execute! { admin: Admin;
     AuthTest { address, password } => login_test::run(admin.refreshed().await, &address, password.as_deref()).await,
     AuthSync { name, dry_run, force } => {
         let source = named(admin.refreshed().await, &name)?;
-        jobs::start(admin, source, SyncOptions { dry_run, force }).await
+        start(admin, source, SyncOptions { dry_run, force }).await
     },
-    AuthJob(id) => jobs::find(admin.refreshed().await, &id).await,
+    AuthJob(id) => find(admin.refreshed().await, &id).await,
     AuthLink { address, subject } => links::link(admin.refreshed().await, &address, subject).await,
     AuthUnlink { address, source } => links::unlink(admin.refreshed().await, &address, source).await,
 }
@@ -83,4 +87,56 @@ async fn within_time_limit<T>(source: &Source, request: Pending<'_, T>) -> Resul
     let limit = time_limit(source);
     let late = |_| Err(SourceError::Unavailable(format!("no answer within the timeout of {} s", limit.as_secs())));
     timeout(limit + TIME_LIMIT_MARGIN, request).await.unwrap_or_else(late)
+}
+
+/// The jobs of this node, in the order of their last update.
+#[derive(Default)]
+pub struct SyncJobs(Mutex<Vec<SyncJob>>);
+
+impl SyncJobs {
+    pub fn get(&self, id: &str) -> Option<SyncJob> {
+        self.0.lock().iter().find(|job| job.id == id).cloned()
+    }
+
+    fn begin(&self, job: SyncJob) -> Result<(), AdminError> {
+        let mut jobs = self.0.lock();
+        if jobs.len() >= SYNC_JOBS_MAX {
+            let busy =
+                || AdminError::unavailable(format!("at most {SYNC_JOBS_MAX} synchronisations can run at a time"));
+            let oldest = jobs.iter().position(|job| !job.is_running()).ok_or_else(busy)?;
+            jobs.remove(oldest);
+        }
+        jobs.push(job);
+        Ok(())
+    }
+
+    fn end(&self, job: SyncJob) {
+        let mut jobs = self.0.lock();
+        jobs.retain(|known| known.id != job.id);
+        jobs.push(job);
+    }
+}
+
+pub async fn start(admin: &Admin, source: Source, options: SyncOptions) -> Result<SyncJob, AdminError> {
+    if !source.has_passwords() {
+        return Err(AdminError::refused(format!("{}: an OpenID provider has no list of users", source.name)));
+    }
+    let id = new_id(admin);
+    let mut job = SyncJob { id: id.clone(), source: source.name.clone(), ..SyncJob::default() };
+    admin.sync_jobs.begin(job.clone())?;
+    let (jobs, sources) = (admin.sync_jobs.clone(), admin.services.sources.clone());
+    let task = spawn(admin.services.stop.clone().run_until_cancelled_owned(async move {
+        match sources.sync(&source, options).await {
+            Ok(report) => job.report = Some(report),
+            Err(error) => job.error = Some(error.to_string()),
+        }
+        jobs.end(job);
+    }));
+    // A short run needs no polling.
+    let _ = timeout(SYNC_REPLY_WAIT, task).await;
+    find(admin, &id).await
+}
+
+pub async fn find(admin: &Admin, id: &str) -> Result<SyncJob, AdminError> {
+    on_its_node(admin, id, Question::SyncJob(id.to_owned()), admin.sync_jobs.get(id)).await
 }

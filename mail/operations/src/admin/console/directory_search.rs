@@ -51,7 +51,7 @@ pub async fn accounts(admin: &Admin, caller: &Caller, search: AccountSearch) -> 
         Ok(AccountPage { items, next, total: index.accounts.count(scope.as_deref()) })
     });
     let mut page = read.await?;
-    admin::usage::fill(admin, &mut page.items).await;
+    admin::quota::fill(admin, &mut page.items).await;
     Ok(page)
 }
 
@@ -89,7 +89,7 @@ async fn sorted_accounts(
         return Err(error.remedy("choose a domain, or run: mailnode account list --sort"));
     };
     if order == AccountOrder::Size {
-        admin::usage::fill(admin, &mut items).await;
+        admin::quota::fill(admin, &mut items).await;
     }
     let key = |item: &AccountItem| (order.rank(item), item.address.clone());
     items.retain(|item| after.as_ref().is_none_or(|after| key(item) > *after));
@@ -98,7 +98,7 @@ async fn sorted_accounts(
     let next =
         items.last().filter(|_| items.len() < matches).map(key).map(|(rank, address)| format!("{rank} {address}"));
     if order != AccountOrder::Size {
-        admin::usage::fill(admin, &mut items).await;
+        admin::quota::fill(admin, &mut items).await;
     }
     Ok(AccountPage { items, next, total })
 }

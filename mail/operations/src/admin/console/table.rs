@@ -2,6 +2,7 @@
 //! are checked and audited alike.
 
 use crate::admin::account_lines::{Entry, Line, check_lines, next_batch};
+use crate::admin::errors::transient;
 use crate::admin::{Admin, rights};
 use crate::limits::console::{TABLE_IMPORT_TIME, TABLE_LINES_MAX};
 use cluster::runtime::{Instant, blocking};
@@ -79,7 +80,7 @@ async fn parse(admin: &Admin, bytes: Vec<u8>, without_passwords: bool) -> Result
         });
         Ok(Parsed { entries, report: TableReport { lines, notes: accounts.notes }, filled_in })
     });
-    parsed.await.map_err(|error| AdminError::unavailable(error.to_string()))?.map_err(AdminError::refused)
+    parsed.await.map_err(transient)?.map_err(AdminError::refused)
 }
 
 /// What the file has more of than [`TABLE_LINES_MAX`]. Asked before parsing, which takes memory for each record.

@@ -3,7 +3,7 @@
 use super::{counted, phrase};
 use crate::admin::accounts::owner;
 use crate::admin::auth::links;
-use crate::admin::errors::blocking;
+use crate::admin::errors::{blocking, transient};
 use crate::admin::paging::fitting;
 use crate::admin::routing::mentions;
 use crate::admin::{Admin, departures, leaver_mail, redirects, roles, sieve};
@@ -175,7 +175,7 @@ pub(in crate::admin) fn describe(rows: &dyn Read, tie: &Tie) -> Result<Note, Rea
 
 async fn in_shards(admin: &Admin, account: &Account) -> Result<Found, AdminError> {
     let (id, rows) = (account.id, admin.services.cluster.read(account.shard).await);
-    let rows = rows.map_err(|error| AdminError::unavailable(error.to_string()))?;
+    let rows = rows.map_err(transient)?;
     let directory = admin.services.directory.clone();
     let mut found = blocking(move || directory.with_rows(|names| objects(&rows, names, id))).await?;
     for script in sieve::scripts(admin, account).await? {

@@ -50,7 +50,7 @@ impl Reserved {
         let read = |rows: &dyn Read| {
             Ok(self.carries_copies(rows, &address)? || (naming != Naming::Keeps && self.is_archived(rows, &address)?))
         };
-        admin.services.directory.with_rows(read).map_err(unreadable)
+        admin.with_rows(read)
     }
 
     /// Whether an account or alias there would get copies, or it is an alias by which a rule finds an account.

@@ -73,7 +73,7 @@ fn is_privileged(admin: &Admin, typed: &str) -> Result<bool, AdminError> {
     let read = |rows: &dyn Read| {
         Ok(roles::of(rows, account)?.is_some() || send_as::grants(rows, account)?.contains(send_as::ANY))
     };
-    admin.services.directory.with_rows(read).map_err(unreadable)
+    admin.with_rows(read)
 }
 
 /// The normalised domain of an address, or the domain itself.

@@ -1,9 +1,10 @@
 //! Names the aliases, forwardings and catch-alls that an address passes, by watching the walk that delivery makes.
+//!
+//! [`Steps`] collects the steps of one part of an explanation.
 
-use super::steps::Steps;
-use crate::limits::admin::EXPLAINED_NAMES_MAX;
-use mail::directory::routing::{ROLES, Routing};
-use mail_api::admin::{GROUP_PREFIX, RouteStepKind as Kind};
+use crate::limits::admin::{EXPLAINED_NAMES_MAX, EXPLAINED_STEPS_MAX};
+use mail::directory::routing::{ROLES, Routing, Rule};
+use mail_api::admin::{GROUP_PREFIX, RouteStep, RouteStepKind as Kind, RouteStepKind};
 use model::directory::view::{self, Routes};
 use model::directory::visitor::{Hop, Next, Visitor};
 use model::directory::{domain_of, groups, masks};
@@ -105,5 +106,23 @@ fn some_of(targets: &[String]) -> String {
     match targets.len().saturating_sub(EXPLAINED_NAMES_MAX) {
         0 => names,
         more => format!("{names} and {more} more"),
+    }
+}
+
+#[derive(Default)]
+pub(super) struct Steps(pub Vec<RouteStep>);
+
+impl Steps {
+    pub fn add(&mut self, kind: RouteStepKind, address: &str, text: String) {
+        self.add_by(None, kind, address, text);
+    }
+
+    /// A rule is written without the login of its host.
+    pub fn add_by(&mut self, rule: Option<&Rule>, kind: RouteStepKind, address: &str, text: String) {
+        self.0.push(RouteStep { kind, address: address.to_owned(), text, rule: rule.map(ToString::to_string) });
+    }
+
+    pub fn is_full(&self) -> bool {
+        self.0.len() >= EXPLAINED_STEPS_MAX
     }
 }

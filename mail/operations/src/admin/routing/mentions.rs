@@ -26,5 +26,5 @@ pub(in crate::admin) fn warnings(admin: &Admin, address: &str) -> Result<Vec<Not
 
 fn rules(admin: &Admin, address: &str) -> Result<Vec<Rule>, AdminError> {
     let routing = admin.services.directory.routing();
-    admin.services.directory.with_rows(|rows| references::rules(rows, &routing, address)).map_err(unreadable)
+    admin.with_rows(|rows| references::rules(rows, &routing, address))
 }

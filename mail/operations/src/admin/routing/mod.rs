@@ -5,8 +5,6 @@ mod expansion;
 mod explain;
 mod list;
 pub(super) mod mentions;
-mod steps;
-mod targets;
 
 use super::{Admin, settings};
 use mail_api::execute;

@@ -13,7 +13,7 @@ pub(super) async fn domain(admin: &Admin, name: Option<&str>) -> Result<SetupDom
         Some(name) => existing_domain(admin, name)?,
         None => nearest_domain(admin).await?,
     };
-    let is_added = admin.services.directory.with_rows(|rows| view::domain(rows, &name)).map_err(unreadable)?.is_none();
+    let is_added = admin.with_rows(|rows| view::domain(rows, &name))?.is_none();
     if is_added {
         domains::add(admin, &name).await?;
     }

@@ -3,14 +3,14 @@
 
 use super::{configure, full_hostname, host};
 use crate::admin::arguments::{check_single, new_address};
+use crate::admin::errors::transient;
 use crate::admin::{Admin, aliases, domains, password_link, rename, unreadable};
 use crate::limits::admin::{SETUP_ADDRESSES_MAX, SETUP_CORRECTION_MS, SETUP_LINK_VALID_SECONDS};
 use cluster::Cluster;
 use mail_api::admin::{AdminError, HostnameChange};
 use mail_api::password_link::LinkItem;
-use model::directory::registry;
 use model::directory::settings::Swap;
-use model::directory::{DirectoryCommand, domain_of, view};
+use model::directory::{DirectoryCommand, domain_of, registry, view};
 use model::{AccountId, NodeId, mailbox};
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
@@ -122,7 +122,7 @@ async fn is_in_use(admin: &Admin, id: AccountId, former_domain: &str) -> Result<
     let domain = services.directory.with_rows(|rows| view::domain(rows, former_domain)).map_err(unreadable)?;
     let has_catch_all = domain.is_some_and(|domain| domain.catch_all.is_some());
     let rows = services.cluster.read(account.shard).await;
-    let rows = rows.map_err(|error| AdminError::unavailable(error.to_string()))?;
+    let rows = rows.map_err(transient)?;
     // Unlike the number of messages, this remembers those that POP3 has fetched.
     let mailbox = mailbox::row::account(&rows, id).map_err(unreadable)?;
     let had_mail = mailbox.is_some_and(|mailbox| mailbox.index.is_none_or(|index| index.threads > 0));
@@ -132,5 +132,5 @@ async fn is_in_use(admin: &Admin, id: AccountId, former_domain: &str) -> Result<
 pub(super) async fn finish(admin: &Admin) -> Result<(), AdminError> {
     let Some((run, _)) = current(admin)? else { return Ok(()) };
     admin.change_directory(DirectoryCommand::SetPasswordLink { account: run.administrator, link: None }).await?;
-    admin.change_directory(DirectoryCommand::SetSetting { name: registry::FIRST_RUN, value: None }).await.map(drop)
+    admin.set_setting(registry::FIRST_RUN, None).await.map(drop)
 }

@@ -1,19 +1,22 @@
 //! Executes the commands of the spam filter.
+//!
+//! `spam rescue` is the way back from a Junk digest for a user who cannot follow its links.
 
 mod doctor;
 mod lists;
-mod rescue;
 mod samples;
 mod status;
 
 pub use doctor::spam_findings;
 
-use super::errors::unreadable;
+use super::errors::{transient, unreadable};
 use super::{Admin, accounts};
+use mail::digest::{Rescue, named_account, named_email};
 use mail::spam::outgoing::{HeldAccount, HeldMail};
 use mail::time::rfc3339;
 use mail_api::admin::{AdminError, Caller, SpamHold, SpamMessage, SpamReason, SpamReleased, SpamVerdict};
 use mail_api::execute;
+use mail_api::junk_link::Whereabouts;
 use model::{AccountId, Feature};
 
 execute! { admin: Admin, caller: Caller;
@@ -27,7 +30,7 @@ execute! { admin: Admin, caller: Caller;
     SpamForget { account } => samples::forget(upgraded(admin).await?, id(admin, account)?).await,
     SpamSetEntry { scope, sender, list } => lists::set(upgraded(admin).await?, &scope, &sender, list).await,
     SpamLists { scope, cursor } => lists::page(admin.refreshed().await, caller, scope, cursor).await,
-    SpamRescue { account, message } => rescue::run(upgraded(admin).await?, &account, &message).await,
+    SpamRescue { account, message } => rescue(upgraded(admin).await?, &account, &message).await,
     SpamHeld => {
         let held = admin.refreshed().await.services.spam.held_accounts();
         Ok(held.map_err(unreadable)?.iter().map(hold).collect())
@@ -69,4 +72,31 @@ async fn release(admin: &Admin, name: &str, discard: bool) -> Result<SpamRelease
         admin.services.spam.release(account, if discard { HeldMail::Discard } else { HeldMail::Send }).await?;
     let not_held = || AdminError::not_found(format!("{name}: its mail is not held")).remedy("see: mailnode spam held");
     messages.map(|messages| SpamReleased { messages }).ok_or_else(not_held)
+}
+
+/// Returns the ID of the message, which is in the inbox then.
+async fn rescue(admin: &Admin, name: &str, message: &str) -> Result<String, AdminError> {
+    let owner = accounts::owner(admin, name)?;
+    let email = named_email(message).ok_or_else(|| AdminError::refused("not an ID or a link from a Junk digest"))?;
+    let services = &admin.services;
+    let rescue = Rescue { filter: &services.spam, delivery: &services.delivery, mailboxes: &services.mailboxes };
+    let found = rescue.rescue(&owner, email).await;
+    match found.map_err(transient)? {
+        Whereabouts::Inbox | Whereabouts::Forwarded => Ok(email.to_string()),
+        Whereabouts::Unforwarded => {
+            let text = format!("the message is in the inbox of {name}, but not on its way to all targets");
+            Err(AdminError::refused(text)
+                .remedy("a target waits for its new user, or has failed too often today; try again later"))
+        }
+        // Only now: an account that was restored under a new id still has the messages of its old links.
+        Whereabouts::Gone if named_account(message).is_some_and(|account| account != owner.id) => {
+            Err(AdminError::refused(format!("the link belongs to another account, not to {name}"))
+                .remedy("use the address in the command at the end of the digest".to_owned()))
+        }
+        Whereabouts::Gone => Err(AdminError::not_found(format!("{name} has no such message"))
+            .remedy(format!("if it has expired, restore it first: mailnode undelete {name}"))),
+        Whereabouts::Elsewhere | Whereabouts::Junk { .. } => {
+            Err(AdminError::refused(format!("{name} has moved the message to another folder")))
+        }
+    }
 }

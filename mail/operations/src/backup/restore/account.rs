@@ -16,10 +16,9 @@ use cluster::runtime::Waiter;
 use mail::accounts::Account;
 use mail::directory::login_name;
 use mail::mailbox::Mailboxes;
-use mail::replication::propose::propose_until;
+use mail::replication::propose::propose_in_directory;
 use mail::replication::reading::read_until;
-use mail::undelete::wake_timeless;
-use mail::undelete::{DeletedMail, other_person};
+use mail::undelete::{DeletedMail, other_person, wake_timeless};
 use mail_api::admin::{AccountRestore, RestoreReport};
 use model::directory::row::AccountRow;
 use model::directory::{DirectoryCommand, holders};
@@ -27,7 +26,7 @@ use model::mailbox::dav::Transaction;
 use model::mailbox::journal::Kind;
 use model::mailbox::muting::mutes;
 use model::mailbox::{MailboxCommand, row, view};
-use model::{AccountId, Command, Feature, Flags, FolderId, GroupId, Reply};
+use model::{AccountId, Feature, Flags, FolderId, GroupId, Reply};
 use protocols::imap::store::{FlagNames, StoreError};
 use protocols::jmap::retention;
 use std::collections::BTreeSet;
@@ -46,9 +45,9 @@ impl Live<'_> {
     }
 
     pub fn change_directory(&self, command: DirectoryCommand) -> Result<Reply> {
-        let (proposer, command) = (self.0.proposer(), Command::Directory(command));
+        let proposer = self.0.proposer();
         let operation = proposer.operation();
-        self.wait(propose_until(&proposer.cluster, GroupId::DIRECTORY, operation, command, ADMIN_PROPOSE_TIMEOUT))
+        self.wait(propose_in_directory(&proposer.cluster, operation, command))
     }
 
     pub fn change(&self, account: &Account, command: MailboxCommand) -> Result<Reply, StoreError> {
@@ -87,7 +86,7 @@ pub fn restore_account(
         let (id, then) = (owner.id.0, &owner.row.address);
         source.point.findings.notes.add(format!("{address} gets the mail of another account: {then} with the id {id}"));
     }
-    let existing = existing.map(|(id, row)| Account { id, shard: row.shard, address: row.address });
+    let existing = existing.map(|(id, row)| Account::of(id, row));
     let mut plan = Plan::new(repository, mailboxes.proposer().cluster.bodies().missing().into_iter().collect());
     let has_folders = existing.as_ref().map(|account| plan.exclude(&live.read(account.shard)?, account.id));
     let has_folders = has_folders.transpose()?.unwrap_or_default();

@@ -1,16 +1,21 @@
 //! The backup of one group while this node leads it: the log at every tick, and beside it snapshots when they are due.
+//!
+//! [`upload`] saves the next entries of the log with their bodies. It blocks.
 
+use super::Context;
 use super::snapshot::Uploader;
-use super::{Context, segment};
 use crate::backup::error::{BackupError, Result, unless_damaged};
-use crate::backup::format::{GroupObjects, History, Kind, Manifest, Name, SavedGroup, Upload};
+use crate::backup::format::{GroupObjects, History, Kind, Manifest, Name, PackWriter, SavedGroup, Segment, Upload};
 use crate::backup::progress::{Job, Saved};
-use crate::limits::backup::{SEGMENTS_PER_SNAPSHOT_MAX, SNAPSHOT_RETRY_MS, UNREADABLE_RETRY_MS};
-use cluster::Export;
+use crate::backup::restore::each_body;
+use crate::limits::backup::{SEGMENT_BYTES_MAX, SEGMENTS_PER_SNAPSHOT_MAX, SNAPSHOT_RETRY_MS, UNREADABLE_RETRY_MS};
 use cluster::runtime::blocking_with;
+use cluster::{Bodies, Clock, Export};
+use faults::Fault;
 use mail::runner::JobHandle;
 use mail::time::is_far_ahead;
 use model::UnixMillis;
+use std::collections::BTreeSet;
 use tokio::sync::Mutex;
 
 struct Saver {
@@ -128,7 +133,7 @@ impl Saver {
         while head.is_continued && head.saved.indexes.log < applied {
             let (objects, replica, index) = (self.objects.clone(), self.replica.clone(), head.saved.indexes.log);
             let (bodies, clock) = (backup.cluster.bodies(), backup.clock.clone());
-            let upload = move || segment::upload(&objects, &replica, &bodies, &*clock, index);
+            let upload = move || upload(&objects, &replica, &bodies, &*clock, index);
             let Some(uploaded) = backup.limited(upload).await? else {
                 tracing::warn!(group = %self.objects.group, "log was purged before it was backed up; taking a snapshot");
                 head.is_continued = false;
@@ -200,4 +205,49 @@ impl Saver {
         };
         blocking_with(&self.objects, upload).await
     }
+}
+
+pub struct Uploaded {
+    /// The index of the last entry.
+    pub end: u64,
+    /// Bodies that rows name and no replica could read.
+    pub unreadable: u64,
+}
+
+/// Uploads one segment of the entries after `index`; `None` when they are purged.
+pub fn upload(
+    objects: &GroupObjects,
+    replica: &Export,
+    bodies: &Bodies,
+    clock: &dyn Clock,
+    index: u64,
+) -> Result<Option<Uploaded>> {
+    let entries = replica.entries_after(index, SEGMENT_BYTES_MAX)?;
+    if entries.is_empty() {
+        return Ok(None);
+    }
+    let mut segment = Segment { at: clock.now(), entries, bodies: Vec::new() };
+    let (upload, end) = (Upload::new(index), index + segment.entries.len() as u64);
+    let (mut packs, mut seen, mut absent) = (PackWriter::new(objects, upload), BTreeSet::new(), BTreeSet::new());
+    for entry in &mut segment.entries {
+        entry.take_if(|entry| model::backup::is_omitted(&entry.command));
+        let named = entry.iter_mut().flat_map(|entry| model::backup::detach_bodies(&mut entry.command));
+        for body in named.filter(|body| seen.insert(body.hash)) {
+            match packs.add(bodies, &body)? {
+                Some(location) => segment.bodies.push(location),
+                None => absent.extend([body.hash]),
+            }
+        }
+    }
+    // The body of a rejected entry is gone too, but nothing needs it.
+    let mut unreadable = 0;
+    if !absent.is_empty() {
+        each_body(objects.group, &replica.state().read()?, |_, hash, _| {
+            unreadable += u64::from(absent.remove(&hash));
+            Ok(())
+        })?;
+    }
+    packs.finish().or_else(|error| if faults::planted(Fault::BackupIgnoresError) { Ok(()) } else { Err(error) })?;
+    objects.put(Kind::Log, upload.name(end), &segment)?;
+    Ok(Some(Uploaded { end, unreadable }))
 }

@@ -1,9 +1,7 @@
 //! The jobs that write a backup, each on the leader of a group. They can be dropped at any point: the next leader
 //! finds in the target where to continue.
 
-mod checkpoint;
 mod group;
-mod segment;
 mod snapshot;
 mod supervisor;
 

@@ -6,7 +6,6 @@ mod attributes;
 mod groups;
 mod guards;
 mod handovers;
-mod referrers;
 #[cfg(test)]
 mod tests;
 
@@ -15,6 +14,7 @@ pub use attributes::new_stamp;
 use super::report::describe;
 use super::users::Users;
 use super::warnings::{Topic, Warnings};
+use handovers::Referrers;
 use mail_api::admin::Source;
 use model::directory::domain_of;
 use model::directory::links::{self, LinkKind, Run, Standing};
@@ -23,7 +23,6 @@ use model::directory::sync::{self, Batch, Linked, UserChange};
 use model::directory::withheld::Holder;
 use model::overlay::Overlay;
 use model::{GroupId, Read, ReadError, Refusal, Reply};
-use referrers::Referrers;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A few changes, each with its user's id, that must share an entry. A run may be interrupted after any step.
