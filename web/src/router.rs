@@ -1,7 +1,7 @@
 //! The router of the HTTPS port: joins the endpoints and adds the headers and limits that hold for all of them.
 
 use crate::api::{self, ApiServices};
-use crate::auth::{account, login, openings, password_link, sign_on};
+use crate::auth::{account, login, password_link, sign_on};
 use crate::limits::REQUEST_BYTES_MAX;
 use crate::server::request_drain::read_rest;
 use crate::site::{discovery, junk_link, page};
@@ -46,7 +46,7 @@ pub fn router(services: MailServices) -> Router {
         .merge(login::routes())
         .merge(sign_on::routes(sign_on))
         .merge(account::routes())
-        .merge(openings::routes(api.gate.clone()))
+        .merge(account::openings(api.gate.clone()))
         .merge(api::routes(api.clone()))
         .merge(password_link::routes(links))
         .merge(message::routes(remote))

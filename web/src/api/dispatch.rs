@@ -1,21 +1,30 @@
 //! Serves the declared routes: authenticates, reads the body, runs the handler and writes the response.
+//!
+//! The gate decides by who sends a request, and from where.
+//!
+//! A [`Call`] is one request as its handler sees it, and the only way from a handler to the admin service.
 
-use super::call::Call;
 use super::problem::{Kind, Problem};
 use super::route::{Body, Route};
-use super::{ApiServices, PREFIX, access, openapi};
-use crate::auth::login::is_own_page;
+use super::{ApiServices, PREFIX, openapi};
+use crate::auth::login::{CONFIRMATION_COOKIE, EMERGENCY_COOKIE, SESSION_COOKIE, cookie, is_own_page};
 use crate::handler::Mail;
-use crate::limits::API_REQUESTS_MAX;
+use crate::limits::{API_REQUESTS_MAX, CREDENTIALS_BYTES_MAX, IDEMPOTENCY_KEY_BYTES_MAX};
 use crate::server::listener::Peer;
 use axum::Router;
 use axum::body::Bytes;
-use axum::extract::{ConnectInfo, FromRequestParts, RawPathParams, Request};
-use axum::http::{HeaderMap, StatusCode, header};
+use axum::extract::{ConnectInfo, FromRequestParts, RawPathParams, Request, State};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
+use axum::middleware::Next;
 use axum::response::{AppendHeaders, IntoResponse, Response};
 use axum::routing::{MethodFilter, any, get, on};
-use futures::StreamExt;
+use futures::future::BoxFuture;
+use futures::{FutureExt, StreamExt};
+use mail_api::admin::{AddressChange, AdminCommand, AdminReply, Caller, Command, Risk};
+use mail_api::gate::{AdminGate, Assurance, Cookies, GateError, Identity, NETWORKS_SETTING};
 use std::net::IpAddr;
+use std::str::FromStr;
 use std::sync::{Arc, LazyLock, mpsc};
 use tokio::sync::Semaphore;
 
@@ -86,7 +95,7 @@ impl Api {
         }
         let identity = match route.is_public {
             true => None,
-            false => Some(access::authenticate(&*self.services.gate, peer, &parts).await?),
+            false => Some(authenticate(&*self.services.gate, peer, &parts).await?),
         };
         let parameters = RawPathParams::from_request_parts(&mut parts, &()).await;
         let parameters = parameters.map_err(|error| Kind::InvalidRequest.because(error.body_text()))?;
@@ -120,5 +129,129 @@ fn check_media_type(body: Body, headers: &HeaderMap) -> Result<(), Problem> {
     match given.is_some_and(|given| given.trim().eq_ignore_ascii_case(expected)) {
         true => Ok(()),
         false => Err(Kind::UnsupportedMediaType.because(format!("expected Content-Type: {expected}"))),
+    }
+}
+
+/// A layer around all routes, which keeps other networks from the API and the console.
+pub async fn restrict(State(gate): State<Arc<dyn AdminGate>>, request: Request, next: Next) -> Response {
+    let path = request.uri().path();
+    let is_below = |root| path.strip_prefix(root).is_some_and(|rest: &str| rest.is_empty() || rest.starts_with('/'));
+    let (is_api, is_console) = (is_below(PREFIX), is_below("/admin"));
+    if (is_api || is_console)
+        && let Some(ConnectInfo(Peer(peer))) = request.extensions().get::<ConnectInfo<Peer>>()
+        && !gate.admits(*peer)
+    {
+        let detail = format!("the setting {NETWORKS_SETTING} does not allow administration from {peer}");
+        return match is_api {
+            true => Kind::Network.because(detail).into_response(),
+            false => (StatusCode::FORBIDDEN, detail).into_response(),
+        };
+    }
+    next.run(request).await
+}
+
+/// With `Authorization`, cookies are ignored.
+pub async fn authenticate(gate: &dyn AdminGate, peer: IpAddr, parts: &Parts) -> Result<Identity, Problem> {
+    let mut identity = match parts.headers.get(header::AUTHORIZATION) {
+        Some(value) => gate.by_token(peer, bearer(value).ok_or(GateError::Unauthenticated)?).await?,
+        None => gate.by_cookies(&cookies(&parts.headers)).await?,
+    };
+    if identity.assurance == Assurance::Emergency && !parts.method.is_safe() {
+        let detail = "a session that was opened without a quorum cannot make changes; use the command line";
+        return Err(Kind::Forbidden.because(detail));
+    }
+    identity.caller.peer = Some(peer);
+    if !parts.method.is_safe() {
+        identity.caller.idempotency_key = parts.headers.get("idempotency-key").map(idempotency_key).transpose()?;
+    }
+    Ok(identity)
+}
+
+pub fn cookies(headers: &HeaderMap) -> Cookies {
+    let [session, confirmation, emergency] =
+        [SESSION_COOKIE, CONFIRMATION_COOKIE, EMERGENCY_COOKIE].map(|name| cookie(headers, name));
+    Cookies { session, confirmation, emergency }
+}
+
+fn bearer(value: &HeaderValue) -> Option<&str> {
+    let (scheme, token) = value.to_str().ok().filter(|text| text.len() <= CREDENTIALS_BYTES_MAX)?.split_once(' ')?;
+    scheme.eq_ignore_ascii_case("Bearer").then(|| token.trim())
+}
+
+fn idempotency_key(value: &HeaderValue) -> Result<String, Problem> {
+    let key = value.to_str().unwrap_or_default();
+    if (1..=IDEMPOTENCY_KEY_BYTES_MAX).contains(&key.len()) && key.bytes().all(|byte| byte.is_ascii_graphic()) {
+        return Ok(key.to_owned());
+    }
+    let detail = format!("Idempotency-Key: expected 1 to {IDEMPOTENCY_KEY_BYTES_MAX} visible ASCII characters");
+    Err(Kind::InvalidRequest.because(detail))
+}
+
+pub struct Call {
+    pub services: ApiServices,
+    pub parts: Parts,
+    /// The client, also behind a trusted proxy.
+    pub peer: IpAddr,
+    pub body: Bytes,
+    /// `None` on a public route.
+    pub identity: Option<Identity>,
+    /// Of the path, decoded.
+    pub parameters: Vec<(String, String)>,
+    pub cookies: mpsc::Sender<String>,
+}
+
+impl Call {
+    /// A parameter of the route's path.
+    pub fn path(&self, name: &str) -> String {
+        self.parameters.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone()).unwrap_or_default()
+    }
+
+    pub fn number<T: FromStr>(&self, name: &str) -> Result<T, Problem> {
+        self.path(name).parse().map_err(|_| Kind::NotFound.because(format!("{name}: expected a number")))
+    }
+
+    pub fn identity(&self) -> Result<&Identity, Problem> {
+        self.identity.as_ref().ok_or_else(|| GateError::Unauthenticated.into())
+    }
+
+    pub fn caller(&self) -> Result<Caller, Problem> {
+        Ok(self.identity()?.caller.clone())
+    }
+
+    /// Adds a `Set-Cookie` field to a successful response.
+    pub fn set_cookie(&self, value: String) {
+        // The client may have hung up.
+        let _ = self.cookies.send(value);
+    }
+
+    /// Several commands can share the request's idempotency key, since the service combines it with each.
+    pub async fn run<C: Command>(&self, command: C) -> Result<C::Reply, Problem> {
+        C::decode(self.send(command.into()).await?).ok_or_else(Problem::unexpected_reply)
+    }
+
+    fn send(&self, command: AdminCommand) -> BoxFuture<'_, Result<AdminReply, Problem>> {
+        async move {
+            if command.describe().risk != Risk::Harmless && self.identity()?.assurance != Assurance::Confirmed {
+                let detail = "confirm with your second factor or password, then repeat the request";
+                return Err(Kind::ConfirmationRequired.because(detail));
+            }
+            match self.services.admin.handle(self.caller()?, command).await? {
+                AdminReply::Replayed => Err(Problem::Replayed),
+                reply => Ok(reply),
+            }
+        }
+        .boxed()
+    }
+
+    pub async fn done(&self, command: impl Command) -> Result<(), Problem> {
+        self.run(command).await.map(drop)
+    }
+
+    /// For commands that change where mail goes.
+    pub async fn changed(
+        &self,
+        command: impl Command<Reply: Into<Option<AddressChange>>>,
+    ) -> Result<AddressChange, Problem> {
+        Ok(self.run(command).await?.into().unwrap_or_default())
     }
 }

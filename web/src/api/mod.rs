@@ -5,8 +5,6 @@
 //! access (network, identity) → dispatch (body, task) → route (parse) → routes/* → call (confirmation) → service
 //! ```
 
-mod access;
-mod call;
 mod dispatch;
 mod openapi;
 mod prelude;
@@ -14,8 +12,7 @@ mod problem;
 mod route;
 mod routes;
 
-pub use access::restrict;
-pub use dispatch::routes;
+pub use dispatch::{restrict, routes};
 
 use mail_api::AdminAccess;
 use mail_api::gate::AdminGate;

@@ -1,6 +1,6 @@
 //! What every file of routes uses.
 
-pub use super::call::Call;
+pub use super::dispatch::Call;
 pub use super::problem::{Kind, Problem};
 pub use super::route::{Items, Nothing, Route, delete, get, patch, post, put, upload};
 pub use mail_api::admin::{Command, command};

@@ -1,6 +1,6 @@
 //! The declaration of a route. The types of its handler give both the parsing and the description, and are then erased.
 
-use super::call::Call;
+use super::dispatch::Call;
 use super::openapi::Schemas;
 use super::problem::{Kind, Problem};
 use crate::limits::API_REQUEST_BYTES_MAX;

@@ -1,9 +1,12 @@
 //! The owner's account, for pages: `/account` and what is below it. Programs have no way to it: an app password must not make another
 //! one.
+//!
+//! `/account/openings` lists when administrators got access to the owner's mail. It is outside the API, so that turning
+//! that off hides nothing from users.
 
-use super::login::{Owner, not_logged_in, session_cookie};
+use super::login::{Owner, SESSION_COOKIE, cookie, not_logged_in, session_cookie};
 use super::passkey;
-use crate::handler::Mail;
+use crate::handler::{Mail, header_text};
 use crate::limits::{ACCOUNT_REQUEST_BYTES_MAX, PREFERENCES_BYTES_MAX};
 use crate::server::body_limit::BodyLimit;
 use crate::server::listener::Peer;
@@ -14,9 +17,12 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{delete, get, post, put};
 use axum::{Json, Router};
 use mail_api::account::{AccountCommand, AccountError, AccountReply, SenderList};
+use mail_api::gate::AdminGate;
+use mail_api::mail::LoginError;
 use mail_api::undelete::Selection;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
+use std::sync::Arc;
 
 /// `/account` and below.
 pub fn routes() -> Router<Mail> {
@@ -122,7 +128,7 @@ async fn show(owner: Owner, from: From) -> Response {
 }
 
 async fn set_password(owner: Owner, from: From, headers: HeaderMap, Json(form): Json<NewPassword>) -> Response {
-    let agent = headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default().to_owned();
+    let agent = header_text(&headers, header::USER_AGENT).to_owned();
     let NewPassword { password: present, new, revokes_app_passwords } = form;
     carry_out(owner, from, AccountCommand::SetPassword { present, new, revokes_app_passwords, agent }).await
 }
@@ -186,6 +192,16 @@ async fn set_preferences(owner: Owner, from: From, body: Bytes) -> Response {
         Ok(_) => carry_out(owner, from, AccountCommand::SetPreferences(body.into())).await,
         Err(error) => (StatusCode::BAD_REQUEST, format!("expected a JSON object: {error}\n")).into_response(),
     }
+}
+
+pub fn openings(gate: Arc<dyn AdminGate>) -> Router<Mail> {
+    let list = move |_: Owner, headers: HeaderMap| async move {
+        match gate.openings_of(&cookie(&headers, SESSION_COOKIE).unwrap_or_default()).await {
+            Ok(items) => ([(header::CACHE_CONTROL, "no-store")], Json(json!({ "items": items }))).into_response(),
+            Err(_) => not_logged_in(LoginError::Unavailable),
+        }
+    };
+    Router::new().route("/account/openings", get(list))
 }
 
 #[cfg(test)]

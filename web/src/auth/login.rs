@@ -2,7 +2,7 @@
 //! once and have a cookie, which any node honours.
 
 use super::passkey;
-use crate::handler::{Mail, server};
+use crate::handler::{Mail, header_text, server};
 use crate::limits::{CREDENTIALS_BYTES_MAX, LOGIN_BYTES_MAX, SESSION_SECONDS};
 use crate::server::body_limit::BodyLimit;
 use crate::server::listener::Peer;
@@ -130,7 +130,7 @@ async fn log_in(
     if !is_own_page(&parts) {
         return foreign_page();
     }
-    let agent = parts.headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let agent = header_text(&parts.headers, header::USER_AGENT);
     let is_bearer = login.bearer;
     match mail.open(peer, login, agent).await {
         Ok(token) if is_bearer => Json(json!({ "token": token })).into_response(),

@@ -2,7 +2,6 @@
 
 pub mod account;
 pub mod login;
-pub mod openings;
 pub mod passkey;
 pub mod password_link;
 pub mod sign_on;

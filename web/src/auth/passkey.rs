@@ -2,7 +2,7 @@
 
 use super::account::{From, Present, carry_out};
 use super::login::{Owner, foreign_page, is_own_page, not_logged_in, session_cookie};
-use crate::handler::{Mail, server};
+use crate::handler::{Mail, header_text, server};
 use crate::server::listener::Peer;
 use axum::extract::{ConnectInfo, Path, State};
 use axum::http::request::Parts;
@@ -90,7 +90,7 @@ async fn log_in(
     Json(form): Json<Assertion>,
 ) -> Response {
     let Some(server) = server(&parts).filter(|_| is_own_page(&parts)) else { return foreign_page() };
-    let agent = parts.headers.get(header::USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let agent = header_text(&parts.headers, header::USER_AGENT);
     match mail.open_by_passkey(peer, &server, form.into(), agent).await {
         Ok(token) => (StatusCode::NO_CONTENT, [(header::SET_COOKIE, session_cookie(&token))]).into_response(),
         Err(error) => not_logged_in(error),

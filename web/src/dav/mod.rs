@@ -1,19 +1,23 @@
 //! The endpoints of CalDAV and CardDAV: discovery (RFC 6764), and passing requests to the node's `DavService`.
+//!
+//! Also exports and imports a calendar with a login of JMAP, such as the page's cookie, which the DAV service does not
+//! take.
 
-mod files;
 mod response;
 #[cfg(test)]
 mod tests;
 
-use crate::auth::login::Credentials;
-use crate::handler::{Mail, accepts, content};
+use crate::auth::login::{Credentials, User};
+use crate::handler::{Mail, accepts, content, header_text};
 use crate::server::listener::Peer;
 use axum::Router;
-use axum::extract::{ConnectInfo, Request, State};
+use axum::body::Body;
+use axum::extract::{ConnectInfo, Path, Request, State};
 use axum::http::{HeaderMap, Method, StatusCode, header};
 use axum::response::{IntoResponse, Redirect, Response};
-use axum::routing::any;
+use axum::routing::{any, get};
 use mail_api::dav::{DavLogin, DavRequest, DavService, ROOT};
+use response::respond;
 use std::sync::Arc;
 
 type Dav = Arc<dyn DavService>;
@@ -32,7 +36,7 @@ pub fn routes(dav: Dav) -> Router<Mail> {
         .route("/dav/", any(serve))
         .route("/dav/{*rest}", any(serve))
         .with_state(dav)
-        .merge(files::routes())
+        .route("/jmap/calendar/{account}/{calendar}", get(export).post(import))
 }
 
 /// Clients that are given only a host name ask here for the user's principal.
@@ -64,7 +68,28 @@ async fn serve(State(dav): State<Dav>, ConnectInfo(Peer(peer)): ConnectInfo<Peer
 
 /// Whether any site could make a browser send this body without a CORS preflight, with a password that it remembers.
 fn may_be_form(headers: &HeaderMap) -> bool {
-    let value = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let value = header_text(headers, header::CONTENT_TYPE);
     let media_type = value.split(';').next().unwrap_or_default().trim();
     !["application/xml", "text/xml", "text/calendar"].iter().any(|known| media_type.eq_ignore_ascii_case(known))
+}
+
+async fn export(User(user): User, Path((account, id)): Path<(String, String)>, headers: HeaderMap) -> Response {
+    let mut answer = user.calendar(account, id, None).await;
+    answer.headers.push(("cache-control".to_owned(), "no-store".to_owned()));
+    respond(answer, accepts(&headers, "gzip")).await
+}
+
+async fn import(
+    User(user): User,
+    Path((account, id)): Path<(String, String)>,
+    headers: HeaderMap,
+    body: Body,
+) -> Response {
+    // A form of another site cannot send this type.
+    let media_type = header_text(&headers, header::CONTENT_TYPE);
+    if !media_type.split(';').next().unwrap_or_default().trim().eq_ignore_ascii_case("text/calendar") {
+        return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be text/calendar\n").into_response();
+    }
+    let answer = user.calendar(account, id, Some(content(body))).await;
+    respond(answer, accepts(&headers, "gzip")).await
 }

@@ -2,7 +2,7 @@
 //! names one address book by its id.
 
 use crate::auth::login::User;
-use crate::handler::{Mail, respond};
+use crate::handler::{Mail, header_text, respond};
 use axum::Router;
 use axum::body::Body;
 use axum::extract::Query;
@@ -43,7 +43,7 @@ async fn import(
     body: Body,
 ) -> Response {
     // A form of another site cannot send this type.
-    let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let media_type = header_text(&headers, header::CONTENT_TYPE);
     let media_type = media_type.split(';').next().unwrap_or_default().trim();
     if !["text/vcard", "text/x-vcard", "text/csv"].iter().any(|known| known.eq_ignore_ascii_case(media_type)) {
         return (StatusCode::UNSUPPORTED_MEDIA_TYPE, "Content-Type must be text/vcard or text/csv\n").into_response();

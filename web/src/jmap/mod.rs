@@ -14,7 +14,7 @@ mod websocket;
 pub use websocket::Stopping;
 
 use crate::auth::login::User;
-use crate::handler::{Mail, content, respond, server};
+use crate::handler::{Mail, content, header_text, respond, server};
 use crate::limits::REQUEST_BYTES_MAX;
 use crate::server::body_limit::too_large;
 use axum::body::{Body, Bytes};
@@ -57,7 +57,7 @@ async fn session(User(account): User, parts: Parts) -> Response {
 
 async fn request(User(account): User, headers: HeaderMap, body: Result<Bytes, BytesRejection>) -> Response {
     // Another type could be sent by a page of somebody else without being asked (RFC 8620 section 8.1 wants this one).
-    let media_type = headers.get(header::CONTENT_TYPE).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let media_type = header_text(&headers, header::CONTENT_TYPE);
     if !media_type.split(';').next().unwrap_or_default().trim().eq_ignore_ascii_case("application/json") {
         let problem = json!({
             "type": "urn:ietf:params:jmap:error:notJSON",

@@ -36,7 +36,7 @@ pub struct Look {
     pub dark: bool,
 }
 
-/// The response with these sanitised parts. `sites`: from [`super::sites`]. `is_cut`: there is more than is shown.
+/// The response with these sanitised parts. `sites`: from [`super::linked`]. `is_cut`: there is more than is shown.
 pub fn respond(server: &str, look: Look, parts: &[Sanitized], images: &Images, sites: &str, is_cut: bool) -> Response {
     let mut response = Html(document(look, parts, images.blocked(), sites, is_cut)).into_response();
     protect(response.headers_mut(), server, look);

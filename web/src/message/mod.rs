@@ -4,6 +4,9 @@
 //! email (JMAP) → outline: bounded shape → sanitize: what is allowed → document: headers, style, script
 //!                                       ↘ sheet: its style sheets   ↗
 //! ```
+//!
+//! The frame is given the registered domains that a message links to. It does not warn of a link whose text names
+//! another host of the same domain.
 
 mod archive;
 mod css;
@@ -17,7 +20,6 @@ mod sanitize;
 mod selector;
 mod sheet;
 mod signed_urls;
-mod sites;
 mod style;
 mod text;
 mod tokens;
@@ -25,6 +27,7 @@ mod tokens;
 use crate::auth::login::User;
 use crate::handler::{Mail, server};
 use crate::limits::{SHOWN_PARTS_MAX, TEXT_BYTES_MAX};
+use ammonia::Url;
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::http::request::Parts;
@@ -38,8 +41,9 @@ use mail_api::mail::RemoteContent;
 use protocols_base::mime::RelatedParts;
 use sanitize::{Sanitized, sanitize};
 use serde_json::{Value, json};
-use std::collections::HashMap;
+use std::collections::{BTreeSet, HashMap};
 use std::sync::Arc;
+use tokens::{Token, Tokens};
 
 /// `/message/…`.
 pub fn routes(remote: Arc<dyn RemoteContent>) -> Router<Mail> {
@@ -74,7 +78,7 @@ async fn show(
     let shown = tokio::task::spawn_blocking(move || {
         let images = Arc::new(images);
         let (parts, is_cut) = render(&body, texts, &images);
-        document::respond(&server, look, &parts, &images, &sites::linked(&parts, &*remote), is_cut)
+        document::respond(&server, look, &parts, &images, &linked(&parts, &*remote), is_cut)
     });
     // A panic of the parser is one message that is not shown.
     shown.await.map_err(|_| (StatusCode::INTERNAL_SERVER_ERROR, "cannot display the message\n").into_response())
@@ -147,13 +151,32 @@ fn picture(part: &Part) -> String {
     blob.map(|blob| format!("<p><img src=\"cid:{blob}\"></p>")).unwrap_or_default()
 }
 
+/// The domains with spaces between them. They have no character that needs an escape in HTML.
+fn linked(parts: &[Sanitized], remote: &dyn RemoteContent) -> String {
+    let mut sites = BTreeSet::new();
+    for token in parts.iter().flat_map(|part| Tokens::new(&part.html)) {
+        let Token::Start("a", attributes) = token else { continue };
+        let url = attributes.iter().find(|(key, _)| *key == "href").and_then(|(_, href)| Url::parse(href).ok());
+        let host = url.as_ref().and_then(Url::domain).filter(|host| is_plain(host));
+        sites.extend(host.map(|host| remote.owned_domain(host).to_owned()));
+    }
+    Vec::from_iter(sites).join(" ")
+}
+
+fn is_plain(host: &str) -> bool {
+    host.bytes().all(|octet| octet.is_ascii_alphanumeric() || b".-_".contains(&octet))
+}
+
 #[cfg(test)]
 mod tests {
     use super::images::tests::images;
+    use super::linked;
+    use super::sanitize::sanitize;
     use super::{Part, Text, render};
     use crate::router::tests::{ask_as, node};
     use axum::body::Body;
     use axum::http::{HeaderMap, Request};
+    use mail_api::fake::FakeNode;
     use mail_api::fake::PASSWORD;
 
     async fn ask(method: &str, path: &str) -> (u16, HeaderMap, String) {
@@ -205,5 +228,13 @@ mod tests {
         for piece in ["_a.txtcontent", "a.txtGIF89a and more", "PK\x05\x06"] {
             assert!(body.contains(piece), "{body:?}");
         }
+    }
+
+    #[test]
+    fn each_linked_domain_is_listed_once_and_cannot_end_its_attribute() {
+        let html = "<a href=https://link.brand.example/x>a</a><a href=//b.example>b</a><a href=http://192.0.2.1>c</a>\
+                    <a href='https://x\"y.example'>d</a><a href=http://BRAND.example>e</a><a href=webcal://a.c.example>";
+        let parts = [sanitize(html, 0, &images(false).into())];
+        assert_eq!(linked(&parts, &FakeNode::default()), "brand.example c.example");
     }
 }

@@ -2,7 +2,7 @@
 //! The operator names the CA, so it may be on a private network.
 
 use crate::dns::Dns;
-use crate::http_client::{authorities, connect, exchange, tls_trusting};
+use crate::http_client::{authorities, connect, exchange, tls_trusting, with_advice};
 use crate::limits::acme::{REQUEST_TIMEOUT, RESPONSE_BYTES_MAX};
 use crate::outside;
 use base64::Engine as _;
@@ -76,7 +76,9 @@ impl Transport {
         let addresses = self.dns.addresses_or_literal(host).await.map_err(|error| format!("{host}: {error}"))?;
         let stream = connect(&addresses, authority.port_u16().unwrap_or(443), |_| true).await?;
         stream.set_nodelay(true)?;
-        let (response, _connection) = exchange(Some(&self.tls), host, stream, request).await.map_err(with_advice)?;
+        let (response, _connection) = exchange(Some(&self.tls), host, stream, request)
+            .await
+            .map_err(|error| with_advice(&error, "give the root with --acme-ca"))?;
         let (head, body) = response.into_parts();
         Ok((head, Limited::new(body, RESPONSE_BYTES_MAX).collect().await?.to_bytes()))
     }
@@ -89,15 +91,6 @@ impl HttpClient for Transport {
             let (parts, body) = transport.send(request).await.map_err(|error| Error::Other(Box::new(error)))?;
             Ok(BytesResponse { parts, body: Box::new(body) })
         })
-    }
-}
-
-fn with_advice(error: std::io::Error) -> String {
-    match error.get_ref().and_then(|inner| inner.downcast_ref()) {
-        Some(rustls::Error::InvalidCertificate(rustls::CertificateError::UnknownIssuer)) => {
-            "its TLS certificate has an unknown issuer; give the root with --acme-ca".to_owned()
-        }
-        _ => error.to_string(),
     }
 }
 

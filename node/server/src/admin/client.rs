@@ -53,6 +53,11 @@ pub enum ClientError {
 }
 
 impl ClientError {
+    /// The node's reply does not fit the request.
+    pub fn unexpected() -> ClientError {
+        ClientError::Broken(io::Error::other("unexpected reply from the node"))
+    }
+
     /// Whether the node has answered that asking again will not help.
     pub fn is_refusal(&self) -> bool {
         matches!(self, ClientError::Node(error) if error.is_refusal())

@@ -15,7 +15,7 @@ use crate::tls::tlsa;
 use futures::future::join_all;
 use hickory_resolver::proto::rr::Name;
 use mail_operations::admin::dkim::{items, strings};
-use mail_operations::admin::unreadable;
+use mail_operations::admin::{transient, unreadable};
 use protocols::address::is_at_or_below;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -72,8 +72,8 @@ pub(super) async fn records(
     let server = admin.services.config.dns;
     let dns = tokio::task::spawn_blocking(move || Dns::without_hosts_file(server))
         .await
-        .map_err(|error| AdminError::unavailable(error.to_string()))?
-        .map_err(|error| AdminError::unavailable(error.to_string()))?;
+        .map_err(transient)?
+        .map_err(transient)?;
     let services = &admin.services;
     let (public, hosts, sources, certificates) = futures::join!(
         join_all(public_hostname(services).map(|name| resolved(&dns, name))),
@@ -92,7 +92,7 @@ pub(super) async fn records(
     }));
     records.extend(policy_records(&ascii, admin.services.settings.current().report_address.as_deref()));
     let authorities = tokio::task::spawn_blocking(authorities).await;
-    let authorities = Arc::new(authorities.map_err(|error| AdminError::unavailable(error.to_string()))?);
+    let authorities = Arc::new(authorities.map_err(transient)?);
     let acme = services.acme.status().await?;
     // Without such a certificate the node has no policy to show.
     if services.tls.is_trusted(&services.config.hostname, &authorities) {

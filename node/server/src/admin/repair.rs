@@ -5,6 +5,7 @@ use super::service::NodeAdmin;
 use super::{AdminError, RepairReport, group_name};
 use cluster::GroupStatus;
 use mail::health::failure_of;
+use mail_operations::admin::transient;
 use model::GroupId;
 use std::io;
 use storage::{Done, GroupState};
@@ -35,7 +36,7 @@ pub(super) async fn repair(
         ));
     }
     let (state, status) = find(admin, shard)?;
-    let names = state.deferred().map_err(|error| AdminError::unavailable(error.to_string()))?;
+    let names = state.deferred().map_err(transient)?;
     Ok(RepairReport {
         shard,
         failure: failure_of(&status).map(str::to_owned),
@@ -56,7 +57,7 @@ fn find(admin: &NodeAdmin, shard: u32) -> Result<(GroupState, GroupStatus), Admi
         return Err(AdminError::refused(format!("{}: no replica on this node", group_name(shard))));
     };
     let state = admin.services.cluster.store().state(GroupId(shard));
-    Ok((state.map_err(|error| AdminError::unavailable(error.to_string()))?, status))
+    Ok((state.map_err(transient)?, status))
 }
 
 async fn wait<T: Send + 'static>(ask: impl FnOnce(Done<T>)) -> io::Result<T> {

@@ -5,14 +5,14 @@ use super::{AdminError, ReceivedReports, ReportItem, ReportSourceItem};
 use crate::reports::Arrival;
 use mail::time::rfc3339;
 use mail_api::admin::UnreadableReport;
-use mail_operations::admin::domain;
+use mail_operations::admin::{domain, transient};
 use protocols::reports::{Kind, Source, Summary};
 
 pub(super) async fn list(admin: &NodeAdmin, about: Option<&str>) -> Result<ReceivedReports, AdminError> {
     // Reports name domains in A-labels.
     let about = about.map(domain).transpose()?.map(|name| idna::domain_to_ascii(&name).unwrap_or(name));
     let listed = admin.services.reports.list(&admin.services.cluster, about).await;
-    let (arrivals, missing) = listed.map_err(|error| AdminError::unavailable(error.to_string()))?;
+    let (arrivals, missing) = listed.map_err(transient)?;
     let mut all = ReceivedReports { missing, ..ReceivedReports::default() };
     for arrival in arrivals {
         match arrival.summary.kind {

@@ -10,6 +10,7 @@ use mail::delivery::Delivery;
 use mail::ip::is_public;
 use mail_api::admin::HostnameChange;
 use mail_operations::admin::setup::{Machine, SetupHost};
+use mail_operations::admin::transient;
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
@@ -68,5 +69,5 @@ fn origin(mut bound: SocketAddr, public: &[IpAddr]) -> String {
 
 async fn blocking<T: Send + 'static>(work: impl FnOnce() -> io::Result<T> + Send + 'static) -> Result<T, AdminError> {
     let result = tokio::task::spawn_blocking(work).await.unwrap_or_else(|error| Err(error.into()));
-    result.map_err(|error| AdminError::unavailable(error.to_string()))
+    result.map_err(transient)
 }

@@ -5,12 +5,13 @@ use super::{AdminError, TraceItem, TraceReport};
 use crate::observe::trace::way;
 use chrono::{DateTime, SecondsFormat};
 use mail::trace::sentence;
+use mail_operations::admin::transient;
 use serde_json::{Map, Value};
 
 pub(super) async fn show(admin: &NodeAdmin, about: &str) -> Result<TraceReport, AdminError> {
     let way = way(&admin.services.cluster, &admin.services.config, about.trim().trim_matches(['<', '>']))
         .await
-        .map_err(|error| AdminError::unavailable(error.to_string()))?;
+        .map_err(transient)?;
     let missing = way.missing.into_iter().map(|(node, reason)| format!("{node}: {reason}"));
     let events = way.events.into_iter().map(|(node, event)| item(node, event));
     Ok(TraceReport { events: events.collect(), missing: missing.collect() })

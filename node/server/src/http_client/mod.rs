@@ -16,5 +16,5 @@ mod webhook_format;
 pub use destination::{Destinations, NoAddress};
 pub use foreign::{Failure, Foreign};
 pub use login::{Answer, Login, NoAnswer, Question};
-pub use request::{Response, authorities, connect, exchange, send, tls, tls_trusting};
+pub use request::{Response, authorities, connect, exchange, send, tls, tls_trusting, with_advice};
 pub use webhook::Webhook;

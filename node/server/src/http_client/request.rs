@@ -123,3 +123,13 @@ async fn exchange_on(
     let response = sender.send_request(request).await.map_err(io::Error::other)?;
     Ok((response, driven))
 }
+
+/// The text of a failure to connect. `advice` says how to trust an unknown issuer.
+pub fn with_advice(error: &std::io::Error, advice: &str) -> String {
+    match error.get_ref().and_then(|inner| inner.downcast_ref()) {
+        Some(rustls::Error::InvalidCertificate(rustls::CertificateError::UnknownIssuer)) => {
+            format!("its TLS certificate has an unknown issuer; {advice}")
+        }
+        _ => error.to_string(),
+    }
+}

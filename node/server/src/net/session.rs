@@ -59,6 +59,19 @@ pub struct SessionContext {
     pub permit: Arc<Permit>,
 }
 
+impl SessionContext {
+    /// Counts the session for `account`.
+    ///
+    /// # Errors
+    /// The limit that the account has reached.
+    pub fn logged_in(&self, account: &str) -> Result<(), Limit> {
+        self.permit.logged_in(account).map_err(|reason| {
+            tracing::info!(session = %self.id, account, ?reason, "session rejected for account");
+            self.permit.limit(reason)
+        })
+    }
+}
+
 /// How a session went: becomes its one log line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SessionSummary {

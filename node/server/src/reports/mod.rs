@@ -4,17 +4,19 @@
 //! ```text
 //! a mail for the report address → received → journal → mailnode reports list
 //! ```
+//!
+//! [`HttpsPoster`] uploads reports to the URLs that other domains publish (RFC 8460 section 5.4).
 
-mod https;
 mod received;
 
-pub use https::HttpsPoster;
 pub use received::{Arrival, Received};
 
+use crate::http_client::Foreign;
+use crate::limits::REPORT_POST_TIMEOUT;
 use bytes::Bytes;
 use cluster::Cluster;
-use futures::future::join;
-use mail::reports::{Counts, Question};
+use futures::future::{BoxFuture, join};
+use mail::reports::{Counts, Question, ReportPoster};
 use std::io;
 
 /// What this node knows of reports. Clones share it.
@@ -65,5 +67,16 @@ impl Reports {
             summary.id.is_empty() || known.insert((names, summary.kind, summary.begin))
         });
         Ok((arrivals, missing))
+    }
+}
+
+/// Posts through the client for untrusted URLs.
+pub struct HttpsPoster(pub Foreign);
+
+impl ReportPoster for HttpsPoster {
+    fn post<'a>(&'a self, url: &'a str, content_type: &'a str, body: Bytes) -> BoxFuture<'a, io::Result<()>> {
+        Box::pin(
+            async move { self.0.post(url, content_type, body, REPORT_POST_TIMEOUT).await.map_err(io::Error::other) },
+        )
     }
 }

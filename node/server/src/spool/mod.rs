@@ -19,7 +19,6 @@ mod handle;
 mod name;
 mod place;
 mod scan;
-mod state;
 #[cfg(test)]
 mod tests;
 

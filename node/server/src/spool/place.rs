@@ -1,8 +1,15 @@
 //! Where the spool is. The data directory is closed to other users, so their spool lies outside it. Where that is
 //! impossible or unsafe, a directory inside serves root and the node's user. The node reads all that exist.
+//!
+//! Whether a spool takes mail is shown by the mode of a directory in it, which belongs to the node.
+//!
+//! It exists while the spool is open too, so closing needs neither a free name nor free space. Users can look at it,
+//! but cannot make, move or link one like it. The spool's own mode will not do: under systemd's `RestrictSUIDSGID=`,
+//! changing it costs the setgid bit.
 
-use super::state;
+use super::envelope::random_name;
 use crate::config::SERVICE_DATA;
+use crate::limits::spool::EVICTIONS_MAX;
 use std::fs::{self, DirBuilder, File, Metadata, Permissions};
 use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt, lchown};
@@ -80,14 +87,13 @@ impl Places {
 
     /// A failure in one directory does not keep the others open.
     pub fn close(&self) -> io::Result<()> {
-        let results =
-            Vec::from_iter(self.existing().iter().map(|directory| state::set(&directory.path, state::CLOSED)));
+        let results = Vec::from_iter(self.existing().iter().map(|directory| set_state(&directory.path, CLOSED)));
         results.into_iter().collect()
     }
 
     pub fn reopen(&self) {
         for directory in self.existing() {
-            if let Err(error) = state::set(&directory.path, state::OPEN) {
+            if let Err(error) = set_state(&directory.path, OPEN) {
                 tracing::debug!(%error, "the spool was not marked as open");
             }
         }
@@ -178,7 +184,7 @@ impl Places {
 }
 
 pub(super) fn check_open(spool: &Path) -> io::Result<()> {
-    if state::get(spool) != Some(state::CLOSED) {
+    if state(spool) != Some(CLOSED) {
         return Ok(());
     }
     let path = spool.display();
@@ -202,4 +208,45 @@ fn has_shared_mode(found: &Metadata) -> bool {
 fn resolved(path: &Path) -> PathBuf {
     let absolute: PathBuf = std::path::absolute(path).unwrap_or_else(|_| path.to_owned()).components().collect();
     fs::canonicalize(&absolute).unwrap_or(absolute)
+}
+
+pub(super) const STATE_NAME: &str = "state";
+const OPEN: u32 = 0o700;
+pub(super) const CLOSED: u32 = 0o500;
+
+/// `None` unless the node has made it.
+pub(super) fn state(spool: &Path) -> Option<u32> {
+    let (owner, found) = (fs::metadata(spool).ok()?.uid(), spool.join(STATE_NAME).symlink_metadata().ok()?);
+    let mode = found.mode() & 0o777;
+    (found.is_dir() && [0, owner].contains(&found.uid()) && [OPEN, CLOSED].contains(&mode)).then_some(mode)
+}
+
+pub(super) fn set_state(spool: &Path, mode: u32) -> io::Result<()> {
+    let path = spool.join(STATE_NAME);
+    match state(spool) {
+        Some(found) if found == mode => Ok(()),
+        // It fails on one that root has made.
+        Some(_) if fs::set_permissions(&path, Permissions::from_mode(mode)).is_ok() => sync_directory(&path),
+        _ => create(spool, mode),
+    }
+}
+
+/// The owner of the spool can rename whatever a user has put under the name, also a directory with content.
+fn create(spool: &Path, mode: u32) -> io::Result<()> {
+    let path = spool.join(STATE_NAME);
+    for _ in 0..EVICTIONS_MAX {
+        match DirBuilder::new().mode(mode).create(&path) {
+            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+            created => return created.and_then(|()| sync_directory(spool)),
+        }
+        // Another thread of the node may have been faster.
+        if state(spool) == Some(mode) {
+            return Ok(());
+        }
+        match fs::rename(&path, spool.join(format!("evicted-{}", random_name()?))) {
+            Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
+            _ => {}
+        }
+    }
+    Err(io::Error::other(format!("a user keeps creating {} (limit: {EVICTIONS_MAX} times)", path.display())))
 }

@@ -1,9 +1,9 @@
 //! Lists the spool fairly among its users, and clears away what is no mail. No entry can make the listing fail.
 
 use super::entry::{self, changed_at};
+use super::envelope;
 use super::name::{self, Name};
-use super::place::Directory;
-use super::{envelope, state};
+use super::place::{self, Directory};
 use crate::limits::spool::{PENDING_MAX, PENDING_PER_USER_MAX, UNFINISHED_AGE_MAX};
 use model::UnixMillis;
 use std::collections::{BTreeMap, BinaryHeap};
@@ -43,7 +43,7 @@ pub(super) fn pending(directories: &[Directory], trusted_now: Option<UnixMillis>
         for found in fs::read_dir(&directory.path)? {
             let found = found?;
             let name = found.file_name().to_string_lossy().into_owned();
-            if name == state::NAME {
+            if name == place::STATE_NAME {
                 continue;
             }
             let Some(metadata) = regular(&found) else { continue };

@@ -35,7 +35,7 @@ fn send(spool: &Spool, message: &str) -> String {
 }
 
 fn count(directory: &Path) -> usize {
-    fs::read_dir(directory).unwrap().filter(|entry| entry.as_ref().unwrap().file_name() != state::NAME).count()
+    fs::read_dir(directory).unwrap().filter(|entry| entry.as_ref().unwrap().file_name() != place::STATE_NAME).count()
 }
 
 #[test]
@@ -200,14 +200,14 @@ fn nothing_that_a_user_puts_into_the_spool_closes_it_or_keeps_it_open() {
             fs::create_dir(path).unwrap();
             // Only root can play another user.
             let is_foreign = std::os::unix::fs::chown(path, Some(54_321), None).is_ok();
-            fs::set_permissions(path, Permissions::from_mode(if is_foreign { state::CLOSED } else { 0o555 })).unwrap();
+            fs::set_permissions(path, Permissions::from_mode(if is_foreign { place::CLOSED } else { 0o555 })).unwrap();
         },
     ];
     for (number, plant) in plants.into_iter().enumerate() {
         let (parent, spool, directory) = shared();
         // As before the node's first start.
-        fs::remove_dir(directory.join(state::NAME)).unwrap();
-        plant(&directory.join(state::NAME));
+        fs::remove_dir(directory.join(place::STATE_NAME)).unwrap();
+        plant(&directory.join(place::STATE_NAME));
         assert!(spool.draft(&to_root()).is_ok(), "plant {number}");
         Spool::close(&parent.path().join("data")).unwrap();
         assert!(spool.draft(&to_root()).is_err(), "plant {number}");

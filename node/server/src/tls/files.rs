@@ -1,12 +1,24 @@
 //! Reading certificate and key files (PEM), with errors that name the file.
+//!
+//! A new certificate is taken when its files change or SIGHUP comes. Files that do not fit together (one is written
+//! before the other) leave the old certificate in place and are looked at again.
+//!
+//! A node that was given none gets a self-signed certificate for its hostname, made once and kept.
 
-use super::chain;
+use super::{Tls, chain};
+use crate::limits::CERTIFICATE_POLL_INTERVAL;
 use crate::text_file;
+use mail::ids;
+use mail::runner::JobHandle;
+use model::hex;
+use rcgen::{CertificateParams, DistinguishedName, DnType, KeyPair};
 use rustls::crypto::ring;
 use rustls::sign::CertifiedKey;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
+use storage::disk::{RealDisk, replace_durably};
+use tokio::signal::unix::{SignalKind, signal};
 
 /// Where certificate and key are.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -72,4 +84,62 @@ impl CertificateFiles {
         let of = |path: &Path| std::fs::metadata(path).and_then(|meta| meta.modified()).ok();
         [of(&self.certificate), of(&self.private_key)]
     }
+}
+
+/// Watches the files and SIGHUP.
+pub async fn reload_when_changed((tls, files): (Tls, CertificateFiles), job: JobHandle) {
+    let Ok(mut hangup) = signal(SignalKind::hangup()) else {
+        return tracing::warn!("cannot handle SIGHUP; certificates are only loaded at startup");
+    };
+    let mut seen = files.modified();
+    loop {
+        let asked = tokio::select! {
+            _ = hangup.recv() => true,
+            () = cluster::runtime::beat(CERTIFICATE_POLL_INTERVAL) => false,
+        };
+        let now = files.modified();
+        if !asked && now == seen {
+            job.report(Ok(()));
+            continue;
+        }
+        let reloaded = tls.reload(&files);
+        match &reloaded {
+            Ok(()) => {
+                tracing::info!(certificate = %files.certificate.display(), "certificate reloaded");
+                seen = now;
+            }
+            Err(error) => tracing::warn!(%error, "failed to reload the certificate, keeping the old one"),
+        }
+        job.report(reloaded.map_err(Into::into));
+    }
+}
+
+/// RFC 5280 appendix A.1, `ub-common-name`.
+const COMMON_NAME_CHARACTERS_MAX: usize = 64;
+
+/// Writes a self-signed certificate for `names` (the first is the hostname) and its key; only the owner can read them.
+///
+/// # Errors
+/// When a name cannot stand in a certificate or a file cannot be written.
+pub fn write_self_signed(files: &CertificateFiles, names: &[String]) -> Result<(), TlsError> {
+    let key = KeyPair::generate().map_err(TlsError::Made)?;
+    let mut parameters = CertificateParams::new(names.to_vec()).map_err(TlsError::Made)?;
+    // OpenSSL finds a trusted certificate by its subject: if those of all nodes had the same, clients could trust only one of them.
+    let mut subject = DistinguishedName::new();
+    let hostname: String =
+        names.iter().take(1).flat_map(|name| name.chars()).take(COMMON_NAME_CHARACTERS_MAX).collect();
+    subject.push(DnType::CommonName, hostname);
+    subject.push(DnType::OrganizationalUnitName, hex::encode(&ids::random::<8>()));
+    parameters.distinguished_name = subject;
+    let certificate = parameters.self_signed(&key).map_err(TlsError::Made)?;
+    write(&files.private_key, key.serialize_pem().as_bytes())?;
+    write(&files.certificate, certificate.pem().as_bytes())
+}
+
+fn write(path: &Path, bytes: &[u8]) -> Result<(), TlsError> {
+    let failed = |error| TlsError::File { path: path.to_owned(), error };
+    let (Some(directory), Some(name)) = (path.parent(), path.file_name().and_then(|name| name.to_str())) else {
+        return Err(failed(io::ErrorKind::InvalidInput.into()));
+    };
+    RealDisk::open(directory).and_then(|disk| replace_durably(&disk, name, bytes)).map_err(failed)
 }

@@ -1,7 +1,6 @@
 //! Imports into calendars and address books, from files and from another CalDAV or CardDAV server. The node decides
 //! what is there already, so imports can be repeated and can run side by side.
 
-mod discovery;
 mod files;
 mod multistatus;
 mod server;
@@ -17,7 +16,6 @@ use mail_api::admin::{CollectionKind, ResourceOutcome, TransferReply, TransferRe
 use node_server::admin::{ClientError, TransferClient};
 use protocols::dav::Element;
 use protocols::dav::import::{Batch, Wanted};
-use std::io;
 
 /// A calendar or address book of the account.
 pub struct Target {
@@ -41,7 +39,9 @@ impl Target {
         let (name, segment) = (wanted.name.clone(), wanted.segment.clone());
         let properties = wanted.properties.iter().map(xml).collect();
         let reply = node.call(&TransferRequest::Collection { kind, name, segment, properties })?;
-        let TransferReply::Collection { id, name, is_new, refused } = reply else { return Err(unexpected()) };
+        let TransferReply::Collection { id, name, is_new, refused } = reply else {
+            return Err(ClientError::unexpected());
+        };
         if is_new {
             report.note(format!("{kind} {name:?}"), "created");
         }
@@ -59,7 +59,7 @@ impl Target {
             return Ok(());
         }
         let reply = node.store(self.kind, &self.id, &items)?;
-        let TransferReply::Stored { outcomes, stopped } = reply else { return Err(unexpected().into()) };
+        let TransferReply::Stored { outcomes, stopped } = reply else { return Err(ClientError::unexpected().into()) };
         for (label, outcome) in labels.into_iter().zip(outcomes) {
             match outcome {
                 ResourceOutcome::Created => report.copied += 1,
@@ -70,8 +70,4 @@ impl Target {
         }
         stopped.map_or(Ok(()), |error| Err(ClientError::Node(error).into()))
     }
-}
-
-fn unexpected() -> ClientError {
-    ClientError::Broken(io::Error::other("unexpected reply from the node"))
 }

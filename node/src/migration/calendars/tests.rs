@@ -1,8 +1,7 @@
 //! Responses as other servers write them.
 
-use super::discovery::select;
 use super::multistatus::{Entry, parse};
-use super::server::{content, usable};
+use super::server::{content, select, usable};
 use crate::migration::Report;
 use mail_api::admin::CollectionKind::{AddressBook, Calendar};
 use url::Url;

@@ -1,14 +1,18 @@
 //! The bytes of messages. Each is asked for by a command of its own, so that a server may refuse one of them; several commands are under way.
+//!
+//! [`Sizes`] tells a message that the server has cut short from one whose size it has only estimated.
 
 use super::super::record::{Hashes, Hashing};
-use super::super::source::{Item, Offer, Stop, Take, Taken};
+use super::super::report::Report;
+use super::super::source::{Digest, Item, Offer, Stop, Take, Taken};
 use super::backoff::{REFUSED, THROTTLED, classify};
 use super::connection::{Connection, ending};
 use super::listing::attribute;
-use super::sizes::Sizes;
 use super::stand_ins::{UNREADABLE, is_stand_in};
 use super::value::{Value, literal_length, parse};
-use node_server::limits::{IMPORT_REQUESTED_MAX, IMPORT_STAND_IN_HEADER_BYTES_MAX};
+use node_server::limits::{
+    IMPORT_ESTIMATES_MIN, IMPORT_REQUESTED_MAX, IMPORT_SHORTFALL_PERCENT_MAX, IMPORT_STAND_IN_HEADER_BYTES_MAX,
+};
 use std::collections::{BTreeSet, VecDeque};
 use std::io::{self, Read};
 
@@ -184,6 +188,64 @@ impl<R: Read> Read for Exact<'_, R> {
                 Err(io::Error::new(io::ErrorKind::UnexpectedEof, "the server closed the connection within a message"))
             }
             length => Ok(length),
+        }
+    }
+}
+
+/// How the listed sizes of one server compare with its messages.
+#[derive(Default)]
+pub struct Sizes {
+    exact: u64,
+    /// Wrong, but not in the way of a message that is cut short.
+    estimated: u64,
+    /// UIDs of the current folder that were short once.
+    repeated: BTreeSet<u32>,
+    /// Those that were short again, with their lengths and hashes.
+    kept: Vec<(Item, u64, Digest)>,
+}
+
+impl Sizes {
+    /// Whether a message of this length lacks a part.
+    pub fn is_short(&mut self, item: &Item, length: u64) -> bool {
+        let Some(size) = item.size.filter(|size| *size > 0) else { return false };
+        let is_always_exact = self.exact >= IMPORT_ESTIMATES_MIN && self.estimated == 0;
+        let tolerated = if is_always_exact { 0 } else { size.saturating_mul(IMPORT_SHORTFALL_PERCENT_MAX) / 100 };
+        if size.saturating_sub(length) > tolerated {
+            return !self.are_estimates();
+        }
+        self.exact += u64::from(length == size);
+        self.estimated += u64::from(length != size);
+        false
+    }
+
+    /// Short messages are no evidence: a server may fail on all.
+    fn are_estimates(&self) -> bool {
+        self.estimated >= IMPORT_ESTIMATES_MIN && self.estimated > self.exact
+    }
+
+    /// Whether to ask for a short message again; true once.
+    pub fn repeats(&mut self, uid: u32) -> bool {
+        self.repeated.insert(uid)
+    }
+
+    /// Records a short message that was imported.
+    pub fn keep(&mut self, item: &Item, length: u64, hash: Digest) {
+        self.kept.push((item.clone(), length, hash));
+    }
+
+    /// Ends a folder. Its short messages are problems, unless later ones have shown that sizes are estimates.
+    pub fn finish(&mut self, folder: &str, hashes: &mut Hashes, report: &mut Report) {
+        self.repeated.clear();
+        for (item, length, hash) in std::mem::take(&mut self.kept) {
+            if !self.are_estimates() {
+                let (uid, size) = (item.uid.unwrap_or_default(), item.bytes);
+                let reason = format!(
+                    "the server returned only {length} of {size} bytes; they were kept, and a rerun asks again"
+                );
+                report.problem(format!("{folder}, UID {uid}"), reason);
+            } else if let Some(id) = item.id {
+                hashes.insert(id, hash);
+            }
         }
     }
 }

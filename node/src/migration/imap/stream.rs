@@ -4,10 +4,9 @@ use super::ImapServer;
 use node_server::http_client::authorities;
 use node_server::limits::outside::SILENCE_TIMEOUT;
 use node_server::outside::connect_blocking;
-use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
-use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
-use rustls::{ClientConfig, ClientConnection, DigitallySignedStruct, Error, SignatureScheme, StreamOwned};
+use node_server::tls::pinned::{Others, client_config};
+use rustls::pki_types::{CertificateDer, ServerName};
+use rustls::{ClientConfig, ClientConnection, Error, StreamOwned};
 use std::io::{self, Read, Write};
 use std::net::{TcpStream, ToSocketAddrs};
 use std::sync::Arc;
@@ -125,61 +124,17 @@ impl Certificate {
     /// # Errors
     /// When TLS cannot be configured.
     pub fn config(&self) -> Result<ClientConfig, Error> {
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let builder = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions()?;
-        let allowed = match self {
-            Certificate::Known => return Ok(builder.with_root_certificates(authorities()).with_no_client_auth()),
-            Certificate::These(allowed) => Some(allowed.clone()),
-            Certificate::Any => None,
-        };
-        let verifier = Arc::new(Pinned { provider, allowed });
-        Ok(builder.dangerous().with_custom_certificate_verifier(verifier).with_no_client_auth())
-    }
-}
-
-/// Takes certificates that the operator has named, or any. The handshake itself must be genuine.
-#[derive(Debug)]
-struct Pinned {
-    provider: Arc<CryptoProvider>,
-    allowed: Option<Vec<CertificateDer<'static>>>,
-}
-
-impl ServerCertVerifier for Pinned {
-    fn verify_server_cert(
-        &self,
-        end_entity: &CertificateDer<'_>,
-        _: &[CertificateDer<'_>],
-        _: &ServerName<'_>,
-        _: &[u8],
-        _: UnixTime,
-    ) -> Result<ServerCertVerified, Error> {
-        match &self.allowed {
-            Some(allowed) if !allowed.contains(end_entity) => {
-                Err(Error::General("the server's certificate does not match --trust-certificate".into()))
+        match self {
+            Certificate::Known => {
+                let provider = Arc::new(rustls::crypto::ring::default_provider());
+                let builder = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
+                Ok(builder.with_root_certificates(authorities()).with_no_client_auth())
             }
-            _ => Ok(ServerCertVerified::assertion()),
+            Certificate::These(allowed) => client_config(
+                allowed.clone(),
+                Others::Refused("the server's certificate does not match --trust-certificate"),
+            ),
+            Certificate::Any => client_config(Vec::new(), Others::Accepted),
         }
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signed: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls12_signature(message, certificate, signed, &self.provider.signature_verification_algorithms)
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signed: &DigitallySignedStruct,
-    ) -> Result<HandshakeSignatureValid, Error> {
-        verify_tls13_signature(message, certificate, signed, &self.provider.signature_verification_algorithms)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.provider.signature_verification_algorithms.supported_schemes()
     }
 }

@@ -2,7 +2,7 @@
 
 use super::super::folder_labels::FolderLabels;
 use super::super::labels;
-use super::keywords::Keywords;
+use super::listing::Keywords;
 use model::Flags;
 use node_server::admin::Labels;
 use node_server::limits::{MAILDIR_DELIVERY_SECONDS_MAX, MAILDIR_NAME_TIME_MIN};

@@ -4,13 +4,10 @@
 mod beneath;
 mod file_name;
 mod folders;
-mod home;
-mod keywords;
 mod listing;
 mod lz4;
 mod message;
 mod side_files;
-mod strays;
 
 use super::folder_list::{self, FOLDER_LIST};
 use super::owner::Owner;
@@ -66,7 +63,7 @@ impl MaildirSource {
 
 impl Source for MaildirSource {
     fn folders(&mut self, report: &mut Report) -> Result<Vec<SourceFolder>, Stop> {
-        let maildir = home::locate(&self.top, report);
+        let maildir = folders::locate(&self.top, report);
         self.folders = find(&self.top, &maildir, report);
         let root = self.top.place(&maildir);
         if self.folders.is_empty() {
@@ -79,7 +76,7 @@ impl Source for MaildirSource {
         }
         // What cannot be read is reported when the folder is listed.
         if let Some(found) =
-            self.folders.iter().find(|it| strays::is_thunderbirds(&self.top, &it.path).unwrap_or(false))
+            self.folders.iter().find(|it| folders::is_thunderbirds(&self.top, &it.path).unwrap_or(false))
         {
             let place = self.top.place(&found.path);
             return Err(Stop::Source(format!("{place} is a Thunderbird folder; use `mailnode import mbox`")));

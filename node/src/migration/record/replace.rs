@@ -65,7 +65,7 @@ impl Repair<'_> {
             let uid = match self.node.call(&request) {
                 Ok(TransferReply::Copied(uid)) => uid,
                 Ok(_) => {
-                    return Err(ClientError::Broken(std::io::Error::other("unexpected reply from the node")).into());
+                    return Err(ClientError::unexpected().into());
                 }
                 Err(error) if error.is_refusal() => {
                     self.report.problem(cut.place(), format!("{KEPT}: {error}"));

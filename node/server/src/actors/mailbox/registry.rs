@@ -1,6 +1,6 @@
 //! The mailbox actors that run, and their supervisor. One that fails is forgotten; the next change starts a new one.
 
-use super::actor::{Arguments, MailboxActor, Message};
+use super::{Arguments, MailboxActor, Message};
 use mail::accounts::{Account, Proposer};
 use model::AccountId;
 use parking_lot::Mutex;

@@ -61,7 +61,7 @@ impl TransferClient {
     pub fn first_folders(&mut self, after: Option<Vec<u8>>) -> Result<Option<FirstFoldersChunk>, ClientError> {
         match self.call(&TransferRequest::FirstFolders { after })? {
             TransferReply::FirstFolders(chunk) => Ok(chunk),
-            _ => Err(unexpected()),
+            _ => Err(ClientError::unexpected()),
         }
     }
 
@@ -98,7 +98,7 @@ impl TransferClient {
     pub fn folders(&mut self) -> Result<Vec<FolderItem>, ClientError> {
         match self.call(&TransferRequest::Folders)? {
             TransferReply::Folders(folders) => Ok(folders),
-            _ => Err(unexpected()),
+            _ => Err(ClientError::unexpected()),
         }
     }
 
@@ -110,7 +110,9 @@ impl TransferClient {
         let mut after = Some(0);
         while let Some(from) = after {
             let reply = self.call(&TransferRequest::Messages { folder, after: from })?;
-            let TransferReply::Messages { items, keywords, next } = reply else { return Err(unexpected()) };
+            let TransferReply::Messages { items, keywords, next } = reply else {
+                return Err(ClientError::unexpected());
+            };
             for item in items {
                 let labels = labels(item.flags, &keywords);
                 each(item, labels);
@@ -156,7 +158,7 @@ impl TransferClient {
     pub fn settle(&mut self) -> Result<u64, ClientError> {
         match self.call(&TransferRequest::Settle)? {
             TransferReply::Settled(count) => Ok(count),
-            _ => Err(unexpected()),
+            _ => Err(ClientError::unexpected()),
         }
     }
 
@@ -182,9 +184,9 @@ impl TransferClient {
             END => Ok(None),
             GIVEN_UP => {
                 let reason: Result<TransferReply, AdminError> = frame::read_blocking(&mut self.from)?;
-                Err(reason.err().map_or_else(unexpected, ClientError::Node))
+                Err(reason.err().map_or_else(ClientError::unexpected, ClientError::Node))
             }
-            length if length as usize > TRANSFER_PIECE_BYTES_MAX => Err(unexpected()),
+            length if length as usize > TRANSFER_PIECE_BYTES_MAX => Err(ClientError::unexpected()),
             length => {
                 let mut piece = vec![0; length as usize];
                 self.from.read_exact(&mut piece)?;
@@ -198,10 +200,6 @@ impl TransferClient {
 fn labels(flags: u128, names: &[String]) -> Labels {
     let has = |(at, name): (usize, &String)| (flags >> 8 >> at & 1 == 1).then(|| name.clone());
     Labels { flags: (flags & 0x1f) as u8, keywords: names.iter().enumerate().filter_map(has).collect() }
-}
-
-fn unexpected() -> ClientError {
-    ClientError::Broken(io::Error::other("unexpected reply from the node"))
 }
 
 #[cfg(test)]

@@ -86,7 +86,7 @@ impl Transfers {
         let known = self.directory.account(name).map_err(unreadable)?;
         let missing = || AdminError::refused(format!("{name}: no such account")).see("mailnode account list");
         let (id, row) = known.ok_or_else(missing)?;
-        let owner = Account { id, shard: row.shard, address: row.address };
+        let owner = Account::of(id, row);
         // Its shard knows it only since its first mail or login.
         self.mailboxes.proposer().create_account(&owner).await.map_err(in_words)?;
         Ok(owner)

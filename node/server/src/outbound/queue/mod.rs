@@ -4,7 +4,6 @@
 //! supervisor → shard → mail::queue → sender → route, sts → tls_policy → idle, hosts → connection → smtp_client → sessions (counts for reports)
 //! ```
 
-mod backlog;
 pub mod connection;
 pub mod hosts;
 pub mod idle;
@@ -12,7 +11,6 @@ mod probe;
 pub mod route;
 pub mod sender;
 mod sessions;
-pub mod shard;
 pub mod smtp_client;
 pub mod sources;
 pub mod sts;

@@ -371,10 +371,7 @@ impl Driver {
         if let Some(client) = self.machine.client_id() {
             tracing::info!(session = %self.context.id, address = %self.context.peer.ip(), account, client, "login with CLIENTID");
         }
-        self.context.permit.logged_in(&account).map_err(|reason| {
-            tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
-            StoreError::Exceeded(self.context.permit.limit(reason))
-        })
+        self.context.logged_in(&account).map_err(StoreError::Exceeded)
     }
 
     async fn scram_keys(&mut self, mechanism: Mechanism, username: &str) -> io::Result<()> {

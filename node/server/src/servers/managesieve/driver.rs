@@ -171,10 +171,7 @@ impl Driver {
         if self.account.as_ref().is_some_and(|first| *first != account) {
             return Err(Refusal::AnotherAccount);
         }
-        self.context.permit.logged_in(&account).map_err(|reason| {
-            tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
-            Refusal::TooManySessions(self.context.permit.limit(reason))
-        })?;
+        self.context.logged_in(&account).map_err(Refusal::TooManySessions)?;
         self.account = Some(account);
         self.summary.user = Some(username.to_owned());
         self.scripts = Some(AccountScripts::new(self.mailboxes.clone(), owner));

@@ -201,10 +201,7 @@ impl Driver {
         })?;
         let account = login_name(&owner.address);
         let inbox = mail::pop3::open_inbox(&self.mailboxes, owner).await.map_err(refusal)?;
-        self.context.permit.logged_in(&account).map_err(|reason| {
-            tracing::info!(session = %self.context.id, account, ?reason, "session rejected for account");
-            Refusal::TooManySessions(self.context.permit.limit(reason))
-        })?;
+        self.context.logged_in(&account).map_err(Refusal::TooManySessions)?;
         self.summary.user = Some(username.to_owned());
         Ok(self.inbox.insert(Box::new(inbox)).maildrop())
     }

@@ -294,7 +294,7 @@ impl Session {
         let mut checked = self.inbound.check_mail(helo, self.user.as_ref(), mail).await;
         if checked.is_ok() && !self.inbound.filter.is_empty() {
             let client = self.filters_client().await;
-            let sender = mail.sender.as_ref().map(ToString::to_string).unwrap_or_default();
+            let sender = mail.sender_text();
             checked =
                 self.shared.inbound.metrics.count(Refusal::Filter, self.inbound.filter.mail(&client, &sender).await);
         }

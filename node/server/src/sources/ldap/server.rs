@@ -1,19 +1,26 @@
 //! A server's URL, and the way to a connection that is encrypted and bound as the service account.
+//!
+//! A server is verified against the operator's certificates: as authorities, or as the server's own. The latter serves
+//! self-signed certificates and those that Samba generates, which have no subjectAltName.
 
 use super::connection::{Connection, Stream};
 use super::race::{first_success, within};
 use super::response::{code, describe};
-use super::trust;
 use crate::dns::Dns;
 use crate::http_client;
 use crate::limits::HOST_ADDRESSES_MAX;
 use crate::limits::outside::NEXT_ADDRESS_DELAY;
 use crate::sources::NodeConnector;
+use crate::tls::pinned::{Others, client_config};
 use futures::FutureExt;
 use mail_api::admin::{LdapOptions, SourceSecret};
-use rustls::pki_types::ServerName;
+use rustls::RootCertStore;
+use rustls::client::WebPkiServerVerifier;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, ServerName};
 use std::io;
 use std::net::IpAddr;
+use std::sync::Arc;
 use std::time::Duration;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
@@ -74,7 +81,7 @@ fn host(url: &Url) -> Option<ServerName<'static>> {
 impl Dialer {
     pub fn new(options: &LdapOptions, node: &NodeConnector) -> Result<Dialer, String> {
         let tls = match options.ca_certificates.as_deref().filter(|pem| !pem.is_empty()) {
-            Some(pem) => trust::connector(pem).map_err(|error| format!("invalid CA certificates: {error}"))?,
+            Some(pem) => connector(pem).map_err(|error| format!("invalid CA certificates: {error}"))?,
             None => http_client::tls_trusting(node.authorities.clone()).map_err(|error| error.to_string())?,
         };
         let bind_dn = options.bind_dn.clone().unwrap_or_default();
@@ -147,4 +154,13 @@ impl Dialer {
             io::Error::other(format!("TLS handshake failed: {error}{hint}"))
         })
     }
+}
+
+pub fn connector(pem: &str) -> Result<TlsConnector, Box<dyn std::error::Error>> {
+    let pinned: Vec<_> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect::<Result<_, _>>()?;
+    let mut roots = RootCertStore::empty();
+    pinned.iter().try_for_each(|certificate| roots.add(certificate.clone()))?;
+    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let authorities = WebPkiServerVerifier::builder_with_provider(roots.into(), provider).build()?;
+    Ok(Arc::new(client_config(pinned, Others::Verified(authorities))?).into())
 }

@@ -1,7 +1,7 @@
 //! JSON over HTTPS. The operator names the provider, so it may be on a private network. Redirects are not followed.
 
 use crate::dns::Dns;
-use crate::http_client::{connect, exchange, tls_trusting};
+use crate::http_client::{connect, exchange, tls_trusting, with_advice};
 use crate::limits::oidc::{QUOTED_CHARS_MAX, RESPONSE_BYTES_MAX};
 use crate::sources::NodeConnector;
 use bytes::Bytes;
@@ -75,7 +75,9 @@ impl Http {
         let addresses = self.dns.addresses_or_literal(host).await?;
         let stream = connect(&addresses, url.port().unwrap_or(443), |_| true).await?;
         stream.set_nodelay(true)?;
-        let (response, _connection) = exchange(Some(&self.tls), host, stream, request).await.map_err(with_advice)?;
+        let (response, _connection) = exchange(Some(&self.tls), host, stream, request)
+            .await
+            .map_err(|error| with_advice(&error, "give the CA with --ca-file"))?;
         let status = response.status();
         let body = match Limited::new(response.into_body(), RESPONSE_BYTES_MAX).collect().await {
             Err(error) if error.is::<LengthLimitError>() => {
@@ -132,13 +134,4 @@ fn authorities(pem: &str) -> Result<RootCertStore, AnyError> {
         return Err("no certificate in PEM format".into());
     }
     Ok(roots)
-}
-
-fn with_advice(error: std::io::Error) -> String {
-    match error.get_ref().and_then(|inner| inner.downcast_ref()) {
-        Some(rustls::Error::InvalidCertificate(rustls::CertificateError::UnknownIssuer)) => {
-            "its TLS certificate has an unknown issuer; give the CA with --ca-file".to_owned()
-        }
-        _ => error.to_string(),
-    }
 }

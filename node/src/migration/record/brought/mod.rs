@@ -2,7 +2,6 @@
 //! and each copy counts. It is recorded only after the node has stored it; what an interrupted run has stored without
 //! recording it is found by [`super::known`].
 
-mod adopt;
 mod compare;
 mod file;
 #[cfg(test)]
