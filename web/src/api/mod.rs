@@ -5,6 +5,7 @@
 //! access (network, identity) → dispatch (body, task) → route (parse) → routes/* → call (confirmation) → service
 //! ```
 
+mod access;
 mod dispatch;
 mod openapi;
 mod prelude;
@@ -12,7 +13,8 @@ mod problem;
 mod route;
 mod routes;
 
-pub use dispatch::{restrict, routes};
+pub use access::restrict;
+pub use dispatch::routes;
 
 use mail_api::AdminAccess;
 use mail_api::gate::AdminGate;

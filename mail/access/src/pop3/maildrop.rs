@@ -1,9 +1,8 @@
-//! The inbox as POP3 serves it: its messages at one moment, their octets, and the changes at the end of a session. Holds no lock and,
-//! for a client that waits, eight bytes for each message and the ids that imported ones have kept.
+//! The inbox as POP3 serves it: its messages at one moment, their octets, and the changes at the end of a session.
+//! Holds no lock and, for a client that waits, eight bytes for each message and the ids that imported ones have kept.
 //!
-//! Imported messages keep their unique ids, so that clients do not download them again. They are objects of the
-//! account, each with the ids of many messages, and count only while the folder has the UIDVALIDITY that they were
-//! stored for.
+//! Imported messages keep their unique ids, so that clients do not download them again. The ids are stored in objects
+//! of the account, many in each, and count only while the folder has the UIDVALIDITY that they were stored for.
 
 use super::retrieval::{Content, Found, Retrieve};
 use crate::limits::{READ_AHEAD_BYTES, READ_AHEAD_MESSAGES};

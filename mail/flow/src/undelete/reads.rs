@@ -2,8 +2,8 @@
 //!
 //! A retained message whose header cannot be read is still listed and restored (I16). Reading headers blocks.
 //!
-//! A removed account's record of first folders is copied ahead of its mail. A selection of messages would leave the
-//! record behind, and so would an undelete that is interrupted.
+//! [`DeletedMail::copy_first_folders`] copies a removed account's record of first folders ahead of its mail. A
+//! selection of messages would leave the record behind, and so would an undelete that is interrupted.
 //!
 //! Also finds the retained messages that a restore from a backup has put into their folder again. Undelete cannot find
 //! that out later: a restored message looks like the undeleted twin of a retained one.

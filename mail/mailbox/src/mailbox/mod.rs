@@ -22,6 +22,7 @@ mod objects;
 pub mod parts;
 pub mod preview;
 mod quota;
+pub mod reaper;
 pub mod sample;
 pub mod seen;
 pub mod sharing;

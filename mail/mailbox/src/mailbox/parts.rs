@@ -5,7 +5,7 @@
 //! nothing: its parts are remembered until the last, and undone when one fails ([`model::mailbox::copy_part`]).
 
 use super::throttle::Pace;
-use super::{Mailboxes, write_queue};
+use super::{Mailboxes, reaper};
 use crate::limits::{APPENDED_AT_ONCE_MAX, FILES_PER_ENTRY, FLAGS_PER_ENTRY};
 use mail_core::accounts::{Account, Proposer};
 use mail_core::delegation::Query;
@@ -139,7 +139,7 @@ pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
                 all.pairs.extend(done.pairs);
             }
             (Err(error), Some(copy)) => {
-                write_queue::start_undo(proposer.clone(), owner.shard, account, copy);
+                reaper::start_undo(proposer.clone(), owner.shard, account, copy);
                 return Err(error);
             }
             (Err(error), None) => return Err(error),
@@ -182,7 +182,7 @@ pub async fn append(
         let done = mailboxes.change_unordered(owner, command).await.and_then(appended);
         let uids;
         (uidvalidity, uids) =
-            done.inspect_err(|_| write_queue::start_undo(proposer.clone(), owner.shard, account, whole))?;
+            done.inspect_err(|_| reaper::start_undo(proposer.clone(), owner.shard, account, whole))?;
         all.extend(uids);
     }
     Ok((uidvalidity, all))

@@ -1,7 +1,7 @@
 //! Finishes the cleanup that a crash or a change of leader interrupted: deleted folders, abandoned COPYs, expired uploads.
 
 use crate::mailbox::parts;
-use crate::mailbox::write_queue::{reap, repeat};
+use crate::mailbox::reaper::{reap, repeat};
 use cluster::runtime::blocking;
 use mail_core::accounts::Proposer;
 use mail_core::runner::Outcome;

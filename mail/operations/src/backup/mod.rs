@@ -19,6 +19,7 @@ mod restore;
 mod save;
 mod service;
 mod target;
+mod tasks;
 
 pub use commands::{Run, Running};
 pub use configure::check_outside;

@@ -1,37 +1,29 @@
 //! This node's part of the backup: what its jobs and commands share, and the status.
 //!
-//! [`Tasks`] are commands that outlast a request: the client polls for their progress, and they are cancelled when it
-//! stops.
-//!
 //! [`Fallback`] is the last source of a body that is damaged on every node (I15).
 
 use super::error::{BackupError, Result, unless_damaged};
 use super::format::{Key, PackReader, Repository, Work};
 use super::progress::{Job, Outcome, Progress};
 use super::target::Connector;
-use crate::limits::backup::{
-    ABANDONED_AFTER, COMMANDS_MAX, LOG_UPLOADS_MAX, POLL_WAIT, SNAPSHOT_UPLOADS_MAX, STALE_MS,
-};
+use super::tasks::Tasks;
+use crate::limits::backup::{LOG_UPLOADS_MAX, SNAPSHOT_UPLOADS_MAX, STALE_MS};
 use bytes::Bytes;
-use cluster::runtime::{Waiter, blocking, spawn, timeout};
+use cluster::runtime::{Waiter, blocking, spawn};
 use cluster::{Clock, Cluster};
-use futures::future::{BoxFuture, Shared};
+use futures::StreamExt;
 use futures::stream::{BoxStream, poll_fn};
-use futures::{FutureExt, StreamExt};
 use mail::backup_settings::{Settings, State};
 use mail::peer_messages::Broadcast;
 use mail::runner::{Runner, Scope};
-use mail_api::admin::{BackupReply, BackupStatus, BackupTarget};
+use mail_api::admin::{BackupStatus, BackupTarget};
 use model::{BodyHash, GroupId, ReadError, UnixMillis, codec};
-use parking_lot::Mutex;
-use std::collections::BTreeMap;
 use std::io;
 use std::path::PathBuf;
 use std::sync::atomic::AtomicU64;
-use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
-use tokio::sync::{Notify, Semaphore, mpsc, watch};
+use tokio::sync::{Semaphore, mpsc, watch};
 use tokio_util::sync::CancellationToken;
 
 /// What a backup needs from its machine.
@@ -202,45 +194,6 @@ pub(super) fn paused(settings: &Settings) -> String {
     let (what, them) = if settings.alerts_paused { ("and alerts are", "them") } else { ("is", "it") };
     let url = &settings.target.url;
     format!("the backup {what} paused since the restore; resume {them} with: mailnode backup set {url}")
-}
-
-#[derive(Default)]
-pub struct Tasks(Mutex<BTreeMap<u32, Task>>);
-
-#[derive(Clone)]
-struct Task {
-    result: Shared<BoxFuture<'static, Result<BackupReply>>>,
-    work: Work,
-    polled: Arc<Notify>,
-}
-
-impl Tasks {
-    /// Returns the id to poll.
-    pub fn start(self: &Arc<Self>, work: Work, command: BoxFuture<'static, Result<BackupReply>>) -> Result<u32> {
-        let mut running = self.0.lock();
-        if running.len() >= COMMANDS_MAX {
-            return Err(BackupError::Unavailable(format!("{COMMANDS_MAX} backup commands are running on this node")));
-        }
-        let (id, polled) = (u32::from_be_bytes(mail::ids::random()), Arc::new(Notify::new()));
-        running.insert(id, Task { result: command.shared(), work, polled: polled.clone() });
-        let tasks = self.clone();
-        spawn(async move {
-            while timeout(ABANDONED_AFTER, polled.notified()).await.is_ok() {}
-            tasks.0.lock().remove(&id).inspect(|task| task.work.cancelled.cancel());
-        });
-        Ok(id)
-    }
-
-    pub async fn poll(&self, id: u32) -> Result<BackupReply> {
-        let unknown = || BackupError::Unavailable("the command was interrupted; run it again".into());
-        let Task { result, work, polled } = self.0.lock().get(&id).cloned().ok_or_else(unknown)?;
-        polled.notify_one();
-        let Ok(result) = timeout(POLL_WAIT, result).await else {
-            return Ok(BackupReply::Running { task: id, bytes: work.transferred.load(Relaxed) });
-        };
-        self.0.lock().remove(&id);
-        result
-    }
 }
 
 /// Weak, because the cluster keeps it and the backup keeps the cluster.

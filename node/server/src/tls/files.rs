@@ -1,9 +1,9 @@
-//! Reading certificate and key files (PEM), with errors that name the file.
+//! Reads, reloads and creates certificate and key files (PEM), with errors that name the file.
 //!
 //! A new certificate is taken when its files change or SIGHUP comes. Files that do not fit together (one is written
 //! before the other) leave the old certificate in place and are looked at again.
 //!
-//! A node that was given none gets a self-signed certificate for its hostname, made once and kept.
+//! A node that was given no certificate gets a self-signed one for its hostname, made once and kept.
 
 use super::{Tls, chain};
 use crate::limits::CERTIFICATE_POLL_INTERVAL;

@@ -1,6 +1,7 @@
 //! The server's TLS: one rustls configuration whose certificates can be exchanged while the node runs.
 //!
-//! Also describes them for `status` and `certificate list`.
+//! Also describes them for `status` and `certificate list`. [`pinned`] is for the node as a client: it verifies servers
+//! whose certificates the operator has named.
 
 mod certificate;
 mod chain;

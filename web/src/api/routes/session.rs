@@ -1,6 +1,6 @@
 //! The caller: who it is, its confirmation of dangerous commands, and signing in without a quorum.
 
-use crate::api::dispatch::cookies;
+use crate::api::access::cookies;
 use crate::api::prelude::*;
 use crate::auth::login::{CONFIRMATION_COOKIE, EMERGENCY_COOKIE, set_cookie};
 use crate::auth::passkey::Assertion;

@@ -5,8 +5,10 @@
 //! DATA, and calls `end_local`.
 
 mod bounce;
+mod proposal;
 
-pub use bounce::{Failed, Proposal, Returned, WriteAhead};
+pub use bounce::{Failed, Returned};
+pub use proposal::{Proposal, WriteAhead};
 
 use super::envelope::TOO_MANY_RECIPIENTS;
 use super::{ContentFilter, InboundSession};
@@ -81,7 +83,7 @@ impl<F: ContentFilter> InboundSession<F> {
     /// # Errors
     /// As [`Self::begin_message`].
     pub async fn begin_local_message(&mut self, mail: Mail, recipients: Vec<Recipient>) -> Result<(), Reply> {
-        let id = self.proposal.as_ref().ok_or_else(bounce::not_begun)?.id;
+        let id = self.proposal.as_ref().ok_or_else(proposal::not_begun)?.id;
         let transport =
             Transport { lmtp: false, extended: true, tls: false, authenticated: false, smtputf8: mail.smtputf8 };
         let envelope = Envelope { mail, recipients, helo: HELO.to_owned(), transport, authenticated: None, tls: None };

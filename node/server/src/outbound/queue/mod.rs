@@ -4,6 +4,7 @@
 //! supervisor → shard → mail::queue → sender → route, sts → tls_policy → idle, hosts → connection → smtp_client → sessions (counts for reports)
 //! ```
 
+mod backlog;
 pub mod connection;
 pub mod hosts;
 pub mod idle;

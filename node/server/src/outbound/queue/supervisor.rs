@@ -1,26 +1,21 @@
 //! Starts the queue of every shard and starts one again, after a pause, when it fails. Stops them all in good order.
 //!
-//! Also counts what waits in the queues of the shards led here, for the metrics: every few seconds, on a blocking
-//! thread, and for a small part of the time however long the queues are. Each shard has one leader, so the sum over all
-//! nodes counts nothing twice.
-//!
 //! A [`ShardActor`] brings its queue events, one after the other, and calls it when its time has come.
 
+use super::backlog;
 use crate::actors::children::{Children, remind};
-use crate::limits::{QUEUE_COUNT_INTERVAL, QUEUE_COUNT_TIME_PART, QUEUE_STOP_TIMEOUT};
-use cluster::Cluster;
+use crate::limits::QUEUE_STOP_TIMEOUT;
 use mail::limits::queue::QUEUE_TROUBLE_WAIT;
 use mail::queue::attempt::Cut;
 use mail::queue::shard::{Event, ShardQueue, ShardStart};
 use mail::queue::{Outside, Worker};
-use mail::runner::{JobHandle, Runner, Scope};
-use model::queue::view::{self, Backlog};
-use model::{GroupId, ReadError, UnixMillis};
+use mail::runner::{Runner, Scope};
+use model::GroupId;
 use ractor::{Actor, ActorProcessingErr, ActorRef, MessagingErr, SupervisionEvent};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinHandle;
-use tokio::time::{Instant, timeout};
+use tokio::time::timeout;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use tokio_util::task::TaskTracker;
 
@@ -53,7 +48,7 @@ impl Queue {
         let (supervisor, handle) = Supervisor::spawn(None, Supervisor, starts).await?;
         let stop = CancellationToken::new();
         let runner = runner.until(stop.clone());
-        runner.serve("queue-metrics", Scope::Node, (first.worker.clone(), attempts.clone()), count);
+        runner.serve("queue-metrics", Scope::Node, (first.worker.clone(), attempts.clone()), backlog::count);
         runner.serve("queue-wake-up", Scope::Shards, supervisor.clone(), |supervisor, job| async move {
             supervisor.cast(Message::Led(job.group()))
         });
@@ -161,45 +156,6 @@ async fn spawn(
 
 fn restart_later(myself: &ActorRef<Message>, start: ShardStart) {
     remind(myself, QUEUE_TROUBLE_WAIT, move || Message::Restart(Box::new(start)));
-}
-
-/// Never ends. `attempts` are the deliveries under way.
-pub(super) async fn count((worker, attempts): (Arc<Worker>, TaskTracker), job: JobHandle) {
-    loop {
-        let (began, cluster, now) = (Instant::now(), worker.cluster.clone(), worker.clock.now());
-        if let Ok(Backlog { messages, later, oldest }) = tokio::task::spawn_blocking(move || total(&cluster, now)).await
-        {
-            // What is being delivered is claimed, and so not due before its claim ends.
-            let active = later.min(attempts.len() as u64);
-            let queue = &worker.metrics.queue;
-            queue.due.set(messages - later);
-            queue.active.set(active);
-            queue.deferred.set(later - active);
-            queue.oldest.set(oldest.unwrap_or(0));
-            job.report(Ok(()));
-        }
-        cluster::runtime::beat(QUEUE_COUNT_INTERVAL.max(began.elapsed() * QUEUE_COUNT_TIME_PART)).await;
-    }
-}
-
-fn total(cluster: &Cluster, now: UnixMillis) -> Backlog {
-    let mut total = Backlog::default();
-    for shard in GroupId::shards().filter(|shard| cluster.leads(*shard)) {
-        match of_shard(cluster, shard, now) {
-            Ok(Backlog { messages, later, oldest }) => {
-                total.messages += messages;
-                total.later += later;
-                total.oldest = total.oldest.into_iter().chain(oldest).min();
-            }
-            Err(error) => tracing::debug!(%shard, %error, "the queue of a shard cannot be counted"),
-        }
-    }
-    total
-}
-
-fn of_shard(cluster: &Cluster, shard: GroupId, now: UnixMillis) -> Result<Backlog, ReadError> {
-    let rows = cluster.read_stale(shard).map_err(|error| ReadError(error.to_string()))?;
-    view::backlog(&rows, now)
 }
 
 /// See the module.

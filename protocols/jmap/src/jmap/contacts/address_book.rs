@@ -5,8 +5,7 @@
 //! book with the rest of its cards.
 
 use super::mirror::writes::Writes;
-use super::with_vcards::commit;
-use super::{ADDRESS_BOOK, by_book, decode, mirror};
+use super::{ADDRESS_BOOK, by_book, commit, decode, mirror};
 use crate::jmap::arguments::{read, text_member};
 use crate::jmap::error::{MethodError, SetError};
 use crate::jmap::exchange::{Created, Step};

@@ -12,11 +12,19 @@ mod with_vcards;
 
 pub use query::QueryCache;
 
+use super::compose::{Composition, Piece};
+use super::error::MethodError;
+use super::exchange::{Created, Done, Outcome, Step, Work};
 use super::object::Members;
+use super::store::Store;
 use crate::limits::contacts::CARDS_PER_READ;
+use bytes::Bytes;
+use model::mailbox::MailboxCommand;
+use model::mailbox::dav::Transaction;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectRow, objects};
 use model::{AccountId, ModSeq, Read, ReadError, hex};
+use protocols_base::store::StoreError;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 use sha2::{Digest, Sha256};
@@ -80,4 +88,27 @@ pub fn each(from: &dyn Read, account: AccountId, mut visit: impl FnMut(String, O
         after = Some(last.clone());
         rows.into_iter().for_each(|(id, row)| visit(String::from_utf8_lossy(&id).into_owned(), row));
     }
+}
+
+/// Stages the large bodies, and commits the transactions in order. `then` gets the first failure, if there is one.
+fn commit(
+    store: &dyn Store,
+    transactions: Vec<Transaction>,
+    large: Vec<Bytes>,
+    then: impl FnOnce(&dyn Store, Option<StoreError>, &mut Created) -> Result<Step, MethodError> + Send + 'static,
+) -> Step {
+    let account = store.account();
+    let command = |transaction| MailboxCommand::Dav { account, transaction: Box::new(transaction) };
+    let commands = Vec::from_iter(transactions.into_iter().map(command));
+    let staged = move |store: &dyn Store, done: Done, names: &mut Created| {
+        if let Some(error) = done.bodies().into_iter().find_map(Result::err) {
+            return then(store, Some(error), names);
+        }
+        let committed = move |store: &dyn Store, done: Done, names: &mut Created| {
+            then(store, done.changes().into_iter().find_map(Outcome::err), names)
+        };
+        Ok(Step::Do(Work::Changes(commands), Box::new(committed)))
+    };
+    let bodies = large.into_iter().map(|bytes| Composition { pieces: vec![Piece::Bytes(bytes.into())] });
+    Step::Do(Work::Bodies(bodies.collect()), Box::new(staged))
 }

@@ -1,24 +1,21 @@
 //! Creates cards together with the vCards that they were imported from: the argument `vCards` of ContactCard/set. A
 //! node or a format that lacks it creates the cards alone. So does an account without room for the bytes, and says so.
-//!
-//! [`commit`] lets a JMAP method commit a transaction that changes vCards.
 
 use super::mirror::uid_key;
 use super::mirror::writes::{NewVcard, Writes};
 use super::set::{already_exists, attempt, create};
-use super::{UUID_PREFIX, book_of, id_of};
-use crate::jmap::compose::{Composition, Piece};
+use super::{UUID_PREFIX, book_of, commit, id_of};
 use crate::jmap::error::MethodError;
-use crate::jmap::exchange::{Created, Done, Outcome, Step, Work};
+use crate::jmap::exchange::{Created, Done, Step};
 use crate::jmap::object::{Members, Of, SetAnswer, SetArguments, encoded, unknown};
 use crate::jmap::store::Store;
 use crate::limits::contacts::UID_BYTES_MAX;
 use crate::vcard;
 use bytes::Bytes;
-use model::mailbox::dav::{self, Condition, Transaction};
+use model::mailbox::dav::{self, Condition};
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectResult, object};
-use model::mailbox::{MailboxCommand, row};
+use model::mailbox::row;
 use model::{ModSeq, ReadError};
 use protocols_base::store::StoreError;
 use protocols_ical::limits::ical::RESOURCE_BYTES_MAX;
@@ -149,27 +146,4 @@ fn room(store: &dyn Store) -> Result<u64, ReadError> {
     let Some(limit) = store.owner().quota.bytes else { return Ok(u64::MAX) };
     let mail = row::account(store.rows(), store.account())?.map_or(0, |row| row.usage().bytes);
     Ok(limit.saturating_sub(mail).saturating_sub(dav::used_bytes(store.rows(), store.account())?))
-}
-
-/// Stages the large bodies, and commits the transactions in order. `then` gets the first failure, if there is one.
-pub fn commit(
-    store: &dyn Store,
-    transactions: Vec<Transaction>,
-    large: Vec<Bytes>,
-    then: impl FnOnce(&dyn Store, Option<StoreError>, &mut Created) -> Result<Step, MethodError> + Send + 'static,
-) -> Step {
-    let account = store.account();
-    let command = |transaction| MailboxCommand::Dav { account, transaction: Box::new(transaction) };
-    let commands = Vec::from_iter(transactions.into_iter().map(command));
-    let staged = move |store: &dyn Store, done: Done, names: &mut Created| {
-        if let Some(error) = done.bodies().into_iter().find_map(Result::err) {
-            return then(store, Some(error), names);
-        }
-        let committed = move |store: &dyn Store, done: Done, names: &mut Created| {
-            then(store, done.changes().into_iter().find_map(Outcome::err), names)
-        };
-        Ok(Step::Do(Work::Changes(commands), Box::new(committed)))
-    };
-    let bodies = large.into_iter().map(|bytes| Composition { pieces: vec![Piece::Bytes(bytes.into())] });
-    Step::Do(Work::Bodies(bodies.collect()), Box::new(staged))
 }
