@@ -2,6 +2,7 @@
 //! was acknowledged, and what the harness saw of the cluster. `run` judges what it has just recorded, `check` a saved
 //! file.
 
+use crate::check::availability;
 use crate::check::coverage::{self, Fault};
 use crate::client::sink::Sink;
 use crate::history::{Entry, Value, operations};
@@ -77,7 +78,7 @@ pub fn judge(entries: &[Entry]) -> Result<Report> {
     let minutes = plan.as_ref().map_or(0.0, |plan| plan.length_ms as f64 / 60_000.0);
     let workloads: Vec<Box<dyn Workload>> =
         names.iter().map(|name| workload::by_name(name, minutes, &Sink::default())).collect::<Result<_>>()?;
-    let verdicts: BTreeMap<_, _> = workloads
+    let mut verdicts: BTreeMap<_, _> = workloads
         .iter()
         .map(|workload| (workload.name(), workload.check(&operations(entries, workload.name()))))
         .collect();
@@ -88,6 +89,9 @@ pub fn judge(entries: &[Entry]) -> Result<Report> {
         let kinds: Vec<&str> = plan.kinds.iter().map(String::as_str).collect();
         coverage::check(&kinds, &faults, &verdicts, minutes)
     });
+    if plan.iter().flat_map(|plan| &plan.kinds).any(|kind| crate::nemesis::is_lasting_cut(kind)) {
+        verdicts.insert(availability::NAME, availability::check(&operations(entries, availability::NAME)));
+    }
     let unknown = || "a history of an earlier release: whether its faults fired is not known".to_owned();
     let (command, circumstances) =
         plan.map_or_else(|| (String::new(), unknown()), |plan| (plan.command, plan.circumstances));

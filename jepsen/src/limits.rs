@@ -43,5 +43,11 @@ pub const SINK_LINE_BYTES_MAX: usize = 64 * 1024;
 pub const LONG_FAULT: Duration = Duration::from_secs(28);
 /// How long a node is away to fall behind: most of [`LONG_FAULT`].
 pub const ABSENCE: Duration = Duration::from_secs(20);
+/// After a link has broken, the cluster must serve every account again within this.
+pub const CUT_ADAPTATION: Duration = Duration::from_secs(30);
+/// Between two samples of the terms during a cut: longer than an election takes.
+pub const TERM_INTERVAL: Duration = Duration::from_secs(5);
+/// Samples of the terms during a cut. They span 30 s, which shows leaders that change as slowly as every 15 s.
+pub const TERM_SAMPLES: u32 = 7;
 /// Copying a disk image of some gigabytes.
 pub const COPY_PATIENCE: Duration = Duration::from_secs(180);

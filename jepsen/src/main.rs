@@ -9,6 +9,7 @@ mod history;
 mod judge;
 mod limits;
 mod nemesis;
+mod probe;
 mod report;
 mod run;
 mod workload;
@@ -18,6 +19,7 @@ use anyhow::{Context, Result};
 use clap::{Parser, Subcommand};
 use client::sink::Sink;
 use exit::Exit;
+use nemesis::link::NODES_MIN;
 use nemesis::zone::ZONES_MIN;
 use rustix::thread::{CapabilitySet, capabilities};
 use std::env;
@@ -132,6 +134,11 @@ fn go(arguments: &RunArguments) -> Result<Exit> {
         let is_named = arguments.nemesis.iter().any(|name| nemesis::needs_zones(name));
         anyhow::ensure!(!is_named, "a zone can fail only with --zones {ZONES_MIN} or more");
         kinds.retain(|kind| !nemesis::needs_zones(kind));
+    }
+    if arguments.nodes < NODES_MIN {
+        let is_named = arguments.nemesis.iter().any(|name| nemesis::is_lasting_cut(name));
+        anyhow::ensure!(!is_named, "link and mtu need --nodes {NODES_MIN} or more");
+        kinds.retain(|kind| !nemesis::is_lasting_cut(kind));
     }
     let all = arguments.workload.iter().any(|name| name == "all");
     let workloads = if all { workload::ALL.map(str::to_owned).into() } else { arguments.workload.clone() };

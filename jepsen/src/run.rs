@@ -8,6 +8,7 @@ use crate::history::{Entry, Kind, Recorder, Value, write};
 use crate::judge;
 use crate::limits::{CLIENT_SILENCE, LOOK_INTERVAL, PROGRESS_INTERVAL};
 use crate::nemesis::{self, schedule, zone};
+use crate::probe;
 use crate::report::Report;
 use crate::workload::{self, Worker, Workload, pause};
 use crate::world::{Options, World};
@@ -101,7 +102,9 @@ impl Run<'_> {
     }
 
     fn prepare(&mut self) -> Result<()> {
-        for account in self.workloads.iter().flat_map(|workload| workload.accounts()) {
+        let has_cuts = self.plan.kinds.iter().any(|kind| nemesis::is_lasting_cut(kind));
+        let probed = probe::accounts().filter(|_| has_cuts);
+        for account in probed.chain(self.workloads.iter().flat_map(|workload| workload.accounts())) {
             let added = self.world.cli(0, &["account", "add", &account, "--password-stdin"], &format!("{PASSWORD}\n"));
             let added = added.with_context(|| format!("{account} was not made"))?;
             if !added.status.success() {
@@ -159,7 +162,7 @@ impl Run<'_> {
     fn misfortune(&mut self, planned: &schedule::Planned, random: &mut Rng, watched: &str) -> Result<()> {
         let mut going = Vec::new();
         for kind in &planned.kinds {
-            let ready = if nemesis::needs_zones(kind) { zone::wait_for_tolerance(&self.world) } else { Ok(()) };
+            let ready = self.wait_for_precondition(kind);
             let from = self.recorder.now();
             match ready.and_then(|()| nemesis::begin(kind, &mut self.world, random, watched)) {
                 Ok(fault) => {
@@ -192,12 +195,28 @@ impl Run<'_> {
         }
         for (kind, from, fault) in going {
             let what = fault.what();
+            if nemesis::is_lasting_cut(kind) {
+                let cut = format!("{kind} at {} s ({what})", Duration::from_nanos(from).as_secs());
+                println!("checking availability: {cut}");
+                probe::run(&self.world, &self.access, &self.recorder, &cut);
+            }
             let evidence = fault.end(&mut self.world).unwrap_or_else(|error| {
                 println!("{kind} does not end: {error:#}");
                 0
             });
             self.note(kind, Value::Text(format!("end: {what} (evidence {evidence})")));
             self.faults.push(Fault { kind, time: (from, self.recorder.now()), what, evidence });
+        }
+        Ok(())
+    }
+
+    /// Some faults have requirements that hold only once the cluster has recovered from the previous fault.
+    fn wait_for_precondition(&self, kind: &str) -> Result<()> {
+        if nemesis::needs_zones(kind) {
+            zone::wait_for_tolerance(&self.world)?;
+        } else if nemesis::is_lasting_cut(kind) {
+            let nodes: Vec<_> = (0..self.world.size()).collect();
+            self.world.wait_whole(&nodes)?;
         }
         Ok(())
     }

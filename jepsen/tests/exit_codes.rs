@@ -40,6 +40,12 @@ fn each_verdict_has_its_own_code() {
 }
 
 #[test]
+fn a_lasting_cut_without_a_check_of_availability_is_inconclusive() {
+    let (code, output) = jepsen("check history.edn", &history("7", 1).replace("kill-one", "link"));
+    assert!(code == INCONCLUSIVE && output.contains("never checked"), "{code}, {output}");
+}
+
+#[test]
 fn bad_input_is_an_error_with_or_without_root() {
     for (arguments, history, message) in [
         ("run --minuts 1", "", "--minuts"),
@@ -47,6 +53,7 @@ fn bad_input_is_an_error_with_or_without_root() {
         ("run --nemesis zone --zones 2", "", "only with --zones 3"),
         ("run --zones 4", "", "more --zones than --nodes"),
         ("run --witness --nodes 2", "", "--witness needs --nodes 3"),
+        ("run --nemesis link --nodes 2", "", "need --nodes 3"),
         ("run --workload sett", "", "no workload sett"),
         ("check missing.edn", "", "missing.edn"),
         ("check history.edn", "{:cut", "line 1"),

@@ -2,6 +2,7 @@
 //! IMAP, POP3, ManageSieve, JMAP, CalDAV and the CLI, nothing of the node.
 
 pub mod calendar;
+pub mod health;
 pub mod jmap;
 pub mod mailbox;
 pub mod maildrop;

@@ -5,6 +5,7 @@ mod clock;
 mod damage;
 mod disk;
 mod kill;
+pub mod link;
 mod members;
 mod partition;
 mod pause;
@@ -33,7 +34,7 @@ pub trait Fault {
 }
 
 /// All kinds, with what they are.
-pub const KINDS: [(&str, &str); 28] = [
+pub const KINDS: [(&str, &str); 30] = [
     ("kill-one", "kill -9 of a random node"),
     ("kill-leader", "kill -9 of the node that leads the watched account's shard"),
     ("kill-majority", "kill -9 of a majority at once"),
@@ -45,6 +46,8 @@ pub const KINDS: [(&str, &str); 28] = [
     ("partition-ring", "every node sees a majority, no two see the same (three nodes: a bridge)"),
     ("partition-one-way", "one node is heard by nobody and hears all, or the other way round"),
     ("partition-flapping", "a node is cut off and mended again and again"),
+    ("link", "a lasting cut between two nodes or zones, one way or both; checks availability"),
+    ("mtu", "a link, or all links of a node, drop packets over 1,200 bytes; checks availability"),
     ("zone-kill", "kill -9 of all nodes of a zone at once; needs --zones"),
     ("zone-partition", "the nodes of a zone reach only each other; needs --zones"),
     ("slow", "packets 40 to 120 ms late, out of order"),
@@ -96,6 +99,11 @@ pub fn needs_zones(kind: &str) -> bool {
     kind.starts_with("zone")
 }
 
+/// Kinds during which availability is checked. They strike a whole cluster, and alone.
+pub fn is_lasting_cut(kind: &str) -> bool {
+    matches!(kind, "link" | "mtu")
+}
+
 /// Kinds for which each node needs a file system of its own.
 pub fn needs_disks(kind: &str) -> bool {
     kind.starts_with("disk") || kind.starts_with("power") || kind == "rollback"
@@ -115,6 +123,8 @@ pub fn begin(kind: &str, world: &mut World, random: &mut Rng, watched: &str) -> 
         "partition-ring" => partition::ring(world, random)?,
         "partition-one-way" => partition::one_way(world, random)?,
         "partition-flapping" => partition::flapping(world, random),
+        "link" => link::cut(world, random)?,
+        "mtu" => link::narrow(world, random)?,
         "zone-kill" => zone::kill(world, random)?,
         "zone-partition" => zone::cut_off(world, random)?,
         "slow" => slow::late(world)?,

@@ -5,8 +5,9 @@ use crate::world::World;
 use anyhow::Result;
 use fastrand::Rng;
 
-struct Cut {
-    what: String,
+/// Rules that drop packets, until the fault ends.
+pub(super) struct Cut {
+    pub what: String,
 }
 
 impl Fault for Cut {
@@ -27,7 +28,7 @@ fn between(world: &World, these: &[usize], those: &[usize]) -> Result<()> {
     Ok(())
 }
 
-fn others(world: &World, nodes: &[usize]) -> Vec<usize> {
+pub(super) fn others(world: &World, nodes: &[usize]) -> Vec<usize> {
     (0..world.size()).filter(|node| !nodes.contains(node)).collect()
 }
 

@@ -1,8 +1,8 @@
 //! When which faults come: a function of the seed, the length of the run and the kinds, so that a run can be repeated.
 //! Kinds come in rounds, each once per round in a new order; later rounds combine two where that makes sense.
 
-use super::{is_about_processes, needs_zones};
-use crate::limits::LONG_FAULT;
+use super::{is_about_processes, is_lasting_cut, needs_zones};
+use crate::limits::{CUT_ADAPTATION, LONG_FAULT};
 use fastrand::Rng;
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use std::time::Duration;
 pub struct Planned {
     /// Quiet time before.
     pub calm: Duration,
-    /// How long it lasts.
+    /// How long it lasts. A lasting cut then goes on until availability has been checked.
     pub hold: Duration,
     /// What comes.
     pub kinds: Vec<&'static str>,
@@ -35,6 +35,7 @@ pub fn plan(seed: u64, length: Duration, kinds: &[&'static str]) -> Vec<Planned>
             let kinds: Vec<_> = [first].into_iter().chain(second).collect();
             let is_long = kinds.iter().any(|kind| freezes(kind) || *kind == "behind");
             let hold = if is_long { LONG_FAULT } else { hold };
+            let hold = if is_lasting_cut(first) { CUT_ADAPTATION } else { hold };
             time += calm + hold;
             planned.push(Planned { calm, hold, kinds });
         }
@@ -57,8 +58,10 @@ fn partner(first: &str, kinds: &[&'static str], random: &mut Rng) -> Option<&'st
         let slow = ["slow", "loss"];
         let both_slow = slow.contains(&first) && slow.contains(*kind);
         // Membership needs a majority that hears each other, and old data a peer that notices it. A zone may fail
-        // only while the others are well.
-        let delicate = |kind: &str| matches!(kind, "members" | "drain" | "rolling" | "rollback") || needs_zones(kind);
+        // only while the others are well, and availability is promised only if the cut is the sole fault.
+        let delicate = |kind: &str| {
+            matches!(kind, "members" | "drain" | "rolling" | "rollback") || needs_zones(kind) || is_lasting_cut(kind)
+        };
         // The harness would block on the frozen disk.
         let blocks = freezes(first) && **kind == "damage" || first == "damage" && freezes(kind);
         family(kind) != family(first) && !both_move && !both_slow && !blocks && !delicate(first) && !delicate(kind)
@@ -102,7 +105,7 @@ mod tests {
         assert!(pairs.len() > 50);
         for pair in pairs {
             assert!(!(is_about_processes(pair[0]) && is_about_processes(pair[1])), "{pair:?}");
-            assert!(!pair.iter().any(|kind| needs_zones(kind)), "{pair:?}");
+            assert!(!pair.iter().any(|kind| needs_zones(kind) || is_lasting_cut(kind)), "{pair:?}");
             assert!(!pair.contains(&"members") && pair[0] != pair[1], "{pair:?}");
         }
     }

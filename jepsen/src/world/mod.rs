@@ -80,7 +80,7 @@ pub struct Doors {
 }
 
 impl Doors {
-    /// The socket of a node's service: `smtp`, `submission`, `imap`, `pop3`, `managesieve` or `https`.
+    /// The socket of a node's service: `smtp`, `submission`, `imap`, `pop3`, `managesieve`, `http` or `https`.
     pub fn door(&self, node: usize, service: &str) -> PathBuf {
         self.base.join(format!("n{}.{service}", node + 1))
     }
@@ -116,6 +116,7 @@ impl World {
                 ("imap", 143),
                 ("pop3", 110),
                 ("managesieve", 4190),
+                ("http", 80),
                 ("https", 443),
             ];
             let lines = ports
@@ -352,6 +353,11 @@ impl World {
     /// Nothing from one node arrives at the other.
     pub fn cut(&self, from: usize, to: usize) -> Result<()> {
         self.network.cut(from, to)
+    }
+
+    /// Only UDP packets of up to `bytes_max`, with their headers, arrive from one node at the other.
+    pub fn narrow(&self, from: usize, to: usize, bytes_max: u16) -> Result<()> {
+        self.network.narrow(from, to, bytes_max)
     }
 
     /// Every cut ends; how many packets they dropped.

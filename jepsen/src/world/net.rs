@@ -75,6 +75,11 @@ impl Network {
         self.filter(to, &format!("-A CUT -s {} -j DROP", self.address(from)))
     }
 
+    /// UDP packets from one node that are longer than `bytes_max` do not arrive at the other, until [`Self::mend`].
+    pub fn narrow(&self, from: usize, to: usize, bytes_max: u16) -> Result<()> {
+        self.filter(to, &format!("-A CUT -s {} -p udp -m length ! --length 0:{bytes_max} -j DROP", self.address(from)))
+    }
+
     /// Every cut ends. Returns how many packets the cuts dropped.
     pub fn mend(&self) -> Result<u64> {
         (0..self.nodes).map(|node| self.flush(node, "CUT")).sum()
