@@ -2,6 +2,7 @@
 
 mod common;
 mod kill;
+mod lost_bodies;
 mod members;
 mod one_node;
 mod recovery;

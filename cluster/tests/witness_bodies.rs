@@ -14,12 +14,12 @@ async fn options(data: &Path, name: &str) -> StartOptions {
     StartOptions::alone(tokio::task::spawn_blocking(move || open_store(&data)).await.unwrap(), name)
 }
 
-async fn join(host: &Cluster, data: &Path, name: &str, witness: bool) -> Cluster {
+pub async fn join(host: &Cluster, data: &Path, name: &str, witness: bool) -> Cluster {
     let join = Some(invitation(host).await);
     Cluster::start(StartOptions { join, witness, ..options(data, name).await }).await.unwrap()
 }
 
-async fn commit(node: &Cluster, number: u8, command: Command) {
+pub async fn commit(node: &Cluster, number: u8, command: Command) {
     let _hold = node.hold(&command);
     until(async || node.propose(SHARD, operation(number.into()), command.clone()).await.map(drop)).await;
 }

@@ -8,7 +8,7 @@ use crate::body_transfer::fetch::{self, FetchError};
 use crate::body_transfer::lost::{LostMessage, describe};
 use crate::limits::{
     BODY_REPAIR_ATTEMPTS_QUICK, BODY_REPAIR_BACKOFF, BODY_REPAIR_INTERVAL, BODY_REPAIR_PAUSE_FACTOR,
-    LOST_MESSAGES_SHOWN_MAX,
+    LOST_BODIES_PER_SEARCH_MAX, LOST_MESSAGES_SHOWN_MAX,
 };
 use crate::runtime::{Instant, beat, blocking_with};
 use crate::transport::Transport;
@@ -50,6 +50,11 @@ impl BodyRepair {
     /// The number of bodies of which no sound copy was found.
     pub fn lost_count(&self) -> u64 {
         self.lost.lock().len() as u64
+    }
+
+    /// The first of those after `after`, in the order of their hashes.
+    pub fn lost_after(&self, after: Option<BodyHash>) -> Vec<BodyHash> {
+        self.lost.lock().keys().copied().filter(|hash| Some(*hash) > after).take(LOST_BODIES_PER_SEARCH_MAX).collect()
     }
 
     /// All bodies that rows name and that this node lacks; `None` while that list may be incomplete.
@@ -108,14 +113,9 @@ impl BodyRepair {
         if hashes.is_empty() {
             return Ok(Duration::ZERO);
         }
-        let (started, wanted, lookups) = (Instant::now(), hashes.clone(), self.lookups.clone());
-        let look_up = move |store: &Store| {
-            let _lookup = lookups.read();
-            store.retain_named(&wanted)
-        };
-        let named = blocking_with(&self.store, look_up).await?;
+        let started = Instant::now();
+        let named = self.look_up(&hashes).await?;
         let lookup = started.elapsed();
-        self.lost.lock().retain(|hash, _| !hashes.contains(hash) || named.contains_key(hash));
         let _hold = self.store.bodies().hold(&named.keys().copied().collect::<Vec<_>>());
         let mut obtained = Vec::new();
         for (hash, names) in named {
@@ -130,6 +130,18 @@ impl BodyRepair {
             self.lost.lock().retain(|hash, _| repaired.binary_search(hash).is_err());
         }
         Ok(lookup)
+    }
+
+    /// The first names of each of `hashes`. A body without a name is no longer missing or lost.
+    pub async fn look_up(&self, hashes: &BTreeSet<BodyHash>) -> io::Result<BTreeMap<BodyHash, Vec<BodyName>>> {
+        let (wanted, lookups) = (hashes.clone(), self.lookups.clone());
+        let look_up = move |store: &Store| {
+            let _lookup = lookups.read();
+            store.retain_named(&wanted)
+        };
+        let named = blocking_with(&self.store, look_up).await?;
+        self.lost.lock().retain(|hash, _| !hashes.contains(hash) || named.contains_key(hash));
+        Ok(named)
     }
 
     /// Makes sure that a sound copy is staged or in its place.

@@ -36,3 +36,7 @@ pub const REPLACE_POLL: Duration = Duration::from_millis(200);
 pub const DAMAGE_CHECK_INTERVAL: Duration = Duration::from_secs(2);
 /// The free space that an automatic rebuild needs, relative to the data: small files take whole blocks, and mail grows.
 pub const REBUILD_SPACE_PERCENT: u64 = 150;
+/// Lost bodies that the nodes search for at a time. Each search reads all names, and its rows must fit an admin reply.
+pub const LOST_BODIES_PER_SEARCH_MAX: usize = 64;
+/// How long a node may take for that: a read barrier, and the names of millions of messages.
+pub const LOST_SEARCH_TIMEOUT: Duration = Duration::from_secs(60);

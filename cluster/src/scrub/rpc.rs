@@ -5,7 +5,7 @@ use crate::context::NodeContext;
 use crate::runtime::Instant;
 use crate::scrub_state::ScrubProgress;
 use crate::transport::Service;
-use model::{GroupId, NodeId, OperationId, codec};
+use model::{BodyHash, GroupId, NodeId, OperationId, codec};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,6 +24,10 @@ pub enum Request {
     Release(BTreeMap<GroupId, u64>),
     /// Returns [`LooseFiles`]. Nodes before format 19 refuse it.
     LooseFiles,
+    /// Returns the first bodies after this one that the node has recorded as lost. Older releases refuse it.
+    LostBodies { after: Option<BodyHash> },
+    /// Returns a [`super::BodySearch`]. Older releases refuse it.
+    Search { bodies: BTreeSet<BodyHash>, keep_remains: bool },
 }
 
 /// The first files of a node that may be mail and are in no mailbox, relative to its data directory.

@@ -1,7 +1,7 @@
 //! Answers what other nodes and the administrator ask about damage.
 
 use super::rpc::{DamageReport, LooseFiles, Request, SoundGroups, call};
-use super::{compare, replace};
+use super::{compare, lost, replace};
 use crate::context::NodeContext;
 use crate::handle::Cluster;
 use crate::limits::QUESTION_TIMEOUT;
@@ -74,6 +74,10 @@ pub async fn handle(context: &NodeContext, from: NodeId, request: &[u8]) -> Resu
         Request::Checksum(group, operation) => codec::encode(&compare::local_checksum(context, group, operation)),
         Request::SoundGroups => codec::encode(&sound_groups(context)),
         Request::LooseFiles => codec::encode(&loose_files(context).await),
+        Request::LostBodies { after } => codec::encode(&context.body_repair.lost_after(after)),
+        Request::Search { bodies, keep_remains } => {
+            codec::encode(&lost::search(context, bodies, keep_remains).await.map_err(|error| error.to_string())?)
+        }
         Request::Release(replicas) => codec::encode(&replace::release(context, from, &replicas).await?),
     };
     Ok(response.into())

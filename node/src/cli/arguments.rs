@@ -332,6 +332,9 @@ pub enum ClusterCommand {
         #[command(flatten)]
         listing: Listing,
     },
+    /// List the messages that have no sound copy on any node, or remove them
+    #[command(after_help = super::lost_mail::HELP)]
+    LostMail(super::lost_mail::LostMailArguments),
     /// Turn a stopped node into a single-node cluster after quorum is permanently lost
     #[command(
         after_help = "Stop the node first. The command lists possible data loss before it changes anything.\nIt refuses while most of the other nodes answer.\nExample:\n  mailnode cluster recover --data /srv/mail"

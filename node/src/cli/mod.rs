@@ -28,6 +28,7 @@ mod inventory;
 mod leaver;
 mod listing;
 mod losses;
+mod lost_mail;
 mod mail;
 mod man_pages;
 mod members;
@@ -111,6 +112,9 @@ pub fn main() -> Exit {
             Ok(data) => match command {
                 Command::Cluster(ClusterCommand::Rebuild { yes }) => {
                     rebuild::run(&data, yes).unwrap_or_else(Failure::tell)
+                }
+                Command::Cluster(ClusterCommand::LostMail(arguments)) => {
+                    lost_mail::run(&data, &arguments).unwrap_or_else(Failure::tell)
                 }
                 Command::Cluster(ClusterCommand::Recover { yes }) => recover::run(&data, yes),
                 Command::Cluster(ClusterCommand::Salvage { directory, consent }) => {

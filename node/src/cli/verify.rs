@@ -31,7 +31,9 @@ pub(super) fn run(client: &mut Client, how: Listing) -> Result<Exit, Failure> {
         }
         Ok(nodes.iter().any(|item| item.running).then(|| shown.1.clone()))
     })?;
-    let (exit, summary) = if nodes.iter().any(|item| item.damaged_bodies > 0 || !item.problems.is_empty()) {
+    let (exit, summary) = if nodes.iter().any(|item| item.damaged_bodies > 0) {
+        (Exit::Refused, "Damage remains.\nTo list or remove the messages without a copy: mailnode cluster lost-mail")
+    } else if nodes.iter().any(|item| !item.problems.is_empty()) {
         (Exit::Refused, "Damage remains.")
     } else if nodes.iter().any(|item| !item.unchecked.is_empty()) {
         (Exit::Unavailable, "Not everything could be checked; try again later.")

@@ -2,6 +2,7 @@
 
 mod a_body_is_damaged;
 mod a_server_is_destroyed;
+mod both_servers_are_rolled_back;
 mod mail_is_restored;
 mod the_role;
 mod the_witness_changes;

@@ -107,4 +107,4 @@ pub use transfer::{
     Adopt, CalendarFile, EventItem, FirstFoldersChunk, FolderItem, FolderUse, Labels, MessageItem, ResourceItem,
     ResourceOutcome, TransferReply, TransferRequest,
 };
-pub use verify::{DamagedMessage, Salvaged, SetAsideItem, VerifyItem};
+pub use verify::{DamagedMessage, LostItem, LostKind, LostPage, LostRemoval, Salvaged, SetAsideItem, VerifyItem};

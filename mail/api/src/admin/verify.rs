@@ -54,6 +54,54 @@ pub struct DamagedMessage {
     pub file: String,
 }
 
+/// What names a body that no node has a sound copy of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum LostKind {
+    /// A message in a folder.
+    Message,
+    Queued,
+    /// A message that is retained for undelete.
+    Deleted,
+    /// An upload, an event or a contact. It is not removed.
+    Other,
+}
+
+/// What the rows say of a message that no node has a sound copy of.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct LostItem {
+    pub kind: LostKind,
+    /// Its account, or the sender of a queued message.
+    pub address: Option<String>,
+    /// Its folder, or the path of an event or a contact.
+    pub folder: Option<String>,
+    pub uid: Option<u32>,
+    pub queue_id: Option<String>,
+    /// When it was received, in RFC 3339.
+    pub date: Option<String>,
+    /// In bytes.
+    pub size: u64,
+    /// The hash of its body, in hexadecimal.
+    pub body: String,
+}
+
+/// The lost mail of some bodies.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LostPage {
+    pub items: Vec<LostItem>,
+    /// The body after which the listing continues; `None` at its end.
+    pub next: Option<String>,
+}
+
+/// The result of removing lost mail.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LostRemoval {
+    /// Messages.
+    pub removed: u64,
+    /// Rows that still name one of the bodies.
+    pub remaining: u64,
+}
+
 /// Messages of one owner that are set aside on a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetAsideItem {

@@ -186,8 +186,12 @@ fn incidents(name: &str, history: &HistoryReport, now: UnixMillis) -> impl Itera
         let place = groups(ids.iter().map(|group| group.0));
         let finding = match kind {
             IncidentKind::OldData => {
-                let text = format!("at {time}, {name} ran on an old copy of {place}; it has caught up from its peers");
-                Finding::new(Kind::Rollback, Warning, name, text)
+                let text = format!(
+                    "at {time}, {name} ran on an old copy of {place}; of the newer mail it has regained only what \
+                     another node or the backup still had"
+                );
+                let check = "check for lost mail: mailnode verify, then mailnode cluster lost-mail";
+                Finding::new(Kind::Rollback, Warning, name, text).remedy(format!("{check}; {SNAPSHOT_GUIDE}"))
             }
             IncidentKind::Diverged => {
                 let text = format!(
@@ -196,10 +200,10 @@ fn incidents(name: &str, history: &HistoryReport, now: UnixMillis) -> impl Itera
                      had (flags, moves, removals, passwords, settings) are undone, and mail programs resynchronise; \
                      the audit log names each event or contact that could not return"
                 );
-                Finding::new(Kind::Divergence, Warning, name, text).counting(*returned)
+                Finding::new(Kind::Divergence, Warning, name, text).counting(*returned).remedy(SNAPSHOT_GUIDE)
             }
         };
-        Finding { at: Some(*at), ..finding.remedy(SNAPSHOT_GUIDE) }
+        Finding { at: Some(*at), ..finding }
     })
 }
 

@@ -30,6 +30,7 @@ mod leaver;
 mod leaver_calendars;
 mod leaver_mail;
 mod local_node;
+mod lost_mail;
 mod membership;
 mod paging;
 mod password_link;

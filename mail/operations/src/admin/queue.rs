@@ -133,7 +133,7 @@ fn relay_of(admin: &Admin, sender: &str, address: &str) -> Option<String> {
 }
 
 /// Changes what becomes of a message that nobody is trying.
-async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), AdminError> {
+pub(super) async fn change(admin: &Admin, text: &str, change: QueueChange) -> Result<(), AdminError> {
     let message = id(text)?;
     let (shard, row) = find(admin, message).await?;
     let refused = |reason: &str| Err(AdminError::refused(format!("{text}: {reason}")));

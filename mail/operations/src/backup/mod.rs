@@ -11,6 +11,7 @@
 mod commands;
 mod configure;
 mod error;
+mod fallback;
 mod format;
 mod inspect;
 mod progress;

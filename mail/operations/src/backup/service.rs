@@ -1,29 +1,23 @@
 //! This node's part of the backup: what its jobs and commands share, and the status.
-//!
-//! [`Fallback`] is the last source of a body that is damaged on every node (I15).
 
-use super::error::{BackupError, Result, unless_damaged};
-use super::format::{Key, PackReader, Repository, Work};
+use super::error::{BackupError, Result};
+use super::format::{Key, Repository, Work};
 use super::progress::{Job, Outcome, Progress};
 use super::target::Connector;
 use super::tasks::Tasks;
 use crate::limits::backup::{LOG_UPLOADS_MAX, SNAPSHOT_UPLOADS_MAX, STALE_MS};
-use bytes::Bytes;
-use cluster::runtime::{Waiter, blocking, spawn};
+use cluster::runtime::blocking;
 use cluster::{Clock, Cluster};
-use futures::StreamExt;
-use futures::stream::{BoxStream, poll_fn};
 use mail::backup_settings::{Settings, State};
 use mail::peer_messages::Broadcast;
 use mail::runner::{Runner, Scope};
 use mail_api::admin::{BackupStatus, BackupTarget};
-use model::{BodyHash, GroupId, ReadError, UnixMillis, codec};
-use std::io;
+use model::{GroupId, ReadError, UnixMillis, codec};
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
-use std::sync::{Arc, Weak};
 use std::time::Duration;
-use tokio::sync::{Semaphore, mpsc, watch};
+use tokio::sync::{Semaphore, watch};
 use tokio_util::sync::CancellationToken;
 
 /// What a backup needs from its machine.
@@ -194,37 +188,4 @@ pub(super) fn paused(settings: &Settings) -> String {
     let (what, them) = if settings.alerts_paused { ("and alerts are", "them") } else { ("is", "it") };
     let url = &settings.target.url;
     format!("the backup {what} paused since the restore; resume {them} with: mailnode backup set {url}")
-}
-
-/// Weak, because the cluster keeps it and the backup keeps the cluster.
-pub struct Fallback(pub Weak<Backup>);
-
-impl cluster::BodyFallback for Fallback {
-    fn fetch(&self, group: GroupId, hash: BodyHash, _: u64) -> BoxStream<'static, io::Result<Bytes>> {
-        let (backup, (sender, mut pieces)) = (self.0.upgrade(), mpsc::channel(1));
-        spawn(blocking(move || {
-            let send = |piece| Waiter::here().wait(sender.send(piece))?.map_err(|_| io::Error::other("interrupted"));
-            let write = |piece: &[u8]| Ok(send(Ok(Bytes::copy_from_slice(piece)))?);
-            match backup.map_or(Ok(false), |backup| read(&backup, group, hash, write)) {
-                Ok(true) => Ok(()),
-                Ok(false) => send(Err(io::ErrorKind::NotFound.into())),
-                Err(error) => send(Err(io::Error::other(error))),
-            }
-        }));
-        poll_fn(move |context| pieces.poll_recv(context)).boxed()
-    }
-}
-
-/// Whether the backup has a sound copy.
-fn read(backup: &Backup, group: GroupId, hash: BodyHash, write: impl FnMut(&[u8]) -> Result<()>) -> Result<bool> {
-    let Some(settings) = backup.settings()? else { return Ok(false) };
-    let repository = backup.connect(&settings.target, Key(settings.key), backup.work())?;
-    for objects in repository.generations()?.iter().rev().map(|generation| generation.group(group)) {
-        let mut packs = PackReader::new(&objects);
-        let mut is_sound = |location| unless_damaged(packs.read(location, |_| Ok(()))).map(|read| read.is_some());
-        if let Some(location) = objects.find_location(|location| Ok(location.hash == hash && is_sound(location)?))? {
-            return packs.read(location, write).map(|()| true);
-        }
-    }
-    Ok(false)
 }

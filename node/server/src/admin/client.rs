@@ -118,7 +118,11 @@ impl Client {
 
     fn send(&mut self, command: AdminCommand) -> Result<AdminReply, ClientError> {
         let Descriptor { text: asked, effect, .. } = command.describe();
-        let patience = if command::ClusterSalvage::of(&command).is_some() || command::SetAside::of(&command).is_some() {
+        let reads_all_mail = command::ClusterSalvage::of(&command).is_some()
+            || command::SetAside::of(&command).is_some()
+            || command::LostMailList::of(&command).is_some()
+            || command::LostMailRemove::of(&command).is_some();
+        let patience = if reads_all_mail {
             CLI_SALVAGE_PATIENCE
         } else if effect.changes() || command::AuthTest::of(&command).is_some() {
             self.change_patience

@@ -7,7 +7,9 @@ use crate::net::{self, NetworkError};
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_api::AdminService;
-use mail_api::admin::command::{AlertList, ClusterSalvage, Doctor, SettingsList, Status, Summary, Trace};
+use mail_api::admin::command::{
+    AlertList, ClusterSalvage, Doctor, LostMailRemove, SettingsList, Status, Summary, Trace,
+};
 use mail_api::admin::{Caller, Command};
 use std::io::ErrorKind;
 use std::sync::Arc;
@@ -27,7 +29,9 @@ impl AdminService for OnWitness {
 
 fn runs_on_witness(command: &AdminCommand) -> bool {
     // A salvage would put the only copies of a whole node's mail on this small disk, which must stay free for new mail.
-    (matches!(command, AdminCommand::Cluster(_)) && ClusterSalvage::of(command).is_none())
+    // Removing lost mail needs the backup, which a witness may be unable to reach.
+    let needs_full_node = ClusterSalvage::of(command).is_some() || LostMailRemove::of(command).is_some();
+    (matches!(command, AdminCommand::Cluster(_)) && !needs_full_node)
         || Status::of(command).is_some()
         || Doctor::of(command).is_some()
         || Summary::of(command).is_some()
@@ -90,7 +94,8 @@ mod tests {
         for command in taken {
             assert_eq!(witness.handle(Caller::local("test"), command).await, Ok(AdminReply::Replayed));
         }
-        let refused: [AdminCommand; 4] = [
+        let refused: [AdminCommand; 5] = [
+            LostMailRemove { bodies: Vec::new() }.into(),
             command::BackupOff.into(),
             command::AlertTest.into(),
             command::QueueShow { id: "1".into() }.into(),

@@ -100,6 +100,18 @@ commands! { Cluster:
         effect: if *start { Changes(Node, Atomic) } else { Reads }, risk: Harmless, redact: nothing,
     }
 
+    /// Lists a page of the mail that no node has a sound copy of. `after` is `next` of the previous page.
+    "lost-mail-list" LostMailList { after: Option<String> } -> "lost-mail" LostPage {
+        text: "cluster lost-mail",
+        rights: admins(), effect: Reads, risk: Harmless, redact: nothing,
+    }
+
+    /// Removes the messages with these bodies of the listing, unless a node or the backup may have a sound copy.
+    "lost-mail-remove" LostMailRemove { bodies: Vec<String> } -> "lost-mail-removed" LostRemoval {
+        text: format!("cluster lost-mail --remove (bodies: {})", bodies.len()),
+        rights: admins(), effect: Changes(DirectoryAndShard, Batch), risk: Dangerous, redact: nothing,
+    }
+
     /// Takes over the mail that only another data directory of this cluster has. The path is absolute.
     "cluster-salvage" ClusterSalvage { directory: PathBuf } -> "salvaged" Salvaged {
         text: format!("cluster salvage {}", directory.display()),

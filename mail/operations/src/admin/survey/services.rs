@@ -149,7 +149,8 @@ fn judge_damage(all: &mut Findings, item: &VerifyItem) {
     if item.damaged_bodies > 0 {
         let named = Vec::from_iter(item.damaged_messages.iter().map(|message| format!("({})", message.description)));
         let text = format!("damaged mail without a sound copy: {} {}", item.damaged_bodies, some_of(&named));
-        all.found.push(damage(text.trim_end()).remedy("see: mailnode verify"));
+        let remedy = "retry the repair: mailnode verify; then list or remove what is lost: mailnode cluster lost-mail";
+        all.found.push(damage(text.trim_end()).remedy(remedy));
     }
     all.found.extend(item.problems.iter().map(|problem| damage(problem)));
     // A running scrub has not repeated its findings yet.

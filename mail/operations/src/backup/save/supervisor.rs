@@ -5,10 +5,11 @@
 
 use super::{Context, group};
 use crate::backup::error::Result;
+use crate::backup::fallback::Fallback;
 use crate::backup::format::{Checkpoint, Key, Repository, Work};
 use crate::backup::progress::{Job, Progress};
 use crate::backup::prune::prune;
-use crate::backup::service::{Backup, Fallback};
+use crate::backup::service::Backup;
 use crate::limits::backup::{
     FIRST_PRUNE_DELAY, IDLE_CHECKPOINT_MS, PRUNE_INTERVAL, RETAINED_LOG_BYTES_MAX, STALE_MS, SUPERVISE_INTERVAL,
 };
