@@ -11,6 +11,7 @@ use crate::error::{ProposeError, ReadError};
 use crate::group::Group;
 use crate::leaderless::{LeaderlessTimes, leaderless};
 use crate::limits::{ENTRY_BYTES_MAX, PROPOSE_TIMEOUT};
+use crate::links::LinkTable;
 use crate::metrics::Counters;
 use crate::notices::Notices;
 use crate::questions::Questions;
@@ -53,6 +54,7 @@ pub(crate) struct NodeContext {
     pub router: Arc<Router>,
     pub directory: Directory,
     pub quorums: QuorumMonitor,
+    pub links: LinkTable,
     /// For how long groups have been without a leader.
     pub leaderless_times: LeaderlessTimes,
     pub counters: Arc<Counters>,
@@ -160,9 +162,10 @@ impl NodeContext {
         !reporters.is_empty() && self.router.leader_of(group).is_none_or(|leader| reporters.contains(&leader))
     }
 
-    /// Those of the local replicas that need a leader and know none. Reads memory only.
+    /// Those of the local replicas that need a leader and know none that responds. Reads memory only.
     pub fn leaderless(&self, statuses: &[GroupStatus]) -> Vec<GroupId> {
-        leaderless(self.node, statuses, &self.directory.last_rows().unwrap_or_default().groups)
+        let responds = |leader| !self.peer_client.liveness.is_unresponsive(leader);
+        leaderless(self.node, statuses, &self.directory.last_rows().unwrap_or_default().groups, responds)
     }
 
     /// See [`crate::Cluster::disk`].

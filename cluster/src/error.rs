@@ -106,9 +106,12 @@ pub enum StartError {
     /// The start was interrupted: the process is ending.
     #[error("interrupted: {0}")]
     Interrupted(String),
-    /// The cluster has rejected this node, or is unreachable.
+    /// The node cannot ask to join, or the cluster is unreachable.
     #[error("cannot join: {0}")]
     Join(String),
+    /// The cluster has rejected this node.
+    #[error("cannot join: {0}")]
+    NotAdmitted(String),
     /// The node of this data directory was removed from the cluster.
     #[error("this node was removed from the cluster")]
     Removed,

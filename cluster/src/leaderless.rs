@@ -51,15 +51,25 @@ impl LeaderlessTimes {
     }
 }
 
-/// The groups whose replica on `node` has failed or knows no leader. A shard's replica that is arriving or leaving is
-/// left out: it may know none for minutes, while other nodes serve the shard.
-pub fn leaderless(node: NodeId, statuses: &[GroupStatus], placement: &BTreeMap<GroupId, GroupRow>) -> Vec<GroupId> {
+/// The groups whose replica on `node` has failed or knows no leader that `responds`. A shard's replica that is arriving
+/// or leaving is left out: it may know none for minutes, while other nodes serve the shard.
+pub fn leaderless(
+    node: NodeId,
+    statuses: &[GroupStatus],
+    placement: &BTreeMap<GroupId, GroupRow>,
+    responds: impl Fn(NodeId) -> bool,
+) -> Vec<GroupId> {
     let counts = |status: &&GroupStatus| {
         let stays = placement.get(&status.group).is_none_or(|row| row.replica_on(node).is_some());
         let votes = status.replicas.iter().any(|at| at.replica == status.replica && at.voter);
         status.group.is_directory() || (stays && (votes || matches!(status.role, Role::Rebuilding { .. })))
     };
-    statuses.iter().filter(|status| status.leader.is_none()).filter(counts).map(|status| status.group).collect()
+    statuses
+        .iter()
+        .filter(|status| !status.leader.is_some_and(&responds))
+        .filter(counts)
+        .map(|status| status.group)
+        .collect()
 }
 
 #[cfg(test)]
@@ -105,7 +115,7 @@ mod tests {
             replicas: vec![ReplicaStatus { replica: 7, node: HERE, voter }],
         };
         let row = GroupRow { revision: 1, replicas: vec![ReplicaPlace { replica: 7, node: placed_on }] };
-        leaderless(HERE, &[status], &BTreeMap::from([(group, row)])) == [group]
+        leaderless(HERE, &[status], &BTreeMap::from([(group, row)]), |_| true) == [group]
     }
 
     #[test]

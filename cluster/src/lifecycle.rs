@@ -13,7 +13,8 @@ use crate::handle::Cluster;
 use crate::identity::Identity;
 use crate::leaderless::LeaderlessTimes;
 use crate::limits::{DIRECTORY_WAIT, DRAIN_TIMEOUT, PROPOSED_BYTES_MAX, RECOVERY_TIMEOUT};
-use crate::members;
+use crate::links::LinkTable;
+use crate::members::{self, Waiting};
 use crate::notices::Notices;
 use crate::options::{Progress, StartOptions};
 use crate::questions::Questions;
@@ -66,7 +67,7 @@ impl Cluster {
             }
             shared.peer_client.load.set_busy_from(options.busy_proposals);
             let facts = NodeFacts { key: authority.node_key_hash(), ..facts };
-            let peers = blocking_with(&options.store, load_peers).await?;
+            let (peers, addresses) = blocking_with(&options.store, load_peers).await?;
             let (stopping, tasks) = (CancellationToken::new(), TaskTracker::new());
             let store = options.store.clone();
             let clock = sick::clock::open(&store, options.clock.clone()).await;
@@ -82,6 +83,7 @@ impl Cluster {
             let transport = TransportOptions { bind, socket, authority: authority.clone(), node, handler, network };
             let transport = Transport::bind(transport).await?;
             transport.set_peers(peers.clone());
+            addresses.into_iter().for_each(|(node, address)| transport.try_address(node, address));
             shared.connect(transport.clone());
             let context = Arc::new(NodeContext {
                 node,
@@ -95,6 +97,7 @@ impl Cluster {
                 clock,
                 directory: Directory::new(replicas.clone()),
                 quorums: QuorumMonitor::default(),
+                links: LinkTable::default(),
                 leaderless_times: LeaderlessTimes::default(),
                 replicas,
                 router,
@@ -113,7 +116,7 @@ impl Cluster {
             });
             rpc_handler.open(&context);
             let cluster = Cluster::new(context);
-            match cluster.begin(&options.progress, &shared, peers).await {
+            match cluster.begin(&options.progress, &options.waiting, &shared, peers).await {
                 Ok(()) => Ok(cluster),
                 Err(error) => {
                     cluster.shutdown().await;
@@ -126,6 +129,7 @@ impl Cluster {
     async fn begin(
         &self,
         progress: &Progress,
+        waiting: &Waiting,
         shared: &SharedContext,
         peers: BTreeMap<NodeId, Peer>,
     ) -> Result<(), StartError> {
@@ -148,11 +152,11 @@ impl Cluster {
             context.serve("former-replicas", move |context| scrub::release_lost(context, replicas.clone()));
         }
         context.tasks.close();
-        self.wait_for_directory().await
+        self.wait_for_directory(waiting).await
     }
 
     /// A node that has just joined waits until the directory is replicated to it: without it no request can be served.
-    async fn wait_for_directory(&self) -> Result<(), StartError> {
+    async fn wait_for_directory(&self, waiting: &Waiting) -> Result<(), StartError> {
         let mut watch = self.context().directory.watch();
         let known = async {
             let mut is_logged = false;
@@ -161,8 +165,10 @@ impl Cluster {
                     tracing::info!("waiting for the directory to be replicated to this node");
                     is_logged = true;
                 }
+                waiting(self.why_no_directory());
                 watch.changed(DIRECTORY_WAIT).await;
             }
+            waiting(None);
         };
         tokio::select! {
             biased;
@@ -171,6 +177,19 @@ impl Cluster {
             }
             () = self.removed() => Err(StartError::Removed),
         }
+    }
+
+    /// The broken links of this node, in either direction.
+    fn why_no_directory(&self) -> Option<String> {
+        let outward = members::own_links(self.context()).into_iter();
+        let outward =
+            outward.filter_map(|(node, link)| Some(format!("it does not reach node {}: {}", node.0, link.fault?)));
+        let inward = self.context().links.of_neighbours().into_iter().filter_map(|(node, mut links)| {
+            Some(format!("node {} does not reach it: {}", node.0, links.remove(&self.node())?.fault?))
+        });
+
+        let causes = Vec::from_iter(outward.chain(inward)).join("; ");
+        (!causes.is_empty()).then(|| format!("this node has joined, and waits for the cluster's data; {causes}"))
     }
 
     /// A new replica replays the directory's past, with old passwords, and a rebuilt node is listed early in it.
@@ -223,8 +242,12 @@ fn bind_port(options: &mut StartOptions) -> Result<(SocketAddr, Option<UdpSocket
     Ok((address, Some(socket)))
 }
 
-fn load_peers(store: &Store) -> Result<BTreeMap<NodeId, Peer>, StartError> {
-    Ok(members::load_peers(&Files::open(store.disk())?)?)
+/// The peers, and the addresses at which they last answered.
+type SavedPeers = (BTreeMap<NodeId, Peer>, BTreeMap<NodeId, SocketAddr>);
+
+fn load_peers(store: &Store) -> Result<SavedPeers, StartError> {
+    let files = Files::open(store.disk())?;
+    Ok((members::load_peers(&files)?, members::load_addresses(&files)?))
 }
 
 /// This node's identity and authority; created and saved when it is new.
@@ -237,9 +260,10 @@ async fn identify(options: &StartOptions, facts: &NodeFacts) -> Result<(Identity
         tracing::warn!("this data directory belongs to a full node, ignoring --witness");
     }
     if let (None, Some(join)) = (&known, &options.join) {
-        return members::join(store, join, facts.clone(), options.network.as_deref()).await;
+        return members::join(store, join, facts.clone(), options.network.as_deref(), &options.waiting).await;
     }
-    let (invitation, name) = (options.join.clone(), options.node_name.clone());
+    let invitation = options.join.clone();
+    let name = options.is_name_chosen.then(|| options.node_name.clone());
     let shards = options.shards;
     blocking_with(store, move |store| {
         let belongs = known.is_some();
@@ -253,7 +277,7 @@ async fn identify(options: &StartOptions, facts: &NodeFacts) -> Result<(Identity
         };
         let authority = Authority::open(&Files::open(store.disk())?, identity.node)?;
         if let Some(join) = invitation.filter(|_| belongs) {
-            members::check_belongs(store, &join, &identity, &authority, &name)?;
+            members::check_belongs(store, &join, &identity, &authority, name.as_deref())?;
             tracing::info!("data directory already belongs to the cluster, ignoring the join token");
         }
         Ok((identity, authority))

@@ -2,7 +2,7 @@
 
 use crate::clock::{Clock, SystemClock};
 use crate::limits::BUSY_PROPOSALS;
-use crate::members::Join;
+use crate::members::{Join, Waiting};
 use crate::raft::LogBounds;
 use crate::transport::Network;
 use model::FORMAT;
@@ -21,6 +21,8 @@ pub struct StartOptions {
     pub store: Store,
     /// This node's name; no two nodes of a cluster have the same.
     pub node_name: String,
+    /// Whether the operator has chosen that name; otherwise it follows the host name.
+    pub is_name_chosen: bool,
     /// Replaces the zone that the directory has for this node; `None` keeps it.
     pub zone: Option<String>,
     /// The name in its SMTP and IMAP greetings.
@@ -55,6 +57,8 @@ pub struct StartOptions {
     pub network: Option<Arc<dyn Network>>,
     /// Reports how far the replay of the logs is; not called when there is nothing to replay.
     pub progress: Progress,
+    /// Reports why a join does not get on.
+    pub waiting: Waiting,
 }
 
 impl StartOptions {
@@ -63,6 +67,7 @@ impl StartOptions {
         StartOptions {
             store,
             node_name: node_name.into(),
+            is_name_chosen: true,
             zone: None,
             hostname: node_name.into(),
             release: env!("CARGO_PKG_VERSION").into(),
@@ -79,6 +84,7 @@ impl StartOptions {
             busy_proposals: BUSY_PROPOSALS,
             network: None,
             progress: Arc::new(|_, _| ()),
+            waiting: Arc::new(drop),
         }
     }
 

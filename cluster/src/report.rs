@@ -4,6 +4,7 @@ use crate::clock::ClockTrust;
 use crate::disk_health::{DiskCondition, DiskReport};
 use crate::history::HistoryReport;
 use crate::limits::CATCH_UP_LAG_MAX;
+use crate::links::Links;
 use crate::status::{ClusterStatus, GroupStatus, Role};
 use faults::Fault;
 use model::{GroupId, NodeId};
@@ -23,6 +24,8 @@ pub struct NodeReport {
     pub deferred_names: BTreeMap<GroupId, u64>,
     /// `None` from a node before format 19.
     pub health: Option<NodeHealth>,
+    /// Its links to its peers; none from a node before format 20.
+    pub links: Links,
 }
 
 /// What may be wrong with a node that responds.
@@ -184,7 +187,10 @@ mod tests {
             let status =
                 ClusterStatus { node, node_name: String::new(), ca_fingerprint: String::new(), groups: vec![group] };
             let health = Some(NodeHealth { applied_earlier: [(GROUP, earlier)].into(), ..NodeHealth::default() });
-            (node, NodeReport { status, clock_offset_ms: 0, deferred_names: BTreeMap::new(), health })
+            (
+                node,
+                NodeReport { status, clock_offset_ms: 0, deferred_names: BTreeMap::new(), health, links: Links::new() },
+            )
         };
         applied.into_iter().zip(1..).map(report).collect()
     }

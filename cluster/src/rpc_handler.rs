@@ -59,6 +59,7 @@ impl Handler for RpcHandler {
                 Service::DeferredNames => Ok(codec::encode(&members::deferred_names(&context)).into()),
                 Service::Clock => Ok(codec::encode(&context.clock.reading()).into()),
                 Service::Health => members::answer_health(&context, from, &request),
+                Service::Links => members::answer_links(&context, from, &request),
                 Service::Usage => members::answer_usage(&context).await,
                 Service::Configure => members::released_replicas(&context, &request).await,
                 Service::Handover => members::take_over_bodies(&context, &request).await,
@@ -85,6 +86,8 @@ impl Handler for RpcHandler {
                 self.router.serve(from, service, head, duplex).await;
             } else if service == Service::Delegate {
                 crate::delegation::serve(self.context(), from, &head, duplex).await;
+            } else if let (Service::Detour | Service::BulkDetour, Ok(context)) = (service, self.context()) {
+                context.transport.serve_detour(self, &head, duplex).await;
             }
         })
     }

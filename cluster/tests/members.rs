@@ -53,7 +53,7 @@ async fn refused(host: &Cluster, name: &str, join: Join) -> String {
     let (data, before) = (tempfile::tempdir().unwrap(), host.nodes().await.unwrap());
     let error = launch(data.path(), name, Some(join)).await.err().expect("it must not join");
     assert_eq!(host.nodes().await.unwrap(), before, "nothing is changed");
-    assert!(matches!(error, StartError::Join(_)), "{error}");
+    assert!(matches!(error, StartError::Join(_) | StartError::NotAdmitted(_)), "{error}");
     error.to_string()
 }
 

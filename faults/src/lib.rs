@@ -147,10 +147,14 @@ pub enum Fault {
     WitnessReleasesEarly = 65,
     /// A resource is replaced or removed although it has changed since the proposer read it (I3).
     DavIgnoresCondition = 66,
+    /// Nodes whose link is broken use no detour, although a third reaches both.
+    NoDetours = 67,
+    /// `status` overlooks that a node carries the detour between two others (I20).
+    DetourNodeExpendable = 68,
 }
 
 /// All of them.
-pub const ALL: [Fault; 66] = [
+pub const ALL: [Fault; 68] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -217,6 +221,8 @@ pub const ALL: [Fault; 66] = [
     Fault::AnyPulseVouches,
     Fault::WitnessReleasesEarly,
     Fault::DavIgnoresCondition,
+    Fault::NoDetours,
+    Fault::DetourNodeExpendable,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -308,6 +314,8 @@ impl Fault {
             Fault::AnyPulseVouches => "any-pulse-vouches",
             Fault::WitnessReleasesEarly => "witness-releases-early",
             Fault::DavIgnoresCondition => "dav-ignores-condition",
+            Fault::NoDetours => "no-detours",
+            Fault::DetourNodeExpendable => "detour-node-expendable",
         }
     }
 

@@ -3,7 +3,7 @@
 //! A feature is used only when the cluster's active format has it. A number in this table never changes.
 
 /// The highest format that this release supports, and the one at which it founds a cluster.
-pub const FORMAT: u32 = 19;
+pub const FORMAT: u32 = 20;
 
 /// Something that nodes of an earlier format cannot read or would apply differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -124,6 +124,8 @@ pub enum Feature {
     Muting,
     /// Reminders of unanswered messages, whose times are among those of snoozes.
     Reminders,
+    /// Nodes report whom they reach, and pass on the streams of those whose link is broken.
+    Detours,
 }
 
 impl Feature {
@@ -161,6 +163,7 @@ impl Feature {
             Masks => 19,
             Muting | Reminders => 19,
             SickNodes | AuditSubjects | OnBehalf | AnySender => 19,
+            Detours => 20,
         }
     }
 

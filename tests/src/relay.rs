@@ -30,6 +30,8 @@ pub enum Way {
     Pass,
     /// They are lost.
     Drop,
+    /// Those with more bytes are lost.
+    UpTo(usize),
     /// They arrive later.
     Delay(Duration),
     /// This many of a hundred are lost.
@@ -154,6 +156,7 @@ impl Table {
         let delay = match way {
             Way::Pass | Way::Twice => Some(Duration::ZERO),
             Way::Drop => None,
+            Way::UpTo(bytes_max) => (bytes <= bytes_max).then_some(Duration::ZERO),
             Way::Delay(delay) => Some(delay),
             Way::Loss(percent) => (!is_lost(random, u64::from(percent) * 10)).then_some(Duration::ZERO),
             Way::Line(line) => {

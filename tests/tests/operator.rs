@@ -45,7 +45,7 @@ fn an_empty_directory_becomes_a_new_cluster_once() {
     let mut refused = Node::spawn(&data, &[&usual[..], &marker].concat()).unwrap();
     let (code, log) = refused.ended(PATIENCE).expect("it does not start");
     assert_eq!(code, Some(5), "{log}");
-    for step in ["mount it", "mailnode node remove mail", "mailnode token create", "mailnode --new-cluster"] {
+    for step in ["mount it", "mailnode node replace mail", "mailnode token create", "mailnode --new-cluster"] {
         assert!(log.contains(step), "{step} is not in: {log}");
     }
     assert_eq!(fs::read_dir(&data).unwrap().count(), 0, "nothing is written under a mount point");

@@ -2,8 +2,12 @@
 
 use std::time::Duration;
 
-/// Timeout of a join: a restart of the contacted node, or an election there, fits.
+/// Timeout of a join: a restart of the contacted node meanwhile, or an election there, fits.
 pub const JOIN_TIMEOUT: Duration = Duration::from_secs(60);
+/// The same while that node has never answered. Then the address or a firewall is wrong, and waiting does not help.
+pub const JOIN_CONTACT_TIMEOUT: Duration = Duration::from_secs(8);
+/// How long a cluster with one account may be a reinstalled node of another: a long weekend until somebody looks.
+pub const NEW_CLUSTER_FOR_MS: u64 = 4 * 24 * 3_600 * 1_000;
 /// Delay between two join requests.
 pub const JOIN_RETRY_WAIT: Duration = Duration::from_millis(500);
 /// Polling interval of a node that waits for its first copy of the directory.

@@ -42,6 +42,12 @@ pub const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 pub const DIAL_TIMEOUT: Duration = Duration::from_secs(2);
 /// Addresses of a peer's host name that are tried, one after the other.
 pub const DIAL_ADDRESSES_MAX: usize = 4;
+/// Addresses of a peer that are remembered: the one that worked, its own source address, and a neighbour's.
+pub const KNOWN_ADDRESSES_MAX: usize = 3;
+/// How long a dial waits for the resolver before it also tries those: one that works has answered by then.
+pub const RESOLVER_HEAD_START: Duration = Duration::from_millis(100);
+/// Interval at which a name that did not resolve is tried again, while its peer is connected without it.
+pub const RESOLVE_AGAIN_INTERVAL: Duration = Duration::from_secs(15);
 /// First backoff after a failed dial; doubled with every consecutive failure.
 pub const DIAL_BACKOFF_MIN: Duration = Duration::from_millis(50);
 /// The longest such backoff: a peer that is back is reached within a second.
@@ -50,6 +56,23 @@ pub const DIAL_BACKOFF_MAX: Duration = Duration::from_millis(500);
 pub const UNKNOWN_PEER_REPORTED_AFTER: Duration = Duration::from_secs(5);
 /// It is forgotten so long after its last attempt.
 pub const UNKNOWN_PEER_FORGOTTEN_AFTER: Duration = Duration::from_secs(10);
+/// Interval at which a node looks whether a link is suspect, and probes its links while one is.
+pub const LINK_CHECK_INTERVAL: Duration = Duration::from_millis(500);
+/// Interval of the probes otherwise. Only they notice a path that loses large packets.
+pub const LINK_PROBE_INTERVAL: Duration = Duration::from_secs(5);
+/// Timeout of such a probe: a dial fits.
+pub const LINK_PROBE_TIMEOUT: Duration = Duration::from_secs(2);
+/// Its padding: QUIC's smallest packet size (RFC 9000 section 14), so that it fills one.
+pub const LINK_PROBE_BYTES: usize = 1_200;
+/// Failed probes in a row that show a loss of large packets, if the connection is still open. They take longer than
+/// twice [`IDLE_TIMEOUT`], after which a link that is cut in one direction is closed at both ends.
+pub const LARGE_PROBES_LOST_MAX: u32 = 4;
+/// How long a link must work before a detour around it ends, or one through it begins.
+pub const LINK_STEADY_AFTER: Duration = Duration::from_secs(5);
+/// The nodes between the ends of a detour: enough for five nodes in a chain.
+pub const DETOUR_NODES_MAX: usize = 3;
+/// How long after its last detour a node is still avoided as a leader, so that a flapping link moves leaders once.
+pub const DETOUR_REMEMBERED_FOR: Duration = Duration::from_secs(60);
 /// Idle timeout of a connection; its calls then fail with an unknown outcome.
 pub const IDLE_TIMEOUT: Duration = Duration::from_secs(4);
 /// Keep-alive interval of an idle connection: longer than [`super::HISTORY_INTERVAL`], whose calls make it needless.

@@ -103,8 +103,8 @@ fn explain(refusal: Refusal, facts: &NodeFacts, is_witness: bool) -> String {
         Refusal::Expired => format!("the token has expired; {AGAIN}"),
         Refusal::Used => format!("the token was used by another node; {AGAIN}"),
         Refusal::Exists => format!(
-            "a node named {0} already exists; choose another --name, or if this machine was {0} and lost its data, \
-             run on another node: mailnode node remove {0}",
+            "a node named {0} already exists; join under another name with the same token, such as --name {0}-2. If this \
+             machine was {0} and has lost its data, then run: mailnode node replace {0} {0}-2",
             facts.name
         ),
         Refusal::Invalid => format!("invalid node name {:?} or address {:?}", facts.name, facts.address),

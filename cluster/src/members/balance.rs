@@ -61,12 +61,13 @@ fn working(context: &NodeContext, rows: &DirectoryRows) -> BTreeSet<NodeId> {
     connected(context).into_iter().filter(works).collect()
 }
 
-/// The same, without those that are less fit to lead than an active one (I19).
+/// The same, without those that are less fit to lead than an active one (I19). Of equally fit nodes, those that reach
+/// all others directly are better than the ends of a broken link.
 fn fittest(context: &NodeContext, rows: &DirectoryRows) -> BTreeSet<NodeId> {
-    let fitness = |node: &NodeId| context.router.vitals.fitness(*node);
+    let fitness = |node: &NodeId| (context.router.vitals.fitness(*node), context.links.has_detoured(*node));
     let mut nodes = working(context, rows);
     let active = nodes.iter().filter(|node| rows.state(**node) == Some(NodeState::Active));
-    let best = active.map(fitness).min().unwrap_or_default();
+    let best = active.map(fitness).min().unwrap_or((Fitness::Fit, true));
     nodes.retain(|node| fitness(node) <= best);
     nodes
 }

@@ -85,9 +85,10 @@ mod tests {
         let store = open_store(blank.path());
         let address = "127.0.0.1:9".to_string();
         let facts = NodeFacts { name: "two".into(), address, format: FORMAT - 1, ..NodeFacts::default() };
-        let refused = join(&store, &invited, facts.clone(), None).await.err().unwrap().to_string();
+        let waiting: crate::Waiting = std::sync::Arc::new(drop);
+        let refused = join(&store, &invited, facts.clone(), None, &waiting).await.err().unwrap().to_string();
         assert!(refused.contains("too old for the cluster"), "{refused}");
-        let admitted = join(&store, &invited, NodeFacts { format: FORMAT, ..facts }, None).await;
+        let admitted = join(&store, &invited, NodeFacts { format: FORMAT, ..facts }, None, &waiting).await;
         assert!(admitted.is_ok(), "the token is still good");
         cluster.shutdown().await;
     }

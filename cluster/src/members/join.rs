@@ -8,21 +8,25 @@ use crate::authority::Authority;
 use crate::error::StartError;
 use crate::files::Files;
 use crate::identity::Identity;
-use crate::limits::{JOIN_RETRY_WAIT, JOIN_TIMEOUT};
+use crate::limits::{JOIN_CONTACT_TIMEOUT, JOIN_RETRY_WAIT, JOIN_TIMEOUT};
 use crate::members::peers;
 use crate::members::token::{Token, prove};
 use crate::runtime::{Instant, blocking_with, sleep_until};
-use crate::transport::{JoinError, Network, Peer, join_request};
+use crate::transport::{Contact, JoinError, Network, Peer, join_request};
 use bytes::Bytes;
 use model::directory::row::{NodeFacts, TokenId};
 use model::directory::view;
 use model::{GroupId, NodeId, codec};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use storage::Store;
 
 /// The version of a witness's request. A release without witnesses cannot decode it, so it never admits a full node.
 const WITNESS_REQUEST: u8 = 2;
+
+/// Called with the reason when a start waits for other nodes because something is wrong, and with `None` after that.
+pub type Waiting = Arc<dyn Fn(Option<String>) + Send + Sync>;
 
 /// How an empty node joins its cluster.
 #[derive(Clone, Debug)]
@@ -90,6 +94,7 @@ pub async fn join(
     join: &Join,
     facts: NodeFacts,
     network: Option<&dyn Network>,
+    waiting: &Waiting,
 ) -> Result<(Identity, Authority), StartError> {
     let token: Token = join.token.parse().map_err(|reason: &str| StartError::Join(reason.into()))?;
     if join.address == facts.address {
@@ -98,18 +103,20 @@ pub async fn join(
     let key = blocking_with(store, prepare_node_key).await?;
     let facts = NodeFacts { key, ..facts };
     let target = JoinTarget { join, token: &token, network, is_witness: store.is_witness() };
-    let admitted = request_until(&target, &facts, Instant::now() + JOIN_TIMEOUT).await?;
-    blocking_with(store, move |store| install(store, admitted)).await
+    let (admitted, contact) = request_until(&target, &facts, waiting).await?;
+    waiting(None);
+    blocking_with(store, move |store| install(store, admitted, contact)).await
 }
 
 /// Whether a data directory that already belongs to a node may be started with `--join`: it must be that node of the
-/// token's cluster, and then the token is not needed. Changes nothing. Blocks.
+/// token's cluster, and then the token is not needed. `name` is the one that the operator has chosen, if any.
+/// Changes nothing. Blocks.
 pub fn check_belongs(
     store: &Store,
     join: &Join,
     identity: &Identity,
     authority: &Authority,
-    name: &str,
+    name: Option<&str>,
 ) -> Result<(), StartError> {
     let data = store.data().display();
     // An unreadable token proves nothing, like one that was used long ago and lost since.
@@ -120,8 +127,8 @@ pub fn check_belongs(
              --join and --token to restart this node"
         )));
     }
-    match known_name(store, identity)? {
-        Some(own) if own != name => Err(StartError::Join(format!(
+    match known_name(store, identity)?.zip(name) {
+        Some((own, name)) if own != name => Err(StartError::Join(format!(
             "{data} belongs to node {own}, not {name}; use an empty data directory to join as {name}, or restart \
              {own} with: --name {own}"
         ))),
@@ -149,12 +156,20 @@ struct JoinTarget<'a> {
     is_witness: bool,
 }
 
-async fn request_until(target: &JoinTarget<'_>, facts: &NodeFacts, deadline: Instant) -> Result<Admitted, StartError> {
+async fn request_until(
+    target: &JoinTarget<'_>,
+    facts: &NodeFacts,
+    waiting: &Waiting,
+) -> Result<(Admitted, Option<Contact>), StartError> {
+    let began = Instant::now();
+    let mut has_answered = false;
     loop {
-        let reason = match request(target, facts, deadline).await {
-            Ok(JoinResponse::Admitted(admitted)) => return Ok(admitted),
-            Ok(JoinResponse::Refused(reason)) => return Err(StartError::Join(reason)),
-            Ok(JoinResponse::Later(reason)) => reason,
+        let answer = request(target, facts, began + JOIN_TIMEOUT).await;
+        has_answered |= !matches!(answer, Err(JoinError::Address(_) | JoinError::Unreachable(_)));
+        let reason = match answer {
+            Ok((JoinResponse::Admitted(admitted), contact)) => return Ok((admitted, contact)),
+            Ok((JoinResponse::Refused(reason), _)) => return Err(StartError::NotAdmitted(reason)),
+            Ok((JoinResponse::Later(reason), _)) => reason,
             Err(error @ JoinError::Refused(_)) if target.is_witness => {
                 let hint = "its release may be too old for a witness: upgrade every node first";
                 return Err(StartError::Join(format!("{error}; {hint}")));
@@ -162,39 +177,60 @@ async fn request_until(target: &JoinTarget<'_>, facts: &NodeFacts, deadline: Ins
             Err(error @ (JoinError::Refused(_) | JoinError::OtherCluster)) => {
                 return Err(StartError::Join(error.to_string()));
             }
-            Err(error) => error.to_string(),
+            Err(error @ JoinError::Address(_)) => format!("{error}; give --join an IP address"),
+            Err(error @ JoinError::Unreachable(_)) => {
+                format!("{error}; check that a node runs there, and that firewalls pass UDP to that port, not only TCP")
+            }
+            Err(error @ JoinError::Unknown(_)) => error.to_string(),
         };
+
         let next = Instant::now() + JOIN_RETRY_WAIT;
-        if next >= deadline {
+        if next >= began + if has_answered { JOIN_TIMEOUT } else { JOIN_CONTACT_TIMEOUT } {
             return Err(StartError::Join(reason));
         }
         tracing::warn!(address = target.join.address, reason, "join request not accepted yet, will retry");
+        waiting(Some(format!("this node waits to join through {}: {reason}", target.join.address)));
         sleep_until(next).await;
     }
 }
 
-async fn request(target: &JoinTarget<'_>, facts: &NodeFacts, deadline: Instant) -> Result<JoinResponse, JoinError> {
+/// A custom network has no contact, because it needs no addresses.
+async fn request(
+    target: &JoinTarget<'_>,
+    facts: &NodeFacts,
+    deadline: Instant,
+) -> Result<(JoinResponse, Option<Contact>), JoinError> {
     let JoinTarget { join, token, network, is_witness } = target;
     let request = |binding| {
         let proof = prove(&token.key(), &binding, facts, *is_witness);
         Bytes::from(JoinRequest { token: token.id, proof, facts: facts.clone() }.encode(*is_witness))
     };
-    let answer = match network {
-        Some(network) => network.request_join(&join.address, Box::new(request), deadline).await?,
-        None => join_request(&join.address, token.fingerprint, request, deadline).await?,
+    let (answer, contact) = match network {
+        Some(network) => (network.request_join(&join.address, Box::new(request), deadline).await?, None),
+        None => {
+            let (answer, contact) = join_request(&join.address, token.fingerprint, request, deadline).await?;
+            (answer, Some(contact))
+        }
     };
-    codec::decode(&answer).map_err(|error| JoinError::Unknown(format!("cannot decode the response: {error}")))
+
+    let response = codec::decode(&answer);
+    Ok((response.map_err(|error| JoinError::Unknown(format!("cannot decode the response: {error}")))?, contact))
 }
 
 fn prepare_node_key(store: &Store) -> Result<[u8; 32], StartError> {
     Ok(Authority::prepare_node_key(&Files::open(store.disk())?)?)
 }
 
-fn install(store: &Store, admitted: Admitted) -> Result<(Identity, Authority), StartError> {
+fn install(store: &Store, admitted: Admitted, contact: Option<Contact>) -> Result<(Identity, Authority), StartError> {
     let Admitted { node, ca_key, ca_certificate, peers } = admitted;
     let files = Files::open(store.disk())?;
     let authority = Authority::adopt(&files, &ca_key, &ca_certificate, node)?;
     peers::save(&files, &peers)?;
+    if let Some(Contact { address, key }) = contact {
+        // Its listed name may not resolve here. It will pass on the addresses of the others.
+        let contacted = peers.iter().filter(|(_, peer)| Some(peer.key) == key);
+        peers::save_addresses(&files, &contacted.map(|(node, _)| (*node, address)).collect())?;
+    }
     let identity = Identity::admitted(node);
     identity.save(store)?;
     tracing::info!(node = node.0, peers = peers.len(), "joined the cluster");
@@ -244,7 +280,7 @@ mod tests {
         let facts = NodeFacts { name: "two".into(), key, format: model::FORMAT, ..NodeFacts::default() };
         let token = join.token.parse().unwrap();
         let target = JoinTarget { join: &join, token: &token, network: None, is_witness: false };
-        let admitted = request_until(&target, &facts, Instant::now() + JOIN_TIMEOUT).await.unwrap();
+        let (admitted, _) = request_until(&target, &facts, &(Arc::new(drop) as Waiting)).await.unwrap();
         assert_eq!(admitted.node, NodeId(2));
         // The process ends before it saves the response, and starts again.
         drop(admitted);
@@ -268,6 +304,8 @@ mod tests {
         let renamed = StartOptions { join: Some(join.clone()), ..StartOptions::alone(two_store.clone(), "three") };
         let refused = Cluster::start(renamed).await.err().unwrap().to_string();
         assert!(refused.contains("--name two"), "{refused}");
+        let moved = StartOptions { join: Some(join.clone()), ..StartOptions::alone(two_store.clone(), "three") };
+        Cluster::start(StartOptions { is_name_chosen: false, ..moved }).await.unwrap().shutdown().await;
         one.shutdown().await;
     }
 }

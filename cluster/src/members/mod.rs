@@ -4,7 +4,8 @@
 //! ```text
 //! join (new node)  →  admit (any node)  →  directory
 //! directory  →  placement_controller (on its leader: plans)  →  directory  →  reconcile (on each group's leader)
-//! on every node: registration, peer_sync, peer_discovery, replica_gc, balance (leadership), quorum_check, health_check
+//! on every node: registration, peer_sync, peer_discovery, replica_gc, balance (leadership), quorum_check, health_check,
+//!                link_check
 //! ```
 
 mod admit;
@@ -14,6 +15,7 @@ mod format_version;
 mod health_check;
 mod join;
 mod leaders;
+mod link_check;
 mod operations;
 mod peer_discovery;
 mod peer_sync;
@@ -34,10 +36,11 @@ pub use balance::step_down_all;
 pub use body_handover::{hand_over_from, take_over_bodies};
 pub use format_version::check_supported;
 pub use health_check::run as check_health;
-pub use join::{Join, check_belongs, join};
+pub use join::{Join, Waiting, check_belongs, join};
+pub use link_check::{answer_links, own_links};
 pub use operations::TokenError;
 pub use peer_discovery::known_members;
-pub use peers::{load as load_peers, load_witnesses, save as save_peers};
+pub use peers::{load as load_peers, load_addresses, load_witnesses, save as save_peers};
 pub use registration::register_founder;
 pub use replica_gc::released_replicas;
 pub use status_poll::{StatusResponse, answer_health, deferred_names, local_status, poll_nodes};
@@ -63,4 +66,5 @@ pub(crate) fn start(context: &Arc<NodeContext>, peers: BTreeMap<NodeId, Peer>) {
     context.serve("body-repair", |context| context.body_repair.clone().run(context.transport.clone()));
     context.serve("format-version", format_version::run);
     context.serve("quorum-check", quorum_check::run);
+    context.serve("link-check", link_check::run);
 }

@@ -2,9 +2,10 @@
 //! them out.
 
 use crate::error::{ProposeError, ReadError};
+use crate::fitness::Fitness;
 use crate::handle::Cluster;
 use crate::leaderless::Leaders;
-use crate::limits::{DIAL_BACKOFF_MIN, FIND_NODE_TIMEOUT};
+use crate::limits::{DIAL_BACKOFF_MIN, FIND_NODE_TIMEOUT, NEW_CLUSTER_FOR_MS};
 use crate::members::token::Token;
 use crate::members::usage::Measurements;
 use crate::members::{placement_controller, status_poll};
@@ -15,10 +16,11 @@ use crate::transport::{CallError, Service, resolve};
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use model::directory::members::MemberCommand;
-use model::directory::row::{NodeRow, TokenId, TokenRow};
+use model::directory::row::{NodeRow, NodeState, TokenId, TokenRow};
 use model::directory::view;
-use model::{Feature, GroupId, NodeId, Refusal, Reply};
+use model::{Feature, GroupId, NodeId, Refusal, Reply, UnixMillis};
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -67,6 +69,34 @@ impl Cluster {
     /// The witnesses in the local copy of the directory, removed nodes included. Reads memory only.
     pub fn witnesses(&self) -> BTreeSet<NodeId> {
         self.context().directory.last_rows().map(|rows| rows.witnesses.clone()).unwrap_or_default()
+    }
+
+    /// Whether the local copy of the directory lists this node as drained. Reads memory only.
+    pub fn is_draining(&self) -> bool {
+        self.context().directory.last_rows().is_some_and(|rows| rows.state(self.node()) == Some(NodeState::Draining))
+    }
+
+    /// Whether this node could serve clients while every active one is down or has a full or failed disk. Then it does, although it is drained. Reads
+    /// memory only.
+    pub fn is_last_server(&self) -> bool {
+        let context = self.context();
+        let rows = context.directory.last_rows().unwrap_or_default();
+        let serves = |(node, row): (NodeId, &NodeRow)| {
+            let works = !context.router.vitals.is_unresponsive(node)
+                && !matches!(context.router.vitals.fitness(node), Fitness::NearlyFull | Fitness::Broken);
+            row.state == NodeState::Active && !rows.is_witness(node) && works
+        };
+        !self.is_witness() && !self.has_lost_quorum(GroupId::DIRECTORY) && !rows.members().any(serves)
+    }
+
+    /// The addresses of nodes of another cluster that take this one for their peer, while this one is new: alone, young,
+    /// and without an account but its first. It was probably their member and has been reinstalled, and would bounce
+    /// the mail of their users. Anybody can pose as such a node, so other clusters ignore them. Reads memory only.
+    pub fn former_peers(&self) -> BTreeSet<IpAddr> {
+        let is_young = |since: UnixMillis| self.context().clock.now().saturating_sub(since) < NEW_CLUSTER_FOR_MS;
+        let rows = self.context().directory.last_rows();
+        let is_new = rows.is_some_and(|rows| rows.nodes.len() <= 1 && rows.unused_since.is_some_and(is_young));
+        if is_new { self.context().transport.foreign_peers() } else { BTreeSet::new() }
     }
 
     /// Tries to reach a node at an address that the directory does not list, and waits until it responds there. Then it

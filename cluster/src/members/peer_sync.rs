@@ -2,7 +2,7 @@
 
 use crate::context::NodeContext;
 use crate::error::StartError;
-use crate::files::Files;
+use crate::files::{FileError, Files};
 use crate::limits::PEER_SYNC_INTERVAL;
 use crate::members::peer_discovery::discover_peers;
 use crate::members::peers;
@@ -19,13 +19,14 @@ pub async fn run(context: Arc<NodeContext>, set: Arc<Mutex<BTreeMap<NodeId, Peer
     let mut peers = set.lock().clone();
     let mut watch = context.directory.watch();
     let mut witnesses = BTreeSet::new();
+    let mut addresses = BTreeMap::new();
     loop {
         let rows = context.directory.rows().await;
         if let Some(rows) = &rows {
             context.transport.set_witnesses(rows.witnesses.clone());
             if rows.witnesses != witnesses {
                 witnesses.clone_from(&rows.witnesses);
-                save_witnesses(&context, witnesses.clone()).await;
+                save(&context, "witnesses", witnesses.clone(), peers::save_witnesses).await;
             }
         }
         let known = rows.as_ref().map_or_else(|| peers.clone(), |rows| peers::after(rows, &peers));
@@ -33,8 +34,14 @@ pub async fn run(context: Arc<NodeContext>, set: Arc<Mutex<BTreeMap<NodeId, Peer
         if now != peers {
             context.transport.set_peers(now.clone());
             set.lock().clone_from(&now);
-            save(&context, now.clone()).await;
+            save(&context, "peers", now.clone(), peers::save).await;
             peers = now;
+        }
+        let working =
+            context.transport.peers().into_iter().filter_map(|peer| Some((peer.node, peer.remote?))).collect();
+        if working != addresses {
+            addresses = working;
+            save(&context, "addresses", addresses.clone(), peers::save_addresses).await;
         }
         if let Some(rows) = rows {
             context.transport.set_removed(peers::removed(&rows));
@@ -52,17 +59,14 @@ pub async fn run(context: Arc<NodeContext>, set: Arc<Mutex<BTreeMap<NodeId, Peer
     }
 }
 
-async fn save_witnesses(context: &NodeContext, witnesses: BTreeSet<NodeId>) {
-    let save =
-        move |store: &Store| Ok::<_, StartError>(peers::save_witnesses(&Files::open(store.disk())?, &witnesses)?);
+async fn save<T: Send + 'static>(
+    context: &NodeContext,
+    what: &str,
+    list: T,
+    write: fn(&Files, &T) -> Result<(), FileError>,
+) {
+    let save = move |store: &Store| Ok::<_, StartError>(write(&Files::open(store.disk())?, &list)?);
     if let Err(error) = blocking_with(&context.store, save).await {
-        tracing::error!(%error, "failed to write the list of witnesses");
-    }
-}
-
-async fn save(context: &NodeContext, peers: BTreeMap<NodeId, Peer>) {
-    let save = move |store: &Store| Ok::<_, StartError>(peers::save(&Files::open(store.disk())?, &peers)?);
-    if let Err(error) = blocking_with(&context.store, save).await {
-        tracing::error!(%error, "failed to write the peer list");
+        tracing::error!(%error, "failed to write the list of {what}");
     }
 }

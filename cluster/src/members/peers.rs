@@ -6,10 +6,13 @@ use crate::replicas::DirectoryRows;
 use crate::transport::Peer;
 use model::{NodeId, codec};
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddr;
 
 const FILE: &str = "peers";
 /// Exists only in a cluster that has had a witness. Only used for advice to the operator.
 const WITNESSES_FILE: &str = "witnesses";
+/// The address at which each peer last answered, for a start while names do not resolve. It may be lost (I13).
+const ADDRESSES_FILE: &str = "addresses";
 
 /// The members in the directory that can be reached.
 pub fn of(rows: &DirectoryRows) -> BTreeMap<NodeId, Peer> {
@@ -39,6 +42,19 @@ pub fn load(files: &Files) -> Result<BTreeMap<NodeId, Peer>, FileError> {
 /// Saves the peers for the next start. Blocks.
 pub fn save(files: &Files, peers: &BTreeMap<NodeId, Peer>) -> Result<(), FileError> {
     files.write(FILE, &codec::encode(peers))
+}
+
+/// The addresses that were last saved. Blocks.
+pub fn load_addresses(files: &Files) -> Result<BTreeMap<NodeId, SocketAddr>, FileError> {
+    Ok(files.read(ADDRESSES_FILE)?.and_then(|bytes| codec::decode(&bytes).ok()).unwrap_or_default())
+}
+
+/// Saves the addresses that work now, and keeps those of the other peers. Blocks.
+pub fn save_addresses(files: &Files, working: &BTreeMap<NodeId, SocketAddr>) -> Result<(), FileError> {
+    let saved = load_addresses(files)?;
+    let mut addresses = saved.clone();
+    addresses.extend(working);
+    if addresses == saved { Ok(()) } else { files.write(ADDRESSES_FILE, &codec::encode(&addresses)) }
 }
 
 /// The witnesses that were last saved. Blocks.

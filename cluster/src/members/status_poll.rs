@@ -3,13 +3,15 @@
 use crate::context::NodeContext;
 use crate::fitness::Vitals;
 use crate::limits::STATUS_TIMEOUT;
+use crate::links::Links;
+use crate::members::link_check::{own_links, request_links};
 use crate::replicas::DesiredGroup;
 use crate::report::{NodeHealth, NodeReport, WitnessReport};
 use crate::runtime::Instant;
 use crate::status::ClusterStatus;
 use crate::transport::Service;
 use bytes::Bytes;
-use futures::future::{join_all, join3};
+use futures::future::{join_all, join4};
 use model::{Feature, GroupId, NodeId, UnixMillis, codec};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -98,15 +100,18 @@ async fn request_status(context: &NodeContext, node: NodeId) -> Option<(StatusRe
 /// See [`crate::Cluster::overview`].
 pub async fn overview(context: &NodeContext) -> BTreeMap<NodeId, NodeReport> {
     let rows = context.directory.recent_rows().await.unwrap_or_default();
-    let own = NodeReport {
+    let mut own = NodeReport {
         status: context.status(),
         clock_offset_ms: 0,
         deferred_names: deferred_names(context),
         health: Some(local_health(context)),
+        links: Links::new(),
     };
     let others = rows.members().map(|(node, _)| node).filter(|node| *node != context.node);
     let reports =
         join_all(others.map(|node| request_report(context, node, rows.lacks(node, Feature::SickNodes)))).await;
+    // Last, so that they explain why a peer has just not answered.
+    own.links = own_links(context);
     reports.into_iter().flatten().chain([own]).map(|report| (report.status.node, report)).collect()
 }
 
@@ -118,10 +123,21 @@ async fn request_report(context: &NodeContext, node: NodeId, is_earlier_release:
             false => request_health(context, node, &HealthRequest::Report).await.map(Some),
         }
     };
-    let (status, names, health) =
-        join3(request_status(context, node), request_deferred_names(context, node), health).await;
+    let (status, names, links, health) = join4(
+        request_status(context, node),
+        request_deferred_names(context, node),
+        request_links(context, node),
+        health,
+    )
+    .await;
     let (StatusResponse { status, .. }, clock_offset_ms) = status?;
-    Some(NodeReport { status, clock_offset_ms, deferred_names: names.unwrap_or_default(), health: health? })
+    Some(NodeReport {
+        status,
+        clock_offset_ms,
+        deferred_names: names.unwrap_or_default(),
+        health: health?,
+        links: links.unwrap_or_default(),
+    })
 }
 
 /// Calls [`Service::Health`] on another node.

@@ -8,7 +8,7 @@ use crate::authority::certificate_key_hash;
 use crate::error::StartError;
 use crate::files::Files;
 use crate::limits::RECOVERY_PROBE_TIMEOUT;
-use crate::members::load_peers;
+use crate::members::{load_addresses, load_peers};
 use crate::quorum::is_majority;
 use crate::runtime::{Instant, blocking_with};
 use crate::transport::{JoinError, join_request};
@@ -27,15 +27,25 @@ pub fn probe_peers(store: &Store, node: NodeId) -> BoxFuture<'_, Result<Vec<Stri
     Box::pin(async move {
         let load = |store: &Store| {
             let files = Files::open(store.disk())?;
-            Ok::<_, StartError>((load_peers(&files)?, files.read("ca.crt")?.unwrap_or_default()))
+            Ok::<_, StartError>((
+                load_peers(&files)?,
+                load_addresses(&files)?,
+                files.read("ca.crt")?.unwrap_or_default(),
+            ))
         };
-        let (mut peers, authority) = blocking_with(store, load).await?;
+        let (mut peers, remembered, authority) = blocking_with(store, load).await?;
         let own = peers.remove(&node).filter(|_| !peers.is_empty()).map(|peer| peer.address);
         let authority = CertificateDer::from_pem_slice(&authority).ok();
         let fingerprint = authority.and_then(|certificate| certificate_key_hash(&certificate));
         let known = peers.len();
-        let addresses = peers.into_values().map(|peer| peer.address).chain(own.clone());
-        let asked = addresses.map(|address| async move { answers(&address, fingerprint).await.then_some(address) });
+        let addresses = peers.into_iter().map(|(node, peer)| (peer.address, remembered.get(&node).copied()));
+        let asked = addresses.chain(own.clone().map(|own| (own, None))).map(|(listed, last)| async move {
+            // A peer whose name does not resolve may well be running.
+            let last = last.map(|last| last.to_string()).filter(|last| *last != listed);
+            let tries = [&listed].into_iter().chain(&last).map(|address| answers(address, fingerprint));
+            let is_alive = join_all(tries).await.contains(&true);
+            is_alive.then_some(listed)
+        });
         let alive: Vec<String> = join_all(asked).await.into_iter().flatten().collect();
         let is_running = own.is_some_and(|own| alive.contains(&own)) || (known > 0 && is_majority(alive.len(), known));
         if is_running { Err(RecoverError::PeersAlive(alive)) } else { Ok(alive) }

@@ -8,8 +8,8 @@ use crate::runtime::{next_beat, sleep, timeout, timeout_at};
 use crate::watch::Subscription;
 use model::directory::row::{GroupRow, NodeRow, NodeState};
 use model::directory::zones::Zones;
-use model::directory::{view, witnesses};
-use model::{Feature, GroupId, NodeId, ReadError};
+use model::directory::{account_ids, view, witnesses};
+use model::{AccountId, Feature, GroupId, NodeId, ReadError, UnixMillis};
 use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -28,6 +28,8 @@ pub struct DirectoryRows {
     pub groups: BTreeMap<GroupId, GroupRow>,
     /// The highest replica id that was drawn: these rows know nothing of replicas above it.
     pub drawn: u64,
+    /// When the first account was made, while no second one has been; [`UnixMillis::MAX`] before the first.
+    pub unused_since: Option<UnixMillis>,
     /// The active format version.
     pub active_format: u32,
     /// Whether the cluster has ever continued with one node alone.
@@ -52,10 +54,16 @@ impl DirectoryRows {
         let (nodes, groups) = (view::nodes(view)?, view::groups(view)?);
         let (drawn, active_format) = (view::counter(view, "replica")?, view::active_format(view)?);
         let (was_recovered, zones) = (view::recovery(view)?.is_some(), Zones::read(view)?);
+        let unused_since = match account_ids::last(view)? {
+            AccountId(0) => Some(UnixMillis::MAX),
+            first @ AccountId(1) => view::account(view, first)?.map(|row| row.created_at),
+            _ => None,
+        };
         Ok(DirectoryRows {
             nodes,
             groups,
             drawn,
+            unused_since,
             active_format,
             was_recovered,
             zones,

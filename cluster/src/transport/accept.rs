@@ -4,10 +4,11 @@
 //! node that the directory lists, with the key that it pins.
 
 use crate::limits::{FRAME_BYTES_FIRST, FRAME_BYTES_MAX, HANDSHAKE_TIMEOUT, REQUEST_BYTES_MAX};
-use crate::runtime::timeout;
+use crate::runtime::{Instant, timeout};
 use crate::transport::dial::peer_certificate;
 use crate::transport::duplicate_process::Instance;
 use crate::transport::error::{CallError, Code, describe};
+use crate::transport::fault::is_tls_alert;
 use crate::transport::frame::{Duplex, FrameReceiver, FrameSender};
 use crate::transport::handshake_limit::{HandshakeDecision, HandshakePermit};
 use crate::transport::join_handshake;
@@ -17,7 +18,7 @@ use crate::transport::quic::QuicTransport;
 use crate::transport::service::Service;
 use model::NodeId;
 use quinn::crypto::rustls::HandshakeData;
-use quinn::{Connection, Incoming, RecvStream, SendStream};
+use quinn::{Connection, ConnectionError, Incoming, RecvStream, SendStream};
 use rustls::pki_types::CertificateDer;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
@@ -55,8 +56,8 @@ enum Client {
 /// Finishes the handshake and identifies the peer; `None` when the connection is rejected, which was logged.
 async fn greet(quic: &QuicTransport, incoming: Incoming) -> Option<(Connection, Client)> {
     let from = incoming.remote_address().ip().to_string();
-    let connection = match timeout(HANDSHAKE_TIMEOUT, incoming).await {
-        Ok(Ok(connection)) => connection,
+    let (connection, protocol) = match timeout(HANDSHAKE_TIMEOUT, handshake(quic, incoming)).await {
+        Ok(Ok(finished)) => finished,
         Ok(Err(error)) => {
             quic.log_throttle.log(&from, &format!("connection rejected: {}", describe(&error)));
             return None;
@@ -66,7 +67,6 @@ async fn greet(quic: &QuicTransport, incoming: Incoming) -> Option<(Connection, 
             return None;
         }
     };
-    let protocol = connection.handshake_data().and_then(|data| data.downcast::<HandshakeData>().ok()?.protocol);
     if protocol.as_deref() == Some(JOIN_PROTOCOL) {
         return Some((connection, Client::Joining));
     }
@@ -84,6 +84,19 @@ async fn greet(quic: &QuicTransport, incoming: Incoming) -> Option<(Connection, 
             None
         }
     }
+}
+
+/// The connection, and the protocol that its client has asked for.
+async fn handshake(quic: &QuicTransport, incoming: Incoming) -> Result<(Connection, Option<Vec<u8>>), ConnectionError> {
+    let from = incoming.remote_address();
+    let mut connecting = incoming.accept()?;
+    let protocol = connecting.handshake_data().await?.downcast::<HandshakeData>().ok().and_then(|data| data.protocol);
+
+    let connected = connecting.await;
+    if connected.as_ref().is_err_and(is_tls_alert) && protocol.as_deref() == Some(MEMBER_PROTOCOL) {
+        quic.peer_table.lock().foreign_peers.record(from, Instant::now());
+    }
+    Ok((connected?, protocol))
 }
 
 /// Admits a member, unless another process of it is connected and alive.

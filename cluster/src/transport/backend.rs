@@ -57,11 +57,14 @@ pub trait Port: Send + Sync + 'static {
         deadline: Instant,
     ) -> BoxFuture<'_, Result<Duplex, CallError>>;
 
+    /// Closes the connections with a peer, in both directions.
+    fn disconnect(&self, node: NodeId);
+
     /// Closes everything.
     fn shutdown(&self) -> BoxFuture<'_, ()>;
 }
 
-/// Serves an incoming stream of a custom network: reads its first frame and passes it to `handler`.
+/// Serves an incoming stream of a custom network or a detour: reads its first frame and passes it to `handler`.
 pub async fn serve(handler: &dyn Handler, from: NodeId, service: Service, mut duplex: Duplex) {
     let Ok(Some(first)) = duplex.receiver.next().await else { return };
     if service.is_stream() {

@@ -5,8 +5,9 @@ use crate::authority::certificate_key_hash;
 use crate::limits::{DIAL_TIMEOUT, HANDSHAKE_TIMEOUT, JOIN_BYTES_MAX};
 use crate::runtime::{Instant, timeout, timeout_at};
 use crate::transport::any_time;
-use crate::transport::dial::resolve;
+use crate::transport::dial::{peer_key, resolve};
 use crate::transport::error::{CallError, Code, JoinError, TransportError, describe};
+use crate::transport::fault::LinkFault;
 use crate::transport::frame::{ANSWERED, Duplex, FrameReceiver, FrameSender, REFUSED};
 use crate::transport::protocol::{JOIN_PROTOCOL, VERSION};
 use crate::transport::quic::QuicTransport;
@@ -25,6 +26,15 @@ use std::sync::atomic::{AtomicBool, Ordering};
 const BINDING_LABEL: &[u8] = b"EXPORTER-mailnode-join";
 /// The server name in the handshake; the verifier ignores it.
 const SERVER_NAME: &str = "join.mailnode.internal";
+
+/// The node that has answered a join request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Contact {
+    /// Where it was reached.
+    pub address: SocketAddr,
+    /// The hash of its node key.
+    pub key: Option<[u8; 32]>,
+}
 
 /// Serves the request of a joining node.
 pub async fn serve(quic: &QuicTransport, connection: Connection) {
@@ -83,19 +93,21 @@ pub async fn join_request(
     fingerprint: [u8; 32],
     request: impl FnOnce([u8; 32]) -> Bytes,
     deadline: Instant,
-) -> Result<Bytes, JoinError> {
+) -> Result<(Bytes, Contact), JoinError> {
     let mut reason = JoinError::Address(format!("cannot resolve {address}"));
     for address in resolve(address).await.map_err(JoinError::Address)? {
         let connected = timeout_at(deadline, timeout(DIAL_TIMEOUT, connect(address, fingerprint))).await;
         match connected {
             Ok(Ok(Ok((endpoint, connection)))) => {
                 let answer = timeout_at(deadline, ask(&connection, request)).await;
+                let contact = Contact { address, key: peer_key(&connection) };
                 connection.close(Code::Done.number(), b"");
                 endpoint.wait_idle().await;
-                return answer.unwrap_or_else(|_| Err(JoinError::Unknown("request timed out".into())));
+                let answer = answer.unwrap_or_else(|_| Err(JoinError::Unknown("request timed out".into())))?;
+                return Ok((answer, contact));
             }
             Ok(Ok(Err(error))) => reason = error,
-            _ => reason = JoinError::Unreachable(format!("no response from {address}")),
+            _ => reason = JoinError::Unreachable(LinkFault::NoAnswer(address.to_string()).to_string()),
         }
     }
     Err(reason)

@@ -17,10 +17,12 @@ mod accept;
 mod any_time;
 mod backend;
 mod congestion;
+mod detour;
 mod dial;
 mod drivers;
 mod duplicate_process;
 mod error;
+mod fault;
 mod frame;
 mod handler;
 mod handshake_limit;
@@ -43,9 +45,10 @@ mod unknown_peers;
 pub use backend::{MakeRequest, Network, Port, serve};
 pub use dial::resolve;
 pub use error::{CallError, JoinError, TransportError};
+pub use fault::LinkFault;
 pub use frame::{Duplex, FrameReceiver, FrameSender};
 pub use handler::Handler;
-pub use join_handshake::join_request;
+pub use join_handshake::{Contact, join_request};
 pub use peer::{Peer, PeerStatus};
 pub use service::{Lane, Service};
 pub use stream::{FrameSink, FrameSource};
@@ -56,6 +59,7 @@ use crate::limits::{
 };
 use crate::runtime::{self, Instant, timeout, timeout_at};
 use bytes::Bytes;
+use detour::{Detour, Detours};
 use dial::Dialer;
 use duplicate_process::{Instance, Rejections};
 use error::Code;
@@ -96,6 +100,9 @@ pub struct Transport {
     node: NodeId,
     backend: Backend,
     witnesses: Arc<Mutex<BTreeSet<NodeId>>>,
+    /// The hash of this node's key.
+    key: [u8; 32],
+    detours: Arc<Mutex<Detours>>,
 }
 
 #[derive(Clone)]
@@ -108,9 +115,10 @@ impl Transport {
     /// Opens the cluster port. No peer can connect or be called before [`Self::set_peers`].
     pub async fn bind(options: TransportOptions) -> Result<Transport, TransportError> {
         let TransportOptions { bind, socket, authority, node, handler, network } = options;
+        let key = authority.node_key_hash();
+        let over = |backend| Transport { node, backend, witnesses: Arc::default(), key, detours: Arc::default() };
         if let Some(network) = network {
-            let port = network.bind(bind, node, authority.node_key_hash(), handler)?;
-            return Ok(Transport { node, backend: Backend::Custom(port), witnesses: Arc::default() });
+            return Ok(over(Backend::Custom(network.bind(bind, node, key, handler)?)));
         }
         let server = settings::server(&authority)?;
         let socket = socket.map_or_else(|| UdpSocket::bind(bind), Ok);
@@ -135,7 +143,7 @@ impl Transport {
         });
         quic.clone().spawn(accept::run(quic.clone()));
         quic.clone().spawn(renew(quic.authority.clone()));
-        Ok(Transport { node, backend: Backend::Quic(quic), witnesses: Arc::default() })
+        Ok(over(Backend::Quic(quic)))
     }
 
     /// The address of the cluster port.
@@ -210,6 +218,22 @@ impl Transport {
         }
     }
 
+    /// The addresses of nodes that have just dialed this one as their peer, and refused its certificate.
+    pub fn foreign_peers(&self) -> BTreeSet<IpAddr> {
+        match &self.backend {
+            Backend::Quic(quic) => quic.peer_table.lock().foreign_peers.current(Instant::now()),
+            Backend::Custom(_) => BTreeSet::new(),
+        }
+    }
+
+    /// Closes the direct connections with a peer, in both directions.
+    pub fn disconnect(&self, node: NodeId) {
+        match &self.backend {
+            Backend::Quic(quic) => quic.peer_table.lock().disconnect(node),
+            Backend::Custom(port) => port.disconnect(node),
+        }
+    }
+
     /// Also tries this address of a peer from now on, beside the one in the directory.
     pub fn try_address(&self, node: NodeId, address: SocketAddr) {
         if let Backend::Quic(quic) = &self.backend
@@ -232,6 +256,10 @@ impl Transport {
     /// has changed, are closed. This node itself is ignored.
     pub fn set_peers(&self, mut peers: BTreeMap<NodeId, Peer>) {
         peers.remove(&self.node);
+        let keys = peers.iter().map(|(node, peer)| (*node, peer.key));
+        self.detours.lock().keys = keys.chain([(self.node, self.key)]).collect();
+        self.detours.lock().current.retain(|node, _| peers.contains_key(node));
+
         match &self.backend {
             Backend::Quic(quic) => quic.peer_table.lock().set(peers),
             Backend::Custom(port) => port.set_peers(peers),
@@ -256,10 +284,28 @@ impl Transport {
         request: Bytes,
         deadline: Instant,
     ) -> Result<Bytes, CallError> {
+        self.call_via(node, &self.detour(node), service, request, deadline).await
+    }
+
+    /// As [`Self::call`], through the nodes of `via` whatever the current way is; directly if there are none.
+    pub async fn call_via(
+        &self,
+        node: NodeId,
+        via: &[NodeId],
+        service: Service,
+        request: Bytes,
+        deadline: Instant,
+    ) -> Result<Bytes, CallError> {
         if request.len() > FRAME_BYTES_MAX {
             return Err(CallError::Refused(format!("request of {} bytes exceeds the size limit", request.len())));
         }
-        let Duplex { mut sender, mut receiver } = self.open_stream(node, service, request, deadline).await?;
+        let Duplex { mut sender, mut receiver } = if via.is_empty() {
+            self.open_direct(node, service, request, deadline).await?
+        } else {
+            let detour = Detour { via: via.to_vec(), ended: CancellationToken::new() };
+            // Boxed, or the future of every call would have room for it.
+            Box::pin(self.open_detour(node, detour, service, request, deadline)).await?
+        };
         sender.finish()?;
         let answer = match timeout_at(deadline, receiver.next()).await {
             Ok(answer) => answer.map_err(CallError::after_asking)?,
@@ -283,10 +329,14 @@ impl Transport {
         head: Bytes,
         deadline: Instant,
     ) -> Result<Duplex, CallError> {
-        self.open_stream(node, service, head, deadline).await
+        let detour = self.detours.lock().current.get(&node).cloned();
+        match detour {
+            Some(detour) => Box::pin(self.open_detour(node, detour, service, head, deadline)).await,
+            None => self.open_direct(node, service, head, deadline).await,
+        }
     }
 
-    async fn open_stream(
+    async fn open_direct(
         &self,
         node: NodeId,
         service: Service,
@@ -311,15 +361,21 @@ impl Transport {
 
     /// The state of the connections to the peers, by node.
     pub fn peers(&self) -> Vec<PeerStatus> {
-        match &self.backend {
+        let mut peers = match &self.backend {
             Backend::Quic(quic) => quic.peer_table.lock().status(),
             Backend::Custom(port) => port.peers(),
+        };
+        for peer in &mut peers {
+            peer.detour = self.detour(peer.node);
+            peer.connected |= !peer.detour.is_empty();
         }
+        peers
     }
 
     /// The number of QUIC frames with stream data sent to a peer on the current bulk connection: it grows while the
-    /// peer receives data. Always 0 in a simulation.
+    /// peer, or the first node of its detour, receives data. Always 0 in a simulation.
     pub fn bulk_frames_sent(&self, node: NodeId) -> u64 {
+        let node = self.detour(node).first().copied().unwrap_or(node);
         match &self.backend {
             Backend::Quic(quic) => {
                 quic.peer_table.lock().outgoing(node).map_or(0, |outgoing| outgoing.bulk_frames_sent())

@@ -3,10 +3,11 @@
 //! One task dials at a time; callers wait for it until their deadline. After a failure calls fail at once, without
 //! dialing, until a backoff has passed, which doubles and has jitter.
 
-use crate::limits::{DIAL_BACKOFF_MAX, DIAL_BACKOFF_MIN};
+use crate::limits::{DIAL_BACKOFF_MAX, DIAL_BACKOFF_MIN, KNOWN_ADDRESSES_MAX};
 use crate::runtime::Instant;
 use crate::transport::duplicate_process::Instance;
-use crate::transport::error::{Code, describe};
+use crate::transport::error::Code;
+use crate::transport::fault::LinkFault;
 use crate::transport::peer::{Peer, PeerStatus};
 use crate::transport::service::Lane;
 use model::NodeId;
@@ -25,10 +26,12 @@ pub struct Outgoing {
     pub node: NodeId,
     /// The peer as the directory lists it.
     pub peer: Peer,
-    /// The source address of its own connections: its cluster port, unless a NAT rewrites it.
-    seen: Mutex<Option<SocketAddr>>,
-    /// The last resolution of its listed address.
-    resolved: Mutex<Vec<IpAddr>>,
+    /// Where else it may be, the latest first: an address that has worked, or one that it has connected from.
+    known: Mutex<Vec<SocketAddr>>,
+    /// The last resolution of its listed address; `None` if that has failed.
+    resolved: Mutex<Option<Vec<IpAddr>>>,
+    /// See [`PeerStatus::trouble`].
+    trouble: Mutex<Option<LinkFault>>,
     control: watch::Sender<State>,
     bulk: watch::Sender<State>,
 }
@@ -74,22 +77,31 @@ impl Outgoing {
     pub fn new(node: NodeId, peer: Peer) -> Self {
         let (control, bulk) = (watch::Sender::new(State::fresh()), watch::Sender::new(State::fresh()));
         let listed = peer.address.parse().ok().map(|address: SocketAddr| address.ip());
-        let resolved = Mutex::new(listed.into_iter().collect());
-        Outgoing { node, peer, seen: Mutex::default(), resolved, control, bulk }
+        let resolved = Mutex::new(Some(listed.into_iter().collect()));
+        Outgoing { node, peer, known: Mutex::default(), resolved, trouble: Mutex::default(), control, bulk }
     }
 
     /// Whether the peer is known to be at this address: it has connected from there, or its listed address resolves to
     /// it.
     pub fn is_at(&self, address: IpAddr) -> bool {
         let address = address.to_canonical();
-        let is_seen = self.seen.lock().is_some_and(|seen| seen.ip().to_canonical() == address);
-        is_seen || self.resolved.lock().iter().any(|resolved| resolved.to_canonical() == address)
+        let is_known = self.known.lock().iter().any(|known| known.ip().to_canonical() == address);
+        is_known || self.resolved.lock().iter().flatten().any(|resolved| resolved.to_canonical() == address)
     }
 
-    /// The peer has connected from this address. A peer that has moved is reached there before the directory can be
-    /// updated, which may need the vote of that very peer.
+    /// The peer may be at this address. It is reached there if its name does not resolve, and after it has moved:
+    /// updating the directory may need the vote of that very peer.
     pub fn record_address(&self, address: SocketAddr) {
-        *self.seen.lock() = Some(address);
+        let address = canonical(address);
+        let mut known = self.known.lock();
+        known.retain(|other| *other != address);
+        known.insert(0, address);
+        known.truncate(KNOWN_ADDRESSES_MAX);
+    }
+
+    /// The addresses to dial beside the listed one, the latest first.
+    pub fn known_addresses(&self) -> Vec<SocketAddr> {
+        self.known.lock().clone()
     }
 
     /// Waits for changes of a lane.
@@ -125,18 +137,25 @@ impl Outgoing {
         next
     }
 
-    /// The address to dial beside the listed one, after `failures` of that.
-    pub fn other_address(&self, failures: u32) -> Option<SocketAddr> {
-        self.seen.lock().filter(|_| failures > 0)
+    /// Records what the listed address resolves to, or that it does not.
+    pub fn record_resolved(&self, addresses: Option<&[SocketAddr]>) {
+        *self.resolved.lock() = addresses.map(|addresses| addresses.iter().map(SocketAddr::ip).collect());
     }
 
-    /// Records what the listed address resolves to.
-    pub fn record_resolved(&self, addresses: &[SocketAddr]) {
-        *self.resolved.lock() = addresses.iter().map(SocketAddr::ip).collect();
+    /// Whether the last resolution of the listed address has failed.
+    pub fn is_unresolved(&self) -> bool {
+        self.resolved.lock().is_none()
     }
 
     /// Ends the dialing of a lane, which had failed `failures` times before. `log` is called when it has failed again.
-    pub fn dialed(&self, lane: Lane, failures: u32, dialed: Result<Reached, String>, log: impl FnOnce(&str)) {
+    pub fn dialed(&self, lane: Lane, failures: u32, dialed: Result<Reached, LinkFault>, log: impl FnOnce(&str)) {
+        if let Ok((connection, _)) = &dialed {
+            self.record_address(connection.remote_address());
+        }
+        if lane == Lane::Control {
+            *self.trouble.lock() = dialed.as_ref().err().cloned();
+        }
+
         self.lane(lane).send_if_modified(|state| {
             if !matches!(state, State::Dialing) {
                 if let Ok((connection, _)) = &dialed {
@@ -146,7 +165,8 @@ impl Outgoing {
             }
             *state = match dialed {
                 Ok((connection, instance)) => State::Connected { connection, instance, since: Instant::now() },
-                Err(reason) => {
+                Err(fault) => {
+                    let reason = fault.to_string();
                     log(&reason);
                     let wait_until = Some(Instant::now() + wait_after(failures, jitter()));
                     State::Idle { failures: failures.saturating_add(1), wait_until, reason: Some(reason) }
@@ -184,34 +204,23 @@ impl Outgoing {
 
     /// The state of the connections to the peer.
     pub fn status(&self) -> PeerStatus {
-        let mut status = PeerStatus {
-            node: self.node,
-            address: self.peer.address.clone(),
-            connected: false,
-            connects_here: false,
-            round_trip: None,
-            sent_bytes: 0,
-            received_bytes: 0,
-            since: None,
-            trouble: None,
-        };
+        let mut status = PeerStatus::unconnected(self.node, &self.peer);
+        status.is_unresolved = self.is_unresolved();
+        status.trouble = self.trouble.lock().clone();
+
         for lane in [Lane::Control, Lane::Bulk] {
-            match &*self.lane(lane).borrow() {
-                State::Connected { connection, since, .. } if connection.close_reason().is_none() => {
-                    let stats = connection.stats();
-                    status.sent_bytes += stats.udp_tx.bytes;
-                    status.received_bytes += stats.udp_rx.bytes;
-                    if lane == Lane::Control {
-                        status.connected = true;
-                        status.round_trip = Some(connection.rtt());
-                        status.since = Some(*since);
-                    }
+            if let State::Connected { connection, since, .. } = &*self.lane(lane).borrow()
+                && connection.close_reason().is_none()
+            {
+                let stats = connection.stats();
+                status.sent_bytes += stats.udp_tx.bytes;
+                status.received_bytes += stats.udp_rx.bytes;
+                if lane == Lane::Control {
+                    status.connected = true;
+                    status.remote = Some(canonical(connection.remote_address()));
+                    status.round_trip = Some(connection.rtt());
+                    status.since = Some(*since);
                 }
-                State::Connected { connection, .. } if lane == Lane::Control => {
-                    status.trouble = connection.close_reason().map(|error| describe(&error));
-                }
-                State::Idle { reason, .. } if lane == Lane::Control => status.trouble.clone_from(reason),
-                _ => {}
             }
         }
         status
@@ -223,6 +232,12 @@ impl Outgoing {
             Lane::Bulk => &self.bulk,
         }
     }
+}
+
+/// A socket for both protocols shows an IPv4 address as an IPv6 one, which a socket for IPv4 cannot dial.
+fn canonical(mut address: SocketAddr) -> SocketAddr {
+    address.set_ip(address.ip().to_canonical());
+    address
 }
 
 /// The backoff after the given number of earlier failures; `jitter` from 0 to 1 spreads it over half to whole.

@@ -1,8 +1,10 @@
 //! Another node of the cluster, and the state of the connections to it.
 
 use crate::runtime::Instant;
+use crate::transport::fault::LinkFault;
 use model::NodeId;
 use serde::{Deserialize, Serialize};
+use std::net::SocketAddr;
 use std::time::Duration;
 
 /// A node to connect to.
@@ -21,8 +23,14 @@ pub struct PeerStatus {
     pub node: NodeId,
     /// Its listed address.
     pub address: String,
-    /// Whether this node's control lane to it is connected.
+    /// Whether that address has a name that did not resolve when it was last tried.
+    pub is_unresolved: bool,
+    /// Whether this node's control lane to it is connected, or a detour leads to it.
     pub connected: bool,
+    /// The nodes of that detour, the nearest first. All other fields are about the direct link.
+    pub detour: Vec<NodeId>,
+    /// The address that the control lane is connected to.
+    pub remote: Option<SocketAddr>,
     /// Whether a connection that the peer has opened is connected.
     pub connects_here: bool,
     /// QUIC's estimate of the round trip: of the control lane, else of a connection that the peer has opened.
@@ -33,6 +41,26 @@ pub struct PeerStatus {
     pub received_bytes: u64,
     /// When the control lane was connected.
     pub since: Option<Instant>,
-    /// Why it is not connected, when that is known.
-    pub trouble: Option<String>,
+    /// Why the last dial of the control lane failed, unless one has succeeded since.
+    pub trouble: Option<LinkFault>,
+}
+
+impl PeerStatus {
+    /// Of a peer without a connection.
+    pub fn unconnected(node: NodeId, peer: &Peer) -> Self {
+        PeerStatus {
+            node,
+            address: peer.address.clone(),
+            is_unresolved: false,
+            connected: false,
+            detour: Vec::new(),
+            remote: None,
+            connects_here: false,
+            round_trip: None,
+            sent_bytes: 0,
+            received_bytes: 0,
+            since: None,
+            trouble: None,
+        }
+    }
 }

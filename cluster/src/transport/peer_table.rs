@@ -24,6 +24,8 @@ pub struct PeerTable {
     /// The keys of nodes that were removed from the cluster.
     removed: BTreeSet<[u8; 32]>,
     pub unknown_peers: UnknownPeers,
+    /// Nodes that dial this one as their peer, and refuse its certificate.
+    pub foreign_peers: UnknownPeers,
 }
 
 struct PeerEntry {
@@ -44,16 +46,27 @@ pub enum Admission {
 impl PeerTable {
     /// Replaces the peers; closes the connections of removed or changed ones.
     pub fn set(&mut self, peers: BTreeMap<NodeId, Peer>) {
-        self.peers.retain(|node, entry| {
-            let is_same = peers.get(node) == Some(&entry.outgoing.peer);
-            if !is_same {
-                entry.close(Code::Removed, b"the node's membership has changed");
-            }
-            is_same
-        });
+        let mut before = std::mem::take(&mut self.peers);
         for (node, peer) in peers {
-            let fresh = || PeerEntry { outgoing: Arc::new(Outgoing::new(node, peer)), incoming: Vec::new() };
-            self.peers.entry(node).or_insert_with(fresh);
+            if before.get(&node).is_some_and(|entry| entry.outgoing.peer == peer) {
+                self.peers.extend(before.remove_entry(&node));
+                continue;
+            }
+
+            // A node that is listed under a new name is usually still where it was.
+            let outgoing = Outgoing::new(node, peer);
+            let known = before.get(&node).map(|entry| entry.outgoing.known_addresses()).unwrap_or_default();
+            known.into_iter().rev().for_each(|address| outgoing.record_address(address));
+            self.peers.insert(node, PeerEntry { outgoing: Arc::new(outgoing), incoming: Vec::new() });
+        }
+        before.values().for_each(|entry| entry.close(Code::Removed, b"the node's membership has changed"));
+    }
+
+    /// Closes the connections with a peer, in both directions. The next call dials again.
+    pub fn disconnect(&self, node: NodeId) {
+        let Some(entry) = self.peers.get(&node) else { return };
+        for (_, connection) in entry.incoming.iter().cloned().chain(entry.outgoing.connections()) {
+            connection.close(Code::Done.number(), b"large packets are lost");
         }
     }
 

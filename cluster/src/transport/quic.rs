@@ -2,10 +2,12 @@
 //! them.
 
 use crate::authority::Authority;
-use crate::runtime::{self, Instant, timeout_at};
-use crate::transport::dial::Dialer;
+use crate::limits::RESOLVE_AGAIN_INTERVAL;
+use crate::runtime::{self, Instant, sleep, timeout_at};
+use crate::transport::dial::{Dialer, resolve};
 use crate::transport::duplicate_process::{self, Instance, Rejections};
 use crate::transport::error::{CallError, Code};
+use crate::transport::fault::LinkFault;
 use crate::transport::handler::Handler;
 use crate::transport::handshake_limit::HandshakeLimits;
 use crate::transport::log_throttle::LogThrottle;
@@ -66,19 +68,28 @@ impl QuicTransport {
 
     fn dial(self: Arc<Self>, outgoing: Arc<Outgoing>, lane: Lane, failures: u32) {
         self.clone().spawn(async move {
-            let (node, seen) = (outgoing.node, outgoing.other_address(failures));
-            let mut dialed = self.dialer.dial(&outgoing, lane, seen).await;
+            let node = outgoing.node;
+            let mut dialed = self.dialer.dial(&outgoing, lane, failures > 0).await;
             if let Ok((connection, instance)) = &dialed
                 && let Err(reason) = self.check_process(node, *instance).await
             {
                 connection.close(Code::Duplicate.number(), reason.as_bytes());
-                dialed = Err(reason);
+                dialed = Err(LinkFault::Other(reason));
             }
+
+            let control =
+                dialed.as_ref().ok().filter(|_| lane == Lane::Control).map(|(connection, _)| connection.clone());
             outgoing.dialed(lane, failures, dialed, |reason| {
                 if self.log_throttle.is_first(&outgoing.peer.address, reason) {
                     tracing::warn!(node = node.0, "node is unreachable: {reason}");
                 }
             });
+
+            // Or `status` would report a name that has long been repaired.
+            while outgoing.is_unresolved() && control.as_ref().is_some_and(|open| open.close_reason().is_none()) {
+                sleep(RESOLVE_AGAIN_INTERVAL).await;
+                outgoing.record_resolved(resolve(&outgoing.peer.address).await.ok().as_deref());
+            }
         });
     }
 

@@ -64,6 +64,12 @@ pub enum Service {
     Confirm = 30,
     /// A call of a witness: which full replicas remain where it was dropped? Nodes before format 19 refuse it.
     Placement = 31,
+    /// A call: probes a link, and exchanges whom both nodes reach. Nodes before format 20 refuse it.
+    Links = 32,
+    /// A stream: carries another one on the control lane, around a broken link. Nodes before format 20 refuse it.
+    Detour = 33,
+    /// A bulk stream: the same for the bulk lane.
+    BulkDetour = 34,
 }
 
 /// A connection of its own per peer, with its own congestion control.
@@ -76,7 +82,7 @@ pub enum Lane {
 }
 
 impl Service {
-    const ALL: [Service; 30] = [
+    const ALL: [Service; 33] = [
         Service::Vote,
         Service::PreVote,
         Service::Append,
@@ -107,6 +113,9 @@ impl Service {
         Service::Rest,
         Service::Confirm,
         Service::Placement,
+        Service::Links,
+        Service::Detour,
+        Service::BulkDetour,
     ];
 
     /// The service of a number on the wire.
@@ -116,22 +125,23 @@ impl Service {
 
     /// The connection that it uses.
     pub fn lane(self) -> Lane {
+        use Service::{Bodies, BulkDetour, Delegate, Replace, Snapshot, Stage};
         match self {
-            Service::Snapshot | Service::Bodies | Service::Stage | Service::Replace | Service::Delegate => Lane::Bulk,
+            Snapshot | Bodies | Stage | Replace | Delegate | BulkDetour => Lane::Bulk,
             _ => Lane::Control,
         }
     }
 
     /// Whether it is a long-lived stream; otherwise it is a call.
     pub fn is_stream(self) -> bool {
-        use Service::{Append, Bodies, Delegate, Replace, Snapshot, Stage, View, Watch};
-        matches!(self, Append | Snapshot | Bodies | View | Watch | Stage | Replace | Delegate)
+        use Service::{Append, Bodies, BulkDetour, Delegate, Detour, Replace, Snapshot, Stage, View, Watch};
+        matches!(self, Append | Snapshot | Bodies | View | Watch | Stage | Replace | Delegate | Detour | BulkDetour)
     }
 
     /// A higher priority is sent first on a connection: elections and heartbeats before everything else.
     pub(super) fn priority(self) -> i32 {
-        use Service::{Heartbeats, History, PreVote, Rest, Transfer, Vote};
-        i32::from(matches!(self, Vote | PreVote | Heartbeats | Transfer | History | Rest))
+        use Service::{Heartbeats, History, Links, PreVote, Rest, Transfer, Vote};
+        i32::from(matches!(self, Vote | PreVote | Heartbeats | Transfer | History | Rest | Links))
     }
 }
 
@@ -142,7 +152,7 @@ mod tests {
     #[test]
     fn numbers_name_one_service_each_and_others_none() {
         let known: Vec<u8> = (0..=u8::MAX).filter(|number| Service::of_number(*number).is_some()).collect();
-        assert_eq!(known, (1..=31).filter(|number| *number != 14).collect::<Vec<u8>>());
+        assert_eq!(known, (1..=34).filter(|number| *number != 14).collect::<Vec<u8>>());
         assert!(known.iter().all(|number| Service::of_number(*number).map(|service| service as u8) == Some(*number)));
     }
 

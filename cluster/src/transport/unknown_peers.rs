@@ -1,5 +1,5 @@
 //! Nodes that have a certificate of this cluster and are not in its directory. Only a member issues one, so a node that
-//! keeps meeting them has a directory from before they joined (I19).
+//! keeps meeting them has a directory from before they joined (I19). Nodes of another cluster are counted likewise.
 
 use crate::limits::{UNKNOWN_PEER_FORGOTTEN_AFTER, UNKNOWN_PEER_REPORTED_AFTER};
 use crate::runtime::Instant;
@@ -18,6 +18,12 @@ impl UnknownPeers {
         if self.0.len() < NODES_MAX || self.0.contains_key(&address) {
             self.0.entry(address).or_insert((now, now)).1 = now;
         }
+    }
+
+    /// Those that are still seen.
+    pub fn current(&self, now: Instant) -> BTreeSet<IpAddr> {
+        let current = self.0.iter().filter(|(_, (_, last))| now < *last + UNKNOWN_PEER_FORGOTTEN_AFTER);
+        current.map(|(address, _)| *address).collect()
     }
 
     /// Those that are still seen, for longer than the news of a join takes.

@@ -364,6 +364,10 @@ pub const CLI_START_PATIENCE: Duration = Duration::from_secs(5);
 pub const CLI_START_INTERVAL: Duration = Duration::from_millis(50);
 /// How long the command line waits for the answer to a command that only looks. The node itself waits less for others.
 pub const CLI_LOOK_PATIENCE: Duration = Duration::from_secs(20);
+/// How long such a command waits for a start that is known to be held up: a peer may just be restarting.
+pub const START_EXPLAINED_AFTER: Duration = Duration::from_secs(3);
+/// How long it waits for any start. Less than [`CLI_LOOK_PATIENCE`], after which the node would be taken for hung.
+pub const START_REPORTED_AFTER: Duration = Duration::from_secs(18);
 /// How long it waits for the answer to one that changes something: several proposals of `ADMIN_PROPOSE_TIMEOUT`, or a
 /// batch of passwords to hash on a busy machine.
 pub const CLI_CHANGE_PATIENCE: Duration = Duration::from_secs(180);
@@ -377,6 +381,8 @@ pub const RESTART_DELAY: Duration = Duration::from_millis(500);
 pub const SETUP_POLL_INTERVAL_MAX: Duration = Duration::from_secs(10);
 /// How long a started node may take to reach its peers before a missing quorum is logged: several attempts to connect.
 pub const QUORUM_START_GRACE: Duration = Duration::from_secs(10);
+/// Interval at which a drained node looks whether it is the last one that could serve.
+pub const LAST_SERVER_LOOK_INTERVAL: Duration = Duration::from_secs(1);
 /// A mailbox actor that had nothing to do for between one and two of these ends itself; starting one costs microseconds.
 pub const MAILBOX_ACTOR_IDLE: Duration = Duration::from_secs(30);
 /// How often a change is asked again because the actor that had it was lost, before it is given up.

@@ -146,6 +146,17 @@ impl Client {
         self.carry_out(shard_of(first), make).await
     }
 
+    /// Whether a single attempt through `machine` delivers a message.
+    pub async fn deliver_once(&mut self, machine: Machine, account: AccountId, bytes: Vec<u8>) -> bool {
+        let (message, world) = (self.operation(), self.world.clone());
+        let attempt = self.world.ask(machine, move |cluster| async move {
+            let (body, recipients) = (stage(&cluster, &bytes).ok()?, vec![LocalRecipient { account, folder: None }]);
+            let command = rules::pick(&world, &cluster, MailboxCommand::Deliver { message, body, recipients }).await;
+            cluster.propose(shard_of(account), message, command.ok()?).await.ok()
+        });
+        matches!(attempt.await, Some(Some(Reply::Delivered(_))))
+    }
+
     /// Appends a message, as IMAP does.
     pub async fn append(&mut self, account: AccountId, folder: FolderId, bytes: Vec<u8>) -> Reply {
         self.append_by(account, bytes, move |messages| MailboxCommand::Append { account, folder, messages }).await

@@ -21,7 +21,7 @@ const USAGE: &str = "usage: sim (--seed N | --seeds A..B | --forever [FROM] | --
     [--find MARK,...] [--plant FAULT] [--machines COUNT] [--domains COUNT] [--scenario NAME] [--KIND PERCENT]...
 NAME: disk, clock, boot-ahead, old-data, behind, retry, lost-full-node, promotion, two-joins
 KIND: sessions, jmap, dav, admin, mixed, backup, changes, upgrade, disk-errors, damage, sickness, divergence, zones,
-    witness, masks, reminders
+    witness, masks, reminders, links
 RUST_LOG=info logs what happens";
 
 #[derive(Default)]

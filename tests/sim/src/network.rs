@@ -28,6 +28,8 @@ pub type Machine = u8;
 
 /// As the transport has it: a silent connection is given up.
 const SILENCE: Duration = Duration::from_secs(4);
+/// What fills the smallest packet of QUIC, to which it pads a handshake.
+const PACKET_BYTES: usize = 1_200;
 /// The way to or from a distant machine, in microseconds: a round trip of 300 ms, with jitter.
 const DISTANT_MIN_US: u64 = 135_000;
 const DISTANT_MAX_US: u64 = 165_000;
@@ -57,6 +59,8 @@ struct State {
     weather: Weather,
     /// From and to.
     cut: BTreeSet<(Machine, Machine)>,
+    /// Links that lose large packets, from and to.
+    narrow: BTreeSet<(Machine, Machine)>,
     /// Machines that stand still, and how often machines did so far.
     still: BTreeMap<Machine, u64>,
     pauses: u64,
@@ -111,6 +115,7 @@ impl Links {
             random,
             weather,
             cut: BTreeSet::new(),
+            narrow: BTreeSet::new(),
             still: BTreeMap::new(),
             pauses: 0,
             ports: BTreeMap::new(),
@@ -163,11 +168,17 @@ impl Links {
         executor::current().spawn_for(WORLD, Box::pin(silence));
     }
 
+    /// From now on one direction loses large packets. Small ones keep its connections open.
+    pub fn narrow(&self, from: Machine, to: Machine) {
+        self.state.lock().narrow.insert((from, to));
+    }
+
     /// Opens every link.
     pub fn heal(&self) {
         {
             let mut state = self.state.lock();
             state.cut.clear();
+            state.narrow.clear();
             state.heals += 1;
         }
         self.changed.notify_waiters();
@@ -292,6 +303,11 @@ impl Links {
     /// Whether what has been sent can arrive.
     pub fn is_open(&self, from: Machine, to: Machine) -> bool {
         !self.state.lock().cut.contains(&(from, to))
+    }
+
+    /// Whether a frame of so many bytes can arrive.
+    pub fn passes(&self, from: Machine, to: Machine, bytes: usize) -> bool {
+        bytes < PACKET_BYTES || !self.state.lock().narrow.contains(&(from, to))
     }
 
     /// Waits until some link opens or a connection goes.

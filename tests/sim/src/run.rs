@@ -100,6 +100,8 @@ fn simulate(seed: u64, settings: Settings) -> Outcome {
     let mut witness = (settings.machines >= 3 && witness.chance(settings.witness_percent)).then_some(witness);
     let mut upgrade = Random::new(seed ^ 0x0075_7067_7261_6465);
     let upgrade = (!has_admin && witness.is_none() && upgrade.chance(settings.upgrade_percent)).then_some(upgrade);
+    let mut links = Random::new(seed ^ 0x006c_696e_6b73);
+    let links = links.chance(settings.links_percent).then_some(links);
     let ended = executor.run(async move {
         let world = World::new(random);
         world.book.lock().has_dav = has_dav;
@@ -122,7 +124,7 @@ fn simulate(seed: u64, settings: Settings) -> Outcome {
             world.bucket.get_or_init(|| Bucket::new(bucket));
         }
         if !diverges {
-            live(&world, plan, settings, clients, (disks, damage), upgrade, (sick, witness)).await;
+            live(&world, plan, settings, clients, (disks, damage), upgrade, (sick, witness, links)).await;
         } else if form(&world, settings.machines, FORMAT).await {
             scenarios::divergence::run(&world, plan, settings.length, settings.scenario).await;
         } else {
@@ -156,7 +158,7 @@ async fn live(
     Clients { has_mailboxes, has_sessions, has_jmap }: Clients,
     (disks, mut damage): (Option<Random>, Option<Random>),
     mut upgrade: Option<Random>,
-    (mut sick, witness_random): (Option<Random>, Option<Random>),
+    (mut sick, witness_random, links): (Option<Random>, Option<Random>, Option<Random>),
 ) {
     // The released formats. Format 2 has no JMAP.
     let format = upgrade.as_mut().map_or(FORMAT, |random| if has_jmap || random.chance(25) { 11 } else { 2 });
@@ -320,6 +322,9 @@ async fn live(
     }
     if let Some(random) = witness_random.filter(|_| has_scenarios) {
         scenarios::run_with_witness(world, random, settings.scenario).await;
+    }
+    if let Some(random) = links.filter(|_| has_scenarios) {
+        scenarios::broken_links::run(world, random).await;
     }
     if world.layout.get().is_some() && damage.is_none() {
         zones::check(world).await;

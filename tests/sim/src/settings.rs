@@ -92,6 +92,8 @@ pub struct Settings {
     /// How many seeds in a hundred, of those with JMAP clients, have one that asks for reminders. The others are as
     /// they are with 0.
     pub reminders_percent: u64,
+    /// How many seeds in a hundred end with lasting cuts of links. The others are as they are with 0.
+    pub links_percent: u64,
     /// What a seed plays instead of the scenario that it draws. Set by [`Settings::playing`].
     pub scenario: Option<Scenario>,
 }
@@ -119,6 +121,7 @@ impl Default for Settings {
             dav_percent: 0,
             masks_percent: 0,
             reminders_percent: 0,
+            links_percent: 40,
             scenario: None,
         }
     }
@@ -134,6 +137,7 @@ impl Settings {
             changes_percent: 0,
             damage_percent: 0,
             divergence_percent: 0,
+            links_percent: 0,
             sickness_percent: 0,
             upgrade_percent: 0,
             ..self
@@ -171,6 +175,7 @@ impl Settings {
             "--dav" => self.dav_percent = percent()?,
             "--reminders" => self.reminders_percent = percent()?,
             "--masks" => self.masks_percent = percent()?,
+            "--links" => self.links_percent = percent()?,
             "--scenario" => *self = self.playing(Scenario::of_name(value)?),
             _ => return None,
         }

@@ -26,7 +26,7 @@ fn reach(settings: Settings, marks: &[&str]) {
 }
 
 fn without_sick_nodes() -> Settings {
-    Settings { sickness_percent: 0, divergence_percent: 0, ..Settings::default() }
+    Settings { sickness_percent: 0, divergence_percent: 0, links_percent: 0, ..Settings::default() }
 }
 
 fn few_clients() -> Settings {
@@ -81,6 +81,15 @@ fn a_witness_keeps_mail_for_an_absent_full_node() {
 #[test]
 fn a_promoted_witness_gets_every_body() {
     reach(few_clients().playing(Scenario::Promotion), &["witness promoted"]);
+}
+
+#[test]
+fn every_ready_node_serves_every_account_while_links_are_broken() {
+    let cut =
+        Settings { links_percent: 100, damage_percent: 0, changes_percent: 0, upgrade_percent: 0, ..few_clients() };
+    reach(cut, &["detour", "leaders avoid a broken link"]);
+    reach(Settings { witness_percent: 100, ..cut }, &["detour", "link loses large packets"]);
+    reach(Settings { machines: 5, zones_percent: 100, ..cut }, &["lasting cut between zones"]);
 }
 
 #[test]

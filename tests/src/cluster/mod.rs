@@ -62,6 +62,8 @@ struct Member {
     home: Ipv4Addr,
     data: PathBuf,
     advertised: SocketAddr,
+    /// What it tells the others instead of `advertised`.
+    listed: Option<String>,
     /// Where the cluster port is when not at its usual place.
     elsewhere: Option<SocketAddr>,
     /// How far its clock is ahead, in hours.
@@ -161,7 +163,18 @@ impl Cluster {
         let name = format!("n{}", number + 1);
         let data = self.directory.path().join(&name);
         let (elsewhere, hours_ahead, is_witness, node, past) = (None, 0, false, None, String::new());
-        self.members.push(Member { name, home, data, advertised, elsewhere, hours_ahead, is_witness, node, past });
+        self.members.push(Member {
+            name,
+            home,
+            data,
+            advertised,
+            listed: None,
+            elsewhere,
+            hours_ahead,
+            is_witness,
+            node,
+            past,
+        });
         number
     }
 
@@ -205,6 +218,12 @@ impl Cluster {
         (member.advertised, member.elsewhere) = (address, Some(address));
     }
 
+    /// From its next start on a node is listed under a name that no DNS query can carry, so none leaves the machine.
+    pub fn list_by_unresolvable_name(&mut self, node: usize) {
+        let member = &mut self.members[node];
+        member.listed = Some(format!("{}{}:{}", member.name, "x".repeat(64), member.advertised.port()));
+    }
+
     /// From its next start on a node's clock is so many hours ahead; at once, if it was started ahead.
     pub fn set_clock(&mut self, node: usize, hours_ahead: u32) {
         self.members[node].hours_ahead = hours_ahead;
@@ -238,8 +257,11 @@ impl Cluster {
         let cluster = member.elsewhere.map(|address| format!("cluster = [\"{address}\"]\n")).unwrap_or_default();
         fs::write(&file, format!("[listeners]\nlmtp = [\"{lmtp}\"]\nmetrics = [\"{metrics}\"]\n{cluster}"))
             .expect("a file");
-        let (home, offset, advertised) =
-            (member.home.to_string(), PORT_OFFSET.to_string(), member.advertised.to_string());
+        let (home, offset, advertised) = (
+            member.home.to_string(),
+            PORT_OFFSET.to_string(),
+            member.listed.clone().unwrap_or(member.advertised.to_string()),
+        );
         let hostname = format!("{}.example.org", member.name);
         let mut flags = vec!["--name", &member.name, "--hostname", &hostname, "--domain", "example.org"];
         flags.extend(["--bind", &home, "--port-offset", &offset, "--advertise", &advertised]);

@@ -1,9 +1,11 @@
 //! Two full nodes and a witness, from outside.
 
 mod a_body_is_damaged;
+mod a_link_breaks;
 mod a_server_is_destroyed;
 mod both_servers_are_rolled_back;
 mod mail_is_restored;
+mod ordinary_slips;
 mod the_role;
 mod the_witness_changes;
 mod the_witness_is_full;

@@ -394,7 +394,8 @@ async fn a_stranger_asks_one_thing_of_the_right_cluster() {
     let node = Node::start(1, None).await;
     let (address, fingerprint) = (node.transport.local_address().to_string(), node.authority.fingerprint());
     let please = |binding: [u8; 32]| Bytes::from([&binding[..], b"please"].concat());
-    assert_eq!(join_request(&address, fingerprint, please, later()).await, Ok(Bytes::from_static(b"welcome")));
+    let (answer, contact) = join_request(&address, fingerprint, please, later()).await.unwrap();
+    assert_eq!((&answer[..], contact.address.to_string()), (&b"welcome"[..], address.clone()));
     let without = |_| Bytes::from_static(b"please");
     let refused = join_request(&address, fingerprint, without, later()).await;
     assert_eq!(refused, Err(JoinError::Refused("no token".into())));

@@ -57,7 +57,7 @@ pub enum HealthState {
     Stalled,
     /// Some group is electing a leader.
     Electing,
-    /// A node is unreachable, or a replica could not commit now; mail flows.
+    /// A node is unreachable, a link is broken, or a replica could not commit now; mail flows.
     Degraded,
     /// Everything runs, but no node can be lost, as with one or two nodes.
     NoRedundancy,
@@ -185,6 +185,10 @@ pub enum AttentionKind {
     OneFullCopy,
     /// The cluster has two nodes, and a witness would let either fail.
     TwoNodes,
+    /// `count` links of the node `subject` are broken.
+    Link,
+    /// The node `subject` is a new cluster that nodes of another take for their peer, and defers all mail.
+    Reinstalled,
     /// Only the detail says what it is.
     #[serde(other)]
     Other,

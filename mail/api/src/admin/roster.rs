@@ -134,6 +134,39 @@ pub struct NodeItem {
     /// Free bytes on the disk of its data directory, when known.
     #[serde(default)]
     pub disk_free_bytes: Option<u64>,
+    /// The peers that it does not reach directly. Empty when it is unreachable or runs an earlier release.
+    #[serde(default)]
+    pub broken_links: Vec<BrokenLink>,
+}
+
+/// A peer that a node does not reach directly.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct BrokenLink {
+    /// The peer's name.
+    pub peer: String,
+    /// The kind of error.
+    pub cause: LinkCause,
+    /// In English: the error.
+    pub error: String,
+    /// The nodes through which it reaches the peer instead; none if it does not.
+    pub via: Vec<String>,
+}
+
+/// Why a node does not reach a peer directly, the most telling cause first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "kebab-case")]
+pub enum LinkCause {
+    /// The peer's name does not resolve.
+    Unresolved,
+    /// Another node answers at its address.
+    WrongKey,
+    /// The path loses large packets.
+    LargePacketsLost,
+    /// The peer is down, or UDP does not pass.
+    NoAnswer,
+    /// Only the error says what it is.
+    #[serde(other)]
+    Other,
 }
 
 /// Nodes that may fail together.

@@ -2,8 +2,11 @@
 //! says what is. Pure.
 
 use super::distance;
-use cluster::{DiskCondition, GroupStatus, NodeReport, Obstacle, Role};
-use mail_api::admin::{DiskState, MoveItem, NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle, ShardItem};
+use cluster::transport::LinkFault;
+use cluster::{DiskCondition, GroupStatus, Link, NodeReport, Obstacle, Role};
+use mail_api::admin::{
+    BrokenLink, DiskState, LinkCause, MoveItem, NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle, ShardItem,
+};
 use model::directory::row::{GroupRow, NodeRow, NodeState};
 use model::{GroupId, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
@@ -103,7 +106,25 @@ impl ClusterView<'_> {
                 DiskCondition::Hung => DiskState::Hung,
             }),
             disk_free_bytes: disk.and_then(|disk| disk.space).map(|space| space.free),
+            broken_links: report.iter().flat_map(|report| &report.links).filter_map(|link| self.broken(link)).collect(),
         }
+    }
+
+    fn broken(&self, (peer, link): (&NodeId, &Link)) -> Option<BrokenLink> {
+        let fault = link.fault.as_ref()?;
+        let decisive = match fault {
+            LinkFault::Unresolved { known: Some(known), .. } => known,
+            other => other,
+        };
+        let cause = match decisive {
+            LinkFault::Unresolved { .. } => LinkCause::Unresolved,
+            LinkFault::NoAnswer(_) => LinkCause::NoAnswer,
+            LinkFault::WrongKey(_) => LinkCause::WrongKey,
+            LinkFault::LargePacketsLost => LinkCause::LargePacketsLost,
+            LinkFault::Other(_) => LinkCause::Other,
+        };
+        let via = link.detour.iter().map(|node| self.name(*node)).collect();
+        Some(BrokenLink { peer: self.name(*peer), cause, error: fault.to_string(), via })
     }
 
     fn shard(&self, group: GroupId) -> ShardItem {
@@ -226,7 +247,16 @@ mod tests {
             ca_fingerprint: String::new(),
             groups: vec![group],
         };
-        (NodeId(node), NodeReport { status, clock_offset_ms: 0, deferred_names: BTreeMap::new(), health: None })
+        (
+            NodeId(node),
+            NodeReport {
+                status,
+                clock_offset_ms: 0,
+                deferred_names: BTreeMap::new(),
+                health: None,
+                links: BTreeMap::new(),
+            },
+        )
     }
 
     fn details(view: &ClusterView) -> Vec<String> {

@@ -51,7 +51,16 @@ mod tests {
             let health = Some(NodeHealth { round_trips: peers.collect(), ..NodeHealth::default() });
             let status =
                 ClusterStatus { node, node_name: String::new(), ca_fingerprint: String::new(), groups: vec![] };
-            (node, NodeReport { status, clock_offset_ms: 0, deferred_names: BTreeMap::new(), health })
+            (
+                node,
+                NodeReport {
+                    status,
+                    clock_offset_ms: 0,
+                    deferred_names: BTreeMap::new(),
+                    health,
+                    links: BTreeMap::new(),
+                },
+            )
         };
         let reports: Reports = (0..).zip(measured).map(report).collect();
         let found = reports.keys().filter_map(|node| judge(&reports, *node, |node| format!("n{}", node.0)));

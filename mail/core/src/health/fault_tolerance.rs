@@ -3,9 +3,11 @@
 use super::Level::{Critical, Notice, Warning};
 use super::quorum::remedy;
 use super::witness::is_one_of_pair;
-use super::{Finding, Kind};
+use super::{Finding, Kind, links};
 use faults::Fault;
-use mail_api::admin::{Health, HealthState, NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle, ShardItem};
+use mail_api::admin::{
+    Health, HealthState, LinkCause, NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle, ShardItem,
+};
 use std::collections::BTreeSet;
 
 /// Names that are said one by one.
@@ -31,7 +33,7 @@ pub fn outlook(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<String> {
 
 /// What the first sentence of [`outlook`] says.
 pub fn health(nodes: &[NodeItem], shards: &[ShardItem]) -> Health {
-    let least = shards.iter().map(margin).min().flatten();
+    let least = shards.iter().map(margin).min().flatten().map(|least| with_links(least, nodes, shards));
     let unreachable = Vec::from_iter(nodes.iter().filter(|node| !node.reachable).map(|node| node.name.clone()));
     let blocked = shards.iter().filter(|shard| margin(shard).is_none() || shard.leader.is_none());
     let blocked_shards = Vec::from_iter(blocked.map(|shard| shard.shard));
@@ -42,7 +44,7 @@ pub fn health(nodes: &[NodeItem], shards: &[ShardItem]) -> Health {
             None if shards.iter().all(has_quorum) => HealthState::Stalled,
             None => HealthState::NoQuorum,
             _ if !blocked_shards.is_empty() => HealthState::Electing,
-            _ if is_degraded || !unreachable.is_empty() => HealthState::Degraded,
+            _ if is_degraded || !unreachable.is_empty() || links::any_between_running(nodes) => HealthState::Degraded,
             Some(0) => HealthState::NoRedundancy,
             Some(_) => HealthState::Healthy,
         },
@@ -66,6 +68,7 @@ pub(super) fn findings(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Finding>
         found.push(finding.counting(tight as u64).remedy("see: mailnode status"));
     }
     found.extend(nodes.iter().flat_map(|node| lag(node, shards)));
+    found.extend(links::findings(nodes));
     found.extend(membership(nodes, shards));
     found
 }
@@ -131,7 +134,16 @@ fn lag(NodeItem { name, .. }: &NodeItem, shards: &[ShardItem]) -> impl Iterator<
 fn critical<'a>(nodes: &'a [NodeItem], shards: &[ShardItem]) -> Vec<&'a str> {
     let tight = shards.iter().filter(|shard| margin(shard) == Some(0)).flat_map(|shard| &shard.replicas);
     let needed = BTreeSet::from_iter(tight.filter(|at| at.voter && could_commit(at)).map(|at| at.node.as_str()));
-    nodes.iter().map(|node| node.name.as_str()).filter(|name| needed.contains(name)).collect()
+    let is_needed = |node: &&NodeItem| {
+        needed.contains(node.name.as_str())
+            || (node.reachable && links::would_part(nodes, shards, std::slice::from_ref(&node.name)))
+    };
+    nodes.iter().filter(is_needed).map(|node| node.name.as_str()).collect()
+}
+
+/// How many nodes may be lost, of the `margin` that the replicas allow. With broken links only single losses are tried.
+fn with_links(margin: usize, nodes: &[NodeItem], shards: &[ShardItem]) -> usize {
+    if links::any_between_running(nodes) { margin.min(usize::from(critical(nodes, shards).is_empty())) } else { margin }
 }
 
 /// How many groups have a replica on the node.
@@ -178,7 +190,7 @@ pub(super) fn could_commit(replica: &ReplicaItem) -> bool {
 }
 
 fn what_can_be_lost(nodes: &[NodeItem], shards: &[ShardItem]) -> String {
-    match shards.iter().filter_map(margin).min().unwrap_or(0) {
+    match with_links(shards.iter().filter_map(margin).min().unwrap_or(0), nodes, shards) {
         0 => {}
         1 => return "can lose any 1 node".to_owned(),
         more => return format!("can lose any {more} nodes"),
@@ -195,7 +207,7 @@ fn what_can_be_lost(nodes: &[NodeItem], shards: &[ShardItem]) -> String {
         }
     }
     let tight: Vec<&ShardItem> = shards.iter().filter(|shard| margin(shard) == Some(0)).collect();
-    let of = if tight.len() == shards.len() {
+    let of = if tight.is_empty() || tight.len() == shards.len() {
         String::new()
     } else {
         format!(" on {}", groups(tight.iter().map(|shard| shard.shard)))
@@ -220,22 +232,34 @@ fn away<'a>(lost: &[&'a ShardItem]) -> Vec<&'a str> {
     away.collect::<BTreeSet<_>>().into_iter().collect()
 }
 
+/// With the error that the node which asks gets.
+fn unreachable(node @ NodeItem { name, address, .. }: &NodeItem, nodes: &[NodeItem]) -> Finding {
+    let link = nodes.iter().find(|here| here.here).and_then(|here| links::broken(here, node));
+    let text = match link {
+        Some(link) => format!("{name} is unreachable: {}", link.error),
+        None => format!("{name} is unreachable"),
+    };
+
+    let repair = match link.map(|link| link.cause) {
+        None | Some(LinkCause::NoAnswer) => format!("start it and let UDP pass to {address}"),
+        Some(cause) => format!("start it; if it runs, {}", links::remedy(cause)),
+    };
+    let first = if is_one_of_pair(nodes, name) { ", join another full node, then" } else { "" };
+    let remedy = format!("{repair}, or if it is permanently lost{first}: mailnode node remove {name}");
+    Finding::new(Kind::NodeDown, Warning, name, text).remedy(remedy)
+}
+
 /// Nodes that are unreachable, come, go or are being upgraded.
 fn membership(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Finding> {
     let mut said = Vec::new();
-    for NodeItem { name, address, .. } in nodes.iter().filter(|node| !node.reachable) {
-        let first = if is_one_of_pair(nodes, name) { ", join another full node, then" } else { "" };
-        let remedy = format!(
-            "start it and let UDP pass to {address}, or if it is permanently lost{first}: mailnode node remove {name}"
-        );
-        said.push(Finding::new(Kind::NodeDown, Warning, name, format!("{name} is unreachable")).remedy(remedy));
-    }
+    said.extend(nodes.iter().filter(|node| !node.reachable).map(|node| unreachable(node, nodes)));
     for node @ NodeItem { name, .. } in nodes {
         match node.standing {
             NodeStanding::Active => {}
             NodeStanding::Draining => {
                 let detail = format!("{name} is draining: its leaderships move to other nodes");
-                said.push(Finding::new(Kind::Draining, Notice, name, detail));
+                let remedy = format!("to return it to service: mailnode node undrain {name}");
+                said.push(Finding::new(Kind::Draining, Notice, name, detail).remedy(remedy));
             }
             NodeStanding::Leaving => {
                 let left = member_of(node, shards) as u64;

@@ -62,7 +62,8 @@ impl Finding {
 
     /// Whether the node that is its subject defers new mail because of it.
     pub fn defers_mail(&self) -> bool {
-        self.level == Level::Critical && matches!(self.kind, Kind::Disk | Kind::DiskFault | Kind::Milter)
+        self.level == Level::Critical
+            && matches!(self.kind, Kind::Disk | Kind::DiskFault | Kind::Milter | Kind::Reinstalled)
     }
 }
 

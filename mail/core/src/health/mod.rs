@@ -11,6 +11,7 @@ mod cluster_view;
 mod distance;
 pub mod fault_tolerance;
 mod finding;
+mod links;
 mod nodes;
 mod overview;
 mod quorum;

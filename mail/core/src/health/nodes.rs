@@ -3,7 +3,7 @@
 use super::Level::{Critical, Notice, Warning};
 use super::cluster_view::{ClusterView, failure_of};
 use super::fault_tolerance::{groups, one_of};
-use super::{Finding, Findings, Kind, distance};
+use super::{Finding, Findings, Kind, distance, links};
 use crate::limits::admin::CLOCK_OFFSET_WARNED_MS;
 use crate::limits::alerts::DISK_LOW_PERCENT;
 use crate::limits::health::INCIDENT_SHOWN_MS;
@@ -29,6 +29,9 @@ pub(super) fn judge(view: &ClusterView, node: NodeId, now: UnixMillis) -> Findin
         let is_measured = view.reports.get(&view.here).is_none_or(|own| clock_error_ms(trust(own)).is_none());
         findings.found.extend(clock(name, trust(report), if is_measured { report.clock_offset_ms } else { 0 }));
         findings.found.extend(distance::judge(view.reports, node, |node| view.name(node)));
+        let unresolved = report.links.iter().filter(|(_, link)| link.is_unresolved && link.fault.is_none());
+        let unresolved = unresolved.filter_map(|(peer, _)| Some(view.nodes.get(peer)?.facts.address.as_str()));
+        findings.found.extend(links::unresolved(name, &Vec::from_iter(unresolved)));
         findings.found.extend(stopped(name, report));
         findings.found.extend(deferred_names(name, report));
     } else {

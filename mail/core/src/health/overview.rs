@@ -1,7 +1,7 @@
 //! Polls every node for its report and judges them. Needs no quorum, and waits for no node's disk.
 
 use super::cluster_view::ClusterView;
-use super::{Findings, Kind, Level, fault_tolerance, nodes, witness, zones};
+use super::{Findings, Kind, Level, fault_tolerance, links, nodes, witness, zones};
 use cluster::Cluster;
 use futures::future::BoxFuture;
 use mail_api::admin::{AdminError, DiskSpace, Health, MoveItem, NodeItem, ShardItem, ZoneItem};
@@ -56,6 +56,7 @@ impl ClusterOverview {
             }
             findings.found.extend(zones::unknown_leader_zone(&nodes, rows.zones.preferred.as_deref()));
             findings.found.extend(witness::hint(&nodes));
+            findings.found.extend(links::reinstalled(&view.name(cluster.node()), &cluster.former_peers()));
             // Lagging or slow replicas often still commit; it is certain only once a leader refuses.
             if cluster.groups().any(|group| cluster.is_blocked(group)) {
                 let stalls = findings.found.iter_mut().filter(|finding| finding.kind == Kind::Stalled);

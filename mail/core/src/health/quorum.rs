@@ -35,8 +35,9 @@ pub fn remedy(who: &str, is_witness: bool) -> String {
         "stop the node that has most shards and run there: mailnode cluster recover"
     };
     format!(
-        "start mailnode on {who}, then check: mailnode status (if it is running at a new address: mailnode node \
-         address NAME HOST:PORT; if the machines are permanently lost, {last_resort})"
+        "start mailnode on {who}, then check: mailnode status (if it is running there already, check that names resolve \
+         and that UDP passes between the nodes, or set a new address: mailnode node address NAME HOST:PORT; only if you \
+         have seen that those machines are off and permanently lost, {last_resort})"
     )
 }
 

@@ -21,7 +21,10 @@ pub enum Obstacle {
     /// Some of its replicas are fenced, or its directory lacks a node that has joined.
     #[error("it has old or diverged data")]
     OldData,
-    /// Elections fail, or a replica has stopped.
+    /// See [`Cluster::former_peers`].
+    #[error("it is a new cluster at the address of another cluster's node")]
+    Reinstalled,
+    /// Elections fail, a replica has stopped, or the node does not reach a leader.
     #[error("a group has no leader")]
     NoLeader,
     /// A leader has just failed or is moving.
@@ -54,6 +57,8 @@ impl Obstacle {
             Some(Obstacle::NoQuorum)
         } else if !health.history.fenced.is_empty() || cluster.has_unknown_peers() {
             Some(Obstacle::OldData)
+        } else if !cluster.former_peers().is_empty() {
+            Some(Obstacle::Reinstalled)
         } else if leaders == Leaders::Missing {
             Some(Obstacle::NoLeader)
         } else if leaders == Leaders::Electing {

@@ -2,7 +2,7 @@
 
 use super::Level::{Notice, Warning};
 use super::fault_tolerance::{causes, could_commit, groups, one_of, voters};
-use super::{Finding, Kind};
+use super::{Finding, Kind, links};
 use faults::Fault;
 use mail_api::admin::{NodeItem, NodeStanding, ReplicaItem, ShardItem, ZoneItem};
 use std::collections::BTreeMap;
@@ -16,10 +16,12 @@ pub fn judge(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<ZoneItem> {
         return Vec::new();
     }
     let is_zone = |name: &str| nodes.iter().any(|node| node.zone.as_deref() == Some(name));
-    let item = |((name, is_node), nodes): ((&str, bool), Vec<String>)| {
+    let item = |((name, is_node), inside): ((&str, bool), Vec<String>)| {
         let name = if is_node && is_zone(name) { format!("{name} (no zone)") } else { name.to_owned() };
-        let reason = obstacle(&nodes, shards);
-        ZoneItem { name, nodes, may_fail: reason.is_none(), reason }
+        let parts =
+            || links::would_part(nodes, shards, &inside).then(|| "it carries the traffic of a broken link".to_owned());
+        let reason = obstacle(&inside, shards).or_else(parts);
+        ZoneItem { name, nodes: inside, may_fail: reason.is_none(), reason }
     };
     members(nodes.iter()).into_iter().map(item).collect()
 }

@@ -69,7 +69,7 @@ fn alert_kind(found: Found) -> Option<Kind> {
         Found::LoginSource => Kind::LoginSource,
         Found::AccountHeld => Kind::AccountHeld,
         Found::ReplicaStopped => Kind::ReplicaStopped,
-        Found::Lag => Kind::Lag,
+        Found::Lag | Found::Link => Kind::Lag,
         Found::DiskFault => Kind::DiskFault,
         Found::Clock => Kind::Clock,
         Found::Distance => Kind::Distance,
@@ -98,6 +98,7 @@ fn alert_kind(found: Found) -> Option<Kind> {
         | Found::Quarantine
         | Found::Listener
         | Found::TwoNodes
+        | Found::Reinstalled
         | Found::Other => return None,
     })
 }

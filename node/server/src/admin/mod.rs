@@ -17,6 +17,7 @@ mod server;
 mod service;
 mod setup;
 mod socket;
+mod stage;
 mod status;
 mod trace;
 mod transfer;
@@ -38,6 +39,7 @@ pub use readiness::obstacle;
 pub use server::serve;
 pub use service::{NodeFacts, commands};
 pub use socket::bind;
+pub use stage::{Serving, Stage};
 pub use transfer::{Connections, TransferClient, Transfers};
 pub use witness::OnWitness;
 

@@ -3,9 +3,8 @@
 
 use super::frame;
 use super::protocol::{Request, Response, VERSION};
-use super::{AdminError, Transfers};
+use super::{AdminError, Serving, Stage};
 use crate::limits::{ACCEPT_FAILURE_PAUSE, ADMIN_CONNECTIONS_MAX, ADMIN_IDLE_TIMEOUT};
-use mail_api::AdminService;
 use mail_api::admin::{Command, command};
 use std::io;
 use std::sync::Arc;
@@ -14,13 +13,8 @@ use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 
-/// Serves connections until `stop`; those at work then end with their command. `transfers` takes over those that copy mail.
-pub async fn serve(
-    listener: UnixListener,
-    handler: Arc<dyn AdminService>,
-    transfers: Option<Transfers>,
-    stop: CancellationToken,
-) {
+/// Serves connections until `stop`; those at work then end with their command.
+pub async fn serve(listener: UnixListener, stage: Stage, stop: CancellationToken) {
     let permits = Arc::new(Semaphore::new(ADMIN_CONNECTIONS_MAX));
     loop {
         // Holding accept back until a permit is free leaves the rest waiting in the kernel.
@@ -39,9 +33,9 @@ pub async fn serve(
                 }
             },
         };
-        let (handler, transfers, stop) = (Arc::clone(&handler), transfers.clone(), stop.clone());
+        let (stage, stop) = (stage.clone(), stop.clone());
         tokio::spawn(async move {
-            if let Err(error) = connection(stream, &*handler, transfers, &stop).await {
+            if let Err(error) = connection(stream, &stage, &stop).await {
                 tracing::debug!(%error, "admin connection ended");
             }
             drop(permit);
@@ -49,12 +43,7 @@ pub async fn serve(
     }
 }
 
-async fn connection(
-    mut stream: UnixStream,
-    handler: &dyn AdminService,
-    transfers: Option<Transfers>,
-    stop: &CancellationToken,
-) -> io::Result<()> {
+async fn connection(mut stream: UnixStream, stage: &Stage, stop: &CancellationToken) -> io::Result<()> {
     let caller = super::operator::identify(&stream).await?;
     loop {
         let request = tokio::select! {
@@ -63,14 +52,22 @@ async fn connection(
         };
         let Some(request) = request else { return Ok(()) };
         let transfer = command::Transfer::of(&request.command).map(|transfer| transfer.address.clone());
-        let result = if request.version == VERSION {
-            handler.handle(caller.clone(), request.command).await
+        let serving = if request.version == VERSION {
+            stage.admit(&request.command).await
         } else {
             Err(AdminError::version(VERSION))
         };
-        if let (Ok(_), Some(address), Some(transfers)) = (&result, transfer, &transfers) {
-            return transfers.serve(&address, stream, stop).await;
-        }
+
+        let result = match serving {
+            Ok(Serving { handler, transfers }) => {
+                let result = handler.handle(caller.clone(), request.command).await;
+                if let (Ok(_), Some(address), Some(transfers)) = (&result, transfer, transfers) {
+                    return transfers.serve(&address, stream, stop).await;
+                }
+                result
+            }
+            Err(error) => Err(error),
+        };
         stream.write_all(&frame::encode(&Response { version: VERSION, result })?).await?;
     }
 }
@@ -81,6 +78,7 @@ mod tests {
     use super::*;
     use futures::FutureExt;
     use futures::future::BoxFuture;
+    use mail_api::AdminService;
     use std::io::Write;
 
     struct Names;
@@ -112,7 +110,9 @@ mod tests {
         let deep = directory.path().join("d".repeat(120));
         std::fs::create_dir(&deep).unwrap();
         let stop = CancellationToken::new();
-        let server = tokio::spawn(serve(bind(&deep).unwrap(), Arc::new(Names), None, stop.clone()));
+        let stage = Stage::default();
+        stage.open(Serving { handler: Arc::new(Names), transfers: None });
+        let server = tokio::spawn(serve(bind(&deep).unwrap(), stage, stop.clone()));
         tokio::task::spawn_blocking(move || test(deep)).await.unwrap();
         stop.cancel();
         server.await.unwrap();
@@ -131,6 +131,22 @@ mod tests {
             assert_eq!(all.len(), 1);
         })
         .await;
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn while_the_start_waits_a_look_gets_the_reason_and_a_change_waits_on() {
+        let stage = Stage::default();
+        let reason = async |command: AdminCommand| stage.admit(&command).await.err().map(|error| error.to_string());
+        assert!(reason(command::Status.into()).await.unwrap().contains("still starting"));
+        stage.explain(Some("no answer".to_owned()));
+        assert_eq!(reason(command::Status.into()).await.unwrap(), "no answer");
+
+        let change = command::AccountPassword { address: "ann@example.org".into(), password: None };
+        let start = async {
+            tokio::time::sleep(2 * crate::limits::START_REPORTED_AFTER).await;
+            stage.open(Serving { handler: Arc::new(Names), transfers: None });
+        };
+        assert_eq!(tokio::join!(reason(change.into()), start).0, None);
     }
 
     #[tokio::test]

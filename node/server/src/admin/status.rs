@@ -93,7 +93,7 @@ fn add_line(report: &mut StatusReport, finding: &Finding) {
         // The outlook and the backup have lines of their own.
         Kind::NoQuorum | Kind::Stalled | Kind::NoMargin | Kind::Zone | Kind::NoBackup => {}
         Kind::NodeDown => report.outlook.push(finding.text.clone()),
-        Kind::OneFullCopy | Kind::TwoNodes => report.outlook.push(finding.detail()),
+        Kind::OneFullCopy | Kind::TwoNodes | Kind::Link | Kind::Reinstalled => report.outlook.push(finding.detail()),
         Kind::Lag | Kind::Clock | Kind::Draining | Kind::Leaving | Kind::Learners | Kind::Upgrade => {
             report.outlook.push(finding.detail());
         }

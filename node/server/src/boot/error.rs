@@ -79,12 +79,12 @@ pub enum BootError {
     Retired(PathBuf),
     /// An empty data directory where there was a node.
     #[error(
-        "{data} is empty, but this machine already belongs to a cluster (according to {marker}); refusing to create \
-         a new one.\n\
-         If a disk is not mounted, mount it and start again.\n\
-         If the data is lost and other nodes remain, run on one of them: mailnode node remove {name} --wait; \
-         mailnode token create\n\
-         To create a new, empty cluster: mailnode --new-cluster",
+        "a disk may not be mounted: {data} is empty, but this machine already belongs to a cluster (according to \
+         {marker}); {refusal}.\n\
+         If so, mount it and start again.\n\
+         If the data is lost and other nodes remain, run on one of them: mailnode token create; join with that token \
+         under a new --name; then: mailnode node replace {name} NEW\n\
+         To create a new, empty cluster, without --join: mailnode --new-cluster",
         data = .data.display(), marker = .marker.display()
     )]
     DataMissing {
@@ -94,6 +94,8 @@ pub enum BootError {
         marker: PathBuf,
         /// The node's name.
         name: String,
+        /// What was not done.
+        refusal: String,
     },
     /// Anything else that should not happen.
     #[error("{0}")]

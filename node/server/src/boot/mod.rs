@@ -30,7 +30,7 @@ pub use founding::check as check_data_directory;
 pub use sockets::Sockets;
 
 use crate::acme::Responder;
-use crate::admin::{self, NodeFacts, Transfers};
+use crate::admin::{self, NodeFacts, Serving, Stage, Transfers};
 use crate::config::{Config, LogFormat, Service};
 use crate::context::Services;
 use crate::discovery::Documents;
@@ -138,6 +138,9 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Re
     let tls = Tls::load(&files)?;
     let socket = admin::bind(&config.data)
         .map_err(|error| BootError::File { path: config.data.join(admin::SOCKET_NAME), error })?;
+    let stage = Stage::default();
+    let last = CancellationToken::new();
+    tokio::spawn(admin::serve(socket, stage.clone(), last.clone()));
     let was_member = config.data.join(storage::IDENTITY_FILE).exists();
     if config.witness {
         witness::close_spool(&config.data, was_member).await?;
@@ -146,13 +149,13 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Re
         let data = config.data.clone();
         let _ = tokio::task::spawn_blocking(move || crate::spool::Spool::open_for_node(&data)).await;
     }
-    let cluster = start_cluster(config, &store, &mut sockets).await.map_err(with_remedy)?;
+    let cluster = start_cluster(config, &store, &mut sockets, stage.clone()).await.map_err(with_remedy)?;
     founding::note(config, &cluster).await;
     let serving = async {
         let authorities = Arc::new(http_client::authorities());
         let services = start_services(config, cluster.clone(), tls, authorities.clone()).await?;
         services.settings.catch_up(was_member).await;
-        let bound = Bound { sockets, admin: socket };
+        let bound = Bound { sockets, stage, last };
         if cluster.is_witness() {
             let running = witness::serve(&services, bound, started).await?;
             return Ok((services, None, running));
@@ -233,10 +236,16 @@ async fn open_store(config: &Config) -> Result<Store, BootError> {
     Ok(opened.map_err(|error| BootError::Other(error.to_string()))??)
 }
 
-async fn start_cluster(config: &Config, store: &Store, sockets: &mut Sockets) -> Result<Cluster, BootError> {
+async fn start_cluster(
+    config: &Config,
+    store: &Store,
+    sockets: &mut Sockets,
+    stage: Stage,
+) -> Result<Cluster, BootError> {
     let options = StartOptions {
         store: store.clone(),
         node_name: config.name.clone(),
+        is_name_chosen: config.is_name_chosen,
         hostname: config.hostname.clone(),
         zone: config.zone.clone(),
         release: env!("CARGO_PKG_VERSION").to_owned(),
@@ -256,9 +265,11 @@ async fn start_cluster(config: &Config, store: &Store, sockets: &mut Sockets) ->
         busy_proposals: cluster::limits::BUSY_PROPOSALS,
         network: None,
         progress: Arc::new(|done, of| tracing::info!("replaying the log: {done} of {of} entries")),
+        waiting: Arc::new(move |reason| stage.explain(reason)),
     };
     Cluster::start(options).await.map_err(|error| match error {
         cluster::StartError::Removed => BootError::Removed(config.data.clone()),
+        error @ cluster::StartError::NotAdmitted(_) => founding::explain_refusal(config, error),
         error => BootError::Cluster(error),
     })
 }
@@ -344,7 +355,10 @@ struct Running {
 /// Where the node is to be reached.
 struct Bound {
     sockets: Sockets,
-    admin: tokio::net::UnixListener,
+    /// Of the admin socket.
+    stage: Stage,
+    /// See [`Running::last`].
+    last: CancellationToken,
 }
 
 async fn serve(
@@ -354,7 +368,7 @@ async fn serve(
     bound: Bound,
     started: Instant,
 ) -> Result<Running, BootError> {
-    let Bound { mut sockets, admin } = bound;
+    let Bound { mut sockets, stage, last } = bound;
     // First, because mail that arrives before the model is trained is judged without it.
     services.spam.start_following(&services.runner);
     sockets.listen_optional(&services.config);
@@ -398,7 +412,7 @@ async fn serve(
     listeners::write(&services.config.data, &listeners)
         .map_err(|error| BootError::File { path: services.config.data.join(listeners::FILE), error })?;
     let documents = Documents { policy: own_policy, services: services.clone(), listeners: listeners.clone() };
-    let (last, restart) = (CancellationToken::new(), CancellationToken::new());
+    let restart = CancellationToken::new();
     let passkeys = Passkeys::new(services.passwords.clone(), mailboxes.clone());
     let facts = NodeFacts {
         started,
@@ -419,7 +433,7 @@ async fn serve(
     history::start(services, Arc::clone(&commands)).await;
     peer_rpc::answer(services, Arc::downgrade(&commands));
     crate::alerts::start(alerts, services, Arc::clone(&commands)).map_err(protocols::not_started)?;
-    tokio::spawn(admin::serve(admin, commands.clone(), Some(transfers), last.clone()));
+    stage.open(Serving { handler: commands.clone(), transfers: Some(transfers) });
     let page = Page::new(services.clone(), permits, started);
     let health = Arc::new(health::NodeHealth { services: services.clone(), page });
     let mail = https::start(services, mailboxes, outbox, documents, commands.clone())?;

@@ -3,7 +3,7 @@
 use super::protocols::{not_started, resolver};
 use super::{BootError, Bound, Running, health, history, jobs, listeners, web_listeners};
 use crate::actors::mailbox::MailboxActors;
-use crate::admin::{self, NodeFacts, OnWitness};
+use crate::admin::{self, NodeFacts, OnWitness, Serving};
 use crate::config::Service;
 use crate::context::Services;
 use crate::gossip::{broadcast, peer_rpc};
@@ -48,7 +48,7 @@ pub(super) async fn close_spool(data: &Path, is_member: bool) -> Result<(), Boot
 }
 
 pub(super) async fn serve(services: &Services, bound: Bound, started: Instant) -> Result<Running, BootError> {
-    let (Bound { mut sockets, admin: socket }, config) = (bound, &services.config);
+    let (Bound { mut sockets, stage, last }, config) = (bound, &services.config);
     sockets.listen_optional(config);
     let mut web = web_listeners(&sockets)?;
     web.retain(|(service, _)| *service != Service::Https);
@@ -58,7 +58,7 @@ pub(super) async fn serve(services: &Services, bound: Bound, started: Instant) -
     let listeners = listeners::table(None, &web, services.cluster.cluster_address());
     listeners::write(&config.data, &listeners)
         .map_err(|error| BootError::File { path: config.data.join(listeners::FILE), error })?;
-    let (last, restart) = (CancellationToken::new(), CancellationToken::new());
+    let restart = CancellationToken::new();
     // Only `status` and the metrics look at them.
     let (permits, _) = Permits::for_open_files(u64::MAX);
     let proposer = Proposer { cluster: services.cluster.clone(), clock: Arc::clone(&services.clock) };
@@ -78,7 +78,7 @@ pub(super) async fn serve(services: &Services, bound: Bound, started: Instant) -
     history::start(services, Arc::clone(&commands)).await;
     peer_rpc::answer(services, Arc::downgrade(&commands));
     broadcast::hear_backup(services);
-    tokio::spawn(admin::serve(socket, Arc::new(OnWitness(commands.clone())), None, last.clone()));
+    stage.open(Serving { handler: Arc::new(OnWitness(commands.clone())), transfers: None });
     let page = Page::new(services.clone(), permits, started);
     let health = Arc::new(health::NodeHealth { services: services.clone(), page });
     for (service, listener) in web {

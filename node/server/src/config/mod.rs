@@ -45,6 +45,8 @@ pub struct Config {
     pub data: PathBuf,
     /// The node's name in the cluster.
     pub name: String,
+    /// Whether a setting gives that name; otherwise it follows the host name.
+    pub is_name_chosen: bool,
     /// The name said in greetings and `Received` fields; Unicode domains in A-label form.
     pub hostname: String,
     /// How the setup wizard can change it.
@@ -199,6 +201,7 @@ impl Config {
             pam_socket: settings.pam_socket.unwrap_or_else(|| "/run/mailnode-pam.socket".into()),
             advertise: settings.advertise,
             data,
+            is_name_chosen: settings.name.is_some(),
             name: settings.name.unwrap_or_else(|| defaults::name(&hostname)),
             domain: settings.domain.unwrap_or_else(|| defaults::domain(&hostname)),
             hostname,

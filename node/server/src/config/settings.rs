@@ -112,7 +112,8 @@ pub struct Settings {
     #[arg(help_heading = CLUSTER)]
     #[arg(long, env = "MAILNODE_WITNESS", hide_env = true)]
     pub witness: bool,
-    /// Address at which other nodes reach this node's cluster port [default: detected when connecting]
+    /// Address at which other nodes reach this node's cluster port [default: the address of --bind, or else the
+    /// host name]
     #[arg(help_heading = CLUSTER)]
     #[arg(long, value_name = "HOST:PORT", env = "MAILNODE_ADVERTISE", hide_env = true, value_parser = parse::host_port)]
     pub advertise: Option<HostPort>,

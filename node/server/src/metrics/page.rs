@@ -231,7 +231,7 @@ impl Page {
         let help = "1 if there is a connection with the peer, in either direction.";
         let mut connected = out.gauges("mailnode_peer_connected", help);
         for peer in &peers {
-            connected.sample(&[("peer", &name(peer.node))], u8::from(peer.connected || peer.connects_here));
+            connected.sample(&[("peer", &name(peer.node))], u8::from(peer.since.is_some() || peer.connects_here));
         }
         let help = "QUIC round-trip time estimate for a connected peer.";
         let mut round_trips = out.gauges("mailnode_peer_round_trip_seconds", help);

@@ -1,9 +1,9 @@
 //! What the directory says about this node: while it is active it takes sessions, while it drains or leaves it sends
-//! them elsewhere. Also forgets remembered answers when the directory changes.
+//! them elsewhere. A drained node serves while no other can, because a forgotten `undrain` must not cause an outage.
+//! Also forgets remembered answers when the directory changes.
 
 use crate::context::Services;
-use crate::limits::QUORUM_START_GRACE;
-use crate::net::Gate;
+use crate::limits::{LAST_SERVER_LOOK_INTERVAL, QUORUM_START_GRACE};
 use crate::spool::Spool;
 use cluster::limits::LEADERSHIP_LOOK_INTERVAL;
 use mail::directory::Directory;
@@ -21,7 +21,7 @@ pub async fn watch(services: Services, job: JobHandle) {
     let node = services.cluster.node();
     let hear = |_| {
         services.directory.forget_answers();
-        obey(&services.directory, node, &services.gate);
+        obey(&services);
         if is_leaving(&services.directory, node) == Some(true) {
             // At once, while the pickup can still hand on what waits. After a failure, the pickup tries again.
             let data = services.config.data.clone();
@@ -29,7 +29,18 @@ pub async fn watch(services: Services, job: JobHandle) {
         }
         job.report(Ok(()));
     };
-    match follow(&services.cluster, GroupId::DIRECTORY, hear).await {}
+    let look_again = async {
+        loop {
+            cluster::runtime::beat(LAST_SERVER_LOOK_INTERVAL).await;
+            if services.cluster.is_draining() {
+                obey(&services);
+            }
+        }
+    };
+    tokio::select! {
+        never = follow(&services.cluster, GroupId::DIRECTORY, hear) => match never {},
+        () = look_again => {}
+    }
 }
 
 /// Logs when groups lose their quorum and when all have one again. Never ends.
@@ -61,8 +72,8 @@ pub fn is_leaving(directory: &Directory, node: NodeId) -> Option<bool> {
 }
 
 /// Reads one row of the directory, which is in memory.
-fn obey(directory: &Directory, node: NodeId, gate: &Gate) {
-    let row = match directory.with_rows(|rows| view::node(rows, node)) {
+fn obey(Services { cluster, directory, gate, .. }: &Services) {
+    let row = match directory.with_rows(|rows| view::node(rows, cluster.node())) {
         Ok(row) => row,
         // As on a node that was removed: its gate is closed already.
         Err(error) => return tracing::debug!(%error, "what the directory says about this node cannot be read"),
@@ -72,6 +83,11 @@ fn obey(directory: &Directory, node: NodeId, gate: &Gate) {
     match row.state {
         NodeState::Active if gate.open() => tracing::info!("accepting sessions again"),
         NodeState::Active => {}
+        NodeState::Draining if cluster.is_last_server() => {
+            if gate.open() {
+                tracing::warn!("no other node can serve: accepting sessions, although this one is drained");
+            }
+        }
         NodeState::Draining if gate.close() => {
             tracing::warn!("draining: not accepting sessions; to resume: mailnode node undrain {name}");
         }

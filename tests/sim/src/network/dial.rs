@@ -22,7 +22,7 @@ impl Links {
     /// Whether a dial goes through now.
     fn lets_in(&self, from: Machine, to: Machine) -> Result<(), &'static str> {
         let state = self.state.lock();
-        if state.cut.contains(&(from, to)) || state.cut.contains(&(to, from)) {
+        if [(from, to), (to, from)].iter().any(|way| state.cut.contains(way) || state.narrow.contains(way)) {
             return Err("does not answer");
         }
         if state.still.contains_key(&to) {

@@ -144,6 +144,7 @@ impl Source {
             Some(_) if !is_open => return Err(None),
             Some((_, Item::Finish)) => return Ok(Ok(None)),
             Some((_, Item::GivenUp)) => return Ok(Err(CallError::Unknown("the stream was given up".into()))),
+            Some((_, Item::Frame(frame))) if !pipe.links.passes(pipe.from, pipe.to, frame.len()) => return Err(None),
             Some((_, Item::Frame(_))) => {}
         }
         match state.arriving.pop_front() {

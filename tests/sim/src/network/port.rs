@@ -75,6 +75,13 @@ struct Bound {
     machine: Machine,
 }
 
+impl Bound {
+    fn machine_of(&self, node: NodeId) -> Option<Machine> {
+        let state = self.links.state.lock();
+        machine_at(&state.ports.get(&self.machine)?.peers.get(&node)?.address)
+    }
+}
+
 impl Port for Bound {
     fn local_address(&self) -> SocketAddr {
         address_of(self.machine)
@@ -105,17 +112,7 @@ impl Port for Bound {
             let (machine, here) = (machine_at(&peer.address), self.machine);
             let connects_here = machine.and_then(|machine| since(machine, here)).is_some();
             let since = machine.and_then(|machine| since(here, machine));
-            PeerStatus {
-                node: *node,
-                address: peer.address.clone(),
-                connected: since.is_some(),
-                connects_here,
-                round_trip: None,
-                sent_bytes: 0,
-                received_bytes: 0,
-                since,
-                trouble: None,
-            }
+            PeerStatus { connected: since.is_some(), connects_here, since, ..PeerStatus::unconnected(*node, peer) }
         };
         open.peers.iter().map(status).collect()
     }
@@ -127,15 +124,17 @@ impl Port for Bound {
         first: Bytes,
         deadline: Instant,
     ) -> BoxFuture<'_, Result<Duplex, CallError>> {
-        let to = {
-            let state = self.links.state.lock();
-            let peer = state.ports.get(&self.machine).and_then(|open| open.peers.get(&node));
-            peer.and_then(|peer| machine_at(&peer.address))
-        };
+        let to = self.machine_of(node);
         Box::pin(async move {
             let to = to.ok_or_else(|| CallError::Unreachable(format!("node {} is no known peer", node.0)))?;
             self.links.open((self.machine, to), service, first, deadline).await
         })
+    }
+
+    fn disconnect(&self, node: NodeId) {
+        if let Some(peer) = self.machine_of(node) {
+            self.links.drop_connections(|from, to| [(from, to), (to, from)].contains(&(self.machine, peer)));
+        }
     }
 
     fn shutdown(&self) -> BoxFuture<'_, ()> {

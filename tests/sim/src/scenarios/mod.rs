@@ -1,6 +1,7 @@
 //! Scenarios of one sick node in an otherwise healthy cluster of three, for promises that random faults would excuse.
 
 mod behind;
+pub mod broken_links;
 mod clock;
 mod disk;
 pub mod divergence;

@@ -39,7 +39,8 @@ impl Terms {
     }
 }
 
-fn highest_terms(world: &World) -> BTreeMap<GroupId, u64> {
+/// The term of each group.
+pub fn highest_terms(world: &World) -> BTreeMap<GroupId, u64> {
     let mut terms: BTreeMap<GroupId, u64> = BTreeMap::new();
     let clusters = world.machines().into_iter().filter_map(|machine| world.cluster(machine));
     for status in clusters.flat_map(|cluster| cluster.status().groups) {

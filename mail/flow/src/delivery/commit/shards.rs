@@ -98,8 +98,11 @@ impl Shards {
     /// The reply that refuses it.
     pub fn check_quorum(&self) -> Result<(), Reply> {
         // A large message would wait for this node's disk until its sender gives up.
-        // With old data, valid recipients would be rejected.
-        if self.cluster.disk().writes_hang || self.cluster.has_unknown_peers() {
+        // With old data or after a reinstallation, valid recipients would be rejected.
+        if self.cluster.disk().writes_hang
+            || self.cluster.has_unknown_peers()
+            || !self.cluster.former_peers().is_empty()
+        {
             return Err(unavailable());
         }
         if self.cluster.is_witness_full() {

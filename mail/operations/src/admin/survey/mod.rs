@@ -76,7 +76,7 @@ impl Admin {
 pub(crate) fn with_nodes(mut findings: Findings, nodes: Result<Findings, AdminError>) -> Findings {
     use Kind::*;
     let replicas =
-        [NoMargin, NodeDown, Lag, ReplicaStopped, OldData, Rollback, Divergence, SetAside, Damage, OneFullCopy];
+        [NoMargin, NodeDown, Lag, Link, ReplicaStopped, OldData, Rollback, Divergence, SetAside, Damage, OneFullCopy];
     let machines = [Disk, DiskFault, Clock, Distance, Certificate, Milter, RelayDown, DnsList, Job];
     let nodes = findings.checked(&[&replicas[..], &machines].concat(), nodes);
     findings.merge(nodes.unwrap_or_default());
