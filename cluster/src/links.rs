@@ -39,8 +39,6 @@ pub struct Probes {
     pub failing_since: Option<Instant>,
     /// When the last one failed, also if the link works again.
     pub failed_at: Option<Instant>,
-    /// They failed although the connection stayed open.
-    pub loses_large_packets: bool,
     /// Detours that were tried in vain since one last worked.
     pub failed_detours: usize,
 }

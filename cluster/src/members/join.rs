@@ -177,7 +177,7 @@ async fn request_until(
             Err(error @ (JoinError::Refused(_) | JoinError::OtherCluster)) => {
                 return Err(StartError::Join(error.to_string()));
             }
-            Err(error @ JoinError::Address(_)) => format!("{error}; give --join an IP address"),
+            Err(error @ JoinError::Address(_)) => format!("{error}; check the name, or give --join an IP address"),
             Err(error @ JoinError::Unreachable(_)) => {
                 format!("{error}; check that a node runs there, and that firewalls pass UDP to that port, not only TCP")
             }

@@ -62,12 +62,11 @@ pub fn own_links(context: &NodeContext) -> Links {
     let link = |peer: PeerStatus| {
         let probes = context.links.probes(peer.node);
         let is_silent = context.peer_client.liveness.is_unresponsive(peer.node);
-        let fault = if probes.loses_large_packets {
-            Some(LinkFault::LargePacketsLost)
-        } else if probes.failures > 0 || (is_silent && peer.since.is_none()) {
+        let fault = if probes.failures > 0 || (is_silent && peer.since.is_none()) {
             Some(peer.trouble.unwrap_or(LinkFault::NoAnswer(peer.address)))
         } else {
-            None
+            // Until the detour ends, the node in the middle may not be lost (I20).
+            (!peer.detour.is_empty()).then_some(LinkFault::Unsteady)
         };
 
         let link = Link {
@@ -136,7 +135,7 @@ async fn check_link(context: &NodeContext, node: NodeId, probe: &Bytes) {
     }
 
     let now = Instant::now();
-    let mut probes = Probes {
+    let probes = Probes {
         failures: before.failures.saturating_add(1),
         failing_since: before.failing_since.or(Some(now)),
         failed_at: Some(now),
@@ -148,7 +147,6 @@ async fn check_link(context: &NodeContext, node: NodeId, probe: &Bytes) {
     if probes.failures >= LARGE_PROBES_LOST_MAX && connected_at.is_some() && connected_at < probes.failing_since {
         tracing::warn!(node = node.0, "{}; closing the connections to the node", LinkFault::LargePacketsLost);
         faults::mark("link loses large packets");
-        probes.loses_large_packets = true;
         context.transport.disconnect(node);
     }
     context.links.set_probes(node, probes);

@@ -5,15 +5,14 @@ use crate::error::{ProposeError, ReadError};
 use crate::fitness::Fitness;
 use crate::handle::Cluster;
 use crate::leaderless::Leaders;
-use crate::limits::{DIAL_BACKOFF_MIN, FIND_NODE_TIMEOUT, NEW_CLUSTER_FOR_MS};
+use crate::limits::{DIAL_BACKOFF_MAX, FIND_NODE_TIMEOUT, NEW_CLUSTER_FOR_MS};
 use crate::members::token::Token;
 use crate::members::usage::Measurements;
 use crate::members::{placement_controller, status_poll};
 use crate::replicas::{DirectoryRows, PlacementInput, Step, lacks_room, waiting_for_room};
 use crate::report::{NodeHealth, NodeReport};
 use crate::runtime::{Instant, random_bytes, sleep};
-use crate::transport::{CallError, Service, resolve};
-use bytes::Bytes;
+use crate::transport::resolve;
 use futures::future::BoxFuture;
 use model::directory::members::MemberCommand;
 use model::directory::row::{NodeRow, NodeState, TokenId, TokenRow};
@@ -108,15 +107,13 @@ impl Cluster {
         let transport = &self.context().transport;
         let mut reason = format!("cannot resolve {address}");
         for found in resolve(address).await? {
-            transport.try_address(node, found);
             let deadline = Instant::now() + FIND_NODE_TIMEOUT;
             while Instant::now() < deadline {
-                match transport.call(node, Service::Members, Bytes::new(), deadline).await {
-                    // A rejection is a response: the node has no directory yet.
-                    Ok(_) | Err(CallError::Refused(_)) => return Ok(()),
-                    Err(error) => reason = error.to_string(),
+                match transport.confirm_address(node, found).await {
+                    Ok(()) => return Ok(()),
+                    Err(fault) => reason = fault.to_string(),
                 }
-                sleep(DIAL_BACKOFF_MIN).await;
+                sleep(DIAL_BACKOFF_MAX).await;
             }
         }
         Err(reason)

@@ -138,7 +138,13 @@ async fn serve(quic: Arc<QuicTransport>, connection: Connection, client: Client,
                     }
                 });
             }
-            quic.rejections.ended(node, &connection.closed().await);
+            let end = connection.closed().await;
+            quic.rejections.ended(node, &end);
+            if let Some(outgoing) =
+                quic.peer_table.lock().outgoing(node).filter(|_| Code::LargePacketsLost.has_closed(&end))
+            {
+                outgoing.record_large_packets_lost();
+            }
         }
     }
 }

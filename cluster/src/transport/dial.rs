@@ -88,7 +88,14 @@ impl Dialer {
         first.map_err(|()| listed_fault.unwrap_or_else(unresolved))
     }
 
-    async fn attempt(&self, node: NodeId, peer: &Peer, lane: Lane, address: SocketAddr) -> Result<Reached, LinkFault> {
+    /// Dials one address.
+    pub async fn attempt(
+        &self,
+        node: NodeId,
+        peer: &Peer,
+        lane: Lane,
+        address: SocketAddr,
+    ) -> Result<Reached, LinkFault> {
         let connected = timeout(DIAL_TIMEOUT, self.connect(node, peer, lane, address)).await;
         connected.unwrap_or_else(|_| Err(LinkFault::NoAnswer(address.to_string())))
     }
@@ -109,10 +116,9 @@ impl Dialer {
                 Ok((connection, instance))
             }
             Err(reason) => {
-                if let Some(end) = connection.close_reason() {
-                    self.rejections.ended(node, &end);
-                }
-                Err(other(reason))
+                let Some(end) = connection.close_reason() else { return Err(other(reason)) };
+                self.rejections.ended(node, &end);
+                Err(if Code::NodeRemoved.has_closed(&end) { LinkFault::Disowned } else { other(reason) })
             }
         }
     }

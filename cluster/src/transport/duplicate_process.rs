@@ -113,11 +113,10 @@ impl Rejections {
     /// A connection with `peer` was closed: records whether that was in favour of another process of this node, or
     /// because this node was removed from the cluster.
     pub fn ended(&self, peer: NodeId, error: &ConnectionError) {
-        let ConnectionError::ApplicationClosed(close) = error else { return };
-        if close.error_code == Code::NodeRemoved.number() {
+        if Code::NodeRemoved.has_closed(error) {
             *self.removal.lock() = Some((peer, Instant::now()));
         }
-        if close.error_code == Code::Duplicate.number() && self.is_final(peer) {
+        if Code::Duplicate.has_closed(error) && self.is_final(peer) {
             self.evicted.send_if_modified(|by| by.replace(peer).is_none());
         }
     }

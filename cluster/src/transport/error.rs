@@ -79,11 +79,18 @@ pub enum Code {
     Duplicate = 9,
     /// The connecting node was removed from the cluster, for good.
     NodeRemoved = 10,
+    /// The path loses large packets.
+    LargePacketsLost = 11,
 }
 
 impl Code {
     pub(super) fn number(self) -> VarInt {
         VarInt::from_u32(self as u32)
+    }
+
+    /// Whether the peer has closed a connection for this reason.
+    pub(super) fn has_closed(self, error: &ConnectionError) -> bool {
+        matches!(error, ConnectionError::ApplicationClosed(close) if close.error_code == self.number())
     }
 
     fn meaning(number: VarInt) -> String {

@@ -20,11 +20,20 @@ pub enum LinkFault {
     #[error("no answer over UDP from {0}")]
     NoAnswer(String),
     /// Another node answers there, perhaps of another cluster.
-    #[error("the node at {0} has the wrong key")]
+    #[error("the node at {0} has the wrong key; it is another node, or was reinstalled")]
     WrongKey(SocketAddr),
     /// The connection stays open, but no full packet arrives.
-    #[error("small UDP packets arrive, but large ones are lost")]
+    #[error("small UDP packets arrive, but large ones are lost; the MTU must be at least 1280")]
     LargePacketsLost,
+    /// The peer has removed this node. If no other peer says so, the peer has been recovered alone.
+    #[error(
+        "it says that this node was removed; if nobody did that, it was recovered and runs as a second cluster: stop \
+         it, and salvage its data directory"
+    )]
+    Disowned,
+    /// The link works, but its detour is still in use.
+    #[error("the link has only just returned")]
+    Unsteady,
     /// The peer has rejected this node, or the system reports an error.
     #[error("{0}")]
     Other(String),

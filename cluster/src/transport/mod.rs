@@ -226,7 +226,7 @@ impl Transport {
         }
     }
 
-    /// Closes the direct connections with a peer, in both directions.
+    /// Closes the direct connections with a peer whose path loses large packets, in both directions.
     pub fn disconnect(&self, node: NodeId) {
         match &self.backend {
             Backend::Quic(quic) => quic.peer_table.lock().disconnect(node),
@@ -241,6 +241,18 @@ impl Transport {
         {
             outgoing.record_address(address);
         }
+    }
+
+    /// As [`Self::try_address`], if the peer answers at this very address now.
+    pub async fn confirm_address(&self, node: NodeId, address: SocketAddr) -> Result<(), LinkFault> {
+        let Backend::Quic(quic) = &self.backend else { return Ok(()) };
+        let outgoing = quic.peer_table.lock().outgoing(node);
+        let outgoing = outgoing.ok_or_else(|| LinkFault::Other(format!("node {} is not a known peer", node.0)))?;
+
+        let (connection, _) = quic.dialer.attempt(node, &outgoing.peer, Lane::Control, address).await?;
+        connection.close(Code::Done.number(), b"");
+        outgoing.record_address(address);
+        Ok(())
     }
 
     /// As [`Self::try_address`], for an address that may be a name.

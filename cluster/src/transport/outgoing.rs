@@ -142,6 +142,11 @@ impl Outgoing {
         *self.resolved.lock() = addresses.map(|addresses| addresses.iter().map(SocketAddr::ip).collect());
     }
 
+    /// One end has found that the path loses large packets, and closes the connections.
+    pub fn record_large_packets_lost(&self) {
+        *self.trouble.lock() = Some(LinkFault::LargePacketsLost);
+    }
+
     /// Whether the last resolution of the listed address has failed.
     pub fn is_unresolved(&self) -> bool {
         self.resolved.lock().is_none()
@@ -153,7 +158,11 @@ impl Outgoing {
             self.record_address(connection.remote_address());
         }
         if lane == Lane::Control {
-            *self.trouble.lock() = dialed.as_ref().err().cloned();
+            // No handshake is answered on such a path, so the earlier fault says more.
+            let mut trouble = self.trouble.lock();
+            if !matches!((&*trouble, &dialed), (Some(LinkFault::LargePacketsLost), Err(LinkFault::NoAnswer(_)))) {
+                *trouble = dialed.as_ref().err().cloned();
+            }
         }
 
         self.lane(lane).send_if_modified(|state| {

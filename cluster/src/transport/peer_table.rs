@@ -62,11 +62,12 @@ impl PeerTable {
         before.values().for_each(|entry| entry.close(Code::Removed, b"the node's membership has changed"));
     }
 
-    /// Closes the connections with a peer, in both directions. The next call dials again.
+    /// Closes the connections with a peer whose path loses large packets, in both directions.
     pub fn disconnect(&self, node: NodeId) {
         let Some(entry) = self.peers.get(&node) else { return };
+        entry.outgoing.record_large_packets_lost();
         for (_, connection) in entry.incoming.iter().cloned().chain(entry.outgoing.connections()) {
-            connection.close(Code::Done.number(), b"large packets are lost");
+            connection.close(Code::LargePacketsLost.number(), b"large packets are lost");
         }
     }
 

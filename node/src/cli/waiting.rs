@@ -44,7 +44,10 @@ impl Drain {
         let node = nodes.iter().find(|node| node.name == name);
         let health = health(&nodes, &shards);
         let needed = (node.is_some() && nodes.len() > 1 && !health.may_lose(name)).then(|| {
-            let causes = causes(&shards);
+            let mut causes = causes(&shards);
+            let detours = nodes.iter().flat_map(|node| node.broken_links.iter().map(move |link| (node, link)));
+            let carried = detours.filter(|(_, link)| link.via.iter().any(|via| via == name));
+            causes.extend(carried.map(|(node, link)| format!("{} reaches {} only through it", node.name, link.peer)));
             format!(
                 "stopping {name} now would stop writes: {}",
                 if causes.is_empty() { health.text } else { causes.join(", ") }

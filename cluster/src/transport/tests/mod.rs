@@ -276,10 +276,7 @@ async fn who_is_not_listed_is_not_let_in_and_is_told() {
     assert!(matches!(posing.call(&one, Service::Vote, b"").await, Err(CallError::Unreachable(_))));
     one.transport.set_peers(BTreeMap::from([(two.id, Peer { address: posing.peer().address, ..two.peer() })]));
     let posed = one.call(&two, Service::Vote, b"").await;
-    assert!(
-        matches!(&posed, Err(CallError::Unreachable(reason)) if reason.contains("pinned in the directory")),
-        "{posed:?}"
-    );
+    assert!(matches!(&posed, Err(CallError::Unreachable(reason)) if reason.contains("has the wrong key")), "{posed:?}");
     // A listed key with the name of another node.
     let renamed = authority(&two.directory, NodeId(5), Some(&one.authority));
     let renamed = Transport::bind(options(&renamed, NodeId(5), &two.handler, 0)).await.unwrap();

@@ -121,7 +121,7 @@ impl ClusterView<'_> {
             LinkFault::NoAnswer(_) => LinkCause::NoAnswer,
             LinkFault::WrongKey(_) => LinkCause::WrongKey,
             LinkFault::LargePacketsLost => LinkCause::LargePacketsLost,
-            LinkFault::Other(_) => LinkCause::Other,
+            LinkFault::Disowned | LinkFault::Unsteady | LinkFault::Other(_) => LinkCause::Other,
         };
         let via = link.detour.iter().map(|node| self.name(*node)).collect();
         Some(BrokenLink { peer: self.name(*peer), cause, error: fault.to_string(), via })

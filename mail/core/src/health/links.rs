@@ -83,10 +83,12 @@ fn describe(one: &NodeItem, other: &NodeItem) -> Option<(String, LinkCause)> {
 pub(super) fn remedy(cause: LinkCause) -> &'static str {
     match cause {
         LinkCause::Unresolved => "repair the DNS or /etc/hosts, or run: mailnode node address NAME IP:PORT",
-        LinkCause::WrongKey => "check which node runs at that address, and whether it was reinstalled",
-        LinkCause::LargePacketsLost => "the path needs an MTU of at least 1280 bytes",
-        LinkCause::NoAnswer => "check that routes and firewalls pass UDP between them, in both directions",
-        LinkCause::Other => "see the logs of both nodes",
+        LinkCause::WrongKey => "check which node runs at that address",
+        LinkCause::LargePacketsLost => "check the tunnels and firewalls on the path",
+        LinkCause::NoAnswer => {
+            "check that UDP passes between them in both directions, and that the link is not saturated"
+        }
+        LinkCause::Other => "if that lasts, see the logs of both nodes",
     }
 }
 
