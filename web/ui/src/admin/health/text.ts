@@ -104,7 +104,10 @@ export const problem = texts({
   ],
   "two-nodes": ["A witness would let either node fail", "Mit einem Zeugen dürfte ein Knoten ausfallen"],
   link: ["A link to {subject} is broken", "Eine Verbindung zu {subject} ist unterbrochen"],
-  reinstalled: ["{subject} may belong to another cluster", "{subject} gehört womöglich zu einem anderen Cluster"],
+  reinstalled: [
+    "{subject} may belong to another cluster",
+    "{subject} gehört womöglich zu einem anderen Cluster",
+  ],
   lag: ["{subject} is not keeping up", "{subject} ist im Rückstand"],
   distance: ["{subject} is too far from other nodes", "{subject} ist zu weit von anderen Knoten entfernt"],
   learners: ["New replicas are catching up", "Neue Replikate holen auf"],
