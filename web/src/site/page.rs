@@ -34,7 +34,8 @@ pub fn warn_if_missing() {
         WARNED.call_once(|| {
             tracing::warn!(
                 reason = built::MISSING,
-                "the webmail page is missing from this build; install Node 20.19 or later and rebuild mailnode"
+                "the webmail page is missing from this build, and with it the console and the setup link; install \
+                 Node 20.19 or later with npm, touch web/build.rs, and rebuild mailnode"
             );
         });
     }
