@@ -148,7 +148,11 @@ impl KeyManager {
     /// Replaces the keys `known` by `keys`. Fails if somebody else has replaced them first.
     pub async fn replace(&self, domain: &str, known: &[DomainKey], keys: &[DomainKey]) -> Result<(), String> {
         let stored = self.compare_and_set(domain, known, keys).await?;
-        if stored == keys { Ok(()) } else { Err("the keys were changed concurrently; try again".to_owned()) }
+
+        // The next rotation may have followed already. A caller that took that for a failure would rotate once more.
+        let mut added = keys.iter().filter(|key| !known.contains(key)).peekable();
+        let was_stored = stored == keys || (added.peek().is_some() && added.all(|key| stored.contains(key)));
+        if was_stored { Ok(()) } else { Err("the keys were changed concurrently; try again".to_owned()) }
     }
 
     /// Stores `keys` unless the domain's keys are no longer `known`. Returns the keys that it has then.

@@ -59,19 +59,13 @@ pub fn states(keys: &[DomainKey], now: UnixMillis) -> Vec<KeyState> {
 
 /// The keys that stay when new ones are made: those that sign, and the latest that did while their records are needed.
 pub fn kept(keys: &[DomainKey], now: UnixMillis) -> Vec<DomainKey> {
-    // A domain's first keys never wait, though a clock that is behind says so.
-    let first = keys.iter().map(|key| key.signs_from).min().filter(|first| *first != UNPUBLISHED);
-    let stays = |key: &DomainKey, state: &KeyState| match state {
+    let stays = |state: &KeyState| match state {
         KeyState::Signing => true,
         KeyState::Retired(until) => *until > now,
-        KeyState::Waiting => Some(key.signs_from) == first,
+        KeyState::Waiting => false,
     };
-    let mut kept: Vec<DomainKey> = keys
-        .iter()
-        .zip(states(keys, now))
-        .filter(|(key, state)| stays(key, state))
-        .map(|(key, _)| key.clone())
-        .collect();
+    let mut kept: Vec<DomainKey> =
+        keys.iter().zip(states(keys, now)).filter(|(_, state)| stays(state)).map(|(key, _)| key.clone()).collect();
     // They are in the order in which they were made.
     kept.drain(..kept.len().saturating_sub(DKIM_KEYS_KEPT_MAX));
     kept
@@ -116,12 +110,6 @@ mod tests {
 
     fn key(selector: &str, kind: &str, signs_from: UnixMillis) -> DomainKey {
         DomainKey { selector: selector.into(), kind: kind.into(), secret: "c2VjcmV0".into(), signs_from }
-    }
-
-    #[test]
-    fn a_clock_that_is_behind_does_not_drop_the_first_keys() {
-        let keys = [key("a", "rsa", 100), key("b", "ed25519", 100), key("c", "rsa", 500)];
-        assert_eq!(kept(&keys, 20), keys[..2]);
     }
 
     #[test]
