@@ -59,11 +59,14 @@ pub const UNKNOWN_PEER_FORGOTTEN_AFTER: Duration = Duration::from_secs(10);
 /// Interval at which a node looks whether a link is suspect, and probes its links while one is.
 pub const LINK_CHECK_INTERVAL: Duration = Duration::from_millis(500);
 /// Interval of the probes otherwise. Only they notice a path that loses large packets.
-pub const LINK_PROBE_INTERVAL: Duration = Duration::from_secs(5);
+pub const LINK_PROBE_INTERVAL: Duration = Duration::from_secs(8);
 /// Timeout of such a probe: a dial fits.
 pub const LINK_PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 /// Its padding: QUIC's smallest packet size (RFC 9000 section 14), so that it fills one.
 pub const LINK_PROBE_BYTES: usize = 1_200;
+/// Its padding after a loss. Each retransmission cuts a stream anew and its last, short packet arrives, so one packet's
+/// worth can trickle through a path that loses all full ones. This much cannot in time.
+pub const LINK_PROBE_BYTES_LARGE: usize = 8_000;
 /// Failed probes in a row that show a loss of large packets, if the connection is still open. They take longer than
 /// twice [`IDLE_TIMEOUT`], after which a link that is cut in one direction is closed at both ends.
 pub const LARGE_PROBES_LOST_MAX: u32 = 4;

@@ -10,8 +10,8 @@
 
 use crate::context::NodeContext;
 use crate::limits::{
-    DIAL_BACKOFF_MIN, LARGE_PROBES_LOST_MAX, LINK_CHECK_INTERVAL, LINK_PROBE_BYTES, LINK_PROBE_INTERVAL,
-    LINK_PROBE_TIMEOUT,
+    DIAL_BACKOFF_MIN, LARGE_PROBES_LOST_MAX, LINK_CHECK_INTERVAL, LINK_PROBE_BYTES, LINK_PROBE_BYTES_LARGE,
+    LINK_PROBE_INTERVAL, LINK_PROBE_TIMEOUT,
 };
 use crate::links::{Link, Links, Probes, detours};
 use crate::runtime::{Instant, beat, sleep};
@@ -50,7 +50,7 @@ pub async fn run(context: Arc<NodeContext>) {
         }
         probed_at = Instant::now();
 
-        let probe = &probe(context);
+        let probe = &probe(context, LINK_PROBE_BYTES);
         join_all(peers.iter().map(|node| check_link(context, *node, probe))).await;
         join_all(peers.iter().map(|node| choose_way(context, *node, probe))).await;
         context.links.record(context.node, own_links(context));
@@ -105,8 +105,8 @@ fn probed_peers(context: &NodeContext) -> BTreeSet<NodeId> {
     peers.filter(|node| Feature::Detours.is_in(context.facts.format) && !rows.lacks(*node, Feature::Detours)).collect()
 }
 
-fn probe(context: &NodeContext) -> Bytes {
-    codec::encode(&Probe { links: own_links(context), padding: Bytes::from_static(&[0; LINK_PROBE_BYTES]) }).into()
+fn probe(context: &NodeContext, padding_bytes: usize) -> Bytes {
+    codec::encode(&Probe { links: own_links(context), padding: vec![0; padding_bytes].into() }).into()
 }
 
 /// Whether `node` answers through the nodes of `via`. Retries until the timeout, so that a peer's restart is no failure
@@ -127,10 +127,19 @@ async fn answers(context: &NodeContext, node: NodeId, via: &[NodeId], probe: &By
     false
 }
 
-/// Probes the direct link to `node`.
-async fn check_link(context: &NodeContext, node: NodeId, probe: &Bytes) {
+/// Probes the direct link to `node`. Unless the `small` probe gets through without a loss, a large one decides.
+async fn check_link(context: &NodeContext, node: NodeId, small: &Bytes) {
+    let status = || context.transport.peers().into_iter().find(|peer| peer.node == node);
+    let lost_packets = || status().map(|peer| peer.lost_packets);
+    let large = async || answers(context, node, &[], &probe(context, LINK_PROBE_BYTES_LARGE)).await;
+
     let before = context.links.probes(node);
-    if answers(context, node, &[], probe).await {
+    let lost_before = lost_packets();
+    let works = match before.failures {
+        0 => answers(context, node, &[], small).await && (lost_packets() == lost_before || large().await),
+        _ => large().await,
+    };
+    if works {
         return context.links.set_probes(node, Probes { failed_at: before.failed_at, ..Probes::default() });
     }
 
@@ -143,7 +152,7 @@ async fn check_link(context: &NodeContext, node: NodeId, probe: &Bytes) {
     };
 
     // A connection that has outlived all these failures still carries acknowledgements.
-    let connected_at = context.transport.peers().into_iter().find(|peer| peer.node == node).and_then(|peer| peer.since);
+    let connected_at = status().and_then(|peer| peer.since);
     if probes.failures >= LARGE_PROBES_LOST_MAX && connected_at.is_some() && connected_at < probes.failing_since {
         tracing::warn!(node = node.0, "{}; closing the connections to the node", LinkFault::LargePacketsLost);
         faults::mark("link loses large packets");

@@ -228,6 +228,7 @@ impl Outgoing {
                     status.connected = true;
                     status.remote = Some(canonical(connection.remote_address()));
                     status.round_trip = Some(connection.rtt());
+                    status.lost_packets = stats.path.lost_packets;
                     status.since = Some(*since);
                 }
             }

@@ -39,6 +39,8 @@ pub struct PeerStatus {
     pub sent_bytes: u64,
     /// UDP payload bytes received on the same.
     pub received_bytes: u64,
+    /// Packets that the control lane has lost since it was connected.
+    pub lost_packets: u64,
     /// When the control lane was connected.
     pub since: Option<Instant>,
     /// Why the last dial of the control lane failed, unless one has succeeded since.
@@ -59,6 +61,7 @@ impl PeerStatus {
             round_trip: None,
             sent_bytes: 0,
             received_bytes: 0,
+            lost_packets: 0,
             since: None,
             trouble: None,
         }
