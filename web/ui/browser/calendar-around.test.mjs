@@ -82,7 +82,8 @@ test("a calendar is made, filled, hidden, shared, published, exported and delete
   await dialog().getByText("1 event added").waitFor();
   await submit("Done");
   await shows("Regatta").waitFor();
-  await page.getByRole("checkbox", { name: "Club" }).uncheck();
+  // The box follows the server's answer, which `uncheck` does not wait for.
+  await page.getByRole("checkbox", { name: "Club" }).click();
   await shows("Regatta").waitFor({ state: "detached" });
 
   await choose("Club", "Share…");
