@@ -1,4 +1,4 @@
-//! Whom each node reaches, as far as this node knows, and the detours that follow from that.
+//! The state of the links between all nodes, as far as this node knows it, and the detours around broken ones.
 //! `members/link_check.rs` keeps it current.
 //!
 //! This decides how traffic flows and who should lead. No acknowledgement depends on it.

@@ -2,7 +2,7 @@
 //!
 //! Raft copes with a dead node, but not with a broken link: both ends keep their quorums through a third node, and
 //! neither can reach the leaders on the other. So each node probes its direct links, and each probe and its answer
-//! say whom their senders reach. When a probe fails, the node tries a neighbour that reaches the peer, and sends
+//! list the links of their senders. When a probe fails, the node tries a neighbour that reaches the peer, and sends
 //! everything that way (`transport/detour.rs`) until the link has been steady again.
 //!
 //! A probe fills a packet. A path that loses only large packets would pass heartbeats and no mail; its connections are

@@ -3,7 +3,7 @@
 //! Say a and b cannot talk, and both reach w. Each keeps its quorum with w, so neither gives up its leaderships, and
 //! neither can serve the accounts that the other leads. So a opens its streams to w instead, which copies their frames
 //! to b and back. Everything above the transport sees b as a slightly more distant peer. `members/link_check.rs`
-//! decides when that is needed, and through whom.
+//! decides when that is needed, and chooses the nodes in between.
 //!
 //! ```text
 //! a  ── Detour(head) first frame* ──►  w  ── Detour(head) first frame* ──►  b serves it as a stream of a
@@ -159,7 +159,7 @@ async fn copy(mut from: FrameReceiver, mut to: FrameSender) {
     }
 }
 
-/// The frames that come back on a detour. After an error nobody knows how far the request has got (I8).
+/// The frames that come back on a detour. After an error the outcome of the request is unknown (I8).
 struct Returning {
     receiver: FrameReceiver,
     ended: CancellationToken,

@@ -64,7 +64,7 @@ pub enum Service {
     Confirm = 30,
     /// A call of a witness: which full replicas remain where it was dropped? Nodes before format 19 refuse it.
     Placement = 31,
-    /// A call: probes a link, and exchanges whom both nodes reach. Nodes before format 20 refuse it.
+    /// A call: probes a link, and exchanges the state of both nodes' links. Nodes before format 20 refuse it.
     Links = 32,
     /// A stream: carries another one on the control lane, around a broken link. Nodes before format 20 refuse it.
     Detour = 33,
