@@ -3,8 +3,6 @@
 
 mod unfinished;
 
-pub use unfinished::Inspection;
-
 use crate::limits::{LARGE_PIECES_MAX, STAGING_PIECE_BYTES, STAGING_PIECE_BYTES_MIN};
 use bytes::Bytes;
 use cluster::runtime::{blocking, blocking_detached};
@@ -324,7 +322,6 @@ fn lost() -> io::Error {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::limits::INSPECTED_IN_PLACE_BYTES_MAX;
     use storage::{Options, Store};
 
     async fn write(bodies: &Arc<Bodies>, pieces: &Pieces, bytes: &[u8], as_file: bool) -> BodyRef {
@@ -344,15 +341,9 @@ mod tests {
             body.write(chunk, push).await.unwrap();
         }
         let end = bytes.len() as u64 + 3;
-        let is_small = end <= INSPECTED_IN_PLACE_BYTES_MAX && !body.staged.as_ref().unwrap().in_memory().is_empty();
-        for (inspection, is_in_place) in [(Inspection::Parsing, is_small), (Inspection::Blocking, false)] {
-            let inspected = body.inspect(b"top".to_vec(), inspection, move |source, _| {
-                (protocols::mime::read_range(source, 0..end, usize::MAX).unwrap(), std::thread::current().id())
-            });
-            let (read, thread) = inspected.await.unwrap();
-            assert!(read == [b"top", bytes].concat());
-            assert_eq!(thread == std::thread::current().id(), is_in_place, "{inspection:?} of {end} bytes");
-        }
+        let read =
+            body.inspect(b"top".to_vec(), move |source, _| protocols::mime::read_range(source, 0..end, usize::MAX));
+        assert!(read.await.unwrap().unwrap() == [b"top", bytes].concat());
         let head = Head { fields: b"A: b\r\n".to_vec(), filled: [b'h'; HEAD_BYTES] };
         let whole = body.finish_below(head, push).await.unwrap();
         let top = if whole.inline.is_some() { &b"A: b\r\n"[..] } else { &[b'h'; HEAD_BYTES] };
@@ -377,8 +368,7 @@ mod tests {
         };
         let store = Store::open(options).unwrap();
         let (bodies, small_pieces) = (store.bodies(), Pieces::new(0, 0, 16 * 1024));
-        let large = [60_000, 100_000, 3 * STAGING_PIECE_BYTES + 1];
-        for size in [0, 1, INLINE_BODY_BYTES_MAX, INLINE_BODY_BYTES_MAX + 1].into_iter().chain(large) {
+        for size in [0, 1, INLINE_BODY_BYTES_MAX, INLINE_BODY_BYTES_MAX + 1, 3 * STAGING_PIECE_BYTES + 1] {
             let bytes: Vec<u8> = (0..size).map(|at| (at % 251) as u8).collect();
             let mut whole = bodies.stage();
             whole.write(&bytes).unwrap();

@@ -63,9 +63,6 @@ pub const MESSAGE_BYTES_MAX: u64 = 80 * 1024 * 1024;
 pub const STAGING_PIECE_BYTES: usize = 256 * 1024;
 /// The same for messages beyond [`LARGE_PIECES_MAX`] at a time: slower, but a crowd of them stays within memory.
 pub const STAGING_PIECE_BYTES_MIN: usize = 64 * 1024;
-/// Bytes of an arriving message that are parsed on its session's thread, since a switch of threads costs nearly as
-/// much. The costliest markup of this size takes about 4 ms.
-pub const INSPECTED_IN_PLACE_BYTES_MAX: u64 = 64 * 1024;
 /// Large messages at a time that are gathered in large pieces: 16 MiB in all.
 pub const LARGE_PIECES_MAX: usize = 64;
 

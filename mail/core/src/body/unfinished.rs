@@ -1,20 +1,10 @@
 //! Reads a body whose bytes have all arrived, before its top is written.
 
 use super::{BodyWriter, lost};
-use crate::limits::INSPECTED_IN_PLACE_BYTES_MAX;
 use cluster::StagedBody;
 use cluster::runtime::blocking;
 use protocols::mime::ReadAt;
 use std::io;
-
-/// What the function does that [`BodyWriter::inspect`] calls.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Inspection {
-    /// It only parses, in time that is linear in the message's size.
-    Parsing,
-    /// It may wait, or compute for long.
-    Blocking,
-}
 
 /// The parts of the message, in order.
 struct Unfinished {
@@ -26,27 +16,20 @@ struct Unfinished {
 }
 
 impl BodyWriter {
-    /// Calls `read` with `header` followed by the bytes so far, and their size. It runs on a blocking thread, unless it
-    /// only parses a small message that is in memory.
+    /// Calls `read` on a blocking thread with `header` followed by the bytes so far, and their size.
     ///
     /// # Errors
-    /// When the body is lost, as it is if `read` panics on a blocking thread.
+    /// When the body is lost, as it is if `read` panics.
     pub async fn inspect<T: Send + 'static>(
         &mut self,
         header: Vec<u8>,
-        inspection: Inspection,
         read: impl FnOnce(&mut dyn ReadAt, u64) -> T + Send + 'static,
     ) -> io::Result<T> {
         let (staged, piece) = (self.staged.take().ok_or_else(lost)?, std::mem::take(&mut self.piece));
         let mut message = Unfinished { header, staged, reserved: self.reserved_bytes() as u64, piece };
         let in_memory = (message.header.len() + message.piece.len()) as u64;
         let size = (in_memory + message.staged.size()).saturating_sub(message.reserved);
-
-        let is_in_memory = message.staged.in_memory().len() as u64 == message.staged.size();
-        let is_brief = inspection == Inspection::Parsing && is_in_memory && size <= INSPECTED_IN_PLACE_BYTES_MAX;
-        let work = move || (read(&mut message, size), message);
-        let (result, message) = if is_brief { work() } else { blocking(work).await? };
-
+        let (result, message) = blocking(move || (read(&mut message, size), message)).await?;
         (self.staged, self.piece) = (Some(message.staged), message.piece);
         Ok(result)
     }

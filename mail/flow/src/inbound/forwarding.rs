@@ -6,7 +6,6 @@ use crate::delivery::local::reconsider::Doubtful;
 use crate::limits::spam::evidence::HISTORY_TIMEOUT;
 use crate::recipients::{LocalTarget, Resolved, as_addressed};
 use mail_core::accounts::Account;
-use mail_core::body::Inspection;
 use mail_core::directory::{Directory, Resolution};
 use mail_core::optional::Step;
 use mail_core::replication::reading::read_until;
@@ -122,7 +121,7 @@ impl Forwarding<'_> {
         let Ok(rows) = read_until(&self.filter.cluster, account.shard, HISTORY_TIMEOUT).await else { return Ok(true) };
         let (id, mail, wishes) = (self.assessment.id, spool.envelope().mail.clone(), self.services.delivery.wishes());
         let target = LocalTarget::new(account.id, account.address.clone(), to.clone(), None);
-        let found = spool.inspect(Inspection::Blocking, move |source, size| {
+        let found = spool.inspect(move |source, size| {
             let message = Doubtful { id, mail: &mail, excerpt: &content.0.excerpt, sender: &content.1 };
             Step::Score.run(id, || wishes.is_wanted(&rows, &target, message, (&mut *source, size)))
         });

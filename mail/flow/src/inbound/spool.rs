@@ -11,7 +11,7 @@ use crate::recipients::{JUNK, Resolved, Sender, forwarding_marks};
 use cluster::{Bodies, Push};
 use futures::future::BoxFuture;
 use mail_core::TRACE;
-use mail_core::body::{BodyWriter, Inspection, Pieces};
+use mail_core::body::{BodyWriter, Pieces};
 use mail_core::directory::Directory;
 use mail_core::optional::Step;
 use mail_core::trace::TraceEvent;
@@ -226,21 +226,20 @@ impl Spool {
     /// When the body is lost.
     pub async fn parse(&mut self, filter: &SpamFilter) -> io::Result<Option<Parsed>> {
         let (id, filter) = (self.id, filter.clone());
-        self.inspect(Inspection::Parsing, move |source, _| filter.parse(id, source)).await
+        self.inspect(move |source, _| filter.parse(id, source)).await
     }
 
-    /// Calls `read` with the complete message and its size, if it has a body for mailboxes here.
+    /// Calls `read` on a blocking thread with the complete message and its size, if it has a body for mailboxes here.
     ///
     /// # Errors
     /// When the body is lost.
     pub async fn inspect<T: Send + 'static>(
         &mut self,
-        inspection: Inspection,
         read: impl FnOnce(&mut dyn ReadAt, u64) -> Option<T> + Send + 'static,
     ) -> io::Result<Option<T>> {
         let header = self.kept_header().to_vec();
         let Some(body) = &mut self.local else { return Ok(None) };
-        body.inspect(header, inspection, read).await
+        body.inspect(header, read).await
     }
 
     /// The account, if the message has exactly one local target.
