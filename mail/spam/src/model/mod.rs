@@ -163,9 +163,8 @@ impl Model {
     /// The tenths while there are too few samples: a variant of the account's own spam confirms a doubt of the prior.
     /// It is no evidence by itself, because all messages from one contact form are variants of each other.
     fn early_points(&self, account: Option<u64>, features: &Features, prior: i32) -> i32 {
-        let is_confirmed = prior >= PRIOR_MIN
-            && account.is_some()
-            && self.variants.of(features, Label::Spam).any(|spam| spam.account == account);
+        let is_confirmed =
+            prior >= PRIOR_MIN && account.is_some() && self.similar_spam(features).any(|spam| spam.account == account);
         if is_confirmed { UNPROVEN_TENTHS_MAX } else { 0 }
     }
 

@@ -1,5 +1,6 @@
 //! Tells spam from mail that only is of the same kind, by its specific words, the prior and its variants.
 
+use super::variants::Entry;
 use super::weights::Specific;
 use super::{JUNK_LOGIT, JUNK_TENTHS, Label, Model, bulk_fields};
 use crate::features::Features;
@@ -12,13 +13,22 @@ const PROOF_LOGITS: [(Specific, f32); 2] = [(Specific::Uncommon, 2.4), (Specific
 /// Features beyond which proof counts less. A long newsletter has many words and phrases that only spam has had so far.
 const BRIEF_FEATURES_MAX: usize = 160;
 
+/// Features below which a message is mostly its form: header fields and types of parts. It is a variant of any other
+/// short message from the same mail program.
+const WORDY_FEATURES_MIN: usize = 60;
+
 impl Model {
     /// Whether a high logit is more than the model's ignorance of good mail of the message's kind.
     pub(super) fn is_proven(&self, account: Option<u64>, features: &Features, prior_tenths: i32) -> bool {
         let prior = prior_tenths as f32 / JUNK_TENTHS * JUNK_LOGIT;
         let reaches = |(specific, least)| self.specific_logit(account, features, specific) + prior >= least;
-        PROOF_LOGITS.into_iter().all(reaches)
-            || self.variants.of(features, Label::Spam).any(|spam| spam.counts_for(account))
+        PROOF_LOGITS.into_iter().all(reaches) || self.similar_spam(features).any(|spam| spam.counts_for(account))
+    }
+
+    /// The spam samples of which a message is a variant by its words.
+    pub(super) fn similar_spam(&self, features: &Features) -> impl Iterator<Item = &Entry> {
+        let is_wordy = features.hashes().len() >= WORDY_FEATURES_MIN;
+        is_wordy.then(|| self.variants.of(features, Label::Spam)).into_iter().flatten()
     }
 
     fn specific_logit(&self, account: Option<u64>, features: &Features, specific: Specific) -> f32 {

@@ -15,8 +15,15 @@ use crate::rules::points::PRIOR_PLAIN;
 use crate::{Excerpt, Features};
 pub use terms::Passages;
 
-/// Added to the number of a message's terms, so that a few words cannot decide.
+/// Added to the number of a message's terms, so that a few words weigh less.
 const TERMS_ADDED: f32 = 40.0;
+
+/// Terms below which the prior does not decide, about 25 words. A terse request to confirm an address or to answer
+/// reads the same whether it is honest or not.
+const TERSE_TERMS: usize = 50;
+
+/// The most for such a message: below the threshold even beside `unauthenticated`.
+const TERSE_TENTHS_MAX: i32 = 39;
 
 /// The sum of the weights is divided by this power of the number of terms. At 0.5 long newsletters score too high.
 const LENGTH_EXPONENT: f32 = 0.6;
@@ -35,7 +42,8 @@ pub fn points(excerpt: &Excerpt) -> Points {
 
     let sum: i32 = terms.iter().filter_map(|term| WEIGHTS.get(term)).copied().map(i32::from).sum();
     let length = (terms.len() as f32 + TERMS_ADDED).powf(LENGTH_EXPONENT);
-    Points((sum.max(0) as f32 / length) as i32)
+    let tenths = (sum.max(0) as f32 / length) as i32;
+    Points(if terms.len() < TERSE_TERMS { tenths.min(TERSE_TENTHS_MAX) } else { tenths })
 }
 
 /// The features to store for a message. A sample has no text, so they also record whether the prior took it for spam.

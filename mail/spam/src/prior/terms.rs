@@ -26,6 +26,9 @@ const QUOTED_FIELDS: [&str; 11] = [
     "Assunto:",
 ];
 
+/// The verbs of the line that introduces a quotation, which ends with a colon.
+const QUOTING_VERBS: [&str; 7] = ["wrote:", "schrieb", "a écrit", "escribió", "ha scritto", "schreef", "escreveu"];
+
 /// The share of [`is_english_word`] from which a text is English. Prose has over 20 %, and a terse notice 5 %.
 const ENGLISH_PERCENT_MIN: usize = 4;
 
@@ -113,8 +116,10 @@ fn own_lines(text: &str) -> impl Iterator<Item = &str> {
     let (start, rest) = text.split_at(text.floor_char_boundary(PRIOR_START_BYTES_MAX));
     let end = &rest[rest.ceil_char_boundary(rest.len().saturating_sub(PRIOR_END_BYTES_MAX))..];
 
-    let begins_quotation =
-        |line: &str| line.ends_with("wrote:") || QUOTED_FIELDS.iter().any(|field| line.starts_with(field));
+    let begins_quotation = |line: &str| {
+        (line.ends_with(':') && QUOTING_VERBS.iter().any(|verb| line.contains(verb)))
+            || QUOTED_FIELDS.iter().any(|field| line.starts_with(field))
+    };
     let lines = start.lines().chain(end.lines()).map(str::trim);
     lines.take_while(move |line| !begins_quotation(line)).filter(|line| !line.starts_with('>'))
 }

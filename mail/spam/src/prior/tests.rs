@@ -43,7 +43,7 @@ fn plain_spam_reaches_the_threshold() {
     let spam = [
         FORTUNE,
         "Dear ann.lee, the password of ann.lee@example.org expires today. Click below to keep the same password, or \
-         your mailbox will be deactivated. example.org Webmail Support",
+         your mailbox will be deactivated and you will lose all your incoming messages. example.org Webmail Support",
         "I hacked your device and recorded you with your camera. Pay $900 to my Bitcoin wallet within 48 hours, or I \
          will send the video to all your contacts.",
         "Hi, I checked your website and found errors. We offer SEO to put you on the first page of Google. If you are \
@@ -74,6 +74,18 @@ fn honest_mail_on_the_same_topics_stays_below() {
 }
 
 #[test]
+fn a_terse_request_is_not_junked_for_its_words() {
+    for (subject, text) in [
+        ("Please activate your account", "Hi ann.lee, Please click here to activate your account."),
+        ("Inquiry", "Dear Sir, I am interested in doing business with your company. Please get back to me."),
+        ("Confirm your email", "Dear ann.lee@example.org, Please confirm your email address. Click here to verify."),
+        ("Hello", "Hello, did you receive my last email? Please get back to me. Thanks"),
+    ] {
+        assert!(!is_spam(&format!("Subject: {subject}\r\n"), text), "{text}");
+    }
+}
+
+#[test]
 fn other_languages_get_no_points() {
     let texts = [
         "Lieber Freund, ich will Ihnen US$10,500,000.00 als Investment per Bank Transfer senden. Urgent Business!",
@@ -91,6 +103,7 @@ fn a_quoted_forwarded_or_returned_scam_is_not_read() {
     let forwarded = format!("Look at this:\r\n\r\nFrom: x@example.com\r\nSubject: Hi\r\n\r\n{FORTUNE}");
     assert!(!is_spam("", &quoted) && !is_spam("", &forwarded));
     assert!(!is_spam("", &forwarded.replace("Subject", "Betreff")));
+    assert!(!is_spam("", &format!("Is this real?\r\n\r\nAm 4.1.2027 schrieb X:\r\n{FORTUNE}")));
     assert!(!is_spam("Content-Type: message/rfc822\r\n", &format!("Subject: Hi\r\n\r\n{FORTUNE}")));
 }
 
