@@ -3,9 +3,9 @@
 - Mail comes from a public address, claimed by the PROXY protocol. For authenticated mail, a name server on loopback
   lets SPF and DMARC pass; `passed_dmarc` counts what the node found. A refused message counts as junked.
 - SpamAssassin runs as with `spamassassin -L` and `sa-learn`, in one process, without auto-learning. It gets neutral
-  Received fields and the invented free-mail domains. Its Bayes rules start at 25 samples of each label like the node's
-  model, instead of 200. It checks no senders, so one run stands for both deliveries, and its SPOOFED_FREEM rules add a
-  point or two to free mail of both labels.
+  Received fields and the scams' free-mail domains, of which the held-out bars have none. Its Bayes rules start at 25
+  samples of each label like the node's model, instead of 200. It checks no senders, so one run stands for both
+  deliveries, and its SPOOFED_FREEM rules add a point or two to free mail of both labels.
 - rspamd gets the same Received fields and checks no senders either. Its Bayes classifier also starts at 25 samples.
   The actions "add header" and "reject" count as junked. spam_rspamd.conf lists its modules.
 - `untrained` and `arrival` have bars only for the held-out set. They then leave out the archive of scams, on which the

@@ -89,7 +89,7 @@ pub struct SpamCounters {
     pub samples: Labelled<(&'static str, &'static str)>,
     /// Messages that the filter passed, and users moved into Junk or marked as spam.
     pub corrected_to_spam: Counter,
-    /// Judged messages that users moved out of Junk or marked as not spam.
+    /// Junked messages that users moved out of Junk or marked as not spam.
     pub corrected_to_ham: Counter,
     /// Times that an account was put on hold.
     pub holds: Counter,

@@ -26,6 +26,7 @@ pub enum Cause {
     Gtube,
     Blocked,
     Allowed,
+    AllowSkipped,
     /// The zone of a DNS list of domains, without a subscriber key.
     Uribl(String),
     Impersonation,
@@ -62,7 +63,7 @@ pub struct Reason {
 const URIBL_PREFIX: &str = "uribl:";
 
 /// Name and sentence of each cause without a zone.
-static WORDING: [(Cause, &str, &str); 32] = [
+static WORDING: [(Cause, &str, &str); 33] = [
     (Cause::NoReverseName, "no-reverse-name", "The sending server's address has no confirmed name in the DNS."),
     (Cause::ShortHelo, "short-helo", "The sending server did not give its full name."),
     (Cause::NoDate, "no-date", "The message has no date."),
@@ -77,6 +78,7 @@ static WORDING: [(Cause, &str, &str); 32] = [
     (Cause::Gtube, "gtube", "The message contains GTUBE, the test string for spam filters."),
     (Cause::Blocked, "blocked", "The sender is on a block list."),
     (Cause::Allowed, "allowed", "The sender is on an allow list."),
+    (Cause::AllowSkipped, "allow-skipped", "The sender is on an allow list, but is not authenticated."),
     (Cause::Impersonation, "impersonation", "The author's name imitates a user of this server."),
     (Cause::LookalikeDomain, "lookalike-domain", "The author's domain looks like a domain of this server."),
     (Cause::DeceptiveLink, "deceptive-link", "A link shows one site and leads to another."),
@@ -159,6 +161,7 @@ impl Cause {
             self,
             Cause::Blocked
                 | Cause::Allowed
+                | Cause::AllowSkipped
                 | Cause::Impersonation
                 | Cause::LookalikeDomain
                 | Cause::Prior

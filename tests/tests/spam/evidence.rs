@@ -124,6 +124,9 @@ fn only_a_reply_to_sent_mail_is_rescued() {
 fn the_nearest_and_most_specific_list_entry_decides() {
     let site = Site::start(&[]);
     let folder = |source: &str, from: &str, to: &str| receive(&site, (source, from), to, "", "Hello").folder;
+    site.run(&["spam", "allow", "form@web.example"]);
+    assert!(receive(&site, (PRIVATE, "form@web.example"), ANN, "", "Hello").has("allow-skipped"));
+
     site.run(&["spam", "block", "@Sender.example"]);
     site.run(&["spam", "block", "bücher.example"]);
     assert_eq!(folder(PRIVATE, "a@news.xn--bcher-kva.example", ANN), "Junk");

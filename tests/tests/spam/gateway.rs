@@ -18,7 +18,7 @@ fn relayed_good_mail_is_no_spam_and_a_listed_gateway_keeps_it_authenticated() {
         site.filed(BOB, subject)
     };
     let filed = relay("unlisted");
-    assert_eq!(filed.field(), "no, 2 of 5; spf-fail=2 dmarc-fail=0 unauthenticated=0");
+    assert_eq!(filed.field(), "no, 2 of 5; spf-fail=2 dmarc-fail=0 unauthenticated=0 allow-skipped=0");
     assert_eq!(filed.folder, "INBOX");
 
     site.run(&["settings", "set", "gateway-network", BACKUP]);

@@ -37,7 +37,7 @@ pub struct History {
     pub judged_ham: Vec<Option<u64>>,
     /// Messages that the filter passed, and users moved into Junk or marked as spam.
     pub corrected_to_spam: Vec<Option<u64>>,
-    /// Judged messages that users moved out of Junk or marked as not spam.
+    /// Junked messages that users moved out of Junk or marked as not spam.
     pub corrected_to_ham: Vec<Option<u64>>,
     /// The mean length of the queue, rounded up.
     pub queued: Vec<Option<u64>>,

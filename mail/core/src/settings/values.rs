@@ -154,7 +154,7 @@ impl Values {
         } else if let Some(twice) = self.routing.conflict() {
             format!("route: duplicate route for {}", twice.pattern)
         } else if !is_scoring && self.dnsbl.iter().any(|list| list.points.is_some()) {
-            "dnsbl with points requires junk-score or spam-filter; see: mailnode spam dns-lists off".to_owned()
+            "dnsbl with points requires junk-score or spam-filter; turn one on, or remove those entries".to_owned()
         } else if !is_scoring && self.quarantine_score.or(self.reject_score).is_some() {
             "quarantine-score and reject-score require junk-score or spam-filter".to_owned()
         } else {

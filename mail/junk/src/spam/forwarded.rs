@@ -106,7 +106,8 @@ impl Follower<'_> {
         }
 
         let targets = directory.expand_account(&account.address)?.map(|all| all.targets.to_vec()).unwrap_or_default();
-        self.way.forwarders.push(Forwarder { account, allows: listed.is_some(), targets });
+        let allows = listed.is_some_and(|reason| reason.cause == Cause::Allowed);
+        self.way.forwarders.push(Forwarder { account, allows, targets });
         Ok(Next::Follow)
     }
 }

@@ -144,6 +144,7 @@ pub(super) fn reason_in(
 ) -> Result<Option<Reason>, ReadError> {
     let addresses = authors.iter().filter_map(|author| normalised(&author.address));
     let candidates: Vec<String> = addresses.flat_map(|address| matching_senders(&address)).collect();
+    let mut skipped = None;
     for scope in scopes {
         for candidate in &candidates {
             match listing(rows, &scope, candidate)? {
@@ -151,11 +152,12 @@ pub(super) fn reason_in(
                 Some(ListAction::Allow) if sender.is_authenticated => {
                     return Ok(Some(Reason::decisive(Cause::Allowed)));
                 }
-                _ => {}
+                Some(ListAction::Allow) => skipped = Some(Reason::new(Cause::AllowSkipped, 0)),
+                None => {}
             }
         }
     }
-    Ok(None)
+    Ok(skipped)
 }
 
 /// `None` unless the address has a `+tag`.

@@ -204,7 +204,14 @@ fn scope(Owner { account, domain }: &Owner) -> Option<SpamScope> {
 fn set_entry(data: &Path, entry: Entry, list: Option<SpamList>) -> Result<Exit, Failure> {
     let scope = scope(&entry.owner).unwrap_or(SpamScope::Cluster);
     let sender = call(data, command::SpamSetEntry { scope, sender: entry.sender, list })?;
-    if entry.listing.json { json(&serde_json::json!({ "sender": sender, "list": list })) } else { Ok(Exit::Done) }
+    if entry.listing.json {
+        return json(&serde_json::json!({ "sender": sender, "list": list }));
+    }
+
+    if list == Some(SpamList::Allow) {
+        eprintln!("note: the entry counts only for mail that SPF or DKIM confirms for the domain in From");
+    }
+    Ok(Exit::Done)
 }
 
 fn lists(data: &Path, owner: &Owner, how: Listing) -> Result<Exit, Failure> {

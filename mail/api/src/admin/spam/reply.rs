@@ -63,7 +63,7 @@ pub struct SpamFigures {
     pub judged_ham: u64,
     /// Messages that the filter passed, and users moved into Junk or marked as spam.
     pub corrected_to_spam: u64,
-    /// Judged messages that users moved out of Junk or marked as not spam.
+    /// Junked messages that users moved out of Junk or marked as not spam.
     pub corrected_to_ham: u64,
 }
 
