@@ -104,7 +104,8 @@ impl Model {
             let prior = if faded >= PRIOR_MIN { faded } else { 0 };
             // What stays below the threshold with either must not reach it with both.
             let room = if prior < JUNK_TENTHS as i32 { JUNK_TENTHS as i32 - 1 - prior } else { i32::MAX };
-            (prior, learned.min(UNPROVEN_TENTHS_MAX).min(room))
+            let for_its_kind = if proof::is_wordy(features) { UNPROVEN_TENTHS_MAX } else { 0 };
+            (prior, learned.min(for_its_kind).min(room))
         };
 
         let reasons = [Reason::new(Cause::Prior, prior), Reason::new(Cause::Model, learned)];

@@ -27,8 +27,7 @@ impl Model {
 
     /// The spam samples of which a message is a variant by its words.
     pub(super) fn similar_spam(&self, features: &Features) -> impl Iterator<Item = &Entry> {
-        let is_wordy = features.hashes().len() >= WORDY_FEATURES_MIN;
-        is_wordy.then(|| self.variants.of(features, Label::Spam)).into_iter().flatten()
+        is_wordy(features).then(|| self.variants.of(features, Label::Spam)).into_iter().flatten()
     }
 
     fn specific_logit(&self, account: Option<u64>, features: &Features, specific: Specific) -> f32 {
@@ -45,6 +44,11 @@ impl Model {
             Specific::Rare => logit * brevity(features),
         }
     }
+}
+
+/// Whether a message is more than its form.
+pub(super) fn is_wordy(features: &Features) -> bool {
+    features.hashes().len() >= WORDY_FEATURES_MIN
 }
 
 /// 1 up to [`BRIEF_FEATURES_MAX`] features, and a half at twice as many.

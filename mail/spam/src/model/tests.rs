@@ -186,12 +186,12 @@ fn a_variant_is_junked_even_if_all_spam_is_alike() {
 }
 
 #[test]
-fn a_short_note_is_no_variant_of_spam_with_the_same_form() {
+fn a_short_note_gets_nothing_for_having_the_form_of_spam() {
     let note = |number: u32| Features::from_hashes((1..=20).chain((0..5).map(|word| 100 * number + word)).collect());
     let pair = |number| [mark(None, Ham, of_kind(2, 1, number)), mark(None, Spam, note(1 + number as u32))];
     let model = model(&(0..50).flat_map(pair).collect::<Vec<_>>());
 
-    assert_eq!(model.points(Some(1), &note(99)), Some(UNPROVEN_TENTHS_MAX));
+    assert_eq!(model.points(Some(1), &note(99)), Some(0));
 }
 
 #[test]
