@@ -4,6 +4,7 @@
 mod banner;
 mod certificates;
 mod damage;
+mod data_directory;
 mod error;
 pub mod exclusion;
 mod first_start;
@@ -67,7 +68,6 @@ use mail_api::admin::UnavailableListener;
 use model::directory::view;
 use rustls::RootCertStore;
 use std::io::{self, IsTerminal};
-use std::path::Path;
 use std::sync::Arc;
 use std::time::Instant;
 use storage::Store;
@@ -133,11 +133,11 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Re
         privileges::check_owner(&config.data)?;
     }
     founding?;
-    make_data_directory(&config.data)?;
+    data_directory::make(&config.data)?;
     raise_file_limit();
     time_zones::load().await;
     damage::rebuild_if_scheduled(&config.data).await?;
-    let store = open_store(config).await;
+    let store = data_directory::open_store(config).await;
     let store = store.map_err(|error| damage::with_remedy(error, false, &config.data))?;
     let with_remedy = |error| damage::with_remedy(error, store.database_damage().is_some(), &config.data);
     let files = certificates::files(config)?;
@@ -203,18 +203,6 @@ fn local_domain(directory: &Directory, configured: &str) -> String {
     if names.iter().any(|name| name == configured) { configured.to_owned() } else { first() }
 }
 
-fn make_data_directory(data: &Path) -> Result<(), BootError> {
-    use std::os::unix::fs::{DirBuilderExt, PermissionsExt};
-    let failed = |path: &Path, error| BootError::File { path: path.to_owned(), error };
-    std::fs::DirBuilder::new().recursive(true).mode(0o700).create(data).map_err(|error| failed(data, error))?;
-    // Earlier releases left RocksDB's files readable by every user; closing their directory protects them.
-    let rows = data.join("rows");
-    match std::fs::set_permissions(&rows, std::fs::Permissions::from_mode(0o700)) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(failed(&rows, error)),
-        _ => Ok(()),
-    }
-}
-
 /// Each session and each body being read holds a descriptor; the soft limit of 1024 is from other times.
 fn raise_file_limit() {
     use rustix::process::{Resource, getrlimit, setrlimit};
@@ -223,23 +211,6 @@ fn raise_file_limit() {
     if let Err(error) = setrlimit(Resource::Nofile, limit) {
         tracing::warn!(%error, "failed to raise the open file limit");
     }
-}
-
-/// Opens the data directory of a node; fails when one runs there.
-async fn open_store(config: &Config) -> Result<Store, BootError> {
-    let options = storage::Options {
-        data: config.data.clone(),
-        block_cache_bytes: config.block_cache_bytes,
-        witness: config.witness,
-        decode: Arc::new(|record: &[u8]| cluster::decode_record(record)),
-        progress: Box::new(|done, of| match of {
-            0 => {}
-            _ if done == of => tracing::info!(groups = of, "groups opened"),
-            _ => tracing::debug!(done, of, "groups opened"),
-        }),
-    };
-    let opened = tokio::task::spawn_blocking(move || Store::open(options)).await;
-    Ok(opened.map_err(|error| BootError::Other(error.to_string()))??)
 }
 
 async fn start_cluster(
