@@ -432,7 +432,7 @@ async function hold(url, isHeld = () => true) {
   return release;
 }
 
-test("what is typed while the composer loads runs no shortcut", LONG, async () => {
+test("what is typed while the composer loads goes into it, and runs no shortcut", LONG, async () => {
   await world.imap(["INBOX", letter("bob", "Monday?")]);
   await row().click();
   for (const ask of ["c", "r", "f", "click"]) {
@@ -444,6 +444,8 @@ test("what is typed while the composer loads runs no shortcut", LONG, async () =
     release();
     assert.equal((await emails("Archive")).length, 0, ask);
     await page.locator(".window :focus").waitFor();
+    const typed = await page.locator(".window :focus").evaluate((field) => field.value ?? field.textContent);
+    assert.match(typed.replaceAll("\u00a0", " "), /^eva@example\.net and/, ask);
     assert.equal(await page.locator("dialog[open]").count(), 0, ask);
     assert.equal(await page.locator(".window").count(), 1, ask);
     await button("Discard draft").click();

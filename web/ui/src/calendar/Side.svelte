@@ -49,7 +49,6 @@
     padding-inline: var(--space-3);
   }
   .zone :global(div input) {
-    min-height: var(--control);
     border-color: var(--line);
   }
 </style>

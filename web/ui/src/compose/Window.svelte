@@ -168,7 +168,7 @@
     width: auto;
     height: auto;
     border-block-end: 1px solid var(--line);
-    border-radius: 12px;
+    border-radius: var(--radius-l);
   }
   .head {
     display: flex;
@@ -252,7 +252,7 @@
     max-height: max(480px, 100dvh - 160px);
     margin-block-end: var(--space-2);
     border: 1px solid var(--line-strong);
-    border-radius: 12px;
+    border-radius: var(--radius-l);
     box-shadow: none;
     scroll-margin: var(--space-4);
   }

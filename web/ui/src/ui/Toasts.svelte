@@ -57,6 +57,7 @@
     max-width: 100%;
     padding-block: var(--space-2);
     padding-inline: var(--space-4) var(--space-2);
+    border: 1px solid var(--line-strong);
     border-radius: var(--radius);
     background: var(--rail-back);
     color: #ffffff;

@@ -92,7 +92,7 @@
   .fold {
     position: absolute;
     inset: 0;
-    border-radius: 12px;
+    border-radius: var(--radius-l);
   }
   .who {
     flex: 1;

@@ -210,8 +210,7 @@
   [data-lines="3"] .flag {
     inset-block-end: 4px;
   }
-  [data-lines="1"] .flag,
-  article:has(:global(.row-actions)) .flag {
+  [data-lines="1"] .flag {
     inset-block-end: calc(50% - 12px);
   }
   article:hover .flag,

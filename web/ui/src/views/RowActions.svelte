@@ -71,7 +71,7 @@
     outline-offset: -2px;
   }
   /* Four buttons would reach the middle of the row, where people click to open it. */
-  @container row (width < 330px) {
+  @container row (width < 305px) {
     span > :global(:nth-child(n + 3)) {
       display: none;
     }

@@ -40,8 +40,12 @@
     {#await loadCalendar() then { Side }}<Side {close} />{/await}
   {:else}
     <div class="compose">
-      <Button kind="primary" onclick={() => compose({ kind: "new" })}
-        ><PenLine size={17} />{t("nav.compose")}</Button
+      <Button
+        kind="primary"
+        onclick={() => {
+          close();
+          void compose({ kind: "new" });
+        }}><PenLine size={17} />{t("nav.compose")}</Button
       >
     </div>
     <div class="address"><SharedAddress /></div>

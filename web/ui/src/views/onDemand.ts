@@ -1,4 +1,5 @@
 // Composer, contacts and settings, loaded when they are used first.
+import { tick } from "svelte";
 import { copies } from "../compose/local";
 import type { Intent } from "../compose/start";
 import { CALENDARS, CONTACTS, jmap } from "../jmap/client";
@@ -11,13 +12,32 @@ const contacts = () => import("../contacts");
 const composer = () => import("../compose/open");
 
 let composersComing = 0;
+let typedAhead = "";
 
 /** Whether a composer was asked for and cannot take the focus yet. What is typed meanwhile is meant for it. */
 export const isComposerComing = () => composersComing > 0;
 
+/** Keeps a key for the composer that is coming; returns whether it is one of typing. */
+export function typeAhead(key: string): boolean {
+  if (key === "Backspace") typedAhead = typedAhead.slice(0, -1);
+  else if (key === "Enter") typedAhead += "\n";
+  else if ([...key].length === 1) typedAhead += key;
+  else return false;
+  return true;
+}
+
 async function awaitComposer(opening: Promise<void>): Promise<void> {
   composersComing++;
-  await opening.finally(() => composersComing--);
+  try {
+    await opening;
+    await tick();
+    // Unlike a new value, this also works in the rich editor, and raises the field's events.
+    if (typedAhead && document.activeElement?.closest(".window"))
+      document.execCommand("insertText", false, typedAhead);
+  } finally {
+    composersComing--;
+    typedAhead = "";
+  }
 }
 
 export function compose(intent: ComposeIntent): Promise<void> {

@@ -10,7 +10,14 @@ import { print } from "../reading/printing.svelte";
 import { preferences } from "../ui/preferences.svelte";
 import { deleteTargets } from "./deleting";
 import { dialogs, openDialog } from "./dialogs.svelte";
-import { compose, hasCalendars, isComposerComing, loadMuting, type ComposeIntent } from "./onDemand";
+import {
+  compose,
+  hasCalendars,
+  isComposerComing,
+  typeAhead,
+  loadMuting,
+  type ComposeIntent,
+} from "./onDemand";
 
 export interface Shortcut {
   /** Keys that do the same; two letters with a space are pressed one after the other. */
@@ -140,7 +147,7 @@ export function press({ key: typed, ctrlKey, altKey, metaKey }: Press, now = Dat
     void print();
     return true;
   }
-  if (isComposerComing()) return false;
+  if (isComposerComing()) return !ctrlKey && !metaKey && typeAhead(typed);
   if (ctrlKey || altKey || metaKey || dialogs.open || !preferences.shortcuts || route().kind === "settings")
     return false;
   const sequence = first && now - first.time < SEQUENCE_MS ? `${first.key} ${key}` : key;
@@ -160,9 +167,7 @@ const USERS: Record<string, string> = { Enter: "a, button, input, summary", " ":
 export function onKeydown(event: KeyboardEvent): void {
   const target = event.target as HTMLElement;
   if (event.defaultPrevented || target.closest?.(TYPING)) return;
-  // They would press the button or open the row that still has the focus.
-  if (event.key in USERS && isComposerComing()) return event.preventDefault();
-  if (event.key in USERS && target.closest?.(USERS[event.key])) return;
+  if (!isComposerComing() && event.key in USERS && target.closest?.(USERS[event.key])) return;
   if (event.key.startsWith("Arrow") && target.closest?.("[data-reader]")) return;
   if (press(event)) event.preventDefault();
 }

@@ -82,10 +82,6 @@
     white-space: nowrap;
   }
   input {
-    flex: none;
-    width: 18px;
-    height: 18px;
-    margin: 0;
     border: 2px solid var(--color);
     border-radius: var(--radius-s);
     background: none;
