@@ -158,7 +158,7 @@ test("Back closes the viewer, and leaves the message only after that", LONG, asy
 test("a phone shows a PDF and a picture that came as octet-stream", async () => {
   await page.setViewportSize({ width: 390, height: 844 });
   await read("scanner-files-as-octet-stream");
-  await page.getByTitle("invoice.PDF").click();
+  await card().getByTitle("invoice.PDF").click();
   const sheet = page.getByRole("group", { name: "Page 1 of 2" });
   await sheet.getByText("Invoice 2026-117").waitFor();
   const hasInk = (canvas) =>

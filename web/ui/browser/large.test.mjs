@@ -41,7 +41,7 @@ test("a long conversation is moved and marked whole, and read in parts", long, a
     append(1000, 1, ""),
   );
   await go("mail/inbox");
-  const row = page.locator(".list-pane").getByText("1001", { exact: true });
+  const row = page.locator(".list-pane li a", { has: page.getByText("1001", { exact: true }) });
   await row.click({ button: "right" });
   await page.getByRole("menuitem", { name: "Archive" }).click();
   await total({ inMailbox: folders.archive }, 1001);

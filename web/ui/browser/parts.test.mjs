@@ -238,7 +238,8 @@ test("a message that is sent later is marked as waiting, and as not to be sent i
   await button("Send later").click();
   await page.getByRole("button", { name: "Tomorrow morning" }).click();
   await folder("Sent").click();
-  await row().getByLabel("Waiting to be sent").click();
+  await row().getByLabel("Waiting to be sent").waitFor();
+  await row().click();
   await page.getByText("Deleting it cancels the sending").waitFor();
   const [{ list }] = await world.ann(["EmailSubmission/get", { ids: null }]);
   const [sent] = await emails("sent");
