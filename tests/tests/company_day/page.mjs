@@ -39,7 +39,7 @@ function hasFrameOrWord(word) {
 async function open(page, letter) {
   const reader = page.locator("[data-reader]");
   await page.evaluate(() => (location.hash = "#/mail/inbox"));
-  await reader.locator(".empty").waitFor({ state: "attached" });
+  await reader.locator("#subject").waitFor({ state: "detached" });
   await page.evaluate((id) => (location.hash = `#/mail/inbox/${id}`), letter.id);
   await reader.getByRole("button", { name: "Forward", exact: true }).last().waitFor();
   const squeezed = (text) => text.replace(/[\s\p{C}]/gu, "");

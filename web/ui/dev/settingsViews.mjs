@@ -2,7 +2,7 @@
 
 const section = (name) => async (page) => {
   await page.evaluate((hash) => (location.hash = hash), `#/settings/${name}`);
-  await page.getByRole("heading", { level: 2 }).first().waitFor();
+  await page.locator(".settings h2").first().waitFor();
 };
 const dialog = (name, button) => async (page) => {
   await section(name)(page);

@@ -76,6 +76,7 @@ export const views = [
         await row("build 1882")(page);
         await press("b")(page);
         await page.getByRole("button", { name: "Tomorrow morning" }).click();
+        await page.getByRole("button", { name: "Undo" }).waitFor();
       }
       await page.getByRole("link", { name: "Snoozed" }).click();
       await row("build 1882")(page);

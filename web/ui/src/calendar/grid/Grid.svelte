@@ -155,6 +155,11 @@
     el.title = [event.title, when, doubt].filter(Boolean).join(", ");
   }
 
+  /** The first day takes the focus, so that the keyboard can scroll hours without an entry. */
+  function makeHoursFocusable({ el }: { el: HTMLElement }) {
+    if (!el.previousElementSibling?.matches(".cal-cell")) el.tabIndex = 0;
+  }
+
   async function dropped({ event }: { event: EventApi }) {
     const entry = entryOf(event);
     if (!entry?.event || !event.start) return;
@@ -206,6 +211,7 @@
       if (entry) openEntry(entry);
       else goTo(dayOf(event.id), view === "day" ? "agenda" : "day");
     },
+    dayLaneDidMount: makeHoursFocusable,
     eventDidMount: describe,
     eventDragStart: () => (isDragging = true),
     eventResizeStart: () => (isDragging = true),
