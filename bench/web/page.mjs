@@ -65,6 +65,7 @@ function observe(row) {
   new MutationObserver((_, observer) => {
     if (!document.querySelector(row)) return;
     observer.disconnect();
+    window.listMade = Date.now();
     // The task after a frame begins when the frame is done.
     requestAnimationFrame(() =>
       setTimeout(() => (window.listShown = performance.now())),
@@ -106,15 +107,14 @@ async function replacePage(context, url, folder) {
 /** Loads the page and returns its times, and the bytes of its own files on the wire. */
 async function load(page, url) {
   const wire = await page.context().newCDPSession(page);
-  const own = new Set();
-  let bytes = 0;
+  const own = new Map();
   await wire.send("Network.enable");
-  wire.on("Network.requestWillBeSent", ({ requestId, request }) => {
+  wire.on("Network.requestWillBeSent", ({ requestId, request, wallTime }) => {
     if (!/\/(jmap|account)\b/.test(new URL(request.url).pathname))
-      own.add(requestId);
+      own.set(requestId, { askedMs: wallTime * 1000, bytes: 0 });
   });
   wire.on("Network.loadingFinished", ({ requestId, encodedDataLength }) => {
-    if (own.has(requestId)) bytes += encodedDataLength;
+    if (own.has(requestId)) own.get(requestId).bytes = encodedDataLength;
   });
   await page.goto(url);
   await page.waitForFunction(() => window.listShown);
@@ -126,9 +126,19 @@ async function load(page, url) {
     paint: performance.getEntriesByName("first-contentful-paint")[0].startTime,
     list: window.listShown,
     shift: window.shift,
+    listMade: window.listMade,
   }));
   await wire.detach();
-  return { ...times, bytes };
+
+  // Once the list is shown, the page fetches ahead what the first click will need.
+  const sum = (files) => files.reduce((total, { bytes }) => total + bytes, 0);
+  const files = [...own.values()];
+  const isForList = ({ askedMs }) => askedMs < times.listMade;
+  return {
+    ...times,
+    bytes: sum(files.filter(isForList)),
+    allBytes: sum(files),
+  };
 }
 
 async function loads(browser, url) {
@@ -147,6 +157,7 @@ async function loads(browser, url) {
     "kB",
     of(cold, "bytes").map((bytes) => bytes / 1000),
     100,
+    { with_fetched_ahead: Math.round(cold[0].allBytes / 1000) },
   );
   report("first contentful paint", "ms", of(cold, "paint"), 1_000);
   report("layout shift", "", of(cold, "shift"), 0.1);

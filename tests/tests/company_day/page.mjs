@@ -52,7 +52,9 @@ async function open(page, letter) {
   );
   await page.waitForFunction(hasFrameOrWord, letter.word ?? "");
   const frame = reader.locator("iframe");
-  if (await frame.count()) {
+  // Below plain text, a frame is that of an attached message.
+  const isPlain = letter.word && (await reader.locator("article", { hasText: letter.word }).count());
+  if (!isPlain && (await frame.count())) {
     await frame
       .first()
       .contentFrame()
