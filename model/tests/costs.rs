@@ -84,6 +84,35 @@ impl Txn for WithTombstones {
     }
 }
 
+/// The steps for each removed row, and the keys that remain.
+fn reap(shard: &Group, rules: Rules) -> (usize, Vec<Vec<u8>>) {
+    let mut txn = WithTombstones { rows: shard.rows.clone(), tombstones: BTreeSet::new(), skipped: Cell::new(0) };
+    for index in shard.index + 1.. {
+        let mut entry = shard.entry(Command::MailboxBy(rules, MailboxCommand::Reap { account: ANN }));
+        entry.operation.0[8..].copy_from_slice(&index.to_be_bytes());
+        if model::apply(&mut txn, shard.group, index, &entry).unwrap().reply != (Reply::Reaped { more: true }) {
+            break;
+        }
+    }
+    (txn.skipped.get() / txn.tombstones.len(), Vec::from_iter(txn.rows.rows().keys().cloned()))
+}
+
+#[test]
+fn reaping_a_folder_with_many_expunges_does_not_step_over_its_removed_rows() {
+    let mut shard = Group::shard();
+    let (account, folder) = (ANN, shard.folder("Trash"));
+    for _ in 0..20 {
+        shard.append("Trash", 250, Flags::DELETED, &[]);
+        shard.mailbox(MailboxCommand::Expunge { account, folder, uids: None });
+    }
+    shard.append("Trash", 3, Flags::NONE, &[]);
+    shard.mailbox(MailboxCommand::DeleteFolder { account, name: "Trash".into() });
+
+    let ((before, left_before), (now, left)) = (reap(&shard, Rules::Retaining19), reap(&shard, Rules::Retaining20));
+    assert!(before >= 5 && now == 0, "{before} and {now} steps");
+    assert!(left == left_before, "the same rows remain");
+}
+
 #[test]
 fn reaping_an_account_steps_over_each_removed_row_once() {
     const EVENTS: usize = 5_000;
@@ -94,19 +123,7 @@ fn reaping_an_account_steps_over_each_removed_row_once() {
     }
     shard.mailbox(MailboxCommand::RemoveAccount { account: ANN });
 
-    // The steps for each removed row, and the keys that remain.
-    let reap = |rules| {
-        let mut txn = WithTombstones { rows: shard.rows.clone(), tombstones: BTreeSet::new(), skipped: Cell::new(0) };
-        for index in shard.index + 1.. {
-            let mut entry = shard.entry(Command::MailboxBy(rules, MailboxCommand::Reap { account: ANN }));
-            entry.operation.0[8..].copy_from_slice(&index.to_be_bytes());
-            if model::apply(&mut txn, shard.group, index, &entry).unwrap().reply != (Reply::Reaped { more: true }) {
-                break;
-            }
-        }
-        (txn.skipped.get() / txn.tombstones.len(), Vec::from_iter(txn.rows.rows().keys().cloned()))
-    };
-    let ((before, left_before), (now, left)) = (reap(Rules::Retaining19), reap(Rules::Retaining20));
+    let ((before, left_before), (now, left)) = (reap(&shard, Rules::Retaining19), reap(&shard, Rules::Retaining20));
     assert!(before >= 5 && now <= 1, "{before} and {now} steps");
     assert!(left == left_before && left.len() >= EVENTS, "the events are retained as before");
 }

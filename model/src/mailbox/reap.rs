@@ -65,7 +65,13 @@ pub fn reap_part(
     let start = key::message(account, folder, from.unwrap_or(0));
     let rows = first_rows_from(txn, &start, &key::in_folder(b'M', account, folder), count)?;
     let uids: Vec<Uid> = rows.iter().filter_map(|row| key::trailing_uid(row)).collect();
-    let Some(last) = uids.last() else { return reap_rows(txn, place, account, outcome) };
+    let Some(last) = uids.last() else {
+        if folder == REST || place.rules < Rules::Format20 {
+            return reap_rows(txn, place, account, outcome);
+        }
+        reap_vanished(txn, place, account, folder, outcome)?;
+        return Ok(Reply::Reaped { more: true });
+    };
     Retainer::new(place, account).reaped(txn, folder, &uids, outcome)?;
     leave_emails(txn, account, folder, &uids)?;
     for uid in &uids {
@@ -78,6 +84,34 @@ pub fn reap_part(
     }
     txn.put(&garbage, &last.saturating_add(1).to_be_bytes());
     Ok(Reply::Reaped { more: true })
+}
+
+/// Removes the next `X` rows of a folder that has no messages left, at last the folder. The garbage row then holds the
+/// highest UID, so that no messages are looked for again, and the last key that was removed.
+fn reap_vanished(
+    txn: &mut dyn Txn,
+    place: Place,
+    account: AccountId,
+    folder: FolderId,
+    outcome: &mut Outcome,
+) -> Result<(), ReadError> {
+    let (garbage, prefix) = (key::garbage(account, folder), key::in_folder(b'X', account, folder));
+    let cursor = txn.get(&garbage)?.unwrap_or_default();
+    let no_uid = Uid::MAX.to_be_bytes();
+    let start = cursor.strip_prefix(&no_uid).filter(|last| !last.is_empty()).unwrap_or(&prefix);
+    let rows = first_rows_from(txn, start, &prefix, REAPED_PER_ENTRY)?;
+
+    let mut retainer = Retainer::new(place, account);
+    let Some(last) = rows.last() else {
+        retainer.folder(txn, folder)?;
+        return reap_folder(txn, account, folder, outcome);
+    };
+    // The folder's choice of retention is retained before the garbage row has a cursor.
+    retainer.reaped(txn, folder, &[], outcome)?;
+    keep_vanished(txn, account, &rows)?;
+    rows.iter().for_each(|row| txn.delete(row));
+    txn.put(&garbage, &[&no_uid, last.as_slice()].concat());
+    Ok(())
 }
 
 /// Messages of a removed folder leave their Emails; `X` rows record it for [`super::changes`].
@@ -116,16 +150,15 @@ fn finish(txn: &mut dyn Txn, mut owner: Owner) -> Result<(), ReadError> {
     owner.finish(txn)
 }
 
-/// Moves a bounded number of a removed folder's `X` rows to its account. MODSEQ and UID stay unique, since a command removes
+/// Copies `X` rows of a removed folder to its account. MODSEQ and UID stay unique, since a command removes
 /// messages of one folder only.
-fn keep_vanished(txn: &mut dyn Txn, account: AccountId, folder: FolderId) -> Result<(), ReadError> {
+fn keep_vanished(txn: &mut dyn Txn, account: AccountId, rows: &[Vec<u8>]) -> Result<(), ReadError> {
     let Some(mut owner) = Owner::open_any(txn, account)?.filter(|owner| owner.row().index.is_some()) else {
         return Ok(());
     };
-    let prefix = key::in_folder(b'X', account, folder);
-    for row in first_rows(txn, &prefix, REAPED_PER_ENTRY)? {
-        let value = txn.get(&row)?.filter(|value| !value.is_empty());
-        if let (Some(value), Some(modseq), Some(uid)) = (value, key::number_at(&row, 17), key::trailing_uid(&row)) {
+    for row in rows {
+        let value = txn.get(row)?.filter(|value| !value.is_empty());
+        if let (Some(value), Some(modseq), Some(uid)) = (value, key::number_at(row, 17), key::trailing_uid(row)) {
             remember(txn, &mut owner, &key::vanished(account, REMOVED_FOLDERS, modseq, uid), &value);
         }
     }
@@ -144,7 +177,8 @@ fn reap_messages(
     folder: FolderId,
     outcome: &mut Outcome,
 ) -> Result<bool, ReadError> {
-    keep_vanished(txn, account, folder)?;
+    let vanished = first_rows(txn, &key::in_folder(b'X', account, folder), REAPED_PER_ENTRY)?;
+    keep_vanished(txn, account, &vanished)?;
     let mut any = false;
     for table in [b'M', b'U', b'C', b'X'] {
         for row in first_rows(txn, &key::in_folder(table, account, folder), REAPED_PER_ENTRY)? {
