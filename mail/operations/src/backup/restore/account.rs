@@ -167,7 +167,7 @@ fn restore_mail(
         restore_first_folders(live, (&saved.rows, former), account, findings).map_err(resumable)?;
     }
 
-    let filled = (0..plan.folders.len()).try_for_each(|number| restore_folder(plan, live, account, number, had));
+    let filled = restore_folders(plan, live, account, had);
     let woken = live.wait(wake_timeless(proposer, account, plan.waiting.clone()));
     filled.and(woken).map_err(resumable)
 }
@@ -251,27 +251,40 @@ fn repair(plan: &Plan, store: &Store, findings: &mut Findings) -> Result<()> {
     Ok(())
 }
 
+/// Creates the folders in the order of the plan, and fills them in that of their packs.
+fn restore_folders(plan: &Plan, live: &Live<'_>, account: &Account, had: &BTreeSet<String>) -> Result<()> {
+    let ids = plan.folders.iter().map(|(folder, _)| prepare_folder(live, account, folder, had));
+    let ids = ids.collect::<Result<Vec<_>>>()?;
+
+    for (mut packs, numbers) in plan.by_pack() {
+        for number in numbers {
+            fill_folder(plan, live, (account, ids[number]), number, &mut packs)?;
+        }
+    }
+    Ok(())
+}
+
 /// The folders that the account `had` keep their retention. No choice may exist before all nodes know choices (I3).
-fn restore_folder(
-    plan: &Plan,
-    live: &Live<'_>,
-    account: &Account,
-    number: usize,
-    had: &BTreeSet<String>,
-) -> Result<()> {
-    let (folder, objects) = &plan.folders[number];
+fn prepare_folder(live: &Live<'_>, account: &Account, folder: &Folder, had: &BTreeSet<String>) -> Result<FolderId> {
     let id = ensure_folder(&live.read(account.shard)?, account.id, folder, |command| live.change(account, command))?;
-    let rows = live.read(account.shard)?;
-    let first = row::folder(&rows, account.id, id)?.map(|row| row.uidnext);
-    let change = retention::change(&rows, account.id, id, folder.retention)?;
-    drop(rows);
+    let change = retention::change(&live.read(account.shard)?, account.id, id, folder.retention)?;
     if let Some(change) = change.filter(|_| folder.retention.is_some() && !had.contains(&folder.name))
         && model::directory::view::supports(&live.read(GroupId::DIRECTORY)?, Feature::FolderRetention)?
     {
         live.wait(live.mailboxes.change_objects(account, Kind::RETENTION, vec![change]))?;
     }
+    Ok(id)
+}
+
+fn fill_folder(
+    plan: &Plan,
+    live: &Live<'_>,
+    (account, id): (&Account, FolderId),
+    number: usize,
+    packs: &mut PackReader,
+) -> Result<()> {
+    let first = row::folder(&live.read(account.shard)?, account.id, id)?.map(|row| row.uidnext);
     let mut filling = live.mailboxes.fill(account, id);
-    let mut packs = PackReader::new(objects);
     let sent = plan.each_message(number, |Message { flags, mut keywords, internal_date, .. }, location| {
         // Its thread may have been unmuted since.
         keywords.retain(|name| !mutes(name));

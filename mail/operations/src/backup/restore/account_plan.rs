@@ -10,7 +10,7 @@ use model::mailbox::email::EmailId;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::object;
 use model::mailbox::{row, view};
-use model::{AccountId, BodyHash, Read, Txn, codec, key};
+use model::{AccountId, BodyHash, FolderId, Read, Txn, codec, key};
 use protocols::jmap::retention::choice;
 use protocols::jmap::{reminder, snooze};
 use std::collections::BTreeSet;
@@ -22,6 +22,8 @@ pub struct Plan {
     /// The copies that the account has, or gets from a newer chain.
     present: Copies,
     pub folders: Vec<(Folder, GroupObjects)>,
+    /// The former id of each.
+    folder_ids: Vec<FolderId>,
     /// A [`Message`] with its location, by its place in `folders` and its former UID.
     messages: Scratch,
     /// The hashes of those that cannot be read.
@@ -65,8 +67,8 @@ impl Copies {
 impl Plan {
     pub fn new(repository: &Repository, damaged: BTreeSet<BodyHash>) -> Plan {
         let (present, messages, lost) = (Copies(repository.scratch()), repository.scratch(), repository.scratch());
-        let waiting = BTreeSet::new();
-        Plan { present, folders: Vec::new(), messages, lost, damaged, repairs: Vec::new(), last: None, waiting }
+        let (folders, folder_ids, waiting) = (Vec::new(), Vec::new(), BTreeSet::new());
+        Plan { present, folders, folder_ids, messages, lost, damaged, repairs: Vec::new(), last: None, waiting }
     }
 
     /// Counts the messages that the account has, and returns the names of its folders.
@@ -120,6 +122,7 @@ impl Plan {
             })?;
             let retention = choice(&replay.rows, owner.id, *id)?.or(folder.retention);
             self.folders.extend(is_wanted.then(|| (Folder { retention, ..folder.clone() }, objects.clone())));
+            self.folder_ids.extend(is_wanted.then_some(*id));
         }
         if !mail.folders.is_empty() {
             self.last.get_or_insert(Saved { rows: replay.rows, locations: replay.locations, objects: objects.clone() });
@@ -142,25 +145,46 @@ impl Plan {
         Ok(has < had && self.present.count(hash, folder)? < saved.count(hash, folder)?)
     }
 
+    /// The places in `folders`, with one reader for those of each generation. Small folders share a pack, which is read
+    /// only once if they come in the order in which a snapshot saves them.
+    pub fn by_pack(&self) -> Vec<(PackReader, Vec<usize>)> {
+        let numbers = Vec::from_iter(0..self.folders.len());
+        let objects = |number: usize| &self.folders[number].1;
+        let generations = numbers.chunk_by(|one, next| objects(*one).generation == objects(*next).generation);
+        let with_reader = |numbers: &[usize]| {
+            let mut numbers = numbers.to_vec();
+            numbers.sort_by_key(|number| self.folder_ids[*number]);
+            (PackReader::new(objects(numbers[0])), numbers)
+        };
+        generations.map(with_reader).collect()
+    }
+
     /// Reads every body, and returns the number of messages that can be restored.
     pub fn check_bodies(&mut self, findings: &mut Findings) -> Result<u64> {
         let mut sound = 0;
-        for (number, (folder, objects)) in self.folders.iter().enumerate() {
-            let mut packs = PackReader::new(objects);
-            scan::<BackupError>(&self.messages, &number.to_be_bytes(), |_, value| {
-                let (message, location): (Message, Option<Location>) = codec::decode(value)?;
-                let read = location.map(|location| findings.survive(packs.read(location, |_| Ok(()))));
-                if read.transpose()?.flatten().is_some() {
-                    sound += 1;
-                } else {
-                    self.lost.put(&message.hash.0, &[]);
-                    let received = mail::time::rfc3339(message.internal_date.max(0) as u64 * 1000);
-                    let id = EmailId::of(&message.hash);
-                    findings.problems.add(format!("message {id} of {received} in {} is lost", folder.name));
-                }
-                Ok(())
-            })?;
+        for (mut packs, numbers) in self.by_pack() {
+            for number in numbers {
+                sound += self.check_folder(number, &mut packs, findings)?;
+            }
         }
+        Ok(sound)
+    }
+
+    fn check_folder(&mut self, number: usize, packs: &mut PackReader, findings: &mut Findings) -> Result<u64> {
+        let (folder, mut sound) = (&self.folders[number].0, 0);
+        scan::<BackupError>(&self.messages, &number.to_be_bytes(), |_, value| {
+            let (message, location): (Message, Option<Location>) = codec::decode(value)?;
+            let read = location.map(|location| findings.survive(packs.read(location, |_| Ok(()))));
+            if read.transpose()?.flatten().is_some() {
+                sound += 1;
+            } else {
+                self.lost.put(&message.hash.0, &[]);
+                let received = mail::time::rfc3339(message.internal_date.max(0) as u64 * 1000);
+                let id = EmailId::of(&message.hash);
+                findings.problems.add(format!("message {id} of {received} in {} is lost", folder.name));
+            }
+            Ok(())
+        })?;
         Ok(sound)
     }
 
