@@ -12,7 +12,6 @@ use mail_junk::expiry::batch::Batch;
 use mail_junk::expiry::removal;
 use mail_junk::expiry::schedule::{Moment, Schedule};
 use mail_junk::spam::digest::announced::Notice;
-use mail_mailbox::mailbox::throttle::Pace;
 use mail_mailbox::mailbox::{on_blocking_thread, read_group, unread};
 use model::directory::registry;
 use model::mailbox::row::{self, SpecialUse};
@@ -132,9 +131,7 @@ async fn expire_folder(
 ) -> Result<Option<Uid>, StoreError> {
     let (id, is_junk) = (folder.id, folder.row.special_use == Some(SpecialUse::Junk));
     let counter = if is_junk { &job.metrics.spam.expired } else { &job.metrics.messages_expired_from_folders };
-    let mut pace = Pace::new(&job.context.cluster, shard);
     for _ in 0..BATCHES_MAX {
-        pace.next().await;
         let Some(moment) = moment(job) else { break };
         let mut notice = Notice::for_account(&job.context, account);
         notice.is_disabled |=

@@ -45,11 +45,6 @@ pub const FLAGS_PER_ENTRY: usize = 250;
 /// Messages that one entry copies, moves or expunges: each is a name of a file made or removed, five milliseconds in all. With
 /// 250, a MOVE on three nodes that share two processors held up others for 110 ms at p99.
 pub const FILES_PER_ENTRY: usize = 125;
-/// An entry of a large change that is applied within this time met an idle shard: 250 messages take 2 to 10 ms. After a slower
-/// one the session rests as long as the entry took, if others use the shard: it then belongs to them for half of the time.
-pub const PART_QUICK: Duration = Duration::from_millis(12);
-/// The longest such rest: a slow shard may double the time of a large change, not stop it.
-pub const PART_REST_MAX: Duration = Duration::from_millis(100);
 /// A COPY whose next part does not come for so long has lost its session and is undone: longer than any part is retried.
 pub const COPY_ABANDONED_AFTER: Duration = Duration::from_secs(120);
 /// The pause before reaping is tried again.
@@ -91,7 +86,7 @@ pub const LOOKUP_GAP_MAX: u32 = 32;
 pub const ORPHAN_CHECKS_PER_CHANGE: u64 = 8;
 /// Addresses of contacts that a node keeps indexed: about 100 bytes each.
 pub const INDEXED_CONTACTS_MAX: usize = 500_000;
-/// Entries that reap one removed account before the rest is left to the next start: a thousand rows each.
+/// Entries that reap one removed account before the rest is left to the next start: over ten million messages.
 pub const REAP_ENTRIES_MAX: usize = 100_000;
 /// How often a node looks whether every other one has its release.
 pub const FORMAT_LOOK_INTERVAL: Duration = Duration::from_secs(1);

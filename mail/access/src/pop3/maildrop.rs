@@ -12,7 +12,6 @@ use faults::Fault;
 use mail_core::accounts::Account;
 use mail_core::delegation::Query;
 use mail_mailbox::mailbox::parts::{self, PartOf};
-use mail_mailbox::mailbox::throttle::Pace;
 use mail_mailbox::mailbox::{BodyStream, Mailboxes};
 use model::mailbox::journal::Kind;
 use model::mailbox::object::objects;
@@ -208,12 +207,9 @@ impl Inbox {
         let folder = self.contents.folder;
         let deleted = if faults::planted(Fault::QuitKeepsOne) { deleted.iter().skip(1).collect() } else { deleted };
         if !deleted.is_empty() {
-            let mut pace = Pace::new(&self.mailboxes.proposer.cluster, self.owner.shard);
             for uids in parts::divide(&self.mailboxes, &self.owner, folder, deleted, PartOf::Files).await? {
-                pace.next().await;
                 // The rules expunge what has the flag (RFC 9051 section 6.4.9).
                 self.add_flags(uids.clone(), Flags::DELETED).await?;
-                pace.next().await;
                 self.change(MailboxCommand::Expunge { account: self.owner.id, folder, uids: Some(uids) }).await?;
             }
         }
@@ -229,9 +225,7 @@ impl Inbox {
         }
         let marked = async {
             let parts = parts::divide(&self.mailboxes, &self.owner, self.contents.folder, retrieved, PartOf::Rows);
-            let mut pace = Pace::new(&self.mailboxes.proposer.cluster, self.owner.shard);
             for uids in parts.await? {
-                pace.next().await;
                 self.add_flags(uids, Flags::SEEN).await?;
             }
             Ok::<(), StoreError>(())

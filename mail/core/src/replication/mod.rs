@@ -5,6 +5,7 @@ pub mod following;
 pub mod format;
 pub mod index;
 pub mod object_news;
+mod pause;
 pub mod propose;
 pub mod reading;
 pub mod rules;

@@ -1,7 +1,8 @@
 //! Proposing until the outcome is known (I8): the same operation id again and again, within a bound.
-//! Knows nothing of what is proposed.
+//! The reply to a bulk command is held back for a pause (`pause.rs`).
 
 use super::audit::AuditScope;
+use super::pause::BulkEntry;
 use crate::limits::{ADMIN_PROPOSE_TIMEOUT, BODY_PATIENCE_MAX, PROPOSE_AGAIN_WAIT};
 use cluster::runtime::{Instant, sleep, timeout_at};
 use cluster::{Cluster, ProposeError};
@@ -26,12 +27,16 @@ pub fn propose_until(
     Box::pin(async move {
         let (command, audit) = AuditScope::attach(command);
         let began = Instant::now();
+        let bulk = BulkEntry::begin(cluster, group, &command);
         let (mut deadline, mut perhaps_applied) = (began + patience, false);
         loop {
             let left = deadline.saturating_duration_since(Instant::now());
             let error = match cluster.propose_within(group, operation, command.clone(), left).await {
                 Ok(reply) => {
                     audit.inspect(|audit| audit.note(&reply));
+                    if let Some(bulk) = bulk {
+                        bulk.pause(cluster).await;
+                    }
                     return Ok(reply);
                 }
                 Err(error) => error,

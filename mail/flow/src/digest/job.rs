@@ -17,7 +17,6 @@ use mail_core::runner::Outcome;
 use mail_junk::spam::SpamFilter;
 use mail_junk::spam::digest::ledger::{Junk, Ledger, Sending};
 use mail_mailbox::mailbox::read_group;
-use mail_mailbox::mailbox::throttle::Pace;
 use model::directory::forward;
 use model::limits::RESUMABLE_FOR_MS;
 use model::mailbox::deliver::is_filtered;
@@ -55,9 +54,8 @@ impl Digests {
         if !accounts.is_empty() && !self.filter.directory.catch_up().await {
             return Err("the directory cannot be read".into());
         }
-        let (mut pace, mut outcome) = (Pace::new(&self.filter.cluster, shard), Ok(()));
+        let mut outcome = Ok(());
         for account in accounts {
-            pace.next().await;
             let served = self.serve(shard, account).await;
             outcome = outcome.and(served);
             if !self.filter.cluster.leads(shard) {

@@ -16,7 +16,6 @@ use mail_core::replication::format::supports;
 use mail_core::replication::propose::propose_until;
 use mail_core::runner::Outcome;
 use mail_core::time::rfc3339;
-use mail_mailbox::mailbox::throttle::Pace;
 use model::audit::{Record, Row};
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, registry, undelete, view};
@@ -152,9 +151,7 @@ impl Shard {
 async fn expire(proposer: &Proposer, shards: Vec<&Shard>, before: UnixMillis, is_urgent: bool) -> Outcome {
     let began = Instant::now();
     let expire = |group| async move {
-        let mut pace = Pace::new(&proposer.cluster, group);
         while began.elapsed() < EXPIRY_INTERVAL {
-            pace.next().await;
             let reply = proposer.propose(group, MailboxCommand::ExpireRetained { before, is_urgent }).await?;
             if reply != (Reply::Reaped { more: true }) {
                 break;

@@ -30,7 +30,6 @@ pub mod signals;
 pub mod snapshots;
 pub mod sort_cache;
 pub mod source;
-pub mod throttle;
 pub mod write_queue;
 
 pub use body_stream::BodyStream;

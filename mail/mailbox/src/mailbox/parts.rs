@@ -4,7 +4,6 @@
 //! STORE, MOVE and EXPUNGE act message by message, so their parts stand alone (RFC 6851 section 3.3). A COPY or MULTIAPPEND is all or
 //! nothing: its parts are remembered until the last, and undone when one fails ([`model::mailbox::copy_part`]).
 
-use super::throttle::Pace;
 use super::{Mailboxes, reaper};
 use crate::limits::{APPENDED_AT_ONCE_MAX, FILES_PER_ENTRY, FLAGS_PER_ENTRY};
 use mail_core::accounts::{Account, Proposer};
@@ -122,9 +121,7 @@ pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
     }
     let last = parts.len().saturating_sub(1);
     let mut all = Copied { uidvalidity: 0, pairs: Vec::new() };
-    let mut pace = Pace::new(&proposer.cluster, owner.shard);
     for (at, uids) in parts.into_iter().enumerate() {
-        pace.next().await;
         let command = match copy {
             None => MailboxCommand::Copy { account, source, destination, uids, remove },
             Some(copy) => {
@@ -174,9 +171,7 @@ pub async fn append(
     let _hold = proposer.cluster.bodies().hold(&staged);
     let (whole, last) = (proposer.operation(), (messages.len() - 1) / FILES_PER_ENTRY);
     let (mut uidvalidity, mut all) = (0, Vec::with_capacity(messages.len()));
-    let mut pace = Pace::new(&proposer.cluster, owner.shard);
     for (at, part) in messages.chunks(FILES_PER_ENTRY).enumerate() {
-        pace.next().await;
         let (order, messages) = (order(at, last), part.to_vec());
         let command = MailboxCommand::AppendPart { account, folder, whole, order, messages };
         let done = mailboxes.change_unordered(owner, command).await.and_then(appended);

@@ -2,7 +2,6 @@
 //! headers of their mail and proposes part after part ([`model::mailbox::upgrade`]).
 
 use crate::limits::{FORMAT_LOOK_INTERVAL, INDEX_ACCOUNTS_AT_ONCE, INDEX_LOOKS, PROPOSAL_DEADLINE};
-use crate::mailbox::throttle::Pace;
 use cluster::runtime::{blocking, sleep};
 use cluster::{Bodies, ReadView};
 use mail_core::accounts::Proposer;
@@ -47,11 +46,9 @@ async fn index_shard(proposer: &Proposer, shard: GroupId) -> io::Result<usize> {
 }
 
 async fn index_account(proposer: &Proposer, shard: GroupId, account: AccountId) -> io::Result<()> {
-    let mut pace = Pace::new(&proposer.cluster, shard);
     loop {
         let (rows, bodies) = (read(proposer, shard).await?, proposer.cluster.bodies());
         let Some(part) = blocking(move || next_part(&rows, &bodies, account)).await?? else { return Ok(()) };
-        pace.next().await;
         let command = Command::MailboxBy(Rules::Format5, MailboxCommand::Index { account, part });
         let operation = proposer.operation();
         match propose_until(&proposer.cluster, shard, operation, command, PROPOSAL_DEADLINE).await {

@@ -3,6 +3,7 @@
 
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::REAP_ENTRIES_MAX;
+use crate::mailbox::reaper::next_step;
 use cluster::runtime::blocking;
 use cluster::{Clock, Cluster, ProposeError};
 use faults::Fault;
@@ -13,7 +14,6 @@ use mail_core::replication::rules::by_latest_rules;
 use mail_core::runner::Outcome;
 use model::directory::import::was_removed;
 use model::directory::view;
-use model::mailbox::MailboxCommand;
 use model::txn::scan_prefix;
 use model::{AccountId, GroupId, ReadError, Reply, key};
 use std::ops::ControlFlow;
@@ -58,7 +58,7 @@ pub async fn remove_mailboxes(
 ) -> Result<(), ProposeError> {
     remove_from_shard(cluster, clock, shard, account).await?;
     for _ in 0..REAP_ENTRIES_MAX {
-        let command = by_latest_rules(cluster, MailboxCommand::Reap { account }).await?;
+        let command = by_latest_rules(cluster, next_step(cluster, account).await).await?;
         let reply = propose_until(cluster, shard, ids::operation(clock.now()), command, ADMIN_PROPOSE_TIMEOUT).await?;
         if reply != (Reply::Reaped { more: true }) {
             break;
