@@ -2,8 +2,10 @@
 
 use hmac::digest::KeyInit;
 use hmac::{Hmac, Mac};
+use ring::pbkdf2;
 use sha1::Sha1;
 use sha2::{Digest as _, Sha256};
+use std::num::NonZeroU32;
 
 /// What a function returns: [`Hash::bytes`] bytes, then zeroes.
 pub(super) type Output = [u8; 32];
@@ -44,12 +46,15 @@ impl Hash {
         }
     }
 
-    /// `Hi`.
-    pub(super) fn salted(self, password: &[u8], salt: &[u8], iterations: u32) -> Output {
-        match self {
-            Hash::Sha1 => padded(&pbkdf2::pbkdf2_hmac_array::<Sha1, 20>(password, salt, iterations)),
-            Hash::Sha256 => pbkdf2::pbkdf2_hmac_array::<Sha256, 32>(password, salt, iterations),
-        }
+    /// `Hi`. Every password check runs it. Generic code would be compiled with this crate, in tests without optimisation.
+    pub(super) fn salted(self, password: &[u8], salt: &[u8], iterations: NonZeroU32) -> Output {
+        let algorithm = match self {
+            Hash::Sha1 => pbkdf2::PBKDF2_HMAC_SHA1,
+            Hash::Sha256 => pbkdf2::PBKDF2_HMAC_SHA256,
+        };
+        let mut output = [0; 32];
+        pbkdf2::derive(algorithm, iterations, salt, password, output.split_at_mut(self.bytes()).0);
+        output
     }
 }
 

@@ -7,6 +7,7 @@ use super::{Failure, Material, Mechanism, Password, prepare_name, text};
 use crate::limits::sasl::{NONCE_BYTES_MAX, SCRAM_ITERATIONS_MAX, SCRAM_SALT_BYTES};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use std::num::NonZeroU32;
 use subtle::ConstantTimeEq as _;
 use zeroize::Zeroizing;
 
@@ -51,10 +52,8 @@ impl ScramKeys {
         if iterations > SCRAM_ITERATIONS_MAX {
             return Err(Failure::TooLong);
         }
-        if iterations == 0 {
-            return Err(Failure::Malformed);
-        }
-        let salted = Zeroizing::new(hash.salted(password.as_bytes(), salt, iterations));
+        let rounds = NonZeroU32::new(iterations).ok_or(Failure::Malformed)?;
+        let salted = Zeroizing::new(hash.salted(password.as_bytes(), salt, rounds));
         let client_key = Zeroizing::new(hash.hmac(&salted, &[b"Client Key"]));
         Ok(ScramKeys {
             salt: salt.to_vec(),
@@ -359,7 +358,7 @@ mod tests {
             server.scram_keys(Some(keys()));
             let nonce = text(SERVER_FIRST).unwrap().split(',').next().unwrap();
             let last = format!("c={},{nonce}", STANDARD.encode([HEADER.as_bytes(), &seen_by_client].concat()));
-            let salted = Hash::Sha256.salted(b"pencil", &keys().salt, 4096);
+            let salted = Hash::Sha256.salted(b"pencil", &keys().salt, NonZeroU32::new(4096).unwrap());
             let signature = hmac(&keys().stored_key, &[BARE.as_bytes(), b",", SERVER_FIRST, b",", last.as_bytes()]);
             let proof: Vec<u8> =
                 hmac(&salted, &[b"Client Key"]).iter().zip(signature).map(|(key, mask)| key ^ mask).collect();

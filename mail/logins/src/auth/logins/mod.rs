@@ -24,7 +24,7 @@ use crate::limits::logins::{
     NEWS_MAX, NEWS_WAITING_MAX, REFUSAL_PAUSE, UNDER_WAY_AT_SOURCES_MAX, UNDER_WAY_MAX,
 };
 use cluster::Clock;
-use cluster::runtime::{Instant, sleep};
+use cluster::runtime::{Instant, sleep, sleep_until};
 use known::Known;
 use mail_core::directory::login_name;
 use mail_core::ids::SessionId;
@@ -168,6 +168,12 @@ impl Logins {
         &self.shared.turns
     }
 
+    /// Whether the account with this name has logged in from the client's network.
+    pub fn is_known(&self, client: &Client, name: &str) -> bool {
+        let (key, today) = (self.shared.namer.account_in_network(&login_name(name), client.peer), self.seconds());
+        self.shared.state.lock().known.contains(key, today)
+    }
+
     /// A login with this name begins. Over a bound it is refused, after a pause.
     ///
     /// # Errors
@@ -186,6 +192,7 @@ impl Logins {
                 let logins = self.clone();
                 let in_network = keys.in_network;
                 let wrong = Reason::WrongPassword;
+                let starts_at = Instant::now() + if waits { KNOWN_WAIT } else { Duration::ZERO };
                 let attempt = Attempt {
                     logins,
                     client: *client,
@@ -195,10 +202,11 @@ impl Logins {
                     charged,
                     queue,
                     wrong,
+                    starts_at,
                     open: true,
                 };
                 if waits {
-                    sleep(KNOWN_WAIT).await;
+                    sleep_until(starts_at).await;
                 }
                 Ok(attempt)
             }
@@ -377,6 +385,8 @@ pub struct Attempt {
     queue: Queue,
     /// What wrong credentials mean.
     wrong: Reason,
+    /// When its check may start.
+    starts_at: Instant,
     open: bool,
 }
 
@@ -408,13 +418,14 @@ impl Attempt {
         }
     }
 
-    /// It failed: counts, logs and returns when the client may be answered.
+    /// It failed: counts, logs and returns when the client may be answered. The pause includes the check, whose
+    /// duration would show which accounts exist: an imported hash is slower or faster than ours.
     pub async fn failed(mut self, reason: Reason) {
         self.close();
-        let pause = self.logins.count(&self.charged);
+        let answer_at = self.starts_at + self.logins.count(&self.charged);
         log(&self.client, &self.name, reason);
         drop(self);
-        sleep(pause).await;
+        sleep_until(answer_at).await;
     }
 
     /// Lets [`Self::succeeded`] recognise the name as the client wrote it.

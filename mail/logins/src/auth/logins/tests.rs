@@ -147,6 +147,18 @@ async fn failures_are_answered_later_and_later() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn the_answer_to_a_failure_does_not_show_how_long_the_check_took() {
+    let logins = logins();
+    for check_ms in [2, 300] {
+        let before = Instant::now();
+        let attempt = logins.begin(&client("192.0.2.1"), "ann@example.org").await.ok().unwrap();
+        sleep(Duration::from_millis(check_ms)).await;
+        attempt.failed(Reason::WrongPassword).await;
+        assert_eq!(before.elapsed(), FAILURE_PAUSE_MIN);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn nodes_count_together_and_know_the_same_networks() {
     let (here, there) = (logins(), logins());
     assert!(here.take_news().is_none());

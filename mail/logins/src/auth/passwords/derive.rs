@@ -67,7 +67,7 @@ pub fn prepared(password: &str) -> Result<Password, DeriveError> {
     prepare_password(password).map_err(|_| DeriveError::Unusable)
 }
 
-pub(super) fn hash(password: &[u8], salt_prefix: &[u8]) -> Result<String, DeriveError> {
+fn hash(password: &[u8], salt_prefix: &[u8]) -> Result<String, DeriveError> {
     let params = Params::new(ARGON2_MEMORY_KIB, ARGON2_PASSES, ARGON2_LANES, None).map_err(|_| DeriveError::Hash)?;
     let argon2 = Argon2::new(Algorithm::Argon2id, Version::V0x13, params);
     let salt = [salt_prefix, &ids::random::<16>()[..]].concat();

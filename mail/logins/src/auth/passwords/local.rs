@@ -1,6 +1,9 @@
 //! Checks a password against the account's hash. Hashing runs on blocking threads, few at a time; right passwords are
 //! cached briefly under a keyed hash; unknown users cost as much as known ones.
 //!
+//! A guess must not hold a processor for as long as Argon2 takes, or real users wait behind it. So a password is first
+//! compared with the account's SCRAM keys, which is cheap (`docs/decisions/password-checks.md`).
+//!
 //! [`fits`] compares a password with a kept hash, our own or a foreign one. It takes a processor for milliseconds to
 //! seconds: only for blocking threads.
 
@@ -12,8 +15,8 @@ use crate::limits::{VERIFIED_PASSWORD_LIFETIME, VERIFIED_PASSWORDS_MAX};
 use argon2::Argon2;
 use argon2::password_hash::PasswordVerifier;
 use cluster::runtime::{Instant, blocking, timeout};
-use model::directory::row::AccountRow;
-use protocols::sasl::Password;
+use model::directory::row::{AccountRow, Credentials, ScramKeys as KeptKeys};
+use protocols::sasl::{Password, ScramKeys};
 use sha1::Sha1;
 use subtle::ConstantTimeEq;
 
@@ -21,7 +24,7 @@ impl Passwords {
     /// Whether this is the account's local password. Counts no guess and writes nothing.
     pub async fn is_local_password(&self, row: &AccountRow, password: &str) -> Result<bool, AuthError> {
         let Ok(password) = prepared(password) else { return Ok(false) };
-        self.check(Queue::Own, row.address.clone(), row.credentials.argon2.clone(), password).await
+        self.check(Queue::Own, row.address.clone(), row.credentials.clone(), password).await
     }
 
     pub(super) fn remembered(&self, known: Option<&Known>, password: &Password) -> Option<(Account, Grant)> {
@@ -45,14 +48,14 @@ impl Passwords {
     ) -> Result<Option<(Account, Grant)>, AuthError> {
         let Ok(password) = &prepared(password.as_str()) else { return Ok(None) };
         let known = known.filter(|(_, row)| !row.credentials.is_external());
-        let hash = known.map_or(&self.shared.nobody, |(_, row)| &row.credentials.argon2);
+        let kept = known.map_or(&self.shared.nobody, |(_, row)| &row.credentials);
         let address = known.map(|(_, row)| row.address.clone()).unwrap_or_default();
-        let correct = self.check(queue, address, hash.to_owned(), password.clone()).await?;
+        let correct = self.check(queue, address, kept.clone(), password.clone()).await?;
         let Some((id, row)) = known.filter(|_| correct) else { return Ok(None) };
         if !row.enabled {
             return Err(disabled(row));
         }
-        self.remember(self.memory_of(hash, password));
+        self.remember(self.memory_of(&kept.argon2, password));
         if row.credentials.is_foreign() {
             self.replace_foreign(row, password);
         } else {
@@ -61,14 +64,20 @@ impl Passwords {
         Ok(Some((Account::of(*id, row.clone()), Grant::by_password(*id, row))))
     }
 
-    async fn check(&self, queue: Queue, address: String, hash: String, password: Password) -> Result<bool, AuthError> {
+    async fn check(
+        &self,
+        queue: Queue,
+        address: String,
+        kept: Credentials,
+        password: Password,
+    ) -> Result<bool, AuthError> {
         let turn = timeout(CHECK_PATIENCE, self.shared.logins.turns().take(queue)).await;
         let _turn = turn.ok().flatten().ok_or(AuthError::Unavailable)?;
         // A mail program opens several connections at once: another one's check may have ended during the wait.
-        if self.remembers(&self.memory_of(&hash, &password)) {
+        if self.remembers(&self.memory_of(&kept.argon2, &password)) {
             return Ok(true);
         }
-        let check = blocking(move || fits(&address, password.as_bytes(), &hash));
+        let check = blocking(move || is_right(&address, &password, &kept));
         check.await.map_err(|_| AuthError::Unavailable)
     }
 
@@ -97,6 +106,17 @@ impl Passwords {
         }
         verified.entry(memory).or_insert_with(Instant::now);
     }
+}
+
+/// A foreign hash has no SCRAM keys, so a guess at it costs the whole hash.
+fn is_right(address: &str, password: &Password, kept: &Credentials) -> bool {
+    (kept.is_foreign() || fits_scram(password, &kept.scram)) && fits(address, password.as_bytes(), &kept.argon2)
+}
+
+/// Whether these are the SCRAM-SHA-256 keys of a prepared password.
+pub(super) fn fits_scram(password: &Password, kept: &KeptKeys) -> bool {
+    let derived = ScramKeys::derive(password, &kept.salt, kept.iterations);
+    derived.is_ok_and(|derived| derived.stored_key.ct_eq(&kept.stored_key).into())
 }
 
 /// Whether this is the password of a hash as the directory keeps it for the account `address`.
@@ -132,5 +152,37 @@ fn fits_foreign(address: &str, password: &[u8], foreign: &Foreign) -> bool {
             derived.ct_eq(key).into()
         }
         Foreign::Digest { function, digest, salt } => function.digest(&[password, salt]).ct_eq(digest).into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::limits::ARGON2_PASSES;
+    use std::sync::mpsc;
+    use std::time::Duration;
+
+    fn accepts(kept: &Credentials, password: &str) -> bool {
+        is_right("ann@example.org", &Password::new(password.to_owned()), kept)
+    }
+
+    #[test]
+    fn a_password_must_fit_both_the_keys_and_the_hash() {
+        let (one, other) = (Passwords::derive("one").unwrap(), Passwords::derive("other").unwrap());
+        assert!(accepts(&one, "one"));
+
+        let mixed = Credentials { argon2: other.argon2, ..one };
+        assert!(!accepts(&mixed, "one") && !accepts(&mixed, "other"));
+    }
+
+    #[test]
+    fn a_guess_is_rejected_without_argon2() {
+        let mut kept = Passwords::derive("right").unwrap();
+        let endless = kept.argon2.replace(&format!(",t={ARGON2_PASSES},"), ",t=1000000000,");
+        assert_ne!(std::mem::replace(&mut kept.argon2, endless), kept.argon2);
+
+        let (sender, receiver) = mpsc::channel();
+        std::thread::spawn(move || sender.send(accepts(&kept, "wrong")));
+        assert_eq!(receiver.recv_timeout(Duration::from_secs(60)), Ok(false));
     }
 }

@@ -38,9 +38,10 @@ impl Passwords {
                 return self.by_token(client, username, password).await;
             }
             let first = self.known(username)?;
-            // Who has just shown the right password is not slowed down by others who guess at it.
-            let cached =
-                self.remembered(first.as_ref(), password).or_else(|| self.recently_accepted(first.as_ref()?, password));
+            // Who has just shown the right password is not slowed down by others who guess at it. That holds only in
+            // the account's known networks: from elsewhere, the caches would answer guesses beyond every limit.
+            let at_home = first.as_ref().filter(|_| self.shared.logins.is_known(client, username));
+            let cached = self.remembered(at_home, password).or_else(|| self.recently_accepted(at_home?, password));
             if let Some((account, grant)) = cached {
                 self.for_programs(account.id)?;
                 self.shared.metrics.logins.increment();

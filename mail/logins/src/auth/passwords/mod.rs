@@ -63,7 +63,7 @@ use mail_core::metrics::Metrics;
 use model::audit::Row;
 use model::directory::DirectoryCommand;
 use model::directory::access::AccessId;
-use model::directory::row::AccountRow;
+use model::directory::row::{AccountRow, Credentials};
 use model::{AccountId, ReadError, Reply};
 use parking_lot::Mutex;
 use sha2::Sha256;
@@ -83,8 +83,8 @@ struct Shared {
     directory: Directory,
     metrics: Arc<Metrics>,
     fake_salt_key: [u8; 32],
-    /// A hash no password fits, checked for unknown users so that they take as long as known ones.
-    nobody: String,
+    /// Of a password that nobody knows, checked for unknown users so that they take as long as known ones.
+    nobody: Credentials,
     logins: Logins,
     memory_key: [u8; 32],
     verified: Mutex<HashMap<[u8; 32], Instant>>,
@@ -147,7 +147,7 @@ impl Passwords {
             directory,
             metrics,
             fake_salt_key,
-            nobody: derive::hash(&ids::random::<32>(), &[])?,
+            nobody: Passwords::derive(&model::hex::encode(&ids::random::<32>()))?,
             logins,
             memory_key: ids::random(),
             verified: Mutex::default(),

@@ -2,6 +2,7 @@
 //! one. What does not succeed is tried again at the next such login.
 
 use super::Passwords;
+use super::local::fits_scram;
 use crate::auth::logins::Queue;
 use cluster::runtime::{blocking, spawn};
 use mail_core::live::Live;
@@ -65,8 +66,7 @@ impl Passwords {
 
 /// `None` when `sha256` are the keys of another password: the account's may have changed since it was checked.
 fn derive(password: &Password, sha256: KeptKeys) -> Option<Sha1Keys> {
-    let KeptKeys { salt, iterations, stored_key, .. } = sha256;
-    ScramKeys::derive(password, &salt, iterations).ok().filter(|keys| keys.stored_key == stored_key)?;
+    let KeptKeys { salt, iterations, .. } = fits_scram(password, &sha256).then_some(sha256)?;
     let keys = ScramKeys::derive_sha1(password, &salt, iterations).ok()?;
     Some(Sha1Keys { salt, stored_key: resized(&keys.stored_key), server_key: resized(&keys.server_key) })
 }

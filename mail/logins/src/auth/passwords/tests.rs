@@ -186,6 +186,26 @@ async fn a_flood_of_wrong_passwords_is_not_checked_and_the_owner_is() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_cached_password_does_not_let_a_guesser_past_its_limit() {
+    let passwords = passwords();
+    let owner = Client { peer: std::net::Ipv4Addr::new(198, 51, 100, 1).into(), ..client() };
+    let right = password("correct horse");
+    passwords.verify(&owner, "ann@example.org", &right).await.unwrap();
+    for _ in 0..crate::limits::logins::ADDRESS_RULE.failures_max {
+        drop(passwords.logins().begin(&client(), "ann@example.org").await);
+    }
+    assert_eq!(passwords.verify(&client(), "ann@example.org", &right).await, Err(AuthError::Unavailable));
+
+    let phone = Client { peer: std::net::Ipv4Addr::new(203, 0, 113, 1).into(), ..client() };
+    passwords.verify(&phone, "ann@example.org", &right).await.unwrap();
+    assert!(passwords.logins().is_known(&phone, "ann@example.org"));
+
+    let turns = passwords.logins().turns();
+    let _busy = [turns.take(Queue::Own).await.unwrap(), turns.take(Queue::Own).await.unwrap()];
+    assert!(passwords.verify(&owner, "ann@example.org", &right).await.is_ok(), "the owner needs no turn");
+}
+
+#[tokio::test(start_paused = true)]
 async fn wrong_proofs_count_as_wrong_passwords_do() {
     let passwords = passwords();
     for _ in 0..20 {
