@@ -5,8 +5,8 @@
 
 Starts the binary MAILNODE in a temporary directory, with a PROXY protocol header in front of every connection so that
 clients may come from any address. While C clients of each kind from N addresses (each in a network of its own) do their
-worst, others deliver by SMTP, log in to IMAP and ask /readyz; medians and p99 are printed for three phases: before,
-during, and 60 s after. Prints JSON; exits 1 when a legitimate request fails.
+worst, others deliver by SMTP, log in to IMAP and ask /readyz; medians and p99 are printed for four phases: before,
+the onset (the first 5 s), during the rest, and 60 s after. Prints JSON; exits 1 when a legitimate request fails.
 """
 import argparse, asyncio, base64, json, os, random, socket, ssl, sys, tempfile, time
 from pathlib import Path
@@ -266,7 +266,7 @@ async def main(arguments, world):
     if child == 0:
         os.execv(sys.executable, [sys.executable, __file__, arguments.mailnode, "--attack", json.dumps(world.ports), "--addresses",
                                   str(arguments.addresses), "--seconds", str(arguments.seconds), "--each", str(arguments.each)])
-    await asyncio.sleep(5)
+    report["onset"] = await measure(world, 5, 900)
     report["during"] = await measure(world, arguments.seconds, 300)
     os.waitpid(child, 0)
     await asyncio.sleep(60)
