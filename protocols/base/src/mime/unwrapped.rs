@@ -202,8 +202,9 @@ impl Wraps {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::mime::search_strings::search_strings;
     use crate::mime::testing::structure_of;
-    use crate::mime::{Needle, TextScope, TextSearch, search_grams};
+    use crate::mime::{Needle, TextScope, TextSearch};
 
     /// Reads one octet at a time.
     struct Slow<'a>(&'a [u8]);
@@ -237,6 +238,9 @@ mod tests {
         let digest = crate::mime::testing::digest_of(message);
         let wanted = ["한글", "한그"].map(|text| (TextScope::Body, Needle::new(text)));
         assert_eq!(TextSearch::run(&digest.structure, &wanted, &mut Slow(message)).unwrap(), [true, false]);
-        assert!(search_grams(&digest, &mut Slow(message)).unwrap().may_contain(&wanted[0].1.grams()));
+        let strings = search_strings(&digest, &mut Slow(message), &mut |_| ControlFlow::Break(())).unwrap().unwrap();
+        let is_indexed =
+            |(_, needle): (TextScope, Needle)| needle.substring(&[words::Scope::Body]).unwrap().is_in(&strings);
+        assert_eq!(wanted.map(is_indexed), [true, false]);
     }
 }
