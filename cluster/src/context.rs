@@ -18,6 +18,7 @@ use crate::questions::Questions;
 use crate::quorum::QuorumMonitor;
 use crate::raft::{PeerClient, Proposal};
 use crate::replicas::{Directory, LocalReplicas};
+use crate::report::CopyProgress;
 use crate::routing::{ReadView, Router};
 use crate::runner::{Runner, Scope};
 use crate::runtime::{self, Instant, random_bytes, timeout_at};
@@ -55,6 +56,7 @@ pub(crate) struct NodeContext {
     pub directory: Directory,
     pub quorums: QuorumMonitor,
     pub links: LinkTable,
+    pub copy_progress: parking_lot::Mutex<Option<CopyProgress>>,
     /// For how long groups have been without a leader.
     pub leaderless_times: LeaderlessTimes,
     pub counters: Arc<Counters>,

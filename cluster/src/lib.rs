@@ -90,7 +90,7 @@ pub use quorum::LostQuorums;
 pub use raft::LogBounds;
 pub use raft::codec::decode_record;
 pub use replicas::{DirectoryRows, Step};
-pub use report::{NodeHealth, NodeReport, Obstacle, WitnessReport, obstacle};
+pub use report::{CopyProgress, NodeHealth, NodeReport, Obstacle, WitnessReport, obstacle};
 pub use routing::ReadView;
 pub use sick::salvage::{SalvageError, Salvaged};
 pub use status::{ClusterStatus, GroupStatus, ReplicaStatus, Role};

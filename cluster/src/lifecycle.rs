@@ -98,6 +98,7 @@ impl Cluster {
                 directory: Directory::new(replicas.clone()),
                 quorums: QuorumMonitor::default(),
                 links: LinkTable::default(),
+                copy_progress: parking_lot::Mutex::default(),
                 leaderless_times: LeaderlessTimes::default(),
                 replicas,
                 router,

@@ -43,7 +43,7 @@ pub struct StartOptions {
     /// Supplies the time that is stamped into proposals.
     pub clock: Arc<dyn Clock>,
     /// Rate limit for data that this node sends to lagging replicas, in bytes per second; `None` is
-    /// [`crate::limits::CATCH_UP_BYTES_PER_SECOND`].
+    /// [`crate::limits::CATCH_UP_BYTES_PER_SECOND`] while the node is busy, and otherwise no limit.
     pub catch_up_bytes_per_second: Option<u64>,
     /// Shards of the cluster: all of them, except in a simulation, which has no time for many.
     pub shards: u32,

@@ -26,6 +26,19 @@ pub struct NodeReport {
     pub health: Option<NodeHealth>,
     /// Its links to its peers; none from a node before format 20.
     pub links: Links,
+    /// Only while it copies shards; none from a node before format 20.
+    pub copying: Option<CopyProgress>,
+}
+
+/// How far a node is with copying the shards that it is given.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CopyProgress {
+    /// The part of `total_bytes` that has arrived.
+    pub copied_bytes: u64,
+    /// The size of their messages, also in shards whose turn has not come.
+    pub total_bytes: u64,
+    /// At the rate so far; `None` at the beginning.
+    pub seconds_left: Option<u64>,
 }
 
 /// What may be wrong with a node that responds.
@@ -189,7 +202,14 @@ mod tests {
             let health = Some(NodeHealth { applied_earlier: [(GROUP, earlier)].into(), ..NodeHealth::default() });
             (
                 node,
-                NodeReport { status, clock_offset_ms: 0, deferred_names: BTreeMap::new(), health, links: Links::new() },
+                NodeReport {
+                    status,
+                    clock_offset_ms: 0,
+                    deferred_names: BTreeMap::new(),
+                    health,
+                    links: Links::new(),
+                    copying: None,
+                },
             )
         };
         applied.into_iter().zip(1..).map(report).collect()

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 /// Snapshots that a node sends concurrently: each reads rows and files at the speed of the disk.
 pub const SNAPSHOTS_SENT_MAX: usize = 2;
-/// Snapshots that a node receives concurrently.
-pub const SNAPSHOTS_RECEIVED_MAX: usize = 2;
+/// Snapshots that a node receives concurrently: all that two peers send, so that some arrive while others are synced.
+pub const SNAPSHOTS_RECEIVED_MAX: usize = 4;
 /// The block cache for a data directory that is salvaged, whose rows are read about once.
 pub const SALVAGE_CACHE_BYTES: usize = 16 << 20;
 /// Names of bodies in one frame of a snapshot: 256 KiB.
@@ -19,8 +19,8 @@ pub const BODY_FETCH_TIMEOUT: Duration = Duration::from_secs(10);
 /// A body of which a peer has received bytes this recently is still being fetched. Longer than a frame takes at
 /// [`BODY_FRAME_BYTES`] in [`BODY_FETCH_TIMEOUT`].
 pub const FETCH_ACTIVE_FOR: Duration = Duration::from_secs(12);
-/// Default rate of snapshots and requested bodies that a node sends, in bytes per second: most of a gigabit link, and
-/// about a third of what one core encrypts.
+/// Default rate of snapshots and requested bodies that a node sends while it is busy with mail, in bytes per second:
+/// half of a gigabit link, and about a third of what one core encrypts.
 pub const CATCH_UP_BYTES_PER_SECOND: u64 = 64_000_000;
 /// How much of that rate may be used at once after a pause.
 pub const CATCH_UP_BURST: Duration = Duration::from_millis(100);

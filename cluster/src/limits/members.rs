@@ -46,6 +46,12 @@ pub const PLACEMENT_INTERVAL_COMPLETE: Duration = Duration::from_secs(15);
 pub const NODE_LOST_AFTER: Duration = Duration::from_secs(15);
 /// Groups whose placement changes concurrently.
 pub const PLACED_GROUPS_MAX: usize = 8;
+/// Rounds of the planner that a forecast runs: balancing moves one replica in each, and there are about a hundred.
+pub const FORECAST_ROUNDS_MAX: usize = 128;
+/// Interval at which a node that copies shards computes its progress.
+pub const COPY_PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
+/// A longer pause between two shards starts that count anew.
+pub const COPY_PAUSE_MAX: Duration = Duration::from_secs(10);
 /// How long the placement controller uses a node's measurement, which reads a row of each account.
 pub const USAGE_FRESH_FOR: Duration = Duration::from_secs(30);
 /// Added to the bytes of each shard when nodes are compared, so that nearly empty shards are spread by their number.

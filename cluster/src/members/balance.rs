@@ -88,6 +88,11 @@ async fn transfer_leaderships(
         let id = group.context().group;
         let Some(node) = preferred.get(&id).filter(|node| **node != context.node) else { continue };
         let Some(replica) = group.replica().filter(|replica| replica.leadership().here) else { continue };
+        // A transfer would abort the snapshot, which is worth it only if this node should not lead at all.
+        let may_lead = connected.contains(&context.node) && rows.state(context.node) == Some(NodeState::Active);
+        if may_lead && !id.is_directory() && has_learner(&replica, connected) {
+            continue;
+        }
         faults::mark_if("leadership kept after a transfer", || transferred.contains_key(&id));
         let Some(target) = transfer_target(context, &replica, *node).filter(|_| !transferred.contains_key(&id)) else {
             continue;
@@ -104,6 +109,11 @@ async fn transfer_leaderships(
             return;
         }
     }
+}
+
+fn has_learner(replica: &Replica, connected: &BTreeSet<NodeId>) -> bool {
+    let members = replica.members();
+    members.nodes.iter().any(|(id, node)| !members.voters.contains(id) && connected.contains(node))
 }
 
 /// Transfers all leaderships of this node before it stops, so that no group has to wait for an election.

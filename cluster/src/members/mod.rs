@@ -11,6 +11,7 @@
 mod admit;
 mod balance;
 mod body_handover;
+mod copying;
 mod format_version;
 mod health_check;
 mod join;

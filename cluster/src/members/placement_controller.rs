@@ -3,11 +3,12 @@
 
 use crate::context::NodeContext;
 use crate::limits::{
-    NODE_LOST_AFTER, PLACED_GROUPS_MAX, PLACEMENT_INTERVAL, PLACEMENT_INTERVAL_COMPLETE, PLACEMENT_INTERVAL_IDLE,
+    COPY_PROGRESS_INTERVAL, NODE_LOST_AFTER, PLACED_GROUPS_MAX, PLACEMENT_INTERVAL, PLACEMENT_INTERVAL_COMPLETE,
+    PLACEMENT_INTERVAL_IDLE,
 };
-use crate::members::promotion;
 use crate::members::status_poll::{ObservedGroup, StatusResponse, poll_nodes};
 use crate::members::usage::Measurements;
+use crate::members::{copying, promotion};
 use crate::quorum::is_majority;
 use crate::replicas::{DesiredGroup, DirectoryRows, PlacementInput, SHARD_REPLICAS, Step, Usage, plan};
 use crate::runtime::Instant;
@@ -30,11 +31,12 @@ impl Silence {
     }
 }
 
-/// Never returns. Runs on every node, so it also finishes the promotion of this one.
+/// Never returns. Runs on every node, so it also finishes the promotion of this one, and follows its copying.
 pub async fn run(context: Arc<NodeContext>) {
     let mut watch = context.directory.watch();
     let mut silence = Silence::default();
     let mut measurements = Measurements::default();
+    let mut copying = None;
     loop {
         if promotion::is_pending(&context) {
             promotion::finish(&context).await;
@@ -44,7 +46,8 @@ pub async fn run(context: Arc<NodeContext>) {
             silence = Silence::default();
         }
         let wait = if leads { round(&context, &mut silence, &mut measurements).await } else { PLACEMENT_INTERVAL_IDLE };
-        watch.changed(wait).await;
+        copying::update(&context, &mut copying).await;
+        watch.changed(if copying.is_some() { wait.min(COPY_PROGRESS_INTERVAL) } else { wait }).await;
     }
 }
 

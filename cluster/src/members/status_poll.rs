@@ -4,6 +4,7 @@ use crate::context::NodeContext;
 use crate::fitness::Vitals;
 use crate::limits::STATUS_TIMEOUT;
 use crate::links::Links;
+use crate::members::copying::is_copying;
 use crate::members::link_check::{own_links, request_links};
 use crate::replicas::DesiredGroup;
 use crate::report::{NodeHealth, NodeReport, WitnessReport};
@@ -35,6 +36,8 @@ pub enum HealthRequest {
     Report,
     /// The caller's vitals; returns those of the node, if it has sampled them.
     Exchange(Vitals),
+    /// Returns its [`crate::CopyProgress`], if it has any. Nodes before format 20 refuse it.
+    Copying,
 }
 
 /// The replicas of a group, as its leader sees them.
@@ -106,7 +109,9 @@ pub async fn overview(context: &NodeContext) -> BTreeMap<NodeId, NodeReport> {
         deferred_names: deferred_names(context),
         health: Some(local_health(context)),
         links: Links::new(),
+        copying: None,
     };
+    own.copying = context.copy_progress.lock().filter(|_| is_copying(&own.status.groups));
     let others = rows.members().map(|(node, _)| node).filter(|node| *node != context.node);
     let reports =
         join_all(others.map(|node| request_report(context, node, rows.lacks(node, Feature::SickNodes)))).await;
@@ -131,12 +136,17 @@ async fn request_report(context: &NodeContext, node: NodeId, is_earlier_release:
     )
     .await;
     let (StatusResponse { status, .. }, clock_offset_ms) = status?;
+    let copying = match is_copying(&status.groups) && !is_earlier_release {
+        true => request_health(context, node, &HealthRequest::Copying).await.flatten(),
+        false => None,
+    };
     Some(NodeReport {
         status,
         clock_offset_ms,
         deferred_names: names.unwrap_or_default(),
         health: health?,
         links: links.unwrap_or_default(),
+        copying,
     })
 }
 
@@ -155,6 +165,7 @@ pub async fn request_health<T: DeserializeOwned>(
 pub fn answer_health(context: &NodeContext, from: NodeId, request: &[u8]) -> Result<Bytes, String> {
     match codec::decode(request).map_err(|error| error.to_string())? {
         HealthRequest::Report => Ok(codec::encode(&local_health(context)).into()),
+        HealthRequest::Copying => Ok(codec::encode(&*context.copy_progress.lock()).into()),
         HealthRequest::Exchange(vitals) => {
             context.router.vitals.record(from, vitals);
             Ok(codec::encode(&context.router.vitals.of(context.node)).into())

@@ -25,16 +25,23 @@ impl Measurements {
         rows: &DirectoryRows,
         reachable: Vec<NodeId>,
     ) -> Option<BTreeMap<NodeId, Usage>> {
-        if rows.members().count() <= SHARD_REPLICAS || !Feature::Zones.is_in(rows.active_format) {
-            return None;
-        }
+        if is_placed_by_size(rows) { Some(self.of(context, reachable).await) } else { None }
+    }
+
+    /// The same in any cluster. A node that cannot measure is left out.
+    pub async fn of(&mut self, context: &NodeContext, reachable: Vec<NodeId>) -> BTreeMap<NodeId, Usage> {
         self.0.retain(|_, (at, _)| at.elapsed() < USAGE_FRESH_FOR);
         let due = Vec::from_iter(reachable.into_iter().filter(|node| !self.0.contains_key(node)));
         let asked = join_all(due.into_iter().map(|node| async move { Some((node, request(context, node).await?)) }));
         let answers = asked.await;
         self.0.extend(answers.into_iter().flatten().map(|(node, usage)| (node, (Instant::now(), usage))));
-        Some(self.0.iter().map(|(node, (_, usage))| (*node, usage.clone())).collect())
+        self.0.iter().map(|(node, (_, usage))| (*node, usage.clone())).collect()
     }
+}
+
+/// Whether the planner uses measurements.
+pub fn is_placed_by_size(rows: &DirectoryRows) -> bool {
+    rows.members().count() > SHARD_REPLICAS && Feature::Zones.is_in(rows.active_format)
 }
 
 async fn request(context: &NodeContext, node: NodeId) -> Option<Usage> {

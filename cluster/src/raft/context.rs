@@ -16,7 +16,7 @@ use crate::watch::Changes;
 use model::{GroupId, NodeId};
 use std::io;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::{AtomicU8, AtomicU64, Ordering::Relaxed};
 use storage::{Bodies, GroupLog, GroupState, SpaceWatch, Store};
 use tokio::sync::{Mutex, Notify, OwnedSemaphorePermit};
 
@@ -66,6 +66,8 @@ pub struct ReplicaContext {
     pub turn: Arc<Mutex<()>>,
     /// Locked while a snapshot is received: only one at a time can become the next state.
     pub installing: Arc<Mutex<()>>,
+    /// The first byte of the hash up to which the bodies of a snapshot have arrived.
+    pub received_shelf: Arc<AtomicU8>,
     /// Sends to replicas on other nodes.
     pub peer_client: Arc<PeerClient>,
     /// Sends the heartbeats of all groups to one peer together.
@@ -146,6 +148,7 @@ impl ReplicaContext {
             space: store.space_watch(),
             changes: Changes::new(),
             checksums: Arc::default(),
+            received_shelf: Arc::default(),
             compaction_trigger: Arc::new(CompactionTrigger::new(shared.compaction_notify.clone(), shared.log_bounds)),
             counters: shared.counters.clone(),
             replay: shared.replay.clone(),

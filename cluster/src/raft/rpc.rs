@@ -60,6 +60,7 @@ pub struct PeerClient {
 
 impl Default for PeerClient {
     fn default() -> Self {
+        let load = Arc::<Load>::default();
         PeerClient {
             transport: RwLock::default(),
             liveness: PeerLiveness::default(),
@@ -67,13 +68,13 @@ impl Default for PeerClient {
             last_inquiries: LastInquiries::default(),
             rest_refused_at: Mutex::default(),
             histories: Histories::default(),
-            load: Arc::default(),
+            load: load.clone(),
             pushes: Pushes::default(),
             active_fetches: ActiveFetches::default(),
             release_trigger: ReleaseTrigger::default(),
             seen_terms: SeenTerms::default(),
             intake: Intake::default(),
-            catch_up: RateLimit::default(),
+            catch_up: RateLimit::new(load),
             sending: Semaphore::new(SNAPSHOTS_SENT_MAX),
             replacing: Semaphore::new(SNAPSHOTS_RECEIVED_MAX),
             receiving: Arc::new(Semaphore::new(SNAPSHOTS_RECEIVED_MAX)),

@@ -16,6 +16,7 @@ use faults::Fault;
 use model::{BodyHash, NodeId};
 use openraft::storage::Snapshot;
 use std::io;
+use std::sync::atomic::Ordering::Relaxed;
 use storage::Install;
 use storage::snapshot::BodyBatch;
 
@@ -147,6 +148,8 @@ async fn take_bodies(
         if !absent.is_empty() {
             fetch_elsewhere(context, from, absent).await?;
         }
+        let [shelf, ..] = batch.last.0;
+        context.received_shelf.store(shelf, Relaxed);
         install = blocking(move || install.place(batch).map(|()| install)).await?;
     }
     Ok(install)

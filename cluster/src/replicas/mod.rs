@@ -10,6 +10,6 @@ mod voters;
 
 pub use directory::{DesiredGroup, Directory, DirectoryRows};
 pub use local::LocalReplicas;
-pub use planner::{PlacementInput, SHARD_REPLICAS, Step, plan, waiting_for_room};
+pub use planner::{PlacementInput, SHARD_REPLICAS, Step, forecast, plan, waiting_for_room};
 pub use shares::{Usage, lacks_room};
 pub use voters::voters;

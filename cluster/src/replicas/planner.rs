@@ -3,7 +3,8 @@
 //! over zones comes first, full nodes before a witness second, and the load of the nodes third.
 
 use super::shares::{Shares, Usage};
-use model::directory::row::{GroupRow, NodeRow, NodeState};
+use crate::limits::{FORECAST_ROUNDS_MAX, PLACED_GROUPS_MAX};
+use model::directory::row::{GroupRow, NodeRow, NodeState, ReplicaPlace};
 use model::directory::zones::Zones;
 use model::limits::FULL_NODES_BESIDE_WITNESS_MIN;
 use model::{GroupId, NodeId};
@@ -70,6 +71,29 @@ pub fn plan(input: PlacementInput<'_>, room: usize) -> Vec<Step> {
         steps.extend(planner.retired().map(Step::Retire));
     }
     steps
+}
+
+/// The shards that `node` holds once [`plan`] has nothing left to do, if nodes and measurements stay as they are.
+pub fn forecast(input: PlacementInput<'_>, node: NodeId) -> Vec<GroupId> {
+    let mut groups = input.groups.clone();
+    for _ in 0..FORECAST_ROUNDS_MAX {
+        let steps = plan(PlacementInput { groups: &groups, ..input }, PLACED_GROUPS_MAX);
+        if !steps.iter().any(|step| matches!(step, Step::Place { .. })) {
+            break;
+        }
+
+        for step in steps {
+            if let Step::Place { group, add, remove, .. } = step
+                && let Some(row) = groups.get_mut(&group)
+            {
+                row.replicas.retain(|place| Some(place.node) != remove);
+                row.replicas.extend(add.map(|node| ReplicaPlace { replica: 0, node }));
+            }
+        }
+    }
+
+    groups.retain(|group, row| !group.is_directory() && row.replica_on(node).is_some());
+    groups.into_keys().collect()
 }
 
 /// For each leaving node, the shards that [`plan`] leaves on it because they fit on no node that could take them.
@@ -212,7 +236,8 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Moves one replica from a fuller node to an emptier one, when that balances them and costs no zone.
+    /// Moves one replica from a fuller node to an emptier one, when that balances them and costs no zone. A shard with
+    /// an unreachable replica stays: the emptier node is probably its successor, and the shard would be copied back.
     fn even_out(&mut self) -> Option<Step> {
         let input = self.input;
         for (group, row) in input.groups.iter().filter(|(group, _)| !group.is_directory()) {
@@ -223,7 +248,8 @@ impl<'a> Planner<'a> {
                     && self.spread(row, Some(to), Some(from)) >= now
                     && self.shares.is_worth_moving(*group, from, to)
             };
-            let change = if input.settled.contains(group) { self.best_move(*group, row, is_good) } else { None };
+            let is_whole = input.settled.contains(group) && row.nodes().all(|node| self.is_reachable(node));
+            let change = if is_whole { self.best_move(*group, row, is_good) } else { None };
             if let Some(change) = change {
                 return Some(self.step(*group, row, change));
             }

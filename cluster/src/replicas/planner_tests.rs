@@ -245,6 +245,33 @@ fn a_dead_node_keeps_its_replicas_until_it_is_removed() {
 }
 
 #[test]
+fn the_successor_of_a_dead_node_gets_each_shard_once_and_no_other_node_gets_any() {
+    let mut cluster = TestCluster::in_zones("abc");
+    cluster.unreachable.insert(NodeId(3));
+    cluster.join();
+    cluster.settle();
+    assert_eq!(cluster.counts(), [32, 32, 32, 0], "nothing moves between the join and `node replace`");
+
+    cluster.set(NodeId(3), NodeState::Leaving);
+    cluster.settle();
+    assert_eq!(cluster.counts(), [32, 32, 0, 32]);
+}
+
+#[test]
+fn a_new_node_foresees_its_shards() {
+    for (layout, leaving) in [("a", None), ("abc", None), ("abc", Some(3)), ("abcde", Some(2))] {
+        let mut cluster = TestCluster::in_zones(layout);
+        let new = cluster.join();
+        leaving.into_iter().for_each(|node| cluster.set(NodeId(node), NodeState::Leaving));
+        let foreseen = cluster.with_input(|_| true, |input| forecast(input, new));
+
+        cluster.settle();
+        let held = cluster.counts()[layout.len()];
+        assert!(held > 16 && foreseen.len().abs_diff(held) <= 1, "{layout}: {foreseen:?}, {held}");
+    }
+}
+
+#[test]
 fn nothing_is_given_to_who_does_not_answer_and_nothing_is_planned_for_a_group_in_change() {
     let mut cluster = TestCluster::one();
     let two = cluster.join();

@@ -2,7 +2,7 @@
 //! cluster with one other.
 
 use clients::imap::Imap;
-use tests::cluster::{Cluster, PATIENCE};
+use tests::cluster::{Cluster, PATIENCE, Shape};
 
 const USER: &str = "ann@example.org";
 
@@ -41,6 +41,38 @@ fn every_large_one(cluster: &Cluster, node: usize) -> Vec<Vec<u8>> {
     let mut imap = cluster.imap(node, USER).unwrap();
     imap.ok("EXAMINE Large").unwrap();
     imap.ok("FETCH 1:* (UID BODY.PEEK[])").unwrap().untagged
+}
+
+#[test]
+fn status_shows_how_much_a_new_node_has_to_copy() {
+    const MESSAGES: usize = 3;
+    const BYTES: usize = 20_000_000;
+    let mut cluster = Cluster::first(Shape { relays: false });
+    cluster.add_account(USER);
+    let mut imap = cluster.imap(0, USER).unwrap();
+    for number in 0..MESSAGES {
+        let mut message = large(number).repeat(200);
+        message.truncate(BYTES);
+        assert!(imap.append("INBOX", "", &message).unwrap().status.starts_with("OK"));
+    }
+
+    // The copy then takes a minute.
+    cluster.kill(0);
+    cluster.spawn(0, &["--catch-up-rate", "1"]);
+    cluster.ready(0);
+    let new = cluster.grow();
+    let progress = cluster.wait_for("the first node knows the progress", PATIENCE, || {
+        Some(cluster.status(0)?["nodes"][new]["copying"].clone()).filter(|progress| progress.is_object())
+    });
+    assert_eq!(progress["total_bytes"], MESSAGES * BYTES);
+    let text = String::from_utf8(cluster.cli(new, &["status"]).stdout).unwrap();
+    assert!(text.contains(&format!("{} has copied 0 bytes of 57.2 MiB", cluster.name(new))), "{text}");
+
+    cluster.kill(0);
+    cluster.restart(0);
+    cluster.wait_whole();
+    assert!(cluster.status(0).unwrap()["nodes"][new]["copying"].is_null());
+    cluster.finish();
 }
 
 #[test]

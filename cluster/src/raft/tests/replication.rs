@@ -120,6 +120,7 @@ async fn the_rows_of_a_snapshot_come_no_faster_than_the_rate() {
     assert!(leader.compact().await);
     assert!(leader.purge(leader.last_log().unwrap()).await);
     let rate = &cluster.node(1).context.peer_client.catch_up;
+    rate.set(1_000_000);
     assert!(!rate.is_used(), "there are no bodies that could have been asked for");
     let member = Member { node: NodeId(2), address: String::new() };
     leader.add_learner(replica_on(2), member, patience()).await.unwrap();

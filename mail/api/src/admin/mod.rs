@@ -92,8 +92,8 @@ pub use repair::RepairReport;
 pub use reports::{ReceivedReports, ReportItem, ReportSourceItem, UnreadableReport};
 pub use retention::FolderRetention;
 pub use roster::{
-    BrokenLink, DiskState, InvitationItem, LinkCause, MoveItem, NodeItem, NodeStanding, RemovedAccount, ReplicaItem,
-    ReplicaObstacle, ShardItem, TokenItem, ZoneItem, group_name,
+    BrokenLink, CopyProgress, DiskState, InvitationItem, LinkCause, MoveItem, NodeItem, NodeStanding, RemovedAccount,
+    ReplicaItem, ReplicaObstacle, ShardItem, TokenItem, ZoneItem, group_name,
 };
 pub use routing::{RouteExplanation, RouteItem, RouteKind, RouteStep, RouteStepKind, RouteTable, masked_rule};
 pub use search::{

@@ -142,6 +142,20 @@ pub struct NodeItem {
     /// The peers that it does not reach directly. Empty when it is unreachable or runs an earlier release.
     #[serde(default)]
     pub broken_links: Vec<BrokenLink>,
+    /// Only while it copies shards, as after it has joined. Unknown when it is unreachable or runs an earlier release.
+    #[serde(default)]
+    pub copying: Option<CopyProgress>,
+}
+
+/// How far a node is with copying the shards that it is given.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+pub struct CopyProgress {
+    /// The part of `total_bytes` that has arrived; an estimate.
+    pub copied_bytes: u64,
+    /// The size of their messages, also in shards whose turn has not come.
+    pub total_bytes: u64,
+    /// At the rate so far. Unknown at the beginning.
+    pub seconds_left: Option<u64>,
 }
 
 /// A peer that a node does not reach directly.

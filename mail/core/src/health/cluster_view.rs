@@ -5,7 +5,8 @@ use super::distance;
 use cluster::transport::LinkFault;
 use cluster::{DiskCondition, GroupStatus, Link, NodeReport, Obstacle, Role};
 use mail_api::admin::{
-    BrokenLink, DiskState, LinkCause, MoveItem, NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle, ShardItem,
+    BrokenLink, CopyProgress, DiskState, LinkCause, MoveItem, NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle,
+    ShardItem,
 };
 use model::directory::row::{GroupRow, NodeRow, NodeState};
 use model::{GroupId, NodeId};
@@ -107,6 +108,11 @@ impl ClusterView<'_> {
             }),
             disk_free_bytes: disk.and_then(|disk| disk.space).map(|space| space.free),
             broken_links: report.iter().flat_map(|report| &report.links).filter_map(|link| self.broken(link)).collect(),
+            copying: report.and_then(|report| report.copying).map(|progress| CopyProgress {
+                copied_bytes: progress.copied_bytes,
+                total_bytes: progress.total_bytes,
+                seconds_left: progress.seconds_left,
+            }),
         }
     }
 
@@ -255,6 +261,7 @@ mod tests {
                 deferred_names: BTreeMap::new(),
                 health: None,
                 links: BTreeMap::new(),
+                copying: None,
             },
         )
     }

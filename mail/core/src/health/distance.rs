@@ -59,6 +59,7 @@ mod tests {
                     deferred_names: BTreeMap::new(),
                     health,
                     links: BTreeMap::new(),
+                    copying: None,
                 },
             )
         };

@@ -4,10 +4,10 @@ use super::Level::{Critical, Notice, Warning};
 use super::quorum::remedy;
 use super::witness::is_one_of_pair;
 use super::{Finding, Kind, links};
-use crate::units::count;
+use crate::units::{count, size_text};
 use faults::Fault;
 use mail_api::admin::{
-    Health, HealthState, LinkCause, NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle, ShardItem,
+    CopyProgress, Health, HealthState, LinkCause, NodeItem, NodeStanding, ReplicaItem, ReplicaObstacle, ShardItem,
 };
 use std::collections::BTreeSet;
 
@@ -278,7 +278,9 @@ fn membership(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Finding> {
         .map(|shard| shard.shard)
         .collect();
     if !catching_up.is_empty() {
-        let detail = format!("replicas are catching up on {}", groups(catching_up.iter().copied()));
+        let mut parts = vec![format!("replicas are catching up on {}", groups(catching_up.iter().copied()))];
+        parts.extend(nodes.iter().filter_map(|node| Some(copied(&node.name, node.copying?))));
+        let detail = parts.join("; ");
         said.push(Finding::new(Kind::Learners, Notice, "", detail).counting(catching_up.len() as u64));
     }
     let releases: BTreeSet<&str> =
@@ -297,6 +299,17 @@ fn membership(nodes: &[NodeItem], shards: &[ShardItem]) -> Vec<Finding> {
         upgrade(format!("mixed releases: {}", one_of(&releases, "and")));
     }
     said
+}
+
+/// `d has copied 4.1 GiB of 9.3 GiB, about 3 minutes left`.
+fn copied(name: &str, CopyProgress { copied_bytes, total_bytes, seconds_left }: CopyProgress) -> String {
+    let left = match seconds_left {
+        None => String::new(),
+        Some(..=60) => ", under a minute left".to_owned(),
+        Some(seconds @ ..7_200) => format!(", about {} minutes left", seconds.div_ceil(60)),
+        Some(seconds) => format!(", about {} hours left", seconds.div_ceil(3_600)),
+    };
+    format!("{name} has copied {} of {}{left}", size_text(copied_bytes), size_text(total_bytes))
 }
 
 /// `a`, `a or b`, `a, b or c`.
@@ -412,6 +425,7 @@ mod tests {
         let mut nodes = nodes("abc");
         nodes[0].version = "0.1.0".into();
         nodes[1].version = "0.2.0".into();
+        nodes[1].copying = Some(CopyProgress { copied_bytes: 1 << 29, total_bytes: 2 << 30, seconds_left: Some(170) });
         nodes[2].standing = NodeStanding::Leaving;
         let mut shards = shards(&["abc", "abc", "abc"]);
         shards[2].replicas[1].voter = false;
@@ -422,7 +436,7 @@ mod tests {
                 "no leader on shard 1: writes are blocked until one is elected",
                 "cannot lose a or c now: that would stop writes on shard 2",
                 "c is leaving: 3 groups to move",
-                "replicas are catching up on shard 2",
+                "replicas are catching up on shard 2; b has copied 512 MiB of 2 GiB, about 3 minutes left",
                 "mixed releases: 0.1.0 and 0.2.0",
             ]
         );

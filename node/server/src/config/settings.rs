@@ -132,7 +132,8 @@ pub struct Settings {
     #[arg(help_heading = CLUSTER)]
     #[arg(long, env = "MAILNODE_NEW_CLUSTER", hide_env = true, conflicts_with = "join", add = Destructive)]
     pub new_cluster: bool,
-    /// Bandwidth limit for sending data to replicas that are catching up, in megabytes per second [default: 64]
+    /// Bandwidth limit for sending data to replicas that are catching up, in megabytes per second
+    /// [default: 64 while this node is busy with mail, otherwise none]
     #[arg(help_heading = CLUSTER)]
     #[arg(long, value_name = "MB", env = "MAILNODE_CATCH_UP_RATE", hide_env = true, value_parser = parse::megabytes)]
     pub catch_up_rate: Option<u64>,
