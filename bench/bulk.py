@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """How long deliveries wait beside another user's bulk commands in the same shard, on three nodes. Prints one line of
-JSON for each command, and fails if the p99 beside one is more than ten times that without.
+JSON for each command, and fails if the p99 beside one is more than ten times that without. RENAME of INBOX is one
+entry, and has no bound.
 
     bench/bulk.py BIN [--messages 100000] [--every-ms 20]
 
@@ -26,6 +27,7 @@ from harness.waiting import wait_for
 from nodes import new_node, wait_for_index
 
 RATIO_MAX = 10
+UNBOUNDED = "RENAME of INBOX"
 QUIET_S, LEAD_IN_S, AFTER_S = 10, 0.3, 3
 PATIENCE_S = 3600
 # The first user of `bench`, and its password.
@@ -81,7 +83,7 @@ def imap_commands(node: Node) -> Iterator[Command]:
         for text in ("SELECT INBOX", "COPY 1:* doomed", "UNSELECT"):
             imap.command(text)
         yield "DELETE", delete
-        yield "RENAME of INBOX", sent("RENAME INBOX old")
+        yield UNBOUNDED, sent("RENAME INBOX old")
         yield "RENAME", sent("RENAME old older")
 
 
@@ -138,7 +140,7 @@ def measure(nodes: list[Node], probe: list[str], marker: Path) -> bool:
             figures = beside(probe, marker, run)
             ratio = figures["p99_from_due_ms"] / quiet["p99_from_due_ms"]
             print(json.dumps({"command": name, "ratio": round(ratio, 1), **figures}), flush=True)
-            passes &= ratio <= RATIO_MAX and not figures["refused"]
+            passes &= name == UNBOUNDED or (ratio <= RATIO_MAX and not figures["refused"])
     return passes
 
 

@@ -33,7 +33,6 @@ use mail_logins::auth::passwords::AuthError;
 use mail_mailbox::mailbox::Mailboxes;
 use model::directory::quota::Quota;
 use model::limits::FOLDERS_PER_ACCOUNT_MAX;
-use model::mailbox::name::INBOX;
 use model::mailbox::{MailboxCommand, row};
 use model::{AccountId, FolderId, ModSeq, ReadError};
 use protocols::imap::fetch::FetchPlan;
@@ -369,9 +368,6 @@ impl MailboxSession {
     async fn rename(&self, from: String, to: String) -> Answer {
         if let Some(refusal) = self.read(RenameRefusal { old: from.clone(), new: to.clone() }).await? {
             return Err(refusal);
-        }
-        if from == INBOX && self.rename_large_inbox(&to).boxed().await? {
-            return Ok(Reply::Done);
         }
         self.done(|account| MailboxCommand::RenameFolder { account, from, to }).await
     }

@@ -14,7 +14,6 @@ use mail_mailbox::mailbox::parts::{self, PartOf, Transfer};
 use mail_mailbox::mailbox::seen::Guest;
 use model::limits::SEEN_RANGES_MAX;
 use model::mailbox::MailboxCommand;
-use model::mailbox::name::INBOX;
 use model::mailbox::seen::Seen;
 use model::{AccountId, Flags, FolderId, ModSeq, Uid, UidSet};
 use protocols::imap::rights::store_steps;
@@ -66,24 +65,6 @@ impl MailboxSession {
             cross_account_copy::remove(&self.mailboxes, (&*owner, source), moved).await?;
         }
         Ok(Reply::Copied(copied))
-    }
-
-    /// RENAME of INBOX moves its messages to a new folder (RFC 9051 section 6.3.6). More than one entry should hold go
-    /// in parts, as for MOVE. Returns `false`, and does nothing, for fewer.
-    pub(super) async fn rename_large_inbox(&self, to: &str) -> Result<bool, StoreError> {
-        let Some(source) = self.read(FolderNamed(INBOX.to_owned())).await? else { return Ok(false) };
-        let all = UidSet::range(1, Uid::MAX);
-        if self.parts(source, all.clone(), PartOf::Files).await?.len() == 1 {
-            return Ok(false);
-        }
-
-        let create = |account| MailboxCommand::CreateFolder { account, name: to.to_owned(), special_use: None };
-        let model::Reply::Folder { folder: destination, .. } = self.change(create).await? else {
-            return Err(StoreError::Internal);
-        };
-        let transfer = Transfer { source, destination, remove: true };
-        copying::copy(&self.mailboxes, &*self.owner()?, transfer, all, Absent::PassedOver).await?;
-        Ok(true)
     }
 
     pub(super) async fn expunge(&self, folder: FolderId, uids: UidSet) -> Answer {

@@ -2,7 +2,6 @@
 
 use crate::servers::harness::{Client, Node, PASSWORD, USER};
 use mail::imap::views;
-use mail::limits::FILES_PER_ENTRY;
 use mail::mailbox::parts::{Transfer, transfer};
 use model::UidSet;
 use model::mailbox::view;
@@ -478,24 +477,6 @@ async fn a_copy_that_fails_half_way_leaves_the_destination_as_it_was() {
     while copied().await > 0 {
         tokio::task::yield_now().await;
     }
-    node.shut_down().await;
-}
-
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_large_inbox_is_renamed_in_several_entries() {
-    let node = Node::start().await;
-    let mut client = node.login().await;
-    let count = 4 * FILES_PER_ENTRY + 1;
-    client.ok(&format!("APPEND INBOX{}", " (\\Seen) {4+}\r\ntext".repeat(count))).await;
-    let (_, refused) = client.command("RENAME INBOX Archive").await;
-    assert!(refused.starts_with("NO [ALREADYEXISTS]"), "{refused}");
-
-    let last_entry = || node.mailboxes.proposer().cluster.last_log_index(node.owner.shard).unwrap();
-    let before = last_entry();
-    client.ok("RENAME inbox Old/Mail").await;
-    assert!(last_entry() - before >= 6, "one for the folder, and five parts");
-    assert!(has(&client.ok("STATUS INBOX (MESSAGES)").await, "MESSAGES 0"));
-    assert!(has(&client.ok("STATUS Old/Mail (MESSAGES UNSEEN)").await, &format!("MESSAGES {count} UNSEEN 0")));
     node.shut_down().await;
 }
 
