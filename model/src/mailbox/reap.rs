@@ -69,8 +69,7 @@ pub fn reap_part(
         if folder == REST || place.rules < Rules::Format20 {
             return reap_rows(txn, place, account, outcome);
         }
-        reap_vanished(txn, place, account, folder, outcome)?;
-        return Ok(Reply::Reaped { more: true });
+        return reap_vanished(txn, place, account, folder, outcome);
     };
     Retainer::new(place, account).reaped(txn, folder, &uids, outcome)?;
     leave_emails(txn, account, folder, &uids)?;
@@ -94,24 +93,21 @@ fn reap_vanished(
     account: AccountId,
     folder: FolderId,
     outcome: &mut Outcome,
-) -> Result<(), ReadError> {
+) -> Result<Reply, ReadError> {
     let (garbage, prefix) = (key::garbage(account, folder), key::in_folder(b'X', account, folder));
     let cursor = txn.get(&garbage)?.unwrap_or_default();
     let no_uid = Uid::MAX.to_be_bytes();
     let start = cursor.strip_prefix(&no_uid).filter(|last| !last.is_empty()).unwrap_or(&prefix);
     let rows = first_rows_from(txn, start, &prefix, REAPED_PER_ENTRY)?;
+    // One pass over all tables of the folder finds what earlier rules have left.
+    let Some(last) = rows.last() else { return reap_rows(txn, place, account, outcome) };
 
-    let mut retainer = Retainer::new(place, account);
-    let Some(last) = rows.last() else {
-        retainer.folder(txn, folder)?;
-        return reap_folder(txn, account, folder, outcome);
-    };
     // The folder's choice of retention is retained before the garbage row has a cursor.
-    retainer.reaped(txn, folder, &[], outcome)?;
+    Retainer::new(place, account).reaped(txn, folder, &[], outcome)?;
     keep_vanished(txn, account, &rows)?;
     rows.iter().for_each(|row| txn.delete(row));
     txn.put(&garbage, &[&no_uid, last.as_slice()].concat());
-    Ok(())
+    Ok(Reply::Reaped { more: true })
 }
 
 /// Messages of a removed folder leave their Emails; `X` rows record it for [`super::changes`].
