@@ -80,8 +80,8 @@ pub const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 /// Interval at which the directory's leader checks whether every node supports a later format, while the directory does
 /// not change.
 pub const FORMAT_CHECK_INTERVAL: Duration = Duration::from_secs(5);
-/// Polling loops wake together at multiples of this, which is the period of the most frequent ones.
-pub const BEAT: Duration = Duration::from_millis(250);
+/// Polling loops wake together at multiples of this, when the node wakes for its pulses anyway.
+pub const BEAT: Duration = super::HEARTBEAT_INTERVAL;
 /// Replica ids skipped by a recovery: more than the lost nodes can have drawn without this node's knowledge.
 pub const REPLICAS_SKIPPED: u64 = 1 << 20;
 /// Account ids skipped for the same reason.

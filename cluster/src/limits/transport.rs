@@ -126,7 +126,7 @@ pub const REMOVAL_REPORT_FRESH_FOR: Duration = Duration::from_secs(3);
 /// election passes, and a node that the others still count on is connected with them.
 pub const REMOVED_FOR_MIN: Duration = Duration::from_secs(5);
 /// Interval of that check.
-pub const REMOVAL_CHECK_INTERVAL: Duration = Duration::from_millis(250);
+pub const REMOVAL_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 /// How long a peer is tried at an address that an operator gives.
 pub const FIND_NODE_TIMEOUT: Duration = Duration::from_secs(4);
 /// Bytes of unread datagrams a connection keeps: they are sent to be acknowledged, not to be read.

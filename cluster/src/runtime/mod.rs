@@ -13,7 +13,7 @@ pub mod simulation;
 mod task;
 mod timer;
 
-pub use beat::{align_beats, next_beat, next_tick};
+pub use beat::{align_beats, beat_after, next_beat, next_tick};
 pub use blocking::{Waiter, blocking, blocking_detached, blocking_with};
 pub use clock::Instant;
 pub use random::{fill_random, random, random_bytes};

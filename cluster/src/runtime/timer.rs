@@ -40,7 +40,7 @@ pub fn timeout_at<F: IntoFuture>(deadline: Instant, future: F) -> Timeout<F::Int
     Timeout { inner }
 }
 
-/// Ticks at once and then at most `period` after the previous tick ([`next_tick`]). Missed ticks are skipped.
+/// Ticks at once and then once per `period` ([`next_tick`]). Missed ticks are skipped.
 pub fn ticks(period: Duration) -> Ticks {
     Ticks { next: Instant::now(), period }
 }

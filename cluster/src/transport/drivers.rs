@@ -4,6 +4,8 @@
 //! would leave in a system call of its own. Here a woken driver lets the tasks that are ready run before it. That delays
 //! nothing on an idle node.
 
+use crate::limits::KEEP_ALIVE_INTERVAL;
+use crate::runtime::beat_after;
 use futures::future::BoxFuture;
 use futures::task::{ArcWake, AtomicWaker};
 use quinn::{AsyncTimer, AsyncUdpSocket, Runtime, TokioRuntime};
@@ -16,7 +18,7 @@ use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use std::task::{Context, Poll};
 use std::time::Instant;
 
-/// The runtime of one endpoint: tokio's, but for the order of tasks and the buffers of the socket.
+/// The runtime of one endpoint: tokio's, but for the order of tasks, long timers and the buffers of the socket.
 #[derive(Debug, Default)]
 pub struct Drivers {
     /// The first task drives the endpoint. It only receives, and runs as soon as it is woken.
@@ -32,7 +34,7 @@ impl Runtime for Drivers {
     }
 
     fn new_timer(&self, at: Instant) -> Pin<Box<dyn AsyncTimer>> {
-        TokioRuntime.new_timer(at)
+        Box::pin(Timer(TokioRuntime.new_timer(expiry(at))))
     }
 
     fn wrap_udp_socket(&self, socket: UdpSocket) -> io::Result<Arc<dyn AsyncUdpSocket>> {
@@ -42,6 +44,25 @@ impl Runtime for Drivers {
     fn now(&self) -> Instant {
         TokioRuntime.now()
     }
+}
+
+/// The timer of a connection.
+#[derive(Debug)]
+struct Timer(Pin<Box<dyn AsyncTimer>>);
+
+impl AsyncTimer for Timer {
+    fn reset(mut self: Pin<&mut Self>, at: Instant) {
+        self.0.as_mut().reset(expiry(at));
+    }
+
+    fn poll(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<()> {
+        self.0.as_mut().poll(context)
+    }
+}
+
+/// A long wait ends on a beat, so that the keep-alive of an idle bulk lane wakes neither end by itself.
+fn expiry(at: Instant) -> Instant {
+    if at > TokioRuntime.now() + KEEP_ALIVE_INTERVAL { beat_after(at) } else { at }
 }
 
 /// Polls `driver` after each wake, behind the other tasks of the worker. tokio bounds that wait: 61 polls.
