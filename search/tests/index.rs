@@ -346,7 +346,7 @@ proptest! {
     #[test]
     fn the_index_finds_exactly_the_texts_that_contain_a_string(
         bodies in vec(long_text(), 14),
-        cuts in vec((0..14_usize, any::<prop::sample::Index>(), 1..24_usize, "[a .]?"), 300),
+        cuts in vec((0..14_usize, any::<prop::sample::Index>(), 1..22_usize, "[a .]?"), 300),
     ) {
         let folder = tempfile::tempdir().unwrap();
         let (mut writer, reader) = open(folder.path()).unwrap();

@@ -96,8 +96,16 @@ impl<'a> Step<'a> {
 
     /// The indexes of those of the ascending `starts` that these positions confirm.
     fn confirmed(&self, positions: Positions<'a>, starts: &[u32]) -> impl Iterator<Item = usize> {
-        let possible = self.starts(positions).take_while(|start| starts.last().is_some_and(|last| start <= last));
-        possible.filter_map(|start| starts.binary_search(&start).ok())
+        let mut next = 0;
+        let find = move |start: u32| {
+            if *starts.get(next)? < start {
+                next += starts[next..].partition_point(|other| *other < start);
+            }
+            let index = (*starts.get(next)? == start).then_some(next);
+            next += usize::from(index.is_some());
+            Some(index)
+        };
+        self.starts(positions).map_while(find).flatten()
     }
 }
 

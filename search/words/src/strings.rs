@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 
 /// Bytes of a string that the index is asked for, and that consecutive pieces of a long text share.
 const STRING_BYTES_MAX: usize = 256;
+/// Tokens of a string that the index is asked for. Each may cost a pass over all positions of a repetitive text.
+const STRING_TOKENS_MAX: usize = 12;
 /// Ends a text. It is not in UTF-8, so no string is found across two texts.
 const END: u8 = 0xfe;
 /// Bytes that are classified at once: one for each bit of a mask.
@@ -94,7 +96,10 @@ pub struct Substring {
 impl Substring {
     /// `None` for the empty string, which is also in a text that does not exist.
     pub fn new(scopes: &[Scope], folded: &[u8]) -> Option<Substring> {
-        let bytes = folded.chunks(STRING_BYTES_MAX).next()?.to_vec();
+        let mut tokens = Vec::new();
+        for_each_token(folded.chunks(STRING_BYTES_MAX).next()?, |token| tokens.push(token));
+        tokens.truncate(STRING_TOKENS_MAX);
+        let bytes = tokens.concat();
         Some(Substring { scopes: scopes.to_vec(), is_sufficient: bytes.len() == folded.len(), bytes })
     }
 
@@ -168,5 +173,8 @@ mod tests {
         assert!(string("first").is_in(&first) && string(&format!("{long}y")).is_in(&strings));
         assert!(!string("first").is_in(&strings) && !string("yz").is_in(&strings));
         assert!(string(&format!("{long}y")).is_sufficient && !string(&format!("{long}yz")).is_sufficient);
+
+        let repetitive = string(&"0,".repeat(100));
+        assert_eq!((repetitive.bytes.len(), repetitive.is_sufficient), (2 * STRING_TOKENS_MAX, false));
     }
 }

@@ -165,10 +165,11 @@ impl Compiler<'_> {
             "IN-REPLY-TO" => (Scope::InReplyTo, Key::InReplyTo(needle.clone())),
             _ => {
                 (self.needs.structure, self.needs.body) = (true, true);
-                let key = self.in_some_field(needle, Key::Header(name.to_owned(), needle.clone()));
+                let key = Key::Header(name.to_owned(), needle.clone());
                 // Decoding leaves such a name as it is.
                 let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
-                return if is_plain { self.in_some_field(&Needle::new(name), key) } else { key };
+                let name = Needle::new(name);
+                return self.in_some_field(if needle.is_empty() && is_plain { &name } else { needle }, key);
             }
         };
         self.needs.envelope = true;

@@ -334,7 +334,7 @@ mod tests {
             ("FUZZY SUBJECT \"one two\"", vec![Some(true), Some(false)], Some(false)),
             ("OR SUBJECT hello HEADER X-Odd \"\"", vec![Some(false), None], None),
             ("BODY it", vec![Some(true)], Some(true)),
-            ("HEADER X-Odd yes", vec![None, Some(false)], Some(false)),
+            ("HEADER X-Odd yes", vec![Some(false)], Some(false)),
             ("SUBJECT \"\"", vec![], None),
         ] {
             let program = program(text);
@@ -404,7 +404,7 @@ mod tests {
         let long = format!("BODY {}", "x".repeat(300));
         for (text, expected) in [
             ("TEXT \"a b\" BODY c FROM d HEADER Message-ID e", &[true; 4][..]),
-            ("HEADER X-Odd yes", &[false, false]),
+            ("HEADER X-Odd yes HEADER X-Other \"\"", &[false, false]),
             (long.as_str(), &[false]),
         ] {
             assert_eq!(Vec::from_iter(program(text).questions.iter().map(words::Question::is_sufficient)), expected);
