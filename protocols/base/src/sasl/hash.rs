@@ -46,7 +46,7 @@ impl Hash {
         }
     }
 
-    /// `Hi`. Every password check runs it. Generic code would be compiled with this crate, in tests without optimisation.
+    /// `Hi`, which every password check runs. A generic one would be compiled with this crate: in tests, unoptimised.
     pub(super) fn salted(self, password: &[u8], salt: &[u8], iterations: NonZeroU32) -> Output {
         let algorithm = match self {
             Hash::Sha1 => pbkdf2::PBKDF2_HMAC_SHA1,
