@@ -202,7 +202,10 @@ export const reasonText = texts<string>({
   gtube: ["Contains the test string for spam filters", "Enthält die Testzeichenfolge für Spamfilter"],
   blocked: ["The sender is blocked", "Der Absender ist blockiert"],
   allowed: ["The sender is allowed", "Der Absender ist erlaubt"],
-  "allow-skipped": ["The sender is allowed, but not verified", "Der Absender ist erlaubt, aber nicht bestätigt"],
+  "allow-skipped": [
+    "The sender is allowed, but not verified",
+    "Der Absender ist erlaubt, aber nicht bestätigt",
+  ],
   released: ["Released from quarantine", "Aus der Quarantäne freigegeben"],
   impersonation: [
     "The sender's name imitates a local user",
