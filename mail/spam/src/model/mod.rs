@@ -92,8 +92,7 @@ impl Model {
     /// Mail gets at most 2.4 points from `model` if it only is of the same kind as spam.
     pub fn reasons(&self, account: Option<u64>, features: &Features, prior: Points) -> Vec<Reason> {
         let prior = self.corrected(account, features, prior);
-        let learned = self.uncapped_points(account, features);
-        let learned = learned.unwrap_or_else(|| self.early_points(account, features, prior));
+        let learned = self.uncapped_points(account, features).unwrap_or(0);
 
         // Both have read the same words, so their doubts add up only with proof.
         let needs_proof = learned > UNPROVEN_TENTHS_MAX || (learned > 0 && prior > 0);
@@ -159,14 +158,6 @@ impl Model {
             return 0;
         }
         PRIOR_MAX.min((prior.0 as f32 * self.corrections.remaining(account, features)) as i32)
-    }
-
-    /// The tenths while there are too few samples: a variant of the account's own spam confirms a doubt of the prior.
-    /// It is no evidence by itself, because all messages from one contact form are variants of each other.
-    fn early_points(&self, account: Option<u64>, features: &Features, prior: i32) -> i32 {
-        let is_confirmed =
-            prior >= PRIOR_MIN && account.is_some() && self.similar_spam(features).any(|spam| spam.account == account);
-        if is_confirmed { UNPROVEN_TENTHS_MAX } else { 0 }
     }
 
     /// Whether the message is a variant of good mail, the account's own or the operator's. Works from the first sample.

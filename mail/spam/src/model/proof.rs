@@ -26,7 +26,7 @@ impl Model {
     }
 
     /// The spam samples of which a message is a variant by its words.
-    pub(super) fn similar_spam(&self, features: &Features) -> impl Iterator<Item = &Entry> {
+    fn similar_spam(&self, features: &Features) -> impl Iterator<Item = &Entry> {
         is_wordy(features).then(|| self.variants.of(features, Label::Spam)).into_iter().flatten()
     }
 

@@ -293,13 +293,10 @@ fn one_good_sample_cancels_the_prior_of_its_variants() {
 }
 
 #[test]
-fn one_mark_as_spam_confirms_the_prior_of_its_variants_for_its_account() {
+fn one_mark_as_spam_does_not_junk_the_next_message_of_a_contact_form() {
     let variant = Features::from_hashes(letter(1, 0).hashes()[10..].to_vec());
     let marked_by = |account| model(&[mark(account, Spam, letter(1, 0))]);
-    assert_eq!([Some(2), Some(1), None].map(|account| sum(&marked_by(account), &variant, 30)), [54, 30, 30]);
-
-    let own = marked_by(Some(2));
-    assert_eq!([sum(&own, &letter(2, 0), 30), sum(&own, &variant, 29)], [30, 0]);
+    assert_eq!([Some(2), Some(1), None].map(|account| sum(&marked_by(account), &variant, 45)), [45; 3]);
 }
 
 #[test]
