@@ -1,5 +1,6 @@
 """Delivers mail of real sizes at full speed, in rounds that alternate between the servers, then searches every account.
-Exits with 1 if two columns of the same binary give different answers."""
+Exits with 1 if two columns of the same binary give different answers, or if a search by IMAP takes more than three
+times as long as by JMAP."""
 
 import argparse
 import os
@@ -32,9 +33,9 @@ def wait_until_visible(inbox: Imap, count: int) -> None:
 class Deliveries:
     """The rounds of one server, each of `count` messages."""
 
-    def __init__(self, server: Server, count: int, cleanup: ExitStack) -> None:
+    def __init__(self, server: Server, count: int, cleanup: ExitStack, users: int = USERS) -> None:
         self.server, self.count = server, count
-        self.inboxes = [cleanup.enter_context(server.imap(user)) for user in range(USERS)]
+        self.inboxes = [cleanup.enter_context(server.imap(user)) for user in range(users)]
         self.rounds: list[dict[str, float]] = []
         self.first_cpu_s = server.cpu_s()
 
@@ -73,12 +74,12 @@ class Deliveries:
 
 
 def deliver(servers: list[Server], mix: Mix, options: argparse.Namespace, table: Table) -> None:
-    warm_up = mix.take(USERS, text_bytes=100)
+    warm_up = mix.take(mix.users, text_bytes=100)
     concurrently(lambda server: server.deliver(warm_up), servers)
     concurrently(Server.rest, servers)
     with ExitStack() as cleanup:
         counts = {"xapian": min(options.messages, options.xapian_messages)}
-        runs = [Deliveries(server, counts.get(server.name, options.messages), cleanup) for server in servers]
+        runs = [Deliveries(server, counts.get(server.name, options.messages), cleanup, mix.users) for server in servers]
         for number in range(options.rounds):
             messages = mix.take(options.messages, SMALL_TEXT_BYTES if options.small else None)
             progress(f"round {number + 1}", {"mean bytes": sum(len(each.data) for each in messages) / len(messages)})
@@ -92,17 +93,18 @@ def deliver(servers: list[Server], mix: Mix, options: argparse.Namespace, table:
 
 def main() -> int:
     parser = columns.new_parser("real-mail", __doc__)
+    parser.add_argument("--users", type=positive, default=USERS, help="who share the messages")
     parser.add_argument("--rounds", type=positive, default=3, help="for each server")
     parser.add_argument("--messages", type=positive, default=1500, help="in a round")
     parser.add_argument("--xapian-messages", type=positive, default=10, help="in a round of that slow column")
     parser.add_argument("--small", action="store_true", help="messages of 4 KB instead")
     parser.add_argument("--no-searches", action="store_true", help="do not time and compare searches")
     options = columns.parse(parser, columns.USUAL_COLUMNS)
-    mix, table = Mix(options.corpus, USERS), Table(options.columns)
-    with columns.running(options, USERS) as servers:
+    mix, table = Mix(options.corpus, options.users), Table(options.columns)
+    with columns.running(options, options.users) as servers:
         deliver(servers, mix, options, table)
         try:
-            return 0 if options.no_searches or searches.measure(servers, USERS, mix.vocabulary(), table) else 1
+            return int(not (options.no_searches or searches.measure(servers, mix.users, mix.vocabulary(), table)))
         finally:
             table.print()
 

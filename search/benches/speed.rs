@@ -7,7 +7,7 @@ use search::{Condition, Field, Phrase, Progress, Question, Texts, open};
 use std::fs;
 use std::path::Path;
 use std::time::Instant;
-use words::Grams;
+use words::{Scope, Substring};
 
 const ANN: AccountId = AccountId(7);
 /// Words of the language.
@@ -84,7 +84,7 @@ fn main() {
         texts.add(Field::Subject, &body[..body.floor_char_boundary(30)]);
         texts.add(Field::From, &format!("{} <{}@example.org>", random.word(), random.next() % 1000));
         texts.add(Field::Body, &body);
-        texts.grams = Grams::of(body.to_lowercase().as_bytes());
+        texts.strings.push(Scope::Body, &body.to_lowercase());
         let mut id = [0; 20];
         id[..8].copy_from_slice(&random.next().to_be_bytes());
         id[8..16].copy_from_slice(&message.to_be_bytes());
@@ -101,7 +101,8 @@ fn main() {
     let size = size(Path::new(&folder));
     println!("index: {} MB, {} % of the text", size / 1_000_000, size * 100 / total);
     let words = |text: &str| Question::Words(Condition { field: None, phrase: Phrase::parse(text).remove(0) });
-    let string = |text: &str| Question::Grams(Grams::of(text.as_bytes()));
+    let string =
+        |text: &str| Question::String(Substring::new(&[Scope::Body], text.as_bytes()).expect("it is not empty"));
     for (search, question) in [
         ("riri", words("riri")),
         ("tari", words("tari")),

@@ -1,8 +1,7 @@
 //! Opens the index of a data directory, or begins a new one.
 
-use crate::grams::GramPlugin;
+use crate::postings::PostingsPlugin;
 use crate::schema::Columns;
-use crate::tokens::{Tokens, WORDS};
 use crate::{Error, Reader, Writer};
 use std::fs;
 use std::io;
@@ -10,11 +9,10 @@ use std::path::Path;
 use std::sync::Arc;
 use tantivy::Index;
 use tantivy::directory::MmapDirectory;
-use tantivy::tokenizer::TokenizerManager;
 
 /// The folder of this version; those of others are deleted. To be raised when the schema changes, words are cut differently,
 /// or a search for strings reads or folds messages differently.
-pub const VERSION: &str = "5";
+pub const VERSION: &str = "6";
 /// Follows [`VERSION`] in the index of attached documents. To be raised when their text is extracted differently.
 const DOCUMENTS_VERSION: &str = "2";
 
@@ -62,11 +60,8 @@ fn remove(path: &Path) -> io::Result<()> {
 fn try_open(folder: &Path) -> Result<(Writer, Reader), Error> {
     fs::create_dir_all(folder)?;
     let (schema, columns) = Columns::new();
-    let tokenizers = TokenizerManager::default();
-    tokenizers.register(WORDS, Tokens::default());
     let directory = MmapDirectory::open(folder).map_err(tantivy::TantivyError::from)?;
-    let builder = Index::builder().schema(schema).tokenizers(tokenizers);
-    let index = builder.register_plugin(Arc::new(GramPlugin(columns.grams))).open_or_create(directory)?;
+    let index = Index::builder().schema(schema).register_plugin(Arc::new(PostingsPlugin)).open_or_create(directory)?;
     // tantivy trusts its files: a wrong length in one may ask for more memory than there is, which ends the process.
     let damaged = index.validate_checksum()?;
     if let Some(file) = damaged.iter().next() {

@@ -1,4 +1,4 @@
-//! The full-text index of one node: which Emails of an account have certain words. Derived from rows and bodies and rebuilt when
+//! The full-text index of one node: which Emails of an account have certain words or strings. Derived from rows and bodies and rebuilt when
 //! it is missing, damaged or of another version (I13).
 //!
 //! One [`Writer`] takes texts in and commits them with how far each account is indexed; any number of [`Reader`]s answer. Both
@@ -6,15 +6,13 @@
 #![forbid(unsafe_code)]
 
 mod error;
-mod grams;
 mod index;
 mod limits;
 mod merge_policy;
-mod phrase;
+mod postings;
 mod reader;
 mod schema;
 mod segment;
-mod tokens;
 mod waiting;
 mod writer;
 

@@ -1,8 +1,8 @@
 //! Bounds of the index, each with its reason.
 
-/// Bytes of postings in memory before they are written as a segment: some 700 messages of real sizes, so only a backlog
-/// takes that much. Smaller segments are merged more often.
-pub const WRITER_BYTES: usize = 60_000_000;
+/// Bytes of postings in memory before they are written as a segment: over 100 messages of real sizes, so only a backlog
+/// or a huge text takes that much. Smaller segments are merged more often.
+pub const WRITER_BYTES: usize = 24_000_000;
 /// Bytes of texts that may wait for the indexing thread; tantivy alone would queue 10,000 messages of any size.
 pub const WAITING_BYTES_MAX: usize = 4 * 1024 * 1024;
 /// How long to wait for the indexing thread before asking whether it is still there, in milliseconds.
@@ -11,7 +11,11 @@ pub const WAIT_MS: u64 = 1_000;
 pub const MERGE_FACTOR: u32 = 10;
 /// The part of a segment that deleted messages may take before it is rewritten without them.
 pub const DELETED_MAX: f32 = 0.2;
-/// Sequences of a long string whose frequency is looked up, in each segment.
-pub const GRAMS_COMPARED_MAX: usize = 256;
-/// Sequences of a string that are searched. The rarest of a word leave few messages that do not have it.
-pub const GRAMS_SEARCHED_MAX: usize = 12;
+/// Bytes of terms in a block of the dictionary. A lookup searches one block, and a search for a string tests the filter of each.
+pub const BLOCK_TERMS_BYTES: usize = 2048;
+/// Bytes of posting lists that are written at once.
+pub const LISTS_BUFFER_BYTES: usize = 64 * 1024;
+/// Terms whose lists are remembered for each word of a phrase, 16 bytes each. More are looked up again.
+pub const LISTS_KEPT_MAX: usize = 4096;
+/// Positions at which a phrase may start that are in memory together, 5 bytes each. More take further passes over the lists.
+pub const STARTS_AT_ONCE: usize = 1 << 20;

@@ -1,4 +1,4 @@
-//! Answers which Emails have certain words, from the latest commit.
+//! Answers which Emails have certain words or strings, from the latest commit.
 
 use crate::Error;
 use crate::schema::{Columns, Progress};
@@ -11,7 +11,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use tantivy::directory::META_LOCK;
 use tantivy::{Directory, Index, TantivyError};
-use words::{Condition, Grams, Question};
+use words::{Condition, Question};
 
 /// Searches the index. Clones share it. Every method blocks.
 #[derive(Clone)]
@@ -50,7 +50,7 @@ impl Reader {
         reader.reload().map(|()| reader)
     }
 
-    /// Shows the latest commit. tantivy's own reader would not keep the gram files open.
+    /// Shows the latest commit. tantivy's own reader would not keep the files of [`crate::postings`] open.
     pub(crate) fn reload(&self) -> Result<(), Error> {
         without_panic(|| {
             // A merge deletes no files while this is held.
@@ -78,16 +78,11 @@ impl Reader {
         without_panic(|| progress_in(&self.segments(), account))
     }
 
-    /// The Emails that answer a question; `None` when nothing of the account is indexed, or the string is too short.
+    /// The Emails that answer a question; `None` when nothing of the account is indexed.
     ///
     /// # Errors
     /// When the index cannot be read.
     pub fn find(&self, account: AccountId, question: &Question) -> Result<Option<Found>, Error> {
-        let grams: Vec<u32> = match question {
-            Question::Grams(grams) if grams.is_empty() => return Ok(None),
-            Question::Grams(grams) => grams.numbers().collect(),
-            Question::Words(_) => Vec::new(),
-        };
         without_panic(|| {
             let segments = self.segments();
             let Some(progress) = progress_in(&segments, account)? else { return Ok(None) };
@@ -95,10 +90,10 @@ impl Reader {
             for segment in segments.iter() {
                 if segment.has(account)? {
                     match question {
-                        Question::Words(condition) => segment.words(account, condition, &mut found.emails)?,
-                        Question::Grams(_) => segment.grams(account, &grams, &mut found.emails)?,
+                        Question::Words(condition) => segment.words(account, condition, &mut found.emails),
+                        Question::String(string) => segment.string(account, string, &mut found.emails),
                     }
-                    segment.grams(account, &[Grams::ANYTHING], &mut found.unread)?;
+                    segment.unknown(account, &mut found.unread);
                 }
             }
             for emails in [&mut found.emails, &mut found.unread] {

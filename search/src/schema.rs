@@ -1,13 +1,9 @@
 //! What the index keeps: one document for each Email, more for a long one, and one for each account that records how far it is
-//! indexed.
+//! indexed. Texts are in [`crate::postings`].
 
-use crate::tokens;
 use model::mailbox::email::EmailId;
 use model::{AccountId, ModSeq};
-use tantivy::schema::{
-    Field as Column, IndexRecordOption, NumericOptions, Schema, Term, TextFieldIndexing, TextOptions,
-};
-use words::Field;
+use tantivy::schema::{Field as Column, NumericOptions, Schema, Term};
 
 /// How far an account is indexed. Emails are indexed in the order of their creation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -31,18 +27,12 @@ pub struct Columns {
     pub state: Column,
     /// See [`Progress::covered`].
     pub covered: Column,
-    /// The input of [`crate::grams::GramPlugin`]; tantivy neither indexes nor stores it.
-    pub grams: Column,
-    texts: [Column; Field::ALL.len()],
 }
 
 impl Columns {
     /// The schema and its columns. A change of either, or of how words are cut, takes a new [`crate::index::VERSION`].
     pub fn new() -> (Schema, Columns) {
         let mut schema = Schema::builder();
-        let indexing = TextFieldIndexing::default().set_tokenizer(tokens::WORDS).set_fieldnorms(false);
-        let indexing = indexing.set_index_option(IndexRecordOption::WithFreqsAndPositions);
-        let words = TextOptions::default().set_indexing_options(indexing);
         let fast = || NumericOptions::default().set_fast();
         let columns = Columns {
             account: schema.add_u64_field("account", NumericOptions::default().set_indexed()),
@@ -50,15 +40,8 @@ impl Columns {
             email: schema.add_u64_field("email", fast()),
             state: schema.add_u64_field("state", fast()),
             covered: schema.add_u64_field("covered", fast()),
-            grams: schema.add_bytes_field("grams", ()),
-            texts: Field::ALL.map(|field| schema.add_text_field(&format!("{field:?}").to_lowercase(), words.clone())),
         };
         (schema.build(), columns)
-    }
-
-    /// The column of a text.
-    pub fn text(&self, field: Field) -> Column {
-        self.texts[field as usize]
     }
 
     /// Finds the document of an Email, or that of its account.

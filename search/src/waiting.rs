@@ -1,11 +1,12 @@
 //! Counts the documents on their way to tantivy's indexing thread, so that they do not pile up before it.
 
 use crate::limits::{WAIT_MS, WAITING_BYTES_MAX};
+use model::AccountId;
 use parking_lot::{Condvar, Mutex};
 use std::sync::Arc;
 use std::time::Duration;
-use tantivy::schema::Value;
 use tantivy::{Document, TantivyDocument};
+use words::Texts;
 
 /// Their bytes. Clones share it.
 #[derive(Clone, Default)]
@@ -13,24 +14,29 @@ pub struct Waiting(Arc<(Mutex<usize>, Condvar)>);
 
 impl Waiting {
     /// Counts a document, after waiting until there is room or the indexing thread seems to be gone.
-    pub fn add(&self, document: TantivyDocument) -> Queued {
-        let values =
-            document.field_values().filter_map(|(_, value)| value.as_str().map(str::as_bytes).or(value.as_bytes()));
-        let bytes = values.map(<[u8]>::len).sum();
+    pub fn add(&self, document: TantivyDocument, texts: Option<(AccountId, Texts)>) -> Queued {
+        let bytes = size_of::<Queued>() + texts.as_ref().map_or(0, |(_, texts)| texts.bytes());
         let (waiting, taken) = &*self.0;
         let mut waiting = waiting.lock();
         taken.wait_while_for(&mut waiting, |waiting| *waiting > WAITING_BYTES_MAX, Duration::from_millis(WAIT_MS));
         *waiting += bytes;
-        Queued { document, bytes, waiting: self.clone() }
+        Queued { document, texts, bytes, waiting: self.clone() }
     }
 }
 
 /// A document that counts until it is dropped.
 pub struct Queued {
-    /// Its columns.
-    pub document: TantivyDocument,
+    document: TantivyDocument,
+    texts: Option<(AccountId, Texts)>,
     bytes: usize,
     waiting: Waiting,
+}
+
+impl Queued {
+    /// Its texts, which tantivy does not see, and their account.
+    pub fn texts(&self) -> Option<&(AccountId, Texts)> {
+        self.texts.as_ref()
+    }
 }
 
 impl Drop for Queued {

@@ -1,18 +1,16 @@
 //! Takes texts into the index. Nothing of it is seen, or kept in a crash, before the next commit.
 
-use crate::grams::encode_gaps;
 use crate::limits::WRITER_BYTES;
 use crate::merge_policy::Tiered;
 use crate::reader::without_panic;
 use crate::schema::{Columns, Progress};
-use crate::tokens::of_account;
 use crate::waiting::{Queued, Waiting};
 use crate::{Error, Reader};
 use model::AccountId;
 use model::mailbox::email::EmailId;
 use tantivy::indexer::IndexWriterOptions;
 use tantivy::{Index, IndexWriter, TantivyDocument};
-use words::{Field, Texts};
+use words::Texts;
 
 /// The only writer of an index. Every method blocks. After an error what was not committed is lost.
 pub struct Writer {
@@ -62,16 +60,7 @@ impl Writer {
         if let Some(part) = part {
             document.add_u64(self.columns.state, part.into());
         }
-        for field in Field::ALL {
-            let text = texts.of(field);
-            if !text.is_empty() {
-                document.add_text(self.columns.text(field), of_account(account, text));
-            }
-        }
-        let mut grams = Vec::new();
-        encode_gaps(texts.grams.numbers(), &mut grams);
-        document.add_bytes(self.columns.grams, &grams);
-        let document = self.waiting.add(document);
+        let document = self.waiting.add(document, Some((account, texts.clone())));
         self.with_writer(|writer| writer.add_document(document).map(drop))
     }
 
@@ -107,7 +96,7 @@ impl Writer {
         let mut document = self.document(account, None);
         document.add_u64(self.columns.state, progress.state);
         document.add_u64(self.columns.covered, progress.covered);
-        let (key, document) = (self.columns.key(account, None), self.waiting.add(document));
+        let (key, document) = (self.columns.key(account, None), self.waiting.add(document, None));
         self.with_writer(|writer| {
             writer.delete_term(key);
             writer.add_document(document).map(drop)

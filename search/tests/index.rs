@@ -8,10 +8,8 @@ use search::{Condition, Error, Field, Found, Phrase, Progress, Question, Reader,
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
-use words::{Grams, WordList};
+use words::{Scope, Substring, WordList};
 
-/// `GRAMS_SEARCHED_MAX` of the crate.
-const GRAMS_SEARCHED: usize = 12;
 const ANN: AccountId = AccountId(7);
 const BOB: AccountId = AccountId(8);
 
@@ -27,12 +25,18 @@ fn texts(subject: &str, body: &str) -> Texts {
     let mut texts = Texts::default();
     texts.add(Field::Subject, subject);
     texts.add(Field::Body, body);
-    texts.grams = Grams::of(body.as_bytes());
+    texts.strings.push(Scope::Subject, subject);
+    texts.strings.end_text(Scope::Subject);
+    texts.strings.push(Scope::Body, body);
     texts
 }
 
 fn question(text: &str) -> Question {
     Question::Words(Condition { field: None, phrase: Phrase::parse(text).remove(0) })
+}
+
+fn string(text: &str) -> Question {
+    Question::String(Substring::new(&[Scope::Body], text.as_bytes()).unwrap())
 }
 
 /// The numbers of the Emails that are found.
@@ -90,7 +94,7 @@ fn what_was_not_committed_is_forgotten() {
 }
 
 fn files(folder: &Path) -> Vec<PathBuf> {
-    fs::read_dir(folder.join("5")).unwrap().map(|entry| entry.unwrap().path()).collect()
+    fs::read_dir(folder.join("6")).unwrap().map(|entry| entry.unwrap().path()).collect()
 }
 
 #[test]
@@ -118,7 +122,7 @@ fn a_damaged_index_is_an_error_or_begun_anew() {
             }
             drop((writer, reader));
             fs::remove_dir_all(folder.path()).unwrap();
-            fs::create_dir_all(folder.path().join("5")).unwrap();
+            fs::create_dir_all(folder.path().join("6")).unwrap();
             sound.iter().for_each(|(path, bytes)| fs::write(path, bytes).unwrap());
         }
         let (_, reader) = open(folder.path()).unwrap();
@@ -133,7 +137,7 @@ fn a_message_that_could_not_be_read_may_have_any_string_or_word() {
     writer.add(ANN, id(1), &Texts::of_unknown()).unwrap();
     writer.add(ANN, id(2), &texts("", "another")).unwrap();
     record(&mut writer, 1);
-    let found = reader.find(ANN, &Question::Grams(Grams::of(b"invoice"))).unwrap().unwrap();
+    let found = reader.find(ANN, &string("invoice")).unwrap().unwrap();
     assert_eq!((found.emails, found.unread), (vec![], vec![id(1).short()]));
     let unread = |account| reader.find(account, &question("invoice")).unwrap().unwrap().unread;
     assert_eq!((unread(ANN), unread(BOB)), (vec![id(1).short()], vec![]));
@@ -168,21 +172,22 @@ fn the_pieces_of_a_long_email_are_found_and_removed_together() {
     assert_eq!(["first", "last"].map(count), [0; 2]);
 }
 
-fn gram_files(folder: &Path) -> Vec<PathBuf> {
-    files(folder).into_iter().filter(|path| path.extension().is_some_and(|extension| extension == "gram")).collect()
+fn term_files(folder: &Path) -> Vec<PathBuf> {
+    files(folder).into_iter().filter(|path| path.extension().is_some_and(|extension| extension == "terms")).collect()
 }
 
 #[test]
 fn rare_and_common_strings_are_found_after_merges_and_deletions() {
     let folder = tempfile::tempdir().unwrap();
     let (mut writer, reader) = open(folder.path()).unwrap();
-    // The lists range from gaps of two bytes to bitmaps.
     let steps = [1, 2, 7, 8, 9, 50, 200];
+    let body = |number: u8| -> String {
+        steps.iter().filter(|step| number.is_multiple_of(**step)).map(|step| format!("{step:03} ")).collect()
+    };
     let mut alive = Vec::new();
     for number in 0..=u8::MAX {
-        let body: String = steps.iter().filter(|step| number % **step == 0).map(|step| format!("{step:03} ")).collect();
         for account in [ANN, BOB] {
-            writer.add(account, id(number), &texts("", &body)).unwrap();
+            writer.add(account, id(number), &texts("", &body(number))).unwrap();
         }
         alive.push(number);
         if number % 21 == 3 {
@@ -190,14 +195,14 @@ fn rare_and_common_strings_are_found_after_merges_and_deletions() {
             record(&mut writer, number.into());
             writer.rest();
             for (one, other) in steps.into_iter().flat_map(|one| steps.map(|other| (one, other))) {
-                let question = Question::Grams(Grams::of(format!("{one:03} {other:03}").as_bytes()));
-                let with_both = alive.iter().filter(|number| **number % one == 0 && **number % other == 0);
+                let wanted = format!("{one} {other:03}");
+                let with_both = alive.iter().filter(|number| body(**number).contains(&wanted));
                 let expected: Vec<u64> = with_both.map(|number| id(*number).short()).collect();
-                assert_eq!(reader.find(ANN, &question).unwrap().unwrap().emails, expected, "{one} and {other}");
+                assert_eq!(reader.find(ANN, &string(&wanted)).unwrap().unwrap().emails, expected, "{one} and {other}");
             }
         }
     }
-    assert!(gram_files(folder.path()).len() < 10, "segments were merged");
+    assert!(term_files(folder.path()).len() < 10, "segments were merged");
 }
 
 #[test]
@@ -206,7 +211,7 @@ fn old_mail_is_rewritten_for_its_deletions_but_not_for_new_mail() {
     let (mut writer, _) = open(folder.path()).unwrap();
     (0..200).for_each(|number| writer.add(ANN, id(number), &texts("", "old")).unwrap());
     record(&mut writer, 1);
-    let old = gram_files(folder.path()).remove(0);
+    let old = term_files(folder.path()).remove(0);
     for number in 200..215 {
         writer.add(ANN, id(number), &texts("", "new")).unwrap();
         record(&mut writer, number.into());
@@ -227,6 +232,22 @@ fn a_prefix_counts_only_right_behind_the_whole_phrase() {
     (0..).zip(bodies).for_each(|(number, body)| writer.add(ANN, id(number), &texts("", body)).unwrap());
     record(&mut writer, 1);
     assert_eq!(find(&reader, ANN, "ann.lee@ho"), [0, 3]);
+}
+
+#[test]
+fn a_phrase_is_found_among_more_starts_than_fit_into_memory() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, reader) = open(folder.path()).unwrap();
+    let apart = "a - b - ".repeat(400_000);
+    for number in 0..4 {
+        writer
+            .add(ANN, id(number), &texts("", &format!("{apart}{}", ["a b", "b a"][usize::from(number % 2)])))
+            .unwrap();
+    }
+    record(&mut writer, 1);
+    let found = |text| reader.find(ANN, &string(text)).unwrap().unwrap().emails;
+    assert_eq!([found("b - b"), found("b - a - a")], [vec![id(1).short(), id(3).short()], vec![]]);
+    assert_eq!([find(&reader, ANN, "\"b b\""), find(&reader, ANN, "\"a a\"")], [vec![1, 3], vec![]]);
 }
 
 /// Resident memory of this process without mapped files, which the kernel may drop at any time.
@@ -289,7 +310,7 @@ fn another_version_is_deleted() {
     fs::write(folder.path().join("file"), "").unwrap();
     open(folder.path()).unwrap();
     let left: Vec<_> = fs::read_dir(folder.path()).unwrap().map(|entry| entry.unwrap().file_name()).collect();
-    assert_eq!(left, ["5"]);
+    assert_eq!(left, ["6"]);
 }
 
 /// Texts of few different words, so that searches find some.
@@ -315,6 +336,43 @@ fn change() -> impl Strategy<Value = Change> {
     ]
 }
 
+/// Texts with enough different tokens for many blocks of the dictionary, and with every kind of gap between words.
+fn long_text() -> impl Strategy<Value = String> {
+    "([abc]{1,3}|[a-f0-9]{4,12}|[é東\u{301}]{1,3}| | |[ .,\r\n\0<-]{1,2}){0,1500}"
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig::with_cases(6))]
+    #[test]
+    fn the_index_finds_exactly_the_texts_that_contain_a_string(
+        bodies in vec(long_text(), 14),
+        cuts in vec((0..14_usize, any::<prop::sample::Index>(), 1..22_usize, "[a .]?"), 300),
+    ) {
+        let folder = tempfile::tempdir().unwrap();
+        let (mut writer, reader) = open(folder.path()).unwrap();
+        for (number, body) in (0..).zip(&bodies) {
+            writer.add(ANN, id(number), &texts("a b", body)).unwrap();
+            writer.add(BOB, id(number), &texts(body, "a b c")).unwrap();
+            // The first segments are merged.
+            record(&mut writer, number.into());
+        }
+        writer.remove(ANN, id(3)).unwrap();
+        record(&mut writer, 20);
+        writer.rest();
+
+        for (number, start, length, end) in cuts {
+            let body = &bodies[number];
+            let cut = body[body.floor_char_boundary(start.index(body.len() + 1))..].chars().take(length);
+            let wanted: String = cut.chain(end.chars()).collect();
+            if !wanted.is_empty() {
+                let having = (0..).zip(&bodies).filter(|(number, body)| *number != 3 && body.contains(&wanted));
+                let expected: Vec<u64> = having.map(|(number, _)| id(number).short()).collect();
+                prop_assert_eq!(reader.find(ANN, &string(&wanted)).unwrap().unwrap().emails, expected, "{:?}", wanted);
+            }
+        }
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(24))]
     #[test]
@@ -338,17 +396,6 @@ proptest! {
         }
         record(&mut writer, 1);
         for (text, is_open) in searches {
-            let grams = Grams::of(text.as_bytes());
-            if !grams.is_empty() {
-                let found = reader.find(ANN, &Question::Grams(grams.clone())).unwrap().unwrap();
-                // Of a long string not all sequences are searched: messages are found that do not have the others.
-                let is_exact = grams.numbers().count() <= GRAMS_SEARCHED;
-                for number in 0..6 {
-                    let may = all.get(&number).is_some_and(|texts| texts.grams.may_contain(&grams));
-                    let is_found = is_among(number, &found);
-                    prop_assert!(is_found == may || (is_found && !is_exact), "{:?} in {:?}", text, all.get(&number));
-                }
-            }
             for field in [None, Some(Field::Subject), Some(Field::Body)] {
                 let condition = Condition { field, phrase: Phrase::new(&text, is_open) };
                 let found = reader.find(ANN, &Question::Words(condition.clone())).unwrap().unwrap();

@@ -67,25 +67,15 @@ impl<'a> Lexer<'a> {
 
     /// Finds the next word and writes it, folded, over `word`.
     pub fn next(&mut self, word: &mut String) -> Option<Word> {
-        self.ascii(word, 0).or_else(|| self.unicode(word))
-    }
-
-    /// As [`Self::next`], but writes the word behind the first `kept` bytes of `term`. Most words skip `scratch`.
-    pub fn next_behind(&mut self, term: &mut String, kept: usize, scratch: &mut String) -> Option<Word> {
-        self.ascii(term, kept).or_else(|| {
-            let word = self.unicode(scratch)?;
-            term.truncate(kept);
-            term.push_str(scratch);
-            Some(word)
-        })
+        self.ascii(word).or_else(|| self.unicode(word))
     }
 
     /// The next word, if it and its surroundings are ASCII: most are, and need no tables of Unicode.
-    fn ascii(&mut self, word: &mut String, kept: usize) -> Option<Word> {
+    fn ascii(&mut self, word: &mut String) -> Option<Word> {
         let rest = self.text.as_bytes().get(self.at..)?;
         let gap = rest.iter().position(|byte| FOLDED[usize::from(*byte)] != SEPARATOR)?;
         let mut range = self.at + gap..self.at + gap;
-        word.truncate(kept);
+        word.clear();
         for byte in rest.get(gap..)? {
             match FOLDED[usize::from(*byte)] {
                 SEPARATOR => break,
@@ -94,7 +84,7 @@ impl<'a> Lexer<'a> {
             }
             range.end += 1;
         }
-        word.truncate(kept + WORD_BYTES_MAX);
+        word.truncate(WORD_BYTES_MAX);
         (self.at, self.is_in_run) = (range.end, false);
         Some(Word { range, kind: Kind::Whole })
     }
@@ -253,11 +243,8 @@ mod tests {
         fn ascii_is_cut_as_any_text(text in "([ -~]{1,6}|[a-zA-Z]{38,42}|[é東京\u{301}\u{ad}€\0]){0,12}") {
             let (mut fast, mut general) = (Lexer::new(&text), Lexer::new(&text));
             let (mut word, mut expected) = (String::new(), String::new());
-            let (mut prefixed, mut term, mut scratch) = (Lexer::new(&text), "7 ".to_owned(), String::new());
             for _ in 0..=2 * text.len() {
                 prop_assert_eq!((fast.next(&mut word), &word), (general.unicode(&mut expected), &expected));
-                let next = prefixed.next_behind(&mut term, 2, &mut scratch).and(term.strip_prefix("7 "));
-                prop_assert_eq!(next.unwrap_or_default(), word.as_str());
             }
         }
 

@@ -5,17 +5,17 @@
 #![forbid(unsafe_code)]
 
 mod fold;
-mod grams;
 mod lexer;
 mod phrase;
 mod script;
+mod strings;
 mod symbols;
 mod texts;
 
-pub use grams::Grams;
 pub use lexer::{Kind, Lexer, Word};
 pub use phrase::{Phrase, PhraseWord};
 pub use script::wraps_anywhere;
+pub use strings::{Scope, Strings, Substring, for_each_token};
 pub use texts::{Condition, Field, Question, Texts, WordList, occurrences};
 
 /// Bytes of a folded word; the rest is left out. Longer ones are codes in links, of which the beginning is enough.

@@ -1,8 +1,8 @@
 //! The searched texts of a message, and whether they have certain words.
 
-use crate::grams::Grams;
 use crate::lexer::{Kind, Lexer, Word};
 use crate::phrase::{Phrase, PhraseWord};
+use crate::strings::{Strings, Substring};
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 
@@ -35,14 +35,21 @@ impl Field {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Texts {
     fields: [String; 7],
-    /// Those of everything in the message that may be searched for strings, what is not shown included.
-    pub grams: Grams,
+    /// Everything in the message that is searched for strings, what is not shown included.
+    pub strings: Strings,
+    /// The message could not be read.
+    pub is_unknown: bool,
 }
 
 impl Texts {
     /// Those of a message that cannot be read. It may have any word and any string.
     pub fn of_unknown() -> Texts {
-        Texts { grams: Grams::of_unknown(), ..Texts::default() }
+        Texts { is_unknown: true, ..Texts::default() }
+    }
+
+    /// The length of all texts.
+    pub fn bytes(&self) -> usize {
+        self.fields.iter().map(String::len).sum::<usize>() + self.strings.bytes()
     }
 
     /// The text of a field.
@@ -83,8 +90,18 @@ impl Condition {
 pub enum Question {
     /// Which messages have these words.
     Words(Condition),
-    /// Which may contain a string with these sequences: at least those that do.
-    Grams(Grams),
+    /// Which contain this string.
+    String(Substring),
+}
+
+impl Question {
+    /// Whether every message that the index finds matches. Those that it does not find never do.
+    pub fn is_sufficient(&self) -> bool {
+        match self {
+            Question::Words(_) => true,
+            Question::String(string) => string.is_sufficient,
+        }
+    }
 }
 
 /// The words of one text, in little memory.

@@ -1,7 +1,7 @@
 //! SEARCH: tests a batch of candidates on blocking threads, turn by turn, with the machine's own pure function. Those about which the
 //! full-text index knows enough are not read.
 //!
-//! [`narrow`] finds what the index spares: messages that it knows to match, or not to contain a string, are not read.
+//! [`narrow`] finds what the index spares: messages that it knows to match, or not to match, are not read.
 //! When it finds few Emails, their places are looked up, and the rows of all other messages are not read either.
 
 use crate::limits::{
@@ -15,11 +15,10 @@ use mail_mailbox::mailbox::digests::Part;
 use mail_mailbox::mailbox::full_text::{self, Answer, FullText};
 use mail_mailbox::mailbox::lookup::{Found, Lookup, Wanted};
 use mail_mailbox::mailbox::{Mailboxes, on_blocking_thread, unread};
-use model::mailbox::email::Location;
 use model::mailbox::lookup::locations;
 use model::mailbox::row;
 use model::{FolderId, Read, ReadError, Uid};
-use protocols::imap::search::{self, SearchNeeds, SearchPlan, Sifted};
+use protocols::imap::search::{self, Listed, SearchNeeds, SearchPlan, Sifted};
 use protocols::imap::store::{MessageState, StoreError};
 use protocols::mime::{is_lost, search_undecoded};
 use serde::{Deserialize, Serialize};
@@ -199,11 +198,11 @@ fn wanted(needs: SearchNeeds) -> Wanted {
     Wanted { row: needs.record || needs.body, thread: needs.thread, digest }
 }
 
-/// Candidates of a search, ascending by UID.
+/// Candidates of a search.
 pub struct Narrowed {
     /// Those that match.
     pub matched: Vec<Uid>,
-    /// Those that have to be read, and those that are not in the rows.
+    /// Those that have to be read, and those that are not in the rows, ascending by UID.
     pub left: Vec<MessageState>,
 }
 
@@ -269,31 +268,34 @@ async fn ask(
     .await
 }
 
-/// The places, ascending, of all messages for which an answer is not "no". `None` when the rows of the candidates cost less.
-fn shortlist(lookup: &Lookup, answers: &[Option<Answer>], batch: usize) -> Result<Option<Vec<Location>>, ReadError> {
+/// Every answer that is not "no", by ascending place. `None` when the rows of the candidates cost less.
+fn shortlist(lookup: &Lookup, answers: &[Option<Answer>], batch: usize) -> Result<Option<Vec<Listed>>, ReadError> {
     let most = (batch / SHORTLIST_ROWS_PER_EMAIL).min(SHORTLIST_EMAILS_MAX);
-    let emails: Vec<u64> = answers.iter().flatten().flat_map(Answer::possible).take(most + 1).collect();
-    if emails.len() > most {
+    if answers.iter().flatten().flat_map(Answer::possible).nth(most).is_some() {
         return Ok(None);
     }
-    let mut places = Vec::with_capacity(emails.len());
-    for email in emails {
-        places.extend(locations(&lookup.view, lookup.account, email)?);
-        if places.len() > SHORTLIST_PLACES_MAX {
-            return Ok(None);
+    let mut listed = Vec::new();
+    for (question, answer) in answers.iter().enumerate() {
+        let Some(answer) = answer else { continue };
+        for email in answer.possible() {
+            let places = locations(&lookup.view, lookup.account, email)?.into_iter();
+            listed.extend(places.map(|place| Listed { place, question, answer: answer.about(email) }));
+            if listed.len() > SHORTLIST_PLACES_MAX {
+                return Ok(None);
+            }
         }
     }
-    places.sort_unstable();
-    Ok(Some(places))
+    listed.sort_unstable();
+    Ok(Some(listed))
 }
 
 /// Narrows the candidates of one turn, from `first` on.
 fn divide(lookup: &Lookup, plan: &SearchPlan, first: usize) -> Result<Narrowed, ReadError> {
     let candidates = plan.candidates.get(first..).and_then(|rest| rest.chunks(SIFTED_PER_TURN).next());
-    let Sifted { open, to_read } = search::sift(&plan.program, candidates.unwrap_or_default(), lookup.folder);
+    let Sifted { matched, open, to_read } = search::sift(&plan.program, candidates.unwrap_or_default(), lookup.folder);
     let uids: Vec<Uid> = open.iter().map(|state| state.uid).collect();
     let mut emails = lookup.emails(&uids)?.into_iter().peekable();
-    let mut narrowed = Narrowed { matched: Vec::new(), left: to_read };
+    let mut narrowed = Narrowed { matched, left: to_read };
     for state in &open {
         while emails.next_if(|(uid, _)| *uid < state.uid).is_some() {}
         let email = emails.next_if(|(uid, _)| *uid == state.uid);

@@ -49,7 +49,7 @@ pub struct Answer {
     found: Vec<u64>,
     /// The same of Emails that are not indexed, or not yet.
     unknown: BTreeSet<u64>,
-    /// A message with all parts of a string need not have the string.
+    /// See [`Question::is_sufficient`].
     is_certain: bool,
 }
 
@@ -59,13 +59,15 @@ impl Answer {
         self.found.iter().chain(&self.unknown).copied()
     }
 
+    /// The answer for the Email with this [`EmailId::short`]; `None` if it has to be read.
+    pub fn about(&self, email: u64) -> Option<bool> {
+        let has = (!self.unknown.contains(&email)).then(|| self.found.binary_search(&email).is_ok());
+        has.filter(|has| self.is_certain || !has)
+    }
+
     /// The form that the protocols ask.
     pub fn into_indexed(self) -> Indexed {
-        Box::new(move |email| {
-            let has =
-                (!self.unknown.contains(&email.short())).then(|| self.found.binary_search(&email.short()).is_ok());
-            has.filter(|has| self.is_certain || !has)
-        })
+        Box::new(move |email| self.about(email.short()))
     }
 }
 
@@ -138,7 +140,7 @@ fn answer(
             _ => return Ok(None),
         }
     };
-    let is_certain = matches!(question, Question::Words(_));
+    let is_certain = question.is_sufficient();
     let unknown = later.into_iter().map(EmailId::short).chain(found.unread).collect();
     Ok(Some(Answer { found: found.emails, unknown, is_certain }))
 }
@@ -165,7 +167,7 @@ mod tests {
 
     /// How many Emails a search has to read.
     fn unindexed(sample: &Sample, index: &Covered) -> Option<usize> {
-        let question = Question::Grams(words::Grams::of(b"word"));
+        let question = Question::String(words::Substring::new(&[words::Scope::Body], b"word").unwrap());
         search(index, sample.rows(), sample.account, &question).unwrap().map(|answer| answer.possible().count())
     }
 

@@ -10,7 +10,7 @@ use unicode_normalization::char::{compose, decompose_compatible};
 
 use super::encoded_word::decode_text;
 use crate::limits::mime::NEEDLE_BYTES_MAX;
-use words::Grams;
+use words::{Scope, Substring};
 
 /// A search string prepared once and used on many texts.
 #[derive(Clone, Debug)]
@@ -48,13 +48,12 @@ impl Needle {
 
     /// As [`Self::is_in_raw`] for a text that several strings are looked for in.
     pub(super) fn is_in_header(&self, text: &HeaderText) -> bool {
-        let is_in = |folded: &String| self.finder.find(folded.as_bytes()).is_some();
-        !self.is_too_long && (is_in(&text.folded) || text.single_spaced.as_ref().is_some_and(is_in))
+        !self.is_too_long && text.forms().any(|folded| self.finder.find(folded.as_bytes()).is_some())
     }
 
-    /// Sequences that every text has which contains the string; none when it is too short.
-    pub fn grams(&self) -> Grams {
-        Grams::of(self.finder.needle())
+    /// The string as the full-text index is asked for it; `None` if it is empty or too long.
+    pub fn substring(&self, scopes: &[Scope]) -> Option<Substring> {
+        Substring::new(scopes, self.finder.needle())
     }
 
     /// Whether the string is empty, so that it is in every text, even in none.
@@ -98,9 +97,9 @@ impl HeaderText {
         HeaderText { folded: folded_of(&text), single_spaced }
     }
 
-    /// The text with its white space as it is.
-    pub(super) fn folded(&self) -> &str {
-        &self.folded
+    /// The texts in which a string is looked for.
+    pub(super) fn forms(&self) -> impl Iterator<Item = &str> {
+        std::iter::once(self.folded.as_str()).chain(self.single_spaced.as_deref())
     }
 }
 

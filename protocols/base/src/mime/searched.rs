@@ -8,7 +8,7 @@ use super::digest::Digest;
 use super::envelope::{AddressField, Envelope};
 use super::html::VisibleText;
 use super::search::display;
-use super::search_grams::search_grams;
+use super::search_strings::search_strings;
 use super::searched_parts::{SearchedPart, visit_parts};
 use super::structure::{Part, Structure};
 use super::unwrapped::visit_unwrapped;
@@ -18,8 +18,7 @@ use std::io;
 use std::ops::ControlFlow;
 use words::{Condition, Field, Texts, WordList};
 
-/// Feeds the texts of a message to `visit` until it breaks: first all fields, with the sequences by which strings are found,
-/// then further pieces of a long body.
+/// Feeds the texts of a message to `visit` until it breaks: all together, or in pieces if the body is long.
 ///
 /// # Errors
 /// The reader's.
@@ -32,7 +31,14 @@ pub fn searched_texts(
     for field in Field::ALL {
         texts.add(field, &header_text(field, &digest.envelope, &digest.structure));
     }
-    texts.grams = search_grams(digest, source)?;
+    let mut visit_strings = |strings| {
+        let mut piece = Texts::default();
+        piece.strings = strings;
+        visit(piece)
+    };
+    let Some(strings) = search_strings(digest, source, &mut visit_strings)? else { return Ok(()) };
+    texts.strings = strings;
+
     visit_body(&digest.structure, source, &mut |piece, _| {
         texts.add(Field::Body, piece);
         visit(std::mem::take(&mut texts))
@@ -201,7 +207,7 @@ mod tests {
         let words: String = (0..SEARCHED_PIECE_BYTES / 8).map(|number| format!("w{number:07}x ")).collect();
         let message = format!("Subject: log\r\n\r\n{words}");
         let pieces = texts_of(message.as_bytes());
-        let [first, second] = pieces.iter().map(|texts| texts.of(Field::Body)).collect::<Vec<_>>()[..] else {
+        let ["", first, second] = pieces.iter().map(|texts| texts.of(Field::Body)).collect::<Vec<_>>()[..] else {
             panic!()
         };
         assert!(first.len() <= SEARCHED_PIECE_BYTES + READ_CHUNK_BYTES);

@@ -52,7 +52,8 @@ pub(super) fn visit_unwrapped(
         } else {
             wraps.push(piece, is_last, &mut text);
         }
-        let is_initial = |(_, last): &(usize, char)| !is_last && matches!(last, '\u{1100}'..='\u{1112}');
+        let is_initial =
+            |(_, last): &(usize, char)| !is_last && matches!(last, '\u{1100}'..='\u{1112}' | '\u{ac00}'..='\u{d7a3}');
         let end = text.char_indices().rev().take(2).find(is_initial).map_or(text.len(), |(at, _)| at);
         let flow = visit(&text[..end]);
         text.drain(..end);
@@ -202,8 +203,9 @@ impl Wraps {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::mime::search_strings::search_strings;
     use crate::mime::testing::structure_of;
-    use crate::mime::{Needle, TextScope, TextSearch, search_grams};
+    use crate::mime::{Needle, TextScope, TextSearch};
 
     /// Reads one octet at a time.
     struct Slow<'a>(&'a [u8]);
@@ -233,10 +235,13 @@ mod tests {
 
     #[test]
     fn a_decomposed_syllable_is_found_across_chunks() {
-        let message = "\r\n\u{1112}\u{1161}\u{11ab}\u{1100}\u{1173}\u{11af}".as_bytes();
+        let message = "\r\n\u{1112}\u{1161}\u{11ab}\u{1100}\u{1173}\u{11af} \u{ac00}\u{11a8}".as_bytes();
         let digest = crate::mime::testing::digest_of(message);
-        let wanted = ["한글", "한그"].map(|text| (TextScope::Body, Needle::new(text)));
+        let wanted = ["한글 각", "한그"].map(|text| (TextScope::Body, Needle::new(text)));
         assert_eq!(TextSearch::run(&digest.structure, &wanted, &mut Slow(message)).unwrap(), [true, false]);
-        assert!(search_grams(&digest, &mut Slow(message)).unwrap().may_contain(&wanted[0].1.grams()));
+        let strings = search_strings(&digest, &mut Slow(message), &mut |_| ControlFlow::Break(())).unwrap().unwrap();
+        let is_indexed =
+            |(_, needle): (TextScope, Needle)| needle.substring(&[words::Scope::Body]).unwrap().is_in(&strings);
+        assert_eq!(wanted.map(is_indexed), [true, false]);
     }
 }

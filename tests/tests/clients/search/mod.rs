@@ -32,7 +32,7 @@ fn draw_search(seed: &mut u64, messages: &[&Scanned]) -> Option<Search> {
     let rest = &text[text.floor_char_boundary(draw(seed, text.len()))..];
     let rest = if kind == 0 || rest.starts_with(is_unspaced) { rest } else { rest.split_once(' ')?.1 };
     let piece: String = rest.chars().take(2 + draw(seed, 14)).collect();
-    let piece = if kind == 0 { piece.split_whitespace().next()? } else { piece.split('|').next()?.trim() };
+    let piece = if kind == 0 { piece.split(['\r', '\n']).next()? } else { piece.split('|').next()?.trim() };
     let is_plain = |character: char| character.is_alphanumeric() || matches!(character, ' '..='~');
     (!piece.is_empty() && piece.chars().all(is_plain)).then(|| match kind {
         0 => Search::Substring(field, piece.to_ascii_uppercase()),
@@ -108,6 +108,19 @@ fn searches_of_real_mail_find_what_a_plain_scan_finds() {
     check(&node, "right after new mail", &complete);
     wait_for_index(&node, mail.len() + ACCOUNTS.len());
     check(&node, "indexed", &complete);
+
+    // No message is read for a string: blank files change no answer.
+    let folders = fs::read_dir(data.join("bodies")).unwrap().flatten();
+    let files: Vec<_> = folders.flat_map(|folder| fs::read_dir(folder.path())).flatten().flatten().collect();
+    assert!(!files.is_empty());
+    for file in files {
+        fs::write(file.path(), vec![b' '; file.metadata().unwrap().len() as usize]).unwrap();
+    }
+    let mut of_strings = complete;
+    for expected in &mut of_strings {
+        expected.retain(|(search, _)| matches!(search, Search::Substring(..)));
+    }
+    check(&node, "without the messages", &of_strings);
 }
 
 #[test]
@@ -157,8 +170,8 @@ fn words_are_found_however_many_there_are_and_however_they_are_written() {
     check(&node, "without an index", &expected);
     node.stop();
     let node = start(&data, true);
-    // The long message has two pieces.
-    wait_for_index(&node, odd.len() + 1 + 80 + 1 + ACCOUNTS.len());
+    // The long message has three pieces.
+    wait_for_index(&node, odd.len() + 2 + 80 + 1 + ACCOUNTS.len());
     check(&node, "indexed", &expected);
 }
 

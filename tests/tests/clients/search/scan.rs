@@ -36,7 +36,7 @@ impl Scanned {
             let is_embedded = at > 0 && structure.parts[at - 1].is_message();
             for field in fields(&read_header(structure, part, &mut message).unwrap()) {
                 let line = decode_text(&[field.name, b": ", &unfold(field.value), b"\n"].concat());
-                if is_embedded { &mut body } else { &mut headers }.push_str(&line);
+                if is_embedded { &mut body } else { &mut headers }.push_str(&in_both_spacings(&line));
             }
             names += &part.file_name().map_or(String::new(), |name| name + "\n");
             if let Some(inner) = &part.envelope {
@@ -55,7 +55,8 @@ impl Scanned {
         let all = all.map(|text| words(text));
         let words =
             [("from", all[0].clone()), ("subject", all[4].clone()), ("body", all[6].clone()), ("text", all.join("|"))];
-        let strings = [("text", headers + &body), ("subject", subject), ("from", from), ("body", body)];
+        let strings =
+            [("text", headers + &body), ("subject", in_both_spacings(&subject)), ("from", from), ("body", body)];
         Scanned { words: words.into(), strings: strings.map(|(field, text)| (field, without_case(&text))).into() }
     }
 
@@ -73,6 +74,11 @@ impl Scanned {
             }
         }
     }
+}
+
+/// A header text is also searched with single spaces.
+fn in_both_spacings(text: &str) -> String {
+    format!("{text}\n{}\n", text.split_ascii_whitespace().collect::<Vec<_>>().join(" "))
 }
 
 fn people(list: &[Address]) -> String {

@@ -8,7 +8,7 @@ use crate::imap::snapshot::Snapshot;
 use crate::imap::types::Flags;
 use crate::limits::imap::SEARCH_QUESTIONS_MAX;
 use protocols_base::mime::{AddressField, Needle, TextScope};
-use words::{Field, Phrase, Question};
+use words::{Field, Phrase, Question, Scope, Substring};
 
 /// Resolves sets and keywords, prepares needles, and puts what is cheap first.
 pub fn compile(key: &SearchKey, snapshot: &Snapshot) -> SearchProgram {
@@ -96,8 +96,8 @@ impl Compiler<'_> {
             SearchKey::Older(seconds) => Key::Older(*seconds),
             SearchKey::EmailId(id) => Key::EmailId(id.clone()),
             SearchKey::ThreadId(id) => Key::ThreadId(id.clone()),
-            SearchKey::Envelope(name, text) => self.envelope(name, Needle::new(text)),
-            SearchKey::Header(name, text) => self.header(name, Needle::new(text)),
+            SearchKey::Envelope(name, text) => self.envelope(name, &Needle::new(text)),
+            SearchKey::Header(name, text) => self.header(name, &Needle::new(text)),
             SearchKey::Body(text) => self.text(TextScope::Body, text),
             SearchKey::Text(text) => self.text(TextScope::Whole, text),
             SearchKey::Words(field, phrases) => {
@@ -111,66 +111,69 @@ impl Compiler<'_> {
     fn text(&mut self, scope: TextScope, text: &str) -> Key {
         let needle = Needle::new(text);
         self.texts.push((scope, needle.clone()));
-        let mut key = Key::Text(self.texts.len() - 1);
-        if scope == TextScope::Whole {
-            // A subject that has the string spares reading the message.
-            self.needs.envelope = true;
-            key = Key::Or(vec![Key::Subject(needle.clone()), key]);
+        let key = Key::Text(self.texts.len() - 1);
+        if scope == TextScope::Body {
+            return self.string(&needle, &[Scope::Body], key);
         }
-        self.string(&needle, key)
+        // A subject that has the string spares reading the message.
+        self.needs.envelope = true;
+        let key = Key::Or(vec![Key::Subject(needle.clone()), key]);
+        self.string(&needle, &[Scope::Subject, Scope::Headers, Scope::Body], key)
     }
 
-    /// A key that looks for a string: the index knows which messages cannot contain it.
-    fn string(&mut self, needle: &Needle, key: Key) -> Key {
-        self.asked(Question::Grams(needle.grams()), key)
+    /// A key that looks for a string in exactly these scopes.
+    fn string(&mut self, needle: &Needle, scopes: &[Scope], key: Key) -> Key {
+        self.asked(needle.substring(scopes).map(Question::String), key)
+    }
+
+    /// A key that only a message with this string in some header field matches.
+    fn in_some_field(&mut self, needle: &Needle, key: Key) -> Key {
+        let string = needle.substring(&[Scope::Headers, Scope::Values]);
+        self.asked(string.map(|string| Question::String(Substring { is_sufficient: false, ..string })), key)
     }
 
     fn words(&mut self, field: Option<Field>, phrase: &Phrase) -> Key {
         self.keys += 1;
         let condition = words::Condition { field, phrase: phrase.clone() };
-        self.asked(Question::Words(condition.clone()), Key::Words(condition))
+        self.asked(Some(Question::Words(condition.clone())), Key::Words(condition))
     }
 
-    fn asked(&mut self, question: Question, key: Key) -> Key {
-        let is_short = matches!(&question, Question::Grams(grams) if grams.is_empty());
-        if is_short || self.questions.len() >= SEARCH_QUESTIONS_MAX {
-            return key;
-        }
+    fn asked(&mut self, question: Option<Question>, key: Key) -> Key {
+        let Some(question) = question.filter(|_| self.questions.len() < SEARCH_QUESTIONS_MAX) else { return key };
         self.questions.push(question);
         Key::Asked(self.questions.len() - 1, Box::new(key))
     }
 
-    fn envelope(&mut self, name: &str, needle: Needle) -> Key {
+    fn envelope(&mut self, name: &str, needle: &Needle) -> Key {
         self.needs.envelope = true;
-        let key = match name {
-            "FROM" => Key::Address(AddressField::From, needle.clone()),
-            "TO" => Key::Address(AddressField::To, needle.clone()),
-            "CC" => Key::Address(AddressField::Cc, needle.clone()),
-            "BCC" => Key::Address(AddressField::Bcc, needle.clone()),
-            _ => Key::Subject(needle.clone()),
+        let address = |field| Key::Address(field, needle.clone());
+        let (scope, key) = match name {
+            "FROM" => (Scope::From, address(AddressField::From)),
+            "TO" => (Scope::To, address(AddressField::To)),
+            "CC" => (Scope::Cc, address(AddressField::Cc)),
+            "BCC" => (Scope::Bcc, address(AddressField::Bcc)),
+            _ => (Scope::Subject, Key::Subject(needle.clone())),
         };
-        self.string(&needle, key)
+        self.string(needle, &[scope], key)
     }
 
     /// HEADER looks at the text of the field. The envelope has that of some fields, which spares reading the message.
-    fn header(&mut self, name: &str, needle: Needle) -> Key {
-        let key = match name.to_ascii_uppercase().as_str() {
-            "SUBJECT" => Key::Subject(needle.clone()),
-            "MESSAGE-ID" => Key::MessageId(needle.clone()),
-            "IN-REPLY-TO" => Key::InReplyTo(needle.clone()),
+    fn header(&mut self, name: &str, needle: &Needle) -> Key {
+        let (scope, key) = match name.to_ascii_uppercase().as_str() {
+            "SUBJECT" => (Scope::Subject, Key::Subject(needle.clone())),
+            "MESSAGE-ID" => (Scope::MessageId, Key::MessageId(needle.clone())),
+            "IN-REPLY-TO" => (Scope::InReplyTo, Key::InReplyTo(needle.clone())),
             _ => {
                 (self.needs.structure, self.needs.body) = (true, true);
-                let mut grams = needle.grams();
-                if name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-') {
-                    // The name stands in the same text.
-                    grams.end_text();
-                    grams.push(name.to_ascii_lowercase().as_bytes());
-                }
-                return self.asked(Question::Grams(grams), Key::Header(name.to_owned(), needle));
+                let key = Key::Header(name.to_owned(), needle.clone());
+                // Decoding leaves such a name as it is.
+                let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
+                let name = Needle::new(name);
+                return self.in_some_field(if needle.is_empty() && is_plain { &name } else { needle }, key);
             }
         };
         self.needs.envelope = true;
-        self.string(&needle, key)
+        self.string(needle, &[scope], key)
     }
 }
 

@@ -79,7 +79,18 @@ pub struct Answers(Arc<OnceLock<Answered>>);
 
 struct Answered {
     answers: Vec<Option<Indexed>>,
-    shortlist: Option<Vec<Location>>,
+    shortlist: Option<Vec<Listed>>,
+}
+
+/// The answer to one question for the message in one place.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Listed {
+    /// Where the message is.
+    pub place: Location,
+    /// Which of [`SearchProgram::questions`].
+    pub question: usize,
+    /// `None` if the message has to be read.
+    pub answer: Option<bool>,
 }
 
 impl Answers {
@@ -88,9 +99,9 @@ impl Answers {
         self.0.get().is_some()
     }
 
-    /// Keeps the answers, in the order of the questions; none where the index cannot help. `shortlist` is ascending: for a message
-    /// in any other place, every answer is "no".
-    pub fn set(&self, answers: Vec<Option<Indexed>>, shortlist: Option<Vec<Location>>) {
+    /// Keeps the answers, in the order of the questions; none where the index cannot help. `shortlist` is ascending, and has
+    /// every answer that is not "no".
+    pub fn set(&self, answers: Vec<Option<Indexed>>, shortlist: Option<Vec<Listed>>) {
         // A second search of the same program has the same answers.
         let _ = self.0.set(Answered { answers, shortlist });
     }
@@ -108,7 +119,7 @@ impl Answers {
         self.0.get()?.answers.get(question)?.as_ref()
     }
 
-    fn shortlist(&self) -> Option<&[Location]> {
+    fn shortlist(&self) -> Option<&[Listed]> {
         self.0.get()?.shortlist.as_deref()
     }
 }

@@ -7,12 +7,12 @@ use crate::imap::date::day_of;
 use crate::imap::fetch::MessageFacts;
 use crate::imap::parser::search::{DateKind, DateOrder};
 use crate::imap::types::MessageState;
-use model::FolderId;
 use model::mailbox::email::{EmailId, Location};
+use model::{FolderId, Uid};
 use protocols_base::mime::{
     Needle, RawText, ReadAt, TextSearch, WordSearch, envelope_contains, header_contains, read_header,
 };
-use words::{Condition, Question};
+use words::Condition;
 
 /// What the snapshot alone says: `None` when more must be known.
 pub fn decide(program: &SearchProgram, state: &MessageState) -> Option<bool> {
@@ -27,29 +27,36 @@ pub fn decide_email(program: &SearchProgram, state: &MessageState, email: EmailI
 /// Candidates that the full-text index does not rule out by their places, in their order.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Sifted {
+    /// These match.
+    pub matched: Vec<Uid>,
     /// [`decide_email`] may decide these.
     pub open: Vec<MessageState>,
-    /// These have to be read: the index found them for the only question, and it finds more than contain a string.
+    /// These have to be read.
     pub to_read: Vec<MessageState>,
 }
 
 /// Compares candidates of `folder`, ascending by UID, with the shortlist of [`SearchProgram::answers`].
 pub fn sift(program: &SearchProgram, candidates: &[MessageState], folder: FolderId) -> Sifted {
     let Some(mut listed) = program.answers.shortlist() else {
-        return Sifted { open: candidates.to_vec(), to_read: Vec::new() };
+        return Sifted { open: candidates.to_vec(), ..Sifted::default() };
     };
-    let is_one_string = matches!(program.questions.as_slice(), [Question::Grams(_)]);
-    let without_hits = |question| program.answers.to(question).map(|_| false);
     let mut sifted = Sifted::default();
     for state in candidates {
         let place = Location { folder, uid: state.uid };
-        if listed.first().is_some_and(|first| *first < place) {
-            listed = listed.split_at(listed.partition_point(|at| *at < place)).1;
+        if listed.first().is_some_and(|first| first.place < place) {
+            listed = listed.split_at(listed.partition_point(|entry| entry.place < place)).1;
         }
-        match listed.first() == Some(&place) {
-            true if is_one_string => sifted.to_read.push(*state),
-            false if decide_key(&program.key, state, &without_hits) == Some(false) => {}
-            _ => sifted.open.push(*state),
+        let here = || listed.iter().take_while(|entry| entry.place == place);
+        let answer = |question| {
+            program.answers.to(question)?;
+            here().find(|entry| entry.question == question).map_or(Some(false), |entry| entry.answer)
+        };
+        match decide_key(&program.key, state, &answer) {
+            Some(false) => {}
+            // Only its row shows that it still exists.
+            _ if here().next().is_none() => sifted.open.push(*state),
+            Some(true) => sifted.matched.push(state.uid),
+            None => sifted.to_read.push(*state),
         }
     }
     sifted
@@ -221,7 +228,7 @@ mod tests {
     use super::*;
     use crate::imap::parser::cursor::Cursor;
     use crate::imap::parser::search::search;
-    use crate::imap::search::compile;
+    use crate::imap::search::{Listed, compile};
     use crate::imap::snapshot::Snapshot;
     use crate::imap::types::{Flags, Rights, Selected};
     use crate::limits::imap::SEARCH_QUESTIONS_MAX;
@@ -326,8 +333,9 @@ mod tests {
             ("FUZZY TEXT hello", vec![Some(true)], Some(true)),
             ("FUZZY SUBJECT \"one two\"", vec![Some(true), Some(false)], Some(false)),
             ("OR SUBJECT hello HEADER X-Odd \"\"", vec![Some(false), None], None),
-            // Too short to be asked about.
-            ("BODY it", vec![], None),
+            ("BODY it", vec![Some(true)], Some(true)),
+            ("HEADER X-Odd yes", vec![Some(false)], Some(false)),
+            ("SUBJECT \"\"", vec![], None),
         ] {
             let program = program(text);
             assert_eq!(program.questions.len(), answers.len(), "{text}");
@@ -356,27 +364,50 @@ mod tests {
         ] {
             let program = program(text);
             let answers = answered.map(|is_answered| is_answered.then(|| Box::new(|_| None) as Indexed));
-            program.answers.set(answers.into(), Some(vec![Location { folder: listed, uid: STATE.uid }]));
+            let place = Location { folder: listed, uid: STATE.uid };
+            program.answers.set(answers.into(), Some(vec![Listed { place, question: 0, answer: None }]));
             assert_ne!(sift(&program, &[STATE], listed), Sifted::default(), "{text}");
             assert_eq!(sift(&program, &[STATE], other) == Sifted::default(), expected, "{text}");
         }
     }
 
     #[test]
-    fn hits_of_one_string_are_read_and_hits_of_several_are_asked_about() {
+    fn only_what_the_shortlist_leaves_undecided_is_read() {
         let states = |uids: &[u32]| uids.iter().map(|uid| MessageState { uid: *uid, ..STATE }).collect::<Vec<_>>();
-        let places = [(1, 3), (2, 1), (2, 4), (2, 5), (2, 6), (2, 9), (3, 7)];
-        for (text, open, to_read) in [
-            ("SUBJECT hello", &[][..], &[4, 9][..]),
-            ("NOT SUBJECT hello", &[3, 10], &[4, 9]),
-            ("SUBJECT hello SUBJECT world", &[4, 9], &[]),
+        let yes = Some(true);
+        let answers = [(1, 3, 0, yes), (2, 1, 0, yes), (2, 4, 0, yes), (2, 4, 1, yes), (2, 6, 0, yes), (2, 9, 0, None)];
+        for (text, matched, open, to_read) in [
+            ("SUBJECT hello", &[4, 6][..], &[][..], &[9][..]),
+            ("NOT SUBJECT hello", &[], &[3, 10], &[9]),
+            ("SUBJECT hello SUBJECT world", &[4], &[], &[]),
+            ("SUBJECT hello LARGER 5", &[], &[], &[4, 6, 9]),
         ] {
             let program = program(text);
-            let answers = program.questions.iter().map(|_| Some(Box::new(|_| None) as Indexed)).collect();
-            let shortlist = places.map(|(folder, uid)| Location { folder: FolderId(folder), uid });
-            program.answers.set(answers, Some(shortlist.into()));
-            let sifted = sift(&program, &states(&[3, 4, 9, 10]), FolderId(2));
-            assert_eq!(sifted, Sifted { open: states(open), to_read: states(to_read) }, "{text}");
+            let shortlist = answers.map(|(folder, uid, question, answer)| Listed {
+                place: Location { folder: FolderId(folder), uid },
+                question,
+                answer,
+            });
+            let indexed = program.questions.iter().map(|_| Some(Box::new(|_| None) as Indexed)).collect();
+            program.answers.set(indexed, Some(shortlist.into()));
+            let sifted = sift(&program, &states(&[3, 4, 6, 9, 10]), FolderId(2));
+            assert_eq!(
+                sifted,
+                Sifted { matched: matched.to_vec(), open: states(open), to_read: states(to_read) },
+                "{text}"
+            );
+        }
+    }
+
+    #[test]
+    fn the_index_proves_a_string_only_where_it_knows_the_field_and_the_whole_string() {
+        let long = format!("BODY {}", "x".repeat(300));
+        for (text, expected) in [
+            ("TEXT \"a b\" BODY c FROM d HEADER Message-ID e", &[true; 4][..]),
+            ("HEADER X-Odd yes HEADER X-Other \"\"", &[false, false]),
+            (long.as_str(), &[false]),
+        ] {
+            assert_eq!(Vec::from_iter(program(text).questions.iter().map(words::Question::is_sufficient)), expected);
         }
     }
 }
