@@ -18,7 +18,8 @@ pub fn is_doubtful(head: &[u8], was_moved: bool, was_marked: impl FnOnce() -> bo
 
 /// Otherwise the filter passed the message, and it is in Junk by its owner's rule.
 fn may_be_of_checks_alone(verdict: &Verdict) -> bool {
-    !verdict.reasons.is_empty() && verdict.reasons.iter().all(|reason| reason.cause != Cause::Model)
+    let is_of_the_filter = |cause: &Cause| matches!(cause, Cause::Model | Cause::Prior);
+    !verdict.reasons.is_empty() && !verdict.reasons.iter().any(|reason| is_of_the_filter(&reason.cause))
 }
 
 /// DMARC quarantine also hits good mail that a list or a forwarder has changed, and a milter does not say how sure it

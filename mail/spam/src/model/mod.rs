@@ -163,7 +163,8 @@ impl Model {
     /// Whether the message is a variant of good mail, the account's own or the operator's. Works from the first sample.
     /// Scans all good samples.
     fn has_similar_ham(&self, account: Option<u64>, features: &Features) -> bool {
-        self.variants.of(features, Label::Ham).any(|ham| ham.account.is_none() || ham.account == account)
+        let mut variants = self.variants.of(features, Label::Ham, variants::VARIANT_PERCENT);
+        variants.any(|ham| ham.account.is_none() || ham.account == account)
     }
 
     /// Taken off a positive logit, because a model that has seen mostly spam takes any unfamiliar mail for spam.

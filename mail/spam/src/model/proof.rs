@@ -1,6 +1,6 @@
 //! Tells spam from mail that only is of the same kind, by its specific words, the prior and its variants.
 
-use super::variants::Entry;
+use super::variants::{COPY_PERCENT, VARIANT_PERCENT};
 use super::weights::Specific;
 use super::{JUNK_LOGIT, JUNK_TENTHS, Label, Model, bulk_fields};
 use crate::features::Features;
@@ -20,14 +20,15 @@ const WORDY_FEATURES_MIN: usize = 60;
 impl Model {
     /// Whether a high logit is more than the model's ignorance of good mail of the message's kind.
     pub(super) fn is_proven(&self, account: Option<u64>, features: &Features, prior_tenths: i32) -> bool {
-        let prior = prior_tenths as f32 / JUNK_TENTHS * JUNK_LOGIT;
+        let prior = if is_wordy(features) { prior_tenths as f32 / JUNK_TENTHS * JUNK_LOGIT } else { 0.0 };
         let reaches = |(specific, least)| self.specific_logit(account, features, specific) + prior >= least;
-        PROOF_LOGITS.into_iter().all(reaches) || self.similar_spam(features).any(|spam| spam.counts_for(account))
+        PROOF_LOGITS.into_iter().all(reaches) || self.has_similar_spam(account, features)
     }
 
-    /// The spam samples of which a message is a variant by its words.
-    fn similar_spam(&self, features: &Features) -> impl Iterator<Item = &Entry> {
-        is_wordy(features).then(|| self.variants.of(features, Label::Spam)).into_iter().flatten()
+    /// Whether a message is a variant of learned spam by its words. A short one has to be nearly a copy.
+    fn has_similar_spam(&self, account: Option<u64>, features: &Features) -> bool {
+        let overlap_percent = if is_wordy(features) { VARIANT_PERCENT } else { COPY_PERCENT };
+        self.variants.of(features, Label::Spam, overlap_percent).any(|spam| spam.counts_for(account))
     }
 
     fn specific_logit(&self, account: Option<u64>, features: &Features, specific: Specific) -> f32 {

@@ -173,7 +173,7 @@ fn mail_is_not_junked_for_a_kind_that_is_a_small_part_of_spam() {
 fn specific_words_prove_spam() {
     let model = model(&receipts_and_scams(1));
     let scam = letter_of_many_topics();
-    assert_eq!(model.variants.of(&scam, Spam).count(), 0);
+    assert_eq!(model.variants.of(&scam, Spam, variants::VARIANT_PERCENT).count(), 0);
     assert!(model.points(Some(2), &scam) >= Some(50));
 }
 
@@ -186,12 +186,14 @@ fn a_variant_is_junked_even_if_all_spam_is_alike() {
 }
 
 #[test]
-fn a_short_note_gets_nothing_for_having_the_form_of_spam() {
+fn a_short_note_gets_nothing_for_having_the_form_of_spam_unless_it_is_a_copy() {
     let note = |number: u32| Features::from_hashes((1..=20).chain((0..5).map(|word| 100 * number + word)).collect());
     let pair = |number| [mark(None, Ham, of_kind(2, 1, number)), mark(None, Spam, note(1 + number as u32))];
     let model = model(&(0..50).flat_map(pair).collect::<Vec<_>>());
 
     assert_eq!(model.points(Some(1), &note(99)), Some(0));
+    assert_eq!(sum(&model, &note(99), 39), 39);
+    assert!(model.points(Some(1), &note(7)) >= Some(50));
 }
 
 #[test]

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use super::audit::Audit;
 use super::corrections::Corrections;
+use super::variants::VARIANT_PERCENT;
 use super::weights::{SHARED_SLOTS, Weights};
 use super::{JUNK_LOGIT, Label, Model, Sample, math};
 use crate::limits::SAMPLES_MIN;
@@ -113,6 +114,6 @@ impl Fit {
         sample.label == Label::Ham
             || margin >= JUNK_LOGIT
             || variants.shared_spam_of_others(account) < SAMPLES_MIN
-            || variants.of(&sample.features, Label::Spam).any(|spam| spam.account != sample.account)
+            || variants.of(&sample.features, Label::Spam, VARIANT_PERCENT).any(|spam| spam.account != sample.account)
     }
 }

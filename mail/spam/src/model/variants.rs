@@ -7,7 +7,10 @@ use crate::features::Features;
 const BUCKETS: usize = 64;
 
 /// The overlap (Jaccard index) above which two messages are variants. Unrelated mail of one kind has about 20 %.
-const OVERLAP_PERCENT: usize = 45;
+pub(super) const VARIANT_PERCENT: usize = 45;
+
+/// That above which two short messages have the same text. Their header alone may give them two thirds.
+pub(super) const COPY_PERCENT: usize = 90;
 
 /// An entry for each sample, by label.
 #[derive(Clone, Default)]
@@ -31,9 +34,9 @@ impl Variants {
     }
 
     /// The message's variants among all accounts' samples of a label.
-    pub(super) fn of(&self, features: &Features, label: Label) -> impl Iterator<Item = &Entry> {
+    pub(super) fn of(&self, features: &Features, label: Label, overlap_percent: usize) -> impl Iterator<Item = &Entry> {
         let sketch = Sketch::of(features);
-        self.0[label as usize].iter().filter(move |entry| entry.sketch.overlaps(&sketch))
+        self.0[label as usize].iter().filter(move |entry| entry.sketch.overlaps(&sketch, overlap_percent))
     }
 
     pub(super) fn shared_spam_of_others(&self, account: u64) -> usize {
@@ -57,13 +60,13 @@ impl Sketch {
         Self(least.map(|hash| if hash == u64::MAX { 0 } else { ((hash >> 8) as u8).max(1) }))
     }
 
-    fn overlaps(&self, other: &Self) -> bool {
+    fn overlaps(&self, other: &Self, percent: usize) -> bool {
         let (mut equal, mut empty) = (0_u8, 0_u8);
         for (left, right) in self.0.iter().zip(&other.0) {
             // Cannot overflow; without the checks the loop is vectorised.
             equal = equal.wrapping_add(u8::from(left == right));
             empty = empty.wrapping_add(u8::from((left | right) == 0));
         }
-        100 * usize::from(equal - empty) > OVERLAP_PERCENT * (BUCKETS - usize::from(empty))
+        100 * usize::from(equal - empty) > percent * (BUCKETS - usize::from(empty))
     }
 }
