@@ -9,6 +9,9 @@ pub const WAITING_BYTES_MAX: usize = 4 * 1024 * 1024;
 pub const WAIT_MS: u64 = 1_000;
 /// Segments of about one size that are merged at once. More mean less rewriting, but a search visits each.
 pub const MERGE_FACTOR: u32 = 10;
+/// Tiers that are merged: those of under 10,000 documents. A merge takes disk space for a copy of its segments, and a search
+/// takes memory for each document of one.
+pub const MERGED_TIERS: u32 = 4;
 /// The part of a segment that deleted messages may take before it is rewritten without them.
 pub const DELETED_MAX: f32 = 0.2;
 /// Bytes of terms in a block of the dictionary. A lookup searches one block, and a search for a string tests the filter of each.

@@ -1,6 +1,6 @@
 //! Which segments are merged: those of about one size, so that a message is rewritten once for each tenfold of the index.
 
-use crate::limits::{DELETED_MAX, MERGE_FACTOR};
+use crate::limits::{DELETED_MAX, MERGE_FACTOR, MERGED_TIERS};
 use std::collections::BTreeMap;
 use tantivy::index::{SegmentId, SegmentMeta};
 use tantivy::indexer::{MergeCandidate, MergePolicy};
@@ -17,8 +17,8 @@ impl MergePolicy for Tiered {
             tiers.entry(segment.num_docs().max(1).ilog(MERGE_FACTOR)).or_default().push(segment);
         }
         let mut merges = Vec::<Vec<SegmentId>>::new();
-        for tier in tiers.into_values() {
-            if tier.len() >= MERGE_FACTOR as usize {
+        for (number, tier) in tiers {
+            if tier.len() >= MERGE_FACTOR as usize && number < MERGED_TIERS {
                 merges.push(tier.into_iter().map(SegmentMeta::id).collect());
             } else {
                 merges.extend(tier.into_iter().filter(|segment| is_sparse(segment)).map(|segment| vec![segment.id()]));

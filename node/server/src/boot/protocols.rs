@@ -41,10 +41,7 @@ pub async fn start(services: &Services, sockets: &Sockets, callout: Callout) -> 
     let config = &services.config;
     let place = (&**config, sockets);
     let pieces = Pieces::default();
-    let search = match config.search_index {
-        true => SearchIndex::start(services).map_err(not_started)?,
-        false => SearchIndex::default(),
-    };
+    let search = SearchIndex::start(services).map_err(not_started)?;
     let imap = Arc::new(imap(services, jmap_session(config, sockets), pieces.clone(), search.clone()).await?);
     let mailboxes = imap.mailboxes.clone();
     let (directory, contacts) = (services.directory.clone(), services.spam.contacts());

@@ -84,19 +84,22 @@ pub struct Backlog {
 }
 
 impl SearchIndex {
-    /// Starts indexing; it ends with `services.stop`.
+    /// Starts indexing, which ends with `services.stop`. An index that is switched off is deleted.
     ///
     /// # Errors
     /// When there is no thread for it.
     pub fn start(services: &Services) -> io::Result<SearchIndex> {
-        let has_documents = services.config.search_documents;
-        let documents = has_documents.then(|| Shared::start(services, Content::Documents)).transpose()?;
-        if !has_documents {
-            // It would keep the words of mail that is deleted meanwhile.
-            let folder = services.config.data.join(Content::Documents.folder());
-            services.runner.tasks.spawn_blocking(move || delete(&folder));
-        }
-        Ok(SearchIndex { messages: Shared::start(services, Content::Messages)?, documents })
+        let config = &services.config;
+        let start = |content: Content, is_on: bool| {
+            if !is_on {
+                // It would keep the text of mail that is deleted meanwhile.
+                let folder = config.data.join(content.folder());
+                services.runner.tasks.spawn_blocking(move || delete(&folder));
+            }
+            is_on.then(|| Shared::start(services, content)).transpose()
+        };
+        let documents = start(Content::Documents, config.search_index && config.search_documents)?;
+        Ok(SearchIndex { messages: start(Content::Messages, config.search_index)?.unwrap_or_default(), documents })
     }
 
     /// The messages that are still to be indexed.

@@ -7,6 +7,7 @@ mod server;
 use scan::{Scanned, Search, is_unspaced};
 use server::{ACCOUNTS, Inbox, Uids, start, wait_for_index};
 use std::fs;
+use tests::cluster::{PATIENCE, wait_until};
 use tests::node::Node;
 use tests::programs::installed;
 use tests::real_mail::real_mail;
@@ -239,6 +240,10 @@ fn words_are_found_under_wrong_labels_across_lines_and_with_their_symbols() {
     let node = start(&data, true);
     wait_for_index(&node, mail.len() + 1);
     check(&node, "indexed", &expected);
+
+    node.stop();
+    let _node = start(&data, false);
+    wait_until("the index is deleted", PATIENCE, || !data.join("search").exists());
 }
 
 #[test]

@@ -165,11 +165,10 @@ impl Compiler<'_> {
             "IN-REPLY-TO" => (Scope::InReplyTo, Key::InReplyTo(needle.clone())),
             _ => {
                 (self.needs.structure, self.needs.body) = (true, true);
-                let key = Key::Header(name.to_owned(), needle.clone());
+                let key = self.in_some_field(needle, Key::Header(name.to_owned(), needle.clone()));
                 // Decoding leaves such a name as it is.
                 let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
-                let name = Needle::new(name);
-                return self.in_some_field(if needle.is_empty() && is_plain { &name } else { needle }, key);
+                return if is_plain { self.in_some_field(&Needle::new(name), key) } else { key };
             }
         };
         self.needs.envelope = true;

@@ -334,7 +334,8 @@ mod tests {
             ("FUZZY SUBJECT \"one two\"", vec![Some(true), Some(false)], Some(false)),
             ("OR SUBJECT hello HEADER X-Odd \"\"", vec![Some(false), None], None),
             ("BODY it", vec![Some(true)], Some(true)),
-            ("HEADER X-Odd yes", vec![Some(false)], Some(false)),
+            ("HEADER X-Odd yes", vec![Some(false), None], Some(false)),
+            ("HEADER X-Odd yes", vec![None, Some(false)], Some(false)),
             ("SUBJECT \"\"", vec![], None),
         ] {
             let program = program(text);
