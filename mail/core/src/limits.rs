@@ -37,10 +37,10 @@ pub const BODY_PATIENCE_MAX: Duration = Duration::from_secs(9 * 60);
 pub const PROPOSE_AGAIN_WAIT: Duration = Duration::from_millis(100);
 /// Messages or objects from which an entry is followed by a pause. Fewer take no longer than a delivery or two.
 pub const BULK_ITEMS_MIN: u64 = 50;
-/// That pause at most, as a multiple of the entry's time: a busy shard spends a quarter of its time on a bulk command.
-pub const BULK_PAUSE_FACTOR_MAX: u64 = 3;
+/// That pause at most, as a multiple of the entry's time: a busy shard spends an eighth of its time on a bulk command.
+pub const BULK_PAUSE_FACTOR_MAX: u64 = 7;
 /// The longest such pause, since an entry may have been slow for another reason, such as an election.
-pub const BULK_PAUSE_MAX: Duration = Duration::from_millis(250);
+pub const BULK_PAUSE_MAX: Duration = Duration::from_millis(500);
 /// One answer of delegated work, below what a node decodes. Work with a larger one runs on the client's node.
 pub const DELEGATED_ANSWER_BYTES_MAX: usize = 60 * 1024 * 1024;
 /// How long a read waits for a leader: an election takes two seconds, and a client waits longer.

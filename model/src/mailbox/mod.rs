@@ -75,7 +75,7 @@ pub enum Rules {
     Format19,
     /// As `Format19` and `Retaining`, and a destroyed contact card is retained too.
     Retaining19,
-    /// As `Format19`. The reaping of a removed account records how far it has come.
+    /// As `Format19`. The reaping of a removed account or folder records how far it has come.
     Format20,
     /// As `Format20` and `Retaining19`.
     Retaining20,

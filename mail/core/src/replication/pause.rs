@@ -35,11 +35,11 @@ impl BulkEntry {
     }
 }
 
-/// As long as the entry `took`, for each other entry that has reached the local log meanwhile. `entries` includes its
-/// own. A node without a replica assumes one other.
+/// Twice as long as the entry `took`, for each other entry that has reached the local log meanwhile. `entries` includes
+/// its own. A node without a replica cannot count them, and pauses as long as it took.
 fn pause_after(took: Duration, entries: Option<u64>) -> Duration {
-    let others = entries.map_or(1, |entries| entries.saturating_sub(1));
-    (took * others.min(BULK_PAUSE_FACTOR_MAX) as u32).min(BULK_PAUSE_MAX)
+    let factor = entries.map_or(1, |entries| entries.saturating_sub(1).saturating_mul(2));
+    (took * factor.min(BULK_PAUSE_FACTOR_MAX) as u32).min(BULK_PAUSE_MAX)
 }
 
 fn is_bulk(command: &Command) -> bool {
@@ -88,7 +88,7 @@ mod tests {
     fn the_pause_grows_with_the_entries_that_have_waited() {
         let took = Duration::from_millis(5);
         let pause = |entries| pause_after(took, entries);
-        assert_eq!([0, 1, 2, 3].map(Some).map(pause), [Duration::ZERO, Duration::ZERO, took, 2 * took]);
+        assert_eq!([0, 1, 2, 3].map(Some).map(pause), [Duration::ZERO, Duration::ZERO, 2 * took, 4 * took]);
         assert_eq!(pause(Some(u64::MAX)), took * BULK_PAUSE_FACTOR_MAX as u32);
         assert_eq!(pause(None), took);
         assert_eq!(pause_after(Duration::from_secs(8), Some(2)), BULK_PAUSE_MAX);
