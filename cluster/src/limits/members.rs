@@ -65,7 +65,7 @@ pub const WITNESS_ROOM_PERCENT: u64 = 3;
 /// How long a promotion waits for the full nodes to confirm what the witness holds: several rounds of confirmations.
 pub const PROMOTION_RELEASE_TIMEOUT: Duration = Duration::from_secs(15);
 /// Interval of the leadership balancer.
-pub const BALANCE_INTERVAL: Duration = Duration::from_millis(500);
+pub const BALANCE_INTERVAL: Duration = Duration::from_millis(400);
 /// Leaderships that a node transfers per round: each transfer interrupts its group for a moment.
 pub const TRANSFERS_PER_ROUND: usize = 2;
 /// Time during which a node does not transfer the same group again.

@@ -57,7 +57,7 @@ pub const UNKNOWN_PEER_REPORTED_AFTER: Duration = Duration::from_secs(5);
 /// It is forgotten so long after its last attempt.
 pub const UNKNOWN_PEER_FORGOTTEN_AFTER: Duration = Duration::from_secs(10);
 /// Interval at which a node looks whether a link is suspect, and probes its links while one is.
-pub const LINK_CHECK_INTERVAL: Duration = Duration::from_millis(500);
+pub const LINK_CHECK_INTERVAL: Duration = Duration::from_millis(400);
 /// Interval of the probes otherwise. Only they notice a path that loses large packets.
 pub const LINK_PROBE_INTERVAL: Duration = Duration::from_secs(8);
 /// Timeout of such a probe: a dial fits.

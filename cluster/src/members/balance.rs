@@ -90,7 +90,7 @@ async fn transfer_leaderships(
         let Some(replica) = group.replica().filter(|replica| replica.leadership().here) else { continue };
         // A transfer would abort the snapshot, which is worth it only if this node should not lead at all.
         let may_lead = connected.contains(&context.node) && rows.state(context.node) == Some(NodeState::Active);
-        if may_lead && !id.is_directory() && has_learner(&replica, connected) {
+        if may_lead && !id.is_directory() && has_learner(context, &replica) {
             continue;
         }
         faults::mark_if("leadership kept after a transfer", || transferred.contains_key(&id));
@@ -111,8 +111,9 @@ async fn transfer_leaderships(
     }
 }
 
-fn has_learner(replica: &Replica, connected: &BTreeSet<NodeId>) -> bool {
-    let members = replica.members();
+/// Also an unfit node counts: the copy itself may be what makes its disk slow.
+fn has_learner(context: &NodeContext, replica: &Replica) -> bool {
+    let (members, connected) = (replica.members(), connected(context));
     members.nodes.iter().any(|(id, node)| !members.voters.contains(id) && connected.contains(node))
 }
 
