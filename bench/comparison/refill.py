@@ -31,7 +31,8 @@ PARTS = ("idle", "loaded", "restore")
 # Enough to pass the limit of a log, so that a small run sends snapshots too.
 MESSAGES_PER_USER = 1_000
 MESSAGES_AT_ONCE = 2_000
-BASELINE_S = 5
+# A node postpones indexing for up to 30 s of a burst, and is faster meanwhile.
+BURST_S, BASELINE_S = 30, 20
 # ext4 creates files slowly among inodes that it has freed within this time.
 FREED_INODES_S = 6
 LONG_S = 3_600
@@ -114,9 +115,12 @@ class Site(Cluster):
         self.kill(third)
         remove(self.nodes[third].data)
 
-    def prepare(self) -> None:
-        print(f"the Maildir has {read_all(self.maildir) / 1e9:.2f} GB", flush=True)
+    def prepare(self) -> int:
+        """Returns the bytes of the Maildir."""
+        size = read_all(self.maildir)
+        print(f"the Maildir has {size / 1e9:.2f} GB", flush=True)
         os.sync()
+        return size
 
     def rsync(self) -> float:
         began = time.monotonic()
@@ -173,17 +177,20 @@ def idle(site: Site, bars: Bars) -> None:
 
 
 def loaded(site: Site, bars: Bars, deliveries: Deliveries) -> None:
-    with deliveries.running():
-        time.sleep(BASELINE_S)
+    for seconds in (BURST_S, BASELINE_S):
+        with deliveries.running():
+            time.sleep(seconds)
     baseline = deliveries.rate
 
     site.lose_third()
-    site.prepare()
+    rsync_bytes = site.prepare()
     with deliveries.running():
         rsync_s = site.rsync()
     beside_rsync = deliveries.rate
     remove(site.directory / "rsync")
 
+    # The deliveries beside rsync have added to what is copied.
+    rsync_s *= site.prepare() / rsync_bytes
     with deliveries.running():
         seconds = site.replace()
     bars.at_most("loaded replacement/rsync", compare("loaded replacement", seconds, rsync_s), RSYNC_RATIO_MAX)
