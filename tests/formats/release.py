@@ -12,20 +12,24 @@ import base64
 import hashlib
 import hmac
 import http.client
+import http.server
 import imaplib
 import json
 import os
 import re
+import shutil
 import smtplib
 import socket
+import ssl
 import subprocess
 import sys
 import tarfile
 import tempfile
+import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -50,6 +54,18 @@ SOURCES = {
 }
 CALENDAR, BOOK = f"/dav/calendars/{ANN}/work/", f"/dav/addressbooks/{ANN}/contacts/"
 REMINDER = {"until": "2099-01-01T08:00:00Z"}
+AMY = "amy@new.example"
+LOGO = base64.b64decode(
+    "iVBORw0KGgoAAAANSUhEUgAAAAMAAAACCAIAAAASFvFNAAAAEElEQVR42mNsYIACJhiDAQAJvACESWjS7AAAAABJRU5ErkJggg=="
+)
+SETTINGS_OF_FORMAT_20 = {
+    "relay-spf": "include:spf.example.net",
+    "relay-provider": "relay.example:587=ses",
+    "dkim-sign": "relay.example:587=rsa",
+    # Points in dnsbl need it.
+    "junk-score": "50",
+    "dnsbl": "allow.example:2-3=-2",
+}
 
 
 class Node(harness_node.Node):
@@ -133,11 +149,12 @@ def sieve_response(stream: socket.socket, command: str) -> str:
 
 
 @contextmanager
-def running(binary: str, work: Path, format: int, relay_accepts: bool) -> Iterator[Node]:
+def running(binary: str, work: Path, format: int, relay_accepts: bool, fetches_feeds: bool = False) -> Iterator[Node]:
     relayed: list[Mail] = []
     with Sink(relayed.append, defers=not relay_accepts) as relay, Resolver() as dns:
         flags = ["--relay", f"127.0.0.1:{relay.server_address[1]}", "--dns", dns.address]
         flags += ["--scram-sha1"] if format >= 9 else []
+        flags += ["--push-networks", "127.0.0.1/32"] if fetches_feeds else []
 
         with Node(binary, work, flags, relayed) as node:
             try:
@@ -586,6 +603,132 @@ def use_format_19(node: Node, secrets: dict[str, Any]) -> None:
         assert "left@tenant.example" in node.cli("route", "explain", f"{alias}@tenant.example")
 
 
+class Feed(http.server.BaseHTTPRequestHandler):
+    """Has one calendar, at /holidays.ics."""
+
+    def do_GET(self) -> None:
+        self.send_response(200 if self.path == "/holidays.ics" else 404)
+        self.send_header("ETag", '"first"')
+        self.end_headers()
+        self.wfile.write(icalendar("VEVENT", "holiday", "DTSTART;VALUE=DATE:20990101").encode())
+
+
+def subscriptions(node: Node) -> dict[str, Any]:
+    """By the calendar's name."""
+    calendars = node.jmap("Calendar/get", properties=["name", "subscription"])["list"]
+    return {calendar["name"]: calendar["subscription"] for calendar in calendars}
+
+
+def fill_subscriptions(node: Node) -> None:
+    """Only this run may reach loopback, so no later one asks the feed's port."""
+    with http.server.HTTPServer(("127.0.0.1", 0), Feed) as server:
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        for name in "holidays", "missing":
+            url = f"http://127.0.0.1:{server.server_port}/{name}.ics"
+            node.jmap("Calendar/set", create={"new": {"name": name, "subscription": {"url": url}}})
+        wait_until("a feed is fetched", lambda: subscriptions(node)["holidays"]["fetchedAt"])
+        wait_until("a feed has failed", lambda: subscriptions(node)["missing"]["error"])
+        server.shutdown()
+
+
+def fill_reminders(node: Node) -> None:
+    work = next(calendar["id"] for calendar in node.jmap("Calendar/get")["list"] if calendar["name"] == "work")
+    alert = {"@type": "Alert", "action": "email", "trigger": {"@type": "OffsetTrigger", "offset": "-PT10M"}}
+    node.jmap("Calendar/set", update={work: {"defaultAlertsWithTime": {"1": alert}}})
+
+    start = f"DTSTART:{datetime.now(UTC) + timedelta(minutes=10, seconds=2):%Y%m%dT%H%M%SZ}"
+    alarm = "BEGIN:VALARM", "ACTION:EMAIL", "SUMMARY:soon", "DESCRIPTION:soon", "TRIGGER:-PT10M", "END:VALARM"
+    dentist = icalendar("VEVENT", "dentist", start, *alarm)
+    node.dav("PUT", f"/dav/calendars/{ANN}/calendar/dentist.ics", dentist, "text/calendar")
+    wait_until("the reminder is delivered", partial(has_mail, node, ANN, "INBOX", "dentist"))
+
+
+def add_calendar_mail(node: Node, sender: str, subject: str, method: str, event: str) -> str:
+    """Stores it as if delivered from an authenticated sender, and returns the id of the Email."""
+    lines = [
+        f"Delivered-To: {ANN}",
+        f"Authentication-Results: {HOST}; dkim=pass header.d={sender.partition('@')[2]}",
+        f"Received: by {HOST}",
+        f"From: {sender}",
+        f"Subject: {subject}",
+        f"Content-Type: text/calendar; method={method}",
+        "",
+        event.replace("BEGIN:VEVENT", f"METHOD:{method}\r\nBEGIN:VEVENT"),
+    ]
+    ok(node.imap(ANN).append("INBOX", "", "", "\r\n".join(lines).encode()))
+    return email_id(node, subject)
+
+
+def add_invitation(node: Node, day: int, sender: str = "desk@booking.example") -> str:
+    """Its sender is not its organiser."""
+    people = "ORGANIZER:mailto:zoe@example.net", f"ATTENDEE:mailto:{ANN}"
+    event = icalendar("VEVENT", "lunch", f"SEQUENCE:{day}", f"DTSTART:209902{day:02}T120000Z", *people)
+    return add_calendar_mail(node, sender, f"invitation{day}", "REQUEST", event)
+
+
+def decline_proposal(node: Node) -> None:
+    people = f"ORGANIZER:mailto:{ANN}", f"ATTENDEE:mailto:{BEN}"
+    review = icalendar("VEVENT", "review", "DTSTART:20990301T090000Z", *people)
+    node.dav("PUT", f"/dav/calendars/{ANN}/calendar/review.ics", review, "text/calendar")
+    event = icalendar("VEVENT", "review", "DTSTART:20990302T090000Z", *people)
+    proposal = add_calendar_mail(node, BEN, "counterproposal", "COUNTER", event)
+    assert node.jmap("CalendarEvent/inspect", emailId=proposal)["step"] == "reschedule"
+    node.jmap("CalendarEvent/apply", emailId=proposal, decline=True)
+
+
+def fill_format_20(node: Node) -> None:
+    (node.work / "logo.png").write_bytes(LOGO)
+    node.cli("domain", "add", "old.example")
+    for name in "amy", "retired":
+        node.cli("account", "add", f"{name}@old.example", "--password-stdin", text=PASSWORD)
+    ok(node.imap("retired@old.example").append("INBOX", "", "", message("before the rename")))
+    for command in [
+        "alias add all@old.example amy@old.example",
+        "alias senders all@old.example members @example.net",
+        "account remove retired@old.example --wait",
+        "domain brand --site --name Site --color 0a7d55",
+        "domain brand old.example --name Own --logo logo.png",
+        "domain directory old.example --off",
+        "domain rename old.example new.example",
+        "route add mx:*.mx.example=relay.example:25 tls:secure.example=verified closed@shop.example=reject",
+        f"route add archive-to:{AMY}=vault@example.net",
+        "queue limit mx:*.mx.example --per-minute 60",
+        *(f"settings set {name} {value}" for name, value in SETTINGS_OF_FORMAT_20.items()),
+    ]:
+        node.cli(*command.split())
+    node.deliver(AMY, message("for the vault"))
+    node.jmap("CalendarEvent/answer", emailId=add_invitation(node, 1), participationStatus="accepted")
+    decline_proposal(node)
+    fill_subscriptions(node)
+    fill_reminders(node)
+
+
+def use_format_20(node: Node) -> None:
+    wait_until("the archive's copy is sent", partial(node.has_relayed, b"end of for the vault"))
+    assert node.has_relayed(f"X-Envelope-To: {AMY}".encode())
+    assert is_refused(lambda: node.deliver("closed@shop.example", message("refused")))
+    for name, value in SETTINGS_OF_FORMAT_20.items():
+        assert value in node.cli("settings", "export"), name
+
+    for domain in "old", "new":
+        node.deliver(f"all@{domain}.example", message(f"to the {domain} name"))
+        wait_until("amy has new mail", partial(has_mail, node, AMY, "INBOX", f"to the {domain} name"))
+    assert node.listing("undelete", "retired@new.example")["restored"] == 1
+    for user, has_colleagues in (ANN, True), (AMY, False):
+        assert ("~directory" in node.dav("PROPFIND", f"/dav/addressbooks/{user}/", user=user)) == has_colleagues
+
+    client = http.client.HTTPSConnection("127.0.0.1", node.ports["https"], context=TLS, timeout=TIMEOUT_SECONDS)
+    client.request("GET", node.listing("domain", "brand", "new.example")["own"]["logo"]["path"])
+    assert client.getresponse().read() == LOGO
+
+    for day, sender, is_trusted in (2, "desk@booking.example", True), (3, "other@booking.example", False):
+        inspected = node.jmap("CalendarEvent/inspect", emailId=add_invitation(node, day, sender))
+        assert inspected["isSenderTrusted"] == is_trusted, sender
+    assert node.jmap("CalendarEvent/inspect", emailId=email_id(node, "counterproposal"))["step"] is None
+    assert len(node.jmap("CalendarEvent/query", filter={"uid": "holiday"})["ids"]) == 1
+    assert subscriptions(node)["missing"]["error"]
+
+
 def mailbox(imap: imaplib.IMAP4) -> dict[str, Any]:
     """Every folder of the user's own, with UIDs, flags, dates and hashes of the messages."""
     folders = {}
@@ -644,6 +787,12 @@ def observe(node: Node, format: int) -> dict[str, Any]:
         seen |= {kind: node.jmap(f"{kind}/get")["list"] for kind in ("AddressBook", "Calendar", "MaskedEmail")}
         seen["routes"] = [item["rule"] for item in node.listing("route", "list")["rules"]]
         seen["zone"] = node.listing("node", "list")[0]["zone"]
+    if format >= 20:
+        commands += ["domain brand --site", "domain brand new.example", "domain directory new.example"]
+        seen["certificate"] = ssl.get_server_certificate(("127.0.0.1", node.ports["https"]))
+        # The next refresh fails, since the feed is gone.
+        for calendar in seen["Calendar"]:
+            (calendar["subscription"] or {}).pop("error", None)
     return seen | {command: node.listing(*command.split()) for command in commands}
 
 
@@ -722,7 +871,7 @@ def archive_of(format: int) -> Path:
 
 
 def make(binary: str, format: int, work: Path) -> None:
-    with running(binary, work, format, relay_accepts=False) as node:
+    with running(binary, work, format, relay_accepts=False, fetches_feeds=format >= 20) as node:
         fill_format_2(node)
         secrets = fill_format_11(node) if format >= 11 else {}
         if format >= 12:
@@ -741,6 +890,8 @@ def make(binary: str, format: int, work: Path) -> None:
             fill_format_18(node)
         if format >= 19:
             secrets |= fill_format_19(node)
+        if format >= 20:
+            fill_format_20(node)
     # A start moves RocksDB's write-ahead log into tables, so that the archive has rows in both.
     with running(binary, work, format, relay_accepts=False) as node:
         node.deliver(ANN, message("after a restart"))
@@ -756,6 +907,9 @@ def make(binary: str, format: int, work: Path) -> None:
 def check(binary: str, format: int, work: Path) -> None:
     subprocess.run(["tar", "--no-same-owner", "-xf", archive_of(format), "-C", work], check=True)
     expected = json.loads((work / "expected.json").read_text())
+    if format >= 20:
+        # So the certificate must come from the cluster's row.
+        shutil.rmtree(work / "data/tls")
     with running(binary, work, format, relay_accepts=True) as node:
         assert_kept(expected["seen"], observe(node, format), f"format {format}")
         # First, because SCRAM is not offered while a login source exists.
@@ -776,6 +930,8 @@ def check(binary: str, format: int, work: Path) -> None:
             use_format_18(node)
         if format >= 19:
             use_format_19(node, expected["secrets"])
+        if format >= 20:
+            use_format_20(node)
         # Last, because it switches the spam filter on.
         if format >= 17:
             use_format_17(node)

@@ -26,6 +26,7 @@ from pathlib import Path
 
 from harness.clients import TLS
 from harness.node import Node
+from harness.resolver import Empty, Resolver
 
 Command = tuple[str, ...]
 
@@ -34,6 +35,9 @@ ANN = "ann@example.org"
 PASSWORD = "first of all"
 MESSAGE = b"From: bob@example.net\r\nSubject: hello\r\nMessage-ID: <1@example.net>\r\n\r\nworld\r\n"
 EVENT = "BEGIN:VCALENDAR\nBEGIN:VEVENT\nUID:{uid}\nDTSTART:20260101T090000Z\nEND:VEVENT\nEND:VCALENDAR\n"
+LOGO = base64.b64decode(
+    "iVBORw0KGgoAAAANSUhEUgAAAAMAAAACCAIAAAASFvFNAAAAEElEQVR42mNsYIACJhiDAQAJvACESWjS7AAAAABJRU5ErkJggg=="
+)
 BASIC = "Basic " + base64.b64encode(f"{ANN}:{PASSWORD}".encode()).decode()
 # An address of this process alone, and standard ports between the privileged and the ephemeral ones.
 HOST = f"127.99.{os.getpid() >> 8 & 255}.{os.getpid() & 255}"
@@ -45,6 +49,7 @@ EXIT_USAGE = 2
 # Each setting accepts one of these.
 VALUES = ['"a.example"', "true", "30", '"127.0.0.1:9"', '"127.0.0.1"', '"5d"', '"json"', '"127.0.0.0/8"']
 VALUES += ['"a@a.example"', '"a.example=127.0.0.1:9"', '"127.0.0.1:9=file"', '"MN1.a.b.c"', '"https://a.example"']
+VALUES += ['"127.0.0.1:9=none"']
 
 ROUTES = """
 /healthz /readyz /metrics /login /login/passkey /logout /contacts.vcf /mbox/scan /mail/config-v1.1.xml
@@ -58,6 +63,7 @@ ROUTES = """
 /import/X /export/X/X/X /message/X/X /message/X/X/attachments.zip /message/X/X/unsubscribe /inline/X/X/X/X /remote/X/X/X
 /login/sso /login/sso/callback /account/spam/digest /junk/X /jmap/calendar/X/X
 /.well-known/caldav /.well-known/carddav /dav /dav/ /dav/X /dav/published/X/X
+/jmap/api/ /simplelogin/api/alias/random/new /logo/X
 """
 
 # Command lines in order, with `< text` for standard input. Those that succeed are recorded, with their JSON fields.
@@ -211,6 +217,38 @@ STEPS = [
     "spam allow example.net --json",
     "spam unlist example.net --json",
     f"account leave {ANN} --hand-to dave@example.org --reply Gone --json",
+    f"account leave {ANN} --cancel-meetings --dry-run --json",
+    f"account enable {ANN} --json",
+    "domain brand --site --name Mail --color 0a7d55 --logo logo.png --json",
+    "domain brand example.org --name Example --json",
+    "domain directory example.org --off --json",
+    "domain export example.org domain.json",
+    "domain import domain.json --json",
+    "domain add old.example",
+    "account add amy@old.example --generate",
+    "alias add all@old.example amy@old.example",
+    "group add board amy@old.example dave@example.org --json",
+    "domain rename old.example new.example --dry-run --json",
+    "domain rename old.example new.example --json",
+    "account rename amy@new.example amy@example.org --json",
+    "group remove board dave@example.org --json",
+    "account export exported.csv --domain example.org",
+    "account remove amy@example.org --keep-references --dry-run --json",
+    "account remove amy@example.org --json",
+    "undelete bob@example.org --dry-run --json",
+    "undelete bob@example.org --json",
+    "domain alias a.example example.org --json",
+    "domain remove a.example --json",
+    "route add mx:*.mx.example=relay.example:25 tls:secure.example=verified closed@example.org=reject --json",
+    "route explain dan@secure.example --json",
+    "queue limit mx:*.mx.example --per-minute 60",
+    "cluster lost-mail --json",
+    "cluster lost-mail --remove --json",
+    "settings set dnsbl allow.example:2-3=-2",
+    "spam dns-lists show --json",
+    "spam dns-lists test --json",
+    "spam dns-lists on dnswl --json",
+    "spam dns-lists off --json",
 ]
 # Their exit codes are recorded.
 FAILURES = [
@@ -459,7 +497,7 @@ def running_node(binary: Binary) -> Iterator[str]:
     yield from (f"exit {binary.step(line).returncode}: {line}" for line in FAILURES)
 
 
-def node(binary: Binary) -> Iterator[str]:
+def node(binary: Binary, dns: Resolver) -> Iterator[str]:
     files = {
         "script.sieve": "keep;\n",
         "events.ics": EVENT.format(uid="imported"),
@@ -477,8 +515,9 @@ def node(binary: Binary) -> Iterator[str]:
     for name, text in files.items():
         (binary.directory / name).parent.mkdir(parents=True, exist_ok=True)
         (binary.directory / name).write_text(text)
+    (binary.directory / "logo.png").write_bytes(LOGO)
     flags = ["--hostname", "mail.example.org", "--bind", HOST, "--port-offset", str(PORT_OFFSET)]
-    flags += ["--dns", CLOSED_PORT, "--relay", CLOSED_PORT, "--log-format", "json"]
+    flags += ["--dns", dns.address, "--relay", CLOSED_PORT, "--log-format", "json"]
     environment = binary.environment | {"MAILNODE_LOG": "info,node=debug,mail=debug"}
 
     data = binary.directory / "data"
@@ -511,11 +550,12 @@ def freeze(present: set[str], version: str) -> None:
 def main() -> None:
     if len(sys.argv) not in (2, 3):
         sys.exit(__doc__)
-    with tempfile.TemporaryDirectory() as directory:
+    # A failing name server answers at once, while a closed port costs a timeout for each query.
+    with tempfile.TemporaryDirectory() as directory, Resolver(lambda _name, _kind: Empty.SERVFAIL) as dns:
         binary = Binary(sys.argv[1], Path(directory))
         lines = set(command_line(binary))
         flags = re.findall(r"^flag mailnode --(?!help$|version$)(\S+)", "\n".join(lines), re.MULTILINE)
-        lines.update(settings(binary, flags), node(binary))
+        lines.update(settings(binary, flags), node(binary, dns))
 
     if len(sys.argv) == 3:
         freeze(lines, sys.argv[2])

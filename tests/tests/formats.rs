@@ -157,6 +157,12 @@ fn the_release_of_format_18_opens_whole() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
 fn the_release_of_format_19_opens_whole() {
     check_release(19);
+}
+
+#[test]
+fn the_release_of_format_20_opens_whole() {
+    check_release(20);
 }
