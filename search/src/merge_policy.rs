@@ -1,4 +1,5 @@
 //! Which segments are merged: those of about one size, so that a message is rewritten once for each tenfold of the index.
+//! The largest are not merged further.
 
 use crate::limits::{DELETED_MAX, MERGE_FACTOR, MERGED_TIERS};
 use std::collections::BTreeMap;
@@ -30,4 +31,21 @@ impl MergePolicy for Tiered {
 
 fn is_sparse(segment: &SegmentMeta) -> bool {
     segment.num_deleted_docs() as f32 > DELETED_MAX * segment.max_doc() as f32
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use tantivy::Index;
+    use tantivy::schema::Schema;
+
+    #[test]
+    fn a_full_tier_is_merged_unless_its_segments_are_the_largest() {
+        let index = Index::create_in_ram(Schema::builder().build());
+        let merges = |documents| {
+            let segment = |_| index.new_segment_meta(SegmentId::generate_random(), documents);
+            Tiered.compute_merge_candidates(&Vec::from_iter((0..MERGE_FACTOR).map(segment))).len()
+        };
+        assert_eq!([9_999, 10_000].map(merges), [1, 0]);
+    }
 }

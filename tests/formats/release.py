@@ -707,8 +707,9 @@ def use_format_20(node: Node) -> None:
     wait_until("the archive's copy is sent", partial(node.has_relayed, b"end of for the vault"))
     assert node.has_relayed(f"X-Envelope-To: {AMY}".encode())
     assert is_refused(lambda: node.deliver("closed@shop.example", message("refused")))
+    exported = node.cli("settings", "export").splitlines()
     for name, value in SETTINGS_OF_FORMAT_20.items():
-        assert value in node.cli("settings", "export"), name
+        assert any(line.startswith(f"{name} ") and value in line for line in exported), (name, exported)
 
     for domain in "old", "new":
         node.deliver(f"all@{domain}.example", message(f"to the {domain} name"))

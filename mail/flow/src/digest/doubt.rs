@@ -56,6 +56,7 @@ mod tests {
             ("yes, 95 of 99; blocked=100 model=-5", false),
             ("yes, 100 of 5; gtube=100", false),
             ("no, 4 of 5; model=4", false),
+            ("no, 4 of 5; prior=4", false),
             ("no, 2 of 5; spf-fail=2", true),
         ] {
             assert_eq!(is_doubtful(&head(score), false, || true), expected, "{score}");

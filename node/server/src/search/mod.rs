@@ -184,7 +184,7 @@ fn delete(folder: &Path) {
     if let Err(error) = std::fs::remove_dir_all(folder)
         && error.kind() != io::ErrorKind::NotFound
     {
-        tracing::warn!(%error, "failed to delete the full-text index, will retry");
+        tracing::warn!(%error, "failed to delete the full-text index");
     }
 }
 
