@@ -27,6 +27,7 @@ import tarfile
 import tempfile
 import threading
 import time
+import tomllib
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
@@ -707,9 +708,9 @@ def use_format_20(node: Node) -> None:
     wait_until("the archive's copy is sent", partial(node.has_relayed, b"end of for the vault"))
     assert node.has_relayed(f"X-Envelope-To: {AMY}".encode())
     assert is_refused(lambda: node.deliver("closed@shop.example", message("refused")))
-    exported = node.cli("settings", "export").splitlines()
+    exported = tomllib.loads(node.cli("settings", "export"))
     for name, value in SETTINGS_OF_FORMAT_20.items():
-        assert any(line.startswith(f"{name} ") and value in line for line in exported), (name, exported)
+        assert value in str(exported[name]), name
 
     for domain in "old", "new":
         node.deliver(f"all@{domain}.example", message(f"to the {domain} name"))
