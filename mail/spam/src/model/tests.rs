@@ -308,3 +308,17 @@ fn good_newsletters_tell_nothing_about_lists() {
     samples.extend((0..32).map(|number| mark(Some(1), Ham, bulk(4, 1, number))));
     assert_eq!(model(&samples).points(Some(2), &list(99, 0)), Some(UNPROVEN_TENTHS_MAX));
 }
+
+#[test]
+fn a_line_of_spam_is_known_again_under_another_subject() {
+    let line = |subject: &str, text: &str| {
+        let header = format!("From: joe@sender.example\r\nMessage-ID: <1@sender.example>\r\nSubject: {subject}");
+        Features::of(&Excerpt::of(format!("{header}\r\n\r\n{text}\r\n").as_bytes()))
+    };
+    let (spam, ham) = ("cheap pills casino bonus winner claim your prize", "minutes agenda meeting budget review");
+    let pair =
+        |number| [(Spam, spam), (Ham, ham)].map(|(label, text)| mark(None, label, line(&format!("n{number}"), text)));
+    let model = model(&(0..60).flat_map(pair).collect::<Vec<_>>());
+
+    assert!(model.points(Some(1), &line("offer", spam)) >= Some(50));
+}

@@ -10,7 +10,7 @@ const BUCKETS: usize = 64;
 pub(super) const VARIANT_PERCENT: usize = 45;
 
 /// That above which two short messages have the same text. Their header alone may give them two thirds.
-pub(super) const COPY_PERCENT: usize = 90;
+pub(super) const COPY_PERCENT: usize = 85;
 
 /// An entry for each sample, by label.
 #[derive(Clone, Default)]
