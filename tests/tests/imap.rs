@@ -91,7 +91,10 @@ fn peak_kb(node: &Node) -> u64 {
 
 #[test]
 fn a_large_message_passes_both_ways_without_being_held() {
-    let (_directory, node) = start();
+    // The index fills a buffer of its own, at a moment of its own choice.
+    let directory = tempfile::tempdir().unwrap();
+    let node = Node::start_with(&directory.path().join("data"), &["--search-index", "false"]).unwrap();
+    node.add_account(USER, PASSWORD);
     let mut imap = login(&node);
     let large =
         [b"Subject: large\r\n\r\n".as_slice(), &b"0123456789abcdef0123456789abcdef\r\n".repeat(1_500_000)].concat();

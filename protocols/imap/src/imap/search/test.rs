@@ -405,7 +405,7 @@ mod tests {
         let long = format!("BODY {}", "x".repeat(300));
         for (text, expected) in [
             ("TEXT \"a b\" BODY c FROM d HEADER Message-ID e", &[true; 4][..]),
-            ("HEADER X-Odd yes HEADER X-Other \"\"", &[false, false]),
+            ("HEADER X-Odd yes HEADER X-Other \"\"", &[false; 3]),
             (long.as_str(), &[false]),
         ] {
             assert_eq!(Vec::from_iter(program(text).questions.iter().map(words::Question::is_sufficient)), expected);
