@@ -177,9 +177,9 @@ def idle(site: Site, bars: Bars) -> None:
 
 
 def loaded(site: Site, bars: Bars, deliveries: Deliveries) -> None:
-    for seconds in (BURST_S, BASELINE_S):
+    for period_s in (BURST_S, BASELINE_S):
         with deliveries.running():
-            time.sleep(seconds)
+            time.sleep(period_s)
     baseline = deliveries.rate
 
     site.lose_third()
