@@ -68,5 +68,5 @@ fn try_open(folder: &Path) -> Result<(Writer, Reader), Error> {
         return Err(Error::Damaged(format!("checksum mismatch in {}", file.display())));
     }
     let reader = Reader::open(index.clone(), columns)?;
-    Ok((Writer::new(index, columns, reader.clone()), reader))
+    Ok((Writer::new(index, folder.to_owned(), columns, reader.clone()), reader))
 }

@@ -5,6 +5,7 @@
 //! block. Knows texts and ids, not where they come from.
 #![forbid(unsafe_code)]
 
+mod erasure;
 mod error;
 mod index;
 mod limits;

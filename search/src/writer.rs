@@ -1,5 +1,6 @@
 //! Takes texts into the index. Nothing of it is seen, or kept in a crash, before the next commit.
 
+use crate::erasure::oldest_to_erase;
 use crate::limits::WRITER_BYTES;
 use crate::merge_policy::Tiered;
 use crate::reader::without_panic;
@@ -8,6 +9,8 @@ use crate::waiting::{Queued, Waiting};
 use crate::{Error, Reader};
 use model::AccountId;
 use model::mailbox::email::EmailId;
+use std::path::PathBuf;
+use std::time::SystemTime;
 use tantivy::indexer::IndexWriterOptions;
 use tantivy::{Index, IndexWriter, TantivyDocument};
 use words::Texts;
@@ -15,6 +18,7 @@ use words::Texts;
 /// The only writer of an index. Every method blocks. After an error what was not committed is lost.
 pub struct Writer {
     index: Index,
+    folder: PathBuf,
     columns: Columns,
     reader: Reader,
     waiting: Waiting,
@@ -23,8 +27,8 @@ pub struct Writer {
 }
 
 impl Writer {
-    pub(crate) fn new(index: Index, columns: Columns, reader: Reader) -> Writer {
-        Writer { index, columns, reader, waiting: Waiting::default(), open: None }
+    pub(crate) fn new(index: Index, folder: PathBuf, columns: Columns, reader: Reader) -> Writer {
+        Writer { index, folder, columns, reader, waiting: Waiting::default(), open: None }
     }
 
     /// Adds an Email, or replaces it.
@@ -113,6 +117,27 @@ impl Writer {
             self.reader.reload()?;
         }
         Ok(())
+    }
+
+    /// The text of removed Emails stays on disk until their segment is rewritten, and a large one may never be merged.
+    /// This rewrites the oldest such segment that was written before `time` and fits into `room` bytes. Everything has
+    /// to be committed first, because a merge may apply a later deletion.
+    ///
+    /// # Errors
+    /// As [`Self::add`].
+    pub fn erase_oldest(&mut self, time: SystemTime, room: u64) -> Result<(), Error> {
+        let Some(segment) = without_panic(|| oldest_to_erase(&self.index, &self.folder, time, room))? else {
+            return Ok(());
+        };
+
+        self.with_writer(|writer| {
+            // The merge policy may have taken the segment meanwhile.
+            if let Err(error) = writer.merge(&[segment]).wait() {
+                tracing::info!(%error, "failed to rewrite a segment of the full-text index, will retry");
+            }
+            writer.garbage_collect_files().wait().map(drop)
+        })?;
+        self.reader.reload()
     }
 
     /// Ends the threads and frees the memory until there is something to write again. What was not committed is lost.

@@ -8,6 +8,7 @@ use search::{Condition, Error, Field, Found, Phrase, Progress, Question, Reader,
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::time::{Duration, SystemTime};
 use words::{Scope, Substring, WordList};
 
 const ANN: AccountId = AccountId(7);
@@ -222,6 +223,32 @@ fn old_mail_is_rewritten_for_its_deletions_but_not_for_new_mail() {
     record(&mut writer, 300);
     writer.rest();
     assert!(!old.exists());
+}
+
+#[test]
+fn the_text_of_one_removed_email_is_erased_once_its_segment_is_old() {
+    let folder = tempfile::tempdir().unwrap();
+    let has_secret = || {
+        let contents = files(folder.path()).into_iter().map(|path| fs::read(path).unwrap());
+        contents.into_iter().any(|bytes| bytes.windows(9).any(|part| part == b"diagnosis"))
+    };
+    let (mut writer, reader) = open(folder.path()).unwrap();
+    (0..200).for_each(|number| writer.add(ANN, id(number), &texts("", "old")).unwrap());
+    writer.add(ANN, id(200), &texts("", "diagnosis")).unwrap();
+    record(&mut writer, 1);
+    writer.remove(ANN, id(200)).unwrap();
+    writer.commit().unwrap();
+    writer.rest();
+
+    let (now, hour) = (SystemTime::now(), Duration::from_secs(3600));
+    writer.erase_oldest(now - hour, u64::MAX).unwrap();
+    assert!(has_secret(), "it is too young");
+    writer.erase_oldest(now + hour, 100).unwrap();
+    assert!(has_secret(), "its copy would not fit");
+
+    writer.erase_oldest(now + hour, u64::MAX).unwrap();
+    assert!(!has_secret());
+    assert_eq!(find(&reader, ANN, "old"), Vec::from_iter(0..200));
 }
 
 #[test]

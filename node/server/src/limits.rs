@@ -85,6 +85,8 @@ pub const INDEX_KEPT_AFTER_SEARCH: Duration = Duration::from_secs(7 * 24 * 3600)
 pub const INDEX_KEPT_AFTER_DUTY: Duration = Duration::from_secs(24 * 3600);
 /// How often the index is checked for such accounts, which reads a row for each account.
 pub const INDEX_SWEEP_INTERVAL: Duration = Duration::from_secs(3600);
+/// The age from which a segment with removed mail is rewritten, one at each such check. Most of an index is written that often.
+pub const INDEX_ERASURE_AFTER: Duration = Duration::from_secs(14 * 24 * 3600);
 /// Accounts of a shard that are listed at a time: some 200 bytes each.
 pub const INDEXED_ACCOUNTS_AT_ONCE: usize = 1_000;
 /// Emails that are indexed from rows of one moment: old rows take space while they are read.

@@ -9,8 +9,8 @@ use super::news::Changed;
 use super::{Backlog, Content, Shared};
 use crate::limits::documents::IDLE_COMMIT_INTERVAL;
 use crate::limits::{
-    INDEX_COMMIT_INTERVAL, INDEX_GATHER, INDEX_IDLE_WAIT, INDEX_SWEEP_INTERVAL, INDEXED_ACCOUNTS_AT_ONCE,
-    INDEXING_RETRY_WAIT,
+    INDEX_COMMIT_INTERVAL, INDEX_ERASURE_AFTER, INDEX_GATHER, INDEX_IDLE_WAIT, INDEX_SWEEP_INTERVAL,
+    INDEXED_ACCOUNTS_AT_ONCE, INDEXING_RETRY_WAIT,
 };
 use cluster::Cluster;
 use mail::runner::JobHandle;
@@ -23,7 +23,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::{Instant, SystemTime};
 
 /// See the module. Blocks.
 pub struct Feeder {
@@ -241,7 +241,8 @@ impl Feeder {
         }
     }
 
-    /// Removes accounts that do not exist any more, have moved to other nodes, or have not been needed for long.
+    /// Removes accounts that do not exist any more, have moved to other nodes, or have not been needed for long. Erases
+    /// the text of removed mail.
     fn sweep(&mut self) -> Result<(), Trouble> {
         self.swept = Instant::now();
         let Ok(directory) = self.cluster.read_stale(GroupId::DIRECTORY) else { return Ok(()) };
@@ -257,7 +258,13 @@ impl Feeder {
         for account in expired {
             self.remove(account)?;
         }
-        Ok(())
+
+        drop(directory);
+        if self.is_changed {
+            self.commit()?;
+        }
+        let room = self.cluster.store().space().room();
+        Ok(self.writer.erase_oldest(SystemTime::now() - INDEX_ERASURE_AFTER, room)?)
     }
 
     /// Removes all of an account.
