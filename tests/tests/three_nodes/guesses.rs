@@ -15,6 +15,10 @@ fn login(node: SocketAddr, user: &str, password: &str) -> String {
     imap.command(&format!("LOGIN \"{user}\" \"{password}\"")).unwrap().status
 }
 
+fn is_refused(node: SocketAddr, guess: &str) -> bool {
+    login(node, USER, guess).starts_with("NO [UNAVAILABLE]")
+}
+
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn guesses_on_one_node_are_refused_on_the_others() {
@@ -24,8 +28,10 @@ fn guesses_on_one_node_are_refused_on_the_others() {
     }
     let nodes = [0, 1, 2].map(|node| cluster.address(node, "imap"));
     thread::scope(|scope| {
-        for _ in 0..20 {
-            scope.spawn(|| while !login(nodes[0], USER, "wrong").starts_with("NO [UNAVAILABLE]") {});
+        for guesser in 0..20 {
+            scope.spawn(move || {
+                (0..GUESSES_MAX).any(|number| is_refused(nodes[0], &format!("wrong {guesser} {number}")))
+            });
         }
     });
     for node in [nodes[1], nodes[2]] {
@@ -33,7 +39,7 @@ fn guesses_on_one_node_are_refused_on_the_others() {
         cluster.wait_for("a refusal on a node that nobody guessed at", PATIENCE, || {
             guesses += 1;
             assert!(guesses < GUESSES_MAX, "the node counts alone");
-            login(node, USER, "wrong").starts_with("NO [UNAVAILABLE]").then_some(())
+            is_refused(node, &format!("wrong {guesses}")).then_some(())
         });
     }
     for node in nodes {

@@ -21,7 +21,7 @@ pub use network::{Key, address as address_of, network as network_of};
 use crate::limits::logins::{
     ACCOUNT_RULE, ADDRESS_RULE, CHECKS_WAITING_MAX, COUNTERS_MAX, FAILURE_PAUSE_MAX, FAILURE_PAUSE_MIN,
     FAILURES_PER_DOUBLING, GUESSING_FAILURES_MIN, KNOWN_AT_ONCE_MAX, KNOWN_MAX, KNOWN_RULE, KNOWN_WAIT, NETWORK_RULE,
-    NEWS_MAX, NEWS_WAITING_MAX, REFUSAL_PAUSE, UNDER_WAY_AT_SOURCES_MAX, UNDER_WAY_MAX,
+    NEWS_MAX, NEWS_WAITING_MAX, REFUSAL_PAUSE, REPEAT_RULE, UNDER_WAY_AT_SOURCES_MAX, UNDER_WAY_MAX,
 };
 use cluster::Clock;
 use cluster::runtime::{Instant, sleep, sleep_until};
@@ -32,7 +32,7 @@ use mail_core::metrics::Metrics;
 use model::UnixMillis;
 use network::Namer;
 use parking_lot::Mutex;
-use protocols::sasl::Mechanism;
+use protocols::sasl::{Mechanism, Password};
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::io;
@@ -74,6 +74,8 @@ struct State {
     networks: Counters,
     accounts: Counters,
     at_known: Counters,
+    /// By name, address and wrong password. Other nodes are not told.
+    repeats: Counters,
     known: Known,
     /// Failures here that the other nodes have not been told of.
     failures: HashMap<(Kind, Key), u32>,
@@ -137,6 +139,9 @@ pub enum Reason {
     /// Unchecked: too many failures for the account, and it never logged in from this network.
     #[error("too many failures for this account from unknown networks")]
     AccountFull,
+    /// Unchecked: this password has failed too often for the name and the address.
+    #[error("too many failures with this password")]
+    Repeated,
     /// Unchecked: too many attempts under way.
     #[error("too many attempts at once")]
     Busy,
@@ -154,6 +159,7 @@ impl Logins {
             networks: Counters::new(NETWORK_RULE, COUNTERS_MAX),
             accounts: Counters::new(ACCOUNT_RULE, COUNTERS_MAX),
             at_known: Counters::new(KNOWN_RULE, COUNTERS_MAX),
+            repeats: Counters::new(REPEAT_RULE, COUNTERS_MAX),
             known: Known::new(KNOWN_MAX),
             failures: HashMap::new(),
             became_known: Vec::new(),
@@ -198,6 +204,7 @@ impl Logins {
                     client: *client,
                     name,
                     typed: None,
+                    guess: None,
                     in_network,
                     charged,
                     queue,
@@ -210,13 +217,51 @@ impl Logins {
                 }
                 Ok(attempt)
             }
-            Err(reason) => {
-                self.shared.metrics.logins_refused.increment();
-                log(client, &name, reason);
-                sleep(REFUSAL_PAUSE).await;
-                Err(Refused)
-            }
+            Err(reason) => Err(self.refuse(client, &name, reason).await),
         }
+    }
+
+    /// As [`Self::begin`]. A device that keeps sending an old password guesses nothing, and must not lock out others at
+    /// its address. So a password that is [rejected](Attempt::rejected) again has a bound of its own.
+    ///
+    /// # Errors
+    /// [`Refused`].
+    pub async fn begin_with(&self, client: &Client, name: &str, password: &Password) -> Result<Attempt, Refused> {
+        if self.is_known(client, name) {
+            return self.begin(client, name).await;
+        }
+
+        let guess = self.shared.namer.guess(&login_name(name), client.peer, password);
+        let failures = self.shared.state.lock().repeats.failures(guess, self.now());
+        if failures >= REPEAT_RULE.failures_max {
+            return Err(self.refuse(client, &login_name(name), Reason::Repeated).await);
+        }
+
+        let mut attempt = self.begin(client, name).await?;
+        attempt.guess = Some(guess);
+        if failures > 0 {
+            attempt.queue = Queue::Guessing(network::network(client.peer));
+        }
+        Ok(attempt)
+    }
+
+    async fn refuse(&self, client: &Client, name: &str, reason: Reason) -> Refused {
+        self.shared.metrics.logins_refused.increment();
+        log(client, name, reason);
+        sleep(REFUSAL_PAUSE).await;
+        Refused
+    }
+
+    /// Counts a wrong guess, and says whether it was counted already.
+    fn repeats(&self, guess: Key) -> bool {
+        let now = self.now();
+        let repeats = &mut self.shared.state.lock().repeats;
+        let failures = repeats.failures(guess, now);
+        // A burst must not put off the next check.
+        if failures < REPEAT_RULE.failures_max {
+            repeats.add(guess, 1, now);
+        }
+        failures > 0
     }
 
     /// An exchange failed before its name could be looked up. It counts for the address and is answered late.
@@ -380,6 +425,8 @@ pub struct Attempt {
     name: String,
     /// The name as the client wrote it, which may lack the domain.
     typed: Option<Box<str>>,
+    /// Its name, address and password, in an unknown network.
+    guess: Option<Key>,
     in_network: Key,
     charged: Vec<(Kind, Key)>,
     queue: Queue,
@@ -426,6 +473,15 @@ impl Attempt {
         log(&self.client, &self.name, reason);
         drop(self);
         sleep_until(answer_at).await;
+    }
+
+    /// As [`Self::failed`], for a credential that is certainly wrong.
+    pub async fn rejected(mut self, reason: Reason) {
+        if self.guess.is_some_and(|guess| self.logins.repeats(guess)) {
+            self.close();
+            self.charged.clear();
+        }
+        self.failed(reason).await;
     }
 
     /// Lets [`Self::succeeded`] recognise the name as the client wrote it.

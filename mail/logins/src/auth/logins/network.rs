@@ -1,6 +1,7 @@
 //! Under which keys a peer's failures are counted: its address, its network, and with an account.
 
 use hmac::{Hmac, Mac};
+use protocols::sasl::Password;
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
 use std::net::IpAddr;
@@ -63,6 +64,11 @@ impl Namer {
     /// An account at a peer's address.
     pub fn account_at_address(&self, name: &str, peer: IpAddr) -> Key {
         self.pair(b"address\0", name, address(peer))
+    }
+
+    /// A password that is tried for an account at a peer's address.
+    pub fn guess(&self, name: &str, peer: IpAddr, password: &Password) -> Key {
+        self.key(&[b"guess\0", &self.account_at_address(name, peer).bytes(), password.as_bytes()])
     }
 
     fn pair(&self, purpose: &[u8], name: &str, place: Option<Key>) -> Key {

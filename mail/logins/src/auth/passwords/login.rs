@@ -91,7 +91,8 @@ impl Passwords {
         password: &Password,
     ) -> Result<Passed, AuthError> {
         let may_be_external = self.may_be_external(username)?;
-        let attempt = self.shared.logins.begin(client, username).await.map_err(|Refused| AuthError::Unavailable)?;
+        let attempt = self.shared.logins.begin_with(client, username, password).await;
+        let attempt = attempt.map_err(|Refused| AuthError::Unavailable)?;
         let queue = attempt.queue();
         if !may_be_external {
             return settle(attempt, self.check_twice(client, queue, username, password).await).await;
@@ -143,10 +144,14 @@ impl Passwords {
 async fn settle(attempt: Attempt, checked: Result<Checked, AuthError>) -> Result<Passed, AuthError> {
     match checked {
         Ok(Checked::Right(account, grant)) => Ok((attempt, account, grant)),
-        Ok(Checked::Wrong { reason, certain }) => {
+        Ok(Checked::Wrong { reason, certain: true }) => {
+            attempt.rejected(reason).await;
+            Err(AuthError::BadCredentials)
+        }
+        // A minority cannot verify that it is wrong, so a client must not discard it (I10).
+        Ok(Checked::Wrong { reason, certain: false }) => {
             attempt.failed(reason).await;
-            // A minority cannot verify that it is wrong, so a client must not discard it (I10).
-            Err(if certain { AuthError::BadCredentials } else { AuthError::Unavailable })
+            Err(AuthError::Unavailable)
         }
         Err(error) => {
             attempt.not_checked();

@@ -173,8 +173,8 @@ async fn a_flood_of_wrong_passwords_is_not_checked_and_the_owner_is() {
     let owner = Client { peer: std::net::Ipv4Addr::new(198, 51, 100, 1).into(), ..client() };
     passwords.verify(&owner, "ann@example.org", &password("correct horse")).await.unwrap();
     let mut answers = Vec::new();
-    for _ in 0..30 {
-        answers.push(passwords.verify(&client(), "ann@example.org", &password("wrong")).await);
+    for number in 0..30 {
+        answers.push(passwords.verify(&client(), "ann@example.org", &password(&format!("wrong {number}"))).await);
     }
     let wrong = answers.iter().filter(|answer| **answer == Err(AuthError::BadCredentials)).count();
     // Twenty, and those that were forgiven meanwhile.
@@ -183,6 +183,23 @@ async fn a_flood_of_wrong_passwords_is_not_checked_and_the_owner_is() {
     assert!(passwords.verify(&owner, "ann@example.org", &password("correct horse")).await.is_ok());
     let elsewhere = Client { peer: std::net::Ipv4Addr::new(203, 0, 113, 1).into(), ..client() };
     assert!(passwords.verify(&elsewhere, "ann@example.org", &password("correct horse")).await.is_ok());
+}
+
+#[tokio::test(start_paused = true)]
+async fn a_device_that_repeats_an_old_password_locks_out_nobody_else() {
+    let passwords = passwords();
+    for name in ["gone@example.org", "ann@example.org"] {
+        let mut answers = Vec::new();
+        for _ in 0..30 {
+            answers.push(passwords.verify(&client(), name, &password("old")).await.unwrap_err());
+        }
+        assert_eq!(answers[..20], [AuthError::BadCredentials; 20], "{name}");
+        assert_eq!(answers[20..], [AuthError::Unavailable; 10], "{name}");
+    }
+
+    assert!(passwords.verify(&client(), "ann@example.org", &password("correct horse")).await.is_ok());
+    let at_home = passwords.verify(&client(), "ann@example.org", &password("old")).await;
+    assert_eq!(at_home, Err(AuthError::BadCredentials));
 }
 
 #[tokio::test(start_paused = true)]
