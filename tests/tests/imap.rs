@@ -113,6 +113,28 @@ fn a_large_message_passes_both_ways_without_being_held() {
 
 #[test]
 #[ignore = "long: .ci/full processes"]
+fn a_large_text_is_indexed_without_being_held() {
+    let directory = tempfile::tempdir().unwrap();
+    let data = directory.path().join("data");
+    let node = Node::start_with(&data, &["--message-size", "80M"]).unwrap();
+    node.add_account(USER, PASSWORD);
+    let mut imap = login(&node);
+    imap.append("Drafts", "", b"Subject: small\r\n\r\nbody\r\n").unwrap();
+    wait_until("the small message is indexed", PATIENCE, || indexed(&data) >= 2);
+    fs::write(format!("/proc/{}/clear_refs", node.pid()), "5").unwrap();
+    let (before, documents) = (peak_kb(&node), indexed(&data));
+
+    let large =
+        [b"Subject: large\r\n\r\n".as_slice(), &b"0123456789abcdef0123456789abcdef\r\n".repeat(2_400_000)].concat();
+    assert!(imap.append("INBOX", "", &large).unwrap().status.starts_with("OK"));
+    wait_until("the large message is indexed", PATIENCE, || indexed(&data) > documents);
+
+    let (size, rise) = (large.len() / 1_000, peak_kb(&node).saturating_sub(before));
+    assert!(rise < 75_000, "a message of {size} kB raised the peak by {rise} kB");
+}
+
+#[test]
+#[ignore = "long: .ci/full processes"]
 fn clients_that_do_not_read_hold_up_nobody() {
     let (_directory, node) = start();
     let mut imap = login(&node);
