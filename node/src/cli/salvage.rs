@@ -23,9 +23,10 @@ pub(super) fn run(data: &Path, directory: &Path, consent: Consent) -> Result<Exi
     if is_inexact {
         print(INEXACT)?;
     }
+    let outlook = if messages == 0 { "" } else { " They are being put back; see: mailnode cluster set-aside" };
     print(&format!(
-        "Messages that only it had: {messages}. They are being put back; see: mailnode cluster set-aside\n\
-         So are its events and contacts; for those that both sides have changed, see: mailnode audit\n\
+        "Messages that only it had: {messages}.{outlook}\n\
+         Its events and contacts are being put back; for those that both sides have changed, see: mailnode audit\n\
          Any message that was sound only there is repaired; check with: mailnode verify\n\
          Its other changes, such as flags, filters, passwords and settings, are not taken over.\n"
     ))?;
