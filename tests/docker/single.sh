@@ -68,18 +68,21 @@ printf '%s\n' "$before"
 grep -q "^1 small $small\$" <<<"$before" || fail "the small message did not come back as it was sent"
 grep -q "^2 large $large\$" <<<"$before" || fail "the large message did not come back as it was sent"
 
-step "mail on port 25 through Docker's proxy is a finding; that of users was none"
-status_has "container's gateway" && fail "submitted mail counts as hidden"
-printf 'Subject: hidden\r\n\r\ntext\r\n' |
-  curl -sS --noproxy '*' "smtp://127.0.0.1:$(port 25)" --mail-from bob@example.com --mail-rcpt admin@example.org -T -
-status_has "container's gateway" || fail "status does not name the gateway"
+# An earlier release has neither finding.
+if [ -z "${FIRST_IMAGE-}" ]; then
+  step "mail on port 25 through Docker's proxy is a finding; that of users was none"
+  status_has "container's gateway" && fail "submitted mail counts as hidden"
+  printf 'Subject: hidden\r\n\r\ntext\r\n' |
+    curl -sS --noproxy '*' "smtp://127.0.0.1:$(port 25)" --mail-from bob@example.com --mail-rcpt admin@example.org -T -
+  status_has "container's gateway" || fail "status does not name the gateway"
 
-step "a backup in the container's layer or in memory is a warning, and stays a finding"
-cli backup set /var/backups/mailnode 2>&1 | grep "warning: .*container's own layer" || fail "no warning of the layer"
-wait_until 60 "status names the layer" status_has "container's own layer"
-cli backup set /dev/shm/backup 2>&1 | grep 'warning: .*tmpfs' || fail "no warning of the tmpfs"
-cli backup off
-wait_until 60 "the finding ends" status_lacks 'the backup in'
+  step "a backup in the container's layer or in memory is a warning, and stays a finding"
+  cli backup set /var/backups/mailnode 2>&1 | grep "warning: .*container's own layer" || fail "no warning of the layer"
+  wait_until 60 "status names the layer" status_has "container's own layer"
+  cli backup set /dev/shm/backup 2>&1 | grep 'warning: .*tmpfs' || fail "no warning of the tmpfs"
+  cli backup off
+  wait_until 60 "the finding ends" status_lacks 'the backup in'
+fi
 
 step "SIGKILL, then another container on the same volume"
 docker kill "$name" >/dev/null
