@@ -22,8 +22,8 @@ pub const NETWORK_RULE: Rule = Rule { failures_max: 60, forgiven_every: Duration
 /// Failures for one account name, existing or not, from networks where it never logged in: 2,400 guesses a day for all
 /// networks of the world together. Over it, only known networks may try.
 pub const ACCOUNT_RULE: Rule = Rule { failures_max: 100, forgiven_every: Duration::from_secs(36) };
-/// Failures with one name and password from one address, in a network where the account never logged in. While one is not
-/// forgiven, further ones count only here, and the password is checked again within this time.
+/// Failures with one name and password from one address. While one is not forgiven, further ones count only here. Over
+/// it, the password is refused unchecked in networks where the account never logged in.
 pub const REPEAT_RULE: Rule = Rule { failures_max: 20, forgiven_every: Duration::from_secs(300) };
 /// Failures for one account from one address in a network where it has logged in: a telephone that still has the old
 /// password must not lock its owner's laptop out. Over it, checks wait [`KNOWN_WAIT`], [`KNOWN_AT_ONCE_MAX`] at a time.

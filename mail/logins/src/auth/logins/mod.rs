@@ -16,7 +16,7 @@ mod tests;
 
 pub use counters::Counters;
 pub use fair_queue::{Queue, Turn, Turns};
-pub use network::{Key, address as address_of, network as network_of};
+pub use network::{Guess, Key, address as address_of, network as network_of};
 
 use crate::limits::logins::{
     ACCOUNT_RULE, ADDRESS_RULE, CHECKS_WAITING_MAX, COUNTERS_MAX, FAILURE_PAUSE_MAX, FAILURE_PAUSE_MIN,
@@ -32,7 +32,7 @@ use mail_core::metrics::Metrics;
 use model::UnixMillis;
 use network::Namer;
 use parking_lot::Mutex;
-use protocols::sasl::{Mechanism, Password};
+use protocols::sasl::Mechanism;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
 use std::io;
@@ -74,7 +74,7 @@ struct State {
     networks: Counters,
     accounts: Counters,
     at_known: Counters,
-    /// By name, address and wrong password. Other nodes are not told.
+    /// By name, address and [`Guess`]. Other nodes are not told.
     repeats: Counters,
     known: Known,
     /// Failures here that the other nodes have not been told of.
@@ -221,19 +221,15 @@ impl Logins {
         }
     }
 
-    /// As [`Self::begin`]. A device that keeps sending an old password guesses nothing, and must not lock out others at
-    /// its address. So a password that is [rejected](Attempt::rejected) again has a bound of its own.
+    /// As [`Self::begin`]. A device that keeps sending an old password guesses nothing, and must lock out neither its
+    /// owner nor others at its address. So a guess that is [rejected](Attempt::rejected) again is counted apart.
     ///
     /// # Errors
     /// [`Refused`].
-    pub async fn begin_with(&self, client: &Client, name: &str, password: &Password) -> Result<Attempt, Refused> {
-        if self.is_known(client, name) {
-            return self.begin(client, name).await;
-        }
-
-        let guess = self.shared.namer.guess(&login_name(name), client.peer, password);
+    pub async fn begin_with(&self, client: &Client, name: &str, guess: Guess<'_>) -> Result<Attempt, Refused> {
+        let guess = self.shared.namer.guess(&login_name(name), client.peer, guess);
         let failures = self.shared.state.lock().repeats.failures(guess, self.now());
-        if failures >= REPEAT_RULE.failures_max {
+        if failures >= REPEAT_RULE.failures_max && !self.is_known(client, name) {
             return Err(self.refuse(client, &login_name(name), Reason::Repeated).await);
         }
 
@@ -252,8 +248,8 @@ impl Logins {
         Refused
     }
 
-    /// Counts a wrong guess, and says whether it was counted already.
-    fn repeats(&self, guess: Key) -> bool {
+    /// Counts a wrong guess, and says how often it had failed before.
+    fn count_guess(&self, guess: Key) -> u32 {
         let now = self.now();
         let repeats = &mut self.shared.state.lock().repeats;
         let failures = repeats.failures(guess, now);
@@ -261,7 +257,7 @@ impl Logins {
         if failures < REPEAT_RULE.failures_max {
             repeats.add(guess, 1, now);
         }
-        failures > 0
+        failures
     }
 
     /// An exchange failed before its name could be looked up. It counts for the address and is answered late.
@@ -425,7 +421,7 @@ pub struct Attempt {
     name: String,
     /// The name as the client wrote it, which may lack the domain.
     typed: Option<Box<str>>,
-    /// Its name, address and password, in an unknown network.
+    /// What its repeats are counted under.
     guess: Option<Key>,
     in_network: Key,
     charged: Vec<(Kind, Key)>,
@@ -469,19 +465,27 @@ impl Attempt {
     /// duration would show which accounts exist: an imported hash is slower or faster than ours.
     pub async fn failed(mut self, reason: Reason) {
         self.close();
-        let answer_at = self.starts_at + self.logins.count(&self.charged);
-        log(&self.client, &self.name, reason);
-        drop(self);
-        sleep_until(answer_at).await;
+        let pause = self.logins.count(&self.charged);
+        self.answer_after(pause, reason).await;
     }
 
     /// As [`Self::failed`], for a credential that is certainly wrong.
     pub async fn rejected(mut self, reason: Reason) {
-        if self.guess.is_some_and(|guess| self.logins.repeats(guess)) {
-            self.close();
-            self.charged.clear();
+        let before = self.guess.map_or(0, |guess| self.logins.count_guess(guess));
+        if before == 0 {
+            return self.failed(reason).await;
         }
-        self.failed(reason).await;
+
+        self.close();
+        self.logins.shared.metrics.logins_failed.increment();
+        self.answer_after(pause_after(before + 1), reason).await;
+    }
+
+    async fn answer_after(self, pause: Duration, reason: Reason) {
+        let answer_at = self.starts_at + pause;
+        log(&self.client, &self.name, reason);
+        drop(self);
+        sleep_until(answer_at).await;
     }
 
     /// Lets [`Self::succeeded`] recognise the name as the client wrote it.

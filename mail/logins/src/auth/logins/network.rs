@@ -46,6 +46,15 @@ fn mask(bits: u32) -> u128 {
     u128::MAX.checked_shl(128 - bits).unwrap_or(0)
 }
 
+/// A password that is tried. It is another guess once the account has another password.
+#[derive(Clone, Copy)]
+pub struct Guess<'a> {
+    /// What the client has sent.
+    pub password: &'a Password,
+    /// The hash of the account's password; empty without one.
+    pub stored: &'a str,
+}
+
 /// Makes keys of names under a secret of the cluster, so that neither memory nor file nor messages name accounts.
 #[derive(Clone)]
 pub struct Namer(pub [u8; 32]);
@@ -66,9 +75,10 @@ impl Namer {
         self.pair(b"address\0", name, address(peer))
     }
 
-    /// A password that is tried for an account at a peer's address.
-    pub fn guess(&self, name: &str, peer: IpAddr, password: &Password) -> Key {
-        self.key(&[b"guess\0", &self.account_at_address(name, peer).bytes(), password.as_bytes()])
+    /// A guess for an account at a peer's address.
+    pub fn guess(&self, name: &str, peer: IpAddr, Guess { password, stored }: Guess<'_>) -> Key {
+        let at_address = self.account_at_address(name, peer).bytes();
+        self.key(&[b"guess\0", &at_address, stored.as_bytes(), b"\0", password.as_bytes()])
     }
 
     fn pair(&self, purpose: &[u8], name: &str, place: Option<Key>) -> Key {

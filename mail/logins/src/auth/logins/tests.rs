@@ -220,3 +220,15 @@ async fn a_login_as_somebody_else_makes_no_network_known() {
     let address = address_of(peer.peer).unwrap();
     assert_eq!(logins.shared.state.lock().addresses.failures(address, logins.now()), 1, "it counts as given up");
 }
+
+#[tokio::test(start_paused = true)]
+async fn a_repeated_guess_is_checked_again_once_the_account_has_another_password() {
+    let (logins, peer) = (logins(), client("192.0.2.1"));
+    let password = &protocols::sasl::Password::new("on the phone".to_owned());
+    let begin = |stored| logins.begin_with(&peer, "ann@example.org", Guess { password, stored });
+    for _ in 0..REPEAT_RULE.failures_max {
+        begin("first hash").await.ok().unwrap().rejected(Reason::WrongPassword).await;
+    }
+    assert!(begin("first hash").await.is_err());
+    assert!(begin("second hash").await.is_ok());
+}

@@ -1,7 +1,7 @@
 //! One login by password: tries the account's credentials in order, and counts a wrong one as a guess.
 
 use super::{Account, AuthError, Grant, Known, Passwords, credential};
-use crate::auth::logins::{Attempt, Client, Queue, Reason, Refused};
+use crate::auth::logins::{Attempt, Client, Guess, Queue, Reason, Refused};
 use futures::future::BoxFuture;
 use model::AccountId;
 use protocols::sasl::Password;
@@ -91,7 +91,9 @@ impl Passwords {
         password: &Password,
     ) -> Result<Passed, AuthError> {
         let may_be_external = self.may_be_external(username)?;
-        let attempt = self.shared.logins.begin_with(client, username, password).await;
+        let known = self.known(username)?;
+        let stored = standing(known.as_ref()).map_or("", |(hash, _)| hash);
+        let attempt = self.shared.logins.begin_with(client, username, Guess { password, stored }).await;
         let attempt = attempt.map_err(|Refused| AuthError::Unavailable)?;
         let queue = attempt.queue();
         if !may_be_external {

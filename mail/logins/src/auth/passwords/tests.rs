@@ -198,8 +198,20 @@ async fn a_device_that_repeats_an_old_password_locks_out_nobody_else() {
     }
 
     assert!(passwords.verify(&client(), "ann@example.org", &password("correct horse")).await.is_ok());
-    let at_home = passwords.verify(&client(), "ann@example.org", &password("old")).await;
-    assert_eq!(at_home, Err(AuthError::BadCredentials));
+}
+
+#[tokio::test(start_paused = true)]
+async fn at_home_an_old_password_is_always_called_wrong_and_does_not_delay_the_right_one() {
+    let (passwords, home, old) = (passwords(), client(), password("old"));
+    passwords.logins().begin(&home, "ann@example.org").await.ok().unwrap().succeeded("ann@example.org");
+    for _ in 0..6 {
+        let calendars = (0..8).map(|_| passwords.verify(&home, "ann@example.org", &old));
+        assert_eq!(futures::future::join_all(calendars).await, [const { Err(AuthError::BadCredentials) }; 8]);
+    }
+
+    let before = tokio::time::Instant::now();
+    assert!(passwords.verify(&home, "ann@example.org", &password("correct horse")).await.is_ok());
+    assert!(before.elapsed() < crate::limits::logins::KNOWN_WAIT);
 }
 
 #[tokio::test(start_paused = true)]
