@@ -15,7 +15,7 @@ pub const OUTAGE_WARNING_INTERVAL: Duration = Duration::from_secs(60);
 /// How long an accepted password or token is not checked again. JMAP clients send it with every request.
 pub const ACCEPTED_LIFETIME: Duration = Duration::from_secs(60);
 /// How long a rejected password or token is not checked again. Mail programs repeat a stale one, which would use up a
-/// directory's lockout count or a provider's rate limit. A user who was unlocked waits this long at most.
+/// directory's lockout count or a provider's rate limit. A user who was unlocked waits this long for the next check.
 pub const REJECTED_LIFETIME: Duration = Duration::from_secs(60);
 /// Accepted passwords, accepted tokens, and rejected ones, that a node caches: about 200 bytes each.
 pub const ACCEPTED_MAX: usize = 100_000;
