@@ -54,5 +54,11 @@ export default defineConfig({
   resolve: process.env.VITEST ? { conditions: ["browser"] } : undefined,
   // A context for each file isolates as well as a process, and starts far sooner.
   // With only one worker, all files would share a context.
-  test: { pool: "vmThreads", maxWorkers: 2, environment: "happy-dom", include: ["src/**/*.test.ts"] },
+  test: {
+    pool: "vmThreads",
+    maxWorkers: 2,
+    environment: "happy-dom",
+    include: ["src/**/*.test.ts"],
+    setupFiles: ["dev/testSetup.ts"],
+  },
 });

@@ -14,8 +14,8 @@ export const staticIcons: Plugin = {
   load: {
     filter: { id: ICON },
     async handler(id: string): Promise<string> {
-      const data = /const iconData = (.*);/.exec(await readFile(id, "utf8"));
-      if (!data) throw new Error(`${id} has no iconData`);
+      const data = /const __iconData = (.*);/.exec(await readFile(id, "utf8"));
+      if (!data) throw new Error(`${id} has no __iconData`);
       const shapes: Shape[] = JSON.parse(data[1]).node;
       return `<script>import Icon from "/src/ui/Icon.svelte"; let props = $props();</script>
         <Icon {props}>${shapes.map(markup).join("")}</Icon>`;

@@ -21,14 +21,16 @@
 <div class="agenda">
   {#each days as [day, entries] (day)}
     <section>
-      <h3 class:today={day === today()}>
+      <h3 class={{ today: day === today() }}>
         {dateText(day, { weekday: "long", day: "numeric", month: "long", year: year(day) })}
       </h3>
       <ul>
         {#each entries as entry (entry.key)}
-          {@const more = [doubtText(entry.doubt), visible(placeOf(entry.event ?? {})), note?.(entry)]
-            .filter(Boolean)
-            .join(" · ")}
+          {const more = $derived(
+            [doubtText(entry.doubt), visible(placeOf(entry.event ?? {})), note?.(entry)]
+              .filter(Boolean)
+              .join(" · "),
+          )}
           <li>
             <button data-entry={entry.key} style:--color={entry.color} onclick={() => openEntry(entry)}>
               <span class="time">{timesOn(day, entry)}</span>

@@ -15,14 +15,16 @@
 
 <p dir="auto">
   {#each piecesOf(text) as piece, index (index)}
-    {@const { href } = piece}
+    {const { href } = $derived(piece)}
     {#if href}<a
         {href}
         title={href}
         target="_blank"
         rel="noopener noreferrer"
-        onclick={(event) => follow(event, href)}>{piece.text}</a
-      >{:else}{piece.text}{/if}
+        onclick={(event) => follow(event, href)}
+      >
+        {piece.text}
+      </a>{:else}{piece.text}{/if}
   {/each}
 </p>
 

@@ -125,8 +125,10 @@
           <Button
             kind={form.answer === one ? "primary" : "plain"}
             aria-pressed={form.answer === one}
-            onclick={() => run(() => answer(summary, one).then(load))}>{t(`calendar.answer.${one}`)}</Button
+            onclick={() => run(() => answer(summary, one).then(load))}
           >
+            {t(`calendar.answer.${one}`)}
+          </Button>
         {/each}
       </div>
     {/if}

@@ -44,14 +44,18 @@
   {/each}
   {#each days as day, index (index)}
     <button
-      class:other={day.slice(0, 7) !== cursor.slice(0, 7)}
-      class:marked={day >= marked.start && day < marked.end}
+      class={{
+        other: day.slice(0, 7) !== cursor.slice(0, 7),
+        marked: day >= marked.start && day < marked.end,
+      }}
       aria-current={day === now ? "date" : undefined}
       aria-label={dateText(day, { dateStyle: "full" })}
       tabindex={day === cursor ? 0 : -1}
       onkeydown={press}
-      onclick={() => goTo(day)}>{Number(day.slice(8))}</button
+      onclick={() => goTo(day)}
     >
+      {Number(day.slice(8))}
+    </button>
   {/each}
 </div>
 

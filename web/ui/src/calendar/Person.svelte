@@ -1,6 +1,6 @@
 <!-- A participant with the answer that they gave. -->
 <script lang="ts">
-  import Alert from "@lucide/svelte/icons/circle-alert";
+  import Alert from "@lucide/svelte/icons/circle-exclamation-point";
   import Check from "@lucide/svelte/icons/circle-check";
   import Waiting from "@lucide/svelte/icons/circle-dashed";
   import Maybe from "@lucide/svelte/icons/circle-question-mark";
@@ -34,7 +34,7 @@
 </script>
 
 <div class="person">
-  <span class="icon {status}" class:unreached={isUnreached}><Icon size={18} /></span>
+  <span class={["icon", status, { unreached: isUnreached }]}><Icon size={18} /></span>
   <span class="text">
     <bdi>{name || email}</bdi>
     {#if name && name !== email}<small><bdi>{email}</bdi></small>{/if}

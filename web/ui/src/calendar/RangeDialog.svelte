@@ -38,11 +38,9 @@
     {#if ranges.length > 1 || kind === "change"}
       <div role="radiogroup" aria-labelledby="{id}-title" aria-describedby={removed && `${id}-removed`}>
         {#each ranges as one (one)}
-          <label
-            ><input type="radio" name="range" value={one} bind:group={range} />{t(
-              `calendar.range.${one}`,
-            )}</label
-          >
+          <label>
+            <input type="radio" name="range" value={one} bind:group={range} />{t(`calendar.range.${one}`)}
+          </label>
         {/each}
       </div>
     {/if}

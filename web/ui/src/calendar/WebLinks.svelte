@@ -11,10 +11,10 @@
 {#if links.length > 0}
   <ul>
     {#each links as { url, title, isCall }, index (index)}
-      {@const host = URL.parse(url)?.host}
-      {@const name = visible(title ?? "")}
+      {const host = $derived(URL.parse(url)?.host)}
+      {const name = $derived(visible(title ?? ""))}
       <li>
-        <a href={url} class:call={isCall} target="_blank" rel="noopener noreferrer">
+        <a href={url} class={{ call: isCall }} target="_blank" rel="noopener noreferrer">
           {#if isCall}{t("calendar.join")}{:else}<bdi>{name || visible(url)}</bdi>{/if}
         </a>
         {#if isCall || name}<small>{host}</small>{/if}

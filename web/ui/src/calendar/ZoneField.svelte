@@ -102,8 +102,7 @@
   <ChevronDown size={16} />
   <!-- svelte-ignore a11y_no_static_element_interactions -->
   <div
-    class="list"
-    class:upward={opensUpward}
+    class={["list", { upward: opensUpward }]}
     hidden={!isOpen}
     onmousedown={(mouse) => mouse.preventDefault()}
   >

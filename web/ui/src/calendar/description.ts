@@ -122,7 +122,8 @@ function decoded(text: string): string {
   return text.replace(/&#?\w{1,32};/g, (entity) => {
     const character =
       characters.get(entity) ??
-      purifier.sanitize(`<b>${entity}</b>`, { RETURN_DOM_FRAGMENT: true }).textContent;
+      purifier.sanitize(`<b>${entity}</b>`, { RETURN_DOM_FRAGMENT: true })?.textContent ??
+      "";
     characters.set(entity, character);
     // An entity can name an override of the text direction.
     return character.trim() ? visible(character) : character;

@@ -3,7 +3,7 @@
   import Ellipsis from "@lucide/svelte/icons/ellipsis";
   import Clock from "@lucide/svelte/icons/clock";
   import Paperclip from "@lucide/svelte/icons/paperclip";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import { t, type Key } from "../text";
   import Button from "../ui/Button.svelte";
   import Dialog from "../ui/Dialog.svelte";
@@ -41,12 +41,12 @@
   {#if composer.content.template}
     <Button kind="primary" onclick={() => saveTemplate(composer)}>{t("compose.saveTemplate")}</Button>
   {:else}
-    <Button kind="primary" title="Ctrl+Enter" onclick={() => sendChecked(composer, null)}
-      >{t("compose.send")}</Button
-    >
-    <IconButton label={t("compose.sendLater")} onclick={() => (isChoosingTime = true)}
-      ><Clock size={18} /></IconButton
-    >
+    <Button kind="primary" title="Ctrl+Enter" onclick={() => sendChecked(composer, null)}>
+      {t("compose.send")}
+    </Button>
+    <IconButton label={t("compose.sendLater")} onclick={() => (isChoosingTime = true)}>
+      <Clock size={18} />
+    </IconButton>
   {/if}
   <IconButton label={t("compose.attach")} onclick={() => files.click()}><Paperclip size={18} /></IconButton>
   <Menu label={t("ui.more")} items={more}><Ellipsis size={18} /></Menu>

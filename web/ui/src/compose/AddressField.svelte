@@ -110,8 +110,7 @@
   <div class="tokens">
     {#each addresses as address, index (address.email)}
       <span
-        class="token"
-        class:refused={composer.refusedRecipients.some((each) => isSame(each, address.email))}
+        class={["token", { refused: composer.refusedRecipients.some((each) => isSame(each, address.email)) }]}
         title={address.email}
       >
         <button
@@ -124,8 +123,10 @@
         <button
           class="remove"
           aria-label={t("compose.removeRecipient", { name: address.name || address.email })}
-          onclick={() => remove(index)}><X size={14} /></button
+          onclick={() => remove(index)}
         >
+          <X size={14} />
+        </button>
       </span>
     {/each}
     <input

@@ -18,12 +18,14 @@
         {#if file.size > 0}<small>{fileSize(file.size)}</small>{/if}
         <button
           aria-label={t("compose.removeFile", { name: file.name })}
-          onclick={() => composer.removeAttachment(file.index)}><X size={15} /></button
+          onclick={() => composer.removeAttachment(file.index)}
         >
+          <X size={15} />
+        </button>
       </li>
     {/each}
     {#each composer.uploads as upload (upload.key)}
-      <li class:error={upload.error}>
+      <li class={{ error: upload.error }}>
         <span class="name">{upload.name}</span>
         {#if upload.error}
           <small>{t(upload.error === "tooLarge" ? "compose.tooLarge" : "compose.uploadFailed")}</small>

@@ -1,6 +1,6 @@
 <!-- Formatting of the text at the cursor. Arrow keys move between the buttons. -->
 <script lang="ts">
-  import Bold from "@lucide/svelte/icons/bold";
+  import Bold from "@lucide/svelte/icons/letter-b";
   import Image from "@lucide/svelte/icons/image";
   import Italic from "@lucide/svelte/icons/italic";
   import Link from "@lucide/svelte/icons/link";
@@ -86,8 +86,10 @@
       shortcut={tool.keys}
       aria-pressed={tool.element ? isOn(tool.element) : undefined}
       onmousedown={(event) => event.preventDefault()}
-      onclick={tool.run}><tool.icon size={17} /></IconButton
+      onclick={tool.run}
     >
+      <tool.icon size={17} />
+    </IconButton>
     {#if tool.element === "U"}<StyleMenus {editor} {path} />{/if}
   {/each}
   <input

@@ -36,8 +36,7 @@
     dir="auto"
     bind:value={composer.content.body}
     aria-label={t("compose.text")}
-    oninput={() => composer.touch()}
-  ></textarea>
+    oninput={() => composer.touch()}></textarea>
   <QuoteButton {composer} />
 </div>
 

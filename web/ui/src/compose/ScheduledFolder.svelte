@@ -15,7 +15,7 @@
 {#if messages?.length}
   <ul>
     {#each messages as message (message.id)}
-      {@const id = `scheduled-${message.id}`}
+      {const id = $derived(`scheduled-${message.id}`)}
       <li>
         <a href={link(message)}>
           <strong {id}><bdi>{message.email.subject || t("mail.noSubject")}</bdi></strong>
@@ -25,9 +25,9 @@
         <time datetime={message.sendAt}>{mediumDate(message.sendAt)}</time>
         <div>
           <Button aria-describedby={id} onclick={() => editScheduled(message)}>{t("scheduled.edit")}</Button>
-          <Button aria-describedby={id} onclick={() => cancelScheduled(message)}
-            >{t("scheduled.cancel")}</Button
-          >
+          <Button aria-describedby={id} onclick={() => cancelScheduled(message)}>
+            {t("scheduled.cancel")}
+          </Button>
         </div>
       </li>
     {/each}

@@ -38,12 +38,12 @@
     }));
 </script>
 
-<Menu label={t("compose.size")} items={items("size", SIZES, (size) => editor.setFontSize(size))}
-  ><Size size={17} /></Menu
->
-<Menu label={t("compose.colour")} items={items("colour", COLOURS, (colour) => editor.setTextColor(colour))}
-  ><Palette size={17} /></Menu
->
-<Menu label={t("compose.align")} items={items("align", ALIGNMENTS, (side) => editor.setTextAlignment(side))}
-  ><Align size={17} /></Menu
->
+<Menu label={t("compose.size")} items={items("size", SIZES, (size) => editor.setFontSize(size))}>
+  <Size size={17} />
+</Menu>
+<Menu label={t("compose.colour")} items={items("colour", COLOURS, (colour) => editor.setTextColor(colour))}>
+  <Palette size={17} />
+</Menu>
+<Menu label={t("compose.align")} items={items("align", ALIGNMENTS, (side) => editor.setTextAlignment(side))}>
+  <Align size={17} />
+</Menu>

@@ -3,7 +3,7 @@
   import Maximize from "@lucide/svelte/icons/maximize-2";
   import Minimize from "@lucide/svelte/icons/minimize-2";
   import Minus from "@lucide/svelte/icons/minus";
-  import PopOut from "@lucide/svelte/icons/square-arrow-out-up-right";
+  import PopOut from "@lucide/svelte/icons/square-arrow-up-right-exit";
   import X from "@lucide/svelte/icons/x";
   import { onMount, tick, untrack } from "svelte";
   import { t } from "../text";
@@ -96,8 +96,7 @@
   <!-- svelte-ignore a11y_no_static_element_interactions (keys and drops reach the fields inside) -->
   <div
     bind:this={element}
-    class={["window", composer.isMinimised ? "minimised" : composer.view]}
-    class:drop={isDropTarget}
+    class={["window", composer.isMinimised ? "minimised" : composer.view, { drop: isDropTarget }]}
     role={slot ? "group" : "dialog"}
     tabindex="-1"
     aria-labelledby={id}

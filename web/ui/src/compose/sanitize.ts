@@ -104,7 +104,7 @@ const documents = DOMPurify(window);
 
 /** The `<html>` element, with the ids that selectors need and with remote URLs: its nodes must not enter the page. */
 export function toInertDocument(html: string): HTMLElement {
-  return documents.sanitize(withoutSheets(html), {
+  const root = documents.sanitize(withoutSheets(html), {
     ...CONFIG,
     FORBID_ATTR: [],
     ADD_ATTR: [...(CONFIG.ADD_ATTR as string[]), "text"],
@@ -112,14 +112,15 @@ export function toInertDocument(html: string): HTMLElement {
     ADD_FORBID_CONTENTS: ["comment"],
     WHOLE_DOCUMENT: true,
     RETURN_DOM: true,
-  }) as HTMLElement;
+  }) as HTMLElement | null;
+  return root ?? document.implementation.createHTMLDocument().documentElement;
 }
 
 /** The tree that the editor shows. */
 export function toFragment(html: string, images: ImageSource = () => undefined): DocumentFragment {
   sourceOf = images;
   const fragment = purifier.sanitize(withoutSheets(html), { ...CONFIG, RETURN_DOM_FRAGMENT: true });
-  return document.importNode(fragment, true);
+  return fragment ? document.importNode(fragment, true) : document.createDocumentFragment();
 }
 
 /** HTML as it is in a message, of a tree that the editor shows. */

@@ -3,7 +3,7 @@
   import Library from "@lucide/svelte/icons/library";
   import Pencil from "@lucide/svelte/icons/pencil";
   import Plus from "@lucide/svelte/icons/plus";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import FormDialog from "../settings/FormDialog.svelte";
   import { reasonOf } from "../settings/objects";
   import Menu, { type MenuItem } from "../ui/Menu.svelte";
@@ -50,7 +50,7 @@
   <Menu label={t("books.manage")} {items}><Library size={19} /></Menu>
 </div>
 {#if naming}
-  {@const { renamed } = naming}
+  {const { renamed } = $derived(naming)}
   <FormDialog
     title={t(renamed ? "books.rename" : "books.new")}
     close={() => (naming = undefined)}
@@ -68,7 +68,7 @@
   </FormDialog>
 {/if}
 {#if deleting}
-  {@const { id } = deleting}
+  {const { id } = $derived(deleting)}
   <FormDialog
     title={t("books.deleteTitle", { name: bookName(deleting) })}
     close={() => (deleting = undefined)}

@@ -141,8 +141,10 @@
               <TextField label={t("contacts.street")} autocomplete="off" bind:value={line.street} />
               <IconButton
                 label={t("contacts.removeLine", { name: t("contacts.address") })}
-                onclick={() => form!.addresses.splice(at, 1)}><X size={17} /></IconButton
+                onclick={() => form!.addresses.splice(at, 1)}
               >
+                <X size={17} />
+              </IconButton>
             </div>
             <div class="pair">
               <TextField label={t("contacts.postcode")} autocomplete="off" bind:value={line.postcode} />

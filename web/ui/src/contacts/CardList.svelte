@@ -86,9 +86,9 @@
       </p>
     </div>
     <IconButton label={t("contacts.new")} onclick={() => openCard(NEW_CARD)}><Plus size={20} /></IconButton>
-    <IconButton label={t("contacts.newGroup")} onclick={() => (isGrouping = true)}
-      ><Users size={19} /></IconButton
-    >
+    <IconButton label={t("contacts.newGroup")} onclick={() => (isGrouping = true)}>
+      <Users size={19} />
+    </IconButton>
     <Menu label={t("contacts.more")} {items}><Ellipsis size={19} /></Menu>
   </header>
   <BookPicker />
@@ -123,9 +123,9 @@
       {:else}
         <p><b>{t("contacts.empty")}</b></p>
         <p>{t("empty.contacts")}</p>
-        <Button kind="primary" onclick={() => openCard(NEW_CARD)}
-          ><Plus size={17} />{t("contacts.new")}</Button
-        >
+        <Button kind="primary" onclick={() => openCard(NEW_CARD)}>
+          <Plus size={17} />{t("contacts.new")}
+        </Button>
         <Button onclick={() => picker.click()}><Upload size={17} />{t("contacts.import")}</Button>
       {/if}
     </div>
@@ -138,7 +138,7 @@
       onrange={() => undefined}
     >
       {#snippet row(index)}
-        {@const card = shown[index]}
+        {const card = $derived(shown[index])}
         {#if card}
           <a
             class="card"

@@ -3,7 +3,7 @@
   import ArrowLeft from "@lucide/svelte/icons/arrow-left";
   import Mail from "@lucide/svelte/icons/mail";
   import Pencil from "@lucide/svelte/icons/pencil";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import { untrack } from "svelte";
   import { expandGroup } from "../compose/people";
   import { go } from "../mail/route.svelte";
@@ -69,9 +69,9 @@
 
 <div class="toolbar" role="toolbar" aria-label={t("contacts.card")}>
   <span class="back">
-    <IconButton label={t("ui.back")} onclick={() => openCard()}
-      ><ArrowLeft size={20} class="flips" /></IconButton
-    >
+    <IconButton label={t("ui.back")} onclick={() => openCard()}>
+      <ArrowLeft size={20} class="flips" />
+    </IconButton>
   </span>
   <IconButton
     label={t(isGroup(card) ? "contacts.editGroup" : "contacts.edit")}
@@ -82,8 +82,10 @@
   </IconButton>
   <IconButton
     label={t(isGroup(card) ? "contacts.deleteGroup" : "contacts.delete")}
-    onclick={() => removeCard(card.id)}><Trash size={18} /></IconButton
+    onclick={() => removeCard(card.id)}
   >
+    <Trash size={18} />
+  </IconButton>
 </div>
 
 <article>
@@ -98,8 +100,9 @@
     <Button
       kind="primary"
       onclick={() => compose({ kind: "mailto", href: mailtoAll(expandGroup(recipients)) })}
-      ><Mail size={17} />{t("contacts.write")}</Button
     >
+      <Mail size={17} />{t("contacts.write")}
+    </Button>
   {/if}
   <dl>
     {#each items(card.emails) as item}
@@ -139,9 +142,9 @@
     {#each members as member (member.id)}
       <dt>{t("contacts.member")}</dt>
       <dd>
-        <button class="link" onclick={() => openCard(member.id)}
-          ><bdi>{cardName(member) || t("contacts.unnamed")}</bdi></button
-        >
+        <button class="link" onclick={() => openCard(member.id)}>
+          <bdi>{cardName(member) || t("contacts.unnamed")}</bdi>
+        </button>
       </dd>
     {/each}
     {#each addressMembers(card) as address}

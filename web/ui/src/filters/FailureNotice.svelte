@@ -1,6 +1,6 @@
 <!-- Says why the filters did not sort a message. -->
 <script lang="ts">
-  import TriangleAlert from "@lucide/svelte/icons/triangle-alert";
+  import TriangleAlert from "@lucide/svelte/icons/triangle-exclamation-point";
   import { t } from "../text";
   import { mediumDate } from "../text/format";
   import type { SieveFailure } from "./stored";

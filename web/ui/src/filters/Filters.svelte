@@ -50,10 +50,10 @@
 
 <Loading {loading} retry={() => (loading = loadSenders())}>
   {#snippet children(loaded)}
-    {@const script = changed ?? loaded.script}
-    {@const filter = changedFilter ?? loaded.filter}
-    {@const blocked = readBlocked(script.text)}
-    {@const rules = readScript(withBlocked(script.text, []))}
+    {const script = $derived(changed ?? loaded.script)}
+    {const filter = $derived(changedFilter ?? loaded.filter)}
+    {const blocked = $derived(readBlocked(script.text))}
+    {const rules = $derived(readScript(withBlocked(script.text, [])))}
     {#if script.failure}<FailureNotice failure={script.failure} />{/if}
     {#if rules}
       {#key outside}

@@ -67,9 +67,9 @@
           remove={edited.conditions.length > 1 ? () => edited.conditions.splice(at, 1) : undefined}
         />
       {/each}
-      <Button onclick={() => edited.conditions.push(newCondition())}
-        ><Plus size={17} />{t("filters.addCondition")}</Button
-      >
+      <Button onclick={() => edited.conditions.push(newCondition())}>
+        <Plus size={17} />{t("filters.addCondition")}
+      </Button>
     </fieldset>
     <fieldset>
       <legend>{t("filters.actions")}</legend>
@@ -79,9 +79,9 @@
           remove={edited.actions.length > 1 ? () => edited.actions.splice(at, 1) : undefined}
         />
       {/each}
-      <Button onclick={() => edited.actions.push(newAction())}
-        ><Plus size={17} />{t("filters.addAction")}</Button
-      >
+      <Button onclick={() => edited.actions.push(newAction())}>
+        <Plus size={17} />{t("filters.addAction")}
+      </Button>
     </fieldset>
     <label><input type="checkbox" bind:checked={edited.stop} />{t("filters.stop")}</label>
     <label><input type="checkbox" bind:checked={appliesNow} />{t("filters.applyToo")}</label>

@@ -5,7 +5,7 @@
   import Pencil from "@lucide/svelte/icons/pencil";
   import Play from "@lucide/svelte/icons/play";
   import Plus from "@lucide/svelte/icons/plus";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import Group from "../settings/Group.svelte";
   import Row from "../settings/Row.svelte";
   import Rows from "../settings/Rows.svelte";
@@ -52,32 +52,40 @@
   {#if shown.length > 0}
     <Rows>
       {#each shown as rule, at (rule)}
-        {@const name = rule.name}
+        {const name = $derived(rule.name)}
         <Row title={name} hint={describe(rule)}>
           <div class="buttons">
-            <IconButton label={t("filters.applyRule", { name })} onclick={() => (applied = rule)}
-              ><Play size={17} /></IconButton
-            >
+            <IconButton label={t("filters.applyRule", { name })} onclick={() => (applied = rule)}>
+              <Play size={17} />
+            </IconButton>
             <IconButton
               label={t("filters.moveUp", { name })}
               disabled={isBusy || at === 0}
-              onclick={() => swap(at - 1)}><ArrowUp size={17} /></IconButton
+              onclick={() => swap(at - 1)}
             >
+              <ArrowUp size={17} />
+            </IconButton>
             <IconButton
               label={t("filters.moveDown", { name })}
               disabled={isBusy || at === shown.length - 1}
-              onclick={() => swap(at)}><ArrowDown size={17} /></IconButton
+              onclick={() => swap(at)}
             >
+              <ArrowDown size={17} />
+            </IconButton>
             <IconButton
               label={t("filters.editRule", { name })}
               disabled={isBusy}
-              onclick={() => (edited = at)}><Pencil size={17} /></IconButton
+              onclick={() => (edited = at)}
             >
+              <Pencil size={17} />
+            </IconButton>
             <IconButton
               label={t("filters.deleteRule", { name })}
               disabled={isBusy}
-              onclick={() => storeNow(shown.toSpliced(at, 1))}><Trash size={17} /></IconButton
+              onclick={() => storeNow(shown.toSpliced(at, 1))}
             >
+              <Trash size={17} />
+            </IconButton>
           </div>
         </Row>
       {/each}
@@ -85,7 +93,7 @@
   {/if}
 </Group>
 {#if edited !== null}
-  {@const at = edited}
+  {const at = $derived(edited)}
   <RuleDialog
     rule={shown[at] ?? null}
     close={() => (edited = null)}

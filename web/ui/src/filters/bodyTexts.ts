@@ -46,5 +46,5 @@ const leaves = (part: Part): Part[] => part.subParts?.flatMap(leaves) ?? [part];
 /** As on the server: each tag of a block counts as a space. */
 function visibleText(html: string): string {
   const options = { ALLOWED_TAGS: ["#text"], FORBID_CONTENTS: [], RETURN_DOM_FRAGMENT: true as const };
-  return purifier.sanitize(html.replace(HIDDEN, "").replace(BLOCK_TAG, " <br"), options).textContent ?? "";
+  return purifier.sanitize(html.replace(HIDDEN, "").replace(BLOCK_TAG, " <br"), options)?.textContent ?? "";
 }

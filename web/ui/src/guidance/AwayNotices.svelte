@@ -52,8 +52,8 @@
     {#if vacation}{@render notice(Plane, vacation, "vacation", () => away.endVacation())}{/if}
     {#if replies}{@render notice(Plane, t("away.scripted"), "filters")}{/if}
     {#if targets.length > 0}
-      {@const text = t("away.forwarded", { addresses: listOf(targets) })}
-      {@const rest = withoutForwarding(script)}
+      {const text = $derived(t("away.forwarded", { addresses: listOf(targets) }))}
+      {const rest = $derived(withoutForwarding(script))}
       {@render notice(Forward, text, "filters", rest === null ? undefined : () => away.endForwarding(rest))}
     {/if}
     {#if away.forwardedTo.length > 0}

@@ -45,7 +45,7 @@
 <div class="steps">
   {#each steps as { icon: Icon, title, hint, run }, index (index)}
     <div class="step">
-      <span class="icon" class:done={Icon === Check}><Icon size={20} /></span>
+      <span class={["icon", { done: Icon === Check }]}><Icon size={20} /></span>
       <button aria-describedby="{id}-{index}" onclick={run}>{title}</button>
       <small id="{id}-{index}">{hint}</small>
     </div>

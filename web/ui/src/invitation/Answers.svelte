@@ -73,12 +73,15 @@
         kind={answer === chosen ? "primary" : "plain"}
         aria-pressed={answer === chosen}
         aria-disabled={isSending}
-        onclick={() => send(chosen, updates)}>{t(label)}</Button
+        onclick={() => send(chosen, updates)}
       >
+        {t(label)}
+      </Button>
     {/each}
   </div>
   {#if pending && !updates}
-    {@const [chosen, stored] = [pending, schedule?.stored]}
+    {const chosen = $derived(pending)}
+    {const stored = $derived(schedule?.stored)}
     <div class="consent" role="alert">
       <p>{t("invitation.changed")}</p>
       {#if stored}<p dir="auto">{t("invitation.stored", { event: storedText(stored) })}</p>{/if}

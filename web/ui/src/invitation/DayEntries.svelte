@@ -1,6 +1,6 @@
 <!-- An invitation among the other events of its day, with those marked that are in its way. -->
 <script lang="ts">
-  import TriangleAlert from "@lucide/svelte/icons/triangle-alert";
+  import TriangleAlert from "@lucide/svelte/icons/triangle-exclamation-point";
   import { calendars, colorOf } from "../calendar/calendars.svelte";
   import { visible } from "../text";
   import type { Entry } from "./conflicts";
@@ -31,10 +31,9 @@
   {#if entries.length > 1}
     <ul aria-label={t("invitation.day")}>
       {#each shown as entry (entry)}
-        {@const { event, title, isConflict, isAbsent } = entry}
+        {const { event, title, isConflict, isAbsent } = $derived(entry)}
         <li
-          class:invited={!event}
-          class:absent={isAbsent}
+          class={{ invited: !event, absent: isAbsent }}
           style:--color={event ? colorOf(calendars.of(event)) : "var(--accent)"}
         >
           <span class="time">{entryTimes(entry, invited)}</span>

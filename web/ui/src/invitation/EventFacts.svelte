@@ -37,7 +37,9 @@
 
 {#if notice}<p class="notice">{notice}</p>{/if}
 {#if comment}<blockquote><Description text={comment} /></blockquote>{/if}
-<h3 class:cancelled={method === "CANCEL" && isGone} dir="auto">{visible(summary) || t("mail.noSubject")}</h3>
+<h3 class={{ cancelled: method === "CANCEL" && isGone }} dir="auto">
+  {visible(summary) || t("mail.noSubject")}
+</h3>
 <p class="times">{method === "COUNTER" ? t("invitation.proposed", { time: times }) : times}</p>
 {#if repeats}<p>{seriesText(start, repeats)}</p>{/if}
 {#if recurrenceId === start}

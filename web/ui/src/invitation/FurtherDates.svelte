@@ -22,13 +22,15 @@
 {/snippet}
 
 {#if exceptions.length > 0}
-  {@const rows = nextExceptions(exceptions, received, ROWS_MAX).map(exceptionText)}
+  {const rows = $derived(nextExceptions(exceptions, received, ROWS_MAX).map(exceptionText))}
   {@render list(t("invitation.exceptions"), rows, exceptions.length)}
 {/if}
 {#if others.length > 0}
-  {@const rows = others
-    .slice(0, ROWS_MAX)
-    .map((other) => `${visible(other.summary) || t("mail.noSubject")} · ${timesText(other)}`)}
+  {const rows = $derived(
+    others
+      .slice(0, ROWS_MAX)
+      .map((other) => `${visible(other.summary) || t("mail.noSubject")} · ${timesText(other)}`),
+  )}
   {@render list(t("invitation.others"), rows, others.length)}
 {/if}
 

@@ -76,7 +76,8 @@
       {#if status}<CalendarStatus {status} stored={schedule?.stored} />{/if}
     </div>
     {#if schedule?.verdict?.step}
-      {@const { verdict, stored } = schedule}
+      {const verdict = $derived(schedule.verdict)}
+      {const stored = $derived(schedule.stored)}
       <MissingStep {emailId} {invitation} {verdict} {stored} ondone={showOutcome} />
     {/if}
     {#if mayAnswer && isOpen && schedule?.verdict?.step !== "add"}

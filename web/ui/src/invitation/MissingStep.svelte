@@ -1,6 +1,6 @@
 <!-- The step that brings the calendar into line with a message: add, update, cancel, record an answer, reschedule. -->
 <script lang="ts">
-  import TriangleAlert from "@lucide/svelte/icons/triangle-alert";
+  import TriangleAlert from "@lucide/svelte/icons/triangle-exclamation-point";
   import { calendars } from "../calendar/calendars.svelte";
   import { t as calendarText } from "../calendar/text";
   import type { CalendarEvent } from "../calendar/types";
@@ -75,9 +75,9 @@
     {/if}
     <Button aria-disabled={isBusy} onclick={() => take(choice)}>{t(`invitation.step.${step}`)}</Button>
     {#if step === "reschedule"}
-      <Button aria-disabled={isBusy} onclick={() => take({ decline: true })}
-        >{t("invitation.step.decline")}</Button
-      >
+      <Button aria-disabled={isBusy} onclick={() => take({ decline: true })}>
+        {t("invitation.step.decline")}
+      </Button>
     {/if}
   </div>
   {#if step === "reschedule"}<p class="hint">{t("invitation.rescheduling")}</p>{/if}

@@ -51,7 +51,7 @@
   </form>
   <div>
     {#each shown as label (label.keyword)}
-      {@const count = countWith(label)}
+      {const count = $derived(countWith(label))}
       <label>
         <input
           type="checkbox"

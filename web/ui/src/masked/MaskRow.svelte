@@ -5,7 +5,7 @@
   import Inbox from "@lucide/svelte/icons/inbox";
   import Pencil from "@lucide/svelte/icons/pencil";
   import PenLine from "@lucide/svelte/icons/pen-line";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import Undo from "@lucide/svelte/icons/undo-2";
   import { go } from "../mail/route.svelte";
   import Row from "../settings/Row.svelte";

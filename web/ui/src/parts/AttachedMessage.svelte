@@ -39,7 +39,7 @@
   ];
 </script>
 
-<div class="frame" class:inner={depth > 1} aria-busy={!email && !hasFailed}>
+<div class={["frame", { inner: depth > 1 }]} aria-busy={!email && !hasFailed}>
   <details class="attached" bind:open data-blobs={part.blobId}>
     <summary>
       <ChevronDown size={16} />
@@ -52,7 +52,7 @@
       <p>{t("reader.failed")}</p>
     {:else if email && open}
       <!-- Anybody can write this From, so it must not unlock the images of a trusted sender. -->
-      {@const anonymous = { ...email, from: null }}
+      {const anonymous = $derived({ ...email, from: null })}
       <dl>
         {#each fieldsOf(email).filter(([, value]) => value) as [label, value] (label)}
           <dt>{t(label)}</dt>

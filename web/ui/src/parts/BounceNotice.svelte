@@ -1,7 +1,7 @@
 <!-- A delivery report in plain words: who did not get the message, and why. -->
 <script lang="ts">
   import Info from "@lucide/svelte/icons/info";
-  import MailWarning from "@lucide/svelte/icons/mail-warning";
+  import MailWarning from "@lucide/svelte/icons/mail-exclamation-point";
   import type { BodyPart } from "../jmap/client";
   import { t } from "../text";
   import { outcomeOf, reasonOf, type DeliveryReport } from "./bounce";
@@ -16,8 +16,8 @@
 
 <Notice Icon={isWarning ? MailWarning : Info} {isWarning} {part}>
   {#each report.recipients.slice(0, RECIPIENTS_MAX) as recipient, index (index)}
-    {@const { email, original, diagnostic, status } = recipient}
-    {@const reason = reasonOf(recipient)}
+    {const { email, original, diagnostic, status } = $derived(recipient)}
+    {const reason = $derived(reasonOf(recipient))}
     <div>
       <p class="plain"><strong>{t(`bounce.${outcomeOf(recipient)}`, { address: email })}</strong></p>
       {#if reason}<p class="plain">{t(`bounce.reason.${reason}`)}</p>{/if}

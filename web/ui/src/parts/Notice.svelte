@@ -13,7 +13,7 @@
   let { Icon, isWarning = false, part, children }: Props = $props();
 </script>
 
-<div role="note" class="notice" class:warning={isWarning} data-blobs={part?.blobId}>
+<div role="note" class={["notice", { warning: isWarning }]} data-blobs={part?.blobId}>
   <Icon size={16} />
   <div>{@render children()}</div>
 </div>

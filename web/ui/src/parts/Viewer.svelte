@@ -105,12 +105,12 @@
       <span>{index + 1} / {files.length}</span>
       <IconButton label={t("viewer.next")} onclick={() => step(1)}><ChevronRight size={20} /></IconButton>
     {/if}
-    <IconButton label={t("viewer.zoomOut")} shortcut="-" onclick={() => magnify(-1)}
-      ><ZoomOut size={20} /></IconButton
-    >
-    <IconButton label={t("viewer.zoomIn")} shortcut="+" onclick={() => magnify(1)}
-      ><ZoomIn size={20} /></IconButton
-    >
+    <IconButton label={t("viewer.zoomOut")} shortcut="-" onclick={() => magnify(-1)}>
+      <ZoomOut size={20} />
+    </IconButton>
+    <IconButton label={t("viewer.zoomIn")} shortcut="+" onclick={() => magnify(1)}>
+      <ZoomIn size={20} />
+    </IconButton>
   </div>
 </dialog>
 

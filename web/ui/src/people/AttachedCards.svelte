@@ -50,6 +50,10 @@
   }
   onMount(load);
 
+  function tick(number: number, isTicked: boolean) {
+    numbers = isTicked ? [...numbers, number] : numbers.filter((other) => other !== number);
+  }
+
   function add() {
     numbers.sort((one, other) => one - other);
     const lines = numbers.flatMap((number) => [cards![number - 1].bytes, "\r\n"]);
@@ -70,13 +74,17 @@
         {#each cards as card, index (index)}
           <li>
             <label>
-              <input type="checkbox" bind:group={numbers} value={index + 1} disabled={Boolean(card.fault)} />
+              <input
+                type="checkbox"
+                bind:checked={() => numbers.includes(index + 1), (isTicked) => tick(index + 1, isTicked)}
+                disabled={Boolean(card.fault)}
+              />
               <strong><bdi>{labelOf(card) || t("contacts.unnamed")}</bdi></strong>
               {#each [...card.emails, ...card.phones] as line, at (at)}<small><bdi>{line}</bdi></small>{/each}
               {#if card.fault}
-                <small class="fault"
-                  >{t("vcard.broken", { reason: t(`contacts.import.${card.fault}`) })}</small
-                >
+                <small class="fault">
+                  {t("vcard.broken", { reason: t(`contacts.import.${card.fault}`) })}
+                </small>
               {:else if card.likeness?.kind === "contact"}
                 <small class="like">{t("vcard.like", { name: card.likeness.name })}</small>
               {:else if card.likeness}

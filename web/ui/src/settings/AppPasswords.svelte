@@ -1,7 +1,7 @@
 <!-- Passwords for mail programs, which do not ask for a code. -->
 <script lang="ts">
   import Plus from "@lucide/svelte/icons/plus";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import { t } from "../text";
   import Button from "../ui/Button.svelte";
   import IconButton from "../ui/IconButton.svelte";

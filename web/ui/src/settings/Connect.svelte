@@ -13,7 +13,7 @@
 
 <Loading {loading} retry={() => (loading = load())}>
   {#snippet children(servers)}
-    {@const { name, appPasswords, secondFactor } = owner.account!}
+    {const { name, appPasswords, secondFactor } = $derived(owner.account!)}
     <AppPasswords passwords={appPasswords} hint={t("programs.passwordHint")} />
     <MailPrograms {servers} {name} needsAppPassword={secondFactor || owner.signOn.password === "absent"} />
   {/snippet}

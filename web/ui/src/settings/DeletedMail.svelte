@@ -1,6 +1,6 @@
 <!-- Deleted mail, events and contacts that can be recovered: one item, or all of a period. -->
 <script lang="ts">
-  import ArchiveRestore from "@lucide/svelte/icons/archive-restore";
+  import ArchiveRestore from "@lucide/svelte/icons/archive-arrow-up";
   import { mailboxes, mailboxName } from "../mail/mailboxes.svelte";
   import { mediumDate, t, visible } from "../text";
   import Button from "../ui/Button.svelte";
@@ -95,20 +95,23 @@
   {:else}
     <Group title={t(isMail ? "list.total" : "deleted.otherTotal", { count: list.count })}>
       {#snippet action()}
-        <Button kind="primary" disabled={isBusy} onclick={() => bringBack()}>{t("deleted.recoverAll")}</Button
-        >
+        <Button kind="primary" disabled={isBusy} onclick={() => bringBack()}>
+          {t("deleted.recoverAll")}
+        </Button>
       {/snippet}
       <Rows>
         {#each list.messages as message (message.id)}
-          {@const subject = visible(message.subject) || t(isMail ? "mail.noSubject" : "contacts.unnamed")}
+          {const subject = $derived(
+            visible(message.subject) || t(isMail ? "mail.noSubject" : "contacts.unnamed"),
+          )}
           <Row title={subject} hint={details(message)}>
             <IconButton
               label={t("deleted.recoverOne", { subject })}
               disabled={isBusy}
               onclick={() => bringBack(message)}
             >
-              <ArchiveRestore size={18} /></IconButton
-            >
+              <ArchiveRestore size={18} />
+            </IconButton>
           </Row>
         {/each}
       </Rows>

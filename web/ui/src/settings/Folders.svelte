@@ -5,7 +5,7 @@
   import FolderPlus from "@lucide/svelte/icons/folder-plus";
   import Pencil from "@lucide/svelte/icons/pencil";
   import Timer from "@lucide/svelte/icons/timer";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import Upload from "@lucide/svelte/icons/upload";
   import ExpiryDialog from "../expiry/ExpiryDialog.svelte";
   import { hasRetention } from "../expiry/retention";
@@ -58,7 +58,7 @@
   {/snippet}
   <Rows>
     {#each mailboxes.rows as { mailbox, depth } (mailbox.id)}
-      {@const name = mailboxName(mailbox)}
+      {const name = $derived(mailboxName(mailbox))}
       <Row title={name} hint={t("settings.messages", { count: mailbox.totalEmails })} indent={depth}>
         {#if !isStandard(mailbox)}
           <IconButton label={t("settings.editFolder", { name })} onclick={() => (edited = mailbox)}>

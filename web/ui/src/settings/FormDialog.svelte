@@ -46,13 +46,13 @@
 <Dialog {title} {close} {width}>
   <form {id} onsubmit={run}>
     {@render children()}
-    {#if failure}<p class="failure" role="alert" use:reveal>{failure}</p>{/if}
+    {#if failure}<p class="failure" role="alert" {@attach reveal}>{failure}</p>{/if}
   </form>
   {#snippet actions()}
     <Button onclick={close}>{t("ui.cancel")}</Button>
-    <Button kind="primary" type="submit" form={id} disabled={isBusy || disabled}
-      >{submit ?? t("settings.save")}</Button
-    >
+    <Button kind="primary" type="submit" form={id} disabled={isBusy || disabled}>
+      {submit ?? t("settings.save")}
+    </Button>
   {/snippet}
 </Dialog>
 

@@ -2,7 +2,7 @@
 <script lang="ts">
   import Pencil from "@lucide/svelte/icons/pencil";
   import Plus from "@lucide/svelte/icons/plus";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import { forgetIdentities, identities } from "../compose/account";
   import type { Identity } from "../compose/types";
   import { t } from "../text";
@@ -41,13 +41,17 @@
           <Row title={identity.name || identity.email} hint={identity.name ? identity.email : undefined}>
             <IconButton
               label={t("settings.editIdentity", { name: identity.email })}
-              onclick={() => (edited = identity)}><Pencil size={17} /></IconButton
+              onclick={() => (edited = identity)}
             >
+              <Pencil size={17} />
+            </IconButton>
             {#if identity.mayDelete}
               <IconButton
                 label={t("settings.deleteIdentity", { name: identity.email })}
-                onclick={() => remove(identity)}><Trash size={17} /></IconButton
+                onclick={() => remove(identity)}
               >
+                <Trash size={17} />
+              </IconButton>
             {/if}
           </Row>
         {/each}

@@ -29,9 +29,9 @@
     <Rows>
       <Row title={t(servers.https ? "programs.everything" : "programs.mail")} hint={t("programs.appleHint")}>
         <!-- A navigation: Safari offers to install a profile that it is sent to. -->
-        <Button aria-label={t("programs.download")} onclick={() => location.assign(profileUrl(name))}
-          ><Download size={17} />{t("programs.profile")}</Button
-        >
+        <Button aria-label={t("programs.download")} onclick={() => location.assign(profileUrl(name))}>
+          <Download size={17} />{t("programs.profile")}
+        </Button>
       </Row>
     </Rows>
   </Group>
@@ -43,15 +43,15 @@
       <dd><span>{servers.host}</span></dd>
       {@render login()}
       {#each PROTOCOLS as protocol (protocol)}
-        {@const ports = servers.ports.filter((port) => port.protocol === protocol)}
+        {const ports = $derived(servers.ports.filter((port) => port.protocol === protocol))}
         {#if ports.length > 0}
           <dt>{t(`programs.${protocol}`)}</dt>
           <dd>
             {#each ports as { number, starttls }, place (number)}
-              {@const values = { port: String(number), tls: starttls ? "STARTTLS" : "SSL/TLS" }}
-              {#if place === 0}{t("programs.port", values)}{:else}<small
-                  >{t("programs.otherPort", values)}</small
-                >{/if}
+              {const values = $derived({ port: String(number), tls: starttls ? "STARTTLS" : "SSL/TLS" })}
+              {#if place === 0}{t("programs.port", values)}{:else}<small>
+                  {t("programs.otherPort", values)}
+                </small>{/if}
             {/each}
           </dd>
         {/if}

@@ -1,7 +1,7 @@
 <!-- Keys on the owner's devices, which log in without a password. -->
 <script lang="ts">
   import Plus from "@lucide/svelte/icons/plus";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import { t } from "../text";
   import Button from "../ui/Button.svelte";
   import IconButton from "../ui/IconButton.svelte";

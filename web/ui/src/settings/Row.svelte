@@ -15,9 +15,9 @@
 
 <div class="row" style:--indent={indent}>
   <div class="text">
-    {#if control}<label for={control}>{title}</label>{:else}<span class="title"
-        >{#each title.split(/(?=@)/) as part, index (index)}<wbr />{part}{/each}</span
-      >{/if}
+    {#if control}<label for={control}>{title}</label>{:else}<span class="title">
+        {#each title.split(/(?=@)/) as part, index (index)}<wbr />{part}{/each}
+      </span>{/if}
     {#if hint}<small>{hint}</small>{/if}
   </div>
   {@render children?.()}

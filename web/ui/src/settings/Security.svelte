@@ -21,8 +21,8 @@
 
 <Loading {loading} retry={() => (loading = loadOwner())}>
   {#snippet children()}
-    {@const account = owner.account!}
-    {@const password = owner.signOn.password ?? "local"}
+    {const account = $derived(owner.account!)}
+    {const password = $derived(owner.signOn.password ?? "local")}
     <Group title={t("settings.login")}>
       <Rows>
         <Row title={t("settings.password")} hint={password === "local" ? account.name : t("signOn.external")}>

@@ -22,7 +22,7 @@
 <Group title={t("settings.sessions")} hint={t("settings.sessionsHint")}>
   <Rows>
     {#each ordered as session (session.id)}
-      {@const name = browserName(session.agent) || t("settings.unknownBrowser")}
+      {const name = $derived(browserName(session.agent) || t("settings.unknownBrowser"))}
       <Row
         title={name}
         hint={session.current ? t("settings.thisBrowser") : usage(session.opened, session.used)}

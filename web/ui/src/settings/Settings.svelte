@@ -1,6 +1,6 @@
 <!-- The settings: a list of sections and the chosen one. -->
 <script lang="ts">
-  import ArchiveRestore from "@lucide/svelte/icons/archive-restore";
+  import ArchiveRestore from "@lucide/svelte/icons/archive-arrow-up";
   import ArrowLeft from "@lucide/svelte/icons/arrow-left";
   import Filter from "@lucide/svelte/icons/list-filter";
   import Folder from "@lucide/svelte/icons/folder";

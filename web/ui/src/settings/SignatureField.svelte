@@ -63,6 +63,7 @@
 
 <div class="field">
   <span {id}>{t("settings.signature")}</span>
+  <!-- svelte-ignore a11y_no_static_element_interactions (pasted and dropped files are meant for the field inside) -->
   <div
     class="box"
     onpastecapture={(event) => takeFiles(event, event.clipboardData)}

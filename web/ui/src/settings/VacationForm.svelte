@@ -50,9 +50,9 @@
 </script>
 
 <form onsubmit={save}>
-  <Rows
-    ><Switch label={t("settings.vacationOn")} checked={isEnabled} change={(on) => (isEnabled = on)} /></Rows
-  >
+  <Rows>
+    <Switch label={t("settings.vacationOn")} checked={isEnabled} change={(on) => (isEnabled = on)} />
+  </Rows>
   <div class="days">
     <TextField label={t("settings.firstDay")} type="date" bind:value={first} />
     <TextField label={t("settings.lastDay")} type="date" min={first} bind:value={last} />

@@ -50,7 +50,7 @@
 </script>
 
 <EntryForm {title} onsubmit={needsCode ? submitCode : onsubmit}>
-  {#if error}<p class:error={error !== "code-needed"} role="alert">{explain(error)}</p>{/if}
+  {#if error}<p class={{ error: error !== "code-needed" }} role="alert">{explain(error)}</p>{/if}
   {#if isReturning}
     <p role="status">{t("signOn.waiting")}</p>
   {:else if needsCode}

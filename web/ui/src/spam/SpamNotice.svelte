@@ -1,6 +1,6 @@
 <!-- Explains why a message is in Junk. In other folders, it warns of impostors and programs. -->
 <script lang="ts">
-  import ShieldAlert from "@lucide/svelte/icons/shield-alert";
+  import ShieldAlert from "@lucide/svelte/icons/shield-exclamation-point";
   import { jmap } from "../jmap/client";
   import { reportNotJunk } from "../mail/actions";
   import type { FullEmail } from "../mail/conversation.svelte";
@@ -34,10 +34,10 @@
 
 {#if isRelevant}
   {#await readFields(id) then fields}
-    {@const score = scoreOf(fields)}
+    {const score = $derived(scoreOf(fields))}
     {#if score}
-      {@const isFiltered = isInJunk && score.isSpam}
-      {@const reasons = isFiltered ? score.against : score.warnings}
+      {const isFiltered = $derived(isInJunk && score.isSpam)}
+      {const reasons = $derived(isFiltered ? score.against : score.warnings)}
       <Notice Icon={ShieldAlert} isWarning={score.warnings.length > 0}>
         {#if isInJunk && !isFiltered}<p>{t("spam.moved")}</p>{/if}
         {#if reasons.length > 0}
@@ -55,9 +55,9 @@
               {:catch}<!-- It is not offered. -->{/await}
             {/if}
             {#if reasons.includes("blocked") && !jmap.isShared}
-              <button onclick={() => go({ kind: "settings", section: "filters" })}
-                >{t("filters.blockedSenders")}</button
-              >
+              <button onclick={() => go({ kind: "settings", section: "filters" })}>
+                {t("filters.blockedSenders")}
+              </button>
             {/if}
           </div>
         {/if}

@@ -58,7 +58,7 @@
       <p>{t("transfer.imported", { count: report.imported })}</p>
       {#if report.known > 0}<p>{t("transfer.known", { count: report.known })}</p>{/if}
       {#each SEVERITIES as severity (severity)}
-        {@const { count, first } = report.findings[severity]}
+        {const { count, first } = $derived(report.findings[severity])}
         {#if count > 0}
           <p>{t(`transfer.${severity}`, { count })}</p>
           <ul>

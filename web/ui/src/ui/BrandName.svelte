@@ -9,8 +9,9 @@
 </script>
 
 <span class="line">
-  <Logo height={28} /><span class="name" class:hidden-label={isWordmark}>{brand().name ?? t("app.name")}</span
-  >
+  <Logo height={28} /><span class={["name", { "hidden-label": isWordmark }]}>
+    {brand().name ?? t("app.name")}
+  </span>
 </span>
 
 <style>

@@ -19,5 +19,7 @@
   stroke-width={props.strokeWidth ?? 1.75}
   role={props.role}
   aria-label={props["aria-label"]}
-  aria-hidden={props["aria-label"] ? undefined : true}>{@render children()}</svg
+  aria-hidden={props["aria-label"] ? undefined : true}
 >
+  {@render children()}
+</svg>

@@ -11,8 +11,7 @@
   alt=""
   {height}
   width={logo ? (height * logo.width) / logo.height : height}
-  class:logo
-  class:wide={logo && logo.width > logo.height}
+  class={{ logo, wide: logo && logo.width > logo.height }}
 />
 
 <style>

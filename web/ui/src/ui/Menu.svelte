@@ -119,8 +119,7 @@
       role={item.checked === undefined ? "menuitem" : "menuitemradio"}
       aria-checked={item.checked}
       tabindex="-1"
-      class:danger={item.danger}
-      class:separated={item.separated}
+      class={{ danger: item.danger, separated: item.separated }}
       onclick={() => choose(item)}
     >
       {#if item.checked}<Check size={16} />{:else if item.icon}<item.icon size={16} />{:else}<i

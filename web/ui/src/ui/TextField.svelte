@@ -22,7 +22,7 @@
     {...rest}
   />
   {#if error || hint}
-    <p id="{id}-note" class:error>{error ?? hint}</p>
+    <p id="{id}-note" class={{ error }}>{error ?? hint}</p>
   {/if}
 </div>
 

@@ -7,14 +7,14 @@
 
 <section class="toasts" aria-label={t("ui.notifications")} aria-live="polite">
   {#each toasts as toast (toast.id)}
-    <div class="toast" class:error={toast.kind === "error"}>
+    <div class={["toast", { error: toast.kind === "error" }]}>
       <span>{toast.text}</span>
       {#if toast.action}
         <button class="action" onclick={() => runAction(toast)}>{toast.action.label}</button>
       {/if}
-      <button class="close" aria-label={t("ui.close")} onclick={() => closeToast(toast.id)}
-        ><X size={16} /></button
-      >
+      <button class="close" aria-label={t("ui.close")} onclick={() => closeToast(toast.id)}>
+        <X size={16} />
+      </button>
     </div>
   {/each}
 </section>

@@ -71,7 +71,7 @@
 >
   <ul aria-label={label} style:height="{shown.height}px">
     {#each indexes as index (index)}
-      {@const heading = headings?.get(index)}
+      {const heading = $derived(headings?.get(index))}
       <li
         aria-setsize={count}
         aria-posinset={index + 1}

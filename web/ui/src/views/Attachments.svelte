@@ -43,9 +43,9 @@
   {#if rest}<p role="note">{t("attachments.rest", { name: fileName(rest) })}</p>{/if}
   <ul>
     {#each listed as part, index (index)}
-      {@const name = fileName(part)}
-      {@const canShow = viewedType(part) !== undefined || part.type === "text/plain" || isCard(part)}
-      {@const isFound = found.some(({ blobId }) => blobId === part.blobId)}
+      {const name = $derived(fileName(part))}
+      {const canShow = $derived(viewedType(part) !== undefined || part.type === "text/plain" || isCard(part))}
+      {const isFound = $derived(found.some(({ blobId }) => blobId === part.blobId))}
       <li data-blobs={part.blobId}>
         <a
           class="open"
@@ -67,17 +67,13 @@
             {:else if canShow}<FileText size={22} />{:else}<Paperclip size={20} />{/if}
           </span>
           <span class="hidden-label">{t(canShow ? "attachments.show" : "attachments.save")}</span>
-          <span class="name"
-            ><bdi
-              >{#if isFound}<mark>{name}</mark>{:else}{name}{/if}</bdi
-            ><small
-              >{isCard(part)
-                ? t("person.add")
-                : isFound
-                  ? t("attachments.found")
-                  : fileSize(part.size)}</small
-            ></span
-          >
+          <span class="name">
+            <bdi>
+              {#if isFound}<mark>{name}</mark>{:else}{name}{/if}
+            </bdi><small>
+              {isCard(part) ? t("person.add") : isFound ? t("attachments.found") : fileSize(part.size)}
+            </small>
+          </span>
         </a>
         {#if canShow}
           <a
@@ -94,9 +90,9 @@
   </ul>
   {#if listed.length < attachments.length}
     <footer>
-      <Button onclick={() => (isWhole = true)}
-        >{t("attachments.more", { count: attachments.length - listed.length })}</Button
-      >
+      <Button onclick={() => (isWhole = true)}>
+        {t("attachments.more", { count: attachments.length - listed.length })}
+      </Button>
     </footer>
   {/if}
 </section>

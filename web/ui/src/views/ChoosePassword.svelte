@@ -76,8 +76,8 @@
     <Button kind="primary" type="submit" disabled={isBusy}>{t("passwordLink.submit")}</Button>
   {:else}
     <p role="alert">{t(`passwordLink.${phase}`, { name })}</p>
-    <Button kind="primary" type="submit"
-      >{t(phase === "unavailable" ? "ui.retry" : "passwordLink.toLogin")}</Button
-    >
+    <Button kind="primary" type="submit">
+      {t(phase === "unavailable" ? "ui.retry" : "passwordLink.toLogin")}
+    </Button>
   {/if}
 </EntryForm>

@@ -18,7 +18,7 @@
 </script>
 
 <svelte:window ononline={() => (isOnline = true)} onoffline={() => (isOnline = false)} />
-<p role="status" class:shown={isShown}>
+<p role="status" class={{ shown: isShown }}>
   {#if isShown}
     <WifiOff size={15} />
     {t(isOnline ? "connection.reconnecting" : "device.isOffline")}

@@ -6,8 +6,8 @@
   import Folder from "@lucide/svelte/icons/folder";
   import Inbox from "@lucide/svelte/icons/inbox";
   import Send from "@lucide/svelte/icons/send";
-  import ShieldAlert from "@lucide/svelte/icons/shield-alert";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import ShieldAlert from "@lucide/svelte/icons/shield-exclamation-point";
+  import Trash from "@lucide/svelte/icons/trash";
   import type { Component } from "svelte";
 
   let { role }: { role: string | null } = $props();

@@ -1,6 +1,6 @@
 <!-- Warns of a message whose author's domain does not answer for it. -->
 <script lang="ts">
-  import ShieldAlert from "@lucide/svelte/icons/shield-alert";
+  import ShieldAlert from "@lucide/svelte/icons/shield-exclamation-point";
   import type { FullEmail } from "../mail/conversation.svelte";
   import { readVerdict } from "../mail/verdict";
   import { t } from "../text";

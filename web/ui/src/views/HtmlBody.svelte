@@ -102,7 +102,7 @@
   <iframe
     bind:this={frame}
     {...attributes}
-    class:copied={printing.isActive && content}
+    class={{ copied: printing.isActive && content }}
     loading={printing.isActive ? "eager" : "lazy"}
     title={t("reader.body", { name })}
     referrerpolicy="no-referrer"

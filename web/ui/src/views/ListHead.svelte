@@ -104,13 +104,14 @@
   {/if}
   <Menu label={t("list.sort")} {items}><ArrowDownWideNarrow size={19} /></Menu>
   {#if !isPhone()}
-    <Menu label={t("layout.title")} heading={t("layout.reader")} items={layouts}
-      ><PanelRight size={19} /></Menu
-    >
+    <Menu label={t("layout.title")} heading={t("layout.reader")} items={layouts}>
+      <PanelRight size={19} />
+    </Menu>
   {/if}
 </header>
-{#if view.mailbox?.role === "trash" && !jmap.isShared}<a href="#/settings/deleted">{t("deleted.title")}</a
-  >{/if}
+{#if view.mailbox?.role === "trash" && !jmap.isShared}<a href="#/settings/deleted">
+    {t("deleted.title")}
+  </a>{/if}
 {#if view.mailbox && hasRetention(view.mailbox)}<ExpiryLine mailbox={view.mailbox} />{/if}
 {#if view.mailbox?.role === "junk"}{#await loadSpam() then spam}<spam.TrainingLine />{/await}{/if}
 {#if here.kind === "search"}<SearchChips text={here.text} />{/if}

@@ -63,7 +63,7 @@
       autofocus
     />
   {/if}
-  {#if message}<p class:error={reason !== "code-needed"} role="alert">{message}</p>{/if}
+  {#if message}<p class={{ error: reason !== "code-needed" }} role="alert">{message}</p>{/if}
   <Button kind="primary" type="submit" disabled={isBusy}>{t("login.submit")}</Button>
   {#if window.PublicKeyCredential}
     <Button disabled={isBusy} onclick={usePasskey}><KeyRound size={17} />{t("login.usePasskey")}</Button>

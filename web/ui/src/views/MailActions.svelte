@@ -19,9 +19,9 @@
   import Copy from "@lucide/svelte/icons/copy";
   import FolderInput from "@lucide/svelte/icons/folder-input";
   import Inbox from "@lucide/svelte/icons/inbox";
-  import ShieldAlert from "@lucide/svelte/icons/shield-alert";
+  import ShieldAlert from "@lucide/svelte/icons/shield-exclamation-point";
   import Tag from "@lucide/svelte/icons/tag";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import { jmap } from "../jmap/client";
   import { archive, reportJunk, reportNotJunk } from "../mail/actions";
   import { unsnooze } from "../mail/snooze";

@@ -21,7 +21,7 @@
   );
 </script>
 
-<article class:folded={!isOpen}>
+<article class={{ folded: !isOpen }}>
   <MessageHead {email} {isOpen} {toggle} />
   {#if isOpen}
     <ScheduledNotice {email} />

@@ -20,10 +20,9 @@
     {#if email[field]?.length}
       <dt>{t(label)}</dt>
       <dd>
-        {#each email[field] as person}<bdi
-            ><PersonButton {person} text={person.name || person.email} />{person.name &&
-              ` <${person.email}>`}</bdi
-          >{/each}
+        {#each email[field] as person}<bdi>
+            <PersonButton {person} text={person.name || person.email} />{person.name && ` <${person.email}>`}
+          </bdi>{/each}
       </dd>
     {/if}
   {/each}

@@ -51,9 +51,9 @@
   <Avatar person={sender} size={isOpen ? 38 : 28} />
   <div class="who">
     <p class="name">
-      <strong dir="auto"
-        >{#if isOpen && sender}<PersonButton person={sender} text={name} />{:else}{name}{/if}</strong
-      >
+      <strong dir="auto">
+        {#if isOpen && sender}<PersonButton person={sender} text={name} />{:else}{name}{/if}
+      </strong>
       {#if email.keywords.$draft}<span class="draft">{t("mail.draft")}</span>{/if}
       {#if isOpen && sender && name !== sender.email}<span class="address">{sender.email}</span>{/if}
     </p>
@@ -65,8 +65,10 @@
           class="details"
           aria-label={t("reader.details")}
           aria-expanded={hasDetails}
-          onclick={() => (hasDetails = !hasDetails)}><ChevronDown size={14} /></button
+          onclick={() => (hasDetails = !hasDetails)}
         >
+          <ChevronDown size={14} />
+        </button>
       </p>
     {:else}
       <p class="preview" dir="auto">{email.preview}</p>
@@ -75,7 +77,7 @@
   {#if !isOpen && email.hasAttachment}<Paperclip size={14} aria-label={t("mail.hasAttachment")} />{/if}
   <time datetime={email.receivedAt} title={longDate(email.receivedAt)}>
     {#if isOpen}<span class="long">{mediumDate(email.receivedAt)}</span>{/if}
-    <span class:short={isOpen}>{shortDate(email.receivedAt)}</span>
+    <span class={{ short: isOpen }}>{shortDate(email.receivedAt)}</span>
   </time>
   {#if isOpen}<MessageMenu {email} />{/if}
 </header>

@@ -101,9 +101,9 @@
 
 <span>
   {#if !email.keywords.$draft}
-    <IconButton label={t("action.reply")} shortcut="r" onclick={reply("reply")}
-      ><Reply size={17} class="flips" /></IconButton
-    >
+    <IconButton label={t("action.reply")} shortcut="r" onclick={reply("reply")}>
+      <Reply size={17} class="flips" />
+    </IconButton>
   {/if}
   <Menu label={t("ui.more")} {items}><Ellipsis size={18} /></Menu>
 </span>

@@ -27,13 +27,13 @@
   {/if}
   <MailActions more={[may("maySetSeen") && ["action.markUnread", Mail, leaveUnread, "U", "word.unread"]]} />
   <span class="previous">
-    <IconButton label={t("reader.previous")} shortcut="k" onclick={() => view.step(-1)}
-      ><ChevronUp size={20} /></IconButton
-    >
+    <IconButton label={t("reader.previous")} shortcut="k" onclick={() => view.step(-1)}>
+      <ChevronUp size={20} />
+    </IconButton>
   </span>
-  <IconButton label={t("reader.next")} shortcut="j" onclick={() => view.step(1)}
-    ><ChevronDown size={20} /></IconButton
-  >
+  <IconButton label={t("reader.next")} shortcut="j" onclick={() => view.step(1)}>
+    <ChevronDown size={20} />
+  </IconButton>
 </div>
 
 <style>

@@ -24,9 +24,9 @@
       <PenLine size={17} />{t("compose.useTemplate")}
     </Button>
     {#if !jmap.isShared}
-      <Button onclick={() => compose({ kind: "editTemplate", email: email.id })}
-        >{t("compose.editTemplate")}</Button
-      >
+      <Button onclick={() => compose({ kind: "editTemplate", email: email.id })}>
+        {t("compose.editTemplate")}
+      </Button>
     {/if}
   {:else if email.keywords.$draft}
     <Button kind="primary" onclick={() => compose({ kind: "draft", email: email.id, answered })}>

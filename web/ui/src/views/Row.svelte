@@ -64,9 +64,7 @@
   <!-- svelte-ignore a11y_no_static_element_interactions (dragging has the "move" action beside it) -->
   <article
     data-lines={lines}
-    class:unread={isUnread}
-    class:open={view.isOpen(id)}
-    class:selected={isSelected}
+    class={{ unread: isUnread, open: view.isOpen(id), selected: isSelected }}
     draggable="true"
     {@attach swipe(toArchive, toTrash)}
     {@attach contextMenu(menuItems)}

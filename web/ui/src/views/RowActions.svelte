@@ -4,7 +4,7 @@
   import Clock from "@lucide/svelte/icons/clock";
   import Mail from "@lucide/svelte/icons/mail";
   import MailOpen from "@lucide/svelte/icons/mail-open";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import { jmap, type Id } from "../jmap/client";
   import { archive, markRead } from "../mail/actions";
   import { view } from "../mail/view.svelte";

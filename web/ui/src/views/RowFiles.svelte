@@ -24,9 +24,9 @@
 </script>
 
 {#each names.slice(0, max) as name (name)}
-  <bdi class="file" class:found={isFound} title={name}
-    >{#if isFound}<mark>{name}</mark>{:else}{name}{/if}</bdi
-  >
+  <bdi class={["file", { found: isFound }]} title={name}>
+    {#if isFound}<mark>{name}</mark>{:else}{name}{/if}
+  </bdi>
 {/each}
 {#if rest.length > 0}<bdi title={rest.join(", ")}>+{rest.length}</bdi>{/if}
 

@@ -29,7 +29,7 @@
   const isUnread = $derived(members.some((member) => !member.keywords.$seen));
 </script>
 
-<span class="names" class:unread={isUnread} dir="auto">{names}</span>
+<span class={["names", { unread: isUnread }]} dir="auto">{names}</span>
 {#if count > 1}<span class="count">{count}</span>{/if}
 {#if email.keywords.$draft}<span class="draft">{t("mail.draft")}</span>{/if}
 <span class="gap"></span>

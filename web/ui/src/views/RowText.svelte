@@ -59,23 +59,23 @@
   {#if sendAt}
     <span class="waiting">
       <CalendarClock size={13} aria-label={t("scheduled.label")} />
-      <time datetime={sendAt} title={t("scheduled.waits", { date: longDate(sendAt) })}
-        >{comingDate(sendAt)}</time
-      >
+      <time datetime={sendAt} title={t("scheduled.waits", { date: longDate(sendAt) })}>
+        {comingDate(sendAt)}
+      </time>
     </span>
   {:else if until}
     <Clock size={14} aria-label={t("snooze.title")} />
     <time datetime={until} title={longDate(until)}>{comingDate(until)}</time>
   {:else}
-    <time class:unread={isUnread} datetime={email.receivedAt} title={longDate(email.receivedAt)}
-      >{shortDate(email.receivedAt)}</time
-    >
+    <time class={{ unread: isUnread }} datetime={email.receivedAt} title={longDate(email.receivedAt)}>
+      {shortDate(email.receivedAt)}
+    </time>
   {/if}
 </span>
 <span class="text" data-lines={lines}>
-  <span class="subject" class:unread={isUnread} dir="auto"
-    ><Highlighted snippet={snippet?.subject} text={subject} /></span
-  >
+  <span class={["subject", { unread: isUnread }]} dir="auto">
+    <Highlighted snippet={snippet?.subject} text={subject} />
+  </span>
   <span class="preview" dir="auto"><Highlighted snippet={snippet?.preview} text={email.preview} /></span>
   {#if extras.RowFiles && (snippet?.attachments?.length || (hasAttachment && !snippet?.preview))}
     <extras.RowFiles {members} found={snippet?.attachments} max={lines === 1 ? 2 : 1} />

@@ -15,9 +15,9 @@
 {#if scheduled}
   <p role="note">
     <CalendarClock size={16} />
-    <span
-      >{t(isDeleted ? "scheduled.deleted" : "scheduled.waits", { date: mediumDate(scheduled.sendAt) })}</span
-    >
+    <span>
+      {t(isDeleted ? "scheduled.deleted" : "scheduled.waits", { date: mediumDate(scheduled.sendAt) })}
+    </span>
     {#if !isDeleted}
       <button onclick={() => editScheduled(scheduled)}>{t("scheduled.edit")}</button>
       <button onclick={() => cancelScheduled(scheduled)}>{t("scheduled.cancel")}</button>

@@ -2,7 +2,7 @@
 <script lang="ts">
   import Pencil from "@lucide/svelte/icons/pencil";
   import Search from "@lucide/svelte/icons/search";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import LabelIcon from "../labels/LabelIcon.svelte";
   import { labelsInUse } from "../labels/labels.svelte";
   import { isShown, searchFor } from "../labels/links";

@@ -15,9 +15,9 @@
 
 <div class="bar" role="toolbar" aria-label={t("list.selected", { count })}>
   <div class="row">
-    <IconButton label={t("list.clearSelection")} onclick={() => view.clearSelection()}
-      ><X size={19} /></IconButton
-    >
+    <IconButton label={t("list.clearSelection")} onclick={() => view.clearSelection()}>
+      <X size={19} />
+    </IconButton>
     <h2><span role="status">{t("list.selected", { count })}</span></h2>
     {#if view.list.total > count}
       <button class="all" onclick={() => view.selectAll()}>

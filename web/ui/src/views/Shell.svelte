@@ -100,10 +100,9 @@
   });
 </script>
 
-<svelte:head
-  ><title>{unread > 0 ? `(${unread}) ` : ""}{title}{brand().name ? ` · ${brand().name}` : ""}</title
-  ></svelte:head
->
+<svelte:head>
+  <title>{unread > 0 ? `(${unread}) ` : ""}{title}{brand().name ? ` · ${brand().name}` : ""}</title>
+</svelte:head>
 <svelte:window onkeydown={onKeydown} />
 
 {#snippet edge()}

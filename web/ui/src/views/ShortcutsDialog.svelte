@@ -25,9 +25,9 @@
           {#each SHORTCUTS.filter((shortcut) => shortcut.group === group) as shortcut (shortcut.keys[0])}
             <dt>
               {#each shortcut.keys.slice(0, 2) as keys (keys)}
-                <span
-                  >{#each keys.split(" ") as key}<kbd>{SYMBOLS[key] ?? key}</kbd>{/each}</span
-                >
+                <span>
+                  {#each keys.split(" ") as key}<kbd>{SYMBOLS[key] ?? key}</kbd>{/each}
+                </span>
               {/each}
             </dt>
             <dd>{t(shortcut.label)}</dd>

@@ -34,7 +34,7 @@
 </script>
 
 {#if isOpen}<button class="scrim" aria-label={t("ui.close")} onclick={close}></button>{/if}
-<nav class:open={isOpen} aria-label={t(isCalendar ? "nav.calendar" : "folder.all")}>
+<nav class={{ open: isOpen }} aria-label={t(isCalendar ? "nav.calendar" : "folder.all")}>
   {#if isPhone()}<div class="brand"><BrandName /></div>{/if}
   {#if isCalendar}
     {#await loadCalendar() then { Side }}<Side {close} />{/await}
@@ -45,8 +45,10 @@
         onclick={() => {
           close();
           void compose({ kind: "new" });
-        }}><PenLine size={17} />{t("nav.compose")}</Button
+        }}
       >
+        <PenLine size={17} />{t("nav.compose")}
+      </Button>
     </div>
     <div class="address"><SharedAddress /></div>
     <ul>

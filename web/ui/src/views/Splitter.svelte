@@ -67,7 +67,6 @@
   }
 </script>
 
-<!-- svelte-ignore a11y_no_noninteractive_tabindex, a11y_no_noninteractive_element_interactions (a separator that takes the focus is a widget) -->
 <div
   class={[pane, { dragged: drag }]}
   role="separator"

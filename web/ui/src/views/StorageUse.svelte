@@ -41,7 +41,7 @@
 </script>
 
 {#if fullest}
-  <label class:warns={isNearlyFull}>
+  <label class={{ warns: isNearlyFull }}>
     <progress value={fullest.used} max={fullest.hardLimit}></progress>
     {label(fullest)}
   </label>

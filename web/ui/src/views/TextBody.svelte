@@ -38,8 +38,10 @@
         href={piece.href}
         target="_blank"
         rel="noopener noreferrer"
-        onclick={(event) => follow(event, piece.href!)}>{piece.text}</a
-      >{:else}{piece.text}{/if}{/each}
+        onclick={(event) => follow(event, piece.href!)}
+      >
+        {piece.text}
+      </a>{:else}{piece.text}{/if}{/each}
 {/snippet}
 
 {#snippet paragraphs(blocks: Block[])}
@@ -47,8 +49,7 @@
     <!-- svelte-ignore a11y_no_noninteractive_tabindex (a region that scrolls must be reachable by keyboard) -->
     <p
       dir="auto"
-      class:quoted={depth > 0}
-      class:fixed={isFixed}
+      class={{ quoted: depth > 0, fixed: isFixed }}
       style:--bars={Math.min(depth, BARS_MAX)}
       tabindex={isFixed ? 0 : undefined}
     >
@@ -57,7 +58,7 @@
   {/each}
 {/snippet}
 
-<div class="text" class:mono={inFixedWidth.has(outerBlob(email))}>
+<div class={["text", { mono: inFixedWidth.has(outerBlob(email)) }]}>
   {#each parts as { part, blocks: [above, quote, below] }, index}
     {#if hasPreview(part)}
       <!-- One that cannot be shown is among the attachments like the others. -->

@@ -26,17 +26,21 @@
 
 <header>
   <div class="brand">
-    <span class="drawer" class:unused={route().kind === "contacts"}
-      ><IconButton label={t("nav.menu")} onclick={openDrawer}><MenuIcon size={20} /></IconButton></span
-    >
+    <span class={["drawer", { unused: route().kind === "contacts" }]}>
+      <IconButton label={t("nav.menu")} onclick={openDrawer}><MenuIcon size={20} /></IconButton>
+    </span>
     <a href="#/mail/inbox"><BrandName /></a>
   </div>
   <SearchField />
   <div class="end">
     <ConnectionNotice />
-    <Menu label={t("nav.account")} heading={t("sharing.loggedIn", { address: jmap.session.username })} {items}
-      ><CircleUser size={22} /></Menu
+    <Menu
+      label={t("nav.account")}
+      heading={t("sharing.loggedIn", { address: jmap.session.username })}
+      {items}
     >
+      <CircleUser size={22} />
+    </Menu>
   </div>
 </header>
 

@@ -3,7 +3,7 @@ import FolderPlus from "@lucide/svelte/icons/folder-plus";
 import MailOpen from "@lucide/svelte/icons/mail-open";
 import Pencil from "@lucide/svelte/icons/pencil";
 import Timer from "@lucide/svelte/icons/timer";
-import Trash from "@lucide/svelte/icons/trash-2";
+import Trash from "@lucide/svelte/icons/trash";
 import Users from "@lucide/svelte/icons/users-round";
 import { hasRetention } from "../expiry/retention";
 import { t } from "../expiry/text";

@@ -76,9 +76,9 @@
         {#snippet row(group)}
           <td>{group.name}</td>
           <td><Excerpt items={group.members} /></td>
-          <td
-            >{#if isAdmin()}<RowMenu label="{common('actions')}: {group.name}" items={menu(group)} />{/if}</td
-          >
+          <td>
+            {#if isAdmin()}<RowMenu label="{common('actions')}: {group.name}" items={menu(group)} />{/if}
+          </td>
         {/snippet}
       </Table>
     {/snippet}

@@ -7,7 +7,7 @@
 </script>
 
 {#if day}
-  <time datetime={day}
-    >{new Date(day).toLocaleDateString(locale(), { dateStyle: "medium", timeZone: "UTC" })}</time
-  >
+  <time datetime={day}>
+    {new Date(day).toLocaleDateString(locale(), { dateStyle: "medium", timeZone: "UTC" })}
+  </time>
 {:else}{t("noLogin")}{/if}

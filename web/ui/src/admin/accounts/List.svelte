@@ -85,12 +85,12 @@
             </div>
             <p class="muted small">{name}</p>
           </td>
-          <td class="muted"
-            >{#if role}<Badge tone="info">{roleName(role)}</Badge>{:else}{roleName()}{/if}</td
-          >
-          <td title={typeof used_messages === "number" ? messageCount(used_messages) : undefined}
-            >{typeof used_bytes === "number" ? binarySize(used_bytes) : "–"}</td
-          >
+          <td class="muted">
+            {#if role}<Badge tone="info">{roleName(role)}</Badge>{:else}{roleName()}{/if}
+          </td>
+          <td title={typeof used_messages === "number" ? messageCount(used_messages) : undefined}>
+            {typeof used_bytes === "number" ? binarySize(used_bytes) : "–"}
+          </td>
           <td class="muted"><LastLogin day={last_login} /></td>
           <td class="muted"><Time at={created} /></td>
         {/snippet}

@@ -42,22 +42,26 @@
         {rows}
       >
         {#snippet row(quota)}
-          {@const { of } = quota}
-          <td
-            >{#if of === "default"}{t(of)}{:else}<a
-                href={href(of.includes("@") ? ["accounts", of] : ["domains", of, "options"])}>{of}</a
-              >{/if}</td
-          >
+          {const { of } = $derived(quota)}
+          <td>
+            {#if of === "default"}{t(of)}{:else}<a
+                href={href(of.includes("@") ? ["accounts", of] : ["domains", of, "options"])}
+              >
+                {of}
+              </a>{/if}
+          </td>
           <td>{quotaText(quota)}</td>
-          <td
-            >{#if typeof quota.used_bytes === "number"}{binarySize(quota.used_bytes)}{/if}</td
-          >
-          <td
-            >{#if isAdmin()}<Button
+          <td>
+            {#if typeof quota.used_bytes === "number"}{binarySize(quota.used_bytes)}{/if}
+          </td>
+          <td>
+            {#if isAdmin()}<Button
                 aria-label="{common('edit')}: {of === 'default' ? t(of) : of}"
-                onclick={() => (edited = quota)}>{common("edit")}</Button
-              >{/if}</td
-          >
+                onclick={() => (edited = quota)}
+              >
+                {common("edit")}
+              </Button>{/if}
+          </td>
         {/snippet}
       </Table>
       <Pager {list} />

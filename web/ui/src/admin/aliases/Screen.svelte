@@ -74,8 +74,8 @@
         >
           {#snippet row(alias)}
             <td>{alias.address}</td>
-            <td
-              ><div>
+            <td>
+              <div>
                 {#if isEmptied(alias)}<Badge tone="warning">{t("nobody")}</Badge>{:else}<Excerpt
                     items={alias.targets}
                   />{/if}
@@ -83,19 +83,19 @@
                     {t("deadEnds")}
                     <Excerpt items={alias.dead_ends} />
                   </p>{/if}
-              </div></td
-            >
-            <td
-              >{#if alias.senders?.length === 0}<Badge tone="warning">{t("nobody")}</Badge>{:else}<Excerpt
+              </div>
+            </td>
+            <td>
+              {#if alias.senders?.length === 0}<Badge tone="warning">{t("nobody")}</Badge>{:else}<Excerpt
                   items={(alias.senders ?? ["anyone"]).map(senderName)}
-                />{/if}</td
-            >
-            <td
-              >{#if managesDomains()}<RowMenu
+                />{/if}
+            </td>
+            <td>
+              {#if managesDomains()}<RowMenu
                   label="{common('actions')}: {alias.address}"
                   items={menu(alias)}
-                />{/if}</td
-            >
+                />{/if}
+            </td>
           {/snippet}
         </Table>
         <Pager {list} />

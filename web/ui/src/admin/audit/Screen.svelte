@@ -35,9 +35,9 @@
 <Page title={t("title")} hint={t("hint")}>
   <Card>
     <SearchBox label={t("search")} value={q} search={(q) => setQuery({ q })} />
-    {#if unavailable.length > 0}<Notice tone="warning"
-        >{t("unavailable", { groups: unavailable.join(", ") })}</Notice
-      >{/if}
+    {#if unavailable.length > 0}<Notice tone="warning">
+        {t("unavailable", { groups: unavailable.join(", ") })}
+      </Notice>{/if}
     <Loaded of={list}>
       {#snippet children(rows)}
         <Table
@@ -47,19 +47,19 @@
           empty={t(q ? "noMatch" : "empty")}
         >
           {#snippet row(item)}
-            <td
-              ><div>
+            <td>
+              <div>
                 <span class="mono">{item.action}</span>
                 {#if item.unfinished}<Badge tone="warning">{t("unfinished")}</Badge>{/if}
-              </div></td
-            >
+              </div>
+            </td>
             <td>{item.actor}</td>
-            <td
-              ><div>
+            <td>
+              <div>
                 {interfaceName(item.interface)}
                 <p class="muted small">{[item.peer, item.node].filter(Boolean).join(" → ")}</p>
-              </div></td
-            >
+              </div>
+            </td>
             <td><time datetime={item.time} title={item.time}>{mediumDate(item.time)}</time></td>
           {/snippet}
         </Table>

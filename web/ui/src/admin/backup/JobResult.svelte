@@ -22,8 +22,8 @@
     {t("pruned", { size: fileSize(pruned.bytes) })}
     {#if pruned.versioned}<p class="small">{t("versioned")}</p>{/if}
   {:else if restored}
-    {@const { messages, folders, objects, events = 0 } = restored}
-    {@const contacts = restored.object_kinds?.contacts ?? 0}
+    {const { messages, folders, objects, events = 0 } = $derived(restored)}
+    {const contacts = $derived(restored.object_kinds?.contacts ?? 0)}
     {isPreview
       ? t("wouldRestore", { count: messages })
       : t("restored", { messages, folders, events, contacts, others: objects - contacts })}

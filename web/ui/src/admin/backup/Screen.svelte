@@ -29,9 +29,9 @@
     <Card title={t("keyTitle")} hint={t("keyHint")}>
       <Secret text={newKey.text} />
       <div class="inline">
-        <Button kind="primary" onclick={() => download("backup.key", `${newKey.text}\n`)}
-          >{t("download")}</Button
-        >
+        <Button kind="primary" onclick={() => download("backup.key", `${newKey.text}\n`)}>
+          {t("download")}
+        </Button>
         <Button onclick={() => (newKey.text = undefined)}>{t("keySaved")}</Button>
       </div>
     </Card>
@@ -47,8 +47,9 @@
     {:else}
       <Notice tone="warning">
         {t("none")}
-        {#snippet actions()}{#if isAdmin()}<Button kind="primary" onclick={edit}>{t("setUp")}</Button
-            >{/if}{/snippet}
+        {#snippet actions()}{#if isAdmin()}<Button kind="primary" onclick={edit}>
+              {t("setUp")}
+            </Button>{/if}{/snippet}
       </Notice>
     {/if}
   </Loaded>

@@ -69,7 +69,8 @@
         items={[...(disabled ? [] : jobs), danger(t("off"), t("offText", { target }), turnOff)]}
       />
     </div>
-    {#if latest.failure}<Notice tone="bad">{latest.failure}</Notice
-      >{:else if latest.job && !isStarting}<JobResult job={latest.job} />{/if}
+    {#if latest.failure}<Notice tone="bad">
+        {latest.failure}
+      </Notice>{:else if latest.job && !isStarting}<JobResult job={latest.job} />{/if}
   {/if}
 </Card>

@@ -46,7 +46,7 @@
     ]}
   />
   {#if kind === "s3"}
-    {@const kept = isSame ? { ...VERBATIM, placeholder: t("unchanged"), required: false } : VERBATIM}
+    {const kept = $derived(isSame ? { ...VERBATIM, placeholder: t("unchanged"), required: false } : VERBATIM)}
     <TextField label={t("bucket")} bind:value={place} placeholder="bucket/mail" required {...VERBATIM} />
     <TextField
       label={t("endpoint")}

@@ -61,7 +61,7 @@
   </Loaded>
 </Card>
 {#if editing}
-  {@const { part } = editing}
+  {const { part } = $derived(editing)}
   <FormDialog
     title={t("title")}
     close={() => (editing = undefined)}

@@ -40,23 +40,23 @@
   empty={t("empty")}
 >
   {#snippet row({ name, state, reason, expires_at, order_at })}
-    <td
-      ><div>
+    <td>
+      <div>
         {name}{#if reason && reason !== problem}<p class="muted small">{reason}</p>{/if}
-      </div></td
-    >
+      </div>
+    </td>
     <td><Badge tone={TONES[state]}>{t(state)}</Badge></td>
-    <td
-      >{#if expires_at}<Time at={expires_at} />{/if}</td
-    >
-    <td
-      >{#if order_at}<Time at={order_at} />{/if}</td
-    >
-    <td
-      >{#if canRenew && state !== "retired"}<RowMenu
+    <td>
+      {#if expires_at}<Time at={expires_at} />{/if}
+    </td>
+    <td>
+      {#if order_at}<Time at={order_at} />{/if}
+    </td>
+    <td>
+      {#if canRenew && state !== "retired"}<RowMenu
           label="{common('actions')}: {name}"
           items={menu(name)}
-        />{/if}</td
-    >
+        />{/if}
+    </td>
   {/snippet}
 </Table>

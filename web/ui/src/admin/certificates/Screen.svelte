@@ -54,11 +54,12 @@
       <Card title={t("acme")}>
         {#snippet actions()}
           {#if isAdmin()}
-            <Button kind={acme ? "plain" : "primary"} onclick={() => (isEditing = true)}
-              >{acme ? common("edit") : t("turnOn")}</Button
-            >
-            {#if acme}<Button kind="danger" onclick={() => turnOff(acme.directory)}>{t("turnOff")}</Button
-              >{/if}
+            <Button kind={acme ? "plain" : "primary"} onclick={() => (isEditing = true)}>
+              {acme ? common("edit") : t("turnOn")}
+            </Button>
+            {#if acme}<Button kind="danger" onclick={() => turnOff(acme.directory)}>
+                {t("turnOff")}
+              </Button>{/if}
           {/if}
         {/snippet}
         {#if acme}
@@ -75,10 +76,10 @@
         {/if}
       </Card>
       {#if acme || rows.length > 0}
-        <Card title={t("names")}
-          ><Names {rows} problem={acme?.problem} canRenew={isAdmin() && !!acme} />
-          <Pager {list} /></Card
-        >
+        <Card title={t("names")}>
+          <Names {rows} problem={acme?.problem} canRenew={isAdmin() && !!acme} />
+          <Pager {list} />
+        </Card>
       {/if}
       {#if local}
         <Card title={t("local")}>

@@ -53,9 +53,9 @@
   <div class="head">
     <h3>{title}</h3>
     {#if pointed !== null}<span class="muted small">{time(pointed)}</span>{/if}
-    <IconButton label="{title}: {t('table')}" onclick={() => (hasTable = true)}
-      ><TableIcon size={16} /></IconButton
-    >
+    <IconButton label="{title}: {t('table')}" onclick={() => (hasTable = true)}>
+      <TableIcon size={16} />
+    </IconButton>
   </div>
   <ul class="inline small">
     {#each series as { label, color, values, summary } (label)}
@@ -79,9 +79,9 @@
       rows={measured.toReversed()}
       empty={t("empty")}
     >
-      {#snippet row(at)}<td>{time(at)}</td>{#each series as { label, values } (label)}<td
-            >{figure(values[at])}</td
-          >{/each}{/snippet}
+      {#snippet row(at)}<td>{time(at)}</td>{#each series as { label, values } (label)}<td>
+            {figure(values[at])}
+          </td>{/each}{/snippet}
     </Table>
   </Dialog>
 {/if}

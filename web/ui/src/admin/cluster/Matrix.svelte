@@ -24,13 +24,13 @@
 <div class="stack" aria-hidden="true">
   <div class="matrix" style:--groups={cluster.shards.length}>
     <span class="name"></span>
-    {#each cluster.shards as { shard } (shard)}<span class="number muted" class:minor={shard % 4}
-        >{shard || "D"}</span
-      >{/each}
+    {#each cluster.shards as { shard } (shard)}<span class={["number muted", { minor: shard % 4 }]}>
+        {shard || "D"}
+      </span>{/each}
     {#each cluster.nodes as { name } (name)}
       <strong class="name">{name}</strong>
       {#each cluster.shards as shard (shard.shard)}
-        {@const state = replicaState(shard, name)}
+        {const state = $derived(replicaState(shard, name))}
         {@render cell(
           state,
           state === "absent" ? undefined : `${groupName(shard.shard)} · ${name} · ${t(state)}`,
@@ -39,9 +39,9 @@
     {/each}
     <span class="name muted">{t("canLose")}</span>
     {#each cluster.shards.map(margin) as left, index (index)}
-      <span class="number margin tone-{left > 0 ? 'good' : left === 0 ? 'warning' : 'bad'}"
-        >{left < 0 ? "!" : left}</span
-      >
+      <span class="number margin tone-{left > 0 ? 'good' : left === 0 ? 'warning' : 'bad'}">
+        {left < 0 ? "!" : left}
+      </span>
     {/each}
   </div>
   <ul class="inline muted small">

@@ -7,6 +7,7 @@
 </script>
 
 <Table label={t("replicas")} columns={[t("group"), t("from"), t("to")]} rows={moves}>
-  {#snippet row({ shard, from, to })}<td>{groupName(shard)}</td><td>{from ?? "–"}</td><td>{to ?? "–"}</td
-    >{/snippet}
+  {#snippet row({ shard, from, to })}<td>{groupName(shard)}</td><td>{from ?? "–"}</td><td>
+      {to ?? "–"}
+    </td>{/snippet}
 </Table>

@@ -32,7 +32,7 @@
   key={({ name }) => name}
 >
   {#snippet row(node)}
-    {@const { name, disk } = node}
+    {const { name, disk } = $derived(node)}
     <td>
       <strong>{name}</strong>
       <Badge tone={node.outdated ? "warning" : "plain"}>{node.version}</Badge>

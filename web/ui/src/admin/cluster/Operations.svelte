@@ -10,7 +10,7 @@
 </script>
 
 {#snippet bar(kind: "draining" | "leaving", name: string, count: number)}
-  {@const label = t(`${kind}Progress`, { name, count })}
+  {const label = $derived(t(`${kind}Progress`, { name, count }))}
   <div class="stack" style:gap="var(--space-1)">
     <p>{label}</p>
     <Progress {label} value={max - count} {max} />

@@ -67,17 +67,13 @@
       x2={other.x}
       y2={other.y}
       stroke-width={count > 5 ? 1 : 2}
-      class:broken={!one.node.reachable || !other.node.reachable}
+      class={{ broken: !one.node.reachable || !other.node.reachable }}
     />
   {/each}
   {#each places as { node, x, y } (node.name)}
-    {@const Icon = !node.reachable
-      ? Unplug
-      : node.standing !== "active"
-        ? Pause
-        : node.witness
-          ? Eye
-          : Server}
+    {const Icon = $derived(
+      !node.reachable ? Unplug : node.standing !== "active" ? Pause : node.witness ? Eye : Server,
+    )}
     <g transform="translate({x} {y})" class="tone-{NODE_TONES[nodeState(node)]}">
       <circle r={radius + 4} fill="var(--surface)" />
       <circle r={radius * 0.62} fill="var(--tone-back)" />

@@ -56,7 +56,7 @@
         <Attention items={cluster.attention.filter(({ kind }) => !DRAWN.includes(kind))} />
         <Card>
           <h2 class="hidden-label">{t("nodes")}</h2>
-          <div class:nodes={!isAlone}>
+          <div class={{ nodes: !isAlone }}>
             {#if !isAlone}<Ring {cluster} />{/if}
             <Nodes {cluster} {mayChange} />
           </div>

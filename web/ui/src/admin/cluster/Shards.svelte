@@ -26,8 +26,9 @@
 <Card title={t("shards")} hint={t("shardsHint")}>
   {#snippet actions()}
     <Button onclick={() => (hasTable = true)}>{t("table")}</Button>
-    {#if mayChange && cluster.nodes.length > 1}<Button onclick={() => act(preview)}>{t("rebalance")}</Button
-      >{/if}
+    {#if mayChange && cluster.nodes.length > 1}<Button onclick={() => act(preview)}>
+        {t("rebalance")}
+      </Button>{/if}
   {/snippet}
   <Matrix {cluster} />
 </Card>
@@ -53,6 +54,8 @@
     title={t("rebalance")}
     submit={t("rebalance")}
     save={() => rebalance(false)}
-    close={() => (plan = [])}><Moves moves={plan} /></FormDialog
+    close={() => (plan = [])}
   >
+    <Moves moves={plan} />
+  </FormDialog>
 {/if}

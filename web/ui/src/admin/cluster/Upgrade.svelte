@@ -45,12 +45,11 @@
     {#if next?.node.name === node.name}
       <ol class="stack">
         {#each steps as step, index (step)}
-          {@const isDone = index < steps.indexOf(next.step)}
+          {const isDone = $derived(index < steps.indexOf(next.step))}
           <li aria-current={step === next.step ? "step" : undefined}>
-            <span class="tone-{isDone ? 'good' : 'plain'}"
-              >{#if isDone}<Check size={15} role="img" aria-label={common("done")} />{:else}{index +
-                  1}{/if}</span
-            >
+            <span class="tone-{isDone ? 'good' : 'plain'}">
+              {#if isDone}<Check size={15} role="img" aria-label={common("done")} />{:else}{index + 1}{/if}
+            </span>
             <div class="stack">
               <h3>{t(`step-${step}`, { name: node.name })}</h3>
               {#if step === next.step}{@render action(step, node)}{/if}

@@ -23,23 +23,24 @@
 
 <Card title={t("verifyTitle")} hint={t("verifyHint")}>
   {#snippet actions()}
-    {#if hasRole("admin")}<Button onclick={() => act(() => api.post("/verification"))}>{t("verify")}</Button
-      >{/if}
+    {#if hasRole("admin")}<Button onclick={() => act(() => api.post("/verification"))}>
+        {t("verify")}
+      </Button>{/if}
   {/snippet}
   <Loaded of={scrubs}>
     {#snippet children({ items })}
       {#if items.some((item) => item.groups_done || item.running || item.damaged_bodies || item.problems?.length)}
         <Table label={t("verifyTitle")} columns={[t("node"), t("state"), ...figures]} rows={items}>
           {#snippet row(item)}
-            {@const scrub = item as Required<typeof item>}
-            {@const damage = [
+            {const scrub = $derived(item as Required<typeof item>)}
+            {const damage = $derived([
               ...scrub.problems,
               ...scrub.damaged_messages.map(({ description }) => description),
-            ]}
-            {@const files = [
+            ])}
+            {const files = $derived([
               ...scrub.foreign_files.map((path) => t("foreignFile", { path })),
               ...scrub.uncommitted_messages.map((path) => t("uncommitted", { path })),
-            ]}
+            ])}
             <td>{scrub.node}</td>
             <td>
               {#if scrub.running}<Progress

@@ -44,17 +44,17 @@
         empty={common("none")}
       >
         {#snippet row(key)}
-          {@const phase = key.state as keyof typeof TONES}
+          {const phase = $derived(key.state as keyof typeof TONES)}
           <td class="mono">{key.selector}</td>
           <td>{key.kind === "rsa" ? "RSA" : "Ed25519"}</td>
-          <td
-            ><div class="inline">
+          <td>
+            <div class="inline">
               <Badge tone={TONES[phase]}>{t(phase)}</Badge>
-              {#if key.until}<span class="muted small"
-                  >{t(phase === "retired" ? "keepUntil" : "signsFrom", { time: mediumDate(key.until) })}</span
-                >{/if}
-            </div></td
-          >
+              {#if key.until}<span class="muted small">
+                  {t(phase === "retired" ? "keepUntil" : "signsFrom", { time: mediumDate(key.until) })}
+                </span>{/if}
+            </div>
+          </td>
         {/snippet}
       </Table>
     {/snippet}

@@ -20,11 +20,13 @@
 <Page title={name} back={href(["domains"])}>
   {#snippet actions()}
     {#if item}
-      <a class="button" href={href(["accounts"], { domain })}>{t("accountCount", { count: item.accounts })}</a
-      >
+      <a class="button" href={href(["accounts"], { domain })}>
+        {t("accountCount", { count: item.accounts })}
+      </a>
       <a class="button" href={href(["aliases"], { domain })}>{t("aliases")}</a>
-      {#if !hasRole("help-desk")}<a class="button" href={href(["reports"], { domain })}>{t("reports")}</a
-        >{/if}
+      {#if !hasRole("help-desk")}<a class="button" href={href(["reports"], { domain })}>
+          {t("reports")}
+        </a>{/if}
     {/if}
   {/snippet}
   <Loaded of={found}>

@@ -53,16 +53,17 @@
           empty={t(q ? "noMatch" : "empty")}
         >
           {#snippet row({ name, alias_of, catch_all, accounts, dns_faults })}
-            <td
-              ><div class="inline">
-                <a href={href(["domains", name])}>{name}</a>{#if alias_of}<Badge tone="plain"
-                    >{t("aliasOf")} {alias_of}</Badge
-                  >{/if}
+            <td>
+              <div class="inline">
+                <a href={href(["domains", name])}>{name}</a>{#if alias_of}<Badge tone="plain">
+                    {t("aliasOf")}
+                    {alias_of}
+                  </Badge>{/if}
                 {#if dns_faults}<Badge tone="warning">{t("dnsFaults")}</Badge>{/if}
               </div>
-              {#if dns_faults}<p class="muted small"><Prose text={dns_faults} /></p>{/if}</td
-            >
-            <td class:muted={!catch_all}>{catch_all ?? t("off")}</td>
+              {#if dns_faults}<p class="muted small"><Prose text={dns_faults} /></p>{/if}
+            </td>
+            <td class={{ muted: !catch_all }}>{catch_all ?? t("off")}</td>
             <td>{number(accounts)}</td>
           {/snippet}
         </Table>

@@ -68,28 +68,32 @@
   <Property
     label={t("catchAll")}
     hint={t("catchAllHint")}
-    run={managesDomains() && (() => edit("catch-all", item.catch_all))}>{item.catch_all ?? t("off")}</Property
+    run={managesDomains() && (() => edit("catch-all", item.catch_all))}
   >
+    {item.catch_all ?? t("off")}
+  </Property>
   <Property
     label={t("aliasOf")}
     hint={t("aliasHint")}
-    run={isAdmin() && (() => edit("alias-of", item.alias_of))}>{item.alias_of ?? t("off")}</Property
+    run={isAdmin() && (() => edit("alias-of", item.alias_of))}
   >
-  <Property label={t("quota")} hint={t("quotaHint")} run={isAdmin() && (() => edit("quota"))}
-    >{quota.value ? quotaText(quota.value) : quota.error?.message}</Property
-  >
+    {item.alias_of ?? t("off")}
+  </Property>
+  <Property label={t("quota")} hint={t("quotaHint")} run={isAdmin() && (() => edit("quota"))}>
+    {quota.value ? quotaText(quota.value) : quota.error?.message}
+  </Property>
 </Card>
 <Tenancy {domain} />
 {#if isAdmin()}
-  <Card
-    ><Property
+  <Card>
+    <Property
       label={t("remove")}
       hint={t("removeHint")}
       verb={common("remove")}
       run={item.accounts === 0 && remove}
       danger
-    /></Card
-  >
+    />
+  </Card>
 {/if}
 {#if open === "catch-all"}
   <FormDialog title={t("catchAll")} {close} save={saveCatchAll}>

@@ -37,15 +37,17 @@
         label={t("tenant")}
         hint={t("tenantHint")}
         run={isAdmin() && (() => (tenant = { name: now.tenant ?? "" }))}
-        >{now.tenant ?? common("none")}</Property
       >
+        {now.tenant ?? common("none")}
+      </Property>
       <Property
         label={t("cap")}
         hint={t("capHint")}
         run={isAdmin() &&
           (() => (cap = { accounts: String(now.accounts_max ?? ""), bytes: now.bytes_max ?? null }))}
-        >{capText(now)}</Property
       >
+        {capText(now)}
+      </Property>
       <Warnings warnings={now.warnings} />
     {/snippet}
   </Loaded>

@@ -11,6 +11,7 @@
 
 <TextField bind:value list={id} inputmode="email" {...VERBATIM} {...rest} />
 <datalist {id}>
-  {#each found.value?.items ?? [] as { address, name } (address)}<option value={address}>{name}</option
-    >{/each}
+  {#each found.value?.items ?? [] as { address, name } (address)}<option value={address}>
+      {name}
+    </option>{/each}
 </datalist>

@@ -24,7 +24,7 @@
   </div>
   <div class="value">
     {@render children?.()}
-    {#if hint}<p class="muted" class:small={children}>{hint}</p>{/if}
+    {#if hint}<p class={["muted", { small: children }]}>{hint}</p>{/if}
   </div>
   {#if run}
     <div class="verb">

@@ -73,7 +73,8 @@
       provider={signOn.own}
       onticket={useTicket}
     />{/if}
-  {#if window.PublicKeyCredential}<Button onclick={usePasskey}><KeyRound size={17} />{t("usePasskey")}</Button
-    >{/if}
+  {#if window.PublicKeyCredential}<Button onclick={usePasskey}>
+      <KeyRound size={17} />{t("usePasskey")}
+    </Button>{/if}
   {#if failure}<Notice tone="bad">{failure}</Notice>{/if}
 </FormDialog>

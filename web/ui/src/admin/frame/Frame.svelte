@@ -46,16 +46,16 @@
 
 <div class="frame">
   <header>
-    <span class="toggle"
-      ><IconButton label={t("menu")} aria-expanded={isMenuOpen} onclick={() => (isMenuOpen = !isMenuOpen)}
-        ><MenuIcon size={20} /></IconButton
-      ></span
-    >
+    <span class="toggle">
+      <IconButton label={t("menu")} aria-expanded={isMenuOpen} onclick={() => (isMenuOpen = !isMenuOpen)}>
+        <MenuIcon size={20} />
+      </IconButton>
+    </span>
     <a href="#/"><img src="/favicon.svg" alt="" width="28" height="28" />{t("console")}</a>
     <span class="who muted small">{session.name} · {t(session.role.name)}</span>
     <Menu label={t("account")} {items}><CircleUser size={22} /></Menu>
   </header>
-  <nav class:open={isMenuOpen} aria-label={t("console")}>
+  <nav class={{ open: isMenuOpen }} aria-label={t("console")}>
     {#each sections as screens, index (index)}
       <div>
         {#each screens as { name, icon: Icon } (name)}

@@ -65,14 +65,14 @@
     />
   {/if}
   {#if reason}
-    <p class:error={reason !== "code-needed"} role="alert">
+    <p class={{ error: reason !== "code-needed" }} role="alert">
       {webmail(`login.${REASONS.find((known) => known === reason) ?? "unavailable"}`)}
     </p>
   {/if}
   <Button kind="primary" type="submit" disabled={isBusy}>{webmail("login.submit")}</Button>
   {#if window.PublicKeyCredential}
-    <Button disabled={isBusy} onclick={() => attempt(logInByPasskey())}
-      ><KeyRound size={17} />{webmail("login.usePasskey")}</Button
-    >
+    <Button disabled={isBusy} onclick={() => attempt(logInByPasskey())}>
+      <KeyRound size={17} />{webmail("login.usePasskey")}
+    </Button>
   {/if}
 </SignOnForm>

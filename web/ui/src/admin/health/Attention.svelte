@@ -74,10 +74,10 @@
   <Card title={t("attention")}>
     <ul class="stack">
       {#each items as item, index (index)}
-        {@const { kind, subject, detail } = item}
-        {@const count = item.count ?? 0}
-        {@const Icon = TONE_ICONS[TONES[item.level]]}
-        {@const link = linkOf(item)}
+        {const { kind, subject, detail } = $derived(item)}
+        {const count = $derived(item.count ?? 0)}
+        {const Icon = $derived(TONE_ICONS[TONES[item.level]])}
+        {const link = $derived(linkOf(item))}
         <li class="tone-{TONES[item.level]}">
           <Icon size={20} color="var(--tone)" role="img" aria-label={level(item.level)} />
           <div>

@@ -27,9 +27,9 @@
   </div>
   <ul class="stack">
     {#each records as record, index (index)}
-      {@const { kind, value, comment, check } = record}
-      {@const name = withoutDot(record.name)}
-      {@const host = withoutDot(value.split(" ")[1] ?? "")}
+      {const { kind, value, comment, check } = $derived(record)}
+      {const name = $derived(withoutDot(record.name))}
+      {const host = $derived(withoutDot(value.split(" ")[1] ?? ""))}
       <li>
         {#if kind === "MX" && isMisdirected(name, host)}
           <Notice tone="warning">{dns("misdirected", { host, domain })}</Notice>
@@ -39,7 +39,7 @@
           <span class="mono">{name}</span>
           <Copy text={name} label={t("copyName", { name })} />
           {#if check}
-            {@const result = check.result as keyof typeof TONES}
+            {const result = $derived(check.result as keyof typeof TONES)}
             <span class="result"><Badge tone={TONES[result]}>{t(result)}</Badge></span>
           {/if}
         </div>

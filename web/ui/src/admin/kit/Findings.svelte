@@ -20,8 +20,8 @@
 
 <ul class="stack">
   {#each sorted as { check, severity, text, remedy }, index (index)}
-    {@const Icon = TONE_ICONS[TONES[severity]]}
-    {@const own = adviceFor({ check, severity })}
+    {const Icon = $derived(TONE_ICONS[TONES[severity]])}
+    {const own = $derived(adviceFor({ check, severity }))}
     <li class="tone-{TONES[severity]}">
       <Icon size={20} color="var(--tone)" role="img" aria-label={t(severity)} />
       <div>
@@ -29,8 +29,9 @@
         {#if own}
           <p class="muted small">{advice(own.text)}</p>
           <p class="inline small">
-            {#each own.places as place (place)}<a href={links?.[place] ?? SCREENS[place]}>{places(place)}</a
-              >{/each}
+            {#each own.places as place (place)}<a href={links?.[place] ?? SCREENS[place]}>
+                {places(place)}
+              </a>{/each}
           </p>
         {:else if remedy}<p class="muted small"><Prose text={remedy} /></p>{/if}
       </div>

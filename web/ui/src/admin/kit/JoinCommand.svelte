@@ -35,7 +35,7 @@
 
 <div class="stack" style:gap="var(--space-2)">
   {#if invitation && !spent.some((id) => invitation?.token.includes(id))}
-    {@const { address, token, valid_seconds } = invitation}
+    {const { address, token, valid_seconds } = $derived(invitation)}
     <p>{t("joinRun")}</p>
     <Code text="mailnode --join {address} --token {token}" />
     <p class="muted small">{t("joinValid", { address, time: duration(valid_seconds) })}</p>

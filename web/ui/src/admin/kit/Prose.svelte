@@ -4,6 +4,7 @@
 </script>
 
 <span lang="en">
-  {#each text.split(/`([^`]+)`/) as part, index (index)}{#if index % 2}<code class="mono">{part}</code
-      >{:else}{part}{/if}{/each}
+  {#each text.split(/`([^`]+)`/) as part, index (index)}{#if index % 2}<code class="mono">
+        {part}
+      </code>{:else}{part}{/if}{/each}
 </span>

@@ -34,16 +34,19 @@
 {:else}
   <div>
     <table aria-label={label}>
-      <thead
-        ><tr>
+      <thead>
+        <tr>
           {#each heads as { label, end, hidden }, index (index)}
-            <th scope="col" data-end={end || undefined}><span class:hidden-label={hidden}>{label}</span></th>
+            <th scope="col" data-end={end || undefined}>
+              <span class={{ "hidden-label": hidden }}>{label}</span>
+            </th>
           {/each}
-        </tr></thead
-      >
+        </tr>
+      </thead>
       <tbody>
-        {#each rows as item, index (key ? key(item) : index)}<tr {@attach labelCells}>{@render row(item)}</tr
-          >{/each}
+        {#each rows as item, index (key ? key(item) : index)}<tr {@attach labelCells}>
+            {@render row(item)}
+          </tr>{/each}
       </tbody>
     </table>
   </div>

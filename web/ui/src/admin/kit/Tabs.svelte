@@ -5,8 +5,9 @@
 </script>
 
 <nav aria-label={label}>
-  {#each tabs as tab (tab.href)}<a href={tab.href} aria-current={tab.isCurrent || undefined}>{tab.label}</a
-    >{/each}
+  {#each tabs as tab (tab.href)}<a href={tab.href} aria-current={tab.isCurrent || undefined}>
+      {tab.label}
+    </a>{/each}
 </nav>
 
 <style>

@@ -23,19 +23,19 @@
   <Notice tone="warning">{common("missingNodes", { nodes: report.missing.join("; ") })}</Notice>
 {/if}
 {#each ids as id (id)}
-  {@const events = report.events.filter((event) => event.id === id)}
-  {@const envelope = events.find(({ details }) => details.from && details.to)?.details}
+  {const events = $derived(report.events.filter((event) => event.id === id))}
+  {const envelope = $derived(events.find(({ details }) => details.from && details.to)?.details)}
   <article>
     <p><strong>{envelope ? visible(`${envelope.from} → ${envelope.to}`) : t("message")}</strong></p>
     <p class="muted small">{mediumDate(events[0].at)} · <span class="mono">{id}</span></p>
     <ol>
       {#each events as event, index (index)}
-        {@const tone = toneOf(event)}
-        {@const Icon = tone && TONE_ICONS[tone]}
+        {const tone = $derived(toneOf(event))}
+        {const Icon = $derived(tone && TONE_ICONS[tone])}
         <li class="tone-{tone ?? 'plain'}">
-          <span class="mark"
-            >{#if Icon}<Icon size={20} />{:else}<i></i>{/if}</span
-          >
+          <span class="mark">
+            {#if Icon}<Icon size={20} />{:else}<i></i>{/if}
+          </span>
           <time class="muted small" datetime={event.at}>
             {day(event.at) === day(events[0].at) ? "" : day(event.at)}
             {new Date(event.at).toLocaleTimeString(locale())}

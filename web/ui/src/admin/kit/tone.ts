@@ -1,9 +1,9 @@
 // The colours and icons of states. The colours are the classes `tone-…` of console.css.
-import CircleAlert from "@lucide/svelte/icons/circle-alert";
+import CircleAlert from "@lucide/svelte/icons/circle-exclamation-point";
 import CircleCheck from "@lucide/svelte/icons/circle-check";
 import CircleDashed from "@lucide/svelte/icons/circle-dashed";
 import Info from "@lucide/svelte/icons/info";
-import TriangleAlert from "@lucide/svelte/icons/triangle-alert";
+import TriangleAlert from "@lucide/svelte/icons/triangle-exclamation-point";
 
 export const TONE_ICONS = {
   good: CircleCheck,

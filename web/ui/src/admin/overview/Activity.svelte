@@ -31,10 +31,10 @@
   {#snippet actions()}<Tabs label={t("span")} {tabs} />{/snippet}
   <Loaded of={history}>
     {#snippet children(data)}
-      {@const { times, missing } = data}
-      {#if missing.length > 0}<Notice tone="warning"
-          >{common("missingNodes", { nodes: missing.join(", ") })}</Notice
-        >{/if}
+      {const { times, missing } = $derived(data)}
+      {#if missing.length > 0}<Notice tone="warning">
+          {common("missingNodes", { nodes: missing.join(", ") })}
+        </Notice>{/if}
       <div class="columns" style:column-gap="var(--space-6)">
         <Chart
           title={t(`mail-${span}`)}

@@ -41,8 +41,9 @@
       {#if paused}
         <Notice tone="warning">
           {t("paused")}
-          {#snippet actions()}{#if hasRole("admin")}<Button onclick={resume}>{t("resume")}</Button
-              >{/if}{/snippet}
+          {#snippet actions()}{#if hasRole("admin")}<Button onclick={resume}>
+                {t("resume")}
+              </Button>{/if}{/snippet}
         </Notice>
       {/if}
       {#each alerts as { kind, subject, since, detail }, index (index)}
@@ -55,8 +56,8 @@
     {/snippet}
   </Loaded>
   {#each results as { destination, error }, index (index)}
-    <Notice tone={error ? "bad" : "good"}
-      >{error ? `${destination}: ${error}` : t("tested", { destination })}</Notice
-    >
+    <Notice tone={error ? "bad" : "good"}>
+      {error ? `${destination}: ${error}` : t("tested", { destination })}
+    </Notice>
   {/each}
 </Card>

@@ -17,8 +17,9 @@
 </script>
 
 <Card title={t("doctor")} hint={t("doctorHint")}>
-  {#snippet actions()}<Button disabled={isBusy} onclick={check}>{t(isBusy ? "checking" : "check")}</Button
-    >{/snippet}
+  {#snippet actions()}<Button disabled={isBusy} onclick={check}>
+      {t(isBusy ? "checking" : "check")}
+    </Button>{/snippet}
   <Checkbox label={t("outside")} bind:checked={outside} />
   {#if findings}<Findings {findings} />{/if}
 </Card>

@@ -54,9 +54,9 @@
   <TextField label={t("sender")} hint={t("filterHint")} bind:value={sender} />
   <TextField label={t("recipient")} hint={t("filterHint")} bind:value={recipient} />
   {#if action === "remove"}
-    <Notice tone="warning"
-      >{t("bulkRemove", { from: from ?? t("anySender"), to: to ?? t("anyRecipient") })}</Notice
-    >
+    <Notice tone="warning">
+      {t("bulkRemove", { from: from ?? t("anySender"), to: to ?? t("anyRecipient") })}
+    </Notice>
   {:else if action === "release" && !tab}<Notice tone="warning">{t("bulkRelease")}</Notice>{/if}
   {#if count > 0}<p role="status">{t("changed", { count })}</p>{/if}
 </FormDialog>

@@ -52,9 +52,9 @@
 </script>
 
 <Page title={t("limits")} hint={t("limitsHint")} back="#/queue">
-  {#snippet actions()}{#if hasRole("admin")}<Button kind="primary" onclick={() => edit()}
-        >{t("addLimit")}</Button
-      >{/if}{/snippet}
+  {#snippet actions()}{#if hasRole("admin")}<Button kind="primary" onclick={() => edit()}>
+        {t("addLimit")}
+      </Button>{/if}{/snippet}
   <Card>
     <Loaded of={limits}>
       {#snippet children({ items })}
@@ -72,12 +72,12 @@
         >
           {#snippet row(limit)}
             <td>{limit.of}</td><td>{shown(limit.connections)}</td><td>{shown(limit.per_minute)}</td>
-            <td
-              >{#if hasRole("admin")}<RowMenu
+            <td>
+              {#if hasRole("admin")}<RowMenu
                   label={t("actionsOf", { name: limit.of })}
                   items={actionsOf(limit)}
-                />{/if}</td
-            >
+                />{/if}
+            </td>
           {/snippet}
         </Table>
       {/snippet}

@@ -56,9 +56,9 @@
     <Tabs label={t("state")} {tabs} />
     <SearchBox label={t("search")} value={q} search={(text) => setQuery({ q: bareAddress(text) })} />
   </div>
-  {#if latest?.missing_shards.length}<Notice tone="warning"
-      >{t("missing", { shards: latest.missing_shards.join(", ") })}</Notice
-    >{/if}
+  {#if latest?.missing_shards.length}<Notice tone="warning">
+      {t("missing", { shards: latest.missing_shards.join(", ") })}
+    </Notice>{/if}
   <Card>
     <Loaded of={list}>
       {#snippet children(rows)}
@@ -76,7 +76,7 @@
           empty={t(q || chosen ? "noMatch" : "empty")}
         >
           {#snippet row(entry)}
-            {@const name = recipientsOf(entry)}
+            {const name = $derived(recipientsOf(entry))}
             <td>
               <a href={href(["queue", entry.id])}>{name}</a>
               <span class="muted">{t("fromSender", { sender: senderOf(entry) })}</span>
@@ -84,11 +84,9 @@
             </td>
             <td><Badge tone={STATE_TONES[entry.state]}>{t(entry.state)}</Badge></td>
             <td><Time at={entry.accepted} /></td>
-            <td
-              >{#if entry.trying}{t("trying")}{:else}<Time
-                  at={entry.held ? null : entry.next_attempt}
-                />{/if}</td
-            >
+            <td>
+              {#if entry.trying}{t("trying")}{:else}<Time at={entry.held ? null : entry.next_attempt} />{/if}
+            </td>
             <td><RowMenu label={t("actionsOf", { name })} items={actionsOf(entry)} /></td>
           {/snippet}
         </Table>

@@ -59,8 +59,10 @@
   {#snippet actions()}
     {#each message.value ? actionsOf(message.value) : [] as { label, danger, run } (label)}<Button
         kind={danger ? "danger" : "plain"}
-        onclick={run}>{label}</Button
-      >{/each}
+        onclick={run}
+      >
+        {label}
+      </Button>{/each}
   {/snippet}
   <Loaded of={message}>
     {#snippet children(entry)}
@@ -73,29 +75,31 @@
             rows={entry.recipients}
           >
             {#snippet row(recipient)}
-              {@const outcome = recipient.state as keyof typeof TONES}
-              <td
-                >{visible(recipient.address)}
-                <p class="muted small">{visible(recipient.said)}</p></td
-              >
+              {const outcome = $derived(recipient.state as keyof typeof TONES)}
+              <td>
+                {visible(recipient.address)}
+                <p class="muted small">{visible(recipient.said)}</p>
+              </td>
               <td><Badge tone={TONES[outcome]}>{t(outcome)}</Badge></td>
-              <td
-                >{#if outcome === "pending" && hasRole("admin")}<Button
-                    onclick={() => (redirect = { from: recipient.address, to: "" })}>{t("redirect")}</Button
-                  >{/if}</td
-              >
+              <td>
+                {#if outcome === "pending" && hasRole("admin")}<Button
+                    onclick={() => (redirect = { from: recipient.address, to: "" })}
+                  >
+                    {t("redirect")}
+                  </Button>{/if}
+              </td>
             {/snippet}
           </Table>
         </Card>
       {:else}<Notice>{t("gone")}</Notice>{/if}
     {/snippet}
   </Loaded>
-  <Card title={t("trace")}
-    ><Loaded of={trace}>{#snippet children(report)}<TraceTimeline {report} />{/snippet}</Loaded></Card
-  >
+  <Card title={t("trace")}>
+    <Loaded of={trace}>{#snippet children(report)}<TraceTimeline {report} />{/snippet}</Loaded>
+  </Card>
 </Page>
 {#if redirect}
-  {@const body = redirect}
+  {const body = $derived(redirect)}
   <FormDialog
     title={t("redirect")}
     submit={t("redirect")}

@@ -18,13 +18,15 @@
   >
     {#snippet row({ name, passed, failed })}
       <td>{visible(name) || t("others")}</td><td>{number(passed)}</td><td
-        style:color={failed ? "var(--danger)" : null}>{number(failed)}</td
+        style:color={failed ? "var(--danger)" : null}
       >
+        {number(failed)}
+      </td>
     {/snippet}
   </Table>
-  {#if totals.length > shown}<Button onclick={() => (shown = Infinity)}
-      >{t("showAll", { count: totals.length })}</Button
-    >{/if}
+  {#if totals.length > shown}<Button onclick={() => (shown = Infinity)}>
+      {t("showAll", { count: totals.length })}
+    </Button>{/if}
 </div>
 
 <style>

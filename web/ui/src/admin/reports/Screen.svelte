@@ -57,9 +57,9 @@
   </div>
   <Loaded of={received}>
     {#snippet children({ reports, missing, unreadable })}
-      {#if missing.length > 0}<Notice tone="warning"
-          >{common("missingNodes", { nodes: missing.join("; ") })}</Notice
-        >{/if}
+      {#if missing.length > 0}<Notice tone="warning">
+          {common("missingNodes", { nodes: missing.join("; ") })}
+        </Notice>{/if}
       {#if reports.length === 0}
         <Card><Empty text={t("empty")} /></Card>
       {:else}
@@ -75,10 +75,10 @@
         <Card title={t("unreadable")}>
           <Table label={t("unreadable")} columns={[t("reporter"), t("received")]} rows={unreadable}>
             {#snippet row({ from, message, error, received })}
-              <td
-                ><a href={href(["trace"], { q: message })}>{from || message}</a>
-                <p class="muted small">{error}</p></td
-              >
+              <td>
+                <a href={href(["trace"], { q: message })}>{from || message}</a>
+                <p class="muted small">{error}</p>
+              </td>
               <td><Time at={received} /></td>
             {/snippet}
           </Table>

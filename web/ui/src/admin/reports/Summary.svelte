@@ -27,9 +27,9 @@
 </script>
 
 <Card title={kind.toUpperCase()} hint={t(`${kind}-hint`)}>
-  {#snippet actions()}{#if !Number.isNaN(percent)}<Badge tone={failed.summary ? "warning" : "good"}
-        >{t("share", { percent })}</Badge
-      >{/if}{/snippet}
+  {#snippet actions()}{#if !Number.isNaN(percent)}<Badge tone={failed.summary ? "warning" : "good"}>
+        {t("share", { percent })}
+      </Badge>{/if}{/snippet}
   {#if reports.length === 0}
     <Empty text={t("none")} />
   {:else}

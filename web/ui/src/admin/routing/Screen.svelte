@@ -57,20 +57,22 @@
           {#snippet row(item)}
             <td>{kindName(item.kind)}</td>
             <td>{item.pattern === "*" ? t("everybody") : item.pattern}</td>
-            <td
-              ><div>
+            <td>
+              <div>
                 {action(item)}
                 {#if !item.in_force}<Badge tone="warning">{t("overridden")}</Badge>{/if}
                 {#each item.notes as note (note)}<p class="muted small" lang="en">{note}</p>{/each}
-              </div></td
-            >
-            <td
-              >{#if item.source === "cluster"}<Button
+              </div>
+            </td>
+            <td>
+              {#if item.source === "cluster"}<Button
                   kind="danger"
                   aria-label="{common('remove')}: {item.rule}"
-                  onclick={() => remove(item.rule)}>{common("remove")}</Button
-                >{:else}<Badge>{t("ofNode")}</Badge>{/if}</td
-            >
+                  onclick={() => remove(item.rule)}
+                >
+                  {common("remove")}
+                </Button>{:else}<Badge>{t("ofNode")}</Badge>{/if}
+            </td>
           {/snippet}
         </Table>
         {#if omitted > 0}<Notice tone="warning">{t("omitted", { omitted })}</Notice>{/if}

@@ -20,8 +20,8 @@
         empty={t("noHistory")}
       >
         {#snippet row({ revision, time, node, actor, changes })}
-          {@const values = reverted(changes, settings.items)}
-          {@const title = t("revertTitle", { revision })}
+          {const values = $derived(reverted(changes, settings.items))}
+          {const title = $derived(t("revertTitle", { revision }))}
           <td>
             {#each changes as { name, removed, added } (name)}
               <div class="inline mono">
@@ -31,15 +31,15 @@
               </div>
             {/each}
           </td><td>{actor}</td>
-          <td
-            >{mediumDate(time)}
-            <p class="muted small">{t("revision", { revision, node })}</p></td
-          >
-          <td
-            >{#if isAdmin() && values}<Button aria-label={title} onclick={() => (chosen = { title, values })}
-                >{t("revert")}</Button
-              >{/if}</td
-          >
+          <td>
+            {mediumDate(time)}
+            <p class="muted small">{t("revision", { revision, node })}</p>
+          </td>
+          <td>
+            {#if isAdmin() && values}<Button aria-label={title} onclick={() => (chosen = { title, values })}>
+                {t("revert")}
+              </Button>{/if}
+          </td>
         {/snippet}
       </Table>
     {/snippet}

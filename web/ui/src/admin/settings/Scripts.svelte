@@ -47,20 +47,21 @@
 <Loaded of={scripts}>
   {#snippet children({ items })}
     <Card title={t("sieve")} hint={t("sieveHint")}>
-      {#snippet actions()}{#if isAdmin()}<Button kind="primary" onclick={add}>{t("addScript")}</Button
-          >{/if}{/snippet}
+      {#snippet actions()}{#if isAdmin()}<Button kind="primary" onclick={add}>
+            {t("addScript")}
+          </Button>{/if}{/snippet}
       {#if items.length === 0}<Empty text={t("noScripts")} />{/if}
     </Card>
     {#each items as { name, text } (name)}
       <Card title={name} hint={purpose(name)}>
         {#snippet actions()}
           {#if isAdmin()}
-            <Button aria-label="{common('edit')}: {name}" onclick={() => (form = { name, text })}
-              >{common("edit")}</Button
-            >
-            <Button kind="danger" aria-label="{common('remove')}: {name}" onclick={() => remove(name)}
-              >{common("remove")}</Button
-            >
+            <Button aria-label="{common('edit')}: {name}" onclick={() => (form = { name, text })}>
+              {common("edit")}
+            </Button>
+            <Button kind="danger" aria-label="{common('remove')}: {name}" onclick={() => remove(name)}>
+              {common("remove")}
+            </Button>
           {/if}
         {/snippet}
         <Code {text} />

@@ -47,14 +47,14 @@
   {#each sections as section (section)}
     <Card title={section}>
       {#each shown.filter((setting) => describe(setting).section === section) as setting (setting.name)}
-        {@const { title, help } = describe(setting)}
-        {@const { name, value, source, cluster, overrides } = setting}
+        {const { title, help } = $derived(describe(setting))}
+        {const { name, value, source, cluster, overrides } = $derived(setting)}
         <Property label={title} key={name} hint={help} run={isAdmin() && (() => (edited = setting))}>
           <div class="inline">
             {valueText(value)}
-            {#if source !== "default"}<Badge tone={source === "cluster" ? "info" : "warning"}
-                >{t(source)}</Badge
-              >
+            {#if source !== "default"}<Badge tone={source === "cluster" ? "info" : "warning"}>
+                {t(source)}
+              </Badge>
             {:else if value.length > 0}<Badge tone="plain">{t(source)}</Badge>{/if}
           </div>
           {#if source !== "cluster" && cluster.length > 0}<p class="small">
@@ -69,6 +69,6 @@
   {/each}
 </Loaded>
 {#if edited}
-  {@const Editor = ["relay-login", "route-login"].includes(edited.name) ? LoginDialog : ValueDialog}
+  {const Editor = $derived(["relay-login", "route-login"].includes(edited.name) ? LoginDialog : ValueDialog)}
   <Editor setting={edited} close={() => (edited = undefined)} />
 {/if}

@@ -34,10 +34,10 @@
 <Step name="dns" isSkipping={missing !== 0}>
   <Loaded of={progress}>
     {#snippet children({ recommended, zone, pending_certificate: pending })}
-      {@const host = status.hostname}
-      <Notice tone={missing ? "info" : "good"}
-        >{missing ? t("waiting", { count: missing }) : t("published")}</Notice
-      >
+      {const host = $derived(status.hostname)}
+      <Notice tone={missing ? "info" : "good"}>
+        {missing ? t("waiting", { count: missing }) : t("published")}
+      </Notice>
       {#if pending?.has_failed}
         <Notice tone="warning">
           {t("certificateFailed", { host })}

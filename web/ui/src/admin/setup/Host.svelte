@@ -42,10 +42,10 @@
   {/if}
   <TextField label={t("addresses")} hint={t("addressesHint")} bind:value={addresses} spellcheck="false" />
   {#if status.next_hostname}
-    <Notice
-      >{t(status.hostname_change === "automatic" ? "restarting" : "restartIt", {
+    <Notice>
+      {t(status.hostname_change === "automatic" ? "restarting" : "restartIt", {
         host: status.next_hostname,
-      })}</Notice
-    >
+      })}
+    </Notice>
   {/if}
 </Step>

@@ -11,7 +11,7 @@
 <Step name="nodes" save={() => api.post("/setup/finish")}>
   <Loaded of={nodes}>
     {#snippet children({ items })}
-      {@const count = items.length}
+      {const count = $derived(items.length)}
       <Notice tone={count === 2 ? "warning" : "info"}>
         {t("members", { count, names: items.map(({ name }) => name).join(", ") })}
         {#if count === 2}{t("twoNodes")}{/if}

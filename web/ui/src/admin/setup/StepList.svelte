@@ -16,7 +16,7 @@
           href={isLocked ? undefined : href(["setup", step])}
           aria-current={step === current ? "step" : undefined}
         >
-          <span class="number" class:passed={!current || index < STEPS.indexOf(current)}>{index + 1}</span>
+          <span class={["number", { passed: !current || index < STEPS.indexOf(current) }]}>{index + 1}</span>
           <span class="name">{t(step)}</span>
         </a>
       </li>

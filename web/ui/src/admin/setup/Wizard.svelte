@@ -37,9 +37,9 @@
       <Notice tone="warning">
         {t("offline")}
         {#if status.value?.origin && !status.value.next_hostname}
-          <a href="{status.value.origin}/admin{href(['setup', step])}"
-            >{t("goOnAt", { host: status.value.hostname })}</a
-          >
+          <a href="{status.value.origin}/admin{href(['setup', step])}">
+            {t("goOnAt", { host: status.value.hostname })}
+          </a>
         {/if}
         {#snippet actions()}<Button onclick={() => location.reload()}>{t("reload")}</Button>{/snippet}
       </Notice>

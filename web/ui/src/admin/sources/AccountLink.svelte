@@ -39,13 +39,15 @@
     hint={t(name === account.password_source ? "linkedHint" : "signOnHint") +
       (account.role ? ` ${t("roleHint")}` : "")}
     verb={t("unlink")}
-    run={isAdmin() && (() => unlink(name))}>{t("linked")}</Property
+    run={isAdmin() && (() => unlink(name))}
   >
+    {t("linked")}
+  </Property>
 {/each}
 {#each offered as item (item.source.name)}
-  <Property label={t("source", { name: item.source.name })} verb={t("link")} run={() => (chosen = item)}
-    >{t("notLinked")}</Property
-  >
+  <Property label={t("source", { name: item.source.name })} verb={t("link")} run={() => (chosen = item)}>
+    {t("notLinked")}
+  </Property>
 {/each}
 {#if chosen}
   <FormDialog title={address} submit={t("link")} close={() => (chosen = undefined)} save={link}>

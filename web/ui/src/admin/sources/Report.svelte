@@ -20,7 +20,8 @@
     {#snippet actions()}<Button kind="danger" onclick={force}>{t("force")}</Button>{/snippet}
   </Notice>
 {:else}
-  <Notice tone={report.dry_run ? "info" : "good"}>{t(report.dry_run ? "dryReport" : "report", values)}</Notice
-  >
+  <Notice tone={report.dry_run ? "info" : "good"}>
+    {t(report.dry_run ? "dryReport" : "report", values)}
+  </Notice>
 {/if}
 <Lines summary={t("changes")} lines={report.changes} />

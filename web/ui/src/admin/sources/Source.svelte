@@ -70,9 +70,9 @@
   {#if Array.isArray(urls)}<Property label={label("urls")}>{urls.join(", ")}</Property>{/if}
   {#if issuer}<Property label={label("issuer")}>{issuer}</Property>{/if}
   {#if redirect_uri}
-    <Property label={t("redirect")} hint={t("redirectHint")}
-      ><Code text={location.origin + new URL(redirect_uri).pathname} /></Property
-    >
+    <Property label={t("redirect")} hint={t("redirectHint")}>
+      <Code text={location.origin + new URL(redirect_uri).pathname} />
+    </Property>
   {/if}
   {#if sync}
     <Property
@@ -85,8 +85,9 @@
         {#if sync.changed_at}<span class="muted">{t("lastChange")} <Time at={sync.changed_at} /></span>{/if}
       </div>
     </Property>
-    {#if sync.error && !report?.stopped}<Notice tone={TONES[sync.state]}><Prose text={sync.error} /></Notice
-      >{/if}
+    {#if sync.error && !report?.stopped}<Notice tone={TONES[sync.state]}>
+        <Prose text={sync.error} />
+      </Notice>{/if}
     {#if isRunning}<Notice>{t("running")}</Notice>{/if}
     {#if report}<Report {report} {force} />{/if}
     <Lines summary={t("warnings")} lines={(report ?? sync).warnings} />

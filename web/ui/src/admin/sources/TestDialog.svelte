@@ -33,8 +33,8 @@
     <Notice tone={TONES[result.outcome]}>{t(result.outcome)}</Notice>
     <ol>
       {#each result.steps as { name, ok, detail }, index (index)}
-        {@const tone = ok ? "good" : "bad"}
-        {@const Icon = TONE_ICONS[tone]}
+        {const tone = $derived(ok ? "good" : "bad")}
+        {const Icon = $derived(TONE_ICONS[tone])}
         <li class="tone-{tone}">
           <Icon size={20} color="var(--tone)" role="img" aria-label={t(ok ? "passed" : "failed")} />
           <p lang="en"><strong>{name}:</strong> {detail}</p>

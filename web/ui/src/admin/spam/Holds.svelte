@@ -24,16 +24,16 @@
         >
           {#snippet row({ account, reason, detail, since })}
             <td><a href={href(["accounts", account])}>{account}</a></td>
-            <td
-              ><Badge tone="bad">{holdText(reason)}</Badge>
-              <p class="muted small">{detail}</p></td
-            >
+            <td>
+              <Badge tone="bad">{holdText(reason)}</Badge>
+              <p class="muted small">{detail}</p>
+            </td>
             <td><Time at={since} /></td>
             <td>
               {#if managesDomains()}
-                <Button aria-label="{t('release')}: {account}" onclick={() => (releasing = account)}
-                  >{t("release")}</Button
-                >
+                <Button aria-label="{t('release')}: {account}" onclick={() => (releasing = account)}>
+                  {t("release")}
+                </Button>
               {/if}
             </td>
           {/snippet}

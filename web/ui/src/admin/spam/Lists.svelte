@@ -35,8 +35,9 @@
 
 <Card title={t("senders")} hint={t("sendersHint")}>
   {#snippet actions()}
-    {#if managesDomains()}<Button kind="primary" onclick={() => (isAdding = true)}>{t("addSender")}</Button
-      >{/if}
+    {#if managesDomains()}<Button kind="primary" onclick={() => (isAdding = true)}>
+        {t("addSender")}
+      </Button>{/if}
   {/snippet}
   <Loaded of={entries}>
     {#snippet children(rows)}
@@ -52,9 +53,9 @@
           <td>{entry.account ?? entry.domain ?? t("allAccounts")}</td>
           <td>
             {#if managesDomains()}
-              <IconButton label="{common('remove')}: {entry.sender}" onclick={() => remove(entry)}
-                ><X size={17} /></IconButton
-              >
+              <IconButton label="{common('remove')}: {entry.sender}" onclick={() => remove(entry)}>
+                <X size={17} />
+              </IconButton>
             {/if}
           </td>
         {/snippet}

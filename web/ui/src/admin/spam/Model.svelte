@@ -34,8 +34,9 @@
 
 <Card title={t("model")} hint={t("modelHint")}>
   {#snippet actions()}
-    {#if isAdmin()}<Button onclick={() => ([address, isLearning] = ["", true])}>{t("learnAccount")}</Button
-      >{/if}
+    {#if isAdmin()}<Button onclick={() => ([address, isLearning] = ["", true])}>
+        {t("learnAccount")}
+      </Button>{/if}
   {/snippet}
   <p>{status.ready ? t("ready", counts) : t("notReady", lacking)}</p>
   {#if status.distrusted.length > 0}

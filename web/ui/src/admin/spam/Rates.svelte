@@ -27,12 +27,12 @@
   {#snippet actions()}<Tabs label={t("span")} {tabs} />{/snippet}
   <Loaded of={history}>
     {#snippet children(data)}
-      {@const line = (name: keyof Schema["SpamFigures"], color: string) => ({
+      {const line = $derived((name: keyof Schema["SpamFigures"], color: string) => ({
         label: t(name),
         color,
         values: data[name],
         summary: figures[name],
-      })}
+      }))}
       <div class="columns" style:column-gap="var(--space-6)">
         <Chart
           title={t(`verdicts-${span}`)}

@@ -14,7 +14,7 @@
 
 <Loaded of={loaded}>
   {#snippet children(status)}
-    {@const { enabled, threshold, missing, month, weeks = [] } = status}
+    {const { enabled, threshold, missing, month, weeks = [] } = $derived(status)}
     <Notice tone={enabled ? "good" : "info"}>
       {t(enabled ? "isOn" : "isOff", { threshold })}
       {#snippet actions()}

@@ -38,10 +38,10 @@
   </div>
   <div><FileButton label={t("chooseFile")} disabled={isBusy || !(isAdmin() || account)} choose={test} /></div>
   {#if result}
-    {@const { spam, name, score, threshold, reasons } = result}
-    <Notice tone={spam ? "warning" : "good"}
-      >{t(spam ? "isSpam" : "isHam", { name, score, threshold })}</Notice
-    >
+    {const { spam, name, score, threshold, reasons } = $derived(result)}
+    <Notice tone={spam ? "warning" : "good"}>
+      {t(spam ? "isSpam" : "isHam", { name, score, threshold })}
+    </Notice>
     <Table
       label={t("reason")}
       columns={[t("reason"), t("fieldName"), { label: t("points"), end: true }]}

@@ -24,7 +24,7 @@
   {/snippet}
   <Table label={t("weeks")} {columns} {rows} key={({ from }) => from}>
     {#snippet row({ from, over, figures, gaps })}
-      {@const judged = figures.judged_spam + figures.judged_ham}
+      {const judged = $derived(figures.judged_spam + figures.judged_ham)}
       <td>
         {day(from)}
         {#if !over}<Badge>{t("soFar")}</Badge>{/if}

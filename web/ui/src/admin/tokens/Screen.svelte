@@ -52,30 +52,32 @@
         >
           {#snippet row({ name, role, created, created_by, expires })}
             <td>{name}</td>
-            <td
-              ><div>
+            <td>
+              <div>
                 {roleName(role)}
                 <p class="muted small">{role.domains?.join(", ")}</p>
-              </div></td
-            >
-            <td
-              ><div>
+              </div>
+            </td>
+            <td>
+              <div>
                 <Time at={created} />
                 <p class="muted small">{created_by}</p>
-              </div></td
-            >
-            <td
-              >{#if Date.parse(expires) < Date.now()}<Badge tone="bad">{t("expired")}</Badge>{:else}<Time
+              </div>
+            </td>
+            <td>
+              {#if Date.parse(expires) < Date.now()}<Badge tone="bad">{t("expired")}</Badge>{:else}<Time
                   at={expires}
-                />{/if}</td
-            >
-            <td
-              >{#if isAdmin()}<Button
+                />{/if}
+            </td>
+            <td>
+              {#if isAdmin()}<Button
                   kind="danger"
                   aria-label="{t('revoke')}: {name}"
-                  onclick={() => revoke(name)}>{t("revoke")}</Button
-                >{/if}</td
-            >
+                  onclick={() => revoke(name)}
+                >
+                  {t("revoke")}
+                </Button>{/if}
+            </td>
           {/snippet}
         </Table>
       {/snippet}

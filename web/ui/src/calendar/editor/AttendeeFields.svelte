@@ -59,15 +59,17 @@
 {#if form.attendees.length > 0}
   <ul class="attendees">
     {#each form.attendees as attendee, index (attendee)}
-      {@const { email, name, isOptional } = attendee}
-      {@const stored = peopleOf(event).find((person) => isSame(person.email ?? "", email))}
+      {const { email, name, isOptional } = $derived(attendee)}
+      {const stored = $derived(peopleOf(event).find((person) => isSame(person.email ?? "", email)))}
       <li>
         <Person person={{ ...stored, email, name, roles: { optional: isOptional } }} />
         <IconButton
           label={t("calendar.makeOptional", { name: name || email })}
           aria-pressed={isOptional}
-          onclick={() => (attendee.isOptional = !isOptional)}><UserRoundMinus size={16} /></IconButton
+          onclick={() => (attendee.isOptional = !isOptional)}
         >
+          <UserRoundMinus size={16} />
+        </IconButton>
         <IconButton label={t("calendar.remove", { name: name || email })} onclick={() => remove(index)}>
           <X size={16} />
         </IconButton>

@@ -152,7 +152,7 @@
   />
 {/snippet}
 
-<div class={editing.quick ? "quick" : "editor"} class:beside={editing.quick?.anchor}>
+<div class={[editing.quick ? "quick" : "editor", { beside: editing.quick?.anchor }]}>
   <Dialog title={t(event ? "calendar.edit" : "calendar.new")} {close} {width}>
     <!-- What is typed while it is being saved would be lost. -->
     <form
@@ -184,7 +184,7 @@
         </div>
       {/if}
       {#if !editing.quick}
-        <div class="column" class:wide={isInvitee}>
+        <div class={["column", { wide: isInvitee }]}>
           {@render calendarField()}
           {#if isInvitee}
             <ReminderFields bind:reminders={form.reminders} isAllDay={form.times.isAllDay} mayMail={isOwn} />

@@ -37,7 +37,7 @@
 <div class="reminders" role="group" aria-label={label ?? t("calendar.reminders")} bind:this={element}>
   {#if label}<span>{label}</span>{/if}
   {#each reminders as reminder, index (index)}
-    {@const text = reminderText(reminder, isAllDay)}
+    {const text = $derived(reminderText(reminder, isAllDay))}
     <div class="reminder">
       <select class="when" aria-label={t("calendar.reminder")} bind:value={reminder.when}>
         {#each new Set([...choices, reminder.when]) as choice (choice)}
@@ -53,9 +53,9 @@
           <option value={false}>{t("calendar.onScreen")}</option>
           <option value={true}>{t("calendar.byMail")}</option>
         </select>{/if}
-      <IconButton label={t("calendar.remove", { name: text })} onclick={() => remove(index)}
-        ><X size={16} /></IconButton
-      >
+      <IconButton label={t("calendar.remove", { name: text })} onclick={() => remove(index)}>
+        <X size={16} />
+      </IconButton>
     </div>
   {/each}
   <button class="add" type="button" onclick={add}><Plus size={18} />{t("calendar.addReminder")}</button>

@@ -78,8 +78,10 @@
             type="button"
             aria-pressed={days.includes(day)}
             aria-label={weekdayText(day, "long")}
-            onclick={() => toggle(day)}>{weekdayText(day, "narrow")}</button
+            onclick={() => toggle(day)}
           >
+            {weekdayText(day, "narrow")}
+          </button>
         {/each}
       </div>
     {:else if repetition.frequency === "monthly"}

@@ -27,7 +27,7 @@
   }
 </script>
 
-<div class="times" class:days={times.isAllDay} class:one-day={!hasEndDay}>
+<div class={["times", { days: times.isAllDay, "one-day": !hasEndDay }]}>
   <TextField
     label={t("calendar.startDay")}
     type="date"

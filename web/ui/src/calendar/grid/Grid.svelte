@@ -263,9 +263,9 @@
   onDestroy(() => grid?.destroy());
 </script>
 
+<!-- svelte-ignore a11y_no_static_element_interactions (it only notes where the calendar inside was pressed) -->
 <div
-  class="grid"
-  class:cal-days={view === "week" || view === "month"}
+  class={["grid", { "cal-days": view === "week" || view === "month" }]}
   bind:clientHeight={height}
   bind:clientWidth={width}
   onpointerdowncapture={({ clientX: x, clientY: y }) => (pressed = { x, y })}

@@ -6,7 +6,7 @@
   import Pencil from "@lucide/svelte/icons/pencil";
   import Refresh from "@lucide/svelte/icons/refresh-cw";
   import Rss from "@lucide/svelte/icons/rss";
-  import Trash from "@lucide/svelte/icons/trash-2";
+  import Trash from "@lucide/svelte/icons/trash";
   import Upload from "@lucide/svelte/icons/upload";
   import Users from "@lucide/svelte/icons/users-round";
   import { onMount } from "svelte";
@@ -89,7 +89,7 @@
 
 {#snippet rows(accountId: string)}
   {#each calendars.list.filter((one) => one.accountId === accountId) as calendar (calendar.id)}
-    {@const { mayReadItems } = calendar.myRights}
+    {const { mayReadItems } = $derived(calendar.myRights)}
     <CalendarRow
       name={visible(calendar.name)}
       color={colorOf(calendar)}
@@ -114,14 +114,14 @@
   {/if}
 </ul>
 {#each sharers as accountId (accountId)}
-  {@const title = jmap.session.accounts[accountId]?.name ?? ""}
+  {const title = $derived(jmap.session.accounts[accountId]?.name ?? "")}
   <div class="sharer"><NavHeading {title} /></div>
   <ul aria-label={title}>{@render rows(accountId)}</ul>
 {/each}
 {#if maySubscribe}
-  <button class="offer" onclick={() => (open = { kind: "new", subscribes: true })}
-    ><Rss size={16} />{t("calendars.subscribe")}</button
-  >
+  <button class="offer" onclick={() => (open = { kind: "new", subscribes: true })}>
+    <Rss size={16} />{t("calendars.subscribe")}
+  </button>
 {/if}
 {#if mayAskToNotify}
   <button class="offer" onclick={askToNotify}><Bell size={16} />{t("reminders.allow")}</button>
@@ -130,7 +130,7 @@
 {#if open?.kind === "new"}
   <CalendarDialog subscribes={open.subscribes} {close} />
 {:else if open}
-  {@const { kind, calendar } = open}
+  {const { kind, calendar } = $derived(open)}
   {#if kind === "edit"}
     <CalendarDialog {calendar} {close} />
   {:else if kind === "share"}
@@ -140,7 +140,7 @@
   {:else if kind === "import"}
     <ImportDialog {calendar} {close} />
   {:else}
-    {@const own = !isForeign(calendar)}
+    {const own = $derived(!isForeign(calendar))}
     <FormDialog
       title={t(own ? "calendars.deleteTitle" : "calendars.leaveTitle", { name: visible(calendar.name) })}
       {close}

@@ -34,10 +34,12 @@
   {#if items}<Menu
       label={t("calendars.menu", { name })}
       {items}
-      heading={subscription?.error ? undefined : state}><Ellipsis size={16} /></Menu
-    >{/if}
+      heading={subscription?.error ? undefined : state}
+    >
+      <Ellipsis size={16} />
+    </Menu>{/if}
   {#if subscription && (subscription.error || !subscription.fetchedAt)}
-    <small class:failed={subscription.error}>{state}</small>
+    <small class={{ failed: subscription.error }}>{state}</small>
   {/if}
 </li>
 

@@ -49,8 +49,9 @@
     {#if failure}<p class="failure" role="alert">{failure}</p>{/if}
   </div>
   {#snippet actions()}
-    {#if link?.isPublic}<Button kind="danger" onclick={() => run(endLink)}>{t("calendars.linkEnd")}</Button
-      >{/if}
+    {#if link?.isPublic}<Button kind="danger" onclick={() => run(endLink)}>
+        {t("calendars.linkEnd")}
+      </Button>{/if}
     {#if link || failure}<Button kind="primary" onclick={() => main.run()}>{main.label}</Button>{/if}
   {/snippet}
 </Dialog>

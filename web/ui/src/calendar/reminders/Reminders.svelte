@@ -52,7 +52,7 @@
 
 <section aria-label={t("reminders.title")} aria-live="polite">
   {#each shown as reminder (reminder.key)}
-    {@const { event } = reminder}
+    {const { event } = $derived(reminder)}
     <div>
       <Bell size={18} />
       <a href={linkTo(event)} onclick={() => dismiss(reminder)}>

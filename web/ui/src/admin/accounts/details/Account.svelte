@@ -41,8 +41,9 @@
 <Page title={address} hint={details.value?.name} back={href(["accounts"])}>
   {#snippet actions()}
     <a class="button" href={href(["trace"], { q: address })}>{t("trace")}</a>
-    {#if !hasRole("help-desk")}<a class="button" href={href(["audit"], { q: address })}>{t("changes")}</a
-      >{/if}
+    {#if !hasRole("help-desk")}<a class="button" href={href(["audit"], { q: address })}>
+        {t("changes")}
+      </a>{/if}
   {/snippet}
   <Loaded of={details}>
     {#snippet children(account)}
@@ -57,9 +58,9 @@
       {#if !account.enabled}
         <Notice tone="warning">
           {t("isDisabled")}
-          {#snippet actions()}{#if canManage(account)}<Button onclick={() => (isEnabling = true)}
-                >{t("enable")}</Button
-              >{/if}{/snippet}
+          {#snippet actions()}{#if canManage(account)}<Button onclick={() => (isEnabling = true)}>
+                {t("enable")}
+              </Button>{/if}{/snippet}
         </Notice>
       {/if}
       {#if account.role && hasRole("domain-admin", "help-desk")}<Notice>{t("protected")}</Notice>{/if}

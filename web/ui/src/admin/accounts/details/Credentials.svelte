@@ -38,9 +38,9 @@
 <Card title={t(kind)} hint={list.value?.items.length === 0 ? t(`${kind}.none`) : undefined}>
   {#snippet actions()}
     {@render add?.()}
-    {#if kind === "sessions" && canRevoke && list.value?.items.length}<Button onclick={endSessions}
-        >{t("endAll")}</Button
-      >{/if}
+    {#if kind === "sessions" && canRevoke && list.value?.items.length}<Button onclick={endSessions}>
+        {t("endAll")}
+      </Button>{/if}
   {/snippet}
   <Loaded of={list}>
     {#snippet children({ items })}
@@ -52,22 +52,25 @@
           key={({ id }) => id}
         >
           {#snippet row(item)}
-            {@const name =
-              visible((kind === "sessions" && browserName(item.name)) || item.name) || t("unnamed")}
-            <td
-              >{name}{#if kind === "app-passwords"}<p class="muted small">
+            {const name = $derived(
+              visible((kind === "sessions" && browserName(item.name)) || item.name) || t("unnamed"),
+            )}
+            <td>
+              {name}{#if kind === "app-passwords"}<p class="muted small">
                   {item.protocols.join(", ")}
-                </p>{/if}</td
-            >
+                </p>{/if}
+            </td>
             <td><Time at={item.created} /></td>
             <td>{item.used ? day(item.used) : common("never")}</td>
-            <td
-              >{#if canRevoke}<Button
+            <td>
+              {#if canRevoke}<Button
                   kind="danger"
                   aria-label="{t('revoke')}: {name}"
-                  onclick={() => revoke(item.id, name)}>{t("revoke")}</Button
-                >{/if}</td
-            >
+                  onclick={() => revoke(item.id, name)}
+                >
+                  {t("revoke")}
+                </Button>{/if}
+            </td>
           {/snippet}
         </Table>
       {/if}

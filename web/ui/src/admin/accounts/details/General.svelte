@@ -64,16 +64,17 @@
 
 <Card>
   <Property label={t("name")} run={editor("name", account.name)}>{account.name || t("noName")}</Property>
-  <Property label={t("address")} verb={t("rename")} run={!account.password_source && editor("address")}
-    >{address}</Property
-  >
+  <Property label={t("address")} verb={t("rename")} run={!account.password_source && editor("address")}>
+    {address}
+  </Property>
   <AccountLink {account} />
   <Property
     label={t("role")}
     hint={account.role?.domains?.join(", ")}
     run={isAdmin() && !isOwn && editor("role", account.role?.domains?.join("\n"))}
-    >{roleName(account.role)}</Property
   >
+    {roleName(account.role)}
+  </Property>
   <Property
     label={t("storage")}
     hint={quota.value && t("quota", { quota: quotaText(quota.value) })}
@@ -88,16 +89,18 @@
     label={t("shared")}
     hint={t("sharedHint")}
     verb={t(account.shared ? "turnOff" : "turnOn")}
-    run={canManage(account) && toggleShared}>{t(account.shared ? "on" : "off")}</Property
+    run={canManage(account) && toggleShared}
   >
+    {t(account.shared ? "on" : "off")}
+  </Property>
   <Property label={t("lastLogin")}><LastLogin day={account.last_login} /></Property>
   <Property label={t("created")}>{mediumDate(account.created)}</Property>
 </Card>
 {#if canManage(account) && !isOwn}<Closing {account} {usage} />{/if}
 {#if open === "name"}
-  <FormDialog title={address} {close} save={saveName}
-    ><TextField label={t("name")} bind:value={text} autocomplete="off" /></FormDialog
-  >
+  <FormDialog title={address} {close} save={saveName}>
+    <TextField label={t("name")} bind:value={text} autocomplete="off" />
+  </FormDialog>
 {:else if open === "address"}
   <RenameDialog {address} {close} />
 {:else if open === "role"}

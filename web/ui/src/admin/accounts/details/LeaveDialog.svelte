@@ -48,7 +48,7 @@
 </script>
 
 {#snippet outcome(report: Report, isDone: boolean)}
-  {@const { steps, warnings } = report}
+  {const { steps, warnings } = $derived(report)}
   {#if steps.length > 0}
     <Bullets title={t(isDone ? "stepsDone" : "stepsPlanned")} lines={steps.map(({ text }) => text)} />
   {:else}<Notice>{t("nothingLeft")}</Notice>{/if}

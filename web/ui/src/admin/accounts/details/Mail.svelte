@@ -81,16 +81,17 @@
     label={t("forwarding")}
     hint={forward ? t(forward.keeps_copy ? "withCopy" : "withoutCopy") : undefined}
     run={editor("forward", forward?.targets)}
-    >{forward?.targets.join(", ") ?? t(sending?.length === 0 ? "off" : "notByAdmin")}</Property
   >
+    {forward?.targets.join(", ") ?? t(sending?.length === 0 ? "off" : "notByAdmin")}
+  </Property>
   {#if sending?.length}
-    <Property label={t("byRules")} hint={account.enabled ? undefined : t("suspended")}
-      ><Targets scripts={sending} /></Property
-    >
+    <Property label={t("byRules")} hint={account.enabled ? undefined : t("suspended")}>
+      <Targets scripts={sending} />
+    </Property>
   {/if}
-  <Property label={t("sendAs")} hint={t("sendAsHint")} run={editor("senders", send_as)}
-    >{send_as.join(", ") || common("none")}</Property
-  >
+  <Property label={t("sendAs")} hint={t("sendAsHint")} run={editor("senders", send_as)}>
+    {send_as.join(", ") || common("none")}
+  </Property>
   {#if canManage(account)}<Vacation {address} /><Retention {address} />{/if}
 </Card>
 <Scripts {account} {scripts} />

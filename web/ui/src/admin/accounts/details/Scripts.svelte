@@ -52,13 +52,13 @@
         empty={t("noScripts")}
       >
         {#snippet row(script)}
-          {@const { name, active, in_use } = script}
+          {const { name, active, in_use } = $derived(script)}
           <td>
             <div class="inline">
               {name}
-              <Badge tone={in_use ? "good" : "plain"}
-                >{t(active ? "active" : in_use ? "included" : "inactive")}</Badge
-              >
+              <Badge tone={in_use ? "good" : "plain"}>
+                {t(active ? "active" : in_use ? "included" : "inactive")}
+              </Badge>
             </div>
           </td>
           <td><Targets scripts={[script]} /></td>
@@ -66,9 +66,9 @@
             {#if canManage(account)}
               <Button aria-label="{t('show')}: {name}" onclick={() => show(name)}>{t("show")}</Button>
               {#if active}
-                <Button kind="danger" aria-label="{t('deactivate')}: {name}" onclick={() => deactivate(name)}
-                  >{t("deactivate")}</Button
-                >
+                <Button kind="danger" aria-label="{t('deactivate')}: {name}" onclick={() => deactivate(name)}>
+                  {t("deactivate")}
+                </Button>
               {/if}
             {/if}
           </td>
@@ -78,7 +78,7 @@
   </Loaded>
 </Card>
 {#if shown}
-  <Dialog title={shown.name} close={() => (shown = undefined)} width="720px"
-    ><Code text={shown.text} /></Dialog
-  >
+  <Dialog title={shown.name} close={() => (shown = undefined)} width="720px">
+    <Code text={shown.text} />
+  </Dialog>
 {/if}

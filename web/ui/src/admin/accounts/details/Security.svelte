@@ -43,8 +43,10 @@
     label={t("secondFactor")}
     verb={t("reset")}
     run={canRevoke && account.second_factor && resetSecondFactor}
-    danger>{t(account.second_factor ? "on" : "off")}</Property
+    danger
   >
+    {t(account.second_factor ? "on" : "off")}
+  </Property>
   {#if canManage(account)}
     <Property label={t("access")} hint={t("accessHint")} verb={t("open")} run={() => (Open = AccessDialog)} />
   {/if}
@@ -52,8 +54,9 @@
 <Credentials kind="sessions" {address} {canRevoke} />
 <Credentials kind="app-passwords" {address} {canRevoke}>
   {#snippet add()}
-    {#if canManage(account)}<Button onclick={() => (Open = AppPasswordDialog)}>{t("addAppPassword")}</Button
-      >{/if}
+    {#if canManage(account)}<Button onclick={() => (Open = AppPasswordDialog)}>
+        {t("addAppPassword")}
+      </Button>{/if}
   {/snippet}
 </Credentials>
 <Credentials kind="passkeys" {address} {canRevoke} />

@@ -54,9 +54,9 @@
       <Card title={t(created > 0 ? "result" : "preview")}>
         {#snippet actions()}
           <Button disabled={isBusy} onclick={() => (report = undefined)}>{t("back")}</Button>
-          {#if pending > 0}<Button kind="primary" disabled={isBusy} onclick={() => attempt(run)}
-              >{t("run", { count: pending })}</Button
-            >{/if}
+          {#if pending > 0}<Button kind="primary" disabled={isBusy} onclick={() => attempt(run)}>
+              {t("run", { count: pending })}
+            </Button>{/if}
         {/snippet}
         {#if isBusy}
           <p role="status">{t("running")}</p>
@@ -83,8 +83,10 @@
           <Button
             kind="primary"
             disabled={isBusy || !pasted.trim()}
-            onclick={() => choose(new Blob([pasted]))}>{t("preview")}</Button
+            onclick={() => choose(new Blob([pasted]))}
           >
+            {t("preview")}
+          </Button>
         </div>
       </Card>
     {/if}

@@ -16,14 +16,14 @@
 
 <div class="inline" role="status">
   {#each Object.keys(TONES) as Schema["LineOutcome"][] as outcome (outcome)}
-    {@const total = count(report, outcome)}
+    {const total = $derived(count(report, outcome))}
     {#if total > 0}<Badge tone={TONES[outcome]}>{t(outcome)}: {number(total)}</Badge>{/if}
   {/each}
 </div>
 {#if report.notes.length > 0}
-  <Notice tone="warning"
-    >{#each report.notes.slice(0, shown) as note, index (index)}<p>{note}</p>{/each}</Notice
-  >
+  <Notice tone="warning">
+    {#each report.notes.slice(0, shown) as note, index (index)}<p>{note}</p>{/each}
+  </Notice>
 {/if}
 <Table
   label={t("source")}
@@ -36,20 +36,21 @@
       <div class="inline">
         {line.address}
         {#if line.admin}<Badge tone="warning">{t("admin")}</Badge>{/if}
-        {#if line.needs_password && line.outcome !== "exists"}<Badge tone="plain">{t("noPassword")}</Badge
-          >{/if}
+        {#if line.needs_password && line.outcome !== "exists"}<Badge tone="plain">
+            {t("noPassword")}
+          </Badge>{/if}
         {#if line.disabled}<Badge tone="plain">{t("disabled")}</Badge>{/if}
       </div>
       <p class="muted small">{line.name}</p>
     </td>
     <td>{line.line}</td>
-    <td
-      >{#if line.aliases.length > 0}<Excerpt items={line.aliases} />{/if}</td
-    >
-    <td
-      ><Badge tone={TONES[line.outcome]}>{t(line.outcome)}</Badge>
-      <p class="small">{line.reason ?? line.warning}</p></td
-    >
+    <td>
+      {#if line.aliases.length > 0}<Excerpt items={line.aliases} />{/if}
+    </td>
+    <td>
+      <Badge tone={TONES[line.outcome]}>{t(line.outcome)}</Badge>
+      <p class="small">{line.reason ?? line.warning}</p>
+    </td>
   {/snippet}
 </Table>
 {#if lines.length > shown}<div><Button onclick={() => (shown += PAGE_ROWS)}>{t("more")}</Button></div>{/if}

@@ -39,8 +39,9 @@
 <Notice tone="warning">
   {t("needLinks", { count: addresses.length })}
   {t("linksHint", { days: VALID_DAYS })}
-  {#snippet actions()}<Button kind="primary" aria-disabled={isBusy} onclick={run}>{t("links")}</Button
-    >{/snippet}
+  {#snippet actions()}<Button kind="primary" aria-disabled={isBusy} onclick={run}>
+      {t("links")}
+    </Button>{/snippet}
 </Notice>
 {#if isBusy}<Progress label={t("links")} value={Object.keys(links).length} max={addresses.length} />{/if}
 {#if failure}<Notice tone="bad">{failure}</Notice>{/if}

@@ -71,11 +71,12 @@
 <Card title={t("title")} hint={t(isMail ? "hint" : "othersHint")}>
   {#snippet actions()}
     {#if list.value?.length}
-      {#if canManage(account)}<Button kind="danger" disabled={isBusy} onclick={eraseAll}>{t("erase")}</Button
-        >{/if}
-      {#if canAssist(account)}<Button kind="primary" disabled={isBusy} onclick={() => bringBack()}
-          >{t("restoreAll")}</Button
-        >{/if}
+      {#if canManage(account)}<Button kind="danger" disabled={isBusy} onclick={eraseAll}>
+          {t("erase")}
+        </Button>{/if}
+      {#if canAssist(account)}<Button kind="primary" disabled={isBusy} onclick={() => bringBack()}>
+          {t("restoreAll")}
+        </Button>{/if}
     {/if}
   {/snippet}
   <div class="inline">
@@ -101,23 +102,26 @@
         empty={t("empty")}
       >
         {#snippet row({ id, subject, from, folder, size, deleted })}
-          {@const title =
+          {const title = $derived(
             visible(subject) ||
-            t(isAdmin() ? (isMail ? "noSubject" : "noName") : isMail ? "hidden" : "hiddenName")}
-          <td class:muted={!subject}
-            >{title}
-            <p class="muted small">{visible(from)}</p></td
-          >
+              t(isAdmin() ? (isMail ? "noSubject" : "noName") : isMail ? "hidden" : "hiddenName"),
+          )}
+          <td class={{ muted: !subject }}>
+            {title}
+            <p class="muted small">{visible(from)}</p>
+          </td>
           <td>{visible(folder)}</td>
           <td>{fileSize(size)}</td>
           <td><Time at={deleted} /></td>
-          <td
-            >{#if canAssist(account)}<Button
+          <td>
+            {#if canAssist(account)}<Button
                 aria-label="{t('restore')}: {title}"
                 disabled={isBusy}
-                onclick={() => bringBack([id])}>{t("restore")}</Button
-              >{/if}</td
-          >
+                onclick={() => bringBack([id])}
+              >
+                {t("restore")}
+              </Button>{/if}
+          </td>
         {/snippet}
       </Table>
       <Pager {list} />

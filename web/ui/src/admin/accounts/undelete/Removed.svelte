@@ -56,12 +56,12 @@
               </p>{/if}
           </td>
           <td>{mediumDate(account.removed)}</td>
-          <td
-            >{#if managesDomains()}<RowMenu
+          <td>
+            {#if managesDomains()}<RowMenu
                 label="{common('actions')}: {account.address}"
                 items={menu(account)}
-              />{/if}</td
-          >
+              />{/if}
+          </td>
         {/snippet}
       </Table>
     {/snippet}
