@@ -1,5 +1,8 @@
 //! The bytes of messages. Each is asked for by a command of its own, so that a server may refuse one of them; several commands are under way.
 //!
+//! Dovecot works on those commands side by side, so a small message overtakes a large one. It then waits in a temporary
+//! file, because messages get their UIDs here in the order in which they are offered.
+//!
 //! [`Sizes`] tells a message that the server has cut short from one whose size it has only estimated.
 
 use super::super::record::{Hashes, Hashing};
@@ -10,11 +13,13 @@ use super::connection::{Connection, ending};
 use super::listing::attribute;
 use super::stand_ins::{UNREADABLE, is_stand_in};
 use super::value::{Value, literal_length, parse};
+use mail::limits::MESSAGE_BYTES_MAX;
 use node_server::limits::{
     IMPORT_ESTIMATES_MIN, IMPORT_REQUESTED_MAX, IMPORT_SHORTFALL_PERCENT_MAX, IMPORT_STAND_IN_HEADER_BYTES_MAX,
 };
-use std::collections::{BTreeSet, VecDeque};
-use std::io::{self, Read};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::fs::File;
+use std::io::{self, Read, Seek};
 
 const NOT_RETURNED: &str = "the server did not return the message; it may have been deleted";
 
@@ -32,6 +37,8 @@ pub struct Download<'a, 'b> {
     pub sizes: &'a mut Sizes,
     /// Whether a message must be asked for again. The responses under way are discarded, since UIDs must ascend.
     pub starts_over: bool,
+    /// Messages that have arrived before the first of `left`, by their UIDs, with their lengths.
+    pub early: BTreeMap<u32, (File, u64)>,
     /// Gets the UIDs of stand-ins, in a folder that is not for mail. Elsewhere they are problems.
     pub not_mail: Option<&'a mut BTreeSet<u32>>,
 }
@@ -52,6 +59,7 @@ impl Download<'_, '_> {
     pub fn run(&mut self, connection: &mut Connection) -> Result<(), Interruption> {
         loop {
             self.starts_over = false;
+            self.early.clear();
             self.request(connection)?;
             if !self.starts_over {
                 return Ok(());
@@ -64,7 +72,9 @@ impl Download<'_, '_> {
         // One command at first: a server that has just throttled gets no burst, and a failure has one possible cause.
         let (mut pending, mut window) = (Vec::new(), 1);
         loop {
-            let room = if self.starts_over { 0 } else { window - pending.len() };
+            self.offer_early(connection.is_exchange)?;
+            let is_held_up = !self.early.is_empty() && !pending.is_empty();
+            let room = if self.starts_over || is_held_up { 0 } else { window - pending.len() };
             for uid in unrequested.by_ref().take(room) {
                 pending.push((connection.send(&format!("UID FETCH {uid} (BODY.PEEK[])"))?, uid));
             }
@@ -77,7 +87,8 @@ impl Download<'_, '_> {
                 self.untagged(connection, line)?;
                 continue;
             };
-            let missing = self.position(pending.remove(at).1).filter(|_| !self.starts_over);
+            let (_, uid) = pending.remove(at);
+            let missing = self.position(uid).filter(|_| !self.starts_over && !self.early.contains_key(&uid));
             match (result, missing) {
                 (Err(error), _) if error.kind() != REFUSED => return Err(error.into()),
                 (_, None) => {}
@@ -95,23 +106,48 @@ impl Download<'_, '_> {
         self.offer(at, Err(reason)).map(drop)
     }
 
-    /// Offers a message that the server returns, unless it is a stand-in. The inner error is one of reading it.
-    fn receive(
+    /// Offers the message at this index of `left`, or sets it aside until its turn. The inner error is one of reading it.
+    fn arrive(
         &mut self,
         at: usize,
         body: &mut dyn Read,
         length: u64,
         is_exchange: bool,
     ) -> Result<io::Result<()>, Stop> {
-        let Some(&(uid, item)) = self.left.get(at).filter(|_| !self.starts_over) else { return Ok(Ok(())) };
+        let Some(&(uid, _)) = self.left.get(at).filter(|_| !self.starts_over) else { return Ok(Ok(())) };
+        if at == 0 {
+            return self.receive(body, length, is_exchange);
+        }
+        match set_aside(body) {
+            Ok(file) => drop(self.early.insert(uid, (file, length))),
+            // The first message that is asked for again is asked for alone, and needs no file.
+            Err(_) => self.starts_over = true,
+        }
+        Ok(Ok(()))
+    }
+
+    /// Offers the messages that were set aside, as far as it is their turn.
+    fn offer_early(&mut self, is_exchange: bool) -> Result<(), Interruption> {
+        while !self.starts_over
+            && let Some((uid, _)) = self.left.front()
+            && let Some((mut file, length)) = self.early.remove(uid)
+        {
+            self.receive(&mut file, length, is_exchange)??;
+        }
+        Ok(())
+    }
+
+    /// Offers the first message that is left, unless it is a stand-in. The inner error is one of reading it.
+    fn receive(&mut self, body: &mut dyn Read, length: u64, is_exchange: bool) -> Result<io::Result<()>, Stop> {
+        let Some(&(uid, item)) = self.left.front() else { return Ok(Ok(())) };
         let mut start = Vec::new();
         if let Err(error) = Read::take(&mut *body, IMPORT_STAND_IN_HEADER_BYTES_MAX).read_to_end(&mut start) {
             return Ok(Err(error));
         }
         if is_stand_in(&start, uid, is_exchange) {
-            let Some(not_mail) = &mut self.not_mail else { return self.offer(at, Err(UNREADABLE.to_owned())) };
+            let Some(not_mail) = &mut self.not_mail else { return self.offer(0, Err(UNREADABLE.to_owned())) };
             not_mail.insert(uid);
-            self.left.remove(at);
+            self.left.pop_front();
             return Ok(Ok(()));
         }
         let is_short = !is_exchange && self.sizes.is_short(item, length);
@@ -120,7 +156,7 @@ impl Download<'_, '_> {
             return Ok(Ok(()));
         }
         let mut whole = Hashing::new(Read::chain(start.as_slice(), body));
-        let result = self.offer(at, Ok(&mut whole))?;
+        let result = self.offer(0, Ok(&mut whole))?;
         // An empty one is in the report already.
         match (item.id, whole.hash().filter(|_| length > 0)) {
             (_, Some(hash)) if is_short => self.sizes.keep(item, length, hash),
@@ -157,7 +193,7 @@ impl Download<'_, '_> {
         if let Some(length) = length {
             let mut body = connection.stream.by_ref().take(length);
             if let Some(at) = at {
-                self.receive(at, &mut Exact(&mut body), length, connection.is_exchange)??;
+                self.arrive(at, &mut Exact(&mut body), length, connection.is_exchange)??;
             }
             // One that is refused is not read to its end.
             io::copy(&mut Exact(&mut body), &mut io::sink())?;
@@ -166,10 +202,18 @@ impl Download<'_, '_> {
             && !body.eq_ignore_ascii_case(b"NIL")
         {
             // Small messages may come as strings.
-            self.receive(at, &mut body.as_slice(), body.len() as u64, connection.is_exchange)??;
+            self.arrive(at, &mut body.as_slice(), body.len() as u64, connection.is_exchange)??;
         }
         Ok(())
     }
+}
+
+/// A copy that has no name, so that nothing of it stays behind.
+fn set_aside(body: &mut dyn Read) -> io::Result<File> {
+    let mut file = tempfile::tempfile()?;
+    io::copy(&mut body.take(MESSAGE_BYTES_MAX + 1), &mut file)?;
+    file.rewind()?;
+    Ok(file)
 }
 
 /// Whether a line ends with the beginning of a message: `* 12 FETCH (UID 5 BODY[] {4711}`.

@@ -25,7 +25,7 @@ use mail::limits::MESSAGE_BYTES_MAX;
 use messages::{Download, Interruption, Sizes};
 use parking_lot::Mutex;
 use session::Session;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::PathBuf;
 use std::sync::Arc;
 pub use stream::{Certificate, Tls, Trust};
@@ -134,6 +134,7 @@ impl Source for ImapSource {
             hashes: &mut self.hashes,
             sizes: &mut self.sizes,
             starts_over: false,
+            early: BTreeMap::new(),
             not_mail: self.session.other_folders.has(&mailbox.folder.levels).then_some(&mut self.not_mail),
         };
         for (uid, item) in items.iter().filter_map(|item| Some((item.uid?, item))) {

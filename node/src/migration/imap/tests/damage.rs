@@ -31,6 +31,11 @@ fn usual(command: &str) -> String {
 
 /// The messages, which are one digit each, and the report. `fault` may replace the usual response to a command.
 fn import(mut fault: impl FnMut(&str) -> Option<String> + Send + 'static) -> (String, String) {
+    import_by_tags(move |_, command| fault(command))
+}
+
+/// As [`import`]; `fault` also gets the command's tag.
+fn import_by_tags(mut fault: impl FnMut(&str, &str) -> Option<String> + Send + 'static) -> (String, String) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();
     let mut serve = move |mut stream: TcpStream| -> io::Result<()> {
@@ -38,7 +43,7 @@ fn import(mut fault: impl FnMut(&str) -> Option<String> + Send + 'static) -> (St
         for line in BufReader::new(stream.try_clone()?).lines() {
             let line = line?;
             let (tag, command) = line.split_once(' ').unwrap();
-            let response = fault(command).unwrap_or_else(|| usual(command));
+            let response = fault(tag, command).unwrap_or_else(|| usual(command));
             stream.write_all(response.replace("TAG", tag).as_bytes())?;
         }
         Ok(())
@@ -74,6 +79,31 @@ fn a_message_that_cannot_be_listed_costs_no_other() {
         });
         let problem = format!("INBOX, UID 4: the server did not list the message: {status}\n");
         assert_eq!(found, ("12356789".to_owned(), problem));
+    }
+}
+
+#[test]
+fn messages_that_overtake_another_are_offered_after_it() {
+    // After the first three messages, four commands are under way. The slow one is answered with the last of them.
+    for (slow, expected) in [(None, "123456789"), (Some(REFUSAL), "12356789")] {
+        let (mut tag_of_slow, mut asked) = (String::new(), Vec::new());
+        let (texts, problems) = import_by_tags(move |tag, command| {
+            let uid = *wanted(command).filter(|_| command.contains("BODY"))?.start();
+            assert!(!asked.contains(&uid), "{uid} is downloaded twice");
+            asked.push(uid);
+            match uid {
+                4 => {
+                    tag.clone_into(&mut tag_of_slow);
+                    Some(String::new())
+                }
+                7 => {
+                    let late = slow.map_or(usual("UID FETCH 4 (BODY.PEEK[])"), |status| format!("TAG {status}\r\n"));
+                    Some(usual(command) + &late.replace("TAG", &tag_of_slow))
+                }
+                _ => None,
+            }
+        });
+        assert_eq!((texts.as_str(), problems.lines().count()), (expected, 9 - expected.len()), "{problems}");
     }
 }
 
