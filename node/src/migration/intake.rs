@@ -1,7 +1,7 @@
 //! Copies what a source has and the mailbox lacks, folder by folder. Nothing that happens to one message ends it.
 
 use super::line_ends::LineEnds;
-use super::names::{Target, assign_uses, avoid_snoozed, exact_targets, is_all_below_inbox, targets};
+use super::names::{Target, assign_uses, avoid_snoozed, drops_inbox_prefix, exact_targets, is_in_inbox, targets};
 use super::progress::Progress;
 use super::record::{MboxStore, Record, Verdict, short};
 use super::report::Report;
@@ -78,14 +78,16 @@ fn plan(
     targets.truncate(folders.len());
     avoid_snoozed(&mut targets);
 
-    let has_prefix = !source.has_exact_names() && beside.is_none() && is_all_below_inbox(folders);
-    if has_prefix && folders.iter().any(|folder| folder.levels.len() > 1) {
+    let has_prefix =
+        !source.has_exact_names() && beside.is_none() && drops_inbox_prefix(folders, here, wishes.below.as_deref());
+    if has_prefix && folders.iter().any(|folder| is_in_inbox(folder) && folder.levels.len() > 1) {
         report.note("INBOX", "all folders of the source begin with this name; here they have no such prefix");
     }
     let mut noted = HashSet::new();
     for (folder, target) in folders.iter().zip(&targets) {
         let name = folder.levels.join("/");
-        let short = name.split_once('/').filter(|_| has_prefix).map_or(name.as_str(), |(_, rest)| rest);
+        let short =
+            name.split_once('/').filter(|_| has_prefix && is_in_inbox(folder)).map_or(name.as_str(), |(_, rest)| rest);
         let expected = wishes.below.as_ref().map_or_else(|| short.to_owned(), |below| format!("{below}/{short}"));
         if !expected.eq_ignore_ascii_case(&target.name) && noted.insert(name.clone()) {
             report.note(name, format!("this folder is named {} here", target.name));

@@ -47,8 +47,8 @@ pub fn targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str
 }
 
 fn fresh_targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str>) -> Vec<Target> {
-    let below_inbox = is_all_below_inbox(folders);
-    let plain: Vec<String> = folders.iter().map(|folder| plain_name(&folder.levels, below_inbox)).collect();
+    let has_prefix = drops_inbox_prefix(folders, here, below);
+    let plain: Vec<String> = folders.iter().map(|it| plain_name(&it.levels, has_prefix && is_in_inbox(it))).collect();
     if let Some(below) = below {
         let target = |name| Target { name: format!("{below}{SEPARATOR}{name}"), special_use: None };
         return plain.iter().map(target).collect();
@@ -132,10 +132,22 @@ fn with_use<'a>(
     has_role(Role::Use(special)).or_else(named).or_else(all).and_then(|at| plain.get(at))
 }
 
-/// Whether the server keeps all folders below the inbox, as Courier and Cyrus do.
-pub fn is_all_below_inbox(folders: &[SourceFolder]) -> bool {
-    let is_inbox = |folder: &SourceFolder| folder.levels.first().is_some_and(|first| first.eq_ignore_ascii_case(INBOX));
-    folders.iter().all(is_inbox)
+/// Whether `INBOX` is a mere prefix of the user's own folders, as in Courier and Cyrus, which they lose here.
+/// If an earlier import has kept it, a repeated one continues in those folders.
+pub fn drops_inbox_prefix(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str>) -> bool {
+    let own = || folders.iter().filter(|folder| !folder.is_foreign);
+    // Every account has the folders with a special use, so those prove nothing.
+    let ordinary: BTreeSet<&String> = here.iter().filter(|it| it.special_use.is_none()).map(|it| &it.name).collect();
+    let parent = below.map_or(String::new(), |below| format!("{below}{SEPARATOR}"));
+    let found = |drops: bool| {
+        own().filter(|folder| ordinary.contains(&format!("{parent}{}", plain_name(&folder.levels, drops)))).count()
+    };
+    own().all(is_in_inbox) && found(true) >= found(false)
+}
+
+/// Whether it is the inbox or lies below it.
+pub fn is_in_inbox(folder: &SourceFolder) -> bool {
+    folder.levels.first().is_some_and(|first| first.eq_ignore_ascii_case(INBOX))
 }
 
 #[cfg(test)]
@@ -209,6 +221,25 @@ mod tests {
         assert_eq!(names(&[folder("INBOX", None), folder("INBOX.Work.A", None)]), ["INBOX", "Work/A"]);
         let mixed = [folder("INBOX", None), folder("INBOX.Work", None), folder("Old", None)];
         assert_eq!(names(&mixed), ["INBOX", "INBOX/Work", "Old"]);
+    }
+
+    #[test]
+    fn a_shared_folder_beside_the_inbox_changes_no_other_name() {
+        let public = SourceFolder { is_foreign: true, ..folder("Public.News", None) };
+        let folders = [folder("INBOX", None), folder("INBOX.Sent", None), folder("INBOX.Work", None), public];
+        assert_eq!(names(&folders), ["INBOX", "Sent", "Work", "Public/News"]);
+    }
+
+    #[test]
+    fn the_inbox_prefix_stays_if_an_earlier_import_has_kept_it() {
+        let folders = [folder("INBOX", None), folder("INBOX.Sent", None), folder("INBOX.Work", None)];
+        let after = |created: &[&str]| {
+            let created = created.iter().map(|name| FolderItem { name: (*name).to_owned(), ..here().remove(0) });
+            let all = Vec::from_iter(here().into_iter().chain(created));
+            Vec::from_iter(targets(&folders, &all, None).into_iter().map(|target| target.name))
+        };
+        assert_eq!(after(&["INBOX/Sent"]), ["INBOX", "INBOX/Sent", "INBOX/Work"]);
+        assert_eq!(after(&["Work", "INBOX/Work"]), ["INBOX", "Sent", "Work"]);
     }
 
     #[test]

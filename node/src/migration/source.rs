@@ -16,6 +16,8 @@ pub struct SourceFolder {
     pub subscribed: bool,
     /// About how many messages it has.
     pub messages: u64,
+    /// Whether it is shared or another user's.
+    pub is_foreign: bool,
 }
 
 /// What a folder is for.

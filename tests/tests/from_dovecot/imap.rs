@@ -148,7 +148,11 @@ fn folders_of_others_are_left_out_unless_they_are_named() {
 
 #[test]
 fn below_an_inbox_prefix_a_folder_is_excluded_by_any_of_its_names() {
-    let Some(dovecot) = Dovecot::start(MAILDIR, "namespace inbox {\nprefix = INBOX.\nseparator = .\n}") else { return };
+    let settings = "namespace inbox {\nprefix = INBOX.\nseparator = .\n}\n\
+        namespace {\ntype = public\nseparator = .\nprefix = Public.\n\
+        location = maildir:$DIRECTORY/public\nsubscriptions = no\n}";
+    let public = [("public/.News/cur/1.host:2,", "Subject: a\n\nb\n")];
+    let Some(dovecot) = Dovecot::start_with(MAILDIR, settings, &public) else { return };
     let (to, mail) = (Destination::start(&[ANN]), real_mail(0));
     let folders = ["A.Old", "B.Old", "C", "D", "B&APw-ro", "Cats", "Sent Items"].map(|name| format!("INBOX.{name}"));
     dovecot.fill("ann", &folders.each_ref().map(String::as_str), &mail[..folders.len()]);
@@ -159,7 +163,7 @@ fn below_an_inbox_prefix_a_folder_is_excluded_by_any_of_its_names() {
         import.extend(["--exclude", name]);
     }
     let (report, said) = to.import_from(&dovecot, &import, 0);
-    assert_eq!([&report["copied"], &report["left_out_count"]], [2, 5], "{said}");
+    assert_eq!([&report["copied"], &report["left_out_count"]], [2, 6], "{said}");
     assert!(said.contains("note: INBOX: all folders") && !said.contains("names no folder"), "{said}");
     assert!(!said.contains("is named Cats"), "{said}");
 }

@@ -132,7 +132,7 @@ impl Session {
             let (is_excluded, is_foreign) = (is_among(&excluded), namespaces.is_foreign(&mailbox.wire));
             if is_excluded || (is_foreign && !is_among(&included)) {
                 // The user's own folders get the same names whichever others are copied.
-                self.has_excluded_beside_inbox |= !mailbox.is_within("INBOX");
+                self.has_excluded_beside_inbox |= !is_foreign && !mailbox.is_within("INBOX");
                 report.leave_out(place, if is_excluded { "this folder is excluded" } else { FOREIGN });
                 continue;
             }
@@ -141,6 +141,7 @@ impl Session {
                 continue;
             }
             mailbox.folder.role = mailbox.folder.role.filter(|_| !is_foreign);
+            mailbox.folder.is_foreign = is_foreign;
             mailbox.folder.subscribed = subscribed.contains(&mailbox.wire);
             match self.run(|connection| connection.count(&mailbox.wire))? {
                 Ok(messages) => {
@@ -235,14 +236,11 @@ fn mailbox(values: &[Value]) -> Option<(Mailbox, Vec<String>)> {
         None => vec![decode_level(wire.as_bytes())],
     };
     let role = ROLES.iter().find(|(name, _)| attributes.iter().any(|has| has == name)).map(|(_, role)| *role);
-    let folder = SourceFolder { levels, role, subscribed: false, messages: 0 };
+    let folder = SourceFolder { levels, role, ..SourceFolder::default() };
     Some((Mailbox { wire, delimiter: delimiter.unwrap_or('/'), folder }, attributes))
 }
 
 /// The value behind a name in a list of pairs.
 pub fn attribute<'a>(pairs: &'a [Value], name: &str) -> Option<&'a Value> {
-    pairs.chunks_exact(2).find_map(|pair| match pair {
-        [key, value] if key.text().eq_ignore_ascii_case(name) => Some(value),
-        _ => None,
-    })
+    pairs.as_chunks().0.iter().find_map(|[key, value]| key.text().eq_ignore_ascii_case(name).then_some(value))
 }

@@ -16,7 +16,7 @@ pub struct Session {
     pub(super) server: ImapServer,
     pub(super) controls: Controls,
     pub(super) other_folders: OtherFolders,
-    /// Whether a folder that is not below the inbox is left out.
+    /// Whether one of the user's own folders that is not below the inbox is left out.
     pub(super) has_excluded_beside_inbox: bool,
     /// The failures of controls since the last progress. Once its time is up, no further message waits for them.
     pub(super) outage: Backoff,

@@ -103,6 +103,7 @@ impl Source for MaildirSource {
             role: None,
             subscribed: subscribed.contains(&found.levels),
             messages: found.messages,
+            is_foreign: false,
         };
         Ok(self.folders.iter().map(folder).collect())
     }
