@@ -24,19 +24,19 @@ HEALTHCHECK --interval=5s --timeout=3s --start-period=60s CMD curl -fsS http://1
 ENTRYPOINT ["mailnode"]
 
 # The manifests and cargo's settings alone: while they do not change, RocksDB and the other dependencies come from Docker's cache.
-FROM rust:1.95.0-bookworm AS manifests
+FROM rust:1.100.1-bookworm AS manifests
 COPY . /src
 RUN /src/docker/skeleton.sh /skeleton
 
 # The webmail page: the compiler's image has no Node.
-FROM node:24-bookworm-slim AS page
+FROM node:26-bookworm-slim AS page
 WORKDIR /ui
 COPY web/ui/package.json web/ui/package-lock.json ./
 RUN npm ci --no-audit --no-fund
 COPY web/ui .
 RUN npm run build
 
-FROM rust:1.95.0-bookworm AS build
+FROM rust:1.100.1-bookworm AS build
 RUN apt-get update \
  && apt-get install -y --no-install-recommends clang libclang-dev g++ \
  && rm -rf /var/lib/apt/lists/*

@@ -9,7 +9,7 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 version=$(basename "$(dirname "$crate")")
 export CARGO_PKG_NAME=librocksdb-sys CARGO_PKG_VERSION=${version#librocksdb-sys-}
-export OUT_DIR=$folder/target/release/build/crate/out
+export OUT_DIR=$folder/target/release/build/crate/hash/out
 mkdir -p "$OUT_DIR" "${OUT_DIR/release/debug}"
 
 # A compiler that prints what it is given. With a version that the wrapper does not know, it is not called.

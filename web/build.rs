@@ -12,8 +12,8 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// What Vite 8 needs.
-const NODE_MIN: (u32, u32) = (20, 19);
+/// As in `ui/package.json`.
+const NODE_MIN: u32 = 26;
 /// What npm and the page's own tests write into `ui/`.
 const GENERATED: [&str; 5] = ["node_modules", "dist", "coverage", "test-results", ".svelte-kit"];
 /// Only the PDF viewer has larger files, for which the best quality would slow down every release build.
@@ -49,12 +49,12 @@ fn main() -> io::Result<()> {
 
 /// Framed, so that it stands out among hundreds of lines of "Compiling".
 fn warn_of_missing_page(reason: &str) {
-    let (frame, (major, minor)) = ("*".repeat(72), NODE_MIN);
+    let frame = "*".repeat(72);
     for line in [
         &frame,
         "THE WEBMAIL PAGE IS MISSING FROM THIS BUILD. Mail clients will work; browsers get an error page.",
         &format!("Reason: {reason}"),
-        &format!("Install Node {major}.{minor} or later with npm. Then repeat `cargo install` with --force,"),
+        &format!("Install Node {NODE_MIN} or later with npm. Then repeat `cargo install` with --force,"),
         "or in a checkout: touch web/build.rs, and build again.",
         &frame,
     ] {
@@ -101,10 +101,8 @@ fn in_file(what: &str) -> impl Fn(io::Error) -> String {
 fn check_node() -> Result<()> {
     let version = Command::new("node").arg("--version").output().map_err(in_file("Node is needed (node --version)"))?;
     let text = String::from_utf8_lossy(&version.stdout).trim().trim_start_matches('v').to_owned();
-    let mut numbers = text.split('.').map(|number| number.parse().unwrap_or(0));
-    let found = (numbers.next().unwrap_or(0), numbers.next().unwrap_or(0));
-    let (major, minor) = NODE_MIN;
-    if found >= NODE_MIN { Ok(()) } else { Err(format!("Node {major}.{minor} or later is needed, {text} is here")) }
+    let found = text.split('.').next().and_then(|major| major.parse().ok()).unwrap_or(0);
+    if found >= NODE_MIN { Ok(()) } else { Err(format!("Node {NODE_MIN} or later is needed, {text} is here")) }
 }
 
 fn npm(folder: &Path, arguments: &[&str]) -> Result<()> {

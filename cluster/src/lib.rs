@@ -95,4 +95,5 @@ pub use routing::ReadView;
 pub use sick::salvage::{SalvageError, Salvaged};
 pub use status::{ClusterStatus, GroupStatus, ReplicaStatus, Role};
 pub use storage::{Bodies, BodyHold, BodyReader, HEAD_BYTES, StagedBody};
+pub use transport::settings::provider as tls_provider;
 pub use watch::{Notice, Subscription};

@@ -311,7 +311,7 @@ async fn start_groups(progress: &Progress, replicas: &LocalReplicas, shared: &Sh
     }
 }
 
-async fn report_progress(progress: &Progress, replay: &Replay, of: u64) -> std::convert::Infallible {
+async fn report_progress(progress: &Progress, replay: &Replay, of: u64) -> ! {
     let mut ticks = ticks(PROGRESS_INTERVAL);
     loop {
         ticks.tick().await;

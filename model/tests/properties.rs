@@ -60,7 +60,7 @@ fn check_held_bodies(shard: &Group) {
     for (id, item) in shard.retained(ANN) {
         assert_eq!(model::held_body::body_of(&shard.rows, id).unwrap(), item.file());
     }
-    for id in [b'Q', b'Y', b'='].into_iter().flat_map(|table| ids(shard, table)) {
+    for id in b"QY=".iter().copied().flat_map(|table| ids(shard, table)) {
         assert!(model::held_body::body_of(&shard.rows, id).unwrap().is_some());
     }
 }

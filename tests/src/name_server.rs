@@ -48,7 +48,7 @@ impl NameServer {
 
     /// Adds a TXT record of at most 255 bytes.
     pub fn text(&self, at: &str, text: &str) {
-        self.add(name(at), RData::TXT(TXT::new(vec![text.to_owned()])));
+        self.add(name(at), RData::TXT(TXT::try_new(text.as_bytes().chunks(255)).expect("it fits a record")));
     }
 
     fn add(&self, name: Name, data: RData) {

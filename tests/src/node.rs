@@ -42,10 +42,10 @@ pub fn binary() -> &'static Path {
     static BINARY: OnceLock<PathBuf> = OnceLock::new();
     BINARY.get_or_init(|| {
         let own = env::current_exe().expect("a process knows its own path");
-        match env::var_os("MAILNODE_BINARY") {
-            Some(path) => path.into(),
-            None if is_test(&own) => build(own.ancestors().nth(2).expect("a test executable lies in deps/")),
-            None => beside(&own).unwrap_or_else(|missing| {
+        match (env::var_os("MAILNODE_BINARY"), profile_of_test(&own)) {
+            (Some(path), _) => path.into(),
+            (None, Some(folder)) => build(folder),
+            (None, None) => beside(&own).unwrap_or_else(|missing| {
                 eprintln!("{missing}");
                 std::process::exit(2)
             }),
@@ -61,9 +61,11 @@ pub fn run_binary(other: Option<PathBuf>) {
     *OTHER_BINARY.lock().unwrap_or_else(PoisonError::into_inner) = other;
 }
 
-/// Test executables lie in `<target>/<profile>/deps/`, the binary and other programs beside that folder.
-fn is_test(own: &Path) -> bool {
-    own.parent().is_some_and(|folder| folder.ends_with("deps"))
+/// The folder `<target>/<profile>`, if this is a test executable. Those lie in `build/<crate>/<hash>/out/` below it,
+/// the binary and other programs in the folder itself.
+fn profile_of_test(own: &Path) -> Option<&Path> {
+    let build = own.ancestors().nth(4)?;
+    build.parent().filter(|_| build.ends_with("build") && own.parent().is_some_and(|folder| folder.ends_with("out")))
 }
 
 /// The node's binary in the folder of this program. An error says what to type.
@@ -373,7 +375,8 @@ mod tests {
         let release = target.path().join("release");
         fs::create_dir(&release).unwrap();
         let own = release.join("failover");
-        assert!(!is_test(&own) && is_test(&release.join("deps/failover-1a2b")));
+        assert_eq!(profile_of_test(&own), None);
+        assert_eq!(profile_of_test(&release.join("build/tests/1a2b/out/failover-1a2b")), Some(&*release));
         let missing = beside(&own).unwrap_err();
         assert!(missing.contains("cargo build --release -p node") && missing.contains("MAILNODE_BINARY"), "{missing}");
         fs::write(release.join("mailnode"), "").unwrap();

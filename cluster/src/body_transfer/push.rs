@@ -196,7 +196,7 @@ impl Push {
                 Ok(Some((target, is_taken))) => {
                     open.remove(&target.node);
                     // One that receives no more has logged the reason.
-                    self.targets.extend(Some(target).filter(|_| is_taken));
+                    self.targets.extend(is_taken.then_some(target));
                 }
                 Ok(None) => break,
                 Err(_) if suffices_since.is_some() => break,

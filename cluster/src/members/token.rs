@@ -8,7 +8,7 @@
 //! With the fingerprint the joining node verifies the cluster before it sends anything; the proof is valid only for
 //! this connection and this node.
 
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit as _, Mac};
 use model::directory::row::{NodeFacts, TokenId};
 use model::{codec, hex};
 use sha2::{Digest, Sha256};
@@ -82,7 +82,7 @@ fn mac(key: &[u8; 32], binding: &[u8; 32], facts: &NodeFacts, is_witness: bool) 
     for (padded, byte) in block.iter_mut().zip(key) {
         *padded = *byte;
     }
-    let mut mac = <Hmac<Sha256> as Mac>::new(&block.into());
+    let mut mac = Hmac::<Sha256>::new(&block.into());
     mac.update(binding);
     mac.update(&codec::encode(facts));
     if is_witness {
@@ -128,7 +128,7 @@ mod tests {
     fn the_mac_is_the_one_of_the_standard() {
         // RFC 4231 section 4.3 has a short key; padding it by hand must not change the result.
         let facts = NodeFacts::default();
-        let mut plain = <Hmac<Sha256> as Mac>::new_from_slice(&[5; 32]).unwrap();
+        let mut plain = Hmac::<Sha256>::new_from_slice(&[5; 32]).unwrap();
         plain.update(&[6; 32]);
         plain.update(&codec::encode(&facts));
         assert_eq!(prove(&[5; 32], &[6; 32], &facts, false), <[u8; 32]>::from(plain.finalize().into_bytes()));

@@ -6,7 +6,6 @@ use openraft::OptionalSend;
 use openraft::async_runtime::{self, AsyncRuntime};
 use openraft_rt_tokio::{TokioMpsc, TokioMutex, TokioOneshot, TokioRuntime, TokioWatch};
 use rand::{Rng, TryRng};
-use std::convert::Infallible;
 use std::io;
 use std::time::Duration;
 
@@ -91,18 +90,18 @@ impl AsyncRuntime for Runtime {
 pub struct RandomSource;
 
 impl TryRng for RandomSource {
-    type Error = Infallible;
+    type Error = !;
 
-    fn try_next_u32(&mut self) -> Result<u32, Infallible> {
+    fn try_next_u32(&mut self) -> Result<u32, !> {
         // The upper half is the better one of most generators.
         self.try_next_u64().map(|number| (number >> 32) as u32)
     }
 
-    fn try_next_u64(&mut self) -> Result<u64, Infallible> {
+    fn try_next_u64(&mut self) -> Result<u64, !> {
         Ok(runtime::random().unwrap_or_else(|| rand::rng().next_u64()))
     }
 
-    fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), Infallible> {
+    fn try_fill_bytes(&mut self, bytes: &mut [u8]) -> Result<(), !> {
         for some in bytes.chunks_mut(8) {
             some.iter_mut().zip(self.next_u64().to_le_bytes()).for_each(|(byte, drawn)| *byte = drawn);
         }

@@ -35,7 +35,7 @@ mod peer_table;
 mod protocol;
 mod quic;
 mod service;
-mod settings;
+pub(crate) mod settings;
 mod socket;
 mod stream;
 #[cfg(test)]

@@ -11,7 +11,7 @@ use crate::transport::congestion::{BulkCongestion, ControlCongestion};
 use crate::transport::error::TransportError;
 use crate::transport::protocol::{JOIN_PROTOCOL, MEMBER_PROTOCOL};
 use crate::transport::service::Lane;
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit as _, Mac};
 use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::crypto::{CryptoError, HmacKey};
 use quinn::{
@@ -89,7 +89,8 @@ pub fn endpoint(authority: &Authority) -> Result<EndpointConfig, TransportError>
     Ok(config)
 }
 
-/// The cryptographic algorithms of TLS.
+/// The cryptographic algorithms of all TLS, inside the cluster and outside.
+#[expect(deprecated, reason = "ring has no post-quantum key exchange, but the other provider is a second C library")]
 pub fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }
@@ -172,7 +173,7 @@ struct ResetKey([u8; 32]);
 impl ResetKey {
     fn mac(&self, data: &[u8]) -> Hmac<Sha256> {
         // HMAC takes keys of any length (RFC 2104 section 2).
-        let mut mac = match <Hmac<Sha256> as Mac>::new_from_slice(&self.0) {
+        let mut mac = match Hmac::<Sha256>::new_from_slice(&self.0) {
             Ok(mac) => mac,
             Err(error) => unreachable!("{error}"),
         };

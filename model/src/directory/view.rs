@@ -58,7 +58,7 @@ pub fn domains(from: &dyn Read) -> Result<Vec<(String, DomainRow)>, ReadError> {
 /// Whether accounts or aliases of a domain exist.
 pub fn domain_in_use(from: &dyn Read, name: &str) -> Result<bool, ReadError> {
     let mut used = false;
-    for table in [b'a', b'l'] {
+    for table in *b"al" {
         let prefix = Key::table(table).bytes(name.as_bytes()).bytes(b"\0").done();
         scan_prefix(from, &prefix, &mut |_, _| {
             used = true;

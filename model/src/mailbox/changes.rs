@@ -200,7 +200,7 @@ fn messages(
     }
     let mut log = Vec::new();
     for folder in folders {
-        for table in [b'C', b'X'] {
+        for table in *b"CX" {
             changes_in(from, (table, account, folder), since, count, &mut log)?;
         }
     }

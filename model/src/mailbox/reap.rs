@@ -176,7 +176,7 @@ fn reap_messages(
     let vanished = first_rows(txn, &key::in_folder(b'X', account, folder), REAPED_PER_ENTRY)?;
     keep_vanished(txn, account, &vanished)?;
     let mut any = false;
-    for table in [b'M', b'U', b'C', b'X'] {
+    for table in *b"MUCX" {
         for row in first_rows(txn, &key::in_folder(table, account, folder), REAPED_PER_ENTRY)? {
             txn.delete(&row);
             any = true;

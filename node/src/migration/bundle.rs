@@ -47,8 +47,8 @@ impl Bundle {
         }
 
         let zip = ZipArchive::new(BufReader::new(File::open(path)?))?;
-        let name = |index| zip.name_for_index(index).unwrap_or_default().replace('\\', "/");
-        Ok(Some(Bundle { names: (0..zip.len()).map(name).collect(), store: Store::Zip(zip) }))
+        let names = zip.file_names().map(|name| Ok(name?.replace('\\', "/"))).collect::<io::Result<_>>()?;
+        Ok(Some(Bundle { names, store: Store::Zip(zip) }))
     }
 
     /// The files that are not hidden and that `is_wanted` accepts by their paths, and all others.

@@ -128,7 +128,8 @@ fn parts(archive: &mut Archive<'_>) -> Result<(&'static Vocabulary, Vec<String>)
         return Ok((&OPEN_DOCUMENT, names.map(str::to_owned).collect()));
     }
     let rank = |name: &str| OFFICE_PARTS.iter().position(|start| name.starts_with(start) && name.ends_with(".xml"));
-    let mut names: Vec<String> = archive.file_names().filter(|name| rank(name).is_some()).map(str::to_owned).collect();
+    let mut names: Vec<String> =
+        archive.file_names().flatten().filter(|it| rank(it).is_some()).map(String::from).collect();
     names.sort_by_key(|name| rank(name));
     if names.is_empty() { Err(Error::Unsupported) } else { Ok((&OFFICE, names)) }
 }

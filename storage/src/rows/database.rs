@@ -9,7 +9,7 @@ use super::watermark::Watermark;
 use super::{Batch, Change, Column, DAMAGED, Sync, WalKind, tuning};
 use crate::io_watch::{Access, IoWatch};
 use crate::limits;
-use parking_lot::{Condvar, Mutex, RwLock};
+use parking_lot::{Condvar, Mutex, RecursiveRwLock, RwLock};
 use rocksdb::{
     Cache, ColumnFamily, ColumnFamilyDescriptor, DB, Options, Snapshot, WriteBatch, WriteOptions, properties,
 };
@@ -74,7 +74,7 @@ self_cell::self_cell!(
 );
 
 /// The rows of a moment; `None` once the database was opened again.
-pub type Moment = RwLock<Option<OwnedSnapshot>>;
+pub type Moment = RecursiveRwLock<Option<OwnedSnapshot>>;
 
 impl Database {
     pub fn open(path: &Path, wal: WalKind, cache_bytes: usize, buffers_bytes: usize) -> io::Result<Self> {
@@ -109,7 +109,7 @@ impl Database {
     /// The rows of this moment. Does not wait: there are none while the database is being opened again.
     pub fn snapshot(&self) -> Arc<Moment> {
         let snapshot = self.get_now().map(|db| OwnedSnapshot::new(db, |db| db.snapshot()));
-        let moment = Arc::new(RwLock::new(snapshot));
+        let moment = Arc::new(Moment::new(snapshot));
         let mut views = self.views.lock();
         if views.len() == views.capacity() {
             views.retain(|view| view.strong_count() > 0);

@@ -167,7 +167,7 @@ struct RocksView {
 impl RocksView {
     fn with<T>(&self, read: impl FnOnce(&DB, &rocksdb::Snapshot<'_>) -> io::Result<T>) -> io::Result<T> {
         // Recursive: what visits a row may read others of the same moment.
-        match &*self.moment.read_recursive() {
+        match &*self.moment.read() {
             Some(snapshot) => {
                 read(snapshot.borrow_owner(), snapshot.borrow_dependent()).inspect_err(|error| self.damage.note(error))
             }

@@ -101,7 +101,7 @@ pub fn round(shared: &Shared) -> io::Result<bool> {
     let is_over = unsettled.serials.is_empty();
     let mut meta = shared.meta.lock();
     meta.removed.extend(finished);
-    meta.unsettled = Some(unsettled).filter(|_| !is_over);
+    meta.unsettled = (!is_over).then_some(unsettled);
     if is_over {
         tracing::info!(group = %shared.group, "finished reconciling files after a crash");
     }

@@ -3,7 +3,6 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{ClientConfig, ClientConnection, DigitallySignedStruct, SignatureScheme, StreamOwned};
 use std::fmt;
@@ -126,7 +125,7 @@ impl fmt::Debug for Response {
 
 /// Completes a TLS handshake with a server that may have any certificate.
 pub fn tls<S: Read + Write>(mut stream: S) -> io::Result<StreamOwned<ClientConnection, S>> {
-    let builder = ClientConfig::builder_with_provider(Arc::new(default_provider()));
+    let builder = ClientConfig::builder_with_provider(crate::tls_provider());
     let builder = builder.with_safe_default_protocol_versions().map_err(io::Error::other)?;
     let config = builder.dangerous().with_custom_certificate_verifier(Arc::new(AnyCertificate)).with_no_client_auth();
     let name = ServerName::try_from("localhost").map_err(io::Error::other)?;
@@ -224,7 +223,7 @@ impl ServerCertVerifier for AnyCertificate {
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        default_provider().signature_verification_algorithms.supported_schemes()
+        crate::tls_provider().signature_verification_algorithms.supported_schemes()
     }
 }
 

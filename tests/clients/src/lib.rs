@@ -14,3 +14,9 @@ mod view;
 
 pub use skip::skip;
 pub use view::View;
+
+/// The cryptographic algorithms of the tests' TLS, which are the node's.
+#[expect(deprecated, reason = "as in `cluster::tls_provider`")]
+pub fn tls_provider() -> std::sync::Arc<rustls::crypto::CryptoProvider> {
+    rustls::crypto::ring::default_provider().into()
+}

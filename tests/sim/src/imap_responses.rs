@@ -150,7 +150,7 @@ fn untagged(text: &[u8]) -> Option<Untagged> {
 fn status_numbers(line: &str) -> Vec<(String, u64)> {
     let items = line.split_once('(').and_then(|(_, items)| items.strip_suffix(')')).unwrap_or_default();
     let words: Vec<&str> = items.split(' ').collect();
-    let pairs = words.chunks_exact(2).filter_map(|pair| Some((pair[0].to_owned(), pair[1].parse().ok()?)));
+    let pairs = words.as_chunks::<2>().0.iter().filter_map(|pair| Some((pair[0].to_owned(), pair[1].parse().ok()?)));
     pairs.collect()
 }
 

@@ -46,7 +46,14 @@ impl Proxy {
         });
         let chain = vec![CertificateDer::from_pem_file(&pebble.ca_file).unwrap()];
         let key = PrivateKeyDer::from_pem_file(&pebble.key_file).unwrap();
-        let config = Arc::new(ServerConfig::builder().with_no_client_auth().with_single_cert(chain, key).unwrap());
+        let config = Arc::new(
+            ServerConfig::builder_with_provider(clients::tls_provider())
+                .with_safe_default_protocol_versions()
+                .unwrap()
+                .with_no_client_auth()
+                .with_single_cert(chain, key)
+                .unwrap(),
+        );
         let shared = proxy.clone();
         thread::spawn(move || {
             for socket in listener.incoming().flatten() {

@@ -30,7 +30,13 @@ impl Client {
     pub fn anonymous(node: &Node) -> Client {
         let mut roots = RootCertStore::empty();
         roots.add(CertificateDer::from_pem_file(node.data().join("tls/self-signed.pem")).unwrap()).unwrap();
-        let tls = Arc::new(ClientConfig::builder().with_root_certificates(roots).with_no_client_auth());
+        let tls = Arc::new(
+            ClientConfig::builder_with_provider(clients::tls_provider())
+                .with_safe_default_protocol_versions()
+                .unwrap()
+                .with_root_certificates(roots)
+                .with_no_client_auth(),
+        );
         let status: Value = serde_json::from_slice(&node.cli(&["status", "--json"]).stdout).unwrap();
         let hostname = status["hostname"].as_str().unwrap().to_owned();
         Client { address: node.address("https"), hostname, tls, headers: BTreeMap::new() }

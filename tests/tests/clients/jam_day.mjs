@@ -1,6 +1,6 @@
 // A user's mail program by jmap-jam (npm): attachments, drafts, sending, threads and lists, again and again while nodes of the cluster
 // die. Its arguments are the folder with `node_modules` and JSON as for `jmap_engine_day.py`, with which it shares the files `rounds` and
-// `enough`. Events are not tried: the library hands their URL to the browser's EventSource, which Node.js 20 does not have.
+// `enough`. Events are not tried: the library hands their URL to the browser's EventSource, which Node.js has only behind a flag.
 import assert from "node:assert/strict";
 import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";

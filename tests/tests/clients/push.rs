@@ -47,7 +47,7 @@ impl PushService {
     fn start(world: &World) -> PushService {
         let (certificate, key) = (world.certificate(), world.certificate().with_extension("key"));
         let chain = vec![CertificateDer::from_pem_file(certificate).unwrap()];
-        let config = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+        let config = ServerConfig::builder_with_provider(clients::tls_provider())
             .with_safe_default_protocol_versions()
             .unwrap()
             .with_no_client_auth()

@@ -1,6 +1,6 @@
 //! Our decoding of real mail against that of mail-parser. White space is compared as the gaps between words.
 
-use mail_parser::{MessageParser, MimeHeaders, PartType};
+use mail_parser::MessageParser;
 use protocols::mime::{Address, Digest, Scanner, decode_text, part_text};
 use tests::real_mail::real_mail;
 
@@ -18,11 +18,12 @@ fn spaced(text: &str) -> String {
 fn views(message: &[u8]) -> Vec<(&'static str, String, String)> {
     let (ours, theirs) = (digest(message), MessageParser::new().parse(message).unwrap());
     let (envelope, parts) = (&ours.envelope, &ours.structure.parts);
-    let first = |name: &str| theirs.headers().iter().find(|field| field.name().eq_ignore_ascii_case(name));
-    let subject = first("Subject").and_then(|field| field.value.as_text()).unwrap_or_default();
+    let first = |name: &str| theirs.headers().iter().find(|field| field.raw_name().eq_ignore_ascii_case(name));
+    let subject = first("Subject").and_then(|field| field.value().as_text()).unwrap_or_default();
     let mut views = vec![("subject", envelope.decoded_subject().unwrap_or_default(), subject.to_owned())];
     for (name, list) in [("From", &envelope.from), ("To", &envelope.to), ("Cc", &envelope.cc)] {
-        let people = first(name).and_then(|field| field.value.as_address()).into_iter().flat_map(|list| list.iter());
+        let people =
+            first(name).and_then(|field| field.value().as_address()).into_iter().flat_map(|list| list.mailboxes());
         // Lists that break the grammar are repaired in different ways: names are compared where the address is the same.
         for (our, their) in list.iter().filter(|address| !Address::is_group_marker(address)).zip(people) {
             if our.address().as_deref() == their.address() {
@@ -34,13 +35,13 @@ fn views(message: &[u8]) -> Vec<(&'static str, String, String)> {
             }
         }
     }
-    for their in &theirs.parts {
-        let Some(our) = parts.iter().find(|part| part.body.start == u64::from(their.offset_body)) else { continue };
+    for their in theirs.root().parts() {
+        let Some(our) = parts.iter().find(|part| part.body.start == u64::from(their.offset_body())) else { continue };
         let name = their.attachment_name().unwrap_or_default();
         views.push(("file name", our.file_name().unwrap_or_default(), name.to_owned()));
-        if let PartType::Text(text) | PartType::Html(text) = &their.body
+        if let Some(text) = their.text()
             && our.is_text()
-            && !their.is_encoding_problem
+            && their.decoded_checked().1.is_empty()
         {
             views.push(("text", part_text(our, &mut &message[..], usize::MAX).unwrap().text, text.to_string()));
         }

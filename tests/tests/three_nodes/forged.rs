@@ -70,7 +70,7 @@ fn source(number: u16) -> UdpSocket {
 
 /// What a node that wants to join says first.
 fn client_hello() -> Vec<u8> {
-    let config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+    let config = ClientConfig::builder_with_provider(clients::tls_provider());
     let config = config.with_protocol_versions(&[&rustls::version::TLS13]).expect("TLS 1.3");
     let mut config = config.with_root_certificates(RootCertStore::empty()).with_no_client_auth();
     config.alpn_protocols = vec![b"mailnode-join/1".to_vec()];

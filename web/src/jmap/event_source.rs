@@ -12,7 +12,6 @@ use futures::future::BoxFuture;
 use futures::stream::{BoxStream, TakeUntil, unfold};
 use mail_api::mail::StateChange;
 use std::collections::HashMap;
-use std::convert::Infallible;
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -59,7 +58,7 @@ pub async fn events(User(account): User, Query(asked): Query<HashMap<String, Str
 fn texts(
     wanted: Wanted,
     changes: TakeUntil<BoxStream<'static, StateChange>, BoxFuture<'static, &'static str>>,
-) -> impl futures::Stream<Item = Result<String, Infallible>> {
+) -> impl futures::Stream<Item = Result<String, !>> {
     unfold(Some((wanted, changes)), |state| async {
         let (wanted, mut changes) = state?;
         loop {

@@ -38,7 +38,7 @@ pub fn warn_if_missing() {
             tracing::warn!(
                 reason = built::MISSING,
                 "the webmail page is missing from this build, and with it the console and the setup link; install \
-                 Node 20.19 or later with npm, touch web/build.rs, and rebuild mailnode"
+                 Node 26 or later with npm, touch web/build.rs, and rebuild mailnode"
             );
         });
     }
@@ -87,7 +87,7 @@ fn missing() -> Response {
     let text = format!(
         "<!doctype html><html lang=\"en\"><meta charset=\"utf-8\"><title>Mail</title><h1>Webmail is not part of this build</h1>\
          <p>Mail programs can connect by IMAP, SMTP and JMAP. The page was left out when this node was built:</p><pre>{reason}</pre>\
-         <p>Install Node 20.19 or later with npm. Then repeat <code>cargo install</code> with <code>--force</code>, or in a \
+         <p>Install Node 26 or later with npm. Then repeat <code>cargo install</code> with <code>--force</code>, or in a \
          checkout run <code>touch web/build.rs</code> and build again.</p></html>"
     );
     (StatusCode::NOT_IMPLEMENTED, [(header::CACHE_CONTROL, "no-store")], Html(text)).into_response()

@@ -5,7 +5,7 @@ use super::reading::{self, RowRead, Rows};
 use super::session::MailboxSession;
 use super::{catenate, views};
 use crate::limits::URL_DATA_BYTES_MAX;
-use hmac::{Hmac, Mac as _};
+use hmac::{Hmac, KeyInit as _, Mac as _};
 use mail_core::accounts::Account;
 use mail_core::ids;
 use mail_mailbox::mailbox::metadata;

@@ -3,11 +3,10 @@
 use crate::limits::WATCH_AGAIN_WAIT;
 use cluster::{Cluster, Notice};
 use model::GroupId;
-use std::convert::Infallible;
 
 /// Tells `hear` of every change; of [`Notice::Lagged`] first and whenever changes may have been missed. Never ends:
 /// cancel it by dropping.
-pub async fn follow(cluster: &Cluster, group: GroupId, mut hear: impl FnMut(Notice)) -> Infallible {
+pub async fn follow(cluster: &Cluster, group: GroupId, mut hear: impl FnMut(Notice)) -> ! {
     loop {
         if let Some(mut changes) = cluster.watch(group) {
             hear(Notice::Lagged);

@@ -26,7 +26,6 @@ use model::{AccountId, Feature, UnixMillis};
 use protocols::StoreError;
 use scan::Scan;
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::time::Duration;
 
 const HOUR_MS: u64 = 60 * 60 * 1000;
@@ -46,7 +45,7 @@ struct Allowance {
 }
 
 /// Serves a shard. Never ends.
-pub async fn serve((mailboxes, directory): (Mailboxes, Directory), job: JobHandle) -> Infallible {
+pub async fn serve((mailboxes, directory): (Mailboxes, Directory), job: JobHandle) -> ! {
     let cluster = mailboxes.proposer.cluster.clone();
     due::serve(cluster, job, Alarms { mailboxes, directory, allowances: BTreeMap::new() }).await
 }

@@ -14,7 +14,6 @@ use model::mailbox::journal::{self, Kind};
 use model::mailbox::lookup;
 use model::{AccountId, ReadError, UnixMillis};
 use protocols::imap::store::StoreError;
-use std::convert::Infallible;
 use std::time::Duration;
 use times::Times;
 
@@ -38,7 +37,7 @@ pub trait Work: Send + Sync {
 }
 
 /// Serves the job's shard. Never ends.
-pub async fn serve<W: Work>(cluster: Cluster, job: JobHandle, work: W) -> Infallible {
+pub async fn serve<W: Work>(cluster: Cluster, job: JobHandle, work: W) -> ! {
     let news = ObjectNews::of(W::KIND);
     let hearing = follow(&cluster, job.group(), |notice| news.hear(notice));
     let working = async {
@@ -58,7 +57,7 @@ pub async fn serve<W: Work>(cluster: Cluster, job: JobHandle, work: W) -> Infall
             sleep(W::SLEEP_MIN).await;
         }
     };
-    futures::join!(hearing, working).0
+    futures::future::join(hearing, working).await.0
 }
 
 struct Shard<'a, W> {

@@ -6,7 +6,7 @@ use crate::limits::inbound::{
     GREYLIST_EARLIEST_MS, GREYLIST_LATEST_MS, GREYLIST_NEWS_MAX, GREYLIST_ORIGIN_LIFETIME_MS, GREYLIST_ORIGINS_MAX,
     GREYLIST_TOLD_AGAIN_MS, GREYLIST_TRIES_MAX,
 };
-use hmac::{Hmac, Mac as _};
+use hmac::{Hmac, KeyInit as _, Mac as _};
 use mail_core::peer_messages::Broadcast;
 use mail_logins::auth::logins::{Key, address_of, network_of};
 use model::{ReadError, UnixMillis, codec};

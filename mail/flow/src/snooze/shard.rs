@@ -16,11 +16,10 @@ use model::mailbox::journal::Kind;
 use model::{AccountId, BodyHash, GroupId, Reply, UnixMillis};
 use protocols::imap::store::StoreError;
 use protocols::jmap::AddressKind;
-use std::convert::Infallible;
 use std::time::Duration;
 
 /// Serves a shard. Never ends.
-pub async fn serve(proposer: Proposer, job: JobHandle) -> Infallible {
+pub async fn serve(proposer: Proposer, job: JobHandle) -> ! {
     let shard = job.group();
     due::serve(proposer.cluster.clone(), job, Shard { proposer, shard }).await
 }

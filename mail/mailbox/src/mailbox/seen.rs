@@ -122,7 +122,7 @@ pub fn plan(
     let value = seen.encode().into();
     let (action, others) = match before {
         Some(row) => {
-            let unchanged_since = Some(row.changed).filter(|_| !faults::planted(Fault::SeenOverwritten));
+            let unchanged_since = (!faults::planted(Fault::SeenOverwritten)).then_some(row.changed);
             (ObjectAction::Update { value, unchanged_since }, Vec::new())
         }
         None => (ObjectAction::Create(value), others(from, owner, guest)?),

@@ -8,7 +8,7 @@ use rcgen::{CertificateParams, CustomExtension, KeyPair};
 use ring::digest::{SHA256, digest};
 use rustix::fs::{Mode, OFlags};
 use rustls::ServerConfig;
-use rustls::crypto::ring::{default_provider, sign};
+use rustls::crypto::ring::sign;
 use rustls::pki_types::PrivateKeyDer;
 use rustls::sign::{CertifiedKey, SingleCertAndKey};
 use std::fs::File;
@@ -59,7 +59,7 @@ fn validation_config(name: &str, authorization: &str) -> Option<ServerConfig> {
     let key = sign::any_supported_type(&PrivateKeyDer::Pkcs8(pair.serialize_der().into())).ok()?;
     // `with_single_cert` would reject the critical extension.
     let certified = CertifiedKey::new(vec![parameters.self_signed(&pair).ok()?.into()], key);
-    let builder = ServerConfig::builder_with_provider(Arc::new(default_provider()));
+    let builder = ServerConfig::builder_with_provider(cluster::tls_provider());
     let builder = builder.with_safe_default_protocol_versions().ok()?.with_no_client_auth();
     Some(builder.with_cert_resolver(Arc::new(SingleCertAndKey::from(certified))))
 }

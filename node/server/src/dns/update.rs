@@ -66,7 +66,7 @@ impl Updater<'_> {
         let is_apex = |record: &&Record| record.record_type() == RecordType::SOA && record.name.zone_of(&owner);
         let zone = response.all_sections().find(is_apex).map(|record| record.name.clone());
         let zone = zone.ok_or_else(|| format!("{} has no zone for {}", self.host, plain(&owner)))?;
-        Ok((Record::from_rdata(owner, TTL_SECONDS, RData::TXT(TXT::new(vec![text.to_owned()]))), zone))
+        Ok((Record::from_rdata(owner, TTL_SECONDS, RData::TXT(TXT::try_from(text.to_owned())?)), zone))
     }
 
     async fn update(&self, mut request: Message) -> Result<()> {

@@ -222,7 +222,7 @@ mod tests {
                 head
             })
         });
-        let tls = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+        let tls = ClientConfig::builder_with_provider(cluster::tls_provider());
         let tls = tls.with_safe_default_protocol_versions().unwrap().with_root_certificates(RootCertStore::empty());
         let login = Login::new(url(&server), "ann", "secret", tls.with_no_client_auth()).unwrap();
         let ask = || login.ask(login.server(), Question { method: "PROPFIND", xml: None });

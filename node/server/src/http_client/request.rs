@@ -51,7 +51,7 @@ pub fn authorities() -> RootCertStore {
 /// # Errors
 /// When TLS cannot be configured.
 pub fn tls_trusting(authorities: impl Into<Arc<RootCertStore>>) -> Result<TlsConnector, rustls::Error> {
-    let config = ClientConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()))
+    let config = ClientConfig::builder_with_provider(cluster::tls_provider())
         .with_safe_default_protocol_versions()?
         .with_root_certificates(authorities)
         .with_no_client_auth();

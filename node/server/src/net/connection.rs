@@ -305,11 +305,8 @@ mod tests {
 
     #[test]
     fn cipher_suites_have_the_names_of_iana() {
-        let mut names: Vec<_> = rustls::crypto::ring::default_provider()
-            .cipher_suites
-            .iter()
-            .map(|suite| iana_name(suite.suite()))
-            .collect();
+        let mut names: Vec<_> =
+            cluster::tls_provider().cipher_suites.iter().map(|suite| iana_name(suite.suite())).collect();
         names.sort_unstable();
         assert_eq!(
             names,

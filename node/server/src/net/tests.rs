@@ -364,7 +364,7 @@ async fn from_elsewhere_a_header_is_just_input() {
 
 /// Why a TLS client that trusts nobody fails: the server's alert, or, when its offer is taken, the certificate.
 async fn handshake_error(address: SocketAddr, offered: &[&str]) -> rustls::Error {
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = cluster::tls_provider();
     let mut config = rustls::ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .unwrap()

@@ -8,13 +8,12 @@ use mail::replication::following::follow;
 use mail::runner::JobHandle;
 use model::{Change, GroupId, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Instant;
 use tokio_util::sync::DropGuard;
 
 /// Reports every account that changes. Never ends.
-pub async fn run((cluster, shared): (Cluster, Arc<Shared>), job: JobHandle) -> Infallible {
+pub async fn run((cluster, shared): (Cluster, Arc<Shared>), job: JobHandle) -> ! {
     let mut followed = BTreeMap::<GroupId, DropGuard>::new();
     let mut absences = Absences::default();
     loop {

@@ -5,7 +5,6 @@ use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use der::asn1::{AnyRef, GeneralizedTime, UtcTime};
 use der::{Decode as _, SliceReader, Tagged as _};
 use mail_operations::acme::{Key, Validity};
-use rustls::crypto::ring;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use rustls::sign::CertifiedKey;
@@ -28,7 +27,7 @@ impl Certificate {
         let chain =
             CertificateDer::pem_slice_iter(chain.as_bytes()).collect::<Result<_, _>>().map_err(|_| "not PEM")?;
         let key = PrivateKeyDer::Pkcs8(STANDARD.decode(&key.private).map_err(|_| "the stored key is damaged")?.into());
-        let certified = CertifiedKey::from_der(chain, key, &ring::default_provider());
+        let certified = CertifiedKey::from_der(chain, key, &cluster::tls_provider());
         certified.map(|certified| Certificate(Arc::new(certified))).map_err(|error| error.to_string())
     }
 

@@ -24,7 +24,6 @@ use parking_lot::{Mutex, RwLock};
 use protocols::tlsa::Tlsa;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::ServerCertVerifier;
-use rustls::crypto::ring;
 use rustls::pki_types::{ServerName, UnixTime};
 use rustls::{RootCertStore, ServerConfig};
 use selection::{Replicated, Selection};
@@ -48,14 +47,14 @@ impl Tls {
     pub fn load(files: &CertificateFiles) -> Result<Tls, TlsError> {
         let local = RwLock::new(Certificate(Arc::new(files.read()?)));
         let selection = Arc::new(Selection { local, replicated: OnceLock::new() });
-        let provider = Arc::new(ring::default_provider());
+        let provider = cluster::tls_provider();
         let mut config = ServerConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .map_err(TlsError::Rustls)?
             .with_no_client_auth()
             .with_cert_resolver(selection.clone());
         // Sealed tickets instead of a session cache: nothing to keep per client.
-        config.ticketer = ring::Ticketer::new().map_err(TlsError::Rustls)?;
+        config.ticketer = rustls::crypto::ring::Ticketer::new().map_err(TlsError::Rustls)?;
         config.send_tls13_tickets = 1;
         Ok(Tls { config: Arc::new(config), selection, offers_channel_binding: false.into() })
     }
@@ -98,7 +97,7 @@ impl Tls {
     /// Whether these authorities have signed the certificate that is served for this host name.
     pub fn is_trusted(&self, host: &str, authorities: &Arc<RootCertStore>) -> bool {
         let key = self.selection.select(Some(host)).0;
-        let provider = Arc::new(ring::default_provider());
+        let provider = cluster::tls_provider();
         let verifier = WebPkiServerVerifier::builder_with_provider(authorities.clone(), provider).build();
         let (Ok(verifier), Ok(name)) = (verifier, ServerName::try_from(host)) else { return false };
         let Some((end_entity, intermediates)) = key.cert.split_first() else { return false };

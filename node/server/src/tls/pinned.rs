@@ -2,7 +2,7 @@
 
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{CryptoProvider, ring, verify_tls12_signature, verify_tls13_signature};
+use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{ClientConfig, DigitallySignedStruct, Error, SignatureScheme};
 use std::sync::Arc;
@@ -30,7 +30,7 @@ struct Verifier {
 /// # Errors
 /// When TLS cannot be configured.
 pub fn client_config(pinned: Vec<CertificateDer<'static>>, others: Others) -> Result<ClientConfig, Error> {
-    let provider = Arc::new(ring::default_provider());
+    let provider = cluster::tls_provider();
     let builder = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions()?;
     let verifier = Arc::new(Verifier { provider, pinned, others });
     Ok(builder.dangerous().with_custom_certificate_verifier(verifier).with_no_client_auth())

@@ -110,7 +110,7 @@ async fn a_host_with_an_x509_v1_certificate_gets_tls() {
         ] {
             let certificate = CertificateDer::from_pem_slice(pem).unwrap();
             hosts.push((digest(&SHA256, public_key_info(&certificate).unwrap()), has_key));
-            let provider = Arc::new(rustls::crypto::ring::default_provider());
+            let provider = cluster::tls_provider();
             let shown = CertifiedKey::new(vec![certificate], provider.key_provider.load_private_key(key).unwrap());
             let config = rustls::ServerConfig::builder_with_provider(provider)
                 .with_protocol_versions(&[version])

@@ -48,8 +48,8 @@ impl Zone {
     }
 
     pub fn text(mut self, name: &str, text: &str) -> Self {
-        let pieces = text.as_bytes().chunks(255).map(|piece| String::from_utf8_lossy(piece).into_owned());
-        self.0.entry(absolute(name)).or_default().push(RData::TXT(TXT::new(pieces.collect())));
+        let record = TXT::try_new(text.as_bytes().chunks(255)).unwrap();
+        self.0.entry(absolute(name)).or_default().push(RData::TXT(record));
         self
     }
 

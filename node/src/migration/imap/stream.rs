@@ -126,7 +126,7 @@ impl Certificate {
     pub fn config(&self) -> Result<ClientConfig, Error> {
         match self {
             Certificate::Known => {
-                let provider = Arc::new(rustls::crypto::ring::default_provider());
+                let provider = cluster::tls_provider();
                 let builder = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
                 Ok(builder.with_root_certificates(authorities()).with_no_client_auth())
             }

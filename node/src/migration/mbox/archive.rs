@@ -89,8 +89,8 @@ impl Unpacker<'_> {
         let mut zip = zip::ZipArchive::new(file)?;
         for index in 0..zip.len() {
             let member = zip.by_index_raw(index)?;
-            // macOS writes UTF-8 without saying so, and Windows tools write backslashes.
-            let path = str::from_utf8(member.name_raw()).unwrap_or(member.name()).replace('\\', "/");
+            // Windows tools write backslashes.
+            let path = member.name()?.replace('\\', "/");
             let is_link = member.is_symlink();
             drop(member);
             let added = match zip.by_index(index) {

@@ -58,7 +58,7 @@ impl Hashes {
     fn load(&mut self) -> io::Result<()> {
         let Some(data) = &self.data else { return Ok(()) };
         let Some(bytes) = state_file::read(data, &self.name, IMPORT_FILE_BYTES_MAX)? else { return Ok(()) };
-        for entry in bytes.chunks_exact(2 * size_of::<Digest>()) {
+        for entry in bytes.as_chunks::<{ 2 * size_of::<Digest>() }>().0 {
             if let (Some(id), Some(hash)) = (entry.first_chunk(), entry.last_chunk()) {
                 self.by_id.insert(*id, *hash);
             }

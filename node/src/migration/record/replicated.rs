@@ -42,7 +42,8 @@ impl Replicated {
         let mut runs = BTreeMap::<Vec<u8>, Vec<Entry>>::new();
         while is_kept && let Some(chunk) = node.first_folders(ids.last().cloned())? {
             let run = chunk.id.split_last_chunk::<4>().map(|(run, _)| run.to_vec()).unwrap_or_default();
-            runs.entry(run).or_default().extend(chunk.entries.chunks_exact(size_of::<Entry>()).filter_map(parse));
+            let (entries, _) = chunk.entries.as_chunks::<{ size_of::<Entry>() }>();
+            runs.entry(run).or_default().extend(entries.iter().filter_map(|entry| parse(entry)));
             ids.push(chunk.id);
         }
 

@@ -1,10 +1,9 @@
 //! Encoded words (RFC 2047) in raw header text: finding them, and decoding the text around and in them.
 //! Work is linear in the text: a word is looked for in `ENCODED_WORD_BYTES_MAX` octets at most.
 //!
-//! mail-parser decodes the octets of a word. Joining words and reading charsets is done here: it breaks characters that are cut
-//! between words and adds spaces around words (`tests/tests/clients/second_opinion.rs` lists the differences).
+//! mail-parser decodes only whole fields, and not all that mailers write (`tests/tests/clients/second_opinion.rs` lists
+//! the differences).
 
-use mail_parser::parsers::MessageStream;
 use memchr::{memchr, memmem};
 
 use super::charset;
@@ -42,21 +41,20 @@ impl<'a> EncodedWord<'a> {
 
     /// The octets of the encoded text; of base64 only if it has whole groups of four digits.
     fn octets(&self) -> Vec<u8> {
-        let closed = [self.text, b"?="].concat();
-        let mut stream = MessageStream::new(&closed);
-        // mail-parser rejects a word with a stray character, and drops an escape that is cut short.
+        let mut octets = Vec::new();
         if self.is_base64 {
-            return stream.decode_base64_word().unwrap_or_else(|| {
-                let mut octets = Vec::new();
-                decode_base64(self.text, &mut octets);
-                octets
-            });
+            // Some mailers pad in the middle of a word.
+            self.text.split(|octet| *octet == b'=').for_each(|digits| decode_base64(digits, &mut octets));
+            return octets;
         }
-        let is_cut = self.text.iter().rev().take(2).any(|octet| *octet == b'=');
-        stream.decode_quoted_printable_word().filter(|_| !is_cut).unwrap_or_else(|| {
-            let text: Vec<u8> = self.text.iter().map(|&octet| if octet == b'_' { b' ' } else { octet }).collect();
-            unescape(&text, b'=')
-        })
+
+        // A word may be folded, although RFC 2047 section 2 forbids it. The fold is no part of the text.
+        for (number, line) in self.text.split(|octet| *octet == b'\n').enumerate() {
+            let line = if number == 0 { line } else { line.trim_ascii_start() };
+            let kept = line.iter().filter(|octet| **octet != b'\r');
+            octets.extend(kept.map(|&octet| if octet == b'_' { b' ' } else { octet }));
+        }
+        unescape(&octets, b'=')
     }
 }
 
@@ -157,6 +155,8 @@ mod tests {
             (b"=?iso-8859-1*de?Q?=FC?=", "ü"),
             (b"=?utf-8?Q?with space?=", "with space"),
             (b"=?utf-8?Q?What??=", "What?"),
+            (b"=?utf-8?Q?a_fol\r\n\t ded_word?=", "a folded word"),
+            (b"=?utf-8?B?YQ==Yg==?=", "ab"),
             (b"=?ISO-2022-KR?B?GyQpQw4+SDNnDw==?=", "안녕"),
             (b"=?cp932?B?k/qWew==?=", "日本"),
             (b"=?utf-7?Q?+AOk-?=", "é"),

@@ -1,7 +1,6 @@
 //! The functions `H`, `HMAC` and `Hi` of SCRAM (RFC 5802 section 2.2), by either hash.
 
-use hmac::digest::KeyInit;
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit, Mac};
 use ring::pbkdf2;
 use sha1::Sha1;
 use sha2::{Digest as _, Sha256};
@@ -60,7 +59,7 @@ impl Hash {
 
 fn mac<M: Mac + KeyInit>(key: &[u8], parts: &[&[u8]]) -> Output {
     // HMAC takes a key of any length, so the error arm is never taken; an all-zero key would match no stored one.
-    let Ok(mut mac) = <M as Mac>::new_from_slice(key) else { return [0; 32] };
+    let Ok(mut mac) = M::new_from_slice(key) else { return [0; 32] };
     parts.iter().for_each(|part| mac.update(part));
     padded(&mac.finalize().into_bytes())
 }

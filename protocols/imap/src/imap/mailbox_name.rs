@@ -81,10 +81,7 @@ fn decode_modified_utf7(text: &str) -> Option<String> {
         if octets.len() % 2 != 0 {
             return None;
         }
-        let units = octets.chunks_exact(2).map(|pair| match pair {
-            [high, low] => u16::from_be_bytes([*high, *low]),
-            _ => 0,
-        });
+        let units = octets.as_chunks().0.iter().map(|pair| u16::from_be_bytes(*pair));
         for character in char::decode_utf16(units) {
             name.push(character.ok()?);
         }

@@ -8,7 +8,7 @@
 //! SRS1=hash=first-forwarder=rest-of-SRS0@forwarder   for SRS0rest-of-SRS0@first-forwarder
 //! ```
 
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit as _, Mac};
 use protocols_base::address::Address;
 use sha2::Sha256;
 

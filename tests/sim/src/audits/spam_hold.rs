@@ -10,7 +10,6 @@ use crate::world::{SHARDS, World};
 use cluster::runtime::sleep;
 use mail::spam::outgoing::HeldMail;
 use model::{AccountId, Feature, GroupId};
-use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -72,7 +71,7 @@ async fn is_held_everywhere(world: &World, account: AccountId) -> bool {
 }
 
 /// Runs while the queues drain: a message that has not been tried yet can cause another hold.
-pub async fn keep_releasing(world: &World) -> Infallible {
+pub async fn keep_releasing(world: &World) -> ! {
     let has_jmap = world.book.lock().has_jmap;
     while world.administration.get().is_some() {
         release(world).await;

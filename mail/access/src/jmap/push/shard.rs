@@ -14,7 +14,6 @@ use model::mailbox::{lookup, row};
 use model::{AccountId, Read, ReadError};
 use protocols::jmap::push_subscription::subscriptions;
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::sync::Arc;
 use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio_util::sync::DropGuard;
@@ -29,7 +28,7 @@ struct Served {
 type Subscriptions = BTreeMap<String, Kept>;
 
 /// Serves the subscriptions of a shard. Never ends.
-pub async fn serve(pusher: Arc<Pusher>, job: JobHandle) -> Infallible {
+pub async fn serve(pusher: Arc<Pusher>, job: JobHandle) -> ! {
     let shard = job.group();
     let (cluster, news) = (pusher.mailboxes.proposer().cluster.clone(), ObjectNews::of(Kind::PUSH_SUBSCRIPTION));
     let hearing = follow(&cluster, shard, |notice| news.hear(notice));
@@ -51,7 +50,7 @@ pub async fn serve(pusher: Arc<Pusher>, job: JobHandle) -> Infallible {
             job.report(all.look(changed.clone()).await.inspect_err(|_| news.put_back(changed)));
         }
     };
-    futures::join!(hearing, working).0
+    futures::future::join(hearing, working).await.0
 }
 
 struct Shard {

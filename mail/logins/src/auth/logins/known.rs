@@ -54,7 +54,7 @@ impl Known {
     /// Takes the entries of a file; those over the bound and a damaged end are left out.
     pub fn load(&mut self, bytes: &[u8]) -> bool {
         let Some(entries) = bytes.strip_prefix(MAGIC) else { return false };
-        for entry in entries.chunks_exact(ENTRY_BYTES).take(self.entries_max) {
+        for entry in entries.as_chunks::<ENTRY_BYTES>().0.iter().take(self.entries_max) {
             let (key, at) = entry.split_at(16);
             if let (Ok(key), Ok(at)) = (key.try_into(), at.try_into()) {
                 self.put(Key::from_bytes(key), u64::from_be_bytes(at));

@@ -1,6 +1,6 @@
 //! Under which keys a peer's failures are counted: its address, its network, and with an account.
 
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit as _, Mac};
 use protocols::sasl::Password;
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;

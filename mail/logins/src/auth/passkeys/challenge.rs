@@ -1,6 +1,6 @@
 //! Challenges for passkeys. Any node can check one, because it is signed with a key of the cluster; nothing is kept until it is used.
 
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit as _, Mac};
 use mail_core::ids;
 use model::UnixMillis;
 use sha2::Sha256;

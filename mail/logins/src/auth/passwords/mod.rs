@@ -54,7 +54,7 @@ use crate::sources::Sources;
 use cluster::runtime::Instant;
 use futures::FutureExt;
 use futures::future::BoxFuture;
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit as _, Mac};
 use mail_core::accounts::Account;
 use mail_core::directory::Directory;
 use mail_core::ids;

@@ -5,7 +5,7 @@ use super::generated::{self, typed};
 use super::{AuthError, Grant, Origin, Passwords, unreadable};
 use crate::auth::logins::{Attempt, Client, Reason};
 use futures::future::BoxFuture;
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit as _, Mac};
 use mail_core::ids;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor};
 use model::{AccountId, Reply, UnixMillis};

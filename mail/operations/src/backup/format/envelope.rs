@@ -92,7 +92,7 @@ mod tests {
 
     #[test]
     fn an_object_opens_only_whole_under_its_name_and_key() {
-        let [key, other] = [b'a', b'b'].map(|byte| Key::parse(&[byte; 32]).unwrap());
+        let [key, other] = (*b"ab").map(|byte| Key::parse(&[byte; 32]).unwrap());
         let object = key.seal("name", b"1000 EUR").unwrap();
         assert_eq!(key.open("name", object.clone()).unwrap(), b"1000 EUR");
         assert_eq!((key.open("other", object.clone()), other.open("name", object.clone())), (None, None));

@@ -234,7 +234,7 @@ impl Follower for Mail {
                 outcome.touched.iter().try_for_each(|touch| self.record(rows, touch))?;
                 outcome.changes.iter().try_for_each(|change| self.record_keywords(rows, change))?;
             }
-            None => [b'F', b'M'].into_iter().try_for_each(|table| {
+            None => b"FM".iter().copied().try_for_each(|table| {
                 scan::<BackupError>(rows, &key::of_account(table, self.account), |key, _| {
                     model::backup::touch_of(key).map_or(Ok(()), |touch| self.record(rows, &touch))
                 })

@@ -12,7 +12,6 @@ use mail::queue::result::Obstacle;
 use rustls::RootCertStore;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::ServerCertVerifier;
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
@@ -99,7 +98,7 @@ impl Connector {
     pub fn new(own_ports: &[u16], authorities: impl Into<Arc<RootCertStore>>) -> Result<Connector, rustls::Error> {
         let any = TlsConnector::from(Arc::new(client_config(None)?));
         let authorities: Arc<RootCertStore> = authorities.into();
-        let observer = WebPkiServerVerifier::builder_with_provider(authorities.clone(), Arc::new(default_provider()));
+        let observer = WebPkiServerVerifier::builder_with_provider(authorities.clone(), cluster::tls_provider());
         let observer = observer.build().ok();
         let known = tls_trusting(authorities)?;
         Ok(Connector { any, known, observer, own_ports: own_ports.into(), sources: Arc::default() })

@@ -24,7 +24,7 @@ struct Verifier {
 /// # Errors
 /// When TLS cannot be configured.
 pub fn client_config(records: Option<Arc<Records>>) -> Result<ClientConfig, Error> {
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = cluster::tls_provider();
     let verifier = Arc::new(Verifier { provider: provider.clone(), records });
     let config = ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()?

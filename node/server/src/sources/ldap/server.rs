@@ -160,7 +160,7 @@ pub fn connector(pem: &str) -> Result<TlsConnector, Box<dyn std::error::Error>> 
     let pinned: Vec<_> = CertificateDer::pem_slice_iter(pem.as_bytes()).collect::<Result<_, _>>()?;
     let mut roots = RootCertStore::empty();
     pinned.iter().try_for_each(|certificate| roots.add(certificate.clone()))?;
-    let provider = Arc::new(rustls::crypto::ring::default_provider());
+    let provider = cluster::tls_provider();
     let authorities = WebPkiServerVerifier::builder_with_provider(roots.into(), provider).build()?;
     Ok(Arc::new(client_config(pinned, Others::Verified(authorities))?).into())
 }

@@ -156,7 +156,7 @@ impl<'a> Walk<'a> {
         }
         let (old, domains) = (&self.planner.old, &self.planner.domains);
         let (user, domain) = split(address);
-        let bare = Some(user.to_owned()).filter(|_| domain == domains.origin || domains.destinations.contains(domain));
+        let bare = (domain == domains.origin || domains.destinations.contains(domain)).then(|| user.to_owned());
         let keys =
             [address.to_owned(), format!("{user}@{domain}")].into_iter().chain(bare).chain([format!("@{domain}")]);
         let Some(targets) = keys.filter_map(|key| old.virtuals.get(&key)).next() else { return self.deliver(address) };

@@ -156,7 +156,7 @@ fn entries(watch: &Watch, changes: Vec<(Option<FolderId>, Vec<String>)>) -> Vec<
     let mut told = Vec::new();
     for (folder, mut entries) in changes {
         let name = match folder {
-            None => Some(String::new()).filter(|_| watch.watches_server_metadata()),
+            None => watch.watches_server_metadata().then(String::new),
             Some(folder) => watch.named(folder).filter(|info| watch.events(info).metadata).map(|info| info.name),
         };
         let Some(name) = name else { continue };

@@ -81,7 +81,7 @@ fn changed(store: &dyn Store, since: &Since, most: usize) -> Result<Option<(Chan
         changes.updated.extend(moved);
     }
     let count = changes.created.len() + changes.updated.len() + changes.destroyed.len();
-    Ok(Some((changes, only_counts)).filter(|_| count <= most))
+    Ok((count <= most).then_some((changes, only_counts)))
 }
 
 /// The `sortOrder` of a mailbox other than the inbox until a client sets one.

@@ -1,7 +1,7 @@
 //! What a server machine is told at its start.
 
 use super::super::envelope::TlsInfo;
-use hmac::{Hmac, Mac as _};
+use hmac::{Hmac, KeyInit as _, Mac as _};
 use protocols_base::limits::sasl::SCRAM_ITERATIONS;
 use protocols_base::sasl::{ChannelBinding, Material, Mechanism};
 use sha2::Sha256;

@@ -1,11 +1,10 @@
 //! The hash functions of Dovecot's schemes, and the credentials that it derives with them for SASL mechanisms.
 
-use hmac::digest::KeyInit;
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit, Mac};
 use md4::Md4;
 use md5::{Digest as _, Md5};
 use sha1::Sha1;
-use sha2::{Digest as _, Sha256, Sha512};
+use sha2::{Sha256, Sha512};
 
 /// A function of a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -79,7 +78,7 @@ impl Function {
 }
 
 pub fn hmac<M: Mac + KeyInit>(key: &[u8], text: &[u8]) -> Option<Vec<u8>> {
-    Some(<M as Mac>::new_from_slice(key).ok()?.chain_update(text).finalize().into_bytes().to_vec())
+    Some(M::new_from_slice(key).ok()?.chain_update(text).finalize().into_bytes().to_vec())
 }
 
 fn cram_md5(key: &[u8]) -> Vec<u8> {

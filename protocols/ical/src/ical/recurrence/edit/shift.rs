@@ -203,7 +203,7 @@ impl Mapping {
             None => pattern::by_days(old, (wall::midnight(new_first) - wall::midnight(first)) / DAY),
         };
         for mut text in proposals {
-            pattern::move_clock(&mut text, first, Some(new_first).filter(|_| start.form != Form::Date));
+            pattern::move_clock(&mut text, first, (start.form != Form::Date).then_some(new_first));
             let Some(mut rule) = text.rule(&start) else { continue };
             let has_count = rule.count.take().is_some();
             let (mut walk, mut walls) = (Walk::new(&rule, wall::MIN, last), vec![new_first]);
