@@ -1,7 +1,8 @@
 //! Copies what a source has and the mailbox lacks, folder by folder. Nothing that happens to one message ends it.
 
 use super::line_ends::LineEnds;
-use super::names::{Target, assign_uses, avoid_snoozed, drops_inbox_prefix, exact_targets, is_in_inbox, targets};
+use super::names::{Target, assign_uses, avoid_snoozed, exact_targets, is_all_below_inbox, is_in_inbox};
+use super::names::{prefixed_targets, targets, was_prefix_kept};
 use super::progress::Progress;
 use super::record::{MboxStore, Record, Verdict, short};
 use super::report::Report;
@@ -68,20 +69,22 @@ fn plan(
     wishes: &Wishes,
     report: &mut Report,
 ) -> Vec<Target> {
-    // With a folder beside the inbox, those below it stay there.
-    let beside = (!source.may_prefix_inbox()).then(SourceFolder::default);
+    let below = wishes.below.as_deref();
+    // Releases up to 0.13 kept the prefix if the server had shared folders, and a rerun must continue where they began.
+    let keeps_prefix =
+        !source.may_prefix_inbox() || source.has_foreign_folders() && was_prefix_kept(folders, here, below);
     let mut targets = if source.has_exact_names() {
-        exact_targets(folders, wishes.below.as_deref())
+        exact_targets(folders, below)
+    } else if keeps_prefix {
+        prefixed_targets(folders, here, below)
     } else {
-        targets(&[folders, beside.as_slice()].concat(), here, wishes.below.as_deref())
+        targets(folders, here, below)
     };
-    targets.truncate(folders.len());
     avoid_snoozed(&mut targets);
 
-    let has_prefix =
-        !source.has_exact_names() && beside.is_none() && drops_inbox_prefix(folders, here, wishes.below.as_deref());
+    let has_prefix = !source.has_exact_names() && !keeps_prefix && is_all_below_inbox(folders);
     if has_prefix && folders.iter().any(|folder| is_in_inbox(folder) && folder.levels.len() > 1) {
-        report.note("INBOX", "all folders of the source begin with this name; here they have no such prefix");
+        report.note("INBOX", "all folders of the user begin with this name; here they have no such prefix");
     }
     let mut noted = HashSet::new();
     for (folder, target) in folders.iter().zip(&targets) {

@@ -6,7 +6,7 @@ use mail::mailbox::foreign_names::{former_name, plain_name, usual_names};
 use model::mailbox::name::{INBOX, SEPARATOR, SNOOZED, is_within};
 use model::mailbox::row::SpecialUse;
 use node_server::admin::{FolderItem, FolderUse};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 const USES: [(FolderUse, SpecialUse); 5] = [
     (FolderUse::Sent, SpecialUse::Sent),
@@ -47,8 +47,7 @@ pub fn targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str
 }
 
 fn fresh_targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str>) -> Vec<Target> {
-    let has_prefix = drops_inbox_prefix(folders, here, below);
-    let plain: Vec<String> = folders.iter().map(|it| plain_name(&it.levels, has_prefix && is_in_inbox(it))).collect();
+    let plain = plain_names(folders);
     if let Some(below) = below {
         let target = |name| Target { name: format!("{below}{SEPARATOR}{name}"), special_use: None };
         return plain.iter().map(target).collect();
@@ -73,6 +72,21 @@ fn fresh_targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&s
         avoid_expiry(&mut target.name, here);
     }
     targets
+}
+
+/// The names before any gets a special use. A shared folder does not take the name of one of the user's.
+fn plain_names(folders: &[SourceFolder]) -> Vec<String> {
+    let has_prefix = is_all_below_inbox(folders);
+    let plain = |folder: &SourceFolder| plain_name(&folder.levels, has_prefix && is_in_inbox(folder));
+    let own: BTreeSet<String> = folders.iter().filter(|folder| !folder.is_foreign).map(plain).collect();
+    let distinct = |folder: &SourceFolder| {
+        let mut name = plain(folder);
+        while folder.is_foreign && own.contains(&name) {
+            name.push('_');
+        }
+        name
+    };
+    folders.iter().map(distinct).collect()
 }
 
 /// Mail in the trash and in the junk folder expires, so their namesakes are not merged with them.
@@ -132,17 +146,28 @@ fn with_use<'a>(
     has_role(Role::Use(special)).or_else(named).or_else(all).and_then(|at| plain.get(at))
 }
 
-/// Whether `INBOX` is a mere prefix of the user's own folders, as in Courier and Cyrus, which they lose here.
-/// If an earlier import has kept it, a repeated one continues in those folders.
-pub fn drops_inbox_prefix(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str>) -> bool {
-    let own = || folders.iter().filter(|folder| !folder.is_foreign);
-    // Every account has the folders with a special use, so those prove nothing.
-    let ordinary: BTreeSet<&String> = here.iter().filter(|it| it.special_use.is_none()).map(|it| &it.name).collect();
-    let parent = below.map_or(String::new(), |below| format!("{below}{SEPARATOR}"));
-    let found = |drops: bool| {
-        own().filter(|folder| ordinary.contains(&format!("{parent}{}", plain_name(&folder.levels, drops)))).count()
+/// Whether the server keeps all of the user's own folders below the inbox, as Courier and Cyrus do.
+pub fn is_all_below_inbox(folders: &[SourceFolder]) -> bool {
+    folders.iter().all(|folder| folder.is_foreign || is_in_inbox(folder))
+}
+
+/// As [`targets`], but folders below the inbox stay there.
+pub fn prefixed_targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str>) -> Vec<Target> {
+    // A folder beside the inbox has that effect.
+    let mut targets = targets(&[folders, &[SourceFolder::default()]].concat(), here, below);
+    targets.truncate(folders.len());
+    targets
+}
+
+/// Whether an earlier import has left the folders below the inbox. Mail decides, not names: a mail program that still
+/// has the old server's paths creates such folders too.
+pub fn was_prefix_kept(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str>) -> bool {
+    let messages: BTreeMap<&String, u64> = here.iter().map(|folder| (&folder.name, folder.messages)).collect();
+    let arrived = |targets: Vec<Target>| -> u64 {
+        let held = |target: &Target| messages.get(&target.name).copied().unwrap_or(0);
+        folders.iter().zip(&targets).map(|(folder, target)| held(target).min(folder.messages)).sum()
     };
-    own().all(is_in_inbox) && found(true) >= found(false)
+    arrived(prefixed_targets(folders, here, below)) > arrived(targets(folders, here, below))
 }
 
 /// Whether it is the inbox or lies below it.
@@ -228,18 +253,23 @@ mod tests {
         let public = SourceFolder { is_foreign: true, ..folder("Public.News", None) };
         let folders = [folder("INBOX", None), folder("INBOX.Sent", None), folder("INBOX.Work", None), public];
         assert_eq!(names(&folders), ["INBOX", "Sent", "Work", "Public/News"]);
+
+        let namesake = SourceFolder { is_foreign: true, ..folder("Work", None) };
+        assert_eq!(names(&[namesake, folder("INBOX.Work", None)]), ["Work_", "Work"]);
     }
 
     #[test]
-    fn the_inbox_prefix_stays_if_an_earlier_import_has_kept_it() {
-        let folders = [folder("INBOX", None), folder("INBOX.Sent", None), folder("INBOX.Work", None)];
-        let after = |created: &[&str]| {
-            let created = created.iter().map(|name| FolderItem { name: (*name).to_owned(), ..here().remove(0) });
-            let all = Vec::from_iter(here().into_iter().chain(created));
-            Vec::from_iter(targets(&folders, &all, None).into_iter().map(|target| target.name))
+    fn the_mail_of_an_earlier_import_shows_whether_it_kept_the_inbox_prefix() {
+        let archive = Some(Role::Use(FolderUse::Archive));
+        let folders = [("INBOX.Sent", None), ("INBOX.Work", None), ("INBOX.Old", archive), ("INBOX.Old.2023", None)];
+        let folders = folders.map(|(name, role)| SourceFolder { messages: 10, ..folder(name, role) });
+        let was_kept = |filled: &[(&str, u64)]| {
+            let item = |&(name, messages): &(&str, u64)| FolderItem { name: name.into(), messages, ..here().remove(0) };
+            was_prefix_kept(&folders, &Vec::from_iter(here().into_iter().chain(filled.iter().map(item))), None)
         };
-        assert_eq!(after(&["INBOX/Sent"]), ["INBOX", "INBOX/Sent", "INBOX/Work"]);
-        assert_eq!(after(&["Work", "INBOX/Work"]), ["INBOX", "Sent", "Work"]);
+        assert!(!was_kept(&[]));
+        assert!(was_kept(&[("INBOX/Work", 10), ("Archive/2023", 10), ("Sent", 3)]));
+        assert!(!was_kept(&[("Sent", 10), ("INBOX/Sent", 2), ("INBOX/Work", 0)]));
     }
 
     #[test]

@@ -138,6 +138,11 @@ pub trait Source {
         true
     }
 
+    /// Whether it has shared or other users' folders, copied or not.
+    fn has_foreign_folders(&self) -> bool {
+        false
+    }
+
     /// Reports the messages of a folder that [`Self::read`] did not offer, on purpose, or offered only in part.
     fn report_left_out(&mut self, _folder: usize, _report: &mut Report) {}
 

@@ -130,6 +130,7 @@ impl Session {
             }
             let is_among = |names: &[String]| names.iter().any(|name| mailbox.is_named_by(name, has_prefix));
             let (is_excluded, is_foreign) = (is_among(&excluded), namespaces.is_foreign(&mailbox.wire));
+            self.has_foreign_folders |= is_foreign;
             if is_excluded || (is_foreign && !is_among(&included)) {
                 // The user's own folders get the same names whichever others are copied.
                 self.has_excluded_beside_inbox |= !is_foreign && !mailbox.is_within("INBOX");

@@ -112,6 +112,10 @@ impl Source for ImapSource {
         !self.session.has_excluded_beside_inbox
     }
 
+    fn has_foreign_folders(&self) -> bool {
+        self.session.has_foreign_folders
+    }
+
     fn report_left_out(&mut self, folder: usize, report: &mut Report) {
         let Some(mailbox) = self.mailboxes.get(folder) else { return };
         self.sizes.finish(&mailbox.folder.levels.join("/"), &mut self.hashes, report);

@@ -18,6 +18,8 @@ pub struct Session {
     pub(super) other_folders: OtherFolders,
     /// Whether one of the user's own folders that is not below the inbox is left out.
     pub(super) has_excluded_beside_inbox: bool,
+    /// Whether the server lists shared or other users' folders.
+    pub(super) has_foreign_folders: bool,
     /// The failures of controls since the last progress. Once its time is up, no further message waits for them.
     pub(super) outage: Backoff,
     connection: Option<Connection>,
@@ -32,6 +34,7 @@ impl Session {
             controls: Controls::default(),
             other_folders: OtherFolders::default(),
             has_excluded_beside_inbox: false,
+            has_foreign_folders: false,
             outage: Backoff::default(),
             connection: None,
             has_logged_in: false,
