@@ -169,8 +169,15 @@ pub fn address(text: &str) -> Result<IpAddr, String> {
 /// # Errors
 /// What is expected.
 pub fn network(text: &str) -> Result<IpNet, String> {
-    let network = text.parse().or_else(|_| address(text).map(IpNet::from));
+    let network = text.parse().ok().or_else(|| padded_network(text)).map_or_else(|| address(text).map(IpNet::from), Ok);
     network.map_err(|_| "expected a network or address such as 10.0.0.0/8 or 192.0.2.1".to_owned())
+}
+
+/// `192.168.001.0/24`, which stored settings may hold. Its numbers are decimal.
+fn padded_network(text: &str) -> Option<IpNet> {
+    let (address, length) = text.split_once('/')?;
+    let octets: Vec<u8> = address.split('.').map(|octet| octet.parse().ok()).collect::<Option<_>>()?;
+    IpNet::new(<[u8; 4]>::try_from(octets).ok()?.into(), length.parse().ok()?).ok()
 }
 
 pub(super) fn domain(text: &str) -> Result<String, String> {

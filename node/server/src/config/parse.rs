@@ -121,6 +121,7 @@ mod tests {
         assert_eq!(hostname("mail.bücher.example").as_deref(), Ok("mail.xn--bcher-kva.example"));
         assert_eq!(address("[::1]"), "::1".parse().map_err(|_| String::new()));
         assert_eq!(network("10.0.0.0/8").map(|net| net.to_string()).as_deref(), Ok("10.0.0.0/8"));
+        assert_eq!(network("192.168.010.0/24"), network("192.168.10.0/24"));
         assert_eq!(network("[::1]").map(|net| net.to_string()).as_deref(), Ok("::1/128"));
         assert_eq!(domain("Example.ORG.").as_deref(), Ok("example.org"));
     }
