@@ -236,7 +236,7 @@ fn issue(
 fn is_due(certificate: &CertificateDer<'_>, ca: &CertificateDer<'static>, node: NodeId, now: SystemTime) -> bool {
     let holds_in = |ahead: Duration| {
         let mut roots = RootCertStore::empty();
-        let provider = crate::tls_provider();
+        let provider = crate::tls::provider();
         let (Ok(()), Ok(name)) = (roots.add(ca.clone()), ServerName::try_from(node_name(node))) else { return false };
         let Ok(verifier) = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider).build() else {
             return false;
@@ -253,7 +253,7 @@ fn certified(
     node_key: &KeyPair,
 ) -> Result<CertifiedKey, AuthorityError> {
     let key: PrivateKeyDer<'static> = PrivatePkcs8KeyDer::from(node_key.serialize_der()).into();
-    let provider = crate::tls_provider();
+    let provider = crate::tls::provider();
     let key = provider.key_provider.load_private_key(key).map_err(|error| damaged(NODE_KEY, error))?;
     Ok(CertifiedKey::new(vec![node, ca.clone()], key))
 }

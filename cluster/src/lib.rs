@@ -64,6 +64,7 @@ mod sick;
 pub mod status;
 #[cfg(test)]
 mod testing;
+mod tls;
 pub mod transport;
 pub mod watch;
 
@@ -95,5 +96,5 @@ pub use routing::ReadView;
 pub use sick::salvage::{SalvageError, Salvaged};
 pub use status::{ClusterStatus, GroupStatus, ReplicaStatus, Role};
 pub use storage::{Bodies, BodyHold, BodyReader, HEAD_BYTES, StagedBody};
-pub use transport::settings::provider as tls_provider;
+pub use tls::provider as tls_provider;
 pub use watch::{Notice, Subscription};

@@ -131,7 +131,7 @@ async fn connect(address: SocketAddr, fingerprint: [u8; 32]) -> Result<(Endpoint
 }
 
 fn client(pinned: Arc<Pinned>) -> Result<ClientConfig, TransportError> {
-    let config = rustls::ClientConfig::builder_with_provider(settings::provider());
+    let config = rustls::ClientConfig::builder_with_provider(crate::tls::provider());
     let config = config.with_protocol_versions(&[&rustls::version::TLS13]).map_err(settings::tls)?;
     let mut config = config.dangerous().with_custom_certificate_verifier(pinned).with_no_client_auth();
     config.alpn_protocols = vec![JOIN_PROTOCOL.into()];
@@ -178,7 +178,7 @@ impl ServerCertVerifier for Pinned {
         };
         let mut roots = RootCertStore::empty();
         roots.add(ca.clone().into_owned())?;
-        let algorithms = settings::provider().signature_verification_algorithms;
+        let algorithms = crate::tls::provider().signature_verification_algorithms;
         let certificate = ParsedCertificate::try_from(end_entity)?;
         any_time::verify(now, |at| {
             rustls::client::verify_server_cert_signed_by_trust_anchor(&certificate, &roots, &[], at, algorithms.all)
@@ -201,11 +201,11 @@ impl ServerCertVerifier for Pinned {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        let algorithms = settings::provider().signature_verification_algorithms;
+        let algorithms = crate::tls::provider().signature_verification_algorithms;
         rustls::crypto::verify_tls13_signature(message, certificate, signature, &algorithms)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        settings::provider().signature_verification_algorithms.supported_schemes()
+        crate::tls::provider().signature_verification_algorithms.supported_schemes()
     }
 }

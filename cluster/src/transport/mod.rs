@@ -35,7 +35,7 @@ mod peer_table;
 mod protocol;
 mod quic;
 mod service;
-pub(crate) mod settings;
+mod settings;
 mod socket;
 mod stream;
 #[cfg(test)]

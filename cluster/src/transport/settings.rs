@@ -6,6 +6,7 @@ use crate::limits::{
     FIRST_PACKET_BYTES_MAX, FIRST_PACKETS_BYTES_MAX, FIRST_PACKETS_MAX, IDLE_TIMEOUT, INITIAL_ROUND_TRIP,
     KEEP_ALIVE_INTERVAL, PROBE_BYTES_MAX, STREAMS_MAX,
 };
+use crate::tls::provider;
 use crate::transport::any_time::AnyTime;
 use crate::transport::congestion::{BulkCongestion, ControlCongestion};
 use crate::transport::error::TransportError;
@@ -19,7 +20,6 @@ use quinn::{
     TransportConfig, VarInt,
 };
 use rustls::client::{ResolvesClientCert, Resumption, WebPkiServerVerifier};
-use rustls::crypto::CryptoProvider;
 use rustls::server::{ClientHello, ResolvesServerCert, WebPkiClientVerifier};
 use rustls::sign::CertifiedKey;
 use rustls::{RootCertStore, SignatureScheme};
@@ -87,12 +87,6 @@ pub fn endpoint(authority: &Authority) -> Result<EndpointConfig, TransportError>
     config.cid_generator(|| Box::new(RandomIds));
     config.max_udp_payload_size(DATAGRAM_BYTES_MAX).map_err(tls)?;
     Ok(config)
-}
-
-/// The cryptographic algorithms of all TLS, inside the cluster and outside.
-#[expect(deprecated, reason = "ring has no post-quantum key exchange, but the other provider is a second C library")]
-pub fn provider() -> Arc<CryptoProvider> {
-    Arc::new(rustls::crypto::ring::default_provider())
 }
 
 /// An error of the TLS configuration.

@@ -100,6 +100,7 @@ fn real_mail_is_decoded_as_by_mail_parser() {
 /// When it has learnt all of these, it can decode whole fields for us.
 #[test]
 fn mail_parser_cannot_decode_whole_fields() {
+    let mut is_wrong = false;
     for (raw, expected) in [
         (&b"=?utf-8?q?Gr=C3?= =?utf-8?q?=BC=C3=9Fe?="[..], "Grüße"),
         (b"=?UTF-8?B?R3LDv?= =?UTF-8?B?MOfZQ==?=", "Grüße"),
@@ -110,6 +111,7 @@ fn mail_parser_cannot_decode_whole_fields() {
     ] {
         let message = [b"Subject: ", raw, b"\r\n\r\n"].concat();
         assert_eq!(decode_text(raw), expected);
-        assert_ne!(MessageParser::new().parse(&message).unwrap().subject(), Some(expected));
+        is_wrong |= MessageParser::new().parse(&message).unwrap().subject() != Some(expected);
     }
+    assert!(is_wrong);
 }

@@ -1,8 +1,8 @@
 //! Encoded words (RFC 2047) in raw header text: finding them, and decoding the text around and in them.
 //! Work is linear in the text: a word is looked for in `ENCODED_WORD_BYTES_MAX` octets at most.
 //!
-//! mail-parser decodes only whole fields, and not all that mailers write (`tests/tests/clients/second_opinion.rs` lists
-//! the differences).
+//! mail-parser decodes only whole fields, and not all that mailers write (`tests/tests/clients/second_opinion.rs` has
+//! examples).
 
 use memchr::{memchr, memmem};
 
