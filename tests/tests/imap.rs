@@ -83,10 +83,21 @@ fn acknowledged_changes_survive_a_kill_and_uids_never_fall() {
     assert!(appended.status.contains(" 5]"), "{}", appended.status);
 }
 
-fn peak_kb(node: &Node) -> u64 {
+fn memory_kb(node: &Node, field: &str) -> u64 {
     let status = fs::read_to_string(format!("/proc/{}/status", node.pid())).unwrap();
-    let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap();
-    peak.trim().trim_end_matches(" kB").parse().unwrap()
+    let value = status.lines().find_map(|line| line.strip_prefix(field)).unwrap();
+    value.trim().trim_end_matches(" kB").parse().unwrap()
+}
+
+fn peak_kb(node: &Node) -> u64 {
+    memory_kb(node, "VmHWM:")
+}
+
+#[test]
+fn a_node_at_rest_returns_the_memory_of_a_password_check() {
+    let (_directory, node) = start();
+    let _session = login(&node);
+    wait_until("memory is returned", PATIENCE, || memory_kb(&node, "VmRSS:") + 15_000 < peak_kb(&node));
 }
 
 #[test]

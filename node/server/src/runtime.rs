@@ -28,13 +28,12 @@ pub fn refuse_huge_pages() {
     }
 }
 
-/// Has the allocator return freed memory to the system; never returns. mimalloc does that a second after the memory was freed, but
-/// only when it frees another page: a node that comes to rest would keep the 19 MiB of its last password check for ever.
-pub async fn return_freed_memory() {
+/// Has the allocator return freed memory to the system by `collect`; never returns. mimalloc does that by itself only
+/// while it is busy: a node that comes to rest would keep the 19 MiB of its last password check for ever.
+pub async fn return_freed_memory(collect: fn()) -> ! {
     loop {
         cluster::runtime::beat(RETURN_MEMORY_INTERVAL).await;
-        // Large enough for a page of its own, and never touched.
-        drop(std::hint::black_box(Vec::<u8>::with_capacity(1024 * 1024)));
+        collect();
     }
 }
 

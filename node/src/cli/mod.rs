@@ -185,7 +185,7 @@ fn serve(mut config: Config, setup: Option<Box<dyn FnOnce() -> std::io::Result<(
         Ok(runtime) => runtime,
         Err(error) => return exit::tell_in(format, &error, Exit::NotStarted),
     };
-    runtime.spawn(runtime::return_freed_memory());
+    runtime.spawn(runtime::return_freed_memory(|| mimalloc::collect(false)));
     let data = config.data.clone();
     let result = boot::exclusion::check(&data).and_then(|()| runtime.block_on(boot::run(config, sockets, is_setup)));
     // Work that was cut may still hold a thread; nothing depends on its end.
