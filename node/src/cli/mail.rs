@@ -6,8 +6,8 @@ use super::imap_accounts;
 use super::imap_server::Endpoint;
 use super::listing::{json, print};
 use crate::migration::{
-    Credentials, ExportFormat, ImapSource, ImportLock, Intake, MaildirSource, MboxDialect, MboxSource, Report, Source,
-    Stop, Tls, Wishes, open_for_import, survey,
+    Credentials, ExportFormat, ImapSource, ImportLock, Intake, MaildirSource, MboxDialect, MboxSource, Placements,
+    Report, Source, Stop, Tls, Wishes, open_for_import, survey,
 };
 use clap::{Args, Subcommand};
 use mail_api::admin::command;
@@ -279,8 +279,9 @@ fn copy(
     let lock = (!how.dry_run).then(|| ImportLock::take(data, &address)).transpose().map_err(failure)?;
     let open = if how.dry_run { TransferClient::open } else { open_for_import };
     let mut node = open(data, &address)?;
+    let placements = Placements::read(data, &address, source, wishes.below.as_deref());
     if lock.is_some() {
-        let mut intake = Intake::new(node, wishes);
+        let mut intake = Intake::new(node, wishes).with_placements(placements);
         if let Some(path) = mbox {
             intake = intake.following_growth(path);
         }
@@ -288,7 +289,7 @@ fn copy(
         return show(&report, done, how.listing);
     }
     let mut report = Report::default();
-    let folders = survey(source, &mut node, &wishes, &mut report);
+    let folders = survey(source, &mut node, &wishes, placements, &mut report);
     eprint!("{}", report.problem_lines());
     let folders = folders.map_err(failure)?;
     if how.listing.json {

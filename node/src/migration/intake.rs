@@ -3,6 +3,7 @@
 use super::line_ends::LineEnds;
 use super::names::{Target, assign_uses, avoid_snoozed, exact_targets, is_all_below_inbox, is_in_inbox};
 use super::names::{prefixed_targets, targets, was_prefix_kept};
+use super::placements::Placements;
 use super::progress::Progress;
 use super::record::{MboxStore, Record, Verdict, short};
 use super::report::Report;
@@ -50,11 +51,13 @@ pub fn survey(
     source: &mut dyn Source,
     node: &mut TransferClient,
     wishes: &Wishes,
+    mut placements: Placements,
     report: &mut Report,
 ) -> Result<Vec<Surveyed>, Stop> {
     let folders = source.folders(report)?;
     let mut all = Vec::new();
-    for (at, target) in plan(source, &folders, &node.folders()?, wishes, report).into_iter().enumerate() {
+    let targets = plan(source, &folders, &node.folders()?, wishes, &mut placements, report);
+    for (at, target) in targets.into_iter().enumerate() {
         let (messages, bytes) = source.totals(at, report)?;
         all.push(Surveyed { folder: target.name, messages, bytes });
     }
@@ -67,6 +70,7 @@ fn plan(
     folders: &[SourceFolder],
     here: &[FolderItem],
     wishes: &Wishes,
+    placements: &mut Placements,
     report: &mut Report,
 ) -> Vec<Target> {
     let below = wishes.below.as_deref();
@@ -81,6 +85,7 @@ fn plan(
         targets(folders, here, below)
     };
     avoid_snoozed(&mut targets);
+    placements.restore(folders, here, &mut targets);
 
     let has_prefix = !source.has_exact_names() && !keeps_prefix && is_all_below_inbox(folders);
     if has_prefix && folders.iter().any(|folder| is_in_inbox(folder) && folder.levels.len() > 1) {
@@ -112,6 +117,7 @@ pub struct Intake {
     unsent: Vec<u8>,
     kept_alive: Instant,
     wishes: Wishes,
+    placements: Placements,
     uses: Vec<(String, FolderUse)>,
 }
 
@@ -137,6 +143,7 @@ impl Intake {
             unsent: Vec::new(),
             kept_alive: Instant::now(),
             wishes,
+            placements: Placements::default(),
             uses: Vec::new(),
         }
     }
@@ -146,6 +153,12 @@ impl Intake {
     pub fn following_growth(mut self, path: &Path) -> Intake {
         self.record.mbox = Some(MboxStore::new(path));
         self
+    }
+
+    /// Puts folders where earlier runs have put them.
+    #[must_use]
+    pub fn with_placements(self, placements: Placements) -> Intake {
+        Intake { placements, ..self }
     }
 
     /// With the special uses that the source's server gives to folders of these names.
@@ -177,7 +190,8 @@ impl Intake {
         self.progress.set_total(folders.iter().map(|folder| folder.messages).sum());
         let here = self.node.folders()?;
         self.record.open(&mut self.node, &here)?;
-        let targets = plan(source, &folders, &here, &self.wishes, &mut self.report);
+        let targets = plan(source, &folders, &here, &self.wishes, &mut self.placements, &mut self.report);
+        self.placements.save();
         let mut order: Vec<usize> = (0..folders.len()).collect();
         // What other folders have is not copied again from the folder that has everything.
         order.sort_by_key(|at| folders.get(*at).is_some_and(|folder| folder.role == Some(Role::All)));

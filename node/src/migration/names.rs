@@ -20,7 +20,7 @@ const USES: [(FolderUse, SpecialUse); 5] = [
 pub const IMPORTED_SNOOZED: &str = "Snoozed_";
 
 /// Where a folder goes.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct Target {
     /// Full name here.
     pub name: String,
@@ -47,7 +47,8 @@ pub fn targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str
 }
 
 fn fresh_targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str>) -> Vec<Target> {
-    let plain = plain_names(folders);
+    let has_prefix = is_all_below_inbox(folders);
+    let plain: Vec<String> = folders.iter().map(|it| plain_name(&it.levels, has_prefix && is_in_inbox(it))).collect();
     if let Some(below) = below {
         let target = |name| Target { name: format!("{below}{SEPARATOR}{name}"), special_use: None };
         return plain.iter().map(target).collect();
@@ -72,21 +73,6 @@ fn fresh_targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&s
         avoid_expiry(&mut target.name, here);
     }
     targets
-}
-
-/// The names before any gets a special use. A shared folder does not take the name of one of the user's.
-fn plain_names(folders: &[SourceFolder]) -> Vec<String> {
-    let has_prefix = is_all_below_inbox(folders);
-    let plain = |folder: &SourceFolder| plain_name(&folder.levels, has_prefix && is_in_inbox(folder));
-    let own: BTreeSet<String> = folders.iter().filter(|folder| !folder.is_foreign).map(plain).collect();
-    let distinct = |folder: &SourceFolder| {
-        let mut name = plain(folder);
-        while folder.is_foreign && own.contains(&name) {
-            name.push('_');
-        }
-        name
-    };
-    folders.iter().map(distinct).collect()
 }
 
 /// Mail in the trash and in the junk folder expires, so their namesakes are not merged with them.
@@ -253,9 +239,6 @@ mod tests {
         let public = SourceFolder { is_foreign: true, ..folder("Public.News", None) };
         let folders = [folder("INBOX", None), folder("INBOX.Sent", None), folder("INBOX.Work", None), public];
         assert_eq!(names(&folders), ["INBOX", "Sent", "Work", "Public/News"]);
-
-        let namesake = SourceFolder { is_foreign: true, ..folder("Work", None) };
-        assert_eq!(names(&[namesake, folder("INBOX.Work", None)]), ["Work_", "Work"]);
     }
 
     #[test]

@@ -133,6 +133,11 @@ pub trait Source {
         Ok((items.len() as u64, items.iter().map(|item| item.bytes).sum()))
     }
 
+    /// What tells it from other sources, if it is one that may still be in use between runs.
+    fn origin(&self) -> Option<String> {
+        None
+    }
+
     /// Whether `INBOX` may be a mere prefix of all names, as in Courier and Cyrus.
     fn may_prefix_inbox(&self) -> bool {
         true

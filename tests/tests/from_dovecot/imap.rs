@@ -147,6 +147,21 @@ fn folders_of_others_are_left_out_unless_they_are_named() {
 }
 
 #[test]
+fn a_folder_keeps_its_place_when_the_source_gains_others() {
+    let Some(dovecot) = Dovecot::start(MAILDIR, "") else { return };
+    let (to, mail) = (Destination::start(&[ANN]), real_mail(0));
+    let import = ["imap", ANN, "--user", "ann", "--password-file", &to.file("password", PASSWORD)];
+    dovecot.fill("ann", &["INBOX/Bills", "INBOX/Sent Messages"], &mail[..2]);
+    to.import_from(&dovecot, &import, 0);
+
+    // By these alone, INBOX is no prefix, and another folder is the sent one.
+    dovecot.fill("ann", &["Sent"], &mail[2..3]);
+    let (report, said) = to.import_from(&dovecot, &import, 0);
+    assert_eq!([&report["copied"], &report["already_there"]], [1, 2], "{said}");
+    assert_eq!(Vec::from_iter(served(&mut to.log_in(ANN)).into_keys()), ["Bills", "Sent"]);
+}
+
+#[test]
 fn below_an_inbox_prefix_a_folder_is_excluded_by_any_of_its_names() {
     let settings = "namespace inbox {\nprefix = INBOX.\nseparator = .\n}\n\
         namespace {\ntype = public\nseparator = .\nprefix = Public.\n\

@@ -8,7 +8,8 @@ use super::import::about;
 use super::listing::{json, print};
 use super::mail::ImapAccountsArguments;
 use crate::migration::{
-    ImapServer, ImapSource, ImportLock, Intake, Report, Stop, Surveyed, Wishes, open_for_import, print_line, survey,
+    ImapServer, ImapSource, ImportLock, Intake, Placements, Report, Stop, Surveyed, Wishes, open_for_import,
+    print_line, survey,
 };
 use indicatif::HumanBytes;
 use list::Entry;
@@ -97,11 +98,12 @@ impl Batch<'_> {
         let open = if self.dry_run { TransferClient::open } else { open_for_import };
         let mut node = open(self.data, &entry.address)?;
         let mut source = self.log_in(server)?;
+        let placements = Placements::read(self.data, &entry.address, &source, self.wishes.below.as_deref());
         if lock.is_none() {
-            outcome.folders = Some(survey(&mut source, &mut node, &self.wishes, &mut outcome.report)?);
+            outcome.folders = Some(survey(&mut source, &mut node, &self.wishes, placements, &mut outcome.report)?);
             return Ok(());
         }
-        let intake = Intake::new(node, self.wishes.clone());
+        let intake = Intake::new(node, self.wishes.clone()).with_placements(placements);
         let (report, done) = intake.named(&entry.address).run(&mut source);
         outcome.report = report;
         done

@@ -77,6 +77,9 @@ const ROLES: [(&str, Role); 6] = [
 const ALL_MAIL_HIDDEN: &str = "Gmail hides this folder, so archived messages without a label are not imported; \
                                enable \"Show in IMAP\" for it in Gmail's label settings, and run the command again";
 
+/// The parent here of shared folders that have none on the server.
+const PUBLIC: &str = "Public";
+
 const FOREIGN: &str = "it is shared or another user's; to copy it, name it with --include";
 
 impl Session {
@@ -143,6 +146,9 @@ impl Session {
             }
             mailbox.folder.role = mailbox.folder.role.filter(|_| !is_foreign);
             mailbox.folder.is_foreign = is_foreign;
+            if namespaces.is_bare(&mailbox.wire) {
+                mailbox.folder.levels.insert(0, PUBLIC.to_owned());
+            }
             mailbox.folder.subscribed = subscribed.contains(&mailbox.wire);
             match self.run(|connection| connection.count(&mailbox.wire))? {
                 Ok(messages) => {

@@ -47,6 +47,12 @@ pub struct ImapServer {
     pub run: ImapRun,
 }
 
+impl ImapServer {
+    fn origin(&self) -> String {
+        format!("{}\n{}\n{}", self.host.to_lowercase(), self.port, self.user)
+    }
+}
+
 /// What the accounts of one command share.
 #[derive(Clone, Default)]
 pub struct ImapRun {
@@ -78,7 +84,7 @@ impl ImapSource {
     /// # Errors
     /// Why that does not work.
     pub fn open(server: ImapServer) -> Result<ImapSource, Stop> {
-        let source = digest(&format!("{}\n{}\n{}", server.host.to_lowercase(), server.port, server.user));
+        let source = digest(&server.origin());
         let hashes = Hashes::read(server.run.data.clone(), source);
         let session = Session::open(server)?;
         let sizes = Sizes::default();
@@ -106,6 +112,10 @@ impl Source for ImapSource {
             item.hash = item.id.and_then(|id| self.hashes.get(&id));
         }
         Ok(items)
+    }
+
+    fn origin(&self) -> Option<String> {
+        Some(self.session.server.origin())
     }
 
     fn may_prefix_inbox(&self) -> bool {

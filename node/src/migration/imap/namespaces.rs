@@ -22,10 +22,19 @@ struct Namespace {
 impl Namespaces {
     /// Whether the folder that the server lists under this name is not the user's own.
     pub fn is_foreign(&self, wire: &str) -> bool {
+        self.foreign(wire).is_some()
+    }
+
+    /// Whether it is a foreign folder whose name has no prefix, so that the user's own folders may have the same here.
+    pub fn is_bare(&self, wire: &str) -> bool {
+        self.foreign(wire).is_some_and(|it| it.prefix.is_empty())
+    }
+
+    fn foreign(&self, wire: &str) -> Option<&Namespace> {
         // The root of a namespace is listed without the delimiter.
         let contains = |it: &&Namespace| format!("{wire}{}", it.delimiter).starts_with(&it.prefix);
         let closest = self.0.iter().filter(contains).max_by_key(|it| (it.prefix.len(), it.is_personal));
-        !wire.eq_ignore_ascii_case("INBOX") && closest.is_some_and(|it| !it.is_personal)
+        closest.filter(|it| !it.is_personal && !wire.eq_ignore_ascii_case("INBOX"))
     }
 
     /// Whether this is Zimbra's layout, in which a share that the user has accepted looks like an own folder.
@@ -91,6 +100,7 @@ mod tests {
             let namespaces = Namespaces::parse(&parse(format!("* NAMESPACE {response}\r\n").as_bytes())).unwrap();
             let found: Vec<_> = own.iter().chain(foreign).copied().filter(|name| namespaces.is_foreign(name)).collect();
             assert_eq!(found, foreign, "{server}");
+            assert_eq!(namespaces.is_bare("pub.shared"), server == "Cyrus 2", "{server}");
             assert_eq!(namespaces.may_hide_shares(), server == "Zimbra", "{server}");
         }
     }

@@ -26,6 +26,8 @@ use std::path::Path;
 /// See the module.
 pub struct MaildirSource {
     top: Beneath,
+    /// Its absolute path.
+    origin: String,
     folders: Vec<Found>,
     /// Messages of the folder that was listed last, in the order of its items.
     files: Vec<Listed>,
@@ -62,6 +64,7 @@ impl MaildirSource {
         let top = top.map_err(|error| Stop::Source(format!("{}: {error}", root.display())))?;
         Ok(MaildirSource {
             top,
+            origin: root.canonicalize().unwrap_or_else(|_| root.to_owned()).display().to_string(),
             folders: Vec::new(),
             files: Vec::new(),
             uids: None,
@@ -73,6 +76,10 @@ impl MaildirSource {
 }
 
 impl Source for MaildirSource {
+    fn origin(&self) -> Option<String> {
+        Some(self.origin.clone())
+    }
+
     fn folders(&mut self, report: &mut Report) -> Result<Vec<SourceFolder>, Stop> {
         let maildir = folders::locate(&self.top, report);
         self.folders = find(&self.top, &maildir, report);
