@@ -97,7 +97,8 @@ fn peak_kb(node: &Node) -> u64 {
 fn a_node_at_rest_returns_the_memory_of_a_password_check() {
     let (_directory, node) = start();
     let _session = login(&node);
-    wait_until("memory is returned", PATIENCE, || memory_kb(&node, "VmRSS:") + 15_000 < peak_kb(&node));
+    // The allocator alone takes a minute.
+    wait_until("memory is returned", Duration::from_secs(40), || memory_kb(&node, "VmRSS:") + 15_000 < peak_kb(&node));
 }
 
 #[test]

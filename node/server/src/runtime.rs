@@ -29,7 +29,7 @@ pub fn refuse_huge_pages() {
 }
 
 /// Has the allocator return freed memory to the system by `collect`; never returns. mimalloc does that by itself only
-/// while it is busy: a node that comes to rest would keep the 19 MiB of its last password check for ever.
+/// while it is busy: a node that comes to rest would keep the 19 MiB of its last password check for long.
 pub async fn return_freed_memory(collect: fn()) -> ! {
     loop {
         cluster::runtime::beat(RETURN_MEMORY_INTERVAL).await;
