@@ -19,6 +19,9 @@ const USES: [(FolderUse, SpecialUse); 5] = [
 /// Takes the mail of a source's [`SNOOZED`].
 pub const IMPORTED_SNOOZED: &str = "Snoozed_";
 
+/// Takes shared folders without a prefix, whose names the user's own may have once they lose theirs.
+const PUBLIC: &str = "Public";
+
 /// Where a folder goes.
 #[derive(Clone, Debug, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct Target {
@@ -48,7 +51,11 @@ pub fn targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str
 
 fn fresh_targets(folders: &[SourceFolder], here: &[FolderItem], below: Option<&str>) -> Vec<Target> {
     let has_prefix = is_all_below_inbox(folders);
-    let plain: Vec<String> = folders.iter().map(|it| plain_name(&it.levels, has_prefix && is_in_inbox(it))).collect();
+    let plain = |folder: &SourceFolder| {
+        let parent = (has_prefix && folder.is_bare).then(|| PUBLIC.to_owned());
+        plain_name(&[parent.as_slice(), &folder.levels].concat(), has_prefix && is_in_inbox(folder))
+    };
+    let plain: Vec<String> = folders.iter().map(plain).collect();
     if let Some(below) = below {
         let target = |name| Target { name: format!("{below}{SEPARATOR}{name}"), special_use: None };
         return plain.iter().map(target).collect();
@@ -239,6 +246,11 @@ mod tests {
         let public = SourceFolder { is_foreign: true, ..folder("Public.News", None) };
         let folders = [folder("INBOX", None), folder("INBOX.Sent", None), folder("INBOX.Work", None), public];
         assert_eq!(names(&folders), ["INBOX", "Sent", "Work", "Public/News"]);
+
+        let bare = SourceFolder { is_foreign: true, is_bare: true, ..folder("Work", None) };
+        let folders = [bare, folder("INBOX.Work", None)];
+        assert_eq!(names(&folders), ["Public/Work", "Work"]);
+        assert_eq!(prefixed_targets(&folders, &here(), None)[0].name, "Work");
     }
 
     #[test]

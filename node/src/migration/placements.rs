@@ -1,4 +1,4 @@
-//! Where earlier runs have put the folders of one source, in a file of the data directory.
+//! Where earlier runs have put the folders of an account, in a file of the data directory.
 //!
 //! A folder's place depends on the others: `Sent Messages` is the sent folder until the source also has `Sent`. The old
 //! server stays in use between runs, and a folder that changed its place would be copied a second time.
@@ -24,10 +24,13 @@ pub struct Placements {
 }
 
 impl Placements {
-    /// Those of imports from `source` into the account of `address`, or into its folder `below`.
+    /// Those of imports into the account of `address`, or into its folder `below`. Which server or directory `source`
+    /// is plays no part: at the last run, the old server has usually lost its name to the new one.
     pub fn read(data: &Path, address: &str, source: &dyn Source, below: Option<&str>) -> Placements {
-        let Some(origin) = source.origin() else { return Placements::default() };
-        let import = format!("{origin}\n{}\n{}", address.to_lowercase(), below.unwrap_or_default());
+        if !source.is_in_use() {
+            return Placements::default();
+        }
+        let import = format!("{}\n{}", address.to_lowercase(), below.unwrap_or_default());
         let name =
             format!("import-folders.{}", data_encoding::HEXLOWER.encode(&short(blake3::hash(import.as_bytes()))));
         let targets = load(data, &name).inspect_err(|error| warn(&name, error)).unwrap_or_default();

@@ -18,6 +18,8 @@ pub struct SourceFolder {
     pub messages: u64,
     /// Whether it is shared or another user's.
     pub is_foreign: bool,
+    /// Whether it is, and no prefix in its name says so, as in Cyrus.
+    pub is_bare: bool,
 }
 
 /// What a folder is for.
@@ -133,9 +135,9 @@ pub trait Source {
         Ok((items.len() as u64, items.iter().map(|item| item.bytes).sum()))
     }
 
-    /// What tells it from other sources, if it is one that may still be in use between runs.
-    fn origin(&self) -> Option<String> {
-        None
+    /// Whether it is a server's mailbox, which may gain and lose folders between runs.
+    fn is_in_use(&self) -> bool {
+        false
     }
 
     /// Whether `INBOX` may be a mere prefix of all names, as in Courier and Cyrus.

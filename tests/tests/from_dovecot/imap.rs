@@ -169,16 +169,17 @@ fn below_an_inbox_prefix_a_folder_is_excluded_by_any_of_its_names() {
     let public = [("public/.News/cur/1.host:2,", "Subject: a\n\nb\n")];
     let Some(dovecot) = Dovecot::start_with(MAILDIR, settings, &public) else { return };
     let (to, mail) = (Destination::start(&[ANN]), real_mail(0));
-    let folders = ["A.Old", "B.Old", "C", "D", "B&APw-ro", "Cats", "Sent Items"].map(|name| format!("INBOX.{name}"));
+    let folders =
+        ["A.Old", "B.Old", "C", "D", "B&APw-ro", "Cats", "Sent Items", "Public"].map(|name| format!("INBOX.{name}"));
     dovecot.fill("ann", &folders.each_ref().map(String::as_str), &mail[..folders.len()]);
 
     let password = to.file("password", PASSWORD);
     let mut import = vec!["imap", ANN, "--user", "ann", "--password-file", &password];
-    for name in ["INBOX.A", "B.Old", "c", "INBOX/D", "INBOX.B&APw-ro"] {
+    for name in ["INBOX.A", "B.Old", "c", "INBOX/D", "INBOX.B&APw-ro", "Public"] {
         import.extend(["--exclude", name]);
     }
     let (report, said) = to.import_from(&dovecot, &import, 0);
-    assert_eq!([&report["copied"], &report["left_out_count"]], [2, 6], "{said}");
+    assert_eq!([&report["copied"], &report["left_out_count"]], [3, 6], "{said}");
     assert!(said.contains("note: INBOX: all folders") && !said.contains("names no folder"), "{said}");
     assert!(!said.contains("is named Cats"), "{said}");
 }

@@ -77,9 +77,6 @@ const ROLES: [(&str, Role); 6] = [
 const ALL_MAIL_HIDDEN: &str = "Gmail hides this folder, so archived messages without a label are not imported; \
                                enable \"Show in IMAP\" for it in Gmail's label settings, and run the command again";
 
-/// The parent here of shared folders that have none on the server.
-const PUBLIC: &str = "Public";
-
 const FOREIGN: &str = "it is shared or another user's; to copy it, name it with --include";
 
 impl Session {
@@ -124,6 +121,9 @@ impl Session {
                 report.note(name, format!("{flag} names no folder of the server"));
             }
         }
+        // A name that a shared folder has does not also stand for the user's own below `INBOX`.
+        let is_exact = |name: &&String| listed.iter().any(|(it, _)| it.is_within(name));
+        let exact: HashSet<&String> = excluded.iter().chain(&included).filter(is_exact).collect();
         let mut mailboxes = Vec::new();
         for (mut mailbox, attributes) in listed {
             let is = |name: &str| attributes.iter().any(|attribute| attribute == name);
@@ -131,7 +131,8 @@ impl Session {
             if is("\\noselect") || is("\\nonexistent") {
                 continue;
             }
-            let is_among = |names: &[String]| names.iter().any(|name| mailbox.is_named_by(name, has_prefix));
+            let is_named = |name: &String| mailbox.is_named_by(name, has_prefix && !exact.contains(name));
+            let is_among = |names: &[String]| names.iter().any(is_named);
             let (is_excluded, is_foreign) = (is_among(&excluded), namespaces.is_foreign(&mailbox.wire));
             self.has_foreign_folders |= is_foreign;
             if is_excluded || (is_foreign && !is_among(&included)) {
@@ -146,9 +147,7 @@ impl Session {
             }
             mailbox.folder.role = mailbox.folder.role.filter(|_| !is_foreign);
             mailbox.folder.is_foreign = is_foreign;
-            if namespaces.is_bare(&mailbox.wire) {
-                mailbox.folder.levels.insert(0, PUBLIC.to_owned());
-            }
+            mailbox.folder.is_bare = namespaces.is_bare(&mailbox.wire);
             mailbox.folder.subscribed = subscribed.contains(&mailbox.wire);
             match self.run(|connection| connection.count(&mailbox.wire))? {
                 Ok(messages) => {

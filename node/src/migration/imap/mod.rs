@@ -47,12 +47,6 @@ pub struct ImapServer {
     pub run: ImapRun,
 }
 
-impl ImapServer {
-    fn origin(&self) -> String {
-        format!("{}\n{}\n{}", self.host.to_lowercase(), self.port, self.user)
-    }
-}
-
 /// What the accounts of one command share.
 #[derive(Clone, Default)]
 pub struct ImapRun {
@@ -84,7 +78,7 @@ impl ImapSource {
     /// # Errors
     /// Why that does not work.
     pub fn open(server: ImapServer) -> Result<ImapSource, Stop> {
-        let source = digest(&server.origin());
+        let source = digest(&format!("{}\n{}\n{}", server.host.to_lowercase(), server.port, server.user));
         let hashes = Hashes::read(server.run.data.clone(), source);
         let session = Session::open(server)?;
         let sizes = Sizes::default();
@@ -114,8 +108,8 @@ impl Source for ImapSource {
         Ok(items)
     }
 
-    fn origin(&self) -> Option<String> {
-        Some(self.session.server.origin())
+    fn is_in_use(&self) -> bool {
+        true
     }
 
     fn may_prefix_inbox(&self) -> bool {

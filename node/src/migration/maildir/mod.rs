@@ -26,8 +26,6 @@ use std::path::Path;
 /// See the module.
 pub struct MaildirSource {
     top: Beneath,
-    /// Its absolute path.
-    origin: String,
     folders: Vec<Found>,
     /// Messages of the folder that was listed last, in the order of its items.
     files: Vec<Listed>,
@@ -64,7 +62,6 @@ impl MaildirSource {
         let top = top.map_err(|error| Stop::Source(format!("{}: {error}", root.display())))?;
         Ok(MaildirSource {
             top,
-            origin: root.canonicalize().unwrap_or_else(|_| root.to_owned()).display().to_string(),
             folders: Vec::new(),
             files: Vec::new(),
             uids: None,
@@ -76,8 +73,8 @@ impl MaildirSource {
 }
 
 impl Source for MaildirSource {
-    fn origin(&self) -> Option<String> {
-        Some(self.origin.clone())
+    fn is_in_use(&self) -> bool {
+        true
     }
 
     fn folders(&mut self, report: &mut Report) -> Result<Vec<SourceFolder>, Stop> {
@@ -110,7 +107,7 @@ impl Source for MaildirSource {
             role: None,
             subscribed: subscribed.contains(&found.levels),
             messages: found.messages,
-            is_foreign: false,
+            ..SourceFolder::default()
         };
         Ok(self.folders.iter().map(folder).collect())
     }
