@@ -20,6 +20,7 @@ use model::NodeId;
 use quinn::crypto::rustls::HandshakeData;
 use quinn::{Connection, ConnectionError, Incoming, RecvStream, SendStream};
 use rustls::pki_types::CertificateDer;
+use std::any::Any;
 use std::sync::Arc;
 use tokio::sync::Semaphore;
 
@@ -90,13 +91,18 @@ async fn greet(quic: &QuicTransport, incoming: Incoming) -> Option<(Connection, 
 async fn handshake(quic: &QuicTransport, incoming: Incoming) -> Result<(Connection, Option<Vec<u8>>), ConnectionError> {
     let from = incoming.remote_address();
     let mut connecting = incoming.accept()?;
-    let protocol = connecting.handshake_data().await?.downcast::<HandshakeData>().ok().and_then(|data| data.protocol);
+    let protocol_of = |data: Box<dyn Any>| data.downcast::<HandshakeData>().ok()?.protocol;
+    let first_protocol = protocol_of(connecting.handshake_data().await?);
 
     let connected = connecting.await;
-    if connected.as_ref().is_err_and(is_tls_alert) && protocol.as_deref() == Some(MEMBER_PROTOCOL) {
+    if connected.as_ref().is_err_and(is_tls_alert) && first_protocol.as_deref() == Some(MEMBER_PROTOCOL) {
         quic.peer_table.lock().foreign_peers.record(from, Instant::now());
     }
-    Ok((connected?, protocol))
+
+    // A client that is asked for another key share has no protocol until its second hello (RFC 8446 section 4.1.4).
+    let connection = connected?;
+    let protocol = connection.handshake_data().and_then(protocol_of);
+    Ok((connection, protocol))
 }
 
 /// Admits a member, unless another process of it is connected and alive.
