@@ -1,7 +1,8 @@
 """The time to replace a dead node of three, and that of a full restore, against `rsync -aH` of the Maildir and a sync.
 A replacement lasts from the new node's start until it votes in every shard. The part `loaded` runs it and rsync beside
 deliveries at full speed. Exits with 1 if it takes more than twice as long as rsync, or deliveries lose over half their
-rate. All copies are read from the page cache, as far as it holds them. Needs three times the mail's size on disk."""
+rate. All copies are read from the page cache, as far as it holds them. Needs three times the mail's size on disk,
+including all that `loaded` delivers."""
 
 import argparse
 import os
