@@ -5,13 +5,16 @@ use crate::cluster::{PATIENCE, wait_until};
 use crate::programs::{Program, Server, missing};
 use crate::real_mail::Mail;
 use clients::imap::Imap;
+use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::net::{SocketAddr, TcpListener};
+use std::ops::Range;
 use std::os::unix::fs::chown;
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::LazyLock;
 use tempfile::TempDir;
 
 /// Logs in any user name.
@@ -149,10 +152,13 @@ impl Dovecot {
     }
 }
 
-/// Below the ports that the kernel gives to connections, which could take it before Dovecot does.
+/// Below the ports that the kernel gives to connections, which could take it before Dovecot does. So could another
+/// test's Dovecot, which is why no port is offered twice.
 fn free_address() -> SocketAddr {
+    static PORTS: LazyLock<Mutex<Range<u16>>> = LazyLock::new(|| Mutex::new(fastrand::u16(12_000..19_000)..u16::MAX));
+
     let bind = |port| TcpListener::bind(("127.0.0.1", port)).ok()?.local_addr().ok();
-    (fastrand::u16(12_000..19_000)..u16::MAX).find_map(bind).expect("a free port")
+    PORTS.lock().find_map(bind).expect("a free port")
 }
 
 /// All mail of a session's account.
