@@ -230,8 +230,10 @@ test("a card ends with the login", LONG, async () => {
   await row("Private").getByRole("link").click();
   await press("Una");
   await page.getByRole("dialog").getByRole("link", { name: "Private" }).waitFor();
+  const add = await page.getByRole("dialog").getByRole("button", { name: "Add to contacts" }).elementHandle();
   await context.clearCookies();
-  await page.getByRole("dialog").getByRole("button", { name: "Add to contacts" }).click();
+  // A request in the background may notice the end first, and remove the button.
+  await add.evaluate((button) => button.click());
   await page.getByRole("dialog").waitFor({ state: "detached" });
   await page.getByLabel("Password").waitFor();
 });
