@@ -9,7 +9,7 @@ import { afterEach } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { connect } from "node:tls";
 import { isDeepStrictEqual } from "node:util";
-import { chromium, firefox } from "playwright-core";
+import { chromium } from "playwright-core";
 import { preview } from "vite";
 import { assertNoCrash, NodeProcess, PASSWORD, until, WAIT_MS_MAX } from "./process.mjs";
 import { findProgram } from "./programs.mjs";
@@ -108,7 +108,8 @@ export function launch(...args) {
 }
 
 /** An unpatched Firefox, driven by WebDriver BiDi. A dead proxy keeps its own traffic on this machine. */
-function launchFirefox() {
+async function launchFirefox() {
+  const { firefox } = await import("playwright-for-firefox");
   const executablePath = findProgram("firefox-esr", "firefox");
   assert.ok(executablePath, "install firefox-esr");
   const firefoxUserPrefs = {
