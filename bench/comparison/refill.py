@@ -133,11 +133,21 @@ class Site(Cluster):
         new, began = len(self.nodes), time.monotonic()
         self.start_node(new, self.cleanup)
         self.cli("node", "replace", f"n{new - 1}", f"n{new}")
-        wait_for("the new node to vote", partial(self.votes_everywhere, f"n{new}"), 0.25, LONG_S)
+
+        # The kernel records only the peak of all resident memory, which includes the mapped files of the index.
+        anonymous_kib = dict.fromkeys((new, 0, 1), 0)
+
+        def is_replaced() -> bool:
+            for node, peak in anonymous_kib.items():
+                anonymous_kib[node] = max(peak, self.nodes[node].memory_kib("RssAnon"))
+            return self.votes_everywhere(f"n{new}")
+
+        wait_for("the new node to vote", is_replaced, 0.25, LONG_S)
         seconds = time.monotonic() - began
 
-        peaks = [self.nodes[node].memory_kib("VmHWM") // 1024 for node in (new, 1)]
-        print("peak memory: {} MiB on the new node, {} MiB on a sender".format(*peaks), flush=True)
+        for node, peak in anonymous_kib.items():
+            resident = self.nodes[node].memory_kib("VmHWM")
+            print(f"peaks of n{node}, MiB: {peak // 1024} anonymous meanwhile, {resident // 1024} resident", flush=True)
         return seconds
 
     def votes_everywhere(self, name: str) -> bool:
