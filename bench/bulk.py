@@ -58,6 +58,17 @@ def wait_for_reaping(node: Node) -> None:
     wait_for("reaping", lambda: not any(node.data.glob("mail/*/*/.%removed*")), timeout_s=PATIENCE_S)
 
 
+def is_answered(imap: Imap, text: str) -> bool:
+    """Sends a command. False if the shard did not answer in time."""
+    try:
+        imap.command(text)
+    except RuntimeError as error:
+        if "[UNAVAILABLE]" not in str(error):
+            raise
+        return False
+    return True
+
+
 def imap_commands(node: Node) -> Iterator[Command]:
     """What lies between the commands is not measured."""
     with Imap(node.ports["imap"], USER, PASSWORD, has_tls=False) as imap:
@@ -69,6 +80,11 @@ def imap_commands(node: Node) -> Iterator[Command]:
         def delete() -> None:
             imap.command("DELETE doomed")
             wait_for_reaping(node)
+
+        def rename_inbox() -> None:
+            # An entry that outlasts the node's deadline still takes effect.
+            is_answered(imap, "RENAME INBOX old")
+            wait_for("a write after it", lambda: is_answered(imap, "SUBSCRIBE old"))
 
         for text in ("CREATE copied", "CREATE moved", "CREATE doomed", "SELECT INBOX"):
             imap.command(text)
@@ -83,7 +99,7 @@ def imap_commands(node: Node) -> Iterator[Command]:
         for text in ("SELECT INBOX", "COPY 1:* doomed", "UNSELECT"):
             imap.command(text)
         yield "DELETE", delete
-        yield UNBOUNDED, sent("RENAME INBOX old")
+        yield UNBOUNDED, rename_inbox
         yield "RENAME", sent("RENAME old older")
 
 
