@@ -3,7 +3,7 @@
 JSON for each command, and fails if the p99 beside one is more than ten times that without. RENAME of INBOX is one
 entry, and has no bound.
 
-    bench/bulk.py BIN [--messages 100000] [--every-ms 20]
+    bench/bulk.py BIN [--messages 100000] [--every-ms 20] [--without-imap]
 
 Four SMTP sessions each deliver a message every 20 ms. A delivery counts from when it was due, so a stall also counts
 for those that it has held back. They go on for three seconds after each command, since Maildir work follows it.
@@ -145,13 +145,14 @@ def beside(probe: list[str], marker: Path, run: Callable[[], object]) -> dict[st
     return figures | {"delivery_ms": found["delivery_ms"], "refused": found["refused"]}
 
 
-def measure(nodes: list[Node], probe: list[str], marker: Path) -> bool:
+def measure(nodes: list[Node], probe: list[str], marker: Path, has_imap: bool) -> bool:
     """Whether all commands are within the bound."""
     quiet = beside(probe, marker, lambda: time.sleep(QUIET_S))
     print(json.dumps({"command": None, **quiet}), flush=True)
 
     passes = True
-    for commands in (imap_commands, jmap_commands, admin_commands):
+    parts = [imap_commands] if has_imap else []
+    for commands in (*parts, jmap_commands, admin_commands):
         for name, run in commands(nodes[0]):
             figures = beside(probe, marker, run)
             ratio = figures["p99_from_due_ms"] / quiet["p99_from_due_ms"]
@@ -165,6 +166,7 @@ def main() -> int:
     parser.add_argument("bin", type=Path)
     parser.add_argument("--messages", default="100000")
     parser.add_argument("--every-ms", default="20")
+    parser.add_argument("--without-imap", action="store_true", help="only JMAP's and the administrator's commands")
     given = parser.parse_args()
     binary = str(given.bin / "mailnode")
 
@@ -184,7 +186,7 @@ def main() -> int:
             wait_for_index(node)
 
         probe = [*bench, "probe", "--neighbour", neighbour, "--every-ms", given.every_ms]
-        return int(not measure(nodes, probe, Path(directory, "probing")))
+        return int(not measure(nodes, probe, Path(directory, "probing"), has_imap=not given.without_imap))
 
 
 if __name__ == "__main__":
