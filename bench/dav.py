@@ -3,7 +3,7 @@
 
     bench/dav.py BINARY [--events 10000] [--rounds 5] [--radicale PROGRAM]
 
-Needs Radicale: pip install radicale==3.9.4. A first sync, a month's query and a PUT must be 5 times as fast as there.
+Needs Radicale: pip install radicale==3.9.5. A first sync, a month's query and a PUT must be 5 times as fast as there.
 With ten times the events over ten times the years, a month's query and an empty sync may take twice as long.
 
 Events are generated, with a time zone, descriptions, attendees and alarms; a tenth are finite weekly series with
