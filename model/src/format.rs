@@ -3,7 +3,7 @@
 //! A feature is used only when the cluster's active format has it. A number in this table never changes.
 
 /// The highest format that this release supports, and the one at which it founds a cluster.
-pub const FORMAT: u32 = 20;
+pub const FORMAT: u32 = 21;
 
 /// Something that nodes of an earlier format cannot read or would apply differently.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -146,6 +146,10 @@ pub enum Feature {
     DomainRename,
     /// A name, logo and colour for the site and for each domain, whose removal deletes them.
     Brands,
+    /// The undo of a COPY or MULTIAPPEND keeps a message that has no other place.
+    LastPlaces,
+    /// What a role, a membership, a hand-over or a name gave ends with it.
+    EndingAccess,
 }
 
 impl Feature {
@@ -186,6 +190,7 @@ impl Feature {
             ReapCursor | ArchivedRecipients | DomainRename | Brands => 20,
             Detours | FallbackCertificates | RelayRules => 20,
             InvitationSenders | Colleagues | Subscriptions | MailedAlarms => 20,
+            LastPlaces | EndingAccess => 21,
         }
     }
 

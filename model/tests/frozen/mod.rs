@@ -19,7 +19,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 use std::fmt::Debug;
 
-const FILES: [(u32, &str); 11] = [
+const FILES: [(u32, &str); 12] = [
     (2, include_str!("format-2.txt")),
     (11, include_str!("format-11.txt")),
     (12, include_str!("format-12.txt")),
@@ -31,6 +31,7 @@ const FILES: [(u32, &str); 11] = [
     (18, include_str!("format-18.txt")),
     (19, include_str!("format-19.txt")),
     (20, include_str!("format-20.txt")),
+    (21, include_str!("format-21.txt")),
 ];
 
 /// One variant. Neighbouring fields have different values, so that swapping two changes the bytes.
