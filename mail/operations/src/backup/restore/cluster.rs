@@ -1,6 +1,6 @@
 //! Restores a whole backup into an empty store, as a cluster of one.
 
-use super::cluster_access::regained;
+use super::cluster_access::end_again;
 use super::point::RestorePoint;
 use super::replay::{Replay, describe, each_body};
 use crate::backup::error::{BackupError, Problems, Result, unless_damaged};
@@ -37,7 +37,7 @@ pub fn restore_cluster(
             report.hostnames.push(row.facts.hostname);
         }
     }
-    let regained = if point.is_chosen() { regained(repository, &directory.rows)? } else { Vec::new() };
+    let ended = if point.is_chosen() { end_again(repository, &mut directory.rows, clock.now())? } else { Vec::new() };
     let node = model::backup::add_node(&mut directory.rows)?;
     let settings = Settings {
         id: point.findings.survive(repository.id())?.unwrap_or_default(),
@@ -64,7 +64,7 @@ pub fn restore_cluster(
     }
     store.disk().sync_all()?;
     cluster::restore::finish(store, node, clock.now())?;
-    regained.into_iter().for_each(|note| point.findings.notes.add(note));
+    ended.into_iter().for_each(|note| point.findings.notes.add(note));
     Ok(point.finish(report))
 }
 

@@ -1,57 +1,202 @@
-//! Names the access that a whole cluster gets back by its restore to an earlier moment, although it had ended later.
+//! A whole cluster that is restored to an earlier moment would let in everybody who has left since. The backup knows
+//! the later directory too, so what that has ended is ended again before the node starts (I23).
 
 use super::point::RestorePoint;
 use crate::backup::error::{Result, unless_damaged};
 use crate::backup::format::Repository;
-use model::directory::access::{self, AccessKind};
+use model::directory::access::{self, AccessCommand, AccessKind};
+use model::directory::forward::{self, Forward};
 use model::directory::row::AccountRow;
-use model::directory::{forward, roles, view};
-use model::{AccountId, GroupId, Read, ReadError};
+use model::directory::{DirectoryCommand, groups, registry, roles, send_as, view};
+use model::{AccountId, GroupId, Outcome, Read, ReadError, Reply, Txn, UnixMillis};
 
-const IN_GENERAL: &str = "all access that was ended after this moment works again, shares, redirects and API tokens \
-    included; end it again before you let users in";
+const AS_THEN: &str = "shares, filters, lists, passkeys and published links are as they were at this moment; end again \
+    those that were ended later";
+const ALL_AS_THEN: &str = "the later directory is damaged, so all access that was ended after this moment works \
+    again; end it again before you let users in";
 
-/// Notes from a comparison of the `restored` directory with the newest one that the backup has.
-pub fn regained(repository: &Repository, restored: &dyn Read) -> Result<Vec<String>> {
-    let mut notes = vec![IN_GENERAL.to_owned()];
+/// What ends one kind of access, and its name in a note.
+type Revocation = (DirectoryCommand, String);
+
+/// Ends in the `restored` directory what the newest one of the backup has ended. Returns notes for the operator.
+pub fn end_again(repository: &Repository, restored: &mut dyn Txn, now: UnixMillis) -> Result<Vec<String>> {
     let Some(newest) = unless_damaged(RestorePoint::newest(repository)?.replay(GroupId::DIRECTORY))? else {
-        return Ok(notes);
+        return Ok(vec![ALL_AS_THEN.to_owned()]);
     };
+    Ok([vec![AS_THEN.to_owned()], revoke(restored, &newest.rows, now)?].concat())
+}
 
-    for (id, row) in view::accounts(restored)? {
-        let ended = ended(restored, &newest.rows, id, &row)?;
+fn revoke(then: &mut dyn Txn, later: &dyn Read, now: UnixMillis) -> Result<Vec<String>, ReadError> {
+    let mut notes = Vec::new();
+    for (id, row) in view::accounts(then)? {
+        let revocations = of_account(then, later, id, &row)?;
+        let ended = apply(then, revocations, now)?;
         if !ended.is_empty() {
-            notes.push(format!("{} has again what was ended later: {}", row.address, ended.join(", ")));
+            notes.push(format!("{} returns without what was ended later: {}", row.address, ended.join(", ")));
         }
+    }
+
+    let revocations = of_tokens(then, later)?;
+    let ended = apply(then, revocations, now)?;
+    if !ended.is_empty() {
+        notes.push(format!("these API tokens stay revoked: {}", ended.join(", ")));
     }
     Ok(notes)
 }
 
-/// What the account has in the rows `then`, and not in the `later` ones.
-fn ended(then: &dyn Read, later: &dyn Read, id: AccountId, row: &AccountRow) -> Result<Vec<String>, ReadError> {
-    let later_row = view::account(later, id)?;
-    let mut ended = Vec::new();
+/// Returns the names of those that took effect.
+fn apply(rows: &mut dyn Txn, revocations: Vec<Revocation>, now: UnixMillis) -> Result<Vec<String>, ReadError> {
+    let mut names = Vec::new();
+    for (command, name) in revocations {
+        let reply = model::directory::apply(rows, now, &command, &mut Outcome::default())?;
+        names.extend((!matches!(reply, Reply::Refused(_))).then_some(name));
+    }
+    Ok(names)
+}
+
+fn of_account(
+    then: &dyn Read,
+    later: &dyn Read,
+    account: AccountId,
+    row: &AccountRow,
+) -> Result<Vec<Revocation>, ReadError> {
+    let later_row = view::account(later, account)?;
+    let address = row.address.clone();
+    let mut all = Vec::from_iter(of_forwarding(then, later, account)?);
 
     if row.enabled && !later_row.as_ref().is_some_and(|later| later.enabled) {
-        ended.push("its login".to_owned());
+        let disable = DirectoryCommand::SetEnabled { address: address.clone(), enabled: false };
+        all.push((disable, format!("its login (to allow it: mailnode account enable {address})")));
     }
-    if later_row.is_some_and(|later| later.credentials != row.credentials) {
-        ended.push("its old password".to_owned());
+    // A removal may be the mistake that this restore undoes. The rest is of no use until the account is enabled.
+    let Some(later_row) = later_row else { return Ok(all) };
+
+    let kept = Vec::from_iter(access::accesses(later, account)?.into_iter().map(|(id, _)| id));
+    for (id, access) in access::accesses(then, account)?.into_iter().filter(|(id, _)| !kept.contains(id)) {
+        let kind = if access.kind == AccessKind::Session { "session" } else { "app password" };
+        let remove = DirectoryCommand::Access { account, command: AccessCommand::Remove(id) };
+        all.push((remove, format!("the {kind} {:?}", access.name)));
     }
-    let role = roles::of(then, id)?;
-    if role.is_some() && role != roles::of(later, id)? {
-        ended.push("its role".to_owned());
+    if later_row.credentials != row.credentials {
+        let replace = DirectoryCommand::SetCredentials { address, credentials: later_row.credentials };
+        all.push((replace, "its old password (the later one counts; after a break-in, set a new one)".to_owned()));
     }
 
-    let kept = Vec::from_iter(access::accesses(later, id)?.into_iter().map(|(access, _)| access));
-    let mut accesses = access::accesses(then, id)?.into_iter();
-    if accesses.any(|(access, row)| row.kind == AccessKind::AppPassword && !kept.contains(&access)) {
-        ended.push("app passwords".to_owned());
+    all.extend(of_rights(then, later, account)?);
+    Ok(all)
+}
+
+fn of_rights(then: &dyn Read, later: &dyn Read, account: AccountId) -> Result<Vec<Revocation>, ReadError> {
+    let mut all = Vec::new();
+
+    // The later role may have more rights, and may be an intruder's work, so neither counts.
+    let (role, later_role) = (roles::of(then, account)?, roles::of(later, account)?);
+    if role.is_some() && role != later_role && later_role != Some(roles::Role::Admin) {
+        all.push((DirectoryCommand::SetRole { account, role: None }, "its role".to_owned()));
     }
 
-    let targets = |rows| forward::of(rows, id).map(|row| row.map(|row| row.targets).unwrap_or_default());
-    let kept = targets(later)?;
-    let lost = targets(then)?.into_iter().filter(|target| !kept.contains(target));
-    ended.extend(lost.map(|target| format!("the forwarding to {target}")));
-    Ok(ended)
+    for group in groups::groups_of(then, account)?.difference(&groups::groups_of(later, account)?) {
+        let leave = DirectoryCommand::SetSetting { name: registry::groups_of(account).of(group), value: None };
+        all.push((leave, format!("the group {group}")));
+    }
+
+    for sender in send_as::grants(then, account)?.difference(&send_as::grants(later, account)?) {
+        let revoke = DirectoryCommand::SendAs { account, add: Vec::new(), remove: vec![sender.clone()] };
+        all.push((revoke, format!("sending as {sender}")));
+    }
+    Ok(all)
+}
+
+fn of_forwarding(then: &dyn Read, later: &dyn Read, account: AccountId) -> Result<Option<Revocation>, ReadError> {
+    let Some(Forward { targets, keeps_copy }) = forward::of(then, account)? else { return Ok(None) };
+    let kept = forward::of(later, account)?.map(|later| later.targets).unwrap_or_default();
+    let (targets, ended): (Vec<String>, Vec<String>) = targets.into_iter().partition(|target| kept.contains(target));
+
+    let forward = (!targets.is_empty()).then_some(Forward { targets, keeps_copy });
+    let name = format!("the forwarding to {}", ended.join(" and "));
+    Ok((!ended.is_empty()).then_some((DirectoryCommand::SetForward { account, forward }, name)))
+}
+
+fn of_tokens(then: &dyn Read, later: &dyn Read) -> Result<Vec<Revocation>, ReadError> {
+    let kept = registry::API_TOKEN.all(later)?;
+    let ended = registry::API_TOKEN.all(then)?.into_iter().filter(|(name, token)| kept.get(name) != Some(token));
+    let revoke =
+        |name: String| (DirectoryCommand::SetSetting { name: registry::API_TOKEN.of(&name), value: None }, name);
+    Ok(ended.map(|(name, _)| revoke(name)).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use model::directory::recovery::FORMAT_COUNTER;
+    use model::directory::registry::SettingKey;
+    use model::directory::row::{Credentials, key};
+    use model::memory::MemoryTxn;
+
+    const ANN: AccountId = AccountId(1);
+    const BOB: AccountId = AccountId(2);
+
+    fn change(rows: &mut MemoryTxn, commands: impl IntoIterator<Item = DirectoryCommand>) {
+        for command in commands {
+            let reply = model::directory::apply(rows, 1, &command, &mut Outcome::default()).unwrap();
+            assert!(!matches!(reply, Reply::Refused(_)), "{command:?}: {reply:?}");
+        }
+    }
+
+    fn set(name: SettingKey, value: Option<&str>) -> DirectoryCommand {
+        DirectoryCommand::SetSetting { name, value: value.map(|value| value.to_owned().into()) }
+    }
+
+    fn forward(targets: &[&str]) -> Option<Forward> {
+        Some(Forward { targets: targets.iter().map(|target| target.to_string()).collect(), keeps_copy: true })
+    }
+
+    fn firm() -> MemoryTxn {
+        let mut rows = MemoryTxn::default();
+        rows.put(&key::counter(FORMAT_COUNTER), &u64::from(model::FORMAT).to_be_bytes());
+        let add = |address: &str| {
+            let credentials = Credentials::foreign("first".into());
+            DirectoryCommand::AddAccount { address: address.into(), shard: GroupId(1), credentials, admin: true }
+        };
+        change(&mut rows, [DirectoryCommand::AddDomain { name: "x.example".into() }]);
+        change(&mut rows, [add("ann@x.example"), add("bob@x.example")]);
+        change(
+            &mut rows,
+            [
+                DirectoryCommand::SetForward { account: ANN, forward: forward(&["a@far.example", "b@far.example"]) },
+                DirectoryCommand::SendAs { account: ANN, add: vec!["bob@x.example".into()], remove: Vec::new() },
+                set(registry::groups_of(ANN).of("board"), Some("yes")),
+                set(registry::API_TOKEN.of("backup"), Some("{}")),
+            ],
+        );
+        rows
+    }
+
+    #[test]
+    fn what_was_ended_later_is_ended_again_and_nothing_else() {
+        let (mut then, mut later) = (firm(), firm());
+        assert_eq!(revoke(&mut then, &later, 2).unwrap(), Vec::<String>::new());
+
+        let credentials = Credentials::foreign("second".into());
+        change(
+            &mut later,
+            [
+                DirectoryCommand::SetCredentials { address: "ann@x.example".into(), credentials: credentials.clone() },
+                DirectoryCommand::SetRole { account: ANN, role: None },
+                DirectoryCommand::SetForward { account: ANN, forward: forward(&["b@far.example", "new@far.example"]) },
+                DirectoryCommand::SendAs { account: ANN, add: Vec::new(), remove: vec!["bob@x.example".into()] },
+                set(registry::groups_of(ANN).of("board"), None),
+                set(registry::API_TOKEN.of("backup"), None),
+                DirectoryCommand::RemoveAccount { address: "bob@x.example".into() },
+            ],
+        );
+        assert_eq!(revoke(&mut then, &later, 2).unwrap().len(), 3);
+
+        let [ann, bob] = [ANN, BOB].map(|id| view::account(&then, id).unwrap().unwrap());
+        assert!(ann.enabled && !ann.admin && ann.credentials == credentials);
+        assert!(!bob.enabled && bob.admin);
+        assert_eq!(forward::of(&then, ANN).unwrap(), forward(&["b@far.example"]));
+        assert!(send_as::grants(&then, ANN).unwrap().is_empty() && groups::groups_of(&then, ANN).unwrap().is_empty());
+        assert!(registry::API_TOKEN.all(&then).unwrap().is_empty());
+    }
 }
