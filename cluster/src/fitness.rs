@@ -33,7 +33,7 @@ pub struct Vitals {
     pub has_wrong_clock: bool,
     /// The groups whose replica there has failed or is fenced.
     pub stopped: BTreeSet<GroupId>,
-    /// The groups that it leads and that have been unable to commit for [`crate::limits::BLOCKED_AFTER`].
+    /// The groups that it leads and that have been unable to commit or apply for [`crate::limits::BLOCKED_AFTER`].
     pub blocked: BTreeSet<GroupId>,
     /// Its disk is nearly full or full, whatever else is wrong with it.
     pub lacks_space: bool,

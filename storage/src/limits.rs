@@ -14,6 +14,9 @@ pub const TAIL_BYTES_MAX: usize = 64 * 1024;
 pub const APPLY_THREADS: usize = 2;
 /// How often what apply wrote to files is brought to disk, in milliseconds. It bounds the work of recovery, nothing waits for it.
 pub const FILE_SYNC_EVERY_MS: u64 = 1000;
+/// How long all groups wait behind work that needs a moment without changes of files, and how long that work then
+/// steps back, in milliseconds: a hundred times a usual entry, and well below a proposal's deadline.
+pub const FILES_LOCK_WAIT_MS: u64 = 500;
 /// Flag renames done in one go on an apply thread: about a millisecond.
 pub const RENAMES_PER_ROUND: usize = 64;
 /// Rounds of renames per group and [`FILE_SYNC_EVERY_MS`]: 4,096 names. More in one commit of the file system's journal

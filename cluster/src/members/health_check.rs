@@ -40,6 +40,13 @@ struct Track {
     leaderless_for: Duration,
 }
 
+impl Track {
+    /// Whether apply has work, and has not advanced since the last sample. No write is answered meanwhile (I20).
+    fn is_stuck(&self, applied: Option<u64>, has_entries_to_apply: bool) -> bool {
+        has_entries_to_apply && self.positions.front().is_some_and(|before| before.applied == applied)
+    }
+}
+
 /// By group and replica id.
 type Tracks = BTreeMap<(GroupId, u64), Track>;
 
@@ -109,15 +116,18 @@ fn advance(
     let mut track = tracks.remove(&key).unwrap_or_default();
     // Only a leader's log never shrinks within a term.
     let last_log = if status.role == Role::Leader { status.last_log } else { status.applied };
+    let is_stuck = track.is_stuck(status.applied, replica.has_entries_to_apply());
     track.positions.push_front(Position { term: status.term, last_log, applied: status.applied });
     track.positions.truncate(samples_in(REPLICA_LAG_MAX) + 1);
     let lasting = |time, goes_on| if goes_on { time + HEALTH_SAMPLE_INTERVAL } else { Duration::ZERO };
     // Every node detects a lost quorum by itself, and its return.
-    let is_blocked =
-        replica.leads() && !context.quorums.has_lost(status.group) && !context.router.can_commit(&replica, false);
+    let has_quorum = !context.quorums.has_lost(status.group);
+    let is_blocked = replica.leads() && has_quorum && (is_stuck || !context.router.can_commit(&replica, false));
     track.blocked_for = lasting(track.blocked_for, is_blocked);
     track.leaderless_for = lasting(track.leaderless_for, replica.leader_is_silent());
-    if track.blocked_for == BLOCKED_AFTER {
+    if track.blocked_for == BLOCKED_AFTER && is_stuck {
+        tracing::warn!(group = %status.group, "committed entries are not being applied, writes wait");
+    } else if track.blocked_for == BLOCKED_AFTER {
         tracing::warn!(group = %status.group, "too many voters are behind or hung, rejecting writes");
     }
     Some((key, track))
@@ -197,5 +207,20 @@ impl DiskSampler {
             self.probe = Some(probe);
             self.since_probe = Duration::ZERO;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn apply_is_stuck_while_it_has_work_and_does_not_advance() {
+        let mut track = Track::default();
+        assert!(!track.is_stuck(Some(7), true), "one sample shows nothing");
+
+        track.positions.push_front(Position { term: 1, last_log: Some(9), applied: Some(7) });
+        assert!(track.is_stuck(Some(7), true));
+        assert!(!track.is_stuck(Some(8), true) && !track.is_stuck(Some(7), false));
     }
 }

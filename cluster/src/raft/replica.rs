@@ -147,6 +147,12 @@ impl Replica {
         self.state(&self.metrics().borrow_watched()) == ServerState::Leader
     }
 
+    /// Whether entries are committed that this replica has not applied yet.
+    pub fn has_entries_to_apply(&self) -> bool {
+        let metrics = self.metrics().borrow_watched();
+        metrics.local_committed.map(|log_id| log_id.index) > metrics.last_applied.map(|log_id| log_id.index)
+    }
+
     fn state(&self, metrics: &Metrics) -> ServerState {
         match metrics.state {
             ServerState::Leader if self.has_resigned(metrics.current_term) => ServerState::Follower,

@@ -8,6 +8,7 @@ mod apply;
 mod background;
 mod cache;
 mod defer;
+mod files_lock;
 pub(crate) mod held;
 mod idle_memory;
 mod local;
@@ -47,7 +48,7 @@ use crate::rows::{Batch, Column, Rows, Sync};
 use crate::{Decode, Done};
 use bytes::Bytes;
 use model::{BodyHash, GroupId, Outcome};
-use parking_lot::{Mutex, RwLock};
+use parking_lot::Mutex;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::sync::Arc;
@@ -74,7 +75,7 @@ pub(crate) struct Core {
     pub metrics: Arc<Metrics>,
     pub decode: Decode,
     /// Read while files are brought in line, written while an unreferenced body is removed.
-    pub files: RwLock<()>,
+    pub files: files_lock::FilesLock,
     pub background: Background,
     /// Changes only while the node has no group.
     pub witness: AtomicBool,

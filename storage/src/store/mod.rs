@@ -31,7 +31,7 @@ use crate::state::{Background, Core, GroupState};
 use bytes::Bytes;
 use directory::Lock;
 use model::GroupId;
-use parking_lot::{Mutex, RwLock};
+use parking_lot::Mutex;
 use probe::{Prober, WatchedClock};
 use rewrite::Rewrite;
 use std::collections::{BTreeMap, HashSet};
@@ -183,7 +183,7 @@ impl Store {
             bodies,
             metrics,
             decode: parts.decode,
-            files: RwLock::new(()),
+            files: Default::default(),
             background: Background::default(),
             witness: is_witness.into(),
             sweeping: Mutex::new(()),

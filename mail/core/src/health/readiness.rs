@@ -30,7 +30,7 @@ pub enum Obstacle {
     /// A leader has just failed or is moving.
     #[error("a group is electing a leader")]
     Electing,
-    /// A leader refuses to append, because its quorum lags or hangs.
+    /// A leader refuses to append, because its quorum lags or hangs, or it does not apply what is committed.
     #[error("a group cannot commit")]
     Stalled,
     /// A required milter is down.
