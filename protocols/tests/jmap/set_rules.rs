@@ -1,7 +1,10 @@
 //! Defaults in /set, and the values in refusals. `tests/tests/clients/jmap_set.py` has the rules for all types.
 
-use super::account::Account;
+use super::account::{ANN, Account};
+use model::mailbox::MailboxCommand;
+use model::{Flags, UidSet};
 use protocols::jmap::RequestError;
+use protocols::limits::jmap::MESSAGES_IN_SET_MAX;
 use serde_json::{Map, Value, json};
 
 #[test]
@@ -26,4 +29,20 @@ fn refusals_of_sizes_are_permanent_and_state_the_limit() {
     assert_eq!(account.call("Identity/set", json!({ "create": many })), Err("requestTooLarge".into()));
     let problem = RequestError::Limit("maxCallsInRequest").to_problem();
     assert_eq!(problem["detail"], "the request exceeds maxCallsInRequest (64)");
+}
+
+#[test]
+fn an_email_of_more_copies_than_one_entry_takes_is_refused_alone() {
+    let mut account = Account::new();
+    account.append("INBOX", Flags::NONE, 1, "Subject: many\r\n\r\n");
+    account.append("Sent", Flags::NONE, 2, "Subject: one\r\n\r\n");
+    let ids = account.query(json!({ "sort": [{ "property": "receivedAt" }] }));
+    let (source, destination) = (account.folder("INBOX"), account.folder("INBOX"));
+    for doubling in 0..=MESSAGES_IN_SET_MAX.ilog2() {
+        let uids = UidSet::range(1, 1 << doubling);
+        account.change(MailboxCommand::Copy { account: ANN, source, destination, uids, remove: false });
+    }
+
+    let set = account.call("Email/set", json!({ "destroy": ids })).unwrap();
+    assert_eq!((&set["notDestroyed"][&ids[0]]["type"], &set["destroyed"]), (&json!("tooLarge"), &json!([ids[1]])));
 }

@@ -10,6 +10,8 @@ pub const REQUESTS_AT_ONCE_MAX: usize = 8;
 pub const OBJECTS_IN_GET_MAX: usize = 1_000;
 /// Objects that one /set may change: one entry takes them all, so that `ifInState` holds for all.
 pub const OBJECTS_IN_SET_MAX: usize = model::limits::EMAILS_PER_ENTRY_MAX;
+/// Messages that one Email/set may change, since that is one entry: equal messages are one Email, however many they are.
+pub const MESSAGES_IN_SET_MAX: u64 = 5_000;
 /// Emails that one query answers, and changes that one /changes does.
 pub const RESULTS_MAX: usize = 1_000;
 /// Bytes of results that the references of one request copy: a call that refers twice to the one before doubles it.

@@ -14,8 +14,9 @@ use crate::jmap::snooze::{self, Snoozes};
 use crate::jmap::standard::{self, or_null};
 use crate::jmap::store::Store;
 use crate::jmap::{guest, reminder};
+use crate::limits::jmap::MESSAGES_IN_SET_MAX;
 use model::limits::{KEYWORD_BYTES_MAX, KEYWORDS_PER_FOLDER_MAX};
-use model::mailbox::email::EmailId;
+use model::mailbox::email::{self, EmailId};
 use model::mailbox::email_set::{EmailChange, EmailChanges, EmailResult};
 use model::mailbox::{MailboxCommand, row};
 use model::{BodyRef, Flags, FolderId, ModSeq, Reply};
@@ -237,8 +238,18 @@ impl Answer {
                 Err(error) => drop(self.not_created.insert(name, not_staged(store, error).to_json())),
             }
         }
-        all_of.extend(of);
-        all.extend(changes);
+        let mut room = MESSAGES_IN_SET_MAX;
+        for (of, change) in of.into_iter().zip(changes) {
+            match (room.checked_sub(messages_changed(store, &change)), of) {
+                (None, Of::Update(id)) => drop(self.not_updated.insert(id, too_many_copies().to_json())),
+                (None, Of::Destroy(id)) => drop(self.not_destroyed.insert(id, too_many_copies().to_json())),
+                (left, of) => {
+                    room = left.unwrap_or_default();
+                    all_of.push(of);
+                    all.push(change);
+                }
+            }
+        }
         if let Some(guest) = store.guest() {
             return guest::set::start(store, guest, self, all_of, all);
         }
@@ -333,6 +344,19 @@ fn show_created(store: &dyn Store, body: &BodyRef) -> Result<Value, MethodError>
     let thread = facts::find(store, id)?.map(|(email, _)| email.thread.to_string());
     let blob = BlobId::email(id).to_string();
     Ok(json!({ "id": id.to_string(), "blobId": blob, "threadId": thread, "size": body.size }))
+}
+
+/// How many messages the changed Email consists of. A row that cannot be read is the entry's to report.
+fn messages_changed(store: &dyn Store, change: &EmailChange) -> u64 {
+    let (EmailChange::Update { id, .. } | EmailChange::Destroy(id)) = change else { return 0 };
+    email::read(store.rows(), store.account(), *id).ok().flatten().map_or(0, |row| row.places())
+}
+
+fn too_many_copies() -> SetError {
+    let text = format!(
+        "one call can change {MESSAGES_IN_SET_MAX} copies of Emails: change fewer, use IMAP, or destroy their mailbox"
+    );
+    SetError::new("tooLarge", text)
 }
 
 fn not_staged(store: &dyn Store, error: StoreError) -> SetError {
