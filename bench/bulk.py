@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """How long deliveries wait beside another user's bulk commands in the same shard, on three nodes. Prints one line of
-JSON for each command, and fails if the p99 beside one is more than ten times that without. RENAME of INBOX is one
-entry, and has no bound.
+JSON for each command, and fails if the p99 beside one is more than ten times that without.
 
     bench/bulk.py BIN [--messages 100000] [--every-ms 20] [--without-imap]
 
@@ -27,7 +26,6 @@ from harness.waiting import wait_for
 from nodes import new_node, wait_for_index
 
 RATIO_MAX = 10
-UNBOUNDED = "RENAME of INBOX"
 QUIET_S, LEAD_IN_S, AFTER_S = 10, 0.3, 3
 PATIENCE_S = 3600
 # The first user of `bench`, and its password.
@@ -58,17 +56,6 @@ def wait_for_reaping(node: Node) -> None:
     wait_for("reaping", lambda: not any(node.data.glob("mail/*/*/.%removed*")), timeout_s=PATIENCE_S)
 
 
-def is_answered(imap: Imap, text: str) -> bool:
-    """Sends a command. False if the shard did not answer in time."""
-    try:
-        imap.command(text)
-    except RuntimeError as error:
-        if "[UNAVAILABLE]" not in str(error):
-            raise
-        return False
-    return True
-
-
 def imap_commands(node: Node) -> Iterator[Command]:
     """What lies between the commands is not measured."""
     with Imap(node.ports["imap"], USER, PASSWORD, has_tls=False) as imap:
@@ -80,11 +67,6 @@ def imap_commands(node: Node) -> Iterator[Command]:
         def delete() -> None:
             imap.command("DELETE doomed")
             wait_for_reaping(node)
-
-        def rename_inbox() -> None:
-            # An entry that outlasts the node's deadline still takes effect.
-            is_answered(imap, "RENAME INBOX old")
-            wait_for("a write after it", lambda: is_answered(imap, "SUBSCRIBE old"))
 
         for text in ("CREATE copied", "CREATE moved", "CREATE doomed", "SELECT INBOX"):
             imap.command(text)
@@ -99,7 +81,7 @@ def imap_commands(node: Node) -> Iterator[Command]:
         for text in ("SELECT INBOX", "COPY 1:* doomed", "UNSELECT"):
             imap.command(text)
         yield "DELETE", delete
-        yield UNBOUNDED, rename_inbox
+        yield "RENAME of INBOX", sent("RENAME INBOX old")
         yield "RENAME", sent("RENAME old older")
 
 
@@ -157,7 +139,7 @@ def measure(nodes: list[Node], probe: list[str], marker: Path, has_imap: bool) -
             figures = beside(probe, marker, run)
             ratio = figures["p99_from_due_ms"] / quiet["p99_from_due_ms"]
             print(json.dumps({"command": name, "ratio": round(ratio, 1), **figures}), flush=True)
-            passes &= name == UNBOUNDED or (ratio <= RATIO_MAX and not figures["refused"])
+            passes &= ratio <= RATIO_MAX and not figures["refused"]
     return passes
 
 

@@ -151,10 +151,12 @@ pub enum Fault {
     NoDetours = 67,
     /// `status` overlooks that a node carries the detour between two others (I20).
     DetourNodeExpendable = 68,
+    /// An undone COPY or MULTIAPPEND takes messages that have no other place (I22).
+    UndoTakesLastPlace = 69,
 }
 
 /// All of them.
-pub const ALL: [Fault; 68] = [
+pub const ALL: [Fault; 69] = [
     Fault::AckBeforeSync,
     Fault::UidFromLocalCounter,
     Fault::ApplyReadsClock,
@@ -223,6 +225,7 @@ pub const ALL: [Fault; 68] = [
     Fault::DavIgnoresCondition,
     Fault::NoDetours,
     Fault::DetourNodeExpendable,
+    Fault::UndoTakesLastPlace,
 ];
 
 static PLANTED: AtomicU8 = AtomicU8::new(0);
@@ -316,6 +319,7 @@ impl Fault {
             Fault::DavIgnoresCondition => "dav-ignores-condition",
             Fault::NoDetours => "no-detours",
             Fault::DetourNodeExpendable => "detour-node-expendable",
+            Fault::UndoTakesLastPlace => "undo-takes-last-place",
         }
     }
 

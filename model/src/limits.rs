@@ -47,6 +47,8 @@ pub const OPERATIONS_FORGOTTEN_PER_ENTRY: usize = 8;
 pub const REAPED_PER_ENTRY: usize = 1_000;
 /// Copies removed per entry that undoes a COPY, for the same reason; fewer, since readers of the folder wait meanwhile.
 pub const COPIES_UNDONE_PER_ENTRY: usize = 250;
+/// Places of an Email in which an undo looks for the original of a copy. Without one among them, the copy stays.
+pub const PLACES_EXAMINED_PER_COPY: usize = 16;
 /// Thread keys of one message: its own, that of the message it answers, and the latest references. Each costs a lookup, and a
 /// row when it is new.
 pub const THREAD_KEYS_PER_MESSAGE_MAX: usize = 12;

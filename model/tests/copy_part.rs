@@ -1,10 +1,10 @@
-//! A COPY in parts: complete it is one COPY, undone it leaves the destination as it was.
+//! A COPY in parts: complete it is one COPY, undone it leaves the destination as it was, unless that loses mail.
 
-use crate::common::{ANN, Group};
+use crate::common::{ANN, Group, body};
 use model::Flags;
 use model::limits::COPIES_UNDONE_PER_ENTRY;
 use model::mailbox::copy_part::{CopyPart, PartOrder, unfinished_copies};
-use model::mailbox::{MailboxCommand, StoreMode};
+use model::mailbox::{MailboxCommand, NewMessage, StoreMode};
 use model::{OperationId, Refusal, Reply, UidSet};
 
 const COPY: OperationId = OperationId([9; 16]);
@@ -16,7 +16,7 @@ fn part(shard: &mut Group, range: (u32, u32), order: PartOrder) -> Reply {
 }
 
 fn undo(shard: &mut Group) -> Reply {
-    shard.mailbox(MailboxCommand::UndoCopy { account: ANN, copy: COPY })
+    shard.mailbox(MailboxCommand::UndoParts { account: ANN, whole: COPY })
 }
 
 fn unfinished(shard: &Group) -> usize {
@@ -43,14 +43,13 @@ fn undone_the_destination_holds_what_it_held_and_later_parts_are_stale() {
     shard.append("INBOX", 9, Flags::NONE, &[]);
     shard.append("Archive", 2, Flags::NONE, &[]);
     part(&mut shard, (1, 3), PartOrder::First);
-    shard.append("Archive", 1, Flags::NONE, &[]);
     part(&mut shard, (4, 6), PartOrder::Middle);
-    assert_eq!(shard.uids("Archive").len(), 9);
+    assert_eq!(shard.uids("Archive").len(), 8);
     assert_eq!(undo(&mut shard), Reply::Reaped { more: false });
-    assert_eq!(shard.uids("Archive"), [1, 2, 6], "what others put there stays");
-    assert_eq!(shard.folder_row("Archive").messages, 3);
+    assert_eq!(shard.uids("Archive"), [1, 2]);
+    assert_eq!(shard.folder_row("Archive").messages, 2);
     assert_eq!(part(&mut shard, (7, 9), PartOrder::Last), Reply::Refused(Refusal::Stale));
-    assert_eq!((shard.uids("Archive").len(), unfinished(&shard)), (3, 0));
+    assert_eq!((shard.uids("Archive").len(), unfinished(&shard)), (2, 0));
 }
 
 #[test]
@@ -75,9 +74,81 @@ fn undoing_takes_a_bounded_number_per_entry_and_passes_over_what_is_gone() {
     shard.mailbox(delete);
     shard.mailbox(MailboxCommand::Expunge { account, folder, uids: None });
     assert_eq!(undo(&mut shard), Reply::Reaped { more: true });
-    assert_eq!(shard.uids("Archive").len(), 10);
+    assert_eq!(shard.uids("Archive"), [6, 7, 8, 9, 10], "the beginning is left");
+    assert_eq!(part(&mut shard, (many + 1, many + 1), PartOrder::Last), Reply::Refused(Refusal::Stale));
     assert_eq!(undo(&mut shard), Reply::Reaped { more: false });
     assert_eq!((shard.uids("Archive").len(), unfinished(&shard)), (0, 0));
+}
+
+/// The first six of nine messages are copied.
+fn interrupted() -> Group {
+    let mut shard = Group::shard();
+    shard.append("INBOX", 9, Flags::NONE, &[]);
+    part(&mut shard, (1, 3), PartOrder::First);
+    part(&mut shard, (4, 6), PartOrder::Middle);
+    shard
+}
+
+fn copy(shard: &mut Group, (first, last): (u32, u32), to: &str, remove: bool) {
+    let (source, destination, uids) = (shard.folder("INBOX"), shard.folder(to), UidSet::range(first, last));
+    let reply = shard.mailbox(MailboxCommand::Copy { account: ANN, source, destination, uids, remove });
+    assert!(matches!(reply, Reply::Copied { .. }), "{reply:?}");
+}
+
+fn mark_deleted(shard: &mut Group, (first, last): (u32, u32)) {
+    let (account, folder, uids) = (ANN, shard.folder("INBOX"), UidSet::range(first, last));
+    let (mode, flags, keywords) = (StoreMode::Add, Flags::DELETED, Vec::new());
+    shard.mailbox(MailboxCommand::Store { account, folder, uids, mode, flags, keywords, unchanged_since: None });
+}
+
+fn left_by_undo(mut shard: Group) -> Vec<u32> {
+    assert_eq!((undo(&mut shard), unfinished(&shard)), (Reply::Reaped { more: false }, 0));
+    shard.uids("Archive")
+}
+
+#[test]
+fn a_copy_stays_if_its_original_is_expunged_marked_or_moved() {
+    let mut shard = interrupted();
+    mark_deleted(&mut shard, (1, 2));
+    let folder = shard.folder("INBOX");
+    shard.mailbox(MailboxCommand::Expunge { account: ANN, folder, uids: Some(UidSet::range(1, 1)) });
+    copy(&mut shard, (5, 5), "Trash", true);
+    assert_eq!(left_by_undo(shard), [1, 2, 5]);
+}
+
+#[test]
+fn a_copy_stays_if_the_folder_of_its_original_is_deleted() {
+    let mut shard = Group::shard();
+    shard.append("Sent", 2, Flags::NONE, &[]);
+    let (source, destination, uids) = (shard.folder("Sent"), shard.folder("Archive"), UidSet::range(1, 1));
+    let part = CopyPart { source, destination, uids, copy: COPY, order: PartOrder::First };
+    shard.mailbox(MailboxCommand::CopyPart { account: ANN, part });
+    shard.mailbox(MailboxCommand::DeleteFolder { account: ANN, name: "Sent".into() });
+    assert_eq!(left_by_undo(shard), [1]);
+}
+
+#[test]
+fn a_copy_that_was_resumed_stays_although_its_source_is_whole() {
+    let mut shard = interrupted();
+    copy(&mut shard, (7, 9), "Archive", false);
+    assert_eq!(left_by_undo(shard), Vec::from_iter(1..=9));
+}
+
+#[test]
+fn a_copy_that_was_repeated_leaves_each_message_once() {
+    let mut shard = interrupted();
+    copy(&mut shard, (1, 9), "Archive", false);
+    assert_eq!(left_by_undo(shard), Vec::from_iter(7..=15));
+}
+
+#[test]
+fn appended_messages_stay() {
+    let mut shard = Group::shard();
+    let message =
+        |n| NewMessage { body: body(n), flags: Flags::NONE, keywords: vec![], internal_date: None, internal_zone: 0 };
+    let (folder, order, messages) = (shard.folder("Archive"), PartOrder::First, vec![message(1), message(2)]);
+    shard.mailbox(MailboxCommand::AppendPart { account: ANN, folder, whole: COPY, order, messages });
+    assert_eq!(left_by_undo(shard), [1, 2]);
 }
 
 #[test]

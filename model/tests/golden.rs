@@ -8,6 +8,7 @@ use model::Flags;
 use model::directory::DirectoryCommand;
 use model::directory::access::{AccessCommand, AccessId, AccessKind, AccessRow, SecondFactor};
 use model::directory::row::Credentials;
+use model::mailbox::copy_part::{CopyPart, PartOrder};
 use model::mailbox::email::EmailId;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
@@ -430,6 +431,18 @@ fn so_have_the_directory_commands_of_format_20() {
         DirectoryCommand::RenameRetired { address: address(), account: AccountId(1), new: "dan@y".into() },
     ];
     assert_eq!(every_state(&mut directory, log.map(Command::Directory)), "a10fbafb84abf07f");
+}
+
+#[test]
+fn so_has_the_undo_of_format_21() {
+    let mut shard = Group::shard();
+    (0..2).for_each(|_| drop(shard.append("INBOX", 130, Flags::NONE, &[])));
+    let (account, whole) = (ANN, OperationId([9; 16]));
+    let (source, destination) = (shard.folder("INBOX"), shard.folder("Archive"));
+    let part = CopyPart { source, destination, uids: UidSet::range(1, 260), copy: whole, order: PartOrder::First };
+    let undo = MailboxCommand::UndoParts { account, whole };
+    let log = [MailboxCommand::CopyPart { account, part }, undo.clone(), undo];
+    assert_eq!(every_state(&mut shard, log.map(retaining)), "");
 }
 
 #[test]

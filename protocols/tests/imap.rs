@@ -7,7 +7,8 @@
 //! connects to a server with JMAP, `! fail` makes the next request fail, `! alone` takes the store's quorum away and `!
 //! together` gives it back, `! shutdown`, `! timeout` and `! silence` are events. A file that begins with `! login`
 //! starts logged in, one with `! sha1` on a server that offers SCRAM-SHA-1. `! unavailable NAME` stands for an owner
-//! that cannot be read. With UPDATE_TRANSCRIPTS=1 the answers are written anew, to be reviewed.
+//! that cannot be read. `! doubt` leaves the outcome of the next request unknown, and `! interrupt N` makes the next
+//! MOVE lose its quorum after N messages. With UPDATE_TRANSCRIPTS=1 the answers are written anew, to be reviewed.
 
 use std::cell::RefCell;
 use std::fmt::Write as _;
@@ -132,6 +133,8 @@ impl Run {
             "vanish" => self.account.borrow_mut().vanishing = Some(rest.to_owned()),
             "later" => self.account.borrow_mut().now += rest.parse::<i64>().expect("seconds"),
             "fail" => self.account.borrow_mut().failure = Some(StoreError::Unavailable),
+            "doubt" => self.account.borrow_mut().failure = Some(StoreError::Unknown),
+            "interrupt" => self.account.borrow_mut().moves_max = rest.parse().ok(),
             "administer" => self.account.borrow_mut().admin = true,
             "alone" | "together" => self.account.borrow_mut().alone = word == "alone",
             "shutdown" | "timeout" | "silence" => {

@@ -55,7 +55,7 @@ impl Scripts for Memory {
     async fn put(&self, name: &str, text: Vec<u8>) -> Result<(), ScriptError> {
         self.has_space(name, 0).await?;
         self.scripts.lock().unwrap().insert(name.into(), text);
-        Ok(())
+        if self.alone { Err(ScriptError::Unknown) } else { Ok(()) }
     }
 
     async fn activate(&self, name: Option<&str>) -> Result<(), ScriptError> {

@@ -24,6 +24,7 @@ mod hardening;
 mod imap;
 mod imap_import;
 mod import;
+mod interrupted;
 mod kills;
 mod layering;
 mod lifecycle;

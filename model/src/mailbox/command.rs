@@ -136,7 +136,7 @@ pub enum MailboxCommand {
         /// What and where.
         part: CopyPart,
     },
-    /// Removes a bounded number of the copies of an unfinished COPY (format 3).
+    /// Removes a bounded number of the copies of an unfinished COPY (formats 3 to 20).
     UndoCopy {
         /// Owner.
         account: AccountId,
@@ -216,7 +216,7 @@ pub enum MailboxCommand {
         /// Which.
         adoption: Adoption,
     },
-    /// A part of a large MULTIAPPEND (format 9). `UndoCopy` removes the messages of an unfinished one.
+    /// A part of a large MULTIAPPEND (format 9).
     AppendPart {
         /// Owner.
         account: AccountId,
@@ -329,6 +329,13 @@ pub enum MailboxCommand {
         /// All or nothing.
         transaction: Box<Transaction>,
     },
+    /// Removes a bounded number of the spare messages that an unfinished COPY or MULTIAPPEND has made (format 21).
+    UndoParts {
+        /// Owner.
+        account: AccountId,
+        /// Names the command.
+        whole: OperationId,
+    },
 }
 
 impl MailboxCommand {
@@ -355,6 +362,7 @@ impl MailboxCommand {
             Salvage { .. } => Some(Feature::SickNodes),
             ExpungeUnchanged { .. } => Some(Feature::FolderRetention),
             Dav { .. } => Some(Feature::Dav),
+            UndoParts { .. } => Some(Feature::LastPlaces),
             Resync { .. } => Some(Feature::Resync),
             Undelete { .. } | PurgeRetained { .. } | ExpireRetained { .. } => Some(Feature::Undelete),
         }

@@ -1,19 +1,18 @@
 //! A COPY of many messages in several entries, so that none holds the shard for long. Until the last one a row remembers
-//! what was copied; when the command fails or its session is lost, the copies are removed again (RFC 9051 section 6.4.7:
-//! a COPY that fails leaves the destination as it was). A large MULTIAPPEND takes the same way (RFC 3502 section 6.3.11).
+//! what was copied, so that [`super::undo_parts`] can remove it again if the command fails or its session is lost. A large
+//! MULTIAPPEND takes the same way.
 
 use super::copy::{copy, open_live};
 use super::owner::Owner;
 use super::{Place, view};
 use crate::codec;
-use crate::ids::{AccountId, FolderId, OperationId, UnixMillis};
+use crate::ids::{AccountId, FolderId, OperationId, Uid, UnixMillis};
 use crate::key;
 use crate::limits::COPIES_UNDONE_PER_ENTRY;
 use crate::outcome::Outcome;
 use crate::reply::{Refusal, Reply};
 use crate::txn::{Read, ReadError, Txn, scan_prefix};
 use crate::uidset::UidSet;
-use faults::Fault;
 use serde::{Deserialize, Serialize};
 use std::ops::ControlFlow;
 
@@ -52,9 +51,36 @@ pub struct UnfinishedCopy {
     pub uids: UidSet,
     /// When the latest part was proposed.
     pub at: UnixMillis,
+    /// Once an undo has begun: the destination's UIDNEXT, if the command alone has added to it.
+    #[serde(skip)]
+    pub undo: Option<Uid>,
 }
 
-/// Carries out one part. A part after the COPY was undone is refused as stale.
+impl UnfinishedCopy {
+    /// The version of a row that has `undo` (format 21).
+    const UNDOING: u8 = 2;
+
+    pub(super) fn read(from: &dyn Read, row: &[u8]) -> Result<Option<Self>, ReadError> {
+        from.get(row)?.map(|value| Self::decode(&value)).transpose()
+    }
+
+    fn decode(value: &[u8]) -> Result<Self, ReadError> {
+        if value.first() != Some(&Self::UNDOING) {
+            return codec::decode(value);
+        }
+        let (unfinished, uidnext): (Self, Uid) = codec::decode_as(Self::UNDOING, value)?;
+        Ok(Self { undo: Some(uidnext), ..unfinished })
+    }
+
+    pub(super) fn encode(&self) -> Vec<u8> {
+        match self.undo {
+            Some(uidnext) => codec::encode_as(Self::UNDOING, &(self, uidnext)),
+            None => codec::encode(self),
+        }
+    }
+}
+
+/// Carries out one part. A part after an undo has begun is refused as stale.
 pub fn copy_part(
     txn: &mut dyn Txn,
     place: Place,
@@ -76,9 +102,9 @@ pub(super) fn as_part(
     add: impl FnOnce(&mut dyn Txn) -> Result<Reply, ReadError>,
 ) -> Result<Reply, ReadError> {
     let row = key::unfinished_copy(account, whole);
-    let before: Option<UnfinishedCopy> = txn.get(&row)?.map(|value| codec::decode(&value)).transpose()?;
-    let before = match (before, order) {
+    let before = match (UnfinishedCopy::read(txn, &row)?, order) {
         (None, PartOrder::First) => Some(UidSet::new()),
+        (Some(UnfinishedCopy { undo: Some(_), .. }), _) => None,
         (Some(before), PartOrder::Middle | PartOrder::Last) if before.destination == destination => Some(before.uids),
         _ => None,
     };
@@ -89,12 +115,12 @@ pub(super) fn as_part(
         txn.delete(&row);
     } else {
         let uids = UidSet::from_ranges(before.ranges().iter().chain(added.ranges()).copied());
-        txn.put(&row, &codec::encode(&UnfinishedCopy { destination, uids, at: place.now }));
+        txn.put(&row, &UnfinishedCopy { destination, uids, at: place.now, undo: None }.encode());
     }
     Ok(reply)
 }
 
-/// Removes a bounded number of the copies that an unfinished COPY made; [`Reply::Reaped`] says whether there are more.
+/// The undo in logs before format 21. It removes a bounded number of the copies, whether they are spare or not.
 pub fn undo_copy(
     txn: &mut dyn Txn,
     account: AccountId,
@@ -102,8 +128,7 @@ pub fn undo_copy(
     outcome: &mut Outcome,
 ) -> Result<Reply, ReadError> {
     let row = key::unfinished_copy(account, copy);
-    let Some(value) = txn.get(&row)? else { return Ok(Reply::Reaped { more: false }) };
-    let unfinished: UnfinishedCopy = codec::decode(&value)?;
+    let Some(unfinished) = UnfinishedCopy::read(txn, &row)? else { return Ok(Reply::Reaped { more: false }) };
     // A folder that is being removed takes the copies with it.
     let owner = Owner::open(txn, account)?;
     let Some((mut owner, mut writer)) = (match owner {
@@ -115,16 +140,14 @@ pub fn undo_copy(
     };
     let now: UidSet = unfinished.uids.iter().take(COPIES_UNDONE_PER_ENTRY).collect();
     for was in view::states_of(txn, account, unfinished.destination, &now)? {
-        if !faults::planted(Fault::UndoneCopyStays) {
-            writer.remove(txn, &mut owner, was, outcome)?;
-        }
+        writer.remove(txn, &mut owner, was, outcome)?;
     }
     writer.finish(txn, &mut owner, outcome)?;
     owner.finish(txn)?;
     let left: UidSet = unfinished.uids.iter().skip(COPIES_UNDONE_PER_ENTRY).collect();
     let more = !left.is_empty();
     if more {
-        txn.put(&row, &codec::encode(&UnfinishedCopy { uids: left, ..unfinished }));
+        txn.put(&row, &UnfinishedCopy { uids: left, ..unfinished }.encode());
     } else {
         txn.delete(&row);
     }
@@ -135,7 +158,10 @@ pub fn undo_copy(
 pub fn unfinished_copies(from: &dyn Read) -> Result<Vec<(AccountId, OperationId, UnfinishedCopy)>, ReadError> {
     let mut found = Vec::new();
     let mut failed = None;
-    scan_prefix(from, &key::unfinished_copies(), &mut |key, value| match (key::copy_of(key), codec::decode(value)) {
+    scan_prefix(from, &key::unfinished_copies(), &mut |key, value| match (
+        key::copy_of(key),
+        UnfinishedCopy::decode(value),
+    ) {
         (Some((account, copy)), Ok(unfinished)) => {
             found.push((account, copy, unfinished));
             ControlFlow::Continue(())

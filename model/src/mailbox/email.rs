@@ -77,6 +77,11 @@ impl EmailRow {
         self.location
     }
 
+    /// How many places it has.
+    pub fn places(&self) -> u64 {
+        u64::from(self.location.is_some()) + self.others
+    }
+
     /// Places with a row of their own.
     pub(super) fn has_others(&self) -> bool {
         self.others > 0

@@ -260,7 +260,8 @@ fn log(txn: &mut dyn Txn, owner: &mut Owner, folder: FolderId, is_destroyed: boo
     Ok(())
 }
 
-/// RFC 9051 section 6.3.6: the messages of INBOX move to a new folder, INBOX stays and its children too.
+/// RFC 9051 section 6.3.6: the messages of INBOX move to a new folder, INBOX stays and its children too. Only logs
+/// before format 21 have this entry, whose cost is not bounded; sessions create the folder and move in parts.
 fn rename_inbox(
     txn: &mut dyn Txn,
     place: Place,

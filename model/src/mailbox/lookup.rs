@@ -61,7 +61,7 @@ pub fn email(from: &dyn Read, account: AccountId, id: EmailId) -> Result<Option<
     let Some(row) = email::read(from, account, id)? else { return Ok(None) };
     let mut locations: Vec<Location> = row.location().into_iter().collect();
     if row.has_others() {
-        add_further(from, &key::locations_of(account, id), &mut locations)?;
+        add_further(from, &key::locations_of(account, id), usize::MAX, &mut locations)?;
     }
     locations.sort_unstable();
     let mut seen: Option<(FolderId, bool)> = None;
@@ -85,6 +85,21 @@ pub fn email(from: &dyn Read, account: AccountId, id: EmailId) -> Result<Option<
     }))
 }
 
+/// Up to `count` places of an Email, also in folders that wait to be reaped. The first is usually its oldest.
+pub(super) fn first_locations(
+    from: &dyn Read,
+    account: AccountId,
+    id: EmailId,
+    count: usize,
+) -> Result<Vec<Location>, ReadError> {
+    let Some(row) = email::read(from, account, id)? else { return Ok(Vec::new()) };
+    let mut locations: Vec<Location> = row.location().into_iter().collect();
+    if row.has_others() {
+        add_further(from, &key::locations_of(account, id), count, &mut locations)?;
+    }
+    Ok(locations)
+}
+
 /// The places of the Emails with this [`EmailId::short`], in no order.
 pub fn locations(from: &dyn Read, account: AccountId, short: u64) -> Result<Vec<Location>, ReadError> {
     let prefix = |table| [key::of_account(table, account).as_slice(), &short.to_be_bytes()].concat();
@@ -96,17 +111,17 @@ pub fn locations(from: &dyn Read, account: AccountId, short: u64) -> Result<Vec<
     let rows = rows.into_iter().collect::<Result<Vec<_>, _>>()?;
     let mut locations: Vec<Location> = rows.iter().filter_map(EmailRow::location).collect();
     if rows.iter().any(EmailRow::has_others) {
-        add_further(from, &prefix(b'L'), &mut locations)?;
+        add_further(from, &prefix(b'L'), usize::MAX, &mut locations)?;
     }
     Ok(locations)
 }
 
-/// Adds the places that have a row `L` with this prefix.
-fn add_further(from: &dyn Read, prefix: &[u8], locations: &mut Vec<Location>) -> Result<(), ReadError> {
+/// Adds the places that have a row `L` with this prefix, until there are `count`.
+fn add_further(from: &dyn Read, prefix: &[u8], count: usize, locations: &mut Vec<Location>) -> Result<(), ReadError> {
     scan_prefix(from, prefix, &mut |key, _| {
         let folder = key::number_at(key, 29).map(FolderId);
         locations.extend(folder.zip(key::trailing_uid(key)).map(|(folder, uid)| Location { folder, uid }));
-        ControlFlow::Continue(())
+        if locations.len() < count { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
     })
 }
 

@@ -34,6 +34,7 @@ pub mod store;
 pub mod submission;
 pub mod thread;
 pub mod twin;
+pub mod undo_parts;
 pub mod upgrade;
 pub mod upload;
 pub mod view;
@@ -236,6 +237,7 @@ pub fn apply(
         CopyPart { account, part } => copy_part::copy_part(txn, place, *account, part, outcome),
         ReapPart { account, count } => reap::reap_part(txn, place, *account, *count, outcome),
         UndoCopy { account, copy } => copy_part::undo_copy(txn, *account, *copy, outcome),
+        UndoParts { account, whole } => undo_parts::undo(txn, place, *account, *whole, outcome),
         Index { account, part } => upgrade::index(txn, *account, part),
         Objects { account, changes } => dav::with(txn, place, *account, outcome, |writer| writer.objects(changes)),
         Dav { account, transaction } => dav::with(txn, place, *account, outcome, |writer| writer.transact(transaction)),

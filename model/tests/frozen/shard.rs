@@ -191,6 +191,7 @@ pub fn mailbox_commands() -> Vec<Sample<MailboxCommand>> {
         19 Salvage { account, item: Salvaged::Counters { uidvalidity: 42 }.into() },
         19 ExpungeUnchanged { account, folder, uids: uids(), since: 24 },
         19 Dav { account, transaction },
+        21 UndoParts { account, whole: id(14) },
         13 Resync { is_first: true },
         18 UploadEvicting { account, id: id(40), body: body(41), quota: Quota { count: 2, bytes: 300 } },
         18 LargeScripts {

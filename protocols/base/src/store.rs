@@ -102,7 +102,7 @@ pub enum StoreError {
     /// The account is not in the state that the request names (`ifInState` of JMAP).
     #[error("the account has changed")]
     Stale,
-    /// No answer in time, or the outcome is unknown (I8).
+    /// No answer in time. Nothing was changed.
     #[error("temporarily unavailable")]
     Unavailable,
     /// The store has no quorum: it shows what it has and takes no changes (I10).
@@ -111,4 +111,22 @@ pub enum StoreError {
     /// A defect on the server's side.
     #[error("internal error")]
     Internal,
+    /// The change may have been made, or may yet be (I8).
+    #[error("the outcome is unknown")]
+    Unknown,
+    /// A part of the change was made, and the rest has failed.
+    #[error("carried out only in part")]
+    Incomplete,
+}
+
+impl StoreError {
+    /// What this error means for a request that has changed something already.
+    pub fn after_a_change(self) -> StoreError {
+        if self == StoreError::Unknown { self } else { StoreError::Incomplete }
+    }
+
+    /// Whether the same request may succeed when the cluster is well again.
+    pub fn is_temporary(self) -> bool {
+        matches!(self, StoreError::Unavailable | StoreError::NoQuorum | StoreError::Unknown)
+    }
 }

@@ -34,6 +34,8 @@ pub struct Account {
     pub failure: Option<StoreError>,
     /// There is no quorum: what is here can be read.
     pub alone: bool,
+    /// After how many messages the next MOVE loses its quorum.
+    pub moves_max: Option<usize>,
     /// Seconds since 1970.
     pub now: i64,
     /// Deleted by another client as soon as the counts of mailboxes are asked for.
@@ -65,6 +67,7 @@ impl Account {
             lists: 0,
             failure: None,
             alone: false,
+            moves_max: None,
             now: NOW,
             vanishing: None,
             metadata: BTreeMap::new(),
@@ -249,7 +252,12 @@ impl Account {
             }
             Request::Move { folder, uids, absent, to } => {
                 self.check_absent(folder, &uids, absent)?;
-                let copied = self.copy(folder, &uids, &to)?;
+                let moves_max = self.moves_max.take();
+                let uids: UidSet = uids.iter().take(moves_max.unwrap_or(usize::MAX)).collect();
+                let mut copied = self.copy(folder, &uids, &to)?;
+                if let (Reply::Copied(copied), Some(_)) = (&mut copied, moves_max) {
+                    (copied.is_partial, self.alone) = (true, true);
+                }
                 self.folder(folder)?.expunge(|message| uids.contains(message.state.uid));
                 self.touched.insert(folder);
                 Ok(copied)
@@ -447,7 +455,7 @@ impl Account {
         let messages: Vec<Message> =
             source.messages.values().filter(|message| uids.contains(message.state.uid)).cloned().collect();
         let target = self.named(to)?;
-        let mut copied = Copied { uidvalidity: target.uidvalidity, pairs: Vec::new() };
+        let mut copied = Copied { uidvalidity: target.uidvalidity, ..Copied::default() };
         for message in messages {
             let (source, flags) = (message.state.uid, flag_names(message.state.flags, &keywords));
             let Message { internaldate, email_id, body, .. } = message;

@@ -244,7 +244,7 @@ fn later_command(at: u64, account: AccountId, folder: FolderId, dice: &dyn Fn(u6
         1 => MailboxCommand::AppendPart { account, folder, whole, order, messages: vec![message()] },
         2 | 3 | 8 if at.is_multiple_of(3) => put_card(account, 0),
         2 | 3 | 8 if at % 6 == 1 => destroy_card(account, 0),
-        2 => MailboxCommand::UndoCopy { account, copy: whole },
+        2 => MailboxCommand::UndoParts { account, whole },
         3 => MailboxCommand::ReapPart { account, count: 2 },
         4 => emails(EmailChange::Create { message: message(), mailboxes: vec![folder, other] }),
         5 => emails(EmailChange::Update {

@@ -37,6 +37,8 @@ fn sessions(cluster: &Cluster, node: usize) -> (Smtp, Imap) {
 
 /// A session that was open all the time takes writes again.
 fn comes_back(cluster: &Cluster, imap: &mut Imap) {
+    // While leaders change, an outcome can be unknown, and that ends a session.
+    cluster.wait_whole();
     cluster.wait_until("the node that was cut off serves again", PATIENCE, || {
         let answer = imap.append("INBOX", "", b"Subject: back\r\n\r\nx\r\n").unwrap();
         assert!(answer.status.starts_with("OK") || answer.status.starts_with("NO [UNAVAILABLE]"), "{}", answer.status);

@@ -24,12 +24,22 @@ pub async fn copy(
     absent: Absent,
 ) -> Result<Copied, StoreError> {
     let count = asked.len();
-    let parts = parts::divide(mailboxes, owner, transfer.source, asked, PartOf::Files).await?;
+    let parts = parts::divide(mailboxes, owner, transfer.source, asked.clone(), PartOf::Files).await?;
     if absent == Absent::Refused && parts.iter().map(UidSet::len).sum::<u64>() < count {
         return Err(StoreError::Gone);
     }
+
+    // A COPY that does not fit is refused before a client can see any of it.
+    if parts.len() > 1
+        && let Some(quota) = mailboxes.limit(owner)?
+    {
+        let Transfer { source, destination, remove } = transfer;
+        let whole = MailboxCommand::Copy { account: owner.id, source, destination, uids: asked, remove };
+        mailboxes.check_quota(owner, quota, &whole).await?;
+    }
+
     let change = |command| copy_part(mailboxes, owner, command, absent);
-    parts::transfer(&mailboxes.proposer, owner, transfer, parts, change).await
+    parts::transfer(mailboxes, owner, transfer, parts, change).await
 }
 
 /// Carries out one entry. The rules refuse it when a message is gone; where that does not matter, it is proposed again

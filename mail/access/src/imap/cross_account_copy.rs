@@ -3,6 +3,7 @@
 //! where they were.
 
 use super::reading::{self, RowRead, Rows};
+use super::reads::States;
 use mail_core::accounts::Account;
 use mail_mailbox::mailbox::Mailboxes;
 use mail_mailbox::mailbox::append::Appends;
@@ -46,8 +47,8 @@ pub struct Between<'a> {
 /// originals the user has read, too.
 ///
 /// # Errors
-/// `Gone` when a message does not exist and `absent` has that refused; `OverQuota` of the target's owner; else as
-/// [`Mailboxes::change`].
+/// `Gone` when a message does not exist and `absent` has that refused; `OverQuota` of the target's owner; `Unknown` if
+/// some copies are left; else as [`Mailboxes::change`].
 pub async fn copy(
     mailboxes: &Mailboxes,
     between: Between<'_>,
@@ -69,14 +70,23 @@ pub async fn copy(
     let mut copied = Copied::default();
     match append(mailboxes, source.0, target, originals, &mut copied).await {
         Ok(()) => Ok((copied, read)),
-        Err(error) => {
-            let made = copied.pairs.iter().map(|pair| pair.1).collect();
-            if let Err(error) = remove(mailboxes, target, made).await {
-                tracing::warn!(%error, "failed to clean up messages after a failed COPY");
-            }
-            Err(error)
-        }
+        Err(error) if error == StoreError::Unknown || copied.pairs.is_empty() => Err(error),
+        Err(error) if undo(mailboxes, between, &copied).await == Ok(true) => Err(error),
+        Err(_) => Err(StoreError::Unknown),
     }
+}
+
+/// Removes the copies whose originals are still in place (I22). Returns whether that was all of them.
+async fn undo(mailboxes: &Mailboxes, between: Between<'_>, copied: &Copied) -> Result<bool, StoreError> {
+    let (owner, folder) = between.source;
+    let uids = copied.pairs.iter().map(|pair| pair.0).collect();
+    let originals = reading::current(mailboxes, owner, States { folder, uids, guest: None }).await?;
+    let staying = originals.iter().filter(|state| !state.flags.contains(Flags::DELETED));
+    let staying: UidSet = staying.map(|state| state.uid).collect();
+
+    let spare = copied.pairs.iter().filter(|pair| staying.contains(pair.0)).map(|pair| pair.1).collect();
+    remove(mailboxes, between.target, spare).await?;
+    Ok(staying.len() == copied.pairs.len() as u64)
 }
 
 impl Original {

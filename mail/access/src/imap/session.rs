@@ -8,6 +8,7 @@ mod identities;
 mod limits;
 mod listing;
 mod news;
+mod renaming;
 mod selected;
 mod selecting;
 
@@ -17,7 +18,7 @@ pub use news::News;
 use super::account_watch::AccountWatch;
 use super::fetch_run::FetchRun;
 use super::reading::{self, Freshness, RowRead};
-use super::reads::{FolderChanges, FolderNamed, RenameRefusal, Usage, Vanished};
+use super::reads::{FolderChanges, FolderNamed, Usage, Vanished};
 use super::search::Search;
 use super::sharing::shown_id;
 use super::sort_thread::Sort;
@@ -365,13 +366,6 @@ impl MailboxSession {
         Ok(Reply::Changes(Box::new(changes)))
     }
 
-    async fn rename(&self, from: String, to: String) -> Answer {
-        if let Some(refusal) = self.read(RenameRefusal { old: from.clone(), new: to.clone() }).await? {
-            return Err(refusal);
-        }
-        self.done(|account| MailboxCommand::RenameFolder { account, from, to }).await
-    }
-
     async fn create(&self, name: String, special_use: Option<SpecialUse>) -> Answer {
         // Uses are for the owner's programs.
         if special_use.is_some() && !self.works_on_own() {
@@ -382,7 +376,7 @@ impl MailboxSession {
         let made = self.change(create).await;
         match made {
             Ok(model::Reply::Folder { folder, .. }) => {
-                self.inherit(inheritance).await?;
+                self.inherit(inheritance).await.map_err(StoreError::after_a_change)?;
                 let owner = self.owner()?;
                 Box::pin(self.mailboxes.proposer.restore_role(&owner, &name)).await;
                 Ok(Reply::Created { folder: self.shown(folder) })

@@ -202,7 +202,7 @@ impl Inbox {
     /// QUIT: removes messages and marks those that the client has read and left. Done when it is durable (I1).
     ///
     /// # Errors
-    /// `Unavailable` when the outcome is unknown or there is no quorum; some messages may be removed then.
+    /// As [`Mailboxes::change`]; some messages may be removed then.
     pub async fn update(&self, deleted: UidSet, retrieved: UidSet) -> Result<(), StoreError> {
         let folder = self.contents.folder;
         let deleted = if faults::planted(Fault::QuitKeepsOne) { deleted.iter().skip(1).collect() } else { deleted };

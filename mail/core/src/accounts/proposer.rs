@@ -34,7 +34,7 @@ impl Proposer {
     /// Proposes `command` under `operation`. When the shard does not know the account yet, it is made there first.
     ///
     /// # Errors
-    /// What the rules refused, `Unavailable` when the outcome is unknown or there is no quorum (I10), `Limit` when the
+    /// What the rules refused, `Unknown` (I8), `Unavailable` when there is no quorum (I10), `Limit` when the
     /// entry is too large, `UseAttribute` or `Exceeded` for a role, sort order or script that needs a newer format.
     pub fn carry_out<'a>(
         &'a self,
@@ -96,7 +96,11 @@ impl Proposer {
     pub async fn create_account(&self, owner: &Account) -> Result<(), StoreError> {
         let operation = self.operation();
         let proposed = owner.make(&self.cluster, operation, PROPOSAL_DEADLINE).await;
-        outcome(owner.shard, operation, proposed).map(|_| ())
+        match outcome(owner.shard, operation, proposed) {
+            // No client can tell an empty account from one that its shard does not know yet.
+            Err(StoreError::Unknown) => Err(StoreError::Unavailable),
+            made => made.map(drop),
+        }
     }
 }
 
@@ -121,7 +125,7 @@ fn outcome(shard: GroupId, operation: OperationId, proposed: Result<Reply, Propo
         Err(ProposeError::DiskFull) => Err(StoreError::DiskFull),
         Err(error) => {
             tracing::warn!(%operation, %shard, %error, "mailbox change abandoned");
-            Err(StoreError::Unavailable)
+            Err(if error == ProposeError::Unknown { StoreError::Unknown } else { StoreError::Unavailable })
         }
     }
 }

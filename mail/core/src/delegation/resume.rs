@@ -57,7 +57,7 @@ pub(super) fn resuming(shard: Box<dyn Shard>, mut work: Box<dyn ResumableWork>, 
 
 /// Whether another replica, or a later attempt, may do better.
 pub(super) fn is_passing(error: StoreError) -> bool {
-    matches!(error, StoreError::Unavailable | StoreError::NoQuorum)
+    error.is_temporary()
 }
 
 async fn is_readable_by(shard: &dyn Shard, deadline: Instant) -> bool {

@@ -72,7 +72,7 @@ fn items(command: &MailboxCommand) -> u64 {
             Salvaged::Removed(items) => items.len() as u64,
             _ => 1,
         },
-        Reap { .. } | ReapPart { .. } | UndoCopy { .. } | ExpireRetained { .. } | ForgetUploads => u64::MAX,
+        Reap { .. } | ReapPart { .. } | UndoParts { .. } | ExpireRetained { .. } | ForgetUploads => u64::MAX,
         _ => 1,
     }
 }

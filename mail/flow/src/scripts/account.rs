@@ -132,6 +132,7 @@ fn refused(error: StoreError) -> ScriptError {
     match error {
         StoreError::Exceeded(limit) => ScriptError::Invalid(limit.to_string()),
         StoreError::Limit => ScriptError::TooLarge,
+        StoreError::Unknown => ScriptError::Unknown,
         _ => ScriptError::Unavailable,
     }
 }

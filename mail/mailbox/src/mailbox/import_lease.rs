@@ -133,7 +133,7 @@ impl LeaseTerm {
                 break result;
             }
         };
-        if !matches!(result, Err(StoreError::Unavailable | StoreError::NoQuorum)) {
+        if !result.as_ref().is_err_and(|error| error.is_temporary()) {
             self.0.lock().undecided -= 1;
         }
         result

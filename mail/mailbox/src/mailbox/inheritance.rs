@@ -64,7 +64,7 @@ impl Mailboxes {
     /// `Limit` when the account has too many ACLs; else as [`Mailboxes::change`].
     pub async fn inherit_acl(&self, owner: &Account, parent: FolderId, folder: FolderId) -> Result<(), StoreError> {
         let copied = timeout(PROPOSAL_DEADLINE, Box::pin(self.retry_copy_acl(owner, parent, folder))).await;
-        copied.unwrap_or(Err(StoreError::Unavailable))
+        copied.unwrap_or(Err(StoreError::Unknown))
     }
 
     async fn retry_copy_acl(&self, owner: &Account, parent: FolderId, folder: FolderId) -> Result<(), StoreError> {

@@ -30,6 +30,7 @@ pub mod signals;
 pub mod snapshots;
 pub mod sort_cache;
 pub mod source;
+pub mod undo;
 pub mod write_queue;
 
 pub use body_stream::BodyStream;
@@ -169,6 +170,11 @@ impl Mailboxes {
     /// Reports what users do with their mail to the built-in spam filter.
     pub fn observed_by(self, observer: Arc<dyn Observer>) -> Mailboxes {
         Mailboxes { observer: Some(observer), ..self }
+    }
+
+    /// A handle for changes that say nothing about what the user takes for junk.
+    pub fn unobserved(&self) -> Mailboxes {
+        Mailboxes { trainer: None, observer: None, ..self.clone() }
     }
 
     /// Carries out a change behind those that were asked for before.

@@ -2,17 +2,18 @@
 //! the mail of everybody else in the shard gets its turn.
 //!
 //! STORE, MOVE and EXPUNGE act message by message, so their parts stand alone (RFC 6851 section 3.3). A COPY or MULTIAPPEND is all or
-//! nothing: its parts are remembered until the last, and undone when one fails ([`model::mailbox::copy_part`]).
+//! nothing: its parts are remembered until the last, and undone when one fails ([`super::undo`]).
 
-use super::{Mailboxes, reaper};
+use super::Mailboxes;
+use super::undo::{self, Made};
 use crate::limits::{APPENDED_AT_ONCE_MAX, FILES_PER_ENTRY, FLAGS_PER_ENTRY};
-use mail_core::accounts::{Account, Proposer};
+use mail_core::accounts::Account;
 use mail_core::delegation::Query;
 use mail_core::replication::format::supports;
 use model::directory::quota::Usage;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
 use model::mailbox::{MailboxCommand, NewMessage, view};
-use model::{AccountId, Feature, FolderId, OperationId, Read, ReadError, Reply, Uid, UidSet};
+use model::{AccountId, Feature, FolderId, Read, ReadError, Reply, Uid, UidSet};
 use protocols::imap::store::{Copied, Limit, StoreError};
 use serde::{Deserialize, Serialize};
 
@@ -100,19 +101,20 @@ pub struct Transfer {
     pub remove: bool,
 }
 
-/// Copies or moves part after part; `change` brings one command into the log.
+/// Copies or moves part after part; `change` brings one command into the log. A MOVE that fails after its first part
+/// returns what it has moved, as partial.
 ///
 /// # Errors
-/// As `change`. A COPY is then undone, by the shard's leader if it cannot be done here.
+/// As `change`, once a COPY is undone; `Unknown` if some of its copies are left.
 pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
-    proposer: &Proposer,
+    mailboxes: &Mailboxes,
     owner: &Account,
     transfer: Transfer,
     parts: Vec<UidSet>,
     change: impl Fn(MailboxCommand) -> F,
 ) -> Result<Copied, StoreError> {
     let Transfer { source, destination, remove } = transfer;
-    let account = owner.id;
+    let (account, proposer) = (owner.id, &mailboxes.proposer);
     let copy = (!remove && parts.len() > 1).then(|| proposer.operation());
     if copy.is_some() && !supports(&proposer.cluster, Feature::CopyParts).await.map_err(|_| StoreError::Unavailable)? {
         // A node of the release before does not know parts of a COPY: one entry, as there.
@@ -120,7 +122,7 @@ pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
         return copied(change(MailboxCommand::Copy { account, source, destination, uids, remove }).await?);
     }
     let last = parts.len().saturating_sub(1);
-    let mut all = Copied { uidvalidity: 0, pairs: Vec::new() };
+    let mut all = Copied::default();
     for (at, uids) in parts.into_iter().enumerate() {
         let command = match copy {
             None => MailboxCommand::Copy { account, source, destination, uids, remove },
@@ -135,11 +137,12 @@ pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
                 all.uidvalidity = done.uidvalidity;
                 all.pairs.extend(done.pairs);
             }
-            (Err(error), Some(copy)) => {
-                reaper::start_undo(proposer.clone(), owner.shard, account, copy);
-                return Err(error);
+            (Err(error), Some(whole)) => {
+                let made = Made { whole, folder: destination, uids: all.pairs.iter().map(|pair| pair.1).collect() };
+                return Err(undo::after(error, mailboxes, owner, made).await);
             }
-            (Err(error), None) => return Err(error),
+            (Err(error), None) if all.pairs.is_empty() => return Err(error),
+            (Err(_), None) => return Ok(Copied { is_partial: true, ..all }),
         }
     }
     Ok(all)
@@ -148,7 +151,8 @@ pub async fn transfer<F: Future<Output = Result<Reply, StoreError>> + Send>(
 /// Appends all messages or none; returns the folder's UIDVALIDITY and their UIDs in order.
 ///
 /// # Errors
-/// As [`Mailboxes::change`]; `Exceeded` for more than one entry while a node has a release that does not know parts.
+/// As [`Mailboxes::change`]; `Unknown` if only the first parts are stored; `Exceeded` for more than one entry while a
+/// node has a release that does not know parts.
 pub async fn append(
     mailboxes: &Mailboxes,
     owner: &Account,
@@ -174,11 +178,16 @@ pub async fn append(
     for (at, part) in messages.chunks(FILES_PER_ENTRY).enumerate() {
         let (order, messages) = (order(at, last), part.to_vec());
         let command = MailboxCommand::AppendPart { account, folder, whole, order, messages };
-        let done = mailboxes.change_unordered(owner, command).await.and_then(appended);
-        let uids;
-        (uidvalidity, uids) =
-            done.inspect_err(|_| reaper::start_undo(proposer.clone(), owner.shard, account, whole))?;
-        all.extend(uids);
+        match mailboxes.change_unordered(owner, command).await.and_then(appended) {
+            Ok((validity, uids)) => {
+                uidvalidity = validity;
+                all.extend(uids);
+            }
+            Err(error) => {
+                let made = Made { whole, folder, uids: all.into_iter().collect() };
+                return Err(undo::after(error, mailboxes, owner, made).await);
+            }
+        }
     }
     Ok((uidvalidity, all))
 }
@@ -221,21 +230,10 @@ fn order(at: usize, last: usize) -> PartOrder {
 fn copied(reply: Reply) -> Result<Copied, StoreError> {
     match reply {
         Reply::Copied { uidvalidity, from, to, .. } => {
-            Ok(Copied { uidvalidity, pairs: from.iter().zip(to.iter()).collect() })
+            Ok(Copied { uidvalidity, pairs: from.iter().zip(to.iter()).collect(), is_partial: false })
         }
         _ => Err(StoreError::Internal),
     }
-}
-
-/// Whether a COPY whose latest part was proposed at `at` (UTC milliseconds) has lost its session.
-pub fn is_abandoned(at: u64, now: u64) -> bool {
-    now.saturating_sub(at) > crate::limits::COPY_ABANDONED_AFTER.as_millis() as u64
-}
-
-/// Abandoned COPYs of a shard.
-pub fn abandoned(from: &dyn Read, now: u64) -> Result<Vec<(AccountId, OperationId)>, ReadError> {
-    let unfinished = model::mailbox::copy_part::unfinished_copies(from)?;
-    Ok(unfinished.into_iter().filter(|(_, _, row)| is_abandoned(row.at, now)).map(|(a, copy, _)| (a, copy)).collect())
 }
 
 #[cfg(test)]
@@ -265,21 +263,5 @@ mod tests {
     fn parts_are_first_middle_and_last() {
         assert_eq!([0, 1, 2].map(|at| order(at, 2)), [PartOrder::First, PartOrder::Middle, PartOrder::Last]);
         assert_eq!([0, 1].map(|at| order(at, 1)), [PartOrder::First, PartOrder::Last]);
-    }
-
-    #[test]
-    fn a_copy_is_abandoned_when_no_part_comes_for_a_while() {
-        let mut sample = Sample::new();
-        sample.append("INBOX", &["one", "two"]);
-        let folder = |name| folder_id(sample.rows(), sample.account, name).unwrap().unwrap();
-        let (source, destination) = (folder("INBOX"), folder("Archive"));
-        let (uids, copy) = (UidSet::from_ranges([(1, 1)]), OperationId([3; 16]));
-        let part = CopyPart { source, destination, uids, copy, order: PartOrder::First };
-        sample.apply(MailboxCommand::CopyPart { account: sample.account, part });
-        let rows = model::mailbox::copy_part::unfinished_copies(sample.rows()).unwrap();
-        let at = rows[0].2.at;
-        assert!(abandoned(sample.rows(), at + 1_000).unwrap().is_empty());
-        let later = at + 2 * crate::limits::COPY_ABANDONED_AFTER.as_millis() as u64;
-        assert_eq!(abandoned(sample.rows(), later).unwrap(), [(sample.account, copy)]);
     }
 }

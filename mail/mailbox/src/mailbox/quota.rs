@@ -144,11 +144,12 @@ impl Mailboxes {
             let operation = self.proposer().operation();
             match propose_until(cluster, GroupId::DIRECTORY, operation, command, PROPOSAL_DEADLINE).await {
                 Ok(Reply::Done) => {}
+                Err(cluster::ProposeError::Unknown) => return Err(StoreError::Unknown),
                 _ => return Err(StoreError::Unavailable),
             }
         }
         // The copy here has the change when this returns.
-        cluster.read(GroupId::DIRECTORY).await.map(drop).map_err(|_| StoreError::Unavailable)
+        cluster.read(GroupId::DIRECTORY).await.map(drop).map_err(|_| StoreError::Unknown)
     }
 
     /// As [`Self::quota`]; `None` when nothing is limited.

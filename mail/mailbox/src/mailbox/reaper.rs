@@ -1,5 +1,5 @@
-//! Takes away what deleted folders and failed COPYs left, a bounded piece per log entry, behind the acknowledgement.
-//! Started after every DELETE and failed COPY; `upkeep::reaper` finishes what a crash interrupts.
+//! Takes away what deleted folders left, a bounded piece per log entry, behind the acknowledgement.
+//! Started after every DELETE; `upkeep::reaper` finishes what a crash interrupts.
 
 use crate::limits::{FILES_PER_ENTRY, PROPOSAL_DEADLINE, REAP_RETRY_WAIT};
 use cluster::Cluster;
@@ -8,7 +8,7 @@ use mail_core::replication::format::supports_if_known;
 use mail_core::replication::propose::propose_until;
 use mail_core::replication::rules::by_latest_rules;
 use model::mailbox::MailboxCommand;
-use model::{AccountId, Feature, GroupId, OperationId, Reply};
+use model::{AccountId, Feature, GroupId, Reply};
 
 /// Reaps in the background until nothing of the account is left to reap.
 pub fn start(proposer: Proposer, shard: GroupId, account: AccountId) {
@@ -26,13 +26,6 @@ pub(crate) async fn next_step(cluster: &Cluster, account: AccountId) -> MailboxC
     } else {
         MailboxCommand::Reap { account }
     }
-}
-
-/// Undoes a failed COPY in the background. What cannot be done here is left to `upkeep::reaper`.
-pub fn start_undo(proposer: Proposer, shard: GroupId, account: AccountId, copy: OperationId) {
-    cluster::runtime::spawn(async move {
-        repeat(&proposer, shard, MailboxCommand::UndoCopy { account, copy }).await;
-    });
 }
 
 /// Proposes `command` until it says that nothing is left to do.

@@ -149,7 +149,7 @@ impl Mailboxes {
         edit: impl Fn(&mut Acl),
     ) -> Result<(), StoreError> {
         let attempts = Box::pin(self.retry_change_acl(owner, actor, folder, other, edit));
-        timeout(PROPOSAL_DEADLINE, attempts).await.unwrap_or(Err(StoreError::Unavailable))
+        timeout(PROPOSAL_DEADLINE, attempts).await.unwrap_or(Err(StoreError::Unknown))
     }
 
     async fn retry_change_acl(

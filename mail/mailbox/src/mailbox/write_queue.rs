@@ -37,7 +37,7 @@ impl OrderedChanges for Unsupervised {
         command: MailboxCommand,
     ) -> BoxFuture<'static, Result<Reply, StoreError>> {
         let outcome = spawn(carry_out(self.0.clone(), Arc::new(owner.clone()), operation, command));
-        outcome.map(|outcome| outcome.unwrap_or(Err(StoreError::Unavailable))).boxed()
+        outcome.map(|outcome| outcome.unwrap_or(Err(StoreError::Unknown))).boxed()
     }
 }
 

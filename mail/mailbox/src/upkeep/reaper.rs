@@ -1,12 +1,12 @@
 //! Finishes the cleanup that a crash or a change of leader interrupted: deleted folders, abandoned COPYs, expired uploads.
 
-use crate::mailbox::parts;
 use crate::mailbox::reaper::{reap, repeat};
+use crate::mailbox::undo;
 use cluster::runtime::blocking;
 use mail_core::accounts::Proposer;
 use mail_core::runner::Outcome;
 use model::mailbox::{MailboxCommand, upload};
-use model::{AccountId, GroupId, Read, ReadError, key};
+use model::{AccountId, Feature, GroupId, Read, ReadError, key};
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
@@ -23,14 +23,17 @@ pub async fn resume(proposer: &Proposer, shard: GroupId) -> Outcome {
 pub async fn undo_abandoned(proposer: &Proposer, shard: GroupId) -> Outcome {
     let view = proposer.cluster.read(shard).await?;
     let Some(now) = proposer.clock.trusted_now() else { return Ok(()) };
-    let look = move || Ok::<_, ReadError>((parts::abandoned(&view, now)?, upload::any_over(&view, now)?));
+    let look = move || Ok::<_, ReadError>((undo::abandoned(&view, now)?, upload::any_over(&view, now)?));
     let (copies, are_uploads_over) = blocking(look).await??;
     if are_uploads_over {
         repeat(proposer, shard, MailboxCommand::ForgetUploads).await;
     }
-    for (account, copy) in copies {
-        tracing::info!(%shard, ?account, %copy, "rolling back a COPY or MULTIAPPEND whose session was lost");
-        repeat(proposer, shard, MailboxCommand::UndoCopy { account, copy }).await;
+    if !proposer.cluster.supports_stale(Feature::LastPlaces) {
+        return Ok(());
+    }
+    for (account, whole) in copies {
+        tracing::info!(%shard, ?account, %whole, "removing the spare copies of a command whose session was lost");
+        repeat(proposer, shard, MailboxCommand::UndoParts { account, whole }).await;
     }
     Ok(())
 }

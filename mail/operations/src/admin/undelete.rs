@@ -338,7 +338,7 @@ fn failed(error: StoreError) -> AdminError {
             AdminError::refused("the mail exceeds the quota").remedy("select less, or raise it: mailnode quota set")
         }
         StoreError::Cannot => AdminError::refused("not a valid folder name or message ID"),
-        StoreError::Unavailable => no_leader(),
+        StoreError::Unavailable | StoreError::Unknown => no_leader(),
         other => AdminError::unavailable(other.to_string()),
     }
 }

@@ -284,6 +284,13 @@ impl Snapshot {
         applied
     }
 
+    /// Removes messages that the session itself has taken out of the mailbox.
+    pub fn expunge(&mut self, uids: &UidSet) -> Applied {
+        let mut applied = Applied::default();
+        self.remove(uids, &mut applied);
+        applied
+    }
+
     fn differs(&self, state: &MessageState) -> bool {
         self.position(state.uid).and_then(|at| self.messages.get(at)).is_some_and(|known| known != state)
     }

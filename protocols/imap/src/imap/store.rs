@@ -197,7 +197,7 @@ pub enum Request {
         /// Target mailbox; [`StoreError::NonExistent`] becomes `[TRYCREATE]`.
         to: String,
     },
-    /// Move messages, all or none (RFC 6851). → [`Reply::Copied`].
+    /// Move messages (RFC 6851). → [`Reply::Copied`].
     Move {
         /// Source.
         folder: FolderId,
@@ -478,6 +478,8 @@ pub struct Copied {
     pub uidvalidity: u32,
     /// `(source, target)`, sorted by source.
     pub pairs: Vec<(Uid, Uid)>,
+    /// A MOVE has failed after these. Some more may have moved.
+    pub is_partial: bool,
 }
 
 /// Answer to [`Request::Fetch`].

@@ -57,4 +57,6 @@ pub enum CloseReason {
     TooLarge,
     /// The client speaks HTTP.
     Http,
+    /// A change may have been made, so neither OK nor NO would be true.
+    UnknownOutcome,
 }

@@ -30,9 +30,12 @@ pub enum ScriptError {
     /// The compiler refused the script: its messages with line numbers, for people.
     #[error("{0}")]
     Invalid(String),
-    /// No answer in time, no quorum, or an outcome that is unknown (I8, I10).
+    /// No answer in time, or no quorum (I10).
     #[error("temporarily unavailable")]
     Unavailable,
+    /// The change may have been made, or may yet be (I8).
+    #[error("the outcome is unknown")]
+    Unknown,
 }
 
 /// The scripts of one account. Changes are durable when their future completes (I1).

@@ -370,6 +370,10 @@ impl Session {
             ScriptError::TooLarge => ("QUOTA/MAXSIZE", &*too_large),
             ScriptError::Invalid(reason) => ("", reason.as_str()),
             ScriptError::Unavailable => ("TRYLATER", "Cannot read or change scripts right now, try again later"),
+            ScriptError::Unknown => {
+                let text = "The outcome of the command is unknown, reconnect and check";
+                return self.bye("TRYLATER", text, CloseReason::UnknownOutcome);
+            }
         };
         finish("NO", code, text, &mut self.output);
     }

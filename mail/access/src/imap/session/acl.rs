@@ -43,7 +43,7 @@ impl MailboxSession {
                 };
                 let actor = self.user()?.id;
                 self.mailboxes.change_acl(&owner, actor, folder, &other, edit).await?;
-                self.mailboxes.note_sharing(&owner, &other, folder).await?;
+                self.mailboxes.note_sharing(&owner, &other, folder).await.map_err(StoreError::after_a_change)?;
                 Ok(Reply::Done)
             }
         }

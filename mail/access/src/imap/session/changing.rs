@@ -62,14 +62,17 @@ impl MailboxSession {
         }
         if remove && !is_one_step {
             let moved = copied.pairs.iter().map(|pair| pair.0).collect();
-            cross_account_copy::remove(&self.mailboxes, (&*owner, source), moved).await?;
+            cross_account_copy::remove(&self.mailboxes, (&*owner, source), moved)
+                .await
+                .map_err(StoreError::after_a_change)?;
         }
         Ok(Reply::Copied(copied))
     }
 
     pub(super) async fn expunge(&self, folder: FolderId, uids: UidSet) -> Answer {
-        for uids in self.parts(folder, uids, PartOf::Files).await? {
-            self.done(|account| MailboxCommand::Expunge { account, folder, uids: Some(uids) }).await?;
+        for (before, uids) in self.parts(folder, uids, PartOf::Files).await?.into_iter().enumerate() {
+            let expunge = |account| MailboxCommand::Expunge { account, folder, uids: Some(uids) };
+            self.done(expunge).await.map_err(after_steps(before))?;
         }
         Ok(Reply::Done)
     }
@@ -102,9 +105,9 @@ impl MailboxSession {
             return Ok(None);
         }
         let mut all = Stored::default();
-        for (mode, flags) in steps {
+        for (before, (mode, flags)) in steps.into_iter().enumerate() {
             let storing = Storing { uids: uids.clone(), mode, flags, unchanged_since: unchanged_since.take() };
-            let stored = self.store_step(folder, storing).await?;
+            let stored = self.store_step(folder, storing).await.map_err(after_steps(before))?;
             uids = uids.without(stored.modified.iter().copied());
             let modified = [all.modified, stored.modified.clone()].concat();
             all = Stored { modified, keywords: stored.keywords.clone().or(all.keywords), ..stored };
@@ -130,7 +133,8 @@ impl MailboxSession {
                     keywords: flags.keywords.clone(),
                     unchanged_since,
                 })
-                .await?;
+                .await
+                .map_err(after_steps(done.len()))?;
             let model::Reply::Stored { changed, modified, keywords, modseq } = stored else {
                 return Err(StoreError::Internal);
             };
@@ -140,7 +144,11 @@ impl MailboxSession {
         let modseq = done.last().map(|done| done.modseq);
         let mut stored = match views::stored_as_replied(&done) {
             Some(stored) => stored,
-            None => self.read_after(folder, modseq, READ_PATIENCE, StoredStates { folder, done }).await?,
+            None => {
+                let states = self.read_after(folder, modseq, READ_PATIENCE, StoredStates { folder, done }).await;
+                // The flags are stored, but an OK would have to name them.
+                states.map_err(|_| StoreError::Unknown)?
+            }
         };
         self.selected.iter_mut().for_each(|selected| selected.stored = modseq);
         stored.keywords = views::if_other(table, &self.keywords_known(folder));
@@ -167,16 +175,19 @@ impl MailboxSession {
         states.retain(|state| state.modseq <= since);
         let is_seen = asked.marks_as_seen().filter(|_| rights.contains(Rights::SEEN));
         let uids: UidSet = states.iter().map(|state| state.uid).collect();
-        let mut stored = match self.store_flags(folder, rights & !Rights::SEEN, Storing { uids, ..asked }).await? {
+        let stored = self.store_flags(folder, rights & !Rights::SEEN, Storing { uids, ..asked }).await?;
+        let failed = after_steps(usize::from(stored.is_some()));
+        let mut stored = match stored {
             Some(stored) => stored,
             None if is_seen.is_some() => Stored { states, ..Stored::default() },
             None => return Err(StoreError::NotPermitted),
         };
         let uids: UidSet = stored.states.iter().map(|state| state.uid).collect();
         let seen = match is_seen {
-            Some(is_seen) => self.mark_for_guest(guest, (&*self.owner()?, folder), (&uids, is_seen)).await?,
-            None => self.read(SeenBy { folder, guest }).await?,
+            Some(is_seen) => self.mark_for_guest(guest, (&*self.owner()?, folder), (&uids, is_seen)).await,
+            None => self.read(SeenBy { folder, guest }).await,
         };
+        let seen = seen.map_err(failed)?;
         seen.mark(&mut stored.states);
         stored.modified.extend(modified);
         stored.modified.sort_unstable();
@@ -205,6 +216,11 @@ impl MailboxSession {
             tracing::warn!(%error, "failed to mark new messages as seen in another user's mailbox");
         }
     }
+}
+
+/// What an error means for a command of which so many steps were carried out before.
+fn after_steps(steps: usize) -> impl Fn(StoreError) -> StoreError {
+    move |error| if steps == 0 { error } else { error.after_a_change() }
 }
 
 impl Storing {

@@ -56,8 +56,9 @@ impl MailboxActors {
     }
 
     async fn ask(self, owner: Account, operation: OperationId, command: MailboxCommand) -> Result<Reply, StoreError> {
+        let mut failure = StoreError::Unavailable;
         for _ in 0..ACTOR_LOSSES_MAX {
-            let actor = self.registry.actor(&owner, &self.proposer).ok_or(StoreError::Unavailable)?;
+            let actor = self.registry.actor(&owner, &self.proposer).ok_or(failure)?;
             let (answer, outcome) = oneshot::channel();
             let message = Message::Change { operation, command: command.clone(), answer };
             if actor.send_message(message).is_err() {
@@ -67,8 +68,10 @@ impl MailboxActors {
             if let Ok(outcome) = outcome.await {
                 return outcome;
             }
+            // The lost actor may have proposed it.
+            failure = StoreError::Unknown;
         }
-        Err(StoreError::Unavailable)
+        Err(failure)
     }
 }
 

@@ -130,7 +130,7 @@ pub fn contacts(
 
 fn script_error(error: ScriptError) -> AdminError {
     match error {
-        ScriptError::Unavailable => in_words(StoreError::Unavailable),
+        ScriptError::Unavailable | ScriptError::Unknown => in_words(StoreError::Unavailable),
         error => refused(error.to_string().replace("\r\n", "; ")),
     }
 }

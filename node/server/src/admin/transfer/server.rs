@@ -443,7 +443,7 @@ fn names(labels: Labels) -> FlagNames {
 /// What prevents a transfer, for the operator.
 pub(super) fn in_words(error: StoreError) -> AdminError {
     match error {
-        StoreError::Unavailable | StoreError::NoQuorum => AdminError::unavailable(
+        error if error.is_temporary() => AdminError::unavailable(
             "the mailbox is temporarily unavailable; see: mailnode status. Run the command again later to resume",
         ),
         StoreError::DiskFull => AdminError::unavailable("a node's disk is nearly full"),

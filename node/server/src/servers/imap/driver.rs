@@ -1,6 +1,6 @@
 //! One session: feeds the machine, does what it wants, and waits for what comes next with as little memory as possible.
 
-use super::progress::{WORKING, is_due, with_notices};
+use super::progress::{WORKING, is_due, to_the_end, with_notices};
 use crate::limits::sessions::{IMAP_COMMAND_GRACE, LOGIN_TIME_MAX};
 use crate::limits::{IMAP_IDLE_NOTICE_INTERVAL, IMAP_IDLE_TIMEOUT};
 use crate::net::{Connection, SessionContext, SessionEnd, SessionSummary, Transport, Waited};
@@ -271,6 +271,7 @@ impl Driver {
         let opened = self.name_account(&mut request);
         let Driver { store, transport, .. } = &mut *self;
         let mut answer = match &opened {
+            Ok(_) if may_take_several_entries(&request) => to_the_end(store.answer(request), transport).await?,
             Ok(_) => with_notices(store.answer(request), transport).await?,
             Err(error) => Err(refusal(*error)),
         };
@@ -430,6 +431,13 @@ fn refusal(error: AuthError) -> StoreError {
         AuthError::AppPassword => StoreError::AppPassword,
         AuthError::Unavailable => StoreError::Unavailable,
     }
+}
+
+fn may_take_several_entries(request: &Request) -> bool {
+    use Request::*;
+    let changes_messages =
+        matches!(request, AppendCommit { .. } | Store { .. } | Copy { .. } | Move { .. } | Expunge { .. });
+    changes_messages || matches!(request, Create { .. } | Rename { .. } | Acl { .. } | SetMetadata { .. })
 }
 
 /// Whether the answer takes a log entry or longer, so that what was written before should not wait for it.

@@ -50,6 +50,17 @@ pub(super) async fn with_notices<T>(work: impl Future<Output = T>, client: &mut 
     }
 }
 
+/// As [`with_notices`], but the work goes on when its client is gone. A client that comes back would otherwise find a
+/// part of a COPY, and could not know whether that part will stay.
+pub(super) async fn to_the_end<T>(work: impl Future<Output = T>, client: &mut impl Noticed) -> io::Result<T> {
+    let mut work = std::pin::pin!(work);
+    let done = with_notices(&mut work, client).await;
+    if done.is_err() {
+        work.await;
+    }
+    done
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -92,5 +103,16 @@ mod tests {
         assert!(began.elapsed() < WORKING_NOTICE_INTERVAL, "one that may have hung up is asked at once");
         assert_eq!(gone.unwrap_err().kind(), io::ErrorKind::BrokenPipe);
         assert!(ended.is_cancelled());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_change_goes_on_when_its_client_is_gone() {
+        let mut is_done = false;
+        let change = async {
+            sleep_until(Instant::now() + 4 * WORKING_NOTICE_INTERVAL).await;
+            is_done = true;
+        };
+        let gone = to_the_end(change, &mut Client { patience: 0, parting: true }).await;
+        assert!(gone.is_err() && is_done);
     }
 }

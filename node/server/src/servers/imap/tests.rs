@@ -5,7 +5,8 @@ use mail::imap::views;
 use mail::mailbox::parts::{Transfer, transfer};
 use model::UidSet;
 use model::mailbox::view;
-use protocols::imap::store::StoreError;
+use protocols::imap::store::{Copied, StoreError};
+use std::collections::BTreeSet;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt};
 
@@ -447,36 +448,85 @@ async fn a_client_hears_every_two_minutes_while_it_idles_and_not_otherwise() {
     node.shut_down().await;
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_copy_that_fails_half_way_leaves_the_destination_as_it_was() {
-    let node = Node::start().await;
+/// Copies or moves two messages in two parts, of which the second fails with `error` after `meanwhile`. Returns the
+/// outcome, and how many messages the destination has then.
+async fn fail_half_way(
+    node: &Node,
+    remove: bool,
+    meanwhile: &[&str],
+    error: StoreError,
+) -> (Result<Copied, StoreError>, usize) {
     let mut client = node.login().await;
-    for _ in 0..2 {
-        client.append("INBOX", "", "Subject: x\r\n\r\n").await;
+    for subject in ["one", "two"] {
+        client.append("INBOX", "", &message(subject, "text")).await;
     }
-    let (mailboxes, owner) = (&node.mailboxes, &node.owner);
-    let account = owner.id;
+    client.ok("SELECT INBOX").await;
+    let (mailboxes, owner, account) = (&node.mailboxes, &node.owner, node.owner.id);
     let folder = async |name| {
         let found = mailboxes.read(owner.shard, move |from| views::folder_id(from, account, name)).await;
         found.unwrap().unwrap()
     };
     let (source, destination) = (folder("INBOX").await, folder("Archive").await);
-    let copied = async || {
-        let states = mailboxes.read(owner.shard, move |from| view::states(from, account, destination)).await;
-        states.unwrap().len()
-    };
-    let calls = AtomicUsize::new(0);
+
+    let (calls, client) = (AtomicUsize::new(0), &tokio::sync::Mutex::new(client));
     let change = |command| {
         let call = calls.fetch_add(1, Relaxed);
-        async move { if call == 0 { mailboxes.change(owner, command).await } else { Err(StoreError::Limit) } }
+        async move {
+            if call == 0 {
+                return mailboxes.change(owner, command).await;
+            }
+            for command in meanwhile {
+                client.lock().await.ok(command).await;
+            }
+            Err(error)
+        }
     };
-    let parts = [1, 2].map(|uid| UidSet::from_ranges([(uid, uid)])).to_vec();
-    let failed = transfer(mailboxes.proposer(), owner, Transfer { source, destination, remove: false }, parts, change);
-    assert_eq!((failed.await.err(), calls.load(Relaxed)), (Some(StoreError::Limit), 2));
-    // What the first part copied is removed behind the answer.
-    while copied().await > 0 {
-        tokio::task::yield_now().await;
+    let parts = [1, 2].map(|uid| UidSet::range(uid, uid)).to_vec();
+    let outcome = transfer(mailboxes, owner, Transfer { source, destination, remove }, parts, change).await;
+
+    let left = mailboxes.read(owner.shard, move |from| view::states(from, account, destination)).await;
+    (outcome, left.unwrap().len())
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_copy_that_fails_half_way_is_refused_only_if_the_destination_is_as_it_was() {
+    let emptying = ["STORE 1:* +FLAGS.SILENT (\\Deleted)", "EXPUNGE"];
+    for (meanwhile, error, expected) in [
+        (&[][..], StoreError::Limit, (Some(StoreError::Limit), 0)),
+        (&emptying[..], StoreError::Gone, (Some(StoreError::Unknown), 1)),
+        (&[][..], StoreError::Unknown, (Some(StoreError::Unknown), 1)),
+    ] {
+        let node = Node::start().await;
+        let (outcome, left) = fail_half_way(&node, false, meanwhile, error).await;
+        assert_eq!((outcome.err(), left), expected);
+        node.shut_down().await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_move_that_fails_half_way_names_what_it_has_moved() {
+    let node = Node::start().await;
+    let (outcome, left) = fail_half_way(&node, true, &[], StoreError::Unavailable).await;
+    let moved = outcome.unwrap();
+    assert_eq!((moved.pairs, moved.is_partial, left), (vec![(1, 1)], true, 1));
+    node.shut_down().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_large_inbox_is_renamed_in_parts() {
+    let node = Node::start().await;
+    let mut client = node.login().await;
+    append_many(&mut client, 301).await;
+    client.ok("CREATE INBOX/child").await;
+    assert!(client.command("RENAME INBOX Sent").await.1.starts_with("NO [ALREADYEXISTS]"));
+    client.ok("RENAME inbox old/2026").await;
+
+    assert!(has(&client.ok("STATUS INBOX (MESSAGES UIDNEXT)").await, "MESSAGES 0 UIDNEXT 302"));
+    client.ok("STATUS INBOX/child (MESSAGES)").await;
+    client.ok("SELECT old/2026").await;
+    let fetched = client.ok("FETCH 1:* (MODSEQ)").await;
+    let entries = BTreeSet::from_iter(fetched.iter().filter_map(|line| Some(line.split_once("MODSEQ (")?.1)));
+    assert_eq!((fetched.iter().filter(|line| line.contains("FETCH")).count(), entries.len()), (301, 3));
     node.shut_down().await;
 }
 

@@ -201,6 +201,7 @@ fn end(reason: CloseReason) -> SessionEnd {
     match reason {
         CloseReason::Logout => SessionEnd::Quit,
         CloseReason::Shutdown => SessionEnd::Stopped,
+        CloseReason::UnknownOutcome => SessionEnd::Refused("unknown outcome of a change"),
         CloseReason::Timeout => SessionEnd::TimedOut,
         CloseReason::TooManyErrors => SessionEnd::Refused("too many errors"),
         CloseReason::TooLarge => SessionEnd::Refused("script or line too large"),

@@ -1,6 +1,7 @@
 //! COPY (RFC 9051 section 6.4.7) and MOVE (RFC 6851).
 
 use super::step::{Finish, News, Step, call};
+use super::sync;
 use crate::imap::core::Core;
 use crate::imap::encode;
 use crate::imap::parser::command::Addressing;
@@ -53,7 +54,14 @@ fn moved(core: &mut Core, copied: &Copied) -> Step {
     if !code.is_empty() {
         core.line(&format!("OK {code} Moved UIDs."));
     }
-    Finish::ok("MOVE completed").news(News::AskWithModSeq).into()
+    let Some(snapshot) = core.selected.as_mut().filter(|_| copied.is_partial) else {
+        return Finish::ok("MOVE completed").news(News::AskWithModSeq).into();
+    };
+
+    // Without a quorum, the store cannot say what has left.
+    let applied = snapshot.expunge(&copied.pairs.iter().map(|pair| pair.0).collect());
+    let finish = Finish::no("", "Only some of the messages were moved, check both mailboxes").news(News::Ask);
+    sync::tell(core, applied, Box::new(move |_| finish.into()))
 }
 
 /// ```text
@@ -97,7 +105,10 @@ mod tests {
     #[test]
     fn copyuid_keeps_the_order_and_folds_runs() {
         let pairs = vec![(1, 11), (2, 12), (3, 14), (5, 15), (6, 10), (7, 9)];
-        assert_eq!(copyuid(&Copied { uidvalidity: 9, pairs }), "[COPYUID 9 1:3,5:7 11:12,14:15,10,9]");
+        assert_eq!(
+            copyuid(&Copied { uidvalidity: 9, pairs, is_partial: false }),
+            "[COPYUID 9 1:3,5:7 11:12,14:15,10,9]"
+        );
         assert_eq!(copyuid(&Copied::default()), "");
     }
 }

@@ -61,7 +61,7 @@ impl Replacing {
                 Next::Call(Request::Expunge { folder: self.folder, uids: UidSet::range(self.uid, self.uid) })
             }
             Ok(_) => Next::Finish(Finish::ok("REPLACE completed").news(News::AskWithModSeq)),
-            Err(error) => Next::Finish(Finish::refused(error)),
+            Err(error) => Next::Finish(Finish::refused(error.after_a_change())),
         }
     }
 }

@@ -92,6 +92,12 @@ impl Finish {
         Self { status: "BAD", code: "".into(), text: text.into(), news: News::Hold }
     }
 
+    /// The command may have taken effect (I8). Neither OK nor NO would be true, so the connection ends without them.
+    fn unknown() -> Self {
+        let text = "The outcome of the command is unknown, reconnect and check".into();
+        Self { status: "BYE", code: "[UNAVAILABLE]".into(), text, news: News::Hold }
+    }
+
     /// A command that cannot be parsed.
     pub fn unparsed(error: ParseError) -> Self {
         match error {
@@ -150,7 +156,8 @@ impl Finish {
             StoreError::AppPassword => Self::no("[ALERT]", "This account requires an app password for mail clients"),
             StoreError::UseAttribute => Self::no("[USEATTR]", "Special use not allowed for this mailbox"),
             StoreError::DiskFull => Self::no("[UNAVAILABLE]", "Server disk is full, try again later"),
-            // I8: the outcome may be unknown; the client looks again and finds out.
+            StoreError::Unknown => Self::unknown(),
+            StoreError::Incomplete => Self::no("", "Only a part of the command was carried out, check the mailbox"),
             StoreError::Unavailable => Self::no("[UNAVAILABLE]", "Temporarily unavailable, try again"),
             StoreError::NoQuorum => {
                 Self::no("[UNAVAILABLE]", "Other mail servers are unreachable: mail is read-only, try again later")

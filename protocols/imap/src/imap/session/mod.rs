@@ -394,6 +394,9 @@ impl Session {
 
     /// A command is over, but for news.
     fn finish(&mut self, finish: Finish) {
+        if finish.status == "BYE" {
+            return self.say_goodbye(&format!("BYE {} {}", finish.code, finish.text));
+        }
         if let Some(step) = news::before(&mut self.core, &finish) {
             return self.step(step);
         }

@@ -92,7 +92,7 @@ pub fn set(
             attempt(store, arguments, tries + 1)
         }
         Some(StoreError::DiskFull) => Err(MethodError::new("serverFail", "the server's disk is full")),
-        Some(StoreError::Unavailable | StoreError::NoQuorum | StoreError::Internal) => Err(unknown()),
+        Some(error) if error.is_temporary() || error == StoreError::Internal => Err(unknown()),
         // A limit refuses a whole transaction. Without the vCards, each card gets its own result.
         Some(_) => without_vcards(store, arguments, tries, none),
     })))

@@ -162,7 +162,7 @@ fn refused(error: StoreError) -> Result<SetError, MethodError> {
             SetError::new("tooManyKeywords", format!("a mailbox is limited to {KEYWORDS_PER_FOLDER_MAX} keywords"))
         }
         StoreError::OverQuota | StoreError::DiskFull => SetError::new("overQuota", error.to_string()),
-        StoreError::Unavailable | StoreError::NoQuorum | StoreError::Internal => {
+        StoreError::Unavailable | StoreError::NoQuorum | StoreError::Unknown | StoreError::Internal => {
             let text = "the outcome is unknown: check the Emails before retrying";
             return Err(MethodError::new("serverPartialFail", text));
         }

@@ -204,7 +204,7 @@ fn refused(error: StoreError) -> Result<SetError, MethodError> {
             SetError::new("forbidden", "this role or sortOrder cannot be set until all nodes are upgraded")
         }
         StoreError::DiskFull => SetError::new("overQuota", "the server's disk is full"),
-        StoreError::Unavailable | StoreError::NoQuorum | StoreError::Internal => {
+        StoreError::Unavailable | StoreError::NoQuorum | StoreError::Unknown | StoreError::Internal => {
             let text = "the outcome is unknown: check the mailboxes before retrying";
             return Err(MethodError::new("serverPartialFail", text));
         }
