@@ -59,7 +59,7 @@ enum Order {
 
 #[derive(clap::Args)]
 struct RunArguments {
-    /// set, flags, uids, bank, queue, directory, jmap, copies, absurd or all (all but the last two); may be repeated or parted by commas
+    /// set, flags, uids, bank, queue, directory, jmap, copies, resumes, absurd or all (all but the last three); may be repeated or parted by commas
     #[arg(long, default_value = "all", value_delimiter = ',')]
     workload: Vec<String>,
     /// A kind of fault, a group of them such as kill or partition, all, or none

@@ -1,5 +1,6 @@
 //! A COPY in several entries is all or nothing: after an OK all copies are there, after a refusal none, and after an
-//! unknown outcome all or none, once the leader had time to undo what was left unfinished.
+//! unknown outcome all or none, once the leader had time to undo what was left unfinished. A MULTIAPPEND of unknown
+//! outcome may keep any number, since its messages have no other place (I22).
 
 use super::Verdict;
 use crate::history::{Kind, Operation, Value};
@@ -31,16 +32,16 @@ pub fn is_settled(messages: i64, total: i64) -> bool {
     messages == 0 || messages == total
 }
 
-/// Operations: `copy` with `folder`, giving `copied`; `final-read` giving the number of messages in `source` and `copies`,
-/// a list of folders; `settle`, giving how many `seconds` were waited. `total` messages are in the source.
+/// Operations: `copy` and `append` with `folder`, giving `copied`; `final-read` giving the number of messages in `source`
+/// and `copies`, a list of folders; `settle`, giving how many `seconds` were waited. `total` messages are in the source.
 pub fn check(operations: &[Operation<'_>], total: i64) -> Verdict {
     let mut verdict = Verdict::default();
     let mut copies = BTreeMap::new();
     for operation in operations {
         match (operation.invoke.f, operation.result()) {
-            ("copy", result) => {
+            (command @ ("copy" | "append"), result) => {
                 let Some(folder) = operation.invoke.value.get("folder").int() else { continue };
-                copies.insert(folder, operation.kind());
+                copies.insert(folder, (operation.kind(), command == "append"));
                 verdict.count(name(operation.kind()), 1);
                 let named = result.map(|result| result.get("copied").int().unwrap_or_default());
                 if let Some(named) = named.filter(|named| *named != total) {
@@ -73,7 +74,13 @@ fn name(kind: Kind) -> &'static str {
     }
 }
 
-fn judge(read: &Operation<'_>, result: &Value, copies: &BTreeMap<i64, Kind>, total: i64, verdict: &mut Verdict) {
+fn judge(
+    read: &Operation<'_>,
+    result: &Value,
+    copies: &BTreeMap<i64, (Kind, bool)>,
+    total: i64,
+    verdict: &mut Verdict,
+) {
     let (node, at) = (read.invoke.node + 1, read.invoke.time / 1_000_000);
     let place = format!("(final read at {at} ms, node n{node})");
     let source = result.get("source").int().unwrap_or_default();
@@ -88,11 +95,12 @@ fn judge(read: &Operation<'_>, result: &Value, copies: &BTreeMap<i64, Kind>, tot
         .filter_map(Folder::of)
         .map(|folder| (folder.number, folder.messages))
         .collect();
-    for (number, kind) in copies {
+    for (number, (kind, is_append)) in copies {
         let messages = seen.get(number).copied().unwrap_or_default();
         let wrong = match kind {
             Kind::Ok if messages != total => "acknowledged",
             Kind::Fail if messages != 0 => "refused",
+            Kind::Info | Kind::Invoke if *is_append && messages <= total => continue,
             Kind::Info | Kind::Invoke if !is_settled(messages, total) => "of unknown end",
             _ => continue,
         };

@@ -9,6 +9,7 @@ pub mod deletions;
 pub mod linear;
 pub mod queue;
 pub mod registers;
+pub mod resumes;
 pub mod set;
 pub mod uids;
 pub mod updates;

@@ -72,6 +72,11 @@ impl Mailbox {
         self.judge(answer)
     }
 
+    /// Sends a command whose answer will never be read.
+    pub fn start(&mut self, command: &str) {
+        drop(self.imap.start(command));
+    }
+
     /// A command that changes nothing: its answer, unless it was refused or marked as stale.
     pub fn read(&mut self, command: &str) -> Outcome<Answer> {
         let answer = self.imap.command(command);

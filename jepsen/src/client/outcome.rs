@@ -41,8 +41,8 @@ impl<T> Outcome<T> {
 pub fn of_imap<T>(status: &str, value: T) -> Outcome<T> {
     match status {
         status if status.starts_with("OK") => Outcome::Ok(value),
-        // The node gave up waiting for a majority; the entry may still be in a log.
-        status if status.starts_with("NO [UNAVAILABLE]") || status.starts_with("NO [SERVERBUG]") => {
+        // Every other NO promises that nothing has changed.
+        status if status.starts_with("NO Only ") || status.starts_with("NO [SERVERBUG]") => {
             Outcome::Unknown(status.to_owned())
         }
         status => Outcome::Fail(status.to_owned()),
@@ -85,7 +85,8 @@ mod tests {
     #[test]
     fn only_a_refusal_is_a_refusal() {
         assert_eq!(of_imap("OK done", 1), Outcome::Ok(1));
-        assert!(matches!(of_imap("NO [UNAVAILABLE] later", 1), Outcome::Unknown(_)));
+        assert!(matches!(of_imap("NO [UNAVAILABLE] later", 1), Outcome::Fail(_)));
+        assert!(matches!(of_imap("NO Only some of the messages were moved", 1), Outcome::Unknown(_)));
         assert!(matches!(of_imap("NO [TRYCREATE] no such folder", 1), Outcome::Fail(_)));
         assert!(matches!(of_imap("BAD what", 1), Outcome::Fail(_)));
         assert_eq!(of_data(250, ""), Outcome::Ok(()));

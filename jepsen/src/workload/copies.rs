@@ -1,4 +1,5 @@
-//! *mail-copies*: COPY of a whole folder, or MULTIAPPEND of the same, which are cut into several entries; each new folder has all copies or none.
+//! *mail-copies*: COPY of a whole folder, or MULTIAPPEND of the same, which are cut into several entries; each new folder has all copies or none,
+//! but an interrupted MULTIAPPEND keeps its first parts.
 
 use super::{Worker, Workload, insist, read_everywhere};
 use crate::check::copies::{self, is_settled};
@@ -88,7 +89,7 @@ fn told(answer: &Answer) -> Folders {
 }
 
 /// Small messages in one APPEND (RFC 3502).
-fn append(folder: &str, numbers: impl Iterator<Item = i64>) -> String {
+pub(super) fn append(folder: &str, numbers: impl Iterator<Item = i64>) -> String {
     let mut command = format!("APPEND {folder}");
     for number in numbers {
         // Every fourth number is a large message.
@@ -138,13 +139,18 @@ impl Workload for MailCopies {
 
     fn turn(&self, worker: &mut Worker) {
         let number = self.next.fetch_add(1, Ordering::Relaxed);
-        self.unsettled(|unsettled| unsettled.insert(number));
         let command = match worker.random.u8(..3) {
             0 => format!("COPY 1:* {COPY}{number}"),
             1 => format!("UID COPY 1:* {COPY}{number}"),
             _ => append(&format!("{COPY}{number}"), 0..MESSAGES),
         };
-        let done = worker.record("copy", Value::map([("folder", number.into())]), |worker| {
+        let is_append = command.starts_with("APPEND");
+        if !is_append {
+            self.unsettled(|unsettled| unsettled.insert(number));
+        }
+
+        let name = if is_append { "append" } else { "copy" };
+        let done = worker.record(name, Value::map([("folder", number.into())]), |worker| {
             let ready = worker.mailbox(USER).and_then(|session| {
                 let selected = session.select(SOURCE, "").and_then(|_| Outcome::Ok(()));
                 // Without the folder there is no COPY.
@@ -182,7 +188,7 @@ impl Workload for MailCopies {
     }
 
     fn writes(&self) -> &'static [&'static str] {
-        &["copy"]
+        &["copy", "append"]
     }
 }
 

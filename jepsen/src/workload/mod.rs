@@ -10,6 +10,7 @@ mod flags;
 mod jmap;
 mod pop3;
 mod queue;
+mod resumes;
 mod rights;
 mod set;
 mod sorted;
@@ -46,7 +47,7 @@ pub trait Workload: Send + Sync {
 }
 
 /// The names of all workloads.
-pub const NAMES: [&str; 13] = [
+pub const NAMES: [&str; 14] = [
     "set",
     "flags",
     "uids",
@@ -59,11 +60,12 @@ pub const NAMES: [&str; 13] = [
     "rights",
     "dav",
     "copies",
+    "resumes",
     "absurd",
 ];
 
-/// What `all` means. Not `copies`: each of its operations leaves hundreds of messages, and its end may wait for minutes. Not
-/// `absurd`, which fills the directory with accounts.
+/// What `all` means. Not `copies` and `resumes`: each operation leaves hundreds of messages, and their end may wait for
+/// minutes. Not `absurd`, which fills the directory with accounts.
 pub const ALL: [&str; 11] =
     ["set", "flags", "uids", "bank", "queue", "directory", "jmap", "pop3", "sorted", "rights", "dav"];
 
@@ -81,6 +83,7 @@ pub fn by_name(name: &str, minutes: f64, sink: &Sink) -> Result<Box<dyn Workload
         "rights" => Box::new(rights::Rights::new(minutes)),
         "dav" => Box::new(dav::Dav::default()),
         "copies" => Box::new(copies::MailCopies::default()),
+        "resumes" => Box::new(resumes::MailResumes::default()),
         "absurd" => Box::new(absurd::Absurd::default()),
         "directory" => Box::new(directory::Directory::default()),
         other => bail!("there is no workload {other}; there are {NAMES:?}"),

@@ -26,7 +26,7 @@ pub enum Response {
 pub enum Status {
     /// It is done.
     Ok,
-    /// It is not, or nobody knows (`[UNAVAILABLE]`).
+    /// It is not, or only in part.
     No,
     /// It was not understood.
     Bad,

@@ -18,6 +18,8 @@ pub enum Scenario {
     Behind,
     /// A sender retries after a 451.
     Retry,
+    /// A machine dies during a large COPY, and its client goes on from what it sees.
+    HangUp,
     /// One full node is away, the other is destroyed, and the witness has the mail.
     LostFullNode,
     /// The witness becomes a full node.
@@ -35,6 +37,7 @@ impl Scenario {
             "old-data" => Scenario::OldData,
             "behind" => Scenario::Behind,
             "retry" => Scenario::Retry,
+            "hang-up" => Scenario::HangUp,
             "lost-full-node" => Scenario::LostFullNode,
             "promotion" => Scenario::Promotion,
             "two-joins" => Scenario::TwoJoins,
@@ -147,7 +150,7 @@ impl Settings {
             Scenario::Disk | Scenario::Clock | Scenario::BootAhead | Scenario::OldData | Scenario::Behind => {
                 Settings { sickness_percent: 100, ..plain }
             }
-            Scenario::Retry => Settings { sickness_percent: 100, sessions_percent: 100, ..plain },
+            Scenario::Retry | Scenario::HangUp => Settings { sickness_percent: 100, sessions_percent: 100, ..plain },
             Scenario::LostFullNode | Scenario::Promotion => Settings { witness_percent: 100, ..plain },
             Scenario::TwoJoins => Settings { divergence_percent: 100, ..plain },
         }

@@ -74,6 +74,11 @@ fn a_retry_makes_no_second_copy() {
 }
 
 #[test]
+fn a_client_that_goes_on_from_a_part_of_its_copy_loses_nothing() {
+    reach(few_clients().playing(Scenario::HangUp), &["a client finds a part of its COPY"]);
+}
+
+#[test]
 fn a_witness_keeps_mail_for_an_absent_full_node() {
     reach(few_clients().playing(Scenario::LostFullNode), &["destroyed disk"]);
 }

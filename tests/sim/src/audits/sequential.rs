@@ -1,6 +1,6 @@
 //! A mailbox with a single client that sends one command at a time: every read, on any node, must return exactly the
 //! state that its commands produced. Messages are moved, copied and appended in several entries and expunged; none may return, be
-//! duplicated or vanish, and a COPY or MULTIAPPEND that is undone leaves no message.
+//! duplicated or vanish, and a COPY or MULTIAPPEND that is undone leaves just the messages that have no other place.
 
 use crate::book::Mail;
 use crate::checks::uids::Seen;
@@ -11,7 +11,7 @@ use mail::accounts::Account;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use model::mailbox::copy_part::{CopyPart, PartOrder};
 use model::mailbox::{MailboxCommand, StoreMode};
-use model::{AccountId, BodyHash, Flags, FolderId, OperationId, Refusal, Reply, Uid, UidSet};
+use model::{AccountId, BodyHash, Feature, Flags, FolderId, OperationId, Refusal, Reply, Uid, UidSet};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -22,6 +22,8 @@ struct Expected {
     account: AccountId,
     inbox: (FolderId, Folder),
     archive: (FolderId, Folder),
+    /// The account was made at an earlier format. Its client undoes as the releases of that time did.
+    is_old: bool,
 }
 
 /// The account of such a client. Consecutive numbers are in different shards.
@@ -32,6 +34,9 @@ pub fn owner(number: u64) -> Account {
 
 /// Uses an account of its own for so many steps.
 pub async fn run(mut client: Client, Account { id: account, address, .. }: Account, steps: u64) {
+    let world = client.world().clone();
+    let is_current = |machine| world.cluster(machine).is_some_and(|it| it.supports_stale(Feature::LastPlaces));
+    let is_old = !world.machines().into_iter().any(is_current);
     client.command(account, MailboxCommand::CreateAccount { account, address }).await;
     let (Some(inbox), Some(archive)) = (client.read(account, "INBOX").await, client.read(account, "Archive").await)
     else {
@@ -39,7 +44,7 @@ pub async fn run(mut client: Client, Account { id: account, address, .. }: Accou
         return;
     };
     let (inbox, archive) = ((inbox.folder, Folder::new()), (archive.folder, Folder::new()));
-    let mut expected = Expected { account, inbox, archive };
+    let mut expected = Expected { account, inbox, archive, is_old };
     for _ in 0..steps {
         step(&mut client, &mut expected).await;
         if client.random().chance(60) {
@@ -161,7 +166,11 @@ async fn copy_in_parts(client: &mut Client, expected: &mut Expected) {
     }
     // A single message is the first part and never the last.
     if is_undone || messages.len() < 2 {
-        undo(client, account, copy).await;
+        // The client has seen a message in both folders.
+        if let Some((uid, _)) = client.random().pick(&messages).copied().filter(|_| !expected.is_old) {
+            expunge(client, expected, uid).await;
+        }
+        undo(client, expected, copy, made).await;
     } else {
         expected.archive.1.extend(made);
     }
@@ -183,15 +192,23 @@ async fn append_in_parts(client: &mut Client, expected: &mut Expected) {
         }
     }
     if is_undone {
-        undo(client, account, whole).await;
+        undo(client, expected, whole, made).await;
     } else {
         expected.archive.1.extend(made);
     }
 }
 
-async fn undo(client: &mut Client, account: AccountId, copy: OperationId) {
-    while client.command(account, MailboxCommand::UndoCopy { account, copy }).await != (Reply::Reaped { more: false }) {
-    }
+async fn undo(client: &mut Client, expected: &mut Expected, whole: OperationId, mut made: Folder) {
+    let account = expected.account;
+    let command = match expected.is_old {
+        true => MailboxCommand::UndoCopy { account, copy: whole },
+        false => MailboxCommand::UndoParts { account, whole },
+    };
+    while client.command(account, command.clone()).await != (Reply::Reaped { more: false }) {}
+
+    let has = |hash: BodyHash| expected.inbox.1.values().chain(expected.archive.1.values()).any(|it| it.0 == hash);
+    made.retain(|_, (hash, _)| !expected.is_old && !has(*hash));
+    expected.archive.1.extend(made);
 }
 
 async fn compare(client: &mut Client, expected: &Expected) {

@@ -5,6 +5,7 @@ pub mod broken_links;
 mod clock;
 mod disk;
 pub mod divergence;
+mod hang_up;
 mod lost_full_node;
 mod old_data;
 mod promotion;
@@ -52,6 +53,7 @@ pub async fn run(world: &Arc<World>, random: Random, has_sessions: bool, forced:
             Scenario::OldData => old_data::run(&mut stage).await,
             Scenario::Behind => behind::run(&mut stage).await,
             Scenario::Retry => retry::run(&mut stage).await,
+            Scenario::HangUp => hang_up::run(&mut stage).await,
             Scenario::LostFullNode | Scenario::Promotion | Scenario::TwoJoins => return,
         }
         stage.recover().await;
@@ -74,6 +76,7 @@ fn draw(random: &mut Random, has_sessions: bool) -> Scenario {
         2..4 => Scenario::Clock,
         4..6 => Scenario::OldData,
         6 => Scenario::Behind,
+        _ if random.chance(30) => Scenario::HangUp,
         _ => Scenario::Retry,
     }
 }
