@@ -7,6 +7,7 @@ use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
+use std::process::Stdio;
 use std::thread;
 use std::time::{Duration, Instant};
 use tests::node::Node;
@@ -194,6 +195,31 @@ fn root_binds_and_then_is_given_up_for_good() {
     let (code, log) = other.ended(PATIENCE).expect("it ends");
     assert_eq!(code, Some(5), "{log}");
     assert!(log.contains("chown -R 61235:61235"), "{log}");
+}
+
+#[test]
+fn a_node_that_stays_root_says_so_and_reads_attachments_as_nobody() {
+    let has_user = fs::read_to_string("/etc/passwd").unwrap().lines().any(|line| line.starts_with("mailnode:"));
+    if !rustix::process::geteuid().is_root() {
+        return clients::skip("needs root");
+    }
+    let directory = tempfile::tempdir().unwrap();
+    if has_user {
+        // Root keeps a directory that it has used.
+        fs::write(directory.path().join("notes"), "").unwrap();
+    }
+    let node = Node::start(directory.path()).unwrap();
+    let status = String::from_utf8(node.cli(&["status"]).stdout).unwrap();
+    assert!(status.contains("runs as root") && status.contains("useradd"), "{status}");
+
+    let mut command = tests::node::command();
+    let mut child = command.arg("extract-text").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    child.stdout.as_mut().unwrap().read_exact(&mut [0; "ready\n".len()]).unwrap();
+    let rights = fs::read_to_string(format!("/proc/{}/status", child.id())).unwrap();
+    child.wait().unwrap();
+    for line in ["Uid:\t65534\t65534\t65534\t", "CapPrm:\t0000000000000000", "NoNewPrivs:\t1"] {
+        assert!(rights.contains(line), "{rights}");
+    }
 }
 
 /// Where they are always on, they double the memory of a node.

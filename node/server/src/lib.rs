@@ -26,6 +26,7 @@ pub mod observe;
 pub mod outbound;
 pub mod outside;
 pub mod pickup;
+pub mod privileges;
 mod probes;
 pub mod reports;
 pub mod runtime;

@@ -167,7 +167,7 @@ fn inspect<C: BackupTask>(
     operation: fn(&Repository) -> Result<C::Outcome, BackupError>,
     show: fn(C::Outcome, Listing) -> Result<Exit, Failure>,
 ) -> Result<Exit, Failure> {
-    node_server::boot::privileges::keep_files_private();
+    node_server::privileges::keep_files_private();
     match target.map(|url| backup_access::read(url, access)).transpose()? {
         Some(access) if access.key.is_some() => show(here(&access, std::env::temp_dir(), operation)?, listing),
         access => show(on_node(data, command(access))?, listing),

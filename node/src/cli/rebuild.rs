@@ -5,7 +5,7 @@ use super::exit::{Exit, Failure, tell};
 use super::listing::print;
 use cluster::scrub::{Rebuild, RebuildError};
 use cluster::{Clock, SystemClock};
-use node_server::boot::privileges;
+use node_server::privileges;
 use std::path::Path;
 use storage::{IDENTITY_FILE, OpenError, WITNESS_FILE};
 

@@ -8,7 +8,7 @@ use cluster::recover::{Copy, Report, examine, probe_peers, recover};
 use cluster::{Clock, SystemClock};
 use mail::units::count;
 use node_server::admin::some_of;
-use node_server::boot::privileges;
+use node_server::privileges;
 use std::path::Path;
 use std::sync::Arc;
 use storage::{OpenError, Options, Store};

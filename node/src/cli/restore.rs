@@ -13,7 +13,7 @@ use mail_api::admin::{AccountRestore, BackupAccess, RestoreOptions, RestoreRepor
 use mail_operations::backup::{BackupError, Repository, RestorePoint, restore_cluster};
 use node_server::backup::SCRATCH;
 use node_server::backup::restoring::{Restoring, is_vacant};
-use node_server::boot::privileges;
+use node_server::privileges;
 use node_server::terminal::Destructive;
 use node_server::terminal::printable::printable;
 use std::io;

@@ -1,7 +1,9 @@
 //! The findings that only this machine can make, for the survey of any node.
 
 use super::service::NodeAdmin;
+use crate::config::Config;
 use crate::limits::BACKLOG_SHOWN_MIN;
+use crate::privileges::DEFAULT_USER;
 use crate::search::Backlog;
 use cluster::runtime::blocking;
 use mail::health::Level::{Notice, Warning};
@@ -26,6 +28,7 @@ pub(super) async fn of_machine(NodeAdmin { services, facts }: &NodeAdmin) -> Fin
     all.found.extend(mail::runner::findings(services.runner.jobs(), name));
     all.found.extend(trusted_balancers(name, &values.trusted_networks, &services.config.proxy_protocol_from));
     all.found.extend(services.container_gateway.finding(name));
+    all.found.extend(running_as_root(&services.config));
     match certificates {
         // It shows its certificate to nobody.
         _ if cluster.is_witness() => {}
@@ -49,6 +52,19 @@ pub(super) async fn of_machine(NodeAdmin { services, facts }: &NodeAdmin) -> Fin
         .chain(extracting(facts.search.backlog_of_documents()));
     all.found.extend(notices.map(|text| Finding::new(Kind::Other, Notice, name, format!("{name}: {text}"))));
     all
+}
+
+/// `--user root` is a choice, and needs no notice.
+fn running_as_root(config: &Config) -> Option<Finding> {
+    let Config { name, data, user, .. } = config;
+    (user.is_none() && rustix::process::geteuid().is_root()).then(|| {
+        let text = format!("{name}: the node runs as root; only the process that reads attachments drops its rights");
+        let remedy = format!(
+            "stop it, and run: useradd --system --user-group {DEFAULT_USER}; chown -R {DEFAULT_USER}: {}",
+            data.display()
+        );
+        Finding::new(Kind::Other, Notice, name, text).remedy(remedy)
+    })
 }
 
 /// Tables of an earlier release that are being rewritten.

@@ -18,7 +18,7 @@ pub enum BootError {
     },
     /// The data directory belongs to another user.
     #[error("{0}")]
-    Owner(#[from] super::privileges::PrivilegeError),
+    Owner(#[from] crate::privileges::PrivilegeError),
     /// The store does not open.
     #[error("{0}")]
     Store(#[from] storage::OpenError),

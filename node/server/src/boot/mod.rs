@@ -15,7 +15,6 @@ mod https;
 mod jobs;
 mod listeners;
 mod outbound;
-pub mod privileges;
 mod protocols;
 mod push;
 mod reports;
@@ -130,7 +129,7 @@ async fn start(config: &Arc<Config>, mut sockets: Sockets, is_setup: bool) -> Re
     let founding = founding::check(config);
     // An empty mount point belongs to root, and then the missing disk is the fault.
     if !matches!(founding, Err(BootError::DataMissing { .. })) {
-        privileges::check_owner(&config.data)?;
+        crate::privileges::check_owner(&config.data)?;
     }
     founding?;
     data_directory::make(&config.data)?;

@@ -57,6 +57,7 @@ fn serve() -> io::Result<Outcome> {
 fn confine() -> io::Result<()> {
     // When memory runs out, the kernel must choose this process and not the node. Fails once it is not dumpable.
     let _ = std::fs::write("/proc/self/oom_score_adj", "1000");
+    crate::privileges::give_up_all()?;
     // A core dump would contain mail.
     set_dumpable_behavior(DumpableBehavior::NotDumpable)?;
     // The soft limit of CPU time sends SIGXCPU, which unlike SIGKILL names the cause. No file or socket can be opened.

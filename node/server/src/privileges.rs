@@ -4,6 +4,7 @@
 //! Users come from `/etc/passwd`, groups from `/etc/group`; one that is kept elsewhere is given by its numbers.
 
 use rustix::fs::{Gid, Mode, Uid};
+use rustix::thread::{CapabilitySet, CapabilitySets};
 use std::fmt::Display;
 use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, chown};
@@ -11,6 +12,9 @@ use std::path::{Path, PathBuf};
 
 /// The user a node runs as when root starts it without `--user`, if that user exists.
 pub const DEFAULT_USER: &str = "mailnode";
+
+/// The ids of `nobody` and its group, which own no files.
+const NOBODY: u32 = 65_534;
 
 const USERS: &str = "/etc/passwd";
 const GROUPS: &str = "/etc/group";
@@ -162,6 +166,20 @@ pub fn become_owner(data: &Path) -> Result<(), PrivilegeError> {
         return Ok(());
     }
     become_user(&User { name: owner.uid().to_string(), uid: owner.uid(), gid: owner.gid(), groups: Vec::new() })
+}
+
+/// For a child that needs no file: that of root becomes `nobody`, without capabilities.
+///
+/// # Errors
+/// As the system says.
+pub fn give_up_all() -> io::Result<()> {
+    if rustix::process::geteuid().is_root() {
+        // A container may have no other user than root, or forbid the change. Its root then loses its capabilities.
+        let _ = become_user(&User { name: String::new(), uid: NOBODY, gid: NOBODY, groups: Vec::new() });
+        let none = CapabilitySet::empty();
+        rustix::thread::set_capabilities(None, CapabilitySets { effective: none, permitted: none, inheritable: none })?;
+    }
+    Ok(rustix::thread::set_no_new_privs(true)?)
 }
 
 /// Makes the data directory the user's when it is new or empty; says whether it is.
