@@ -10,6 +10,18 @@ const UNPRIVILEGED_PORT_OFFSET: u16 = 10_000;
 /// The data directory of `docs/mailnode.service`, the Debian package and the container image.
 pub const SERVICE_DATA: &str = "/var/lib/mailnode";
 
+/// The configuration file of the node in [`SERVICE_DATA`].
+const SERVICE_CONFIG: &str = "/etc/mailnode/mailnode.toml";
+
+/// The configuration file of a node that names none. A unit cannot name a file that may be missing.
+pub(super) fn config(data: Option<&Path>) -> Option<PathBuf> {
+    of_service(data, Path::new(SERVICE_CONFIG))
+}
+
+fn of_service(data: Option<&Path>, file: &Path) -> Option<PathBuf> {
+    (data == Some(Path::new(SERVICE_DATA)) && file.exists()).then(|| file.to_owned())
+}
+
 pub(super) fn data() -> PathBuf {
     PathBuf::from("mailnode-data")
 }
@@ -50,6 +62,14 @@ mod tests {
         assert_eq!(first_that_exists(here.clone(), &service), service);
         std::fs::create_dir(&here).unwrap();
         assert_eq!(first_that_exists(here.clone(), &service), here);
+    }
+
+    #[test]
+    fn only_the_service_reads_its_configuration_file_unasked() {
+        let (file, service) = (tempfile::NamedTempFile::new().unwrap(), Some(Path::new(SERVICE_DATA)));
+        assert_eq!(of_service(service, file.path()).as_deref(), Some(file.path()));
+        assert_eq!(of_service(service, &file.path().with_extension("missing")), None);
+        assert_eq!([None, Some(Path::new("trial"))].map(|data| of_service(data, file.path())), [None, None]);
     }
 
     #[test]

@@ -101,7 +101,7 @@ pub struct Config {
     pub zone: Option<String>,
     /// The time from the start of one scrub to the next; `None` for never.
     pub scrub_interval: Option<Duration>,
-    /// The user to run as when started by root; `None` is [`crate::boot::privileges::DEFAULT_USER`] where there is one.
+    /// The user to run as when started by root; `None` is [`crate::privileges::DEFAULT_USER`] where there is one.
     pub user: Option<String>,
     /// Memory for the block cache of the rows; `None` takes a part of the machine's.
     pub block_cache_bytes: Option<usize>,
@@ -144,7 +144,8 @@ impl Config {
     ///
     /// # Errors
     /// Names file, line and word.
-    pub fn settle(settings: Settings) -> Result<Config, ConfigError> {
+    pub fn settle(mut settings: Settings) -> Result<Config, ConfigError> {
+        settings.config = settings.config.or_else(|| defaults::config(settings.data.as_deref()));
         let settings = with_file(settings)?;
         let remembered = SetupFile::read(&settings.data.clone().unwrap_or_else(defaults::data))?;
         let hostname_change =

@@ -25,7 +25,7 @@ pub struct Settings {
     #[arg(help_heading = GLOBAL)]
     #[arg(long, value_name = "DIR", env = "MAILNODE_DATA", hide_env = true, global = true)]
     pub data: Option<PathBuf>,
-    /// TOML configuration file
+    /// TOML configuration file [default: /etc/mailnode/mailnode.toml for a node in /var/lib/mailnode]
     #[arg(help_heading = GLOBAL)]
     #[arg(long, value_name = "FILE", env = "MAILNODE_CONFIG", hide_env = true, global = true)]
     pub config: Option<PathBuf>,
