@@ -5,8 +5,7 @@ use clients::imap::Imap;
 use clients::smtp::Smtp;
 use std::collections::BTreeSet;
 use std::fs;
-use std::io::{BufRead, BufReader, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpListener;
 use std::path::Path;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -160,22 +159,7 @@ fn numbers_follow_what_happens() {
     ] {
         assert!(scrape.value(sample).unwrap_or_default() > 0.0, "{sample}");
     }
-    let legacy = Scrape::fetch(node.address("http")).unwrap();
-    assert_eq!(legacy.families().len(), 24);
-    for (name, value) in [
-        ("messages_accepted_total", 2.0),
-        ("messages_refused_total", 0.0),
-        ("deliveries_local_total", 1.0),
-        ("deliveries_outside_total", 0.0),
-        ("deliveries_deferred_total", 1.0),
-        ("sessions", 2.0),
-        ("logins_total", 1.0),
-        ("logins_failed_total", 1.0),
-    ] {
-        assert_eq!(legacy.value(&format!("mailnode_{name}")), Some(value), "{name}");
-    }
-    let seconds = scrape.value("mailnode_proposal_duration_seconds_sum").unwrap();
-    assert!(legacy.value("mailnode_proposal_microseconds_total").unwrap() + 1.0 >= seconds * 1e6);
+    assert!(Scrape::fetch(node.address("http")).is_err(), "behind a proxy, everybody could read them there");
     let now = std::time::SystemTime::UNIX_EPOCH.elapsed().unwrap().as_secs_f64();
     let started = scrape.value("process_start_time_seconds").unwrap();
     assert!((now - 600.0..now).contains(&started), "{started} is not within the last minutes");
@@ -200,28 +184,4 @@ fn jobs_are_listed(node: &Node, started: f64) {
     assert_eq!(["placement", "clock", "node-health"].map(|name| job(name)["failing"].clone()), [false; 3]);
     let table = String::from_utf8(node.cli(&["status", "--jobs"]).stdout).unwrap();
     assert!(table.contains("LAST SUCCESS") && table.contains("junk-expiry"), "{table}");
-}
-
-#[test]
-#[ignore = "long: .ci/full processes"]
-fn the_http_port_denies_metrics_to_public_clients_of_a_private_proxy() {
-    let directory = tempfile::tempdir().unwrap();
-    let node = Node::start_with(directory.path(), &["--proxy-protocol-from", "127.0.0.1/32"]).unwrap();
-    for (client, header, status) in [
-        ("10.0.0.9", "Accept: */*", "200"),
-        ("192.0.2.9", "Accept: */*", "403"),
-        ("192.0.2.9", "X-Forwarded-For: 10.0.0.8", "403"),
-        ("10.0.0.9", "X-Forwarded-For: 10.0.0.8, fd00::1", "200"),
-        ("10.0.0.9", "X-Forwarded-For: 10.0.0.8, 192.0.2.9", "403"),
-        ("10.0.0.9", "X-Forwarded-For: unknown", "403"),
-        ("10.0.0.9", "X-Real-IP: 192.0.2.9", "403"),
-        ("10.0.0.9", "Forwarded: for=\"[fd00::1]\";proto=http", "200"),
-        ("10.0.0.9", "Forwarded: for=10.0.0.8, proto=http;For=\"[2001:db8::1]:4711\"", "403"),
-    ] {
-        let mut stream = TcpStream::connect(node.address("http")).unwrap();
-        let request = format!("GET /metrics HTTP/1.1\r\nHost: node\r\n{header}\r\n\r\n");
-        stream.write_all(format!("PROXY TCP4 {client} 10.0.0.1 4711 80\r\n{request}").as_bytes()).unwrap();
-        let reply = BufReader::new(stream).lines().next().unwrap().unwrap();
-        assert_eq!(reply.split(' ').nth(1), Some(status), "{client} with {header}");
-    }
 }

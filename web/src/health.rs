@@ -1,8 +1,8 @@
 //! The endpoints. `/healthz` says the process lives, `/readyz` that it takes mail, `/metrics` counts. Metrics show a node's
-//! traffic: they are served to private networks only, in full on a port of their own and as a frozen list on the HTTP port.
+//! traffic: they are served to private networks only, and on a port of their own, since a proxy in front of the HTTP
+//! port makes every client look private.
 
 use crate::server::listener::Peer;
-use crate::server::proxies::forwarded_clients;
 use axum::Router;
 use axum::extract::{ConnectInfo, State};
 use axum::http::{HeaderMap, StatusCode, Uri, header};
@@ -15,7 +15,7 @@ use std::sync::Arc;
 /// What a port serves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Endpoints {
-    /// Health, for everybody, and the legacy metrics.
+    /// Health, for everybody.
     Health(Option<WebPorts>),
     /// Metrics, and health too: a scraper's port is not flooded with the other one.
     Metrics,
@@ -36,14 +36,14 @@ pub fn router(endpoints: Endpoints, health: Arc<dyn Health>) -> Router {
     let router = match endpoints {
         Endpoints::Health(ports) => {
             let redirect = move |uri: Uri, headers: HeaderMap| async move { to_https(ports, &uri, &headers) };
-            router.route("/metrics", get(legacy_metrics)).fallback(redirect)
+            router.fallback(redirect)
         }
         Endpoints::Metrics => router.route("/metrics", get(metrics)),
     };
     router.with_state(health)
 }
 
-/// People type names without a scheme. Nothing but health, metrics and ACME challenges is served without TLS.
+/// People type names without a scheme. Nothing but health and ACME challenges is served without TLS.
 fn to_https(ports: Option<WebPorts>, uri: &Uri, headers: &HeaderMap) -> Response {
     let host = headers.get(header::HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
     let name = if host.starts_with('[') { host.split_inclusive(']').next() } else { host.split(':').next() };
@@ -67,24 +67,10 @@ async fn ready(State(health): State<Arc<dyn Health>>) -> Response {
 }
 
 async fn metrics(State(health): State<Arc<dyn Health>>, ConnectInfo(Peer(peer)): ConnectInfo<Peer>) -> Response {
-    scrape(is_private(peer), move || health.metrics()).await
-}
-
-/// This port is public, so a private peer may be a reverse proxy that forwards a public client.
-async fn legacy_metrics(
-    State(health): State<Arc<dyn Health>>,
-    ConnectInfo(Peer(peer)): ConnectInfo<Peer>,
-    headers: HeaderMap,
-) -> Response {
-    let is_allowed = is_private(peer) && forwarded_clients(&headers).all(|client| client.is_some_and(is_private));
-    scrape(is_allowed, move || health.legacy_metrics()).await
-}
-
-async fn scrape(is_allowed: bool, write: impl FnOnce() -> String + Send + 'static) -> Response {
-    if !is_allowed {
+    if !is_private(peer) {
         return (StatusCode::FORBIDDEN, "metrics are only available from private networks\n").into_response();
     }
-    match tokio::task::spawn_blocking(write).await {
+    match tokio::task::spawn_blocking(move || health.metrics()).await {
         Ok(text) => ([(header::CONTENT_TYPE, "text/plain; version=0.0.4; charset=utf-8")], text).into_response(),
         Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
     }
@@ -144,7 +130,7 @@ mod tests {
             assert!(ask(endpoints, node(None), "/nothing").await.starts_with(unknown));
         }
         assert!(ask(Endpoints::Metrics, node(None), "/metrics").await.contains("mailnode_sessions 3"));
-        assert!(ask(Endpoints::Health(None), node(None), "/metrics").await.contains("# legacy"));
+        assert!(ask(Endpoints::Health(None), node(None), "/metrics").await.starts_with("HTTP/1.1 308"));
     }
 
     #[tokio::test]

@@ -58,10 +58,6 @@ impl Health for FakeNode {
     fn metrics(&self) -> String {
         self.metrics.clone()
     }
-
-    fn legacy_metrics(&self) -> String {
-        format!("# legacy\n{}", self.metrics)
-    }
 }
 
 impl AdminService for FakeNode {

@@ -61,7 +61,4 @@ pub trait Health: Send + Sync + 'static {
 
     /// Metrics in Prometheus' text exposition format, version 0.0.4. Called on a blocking thread.
     fn metrics(&self) -> String;
-
-    /// As [`Self::metrics`], for the HTTP port: only the series of the release of format 2.
-    fn legacy_metrics(&self) -> String;
 }

@@ -4,7 +4,6 @@ mod damage;
 mod exposition;
 mod health;
 mod jobs;
-mod legacy;
 mod page;
 mod process;
 mod spam;

@@ -44,20 +44,6 @@ impl Proxies {
     }
 }
 
-/// Every client that a header of any proxy names; `None` for one that is hidden or unreadable. Clients can forge these
-/// headers, so they serve only to deny a request.
-pub fn forwarded_clients(headers: &HeaderMap) -> impl Iterator<Item = Option<IpAddr>> {
-    let values = |name| headers.get_all(name).iter().map(|line| line.to_str().unwrap_or("for=unknown"));
-    let listed = values(FORWARDED_FOR).chain(values("x-real-ip")).flat_map(|line| line.split(','));
-    // RFC 7239 section 4: `for=192.0.2.60;proto=http, for="[2001:db8::1]"`
-    let pairs = values("forwarded").flat_map(|line| line.split([',', ';'])).filter_map(|pair| pair.split_once('='));
-    let named = pairs.filter(|(key, _)| key.trim().eq_ignore_ascii_case("for")).map(|(_, client)| client);
-    listed.chain(named).map(|client| {
-        let client = client.trim().trim_matches('"');
-        parse(client.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or(client))
-    })
-}
-
 /// An address, which some proxies write with a port.
 fn parse(address: &str) -> Option<IpAddr> {
     let address = address.trim();

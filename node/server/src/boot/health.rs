@@ -32,8 +32,4 @@ impl Health for NodeHealth {
         // A sound witness must not raise an alert.
         self.page.write(self.obstacle().is_none())
     }
-
-    fn legacy_metrics(&self) -> String {
-        self.page.write_legacy()
-    }
 }

@@ -2,7 +2,7 @@
 //! few of the nodes. docs/reference/metrics.md explains every name.
 
 use super::exposition::Exposition;
-use super::{damage, health, jobs, legacy, process, spam};
+use super::{damage, health, jobs, process, spam};
 use crate::context::Services;
 use crate::net::{Permits, Pool};
 use crate::search::documents::Outcome;
@@ -65,11 +65,6 @@ impl Page {
         out.gauge("mailnode_tasks", "Asynchronous tasks that have not ended.", tasks);
         process::write(&mut out, self.started);
         out.finish()
-    }
-
-    /// The frozen list of series that the HTTP port serves.
-    pub fn write_legacy(&self) -> String {
-        legacy::write(&self.services, &self.permits)
     }
 
     fn backup(&self, out: &mut Exposition) {
