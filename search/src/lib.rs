@@ -17,6 +17,7 @@ mod segment;
 mod waiting;
 mod writer;
 
+pub use erasure::Purge;
 pub use error::Error;
 pub use index::{open, open_documents};
 pub use reader::{Found, Reader};

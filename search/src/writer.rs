@@ -1,6 +1,6 @@
 //! Takes texts into the index. Nothing of it is seen, or kept in a crash, before the next commit.
 
-use crate::erasure::oldest_to_erase;
+use crate::erasure::{Purge, oldest_to_erase};
 use crate::limits::WRITER_BYTES;
 use crate::merge_policy::Tiered;
 use crate::reader::without_panic;
@@ -121,23 +121,43 @@ impl Writer {
 
     /// The text of removed Emails stays on disk until their segment is rewritten, and a large one may never be merged.
     /// This rewrites the oldest such segment that was written before `time` and fits into `room` bytes. Everything has
-    /// to be committed first, because a merge may apply a later deletion.
+    /// to be committed first, because a merge may apply a later deletion. Returns whether it has rewritten one.
     ///
     /// # Errors
     /// As [`Self::add`].
-    pub fn erase_oldest(&mut self, time: SystemTime, room: u64) -> Result<(), Error> {
+    pub fn erase_oldest(&mut self, time: SystemTime, room: u64) -> Result<bool, Error> {
         let Some(segment) = without_panic(|| oldest_to_erase(&self.index, &self.folder, time, room))? else {
-            return Ok(());
+            return Ok(false);
         };
 
+        let mut is_rewritten = true;
         self.with_writer(|writer| {
             // The merge policy may have taken the segment meanwhile.
             if let Err(error) = writer.merge(&[segment]).wait() {
                 tracing::info!(%error, "failed to rewrite a segment of the full-text index, will retry");
+                is_rewritten = false;
             }
             writer.garbage_collect_files().wait().map(drop)
         })?;
-        self.reader.reload()
+        self.reader.reload()?;
+        Ok(is_rewritten)
+    }
+
+    /// Notes that the text of all Emails removed so far must leave the disk now. Commits first. The note outlasts a
+    /// restart, and `label` says which purges it covers.
+    ///
+    /// # Errors
+    /// As [`Self::add`].
+    pub fn note_purge(&mut self, label: &str) -> Result<Purge, Error> {
+        self.commit()?;
+        // A merge that began before the commit would put that text into a segment that is younger than the note.
+        self.rest();
+        Ok(Purge::write(&self.folder, label)?)
+    }
+
+    /// The latest note of [`Self::note_purge`].
+    pub fn last_purge(&self) -> Option<Purge> {
+        Purge::read(&self.folder).ok()
     }
 
     /// Ends the threads and frees the memory until there is something to write again. What was not committed is lost.

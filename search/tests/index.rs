@@ -252,6 +252,23 @@ fn the_text_of_one_removed_email_is_erased_once_its_segment_is_old() {
 }
 
 #[test]
+fn a_purge_is_remembered_and_makes_young_segments_due() {
+    let folder = tempfile::tempdir().unwrap();
+    let (mut writer, _) = open(folder.path()).unwrap();
+    (0..200).for_each(|number| writer.add(ANN, id(number), &texts("", "old")).unwrap());
+    record(&mut writer, 1);
+    writer.remove(ANN, id(0)).unwrap();
+    assert_eq!(writer.last_purge(), None);
+    let purge = writer.note_purge("7 12").unwrap();
+    drop(writer);
+
+    let (mut writer, reader) = open(folder.path()).unwrap();
+    assert_eq!(writer.last_purge().as_ref(), Some(&purge));
+    assert_eq!([(); 2].map(|()| writer.erase_oldest(purge.before, u64::MAX).unwrap()), [true, false]);
+    assert_eq!(find(&reader, ANN, "old"), Vec::from_iter(1..200));
+}
+
+#[test]
 fn a_prefix_counts_only_right_behind_the_whole_phrase() {
     let folder = tempfile::tempdir().unwrap();
     let (mut writer, reader) = open(folder.path()).unwrap();

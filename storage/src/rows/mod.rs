@@ -208,4 +208,8 @@ pub trait Rows: RowsRead {
     fn release_memory(&self) -> io::Result<()> {
         Ok(())
     }
+    /// Takes purged log entries out of all files, the write-ahead log included. Blocks while the logs are rewritten.
+    fn erase_purged_entries(&self) -> io::Result<()> {
+        Ok(())
+    }
 }

@@ -133,12 +133,18 @@ impl Rows for RocksRows {
     }
 
     fn release_memory(&self) -> io::Result<()> {
-        let db = self.database()?;
-        let columns = Column::ALL.into_iter().map(|column| column_of(&db, column)).collect::<io::Result<Vec<_>>>()?;
-        db.flush_cfs_opt(&columns, &FlushOptions::default()).map_err(|error| broken(&error))?;
+        flush(&*self.database()?)?;
         let mut cache = self.database.cache.clone();
         cache.set_capacity(0);
         cache.set_capacity(self.cache_bytes);
+        Ok(())
+    }
+
+    fn erase_purged_entries(&self) -> io::Result<()> {
+        let db = self.database()?;
+        // A file of the write-ahead log is deleted only when all columns have flushed its rows.
+        flush(&db)?;
+        db.compact_range_cf(column_of(&db, Column::RaftLog)?, None::<&[u8]>, None::<&[u8]>);
         Ok(())
     }
 
@@ -209,6 +215,11 @@ impl RowsRead for RocksView {
             last_of(&self.io_watch, snapshot.raw_iterator_cf_opt(column_of(db, column)?, bounded(&range)))
         })
     }
+}
+
+fn flush(db: &DB) -> io::Result<()> {
+    let columns = Column::ALL.into_iter().map(|column| column_of(db, column)).collect::<io::Result<Vec<_>>>()?;
+    db.flush_cfs_opt(&columns, &FlushOptions::default()).map_err(|error| broken(&error))
 }
 
 fn bounded(range: &Range<&[u8]>) -> ReadOptions {

@@ -80,6 +80,11 @@ impl Store {
         self.inner.core.rows.release_memory()
     }
 
+    /// Takes purged log entries, with the small messages in them, out of the database's files. Blocks.
+    pub fn erase_purged_entries(&self) -> io::Result<()> {
+        self.inner.core.rows.erase_purged_entries()
+    }
+
     /// The first error since the start that showed a database file to be damaged.
     pub fn database_damage(&self) -> Option<String> {
         self.inner.core.rows.damage()

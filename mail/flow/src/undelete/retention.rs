@@ -43,11 +43,14 @@ pub struct Retention {
     alert_delay: Live<Duration>,
     /// A full disk may take its record only after the erasure has made room.
     unrecorded: Option<EarlyErasure>,
+    /// The erasures after which the database was last flushed.
+    flushed: Vec<(GroupId, u64)>,
 }
 
 impl Retention {
     pub fn new(proposer: Proposer, alert_delay: Live<Duration>) -> Retention {
-        Retention { proposer, shards: Vec::new(), low_disk: LowDisk::default(), alert_delay, unrecorded: None }
+        let (shards, flushed) = (Vec::new(), Vec::new());
+        Retention { proposer, shards, low_disk: LowDisk::default(), alert_delay, unrecorded: None, flushed }
     }
 
     /// What fails in one round is found again in the next.
@@ -61,10 +64,13 @@ impl Retention {
     }
 
     async fn erase(&mut self) -> Outcome {
-        let Retention { proposer, shards, low_disk, alert_delay, unrecorded } = self;
+        let Retention { proposer, shards, low_disk, alert_delay, unrecorded, flushed } = self;
         let cluster = &proposer.cluster;
         // Those of the round before: by now the other replicas have these entries, and need no snapshot for them.
         let is_purged = purge_logs(cluster, shards).await;
+        if is_purged {
+            flush_database(cluster, shards, flushed).await;
+        }
         *shards = read_shards(cluster).await;
         if shards.iter().all(|shard| shard.oldest.is_none()) || proposer.clock.trusted_now().is_none() {
             *low_disk = LowDisk::default();
@@ -90,6 +96,21 @@ impl Retention {
 async fn purge_logs(cluster: &Cluster, shards: &[Shard]) -> bool {
     let purges = shards.iter().filter_map(|shard| Some(cluster.purge_log(shard.group, shard.erased_at?)));
     !join_all(purges).await.contains(&false)
+}
+
+/// Small messages are inside log entries, which the database's files keep after a purge. Rewriting those takes space,
+/// so it waits while the disk is low.
+async fn flush_database(cluster: &Cluster, shards: &[Shard], flushed: &mut Vec<(GroupId, u64)>) {
+    let erasures = Vec::from_iter(shards.iter().filter_map(|shard| Some((shard.group, shard.erased_at?))));
+    if erasures.iter().all(|erasure| flushed.contains(erasure)) || super::shortage(cluster).is_some() {
+        return;
+    }
+
+    let store = cluster.store().clone();
+    match blocking(move || store.erase_purged_entries()).await {
+        Ok(Ok(())) => *flushed = erasures,
+        _ => tracing::info!("failed to flush the database after an erasure, will retry"),
+    }
 }
 
 async fn read_shards(cluster: &Cluster) -> Vec<Shard> {

@@ -16,14 +16,14 @@ use cluster::Cluster;
 use mail::runner::JobHandle;
 use model::directory::view;
 use model::mailbox::email::EmailId;
-use model::mailbox::lookup;
+use model::mailbox::{lookup, retained};
 use model::{AccountId, GroupId};
-use search::{Error, Progress, Reader, Writer};
+use search::{Error, Progress, Purge, Reader, Writer};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
-use std::time::{Instant, SystemTime};
+use std::time::{Duration, Instant, SystemTime};
 
 /// See the module. Blocks.
 pub struct Feeder {
@@ -49,6 +49,10 @@ pub struct Feeder {
     pub(super) unreadable: HashMap<AccountId, BTreeSet<EmailId>>,
     retried: Instant,
     swept: Instant,
+    /// The latest purges that the index has followed.
+    purge: Option<Purge>,
+    /// Whether segments may still have their text.
+    is_erasing: bool,
 }
 
 /// Why an account is not up to date.
@@ -85,6 +89,8 @@ impl Feeder {
         cluster.groups().filter(|group| !group.is_directory()).for_each(|shard| shared.news.shard(shard));
         let (now, failed, recorded) = (Instant::now(), BTreeMap::new(), HashMap::new());
         Ok(Feeder {
+            purge: writer.last_purge(),
+            is_erasing: true,
             cluster,
             shared,
             writer,
@@ -111,12 +117,12 @@ impl Feeder {
         while !self.shared.news.is_over() {
             let idle_wait = if self.failed.is_empty() { INDEX_IDLE_WAIT } else { INDEXING_RETRY_WAIT };
             let wait = if self.is_changed { INDEX_COMMIT_INTERVAL } else { idle_wait };
-            let changed = self.shared.news.take(wait);
+            let changed = self.shared.news.take(if self.is_erasing { Duration::ZERO } else { wait });
             let is_quiet = changed.accounts.is_empty() && changed.shards.is_empty();
             if changed.is_damaged {
                 return Err(Error::Damaged("a search failed".to_owned()));
             }
-            match self.catch_up(changed) {
+            match self.catch_up(changed).and_then(|()| self.follow_purges()) {
                 Err(Trouble::Index(error)) => return Err(error),
                 Err(Trouble::Account(reason) | Trouble::Extraction(reason)) => {
                     tracing::info!(reason, "full-text indexing of a shard failed");
@@ -125,6 +131,7 @@ impl Feeder {
             }
             *self.shared.backlog.lock() = Backlog::default();
             self.commit_if_due()?;
+            self.erase_purged()?;
             if !self.is_changed && !self.is_stalled {
                 self.job.report(Ok(()));
             }
@@ -264,7 +271,63 @@ impl Feeder {
             self.commit()?;
         }
         let room = self.cluster.store().space().room();
-        Ok(self.writer.erase_oldest(SystemTime::now() - INDEX_ERASURE_AFTER, room)?)
+        self.writer.erase_oldest(SystemTime::now() - INDEX_ERASURE_AFTER, room)?;
+        // A segment with purged text may have lacked room.
+        self.is_erasing = true;
+        Ok(())
+    }
+
+    /// After a purge, removes all deleted Emails from the index, and has their segments rewritten. The shard records
+    /// only that there was a purge, and not whose.
+    fn follow_purges(&mut self) -> Result<(), Trouble> {
+        let shards = Vec::from_iter(self.cluster.groups().filter(|group| !group.is_directory()));
+        let known = Vec::from_iter(self.purge.iter().flat_map(|purge| purge.label.lines()));
+        let (mut label, mut purged) = (String::new(), BTreeSet::new());
+        for shard in shards {
+            let Ok(rows) = self.cluster.read_stale(shard) else { continue };
+            let Ok(Some(index)) = retained::erased_at(&rows) else { continue };
+            let line = format!("{} {index}", shard.0);
+            if !known.contains(&line.as_str()) {
+                purged.insert(shard);
+            }
+            label += &(line + "\n");
+        }
+        if purged.is_empty() {
+            return Ok(());
+        }
+
+        // The news of the deletions may still be on their way, and only committed accounts are listed.
+        self.commit()?;
+        let directory = self.rows(GroupId::DIRECTORY)?;
+        let mut indexed = Vec::new();
+        for account in self.reader.accounts()? {
+            indexed.push((account, view::account(&directory, account)?.map(|row| row.shard)));
+        }
+        drop(directory);
+        for (account, shard) in indexed {
+            match shard {
+                None => self.remove(account)?,
+                Some(shard) if purged.contains(&shard) => self.catch_up_account(account, shard)?,
+                Some(_) => {}
+            }
+        }
+
+        self.commit()?;
+        (self.purge, self.is_erasing) = (Some(self.writer.note_purge(&label)?), true);
+        Ok(())
+    }
+
+    /// Rewrites one segment that may have purged text, so that new mail is indexed between two of them.
+    fn erase_purged(&mut self) -> Result<(), Error> {
+        let before = self.purge.as_ref().map(|purge| purge.before).filter(|_| self.is_erasing);
+        self.is_erasing = false;
+        let Some(before) = before else { return Ok(()) };
+
+        if self.is_changed {
+            self.commit()?;
+        }
+        self.is_erasing = self.writer.erase_oldest(before, self.cluster.store().space().room())?;
+        Ok(())
     }
 
     /// Removes all of an account.
