@@ -76,7 +76,7 @@ class Cluster:
             values["route"] += [real(str(route), number) for route in site.routes]
             values |= {name: [real(item, number) for item in items] for name, items in site.settings}
         values = {name: [self.hops.for_mailnode(item) for item in items] for name, items in values.items()}
-        self.api("PATCH", "/settings", {"values": values})
+        self.api("PATCH", "/settings", {"values": values, "confirmed": True})
 
         def in_force():
             return str([item["value"] for item in self.api("GET", "/settings")["items"] if item["name"] in values])

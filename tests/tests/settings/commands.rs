@@ -134,6 +134,23 @@ fn older_commands_share_the_rows_and_the_bounded_history() {
 }
 
 #[test]
+fn an_archive_rule_ends_only_by_name_or_when_confirmed() {
+    let (folder, node) = start();
+    let rules = ["archive:example.org=vault@example.net", "archive-to:*=vault@example.net"];
+    run(&node, &format!("route add {}", rules.join(" ")));
+    let apply = format!("settings apply {}", write(&folder, "new", "greylist = false"));
+    for line in [&apply, "settings unset route", &format!("settings set route {}", rules[1])] {
+        assert_has(&refused(&node, line), &format!("{}; confirm with --yes", rules[0]));
+    }
+    assert_eq!(listed(&node, "route")["value"], json!(rules));
+
+    run(&node, &format!("settings apply {}", write(&folder, "same", &run(&node, "settings export"))));
+    run(&node, "route remove archive-to:*");
+    run(&node, &format!("{apply} --yes"));
+    assert_eq!(listed(&node, "route")["value"], json!([]));
+}
+
+#[test]
 #[ignore = "long: .ci/full processes"]
 fn a_stored_login_goes_to_another_relay_only_when_confirmed() {
     let (folder, node) = start();

@@ -49,6 +49,7 @@ pub enum ErrorCode {
     ShortensRetention,
     UnsetsAllSettings,
     MovesRelayLogin,
+    EndsArchive,
     BackupTarget,
     NoQuorum,
     OutcomeUnknown,

@@ -90,7 +90,8 @@ fn edit(old: &SettingTexts, items: Vec<Item>) -> SettingsEdit {
         values.insert("route-login".to_owned(), used);
     }
     values.insert("route".to_owned(), items.into_iter().map(|(item, _)| item).collect());
-    SettingsEdit { values, ..SettingsEdit::default() }
+    // The command has named each rule that goes.
+    SettingsEdit { values, confirmed: true, ..SettingsEdit::default() }
 }
 
 #[cfg(test)]

@@ -24,7 +24,7 @@ use mail_api::admin::{
     SettingsRevision,
 };
 use mail_api::execute;
-use model::directory::registry::SettingKey;
+use model::directory::registry::{JUNK_SINCE, SettingKey};
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
 use model::{Feature, Refusal, Reply};
@@ -131,7 +131,8 @@ async fn prepare(
     edit: impl Fn(&SettingTexts) -> Result<SettingsEdit, AdminError> + Send + 'static,
 ) -> Result<(SettingsOutcome, Vec<Swap>), AdminError> {
     let nodes = Nodes::read(admin).await?;
-    let (time, node) = (rfc3339(admin.services.clock.now()), admin.services.cluster.status().node_name);
+    let now = admin.services.clock.now();
+    let (time, node) = (rfc3339(now), admin.services.cluster.status().node_name);
     let actor = AuditScope::current().map(|scope| scope.row.record.actor.clone());
     let prepared = admin.read_directory(move |rows| {
         let old = Stored::read_all(rows)?;
@@ -153,8 +154,10 @@ async fn prepare(
         let (mut revision, mut swaps) = (old.revision, Vec::new());
         if !edit.dry_run && !changes.is_empty() {
             revision += 1;
+            let restart = plan::junk_restart(&old.values, &values, view::setting(rows, &JUNK_SINCE)?, now);
             swaps =
                 old.swaps(rows, values, SettingsRevision { revision, time, node, actor, changes: changes.clone() })?;
+            swaps.extend(restart);
         }
         Ok(Ok((SettingsOutcome { revision, changes, overrides, warnings }, swaps)))
     });

@@ -1,9 +1,12 @@
 //! From the stored values and an edit to checked new values, and the difference between the two. Pure.
 
+use mail::directory::routing::{Action, Rule};
 use mail::settings::stored::{Stored, normalised};
 use mail::settings::{Definition, TABLE, Values, find, parse, relay_in};
 use mail_api::admin::{AdminError, ErrorCode, SECRET_MASK, SettingChange, SettingTexts, SettingsEdit};
-use model::directory::registry::UNDELETE_RETENTION;
+use model::UnixMillis;
+use model::directory::registry::{JUNK_SINCE, UNDELETE_RETENTION};
+use model::directory::settings::Swap;
 use std::collections::BTreeSet;
 
 /// The new values, or why the edit is refused.
@@ -34,8 +37,11 @@ pub(super) fn edited(stored: &Stored, edit: &SettingsEdit) -> Result<SettingText
         if edit.values.is_empty() && new != *old {
             return unconfirmed(ErrorCode::UnsetsAllSettings, "no settings are given, so all would be unset");
         }
-        if retention_seconds(&new) < retention_seconds(old) {
+        if is_shortened(UNDELETE_RETENTION.as_str(), old, &new) {
             return unconfirmed(ErrorCode::ShortensRetention, "a shorter undelete-retention erases older deleted mail");
+        }
+        if let Some(rule) = archive_rules(old).find(|rule| !archive_rules(&new).any(|kept| kept == *rule)) {
+            return unconfirmed(ErrorCode::EndsArchive, &format!("this would end the archive rule {rule}"));
         }
         if let Some(host) = heir_of_login(old, &new, edit) {
             let error = AdminError::refused(format!("the stored relay-login would be sent to {host}"));
@@ -44,6 +50,12 @@ pub(super) fn edited(stored: &Stored, edit: &SettingsEdit) -> Result<SettingText
         }
     }
     Ok(new)
+}
+
+/// Mail that passes while such a rule is missing never reaches the archive.
+fn archive_rules(texts: &SettingTexts) -> impl Iterator<Item = Rule> {
+    let rules = items(texts, "route").iter().filter_map(|item| item.parse::<Rule>().ok());
+    rules.filter(|rule| matches!(rule.action, Action::Archive(..)))
 }
 
 /// The new relay, if it would get the password that was given for another host.
@@ -92,7 +104,39 @@ fn unmasked(setting: &Definition, given: &[String], stored: &[String]) -> Result
     given.iter().map(unmask).collect()
 }
 
-fn retention_seconds(texts: &SettingTexts) -> Option<u64> {
-    let given = items(texts, UNDELETE_RETENTION.as_str()).first().map(String::as_str);
-    parse::retention(given.or(find(UNDELETE_RETENTION.as_str())?.default)?).ok()
+/// A shorter `junk-retention` counts from the change, as a folder's does, so that it removes nothing at once. `since` is
+/// the row [`JUNK_SINCE`], which is missing while Junk does not expire.
+pub(super) fn junk_restart(
+    old: &SettingTexts,
+    new: &SettingTexts,
+    since: Option<String>,
+    now: UnixMillis,
+) -> Option<Swap> {
+    (since.is_some() && is_shortened("junk-retention", old, new))
+        .then(|| Swap::new(JUNK_SINCE, since, Some(now.to_string())))
+}
+
+fn is_shortened(name: &str, old: &SettingTexts, new: &SettingTexts) -> bool {
+    let seconds = |texts: &SettingTexts| {
+        let given = items(texts, name).first().map(String::as_str);
+        parse::retention(given.or(find(name)?.default)?).ok()
+    };
+    seconds(new) < seconds(old)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_shorter_junk_retention_starts_its_time_again() {
+        let texts = |time: Option<&str>| {
+            SettingTexts::from_iter(time.map(|time| ("junk-retention".to_owned(), vec![time.to_owned()])))
+        };
+        let restart = |old, new| junk_restart(&texts(old), &texts(new), Some("1".to_owned()), 9);
+        let expected = Some(Swap::new(JUNK_SINCE, Some("1".to_owned()), Some("9".to_owned())));
+        assert!(restart(None, Some("7d")) == expected && restart(Some("90d"), None) == expected);
+        assert!(restart(None, Some("90d")).is_none() && restart(Some("7d"), Some("1w")).is_none());
+        assert!(junk_restart(&texts(None), &texts(Some("7d")), None, 9).is_none());
+    }
 }

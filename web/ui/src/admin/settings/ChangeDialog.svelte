@@ -5,7 +5,7 @@
   import { overrideText } from "./display";
   import { t } from "./text";
 
-  const CONFIRMABLE = ["shortens-retention", "unsets-all-settings", "moves-relay-login"];
+  const CONFIRMABLE = ["shortens-retention", "unsets-all-settings", "moves-relay-login", "ends-archive"];
 
   interface Props {
     title: string;
