@@ -91,7 +91,7 @@ fn a_host_moves_and_a_second_run_follows_its_changes() {
     assert!(keys.as_array().unwrap().iter().any(|key| key["selector"] == "old" && key["state"] == "signing"), "{keys}");
     assert_eq!(with_status(&said(node.cli(&import)), "carried"), Vec::<String>::new());
 
-    cli("alias add sales@localhost.localdomain bob@localhost.localdomain");
+    cli("alias add sales@localhost.localdomain bob@localhost.localdomain --replace");
     cli("alias remove old@localhost.localdomain");
     cli("settings unset trusted-network");
     write(&root, "etc/aliases", "root: ann\nsales: ann\nold: ann\nnew: ann\n");

@@ -130,7 +130,7 @@ fn by_cli(worker: &mut Worker) -> Outcome<()> {
     let line: Vec<&str> = match random.u8(0..7) {
         0 | 1 => vec!["account", "add", &address, "--password-stdin"],
         2 => vec!["alias", "add", &address, "absurd0@example.org"],
-        3 => vec!["alias", "add", "absurd-alias@example.org", &address],
+        3 => vec!["alias", "add", "absurd-alias@example.org", &address, "--replace"],
         4 => vec!["domain", "add", &name],
         5 => vec!["account", "remove", &address],
         _ => vec!["domain", "remove", &name],

@@ -50,7 +50,7 @@ Examples:
 /// `alias …`
 #[derive(Debug, Subcommand)]
 pub enum AliasCommand {
-    /// Create or replace an alias; one with several targets is a list
+    /// Create an alias; one with several targets is a list
     #[command(after_help = "Example:\n  mailnode alias add sales@example.org ann@example.org bob@example.net")]
     Add {
         /// Alias address
@@ -58,6 +58,9 @@ pub enum AliasCommand {
         /// Target addresses, or group:NAME
         #[arg(required = true)]
         targets: Vec<String>,
+        /// Replace the targets of an existing alias
+        #[arg(long, add = Destructive)]
+        replace: bool,
     },
     /// Add or remove single members of a list
     #[command(subcommand)]
@@ -186,7 +189,8 @@ pub struct VacationArguments {
 pub fn alias(client: &mut Client, command: AliasCommand) -> Result<Exit, Failure> {
     let members = |Members { address, members }, add| command::AliasMembers { address, members, add };
     match command {
-        AliasCommand::Add { address, targets } => change(client, command::AliasAdd { address, targets }),
+        AliasCommand::Add { address, targets, replace: true } => change(client, command::AliasAdd { address, targets }),
+        AliasCommand::Add { address, targets, .. } => change(client, command::AliasCreate { address, targets }),
         AliasCommand::Remove { address, consent } => {
             super::consent::ask_about(consent, || super::losses::alias(client, &address))?;
             let AddressChange { replaced, warnings, .. } = client.call(command::AliasRemove { address })?;

@@ -209,7 +209,7 @@ fn another_name_of_an_account_is_explained_where_it_is_taken_literally() {
 
     let taken = "yan@c.example takes mail that would go to yan@example.org";
     assert_eq!(warned(node, "alias add yan@c.example yan@example.org", 0).matches(taken).count(), 0);
-    assert_has(&warned(node, "alias add yan@c.example q@example.org", 0), taken);
+    assert_has(&warned(node, "alias add yan@c.example q@example.org --replace", 0), taken);
     run(node, "alias remove yan@c.example");
     assert_has(&warned(node, "account add yan@c.example --generate", 0), taken);
     let added = admin.call("POST /accounts", json!({ "address": "new@c.example" })).ok();

@@ -189,7 +189,7 @@ fn jmap_and_urls_end_at_the_tenant() {
 fn a_list_that_is_left_out_is_named_at_set_up_and_in_the_trace() {
     let Server { node, admin, .. } = &Server::start();
     add_firm_and_shop(node);
-    run(node, "alias add board@firm.example ann@firm.example");
+    run(node, "alias add board@firm.example ann@firm.example --replace");
     run(node, "alias senders board@firm.example members");
     for (request, body) in [
         ("PUT /aliases/all@shop.example", json!({ "targets": ["board@firm.example"] })),

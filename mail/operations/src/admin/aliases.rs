@@ -25,10 +25,27 @@ const ACCOUNTS: &str = "accounts";
 
 execute! { admin: Admin;
     AliasAdd { address, targets } => add(admin, &address, &targets).await,
+    AliasCreate { address, targets } => create(admin, &address, &targets).await,
     AliasRemove { address } => remove(admin, &address).await,
     AliasList(page) => list(admin, page).await,
     AliasMembers { address, members, add } => change_members(admin, &address, &members, add).await,
     AliasSenders { address, senders } => set_senders(admin, &address, &senders).await,
+}
+
+/// A script may repeat an alias, or extend it.
+async fn create(admin: &Admin, alias: &str, targets: &[String]) -> Result<AddressChange, AdminError> {
+    let address = new_address(admin, alias)?;
+    // A list that has lost its last member has itself as its target.
+    let present = members(admin, &address)?.filter(|present| *present != [address.as_str()]).unwrap_or_default();
+    let (directory, listed, typed) = (admin.services.directory.clone(), present.clone(), targets.to_vec());
+    let (kept, _) = admin.read_directory(move |_| Ok(find_members(&directory, &listed, &typed))).await??;
+
+    // The findings about a withheld address name this command as their remedy.
+    if kept.len() < present.len() && withheld::remedy(admin, &address)?.is_none() {
+        let remedy = "to add members, use: mailnode alias member add; to replace them, add --replace";
+        return Err(AdminError::exists("already exists with other members").about(alias).remedy(remedy));
+    }
+    add(admin, alias, targets).await
 }
 
 async fn add(admin: &Admin, alias: &str, targets: &[String]) -> Result<AddressChange, AdminError> {

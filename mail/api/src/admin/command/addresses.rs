@@ -72,6 +72,13 @@ commands! { Addresses:
         effect: Changes(Directory, Atomic), risk: Harmless, redact: foreign_notes,
     }
 
+    /// As [`AliasAdd`], but refused if an existing alias would lose a member.
+    "alias-create" AliasCreate { address: String, targets: Vec<String> } -> "changed" AddressChange {
+        text: format!("alias add {address} {}", targets.join(" ")),
+        rights: if has_group(targets) { admins() } else { assigning(allow(&[DomainAdmin], [address])) },
+        effect: Changes(Directory, Atomic), risk: Harmless, redact: foreign_notes,
+    }
+
     "alias-remove" AliasRemove { address: String } -> "changed" AddressChange {
         text: format!("alias remove {address}"),
         rights: allow(&[DomainAdmin], [address]),
