@@ -98,7 +98,12 @@ fn the_mail_of_every_caller_waits_for_a_stopped_node_and_arrives() {
         "EHLO [127.0.0.1]\r\nMAIL FROM:<app>\r\nRCPT TO:<root>\r\nDATA\r\nSubject: from laravel\r\n\r\n.\r\nQUIT\r\n";
     assert!(printed(&host.run("sendmail -bs -i", session)).contains("queued as"));
     assert_eq!(host.run("sendmail -t", "Subject: nobody\n").status.code(), Some(64));
-    assert!(host.newaliases("root: bob\n").contains("was not applied"));
+    fs::write(host.path("aliases"), "root: bob\n").unwrap();
+    assert_eq!(host.run("newaliases -oA aliases", "").status.code(), Some(75));
+    let mut by_dpkg = node::command();
+    by_dpkg.env("DPKG_MAINTSCRIPT_PACKAGE", "logcheck");
+    let output = host.run_with(by_dpkg, "newaliases -oA aliases", "");
+    assert!(output.status.success() && String::from_utf8_lossy(&output.stderr).contains("was not applied"));
 
     let (spool, secret) = (host.path("data.spool"), host.path("secret"));
     fs::write(&secret, "Subject: secret\r\n").unwrap();
@@ -178,7 +183,7 @@ fn newaliases_follows_the_file_and_leaves_other_aliases_alone() {
     assert!(targets("www").as_deref() == Some(ANN) && discards());
     assert_eq!(forward()["keeps_copy"], true);
 
-    assert!(node.cli(&["alias", "add", "ftp@example.org", "c@example.net"]).status.success());
+    assert!(node.cli(&["alias", "add", "ftp@example.org", "c@example.net", "--replace"]).status.success());
     assert_eq!(host.newaliases("void: ann\n"), "");
     let expected = [Some(ANN), None, Some("c@example.net"), Some(ANN)].map(|target| target.map(str::to_owned));
     assert_eq!(["sales", "www", "ftp", "void"].map(targets), expected);

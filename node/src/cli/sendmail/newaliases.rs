@@ -1,4 +1,4 @@
-//! `newaliases`. Debian's maintainer scripts run it, so neither a line nor a node that is unavailable makes it fail.
+//! `newaliases`. A line that is skipped does not make it fail, but a node that is unavailable does.
 
 use super::status::{Fault, Status};
 use crate::migration::aliases::{self, Record, Skipped};
@@ -7,6 +7,8 @@ use std::io;
 use std::path::Path;
 
 const DEFAULT_FILE: &str = "/etc/aliases";
+/// Set for Debian's maintainer scripts. Those of other packages run `newaliases`, and a failure would stop dpkg.
+const PACKAGE_VARIABLE: &str = "DPKG_MAINTSCRIPT_PACKAGE";
 
 pub fn run(data: &Path, given: Option<&Path>) -> Result<(), Fault> {
     let path = given.unwrap_or(Path::new(DEFAULT_FILE));
@@ -39,7 +41,13 @@ pub fn run(data: &Path, given: Option<&Path>) -> Result<(), Fault> {
     match synced {
         Ok(problems) => problems.iter().for_each(report),
         Err(error @ ClientError::Forbidden(_)) => return Err(error.into()),
-        Err(error) => warn(format!("{} was not applied; run newaliases again later: {error}", path.display())),
+        Err(error) => {
+            let text = format!("{} was not applied; run newaliases again later: {error}", path.display());
+            if std::env::var_os(PACKAGE_VARIABLE).is_none() {
+                return Err(Fault::new(Status::TemporaryFailure, text));
+            }
+            warn(text);
+        }
     }
     Ok(())
 }
