@@ -26,6 +26,12 @@ x-node: &node
   restart: unless-stopped
   # Sessions are told and everything is made durable before it ends.
   stop_grace_period: 30s
+  depends_on:
+    backup-directory:
+      condition: service_completed_successfully
+
+# A directory of the host, because `docker-compose down -v` deletes volumes. MAIL_BACKUP in .env names another one.
+x-backup: &backup ${MAIL_BACKUP:-./backup}:/var/backups/mailnode
 
 x-environment: &environment
   MAILNODE_HOSTNAME: ${MAIL_HOSTNAME:-mail.example.org}
@@ -35,6 +41,17 @@ x-environment: &environment
   INVITATIONS: /var/lib/mailnode-invitations
 
 services:
+  # Docker creates that directory for root. This gives it to the nodes' user while it is empty.
+  backup-directory:
+    image: ${MAIL_IMAGE:-mailnode}
+    build: .
+    user: root
+    network_mode: none
+    working_dir: /var/backups/mailnode
+    entrypoint: ["sh", "-c", "find . -maxdepth 0 -empty -exec chown mailnode: {} + || true"]
+    volumes:
+      - *backup
+
   node1:
     <<: *node
     hostname: node1
@@ -47,7 +64,7 @@ services:
     volumes:
       - node1:/var/lib/mailnode
       - invitations:/var/lib/mailnode-invitations
-      - backup:/var/backups/mailnode
+      - *backup
 
   node2:
     <<: *node
@@ -60,7 +77,7 @@ services:
     volumes:
       - node2:/var/lib/mailnode
       - invitations:/var/lib/mailnode-invitations
-      - backup:/var/backups/mailnode
+      - *backup
 
   node3:
     <<: *node
@@ -73,7 +90,7 @@ services:
     volumes:
       - node3:/var/lib/mailnode
       - invitations:/var/lib/mailnode-invitations
-      - backup:/var/backups/mailnode
+      - *backup
 
   haproxy:
     image: mailnode-haproxy
@@ -100,7 +117,6 @@ volumes:
   node2:
   node3:
   invitations:
-  backup:
 
 networks:
   default:

@@ -90,6 +90,7 @@ shows_one_certificate() {
 need_engine
 $COMPOSE version >/dev/null 2>&1 || fail "neither docker-compose nor docker compose is installed"
 notes=$(mktemp -d)
+export MAIL_BACKUP=$notes/backup
 digest=$notes/digest seen=$notes/seen expected=()
 : >"$seen"
 printf 'MAIL_HOSTNAME=mail.firm.test\nMAIL_DOMAIN=firm.test\n' >"$notes/.env"
