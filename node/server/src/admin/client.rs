@@ -9,7 +9,7 @@ use crate::limits::{
     ADMIN_IDLE_TIMEOUT, CLI_CHANGE_PATIENCE, CLI_LOOK_PATIENCE, CLI_SALVAGE_PATIENCE, CLI_START_INTERVAL,
     CLI_START_PATIENCE,
 };
-use mail_api::admin::{Command, Descriptor, command};
+use mail_api::admin::{Command, Descriptor, Effect, Shape, command};
 use std::io::{self, Write};
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
@@ -146,9 +146,8 @@ impl Client {
             Err(error) if matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut) => {
                 Err(ClientError::Silent { asked, seconds: patience.as_secs(), cause: self.why_silent() })
             }
-            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
-                let cause = "it has stopped, or still runs an earlier release that lacks this command";
-                Err(ClientError::Broken(io::Error::new(error.kind(), cause)))
+            Err(error) if matches!(error.kind(), io::ErrorKind::UnexpectedEof | io::ErrorKind::ConnectionReset) => {
+                Err(ClientError::Broken(io::Error::new(error.kind(), why_closed(&asked, effect))))
             }
             Err(error) => Err(ClientError::Broken(error)),
         }
@@ -196,6 +195,18 @@ impl Client {
     }
 }
 
+/// For a connection that has ended without a reply.
+fn why_closed(asked: &str, effect: Effect) -> String {
+    let cause = "it has stopped, or still runs an earlier release that lacks this command";
+    match effect {
+        Effect::Changes(_, Shape::Steps | Shape::Batch) => {
+            format!("{cause}; `{asked}` may be partly done: once the node is back, run it again")
+        }
+        Effect::Changes(_, Shape::Atomic) => format!("{cause}; `{asked}` may have taken effect"),
+        _ => cause.to_owned(),
+    }
+}
+
 fn is_absent(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused)
 }
@@ -227,6 +238,18 @@ fn start_command(data: &Path) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_command_of_several_steps_whose_node_dies_is_to_be_repeated() {
+        let data = tempfile::tempdir().unwrap();
+        let listener = std::os::unix::net::UnixListener::bind(data.path().join(crate::admin::SOCKET_NAME)).unwrap();
+        std::thread::spawn(move || frame::read_blocking::<Request>(&mut listener.accept().unwrap().0).is_ok());
+
+        let rename = command::DomainRename { old: "a.example".into(), new: "b.example".into(), dry_run: false };
+        let said = Client::connect_now(data.path()).unwrap().call(rename).unwrap_err().to_string();
+        assert!(said.contains("`domain rename a.example b.example` may be partly done"), "{said}");
+        assert!(said.ends_with("run it again"), "{said}");
+    }
 
     #[test]
     fn a_node_that_is_starting_is_waited_for() {
