@@ -101,3 +101,23 @@ pub fn print(findings: &[Finding]) -> Result<Exit, Failure> {
     }
     listing::print(&lines)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::net::TcpListener;
+
+    #[test]
+    fn a_port_in_use_is_a_problem_unless_its_listener_is_optional() {
+        let (tcp, udp) = (TcpListener::bind("127.0.0.1:0").unwrap(), UdpSocket::bind("127.0.0.1:0").unwrap());
+        let mut config = Config::from_merged(Settings::default()).unwrap();
+        for (service, address, severity) in [
+            (Service::Smtp, tcp.local_addr(), Severity::Problem),
+            (Service::Cluster, udp.local_addr(), Severity::Problem),
+            (Service::Pop3, tcp.local_addr(), Severity::Warning),
+        ] {
+            config.listeners = [(service, vec![address.unwrap()])].into();
+            assert_eq!(Vec::from_iter(ports(&config).iter().map(|found| found.severity)), [severity], "{service}");
+        }
+    }
+}

@@ -1,6 +1,6 @@
-//! The findings of `doctor` without a running node.
+//! The findings of `doctor` without a running node, and the checks of setup that need one.
 
-use super::{Machine, assert_has};
+use super::{Machine, assert_has, between};
 use serde_json::Value;
 use tests::knot::Knot;
 use tests::programs::free_address;
@@ -55,4 +55,22 @@ fn each_finding_says_what_to_do() {
     assert_has(&doctor(&machine, &ipv4_only, 0), &["ok outgoing", "warning node no node is running"]);
     assert_has(&doctor(&machine, &format!("{lists} --relay {}", sink.address), 0), &["reached the relay"]);
     assert!(!machine.path("data").exists());
+}
+
+#[test]
+fn a_running_node_fails_the_checks_of_its_ports_records_and_certificate() {
+    let Some(knot) = Knot::start() else { return };
+    let machine = Machine::new(&knot);
+    let _pop3 = std::net::TcpListener::bind((machine.address, 21_110)).unwrap();
+    // Its CA refuses connections.
+    let mut setup = machine.start("mailnode setup --hostname mail.example.org --account ann");
+    let text = setup.until("Waiting for these records");
+
+    let findings = doctor(&machine, "", 1);
+    let expected = ["pop3 is not listening", "is not on port 25", "problem records missing", "warning certificate"];
+    assert_has(&findings, &expected);
+    assert!(!findings.contains("ok ports") && !findings.contains("ok certificate"), "{findings}");
+
+    knot.add(between(&text, ";; Needed", ";; Recommended"));
+    assert!(!setup.until("To retry at once").contains("Log in at"));
 }

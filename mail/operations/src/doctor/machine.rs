@@ -3,6 +3,7 @@
 use mail::health::{self, Kind, Level};
 use mail_api::admin::Severity::{Problem, Skipped, Warning};
 use mail_api::admin::{Finding, ListenerItem};
+use std::net::IpAddr;
 
 /// `is_synchronized` is `None` when the system does not say.
 pub fn clock(now: model::UnixMillis, is_synchronized: Option<bool>) -> Finding {
@@ -22,7 +23,15 @@ pub fn clock(now: model::UnixMillis, is_synchronized: Option<bool>) -> Finding {
 
 /// Whether other servers can deliver to these listeners.
 pub fn smtp_port(listeners: &[ListenerItem]) -> Option<Finding> {
-    let is_standard = listeners.iter().any(|listener| listener.name == "smtp" && listener.address.ends_with(":25"));
+    let smtp = listeners.iter().filter(|listener| listener.name == "smtp");
+    let standard = Vec::from_iter(smtp.filter_map(|listener| listener.address.strip_suffix(":25")));
+    let is_loopback = |host: &&str| host.trim_matches(['[', ']']).parse().is_ok_and(|host: IpAddr| host.is_loopback());
+    if !standard.is_empty() && standard.iter().all(is_loopback) {
+        let remedy = "unless a proxy on this machine forwards to it, give --bind an address that they can reach";
+        return Some(Warning.finding("ports", "port 25 is open only on loopback, not to other servers", remedy));
+    }
+
+    let is_standard = !standard.is_empty();
     let remedy = if listeners.iter().any(|listener| listener.name == "smtp") {
         "forward ports 25, 80 and 443 to the node's, or start it as root without --port-offset"
     } else {

@@ -4,6 +4,8 @@ mod gateway;
 mod interfaces;
 mod probe;
 mod relay_login;
+#[cfg(test)]
+mod tests;
 
 pub use gateway::ContainerGateway;
 pub use interfaces::local_addresses;
