@@ -409,7 +409,7 @@ join() { # cluster, slot of the newcomer
   phase='join'
   if [ "$nodes" -gt 1 ]; then
     last=${slots[$name]##* }
-    admin "$(first_slot "$name")" node remove "n$nodes" >/dev/null
+    admin "$(first_slot "$name")" node remove "n$nodes" --yes >/dev/null
     stop_node "$last"
     slots[$name]=${slots[$name]% *}
     # Two million messages are four million files; the newcomer needs as many.

@@ -132,7 +132,7 @@ class Site(Cluster):
     def replace(self) -> float:
         new, began = len(self.nodes), time.monotonic()
         self.start_node(new, self.cleanup)
-        self.cli("node", "replace", f"n{new - 1}", f"n{new}")
+        self.cli("node", "replace", f"n{new - 1}", f"n{new}", "--yes")
 
         # The kernel records only the peak of all resident memory, which includes the mapped files of the index.
         anonymous_kib = dict.fromkeys((new, 0, 1), 0)

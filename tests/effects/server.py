@@ -70,7 +70,7 @@ class Server:
         cli = self.node.cli
         # The firm's administrators are then the postmasters.
         cli("account", "remove", f"admin@{HOST_DOMAIN}")
-        cli("undelete", f"admin@{HOST_DOMAIN}", "--purge")
+        cli("undelete", f"admin@{HOST_DOMAIN}", "--purge", "--yes")
         cli("alias", "add", EXIT, f"exit@{OUTSIDE}")
         for domain, tenant in firm.tenants.items():
             cli("domain", "add", domain)

@@ -237,7 +237,7 @@ fn a_deleted_scheduled_message_is_cancelled_when_its_submission_is_destroyed() {
     }
     let office = Office::start(&[]);
     office.schedule("ann@", &["ida@example.net"]);
-    office.run(&format!("queue remove {}", office.queued("--from ann@")[0]));
+    office.run(&format!("queue remove {} --yes", office.queued("--from ann@")[0]));
     office.schedule("ann@", &["eve@example.net", "bob@"]);
     let mut imap = office.has("ann@", "INBOX", 2);
     imap.ok("SELECT INBOX").unwrap();
@@ -437,7 +437,7 @@ fn members_and_senders_of_a_list() {
     let office = Office::start(&[]);
     assert!(office.run("alias add team@ anne@ bob@").contains("anne@example.org leads nowhere"));
     assert!(office.run("alias list").contains("lead nowhere: anne@example.org"));
-    assert_eq!(office.run("alias add team@ ann@"), "replaced: anne@example.org bob@example.org\n");
+    assert_eq!(office.run("alias add team@ ann@ --replace"), "replaced: anne@example.org bob@example.org\n");
     assert!(office.exits(1, "alias member remove team@ ann@").contains("at least one member"));
     office.run("alias member add team@ bob@ Pat@example.net Sam@example.net");
     assert!(office.exits(1, "alias member remove team@ bob@ eve@").contains("eve@example.org is not a member"));

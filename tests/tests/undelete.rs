@@ -4,6 +4,7 @@ use clients::imap::Imap;
 use clients::pop3::Pop3;
 use serde_json::Value;
 use std::fs::File;
+use std::process::Command;
 use tempfile::TempDir;
 use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape, wait_until};
 use tests::disk::Disk;
@@ -89,7 +90,7 @@ fn deleted_messages_are_selected_and_restored_within_the_quota() {
     assert_eq!(subjects(&node, &["--folder", "Drafts"]), ["old draft"]);
     assert_eq!(subjects(&node, &["--since", "2200-01-01"]), NOTHING);
     fails(&node, &[ANN, "--since", "soon"], 2, "expected an age");
-    fails(&node, &[ANN, "--purge", "--folder", ""], 1, "not a valid folder");
+    fails(&node, &[ANN, "--purge", "--yes", "--folder", ""], 1, "not a valid folder");
     fails(&node, &[ANN, "--into", "bob@example.org"], 1, "only the mail of a removed account");
     fails(&node, &["nobody@example.org"], 1, "no such account");
 
@@ -165,7 +166,7 @@ fn a_removed_account_returns_but_not_to_the_next_owner_of_its_address() {
     assert_eq!((count("former@example.org", &restored["password"]), count(ANN, &PASSWORD.into())), (Some(1), Some(0)));
 
     assert!(node.cli(&["account", "remove", "former@example.org"]).status.success());
-    assert_eq!(undelete(&node, &["former@example.org", "--purge"])["erased"], 2);
+    assert_eq!(undelete(&node, &["former@example.org", "--purge", "--yes"])["erased"], 2);
     fails(&node, &["former@example.org"], 1, "no such account");
     wait_until("the body is gone", PATIENCE, || !has_body(&node, &message("private")));
 }
@@ -198,12 +199,47 @@ fn deleted_mail_expires_and_is_not_kept_when_undelete_is_off() {
     assert_eq!(undelete(&node, &["--retention"])["retention_seconds"], 14 * 24 * 3600);
     fails(&node, &["--retention", "14"], 2, "such as 14d");
     append_and_delete(&mut imap, &message("old"));
+    for irreversible in [&["--retention", "14m"][..], &[ANN, "--purge"]] {
+        let output = node.cli_with_input(&[&["undelete"], irreversible].concat(), "no\n");
+        assert!(output.status.code() == Some(1) && String::from_utf8_lossy(&output.stderr).contains("--yes"));
+    }
+    assert_eq!(undelete(&node, &["--retention"])["retention_seconds"], 14 * 24 * 3600);
     assert_eq!(subjects(&node, &[]), ["old"]);
-    undelete(&node, &["--retention", "1s"]);
+    undelete(&node, &["--retention", "1s", "--yes"]);
     wait_until("it has expired", PATIENCE, || subjects(&node, &[]).is_empty());
-    undelete(&node, &["--retention", "0"]);
+    undelete(&node, &["--retention", "0", "--yes"]);
     append_and_delete(&mut imap, &message("off"));
     assert_eq!(subjects(&node, &[]), NOTHING);
+}
+
+#[test]
+fn a_purge_leaves_no_word_in_the_search_index_or_the_database() {
+    const WORD: &str = "xqzjvkwpbd";
+    let (_directory, node) = start();
+    node.add_account("bob@example.org", PASSWORD);
+    let (mut ann, mut bob) = (session(&node, ANN, PASSWORD), session(&node, "bob@example.org", PASSWORD));
+    let holders = || {
+        let found = Command::new("grep").args(["-rlsF", WORD]).arg(node.data()).output().unwrap();
+        String::from_utf8(found.stdout).unwrap()
+    };
+    // Beyond the preview. Among Bob's messages it is too small a part of its segment to cause a merge.
+    let secret = [message("secret"), b"a line\r\n".repeat(100), format!("{WORD}\r\n").into_bytes()].concat();
+    for number in 0..100 {
+        bob.append("INBOX", "", &if number == 50 { message("middle") } else { message("other") }).unwrap();
+        if number == 50 {
+            ann.append("INBOX", "", &secret).unwrap();
+        }
+    }
+    wait_until("it is indexed", PATIENCE, || holders().contains("/search/"));
+
+    assert!(node.cli(&["account", "remove", ANN, "--wait"]).status.success());
+    assert_eq!(undelete(&node, &[ANN, "--purge", "--yes"])["erased"], 1);
+    // An idle indexer would notice the purge only after a minute.
+    bob.append("INBOX", "", &message("later")).unwrap();
+    wait_until("no file has the word", PATIENCE, || holders().is_empty());
+
+    bob.ok("SELECT INBOX").unwrap();
+    assert!(bob.ok("SEARCH SUBJECT middle").unwrap().text().contains("* SEARCH 51\r"));
 }
 
 #[test]
@@ -252,7 +288,7 @@ fn deleted_mail_travels_in_snapshots_and_is_purged_from_every_disk() {
     let listed = undelete(cluster.node(0), &[ANN, "--list"]);
     let id = |at: usize| listed[at]["id"].as_str().unwrap();
     // This purges the log as well, so new replicas need a snapshot.
-    undelete(cluster.node(0), &[ANN, "--purge", "--id", id(0)]);
+    undelete(cluster.node(0), &[ANN, "--purge", "--yes", "--id", id(0)]);
     cluster.wait_until("the first body is gone", PATIENCE, || !has_body(cluster.node(0), &messages[0]));
     cluster.grow();
     cluster.grow();
@@ -266,7 +302,7 @@ fn deleted_mail_travels_in_snapshots_and_is_purged_from_every_disk() {
     cluster.restart(1);
     cluster.wait_whole();
     assert_eq!(undelete(cluster.node(1), &[ANN, "--id", id(1)])["restored"], 1);
-    assert_eq!(undelete(cluster.node(1), &[ANN, "--purge"])["erased"], 1);
+    assert_eq!(undelete(cluster.node(1), &[ANN, "--purge", "--yes"])["erased"], 1);
     cluster.kill(2);
     cluster.restart(2);
     cluster.wait_until("only the restored one is left", PATIENCE, || all_have(&cluster, [false, true, false]));

@@ -80,7 +80,7 @@ pub fn exchange(world: &mut World, random: &mut Rng) -> Result<Box<dyn Fault>> {
     let node = random.usize(first..world.size());
     let asked = (node + 1) % world.full_nodes();
     let name = world.name(node).to_owned();
-    let removed = (0..5).any(|_| tell(world, asked, &["node", "remove", &name]));
+    let removed = (0..5).any(|_| tell(world, asked, &["node", "remove", &name, "--yes"]));
     if !removed {
         bail!("{name} cannot be removed");
     }

@@ -175,12 +175,15 @@ pub fn second_factor(client: &mut Client, command: SecondFactorCommand) -> Resul
     let address = match command {
         SecondFactorCommand::On { address, consent } => {
             let loss = "An existing second factor is replaced, and mail programs will need app passwords.";
-            consent::ask(consent, &format!("{address} will be logged out. {loss}"))?;
+            let consequence = format!("{address} will be logged out. {loss}");
+            let replaces = consent::is_unattended(consent)
+                && client.call(command::AccountShow { address: address.clone() })?.second_factor;
+            if replaces { consent::require(consent, &consequence) } else { consent::ask(consent, &consequence) }?;
             address
         }
         SecondFactorCommand::Off { address, consent } => {
             let loss = "will lose the second factor and the recovery codes; the password alone will log in";
-            consent::ask(consent, &format!("{address} {loss}."))?;
+            consent::require(consent, &format!("{address} {loss}."))?;
             return done(client, command::SecondFactorRemove { address });
         }
     };

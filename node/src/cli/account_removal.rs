@@ -47,6 +47,10 @@ pub fn run(client: &mut Client, arguments: RemovalArguments) -> Result<Exit, Fai
     } = arguments;
     let request = command::AccountRemoval { address: address.clone(), cancel_meetings, keep_references, dry_run };
     if !dry_run {
+        consent::require_unless_retained(client, consent, &address)?;
+        if cancel_meetings {
+            consent::require_for_cancellations(consent, &address)?;
+        }
         let plan = effects::rehearse(client, consent, command::AccountRemoval { dry_run: true, ..request.clone() })?;
         consent::ask(consent, &question(&address, plan.as_ref()))?;
     }

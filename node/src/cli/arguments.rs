@@ -279,11 +279,11 @@ pub struct PasswordSource {
     pub generate: bool,
 }
 
-/// The answer to the question that a command asks on a terminal before it does what cannot be undone. Scripts, whose
-/// standard input is no terminal, are not asked.
+/// The answer to the question that a destructive command asks on a terminal. Scripts, whose standard input is no
+/// terminal, are not asked.
 #[derive(Clone, Copy, Debug, Args)]
 pub struct Consent {
-    /// Do not ask for confirmation on a terminal
+    /// Do not ask; without a terminal, needed for what cannot be undone
     #[arg(long, add = Destructive)]
     pub yes: bool,
 }

@@ -1,5 +1,7 @@
-//! The question before a command does what cannot be undone. Only a terminal is asked: a script has nobody to answer,
-//! and goes on as before there was a question.
+//! The question before a destructive command. Only a terminal is asked: a script has nobody to answer. It goes on where
+//! the change can be undone ([`ask`]), and needs `--yes` where it cannot ([`require`]).
+//!
+//! Revoking a credential only asks. A new one replaces it, and a script that shuts somebody out must not stall.
 
 use super::arguments::Consent;
 use super::exit::Failure;
@@ -7,7 +9,7 @@ use super::run::call;
 use super::status::duration;
 use super::time::period;
 use mail_api::admin::{Descriptor, Retained, Risk, command};
-use node_server::admin::ClientError;
+use node_server::admin::{Client, ClientError};
 use node_server::terminal::printable::printable;
 use std::io::{self, BufRead, IsTerminal};
 use std::path::Path;
@@ -36,15 +38,53 @@ pub fn ask_about(consent: Consent, consequence: impl FnOnce() -> String) -> Resu
     if is_confirmed(&lines.join("\n"))? { Ok(()) } else { Err(Failure::NotConfirmed) }
 }
 
+/// As [`ask`], for what cannot be undone.
+///
+/// # Errors
+/// As [`ask`], and [`Failure::NeedsYes`] without a terminal.
+pub fn require(consent: Consent, consequence: &str) -> Result<(), Failure> {
+    if is_unattended(consent) {
+        return Err(Failure::NeedsYes(consequence.to_owned()));
+    }
+    ask(consent, consequence)
+}
+
+/// Stops a script before it removes an account or a domain that `undelete` would not keep.
+///
+/// # Errors
+/// [`Failure::NeedsYes`], and when the node does not say what it keeps.
+pub fn require_unless_retained(client: &mut Client, consent: Consent, name: &str) -> Result<(), Failure> {
+    if is_unattended(consent) && client.call(command::UndeleteRetention { seconds: None })? == 0 {
+        return Err(Failure::NeedsYes(format!("{name} will be removed for good, because undelete-retention is 0.")));
+    }
+    Ok(())
+}
+
+/// Stops a script before `--cancel-meetings`, whose mail cannot be taken back.
+///
+/// # Errors
+/// [`Failure::NeedsYes`].
+pub fn require_for_cancellations(consent: Consent, organiser: &str) -> Result<(), Failure> {
+    if is_unattended(consent) {
+        return Err(Failure::NeedsYes(format!("The future meetings of {organiser} will be cancelled by mail.")));
+    }
+    Ok(())
+}
+
+/// Whether nobody has agreed, and nobody can be asked.
+pub fn is_unattended(consent: Consent) -> bool {
+    !consent.yes && !io::stdin().is_terminal()
+}
+
 /// Whether there is somebody to ask.
 pub fn is_asked(consent: Consent) -> bool {
     !consent.yes && io::stdin().is_terminal()
 }
 
-/// Asks if a command gives up history that is kept now. A script is warned, since a unit is easily mistyped.
+/// Requires consent if a command gives up history that is kept now.
 ///
 /// # Errors
-/// As [`ask`], and when the node does not say what it keeps.
+/// As [`require`], and when the node does not say what it keeps.
 pub fn ask_for_history(data: &Path, consent: Consent, command: &Descriptor) -> Result<(), Failure> {
     let Risk::KeepsOnly(retained, seconds) = command.risk else { return Ok(()) };
     if consent.yes {
@@ -60,10 +100,7 @@ pub fn ask_for_history(data: &Path, consent: Consent, command: &Descriptor) -> R
     if kept.is_none_or(|kept| kept <= seconds) {
         return Ok(());
     }
-    if !io::stdin().is_terminal() {
-        eprintln!("mailnode: warning: {consequence}");
-    }
-    ask(consent, &consequence)
+    require(consent, &consequence)
 }
 
 fn backup_retention(data: &Path) -> Result<Option<u64>, Failure> {

@@ -101,6 +101,7 @@ fn remove(client: &mut Client, name: String, options: &ChangeOptions) -> Result<
     if options.dry_run.dry_run {
         return effects::print(&client.call(command::DomainRemoveDryRun { name })?, true, options.listing);
     }
+    consent::require_unless_retained(client, options.consent, &name)?;
     consent::ask_about(options.consent, || super::losses::domain(client, &name))?;
     let report = client.call(command::DomainRemove { name, with_effects: true })?;
     effects::print(&report.unwrap_or_default(), false, options.listing)

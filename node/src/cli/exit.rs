@@ -18,6 +18,9 @@ pub enum Failure {
     /// The question was not answered with yes.
     #[error("nothing was changed")]
     NotConfirmed,
+    /// There is no terminal to ask before this consequence.
+    #[error("{0}\nnothing was changed: this cannot be undone, so confirm it with --yes")]
+    NeedsYes(String),
     /// This end.
     #[error(transparent)]
     Local(#[from] std::io::Error),
@@ -30,7 +33,7 @@ impl Failure {
             // The reader has seen enough, as `head` does.
             Failure::Local(error) if error.kind() == std::io::ErrorKind::BrokenPipe => return Exit::Done,
             Failure::Client(error) if error.is_refusal() => Exit::Refused,
-            Failure::NotConfirmed => Exit::Refused,
+            Failure::NotConfirmed | Failure::NeedsYes(_) => Exit::Refused,
             Failure::Client(ClientError::Node(_)) => Exit::Unavailable,
             Failure::Client(_) => Exit::Unreachable,
             Failure::Local(_) => Exit::Usage,

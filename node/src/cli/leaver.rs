@@ -84,6 +84,9 @@ pub fn leave(data: &Path, arguments: LeaveArguments) -> Result<Exit, Failure> {
             consent::ask(consent, &format!("{}{}", steps.trim_end(), effects::question(&plan.effects)))?;
         }
     }
+    if !dry_run && cancel_meetings {
+        consent::require_for_cancellations(consent, &request.address)?;
+    }
     let report = call(data, request)?;
     if how.json {
         return listing::json(&report);

@@ -64,7 +64,7 @@ pub(super) fn run(data: &Path, arguments: &LostMailArguments) -> Result<Exit, Fa
     } else if arguments.remove {
         let messages = count(items.len() as u64, "message", "messages");
         let consequence = format!("{messages} will be removed for good, and so will duplicates in other folders.");
-        consent::ask(arguments.consent, &consequence)?;
+        consent::require(arguments.consent, &consequence)?;
     } else {
         eprintln!("mailnode: note: {NEXT_STEP}");
     }

@@ -216,13 +216,13 @@ pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Fa
         NodeCommand::Undrain { name } => done(client, command::NodeUndrain { name }),
         NodeCommand::Remove { name, consent, wait } => {
             warn_of_removal(client, &name)?;
-            consent::ask(consent, &format!("{name} will be permanently removed from the cluster."))?;
+            consent::require(consent, &format!("{name} will be permanently removed from the cluster."))?;
             done(client, command::NodeRemove { name: name.clone() })?;
             if wait { waiting::for_removal(client, &name) } else { Ok(Exit::Done) }
         }
         NodeCommand::Replace { old, new, consent, wait } => {
             warn_of_removal(client, &old)?;
-            consent::ask(consent, &format!("{old} will be permanently removed from the cluster."))?;
+            consent::require(consent, &format!("{old} will be permanently removed from the cluster."))?;
             done(client, command::NodeReplace { old: old.clone(), new })?;
             if wait { waiting::for_removal(client, &old) } else { Ok(Exit::Done) }
         }
@@ -240,7 +240,7 @@ pub(super) fn node(client: &mut Client, command: NodeCommand) -> Result<Exit, Fa
 }
 
 fn promote(client: &mut Client, consent: Consent) -> Result<Exit, Failure> {
-    consent::ask(consent, "This witness will become a full node for good, and needs the disk space of one.")?;
+    consent::require(consent, "This witness will become a full node for good, and needs the disk space of one.")?;
     let next = if client.call(command::NodePromote)? {
         "The node restarts as a full node."
     } else {
@@ -275,7 +275,10 @@ pub(super) fn shard(client: &mut Client, command: ShardCommand) -> Result<Exit, 
         ShardCommand::Move { shard, from, to } => done(client, command::ShardMove { shard, from, to }),
         ShardCommand::Repair { shard, write, skip_entry, consent, listing } => {
             if let Some(entry) = skip_entry {
-                consent::ask(consent, &format!("{}: the change in entry {entry} will be lost.", group_name(shard)))?;
+                consent::require(
+                    consent,
+                    &format!("{}: the change in entry {entry} will be lost.", group_name(shard)),
+                )?;
             }
             let report = client.call(command::ShardRepair { shard, write, skip_entry })?;
             if listing.json { json(&report) } else { print(&report.lines().join("\n")) }

@@ -160,7 +160,7 @@ pub fn run(client: &mut Client, command: QueueCommand) -> Result<Exit, Failure> 
         QueueCommand::Remove { meant, consent } => {
             let ids = find(client, meant, None, &QueueChange::Remove, |_| false)?;
             let what = if let [id] = &ids[..] { id.clone() } else { format!("{} messages", ids.len()) };
-            consent::ask(consent, &format!("{what} will be deleted without notifying the senders."))?;
+            consent::require(consent, &format!("{what} will be deleted without notifying the senders."))?;
             change(client, ids, &QueueChange::Remove)
         }
     }

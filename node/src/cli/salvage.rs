@@ -18,7 +18,7 @@ const INEXACT: &str = "It is unknown where this directory left the cluster's his
 
 pub(super) fn run(data: &Path, directory: &Path, consent: Consent) -> Result<Exit, Failure> {
     let command = command::ClusterSalvage { directory: std::path::absolute(directory)? };
-    consent::ask(consent, CONSEQUENCE)?;
+    consent::require(consent, CONSEQUENCE)?;
     let Salvaged { messages, is_inexact } = call(data, command)?;
     if is_inexact {
         print(INEXACT)?;

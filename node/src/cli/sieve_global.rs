@@ -65,7 +65,7 @@ pub fn run(client: &mut Client, command: GlobalCommand) -> Result<Exit, Failure>
             Ok(exit)
         }
         GlobalCommand::Remove { name, consent } => {
-            super::consent::ask(consent, &format!("The global script {name} will be deleted; no copy is kept."))?;
+            super::consent::require(consent, &format!("The global script {name} will be deleted; no copy is kept."))?;
             done(client, command::SieveSet { name, text: None })
         }
         GlobalCommand::List(Listing { json: true }) => json(&scripts(client)?),

@@ -157,7 +157,10 @@ impl Undelete<'_> {
     fn purge(&mut self, sources: &[Option<u64>]) -> Result<Exit, Failure> {
         let mail = self.arguments.folder.as_ref().map(|_| DeletedKind::Mail);
         let what = self.arguments.kind.or(mail).map_or("mail, events and contacts", DeletedKind::name);
-        consent::ask(self.arguments.consent, &format!("Deleted {what} of {} will be erased for good.", self.address))?;
+        consent::require(
+            self.arguments.consent,
+            &format!("Deleted {what} of {} will be erased for good.", self.address),
+        )?;
         let done = sources.iter().try_for_each(|removed| self.all_pages(*removed, &UndeleteAction::Purge));
         self.report("erased", None, None, done)
     }

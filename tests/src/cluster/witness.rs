@@ -32,7 +32,7 @@ impl Cluster {
     pub fn promote(&mut self, node: usize) {
         // It is refused while the witness holds a body.
         self.wait_until("the promotion is accepted", PATIENCE, || {
-            let output = self.cli(node, &["node", "promote"]);
+            let output = self.cli(node, &["node", "promote", "--yes"]);
             eprint!("{}", String::from_utf8_lossy(&output.stderr));
             output.status.success()
         });

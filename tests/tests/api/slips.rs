@@ -56,6 +56,50 @@ fn what_destroys_asks_on_a_terminal_and_says_what_goes() {
 }
 
 #[test]
+fn a_script_needs_a_flag_for_what_cannot_be_undone() {
+    let server = Server::start();
+    let node = &server.node;
+    node.add_account("ann@example.org", PASSWORD);
+    let script = server.directory.path().join("rules.sieve");
+    std::fs::write(&script, "keep;").unwrap();
+    said(node, &format!("sieve global set before {}", script.display()));
+    said(node, "second-factor on ann@example.org");
+    said(node, "domain add example.net");
+    said(node, "alias add sales@example.org a@far.example b@far.example");
+    said(node, "undelete --retention 0 --yes");
+
+    let audit = said(node, "audit");
+    let refused = |command: &str, flag: &str| {
+        let output = node.cli(&Vec::from_iter(command.split(' ')));
+        let is_named = String::from_utf8_lossy(&output.stderr).contains(flag);
+        assert!(output.status.code() == Some(1) && is_named, "{command}: {output:?}");
+    };
+    for command in [
+        "account leave ann@example.org --cancel-meetings",
+        "account remove ann@example.org",
+        "cluster salvage elsewhere",
+        "domain remove example.net",
+        "node promote",
+        "node remove mail",
+        "node replace mail other",
+        "second-factor off ann@example.org",
+        "second-factor on ann@example.org",
+        "shard repair 1 --write --skip-entry 1",
+        "sieve global remove before",
+        "spam forget --all",
+        "spam release ann@example.org --discard",
+    ] {
+        refused(command, "--yes");
+    }
+    assert_eq!(said(node, "audit"), audit);
+    said(node, "account remove ann@example.org --yes");
+
+    refused("alias add Sales@example.org c@far.example", "alias member add; to replace them, add --replace");
+    said(node, "alias add sales@example.org B@far.example a@far.example");
+    assert!(said(node, "alias add sales@example.org c@far.example --replace").contains("a@far.example"));
+}
+
+#[test]
 #[ignore = "long: .ci/full processes"]
 fn wrong_units_and_the_loss_of_the_last_administrator_get_a_warning() {
     let server = Server::start();

@@ -67,7 +67,7 @@ fn a_damaged_generation_is_reported_and_replaces_no_older_one() {
     shell.save();
     shell.run("live", "backup now --full").ok();
     flip(files(&shell.path("target")).iter().rfind(|path| path.parent().unwrap().ends_with("packs")).unwrap());
-    shell.fails("live", "backup prune --keep 0s", 1, "older data is not pruned");
+    shell.fails("live", "backup prune --keep 0s --yes", 1, "older data is not pruned");
     shell.fails("live", "backup verify", 1, "backup now --full");
     assert!(shell.run("live", "status").ok().contains("the backup is damaged"));
     append(&mut imap, "INBOX", "", &letter("just-before-the-stop", 100));

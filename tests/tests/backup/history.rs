@@ -12,7 +12,7 @@ fn every_moment_is_restored_until_it_is_pruned(shell: &Shell, target: &str) {
     append(&mut imap, "Archive", "", &letter("spans-packs", LARGE_BYTES));
     let set = shell.run("live", &format!("backup set {target}")).ok();
     fs::write(shell.path("key"), set.lines().find_map(|line| line.strip_prefix("key: ")).unwrap()).unwrap();
-    assert!(!shell.run("live", &format!("backup set {target} --keep 9d")).ok().contains("key"));
+    assert!(!shell.run("live", &format!("backup set {target} --keep 9d --yes")).ok().contains("key"));
     shell.save();
     for mail in real_mail(20).iter().filter(|mail| mail.bytes.len() < 100_000 && !mail.bytes.contains(&0)) {
         append(&mut imap, "INBOX", "\\Seen work", &mail.bytes);
@@ -46,7 +46,7 @@ fn every_moment_is_restored_until_it_is_pruned(shell: &Shell, target: &str) {
     shell.run("live", &format!("undelete {ANN} --purge --folder Archive --yes")).ok();
     shell.run("live", "backup now --snapshot").ok();
     assert_eq!(shell.json("live", "backup prune")["objects"], 0);
-    shell.run("live", "backup prune --keep 0s").ok();
+    shell.run("live", "backup prune --keep 0s --yes").ok();
     assert!(size() < before - LARGE_BYTES / 3, "the purged message has left the backup");
     shell.fails("pruned", &format!("{restore} --at {moment}"), 1, "reaches back only to");
     let late = content(&mut imap, "INBOX");
@@ -60,7 +60,7 @@ fn every_moment_is_restored_until_it_is_pruned(shell: &Shell, target: &str) {
     shell.run("late", "backup now").ok();
     let generations = || shell.json("none", &format!("backup list {target} --key-file key")).as_array().unwrap().len();
     assert_eq!(generations(), 2);
-    shell.run("late", "backup prune --keep 0s").ok();
+    shell.run("late", "backup prune --keep 0s --yes").ok();
     assert_eq!(generations(), 1);
     shell.run("late", "backup verify").ok();
 }
@@ -125,20 +125,20 @@ fn a_backup_of_version_1_is_restored() {
 
 #[test]
 #[ignore = "long: .ci/full processes"]
-fn giving_up_history_warns_a_script_and_is_audited() {
+fn giving_up_history_needs_yes_and_is_audited() {
     let shell = Shell::new(None);
     let _live = shell.start_live();
     shell.run("live", "backup set target --key-file key").ok();
     shell.run("live", "backup now").ok();
     for command in ["backup set target --keep 6m", "backup prune --keep 2m", "undelete --retention 6m"] {
-        shell.fails("live", command, 0, "warning: ");
+        shell.fails("live", command, 1, "--yes");
+        shell.run("live", &format!("{command} --yes")).ok();
     }
     shell.run("live", "backup off").ok();
-    shell.fails("live", "backup set target --keep 5m", 0, "warning: Restores will reach back only 5 min");
-    shell.run("live", "backup off").ok();
+    shell.fails("live", "backup set target --keep 5m", 1, "Restores will reach back only 5 min");
     shell.run("live", "backup prune --keep 1d --yes").ok();
     let id = "0".repeat(32);
-    shell.run("live", &format!("undelete {ANN} --purge --id {id}"));
+    shell.run("live", &format!("undelete {ANN} --purge --id {id} --yes"));
     let audit = shell.run("live", "audit").ok();
     for part in ["target --keep 360s", "backup prune --keep 86400s", &format!("--purge --id {id}")] {
         assert!(audit.contains(part), "{part}: {audit}");

@@ -65,7 +65,7 @@ fn a_locked_versioned_bucket_without_bulk_delete_is_written_and_pruned() {
     });
     assert!(shell.run("live", "backup set s3://mail").stderr.contains("noncurrent versions"));
     shell.run("live", "backup now --full").ok();
-    let pruned = shell.json("live", "backup prune --keep 0s");
+    let pruned = shell.json("live", "backup prune --keep 0s --yes");
     assert!(pruned["objects"].as_u64() > Some(0) && pruned["versioned"] == true, "{pruned}");
     assert_eq!(shell.json("live", "backup list").as_array().unwrap().len(), 1);
 }

@@ -50,6 +50,6 @@ fn with_a_second_factor_programs_need_an_app_password() {
             .contains("code-needed")
     );
     assert_eq!(log_in(&world, Some(&code)), "204");
-    world.cli(&["second-factor", "off", USER]);
+    world.cli(&["second-factor", "off", USER, "--yes"]);
     assert_eq!(log_in(&world, None), "204");
 }

@@ -24,7 +24,7 @@ fn quarantine_is_searched_across_nodes_and_only_administrators_see_headers() {
 
     site.run(&format!("queue redirect {} {ANN} other@remote.test", all[2]));
     assert_eq!(ids("q=other@"), all[2..3]);
-    site.run(&format!("queue remove {}", all[3]));
+    site.run(&format!("queue remove {} --yes", all[3]));
     assert_eq!(site.get(3, "queue")["counts"], json!({ "waiting": 0, "scheduled": 0, "held": 0, "quarantined": 39 }));
     assert_eq!(site.get(3, &format!("queue/{}", all[3]))["status"], 404);
     site.run(&format!("queue release {}", all[4]));

@@ -143,7 +143,7 @@ fn the_scheduled_scrub_finds_damage_of_a_deleted_message() {
     flip(&file);
     cluster.wait_until("the scrub finds it", PATIENCE, || metric(&cluster, 0, "mailnode_bodies_damaged") == 1.0);
     assert_has(&cli(&cluster, 0, &["verify"], 1), "ann@example.org, a deleted message");
-    cli(&cluster, 0, &["undelete", USER, "--purge"], 0);
+    cli(&cluster, 0, &["undelete", USER, "--purge", "--yes"], 0);
     cli(&cluster, 0, &["verify"], 0);
 }
 
@@ -153,7 +153,7 @@ fn a_leaving_node_hands_over_the_last_sound_copy() {
     let mut cluster = start(2, &[]);
     let [(text, file)] = store(&cluster, 0, [LARGE]);
     flip(&file);
-    cli(&cluster, 0, &["node", "remove", cluster.name(1), "--wait"], 0);
+    cli(&cluster, 0, &["node", "remove", cluster.name(1), "--wait", "--yes"], 0);
     cluster.ended(1);
     assert_has(&imap(&cluster, 0, "FETCH 1 BODY.PEEK[]"), &text);
 }
@@ -165,7 +165,7 @@ fn a_leaving_node_keeps_the_last_damaged_copy() {
     let [(text, file)] = store(&cluster, 1, [LARGE]);
     cut(&find(&cluster, 0, "bodies", &text).unwrap());
     flip(&file);
-    cli(&cluster, 0, &["node", "remove", cluster.name(1), "--wait"], 0);
+    cli(&cluster, 0, &["node", "remove", cluster.name(1), "--wait", "--yes"], 0);
     assert_has(&cluster.ended(1).1, "its file is kept");
     assert!(find(&cluster, 1, "set-aside/damaged", &text.replace("1000 EUR", "9000 EUR")).is_some());
 }
@@ -179,7 +179,7 @@ fn a_salvage_repairs_messages_from_a_node_that_was_down_during_its_removal() {
     for node in [0, 1] {
         flip(&find(&cluster, node, "bodies", &text).unwrap());
     }
-    cli(&cluster, 0, &["node", "remove", cluster.name(2), "--wait"], 0);
-    cli(&cluster, 0, &["cluster", "salvage", cluster.data(2).to_str().unwrap()], 0);
+    cli(&cluster, 0, &["node", "remove", cluster.name(2), "--wait", "--yes"], 0);
+    cli(&cluster, 0, &["cluster", "salvage", "--yes", cluster.data(2).to_str().unwrap()], 0);
     assert_has(&imap(&cluster, 1, "FETCH 1 BODY.PEEK[]"), &text);
 }

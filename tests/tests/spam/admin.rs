@@ -47,8 +47,8 @@ fn files_are_learned_and_forgotten_and_their_text_is_not_recorded() {
 
     assert_fails(&site, &["spam", "forget"], "required");
     assert_eq!(site.json(&["spam", "forget", &site.file("first", &messages[0])])["samples"], 1);
-    assert_eq!(site.json(&["spam", "forget", "--account", ANN])["samples"], 3);
-    assert_eq!(site.json(&["spam", "forget", "--all"])["samples"], 2);
+    assert_eq!(site.json(&["spam", "forget", "--account", ANN, "--yes"])["samples"], 3);
+    assert_eq!(site.json(&["spam", "forget", "--all", "--yes"])["samples"], 2);
     assert_eq!(site.json(&["spam", "status"]), empty);
     let audit = site.run(&["audit"]);
     assert!(audit.contains("spam learn --spam (messages: 3)"), "{audit}");

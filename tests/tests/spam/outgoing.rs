@@ -186,7 +186,7 @@ fn scheduled_jmap_mail_is_held_and_can_be_discarded() {
     for to in [FAR, BOB] {
         send(to, json!({ "HOLDFOR": "86400" }));
     }
-    assert_eq!(site.run(&format!("spam release {ANN} --discard"))["messages"], 2);
+    assert_eq!(site.run(&format!("spam release {ANN} --discard --yes"))["messages"], 2);
     let left = site.run("queue list");
     assert!(left[0]["recipients"][0]["address"] == BOB && left[1].is_null(), "{left}");
     assert_eq!((site.relay.counts().taken, site.run("spam held")), (5, json!([])));

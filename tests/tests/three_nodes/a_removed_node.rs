@@ -26,7 +26,7 @@ fn it_ends_and_its_machine_joins_as_a_new_node() {
         cluster.grow();
     }
     cluster.wait_whole();
-    let removed = cluster.cli(0, &["node", "remove", "n3", "--wait"]);
+    let removed = cluster.cli(0, &["node", "remove", "n3", "--wait", "--yes"]);
     assert!(removed.status.success(), "{}", String::from_utf8_lossy(&removed.stderr));
     assert_eq!(cluster.names_of_members(0).unwrap(), ["n1", "n2"], "--wait returns when it is gone");
     assert_told(&mut cluster, 2);
@@ -48,7 +48,7 @@ fn it_ends_and_its_machine_joins_as_a_new_node() {
 #[ignore = "long: .ci/full processes"]
 fn it_can_wait_for_its_own_removal() {
     let mut cluster = Cluster::start_with(3, Shape { relays: false }, &[]);
-    let removed = cluster.cli(2, &["node", "remove", "n3", "--wait"]);
+    let removed = cluster.cli(2, &["node", "remove", "n3", "--wait", "--yes"]);
     assert!(removed.status.success(), "{}", String::from_utf8_lossy(&removed.stderr));
     assert_told(&mut cluster, 2);
     cluster.finish();
@@ -62,7 +62,7 @@ fn removing_a_healthy_one_while_another_is_down_says_what_margin_is_left() {
     cluster.wait_until("n4 is missed", PATIENCE, || {
         String::from_utf8_lossy(&cluster.cli(0, &["node", "list"]).stdout).contains("unreachable")
     });
-    let removed = cluster.cli(0, &["node", "remove", "n2"]);
+    let removed = cluster.cli(0, &["node", "remove", "n2", "--yes"]);
     let said = String::from_utf8_lossy(&removed.stderr);
     assert!(said.contains("n4 is unreachable") && said.contains("losing n1 or n3 would stop writes"), "{said}");
     cluster.finish();
@@ -77,7 +77,7 @@ fn one_that_was_down_meanwhile_learns_it_when_it_comes_back() {
     }
     cluster.wait_whole();
     cluster.kill(2);
-    assert!(cluster.cli(0, &["node", "remove", "n3"]).status.success());
+    assert!(cluster.cli(0, &["node", "remove", "n3", "--yes"]).status.success());
     cluster.wait_until("it is off the list", PATIENCE, || {
         cluster.names_of_members(0).is_some_and(|names| names == ["n1", "n2"])
     });

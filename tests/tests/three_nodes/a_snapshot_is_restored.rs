@@ -183,7 +183,7 @@ fn a_node_that_joined_in_a_diverged_history_stays_and_returns_its_mail() {
 }
 
 fn salvage(cluster: &Cluster, node: usize, directory: &Path) -> String {
-    let output = cluster.cli(node, &["cluster", "salvage", directory.to_str().unwrap()]);
+    let output = cluster.cli(node, &["cluster", "salvage", "--yes", directory.to_str().unwrap()]);
     String::from_utf8([output.stdout, output.stderr].concat()).unwrap()
 }
 
@@ -275,7 +275,7 @@ fn what_a_recovery_has_lost_is_salvaged() {
     cluster.wait_until("only the removed account's mail waits", PATIENCE, || set_aside(&[]) == [bob]);
     wait_for_inbox(&cluster, ann, &["first", "other", "lost"]);
     wait_for_inbox(&cluster, RENAMED, &["lost"]);
-    let refusal = cluster.cli(B, &["node", "remove", cluster.name(B)]).stderr;
+    let refusal = cluster.cli(B, &["node", "remove", cluster.name(B), "--yes"]).stderr;
     assert!(String::from_utf8_lossy(&refusal).contains("only copy"));
     assert!(set_aside(&[bob, "--into", cyd]).is_empty());
     wait_for_inbox(&cluster, cyd, &["first", "lost"]);

@@ -18,7 +18,7 @@ fn from_one_to_four_and_back_under_load() {
     loaded.check(&[0, 1, 2, 3]);
     // The first node leaves: nothing may hang on it.
     let load = loaded.work();
-    let removed = loaded.cluster.cli(1, &["node", "remove", "n1"]);
+    let removed = loaded.cluster.cli(1, &["node", "remove", "n1", "--yes"]);
     assert!(removed.status.success(), "{}", String::from_utf8_lossy(&removed.stderr));
     loaded.cluster.wait_until("the removed node is off the list", PATIENCE, || {
         loaded.cluster.names_of_members(1).is_some_and(|names| !names.contains(&"n1".to_owned()))
@@ -43,7 +43,7 @@ fn from_four_to_one_under_load() {
         let load = loaded.work();
         loaded.progress("before a node leaves", 20);
         let name = loaded.cluster.name(node).to_owned();
-        let removed = loaded.cluster.cli(0, &["node", "remove", &name]);
+        let removed = loaded.cluster.cli(0, &["node", "remove", &name, "--yes"]);
         assert!(removed.status.success(), "{}", String::from_utf8_lossy(&removed.stderr));
         loaded.cluster.wait_until("the removed node is off the list", PATIENCE, || {
             loaded.cluster.names_of_members(0).is_some_and(|names| !names.contains(&name))

@@ -44,7 +44,7 @@ fn released_and_held_mail_returns_by_undelete_and_from_the_backup() {
     cluster.wait_whole();
 
     expunge_all(&cluster, B);
-    json(&cluster, B, &["undelete", ANN, "--purge"]);
+    json(&cluster, B, &["undelete", ANN, "--purge", "--yes"]);
     assert_eq!(json(&cluster, B, &["restore", &target, "--account", ANN, "--at", &moment])["messages"], count);
     assert!(served(&cluster, A, &letters) == served(&cluster, B, &letters));
     wait_released(&cluster, WITNESS);

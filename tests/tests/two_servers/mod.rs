@@ -128,7 +128,7 @@ fn json(cluster: &Cluster, node: usize, arguments: &[&str]) -> Value {
 /// Removes a node, and ends its process once it is off the list.
 fn remove(cluster: &mut Cluster, asked: usize, node: usize) {
     let name = cluster.name(node).to_owned();
-    let removed = cluster.cli(asked, &["node", "remove", &name]);
+    let removed = cluster.cli(asked, &["node", "remove", &name, "--yes"]);
     assert!(removed.status.success(), "{removed:?}");
     cluster.wait_until("the removed node is off the list", 2 * PATIENCE, || {
         cluster.names_of_members(asked).is_some_and(|names| !names.contains(&name))

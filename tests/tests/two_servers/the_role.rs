@@ -35,7 +35,7 @@ fn a_witness_only_votes_and_never_stands_beside_one_full_node() {
     assert_eq!(has_finding(&cluster, A, HINT), Some(false));
     assert_only_votes(&cluster);
 
-    let removed = cluster.cli(A, &["node", "remove", "n2"]);
+    let removed = cluster.cli(A, &["node", "remove", "n2", "--yes"]);
     assert_eq!(removed.status.code(), Some(1), "{removed:?}");
     let nodes = json(&cluster, A, &["node", "list"]);
     assert!(nodes.as_array().unwrap().iter().all(|node| node["standing"] == "active"), "{nodes}");

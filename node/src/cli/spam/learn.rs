@@ -48,7 +48,7 @@ pub fn forget(data: &Path, Forget { files, account, all: _, consent, listing }: 
     let (mut total, mut exit) = (SpamForgotten::default(), Exit::Done);
     if files.is_empty() {
         let source = account.as_deref().unwrap_or("all accounts, traps and files");
-        consent::ask(*consent, &format!("The spam filter will forget what it has learned from {source}."))?;
+        consent::require(*consent, &format!("The spam filter will forget what it has learned from {source}."))?;
         total = call(data, command::SpamForget { account: account.clone() })?;
     } else {
         exit = in_batches(files, |messages| {

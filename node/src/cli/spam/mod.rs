@@ -187,7 +187,7 @@ pub fn run(data: &Path, command: SpamCommand) -> Result<Exit, Failure> {
         SpamCommand::Held(how) => output::holds(&call(data, command::SpamHeld)?, how),
         SpamCommand::Release { account, discard, consent, listing: how } => {
             if discard {
-                consent::ask(consent, &format!("This deletes all queued mail of {account} to other servers."))?;
+                consent::require(consent, &format!("This deletes all queued mail of {account} to other servers."))?;
             }
             let released = call(data, command::SpamRelease { account, discard })?;
             let verb = if discard { "discarded" } else { "released" };
