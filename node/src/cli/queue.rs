@@ -12,6 +12,7 @@ use mail_api::admin::command;
 use node_server::admin::{Client, QueueChange, QueueFilter, QueueItem, SendingLimitChange};
 use node_server::terminal::Destructive;
 use node_server::terminal::printable::printable;
+use std::cell::Cell;
 
 const LIMIT_EXAMPLES: &str = "\
 Examples:
@@ -61,8 +62,11 @@ pub enum QueueCommand {
         /// Which
         #[command(flatten)]
         meant: Meant,
-        /// Leave quarantined mail and spam that was not forwarded on hold
-        #[arg(long, conflicts_with = "ids")]
+        /// Also release quarantined mail, which may be a virus, and spam that was not forwarded
+        #[arg(long, conflicts_with = "ids", add = Destructive)]
+        include_quarantined: bool,
+        /// Leave those on hold, which is the default
+        #[arg(long, conflicts_with_all = ["ids", "include_quarantined"])]
         skip_quarantined: bool,
     },
     /// Redirect a pending recipient to another address
@@ -137,11 +141,8 @@ pub fn run(client: &mut Client, command: QueueCommand) -> Result<Exit, Failure> 
         }
         QueueCommand::Retry(meant) => change_all(client, meant, Some(false), &QueueChange::Retry),
         QueueCommand::Hold(meant) => change_all(client, meant, Some(false), &QueueChange::Hold),
-        QueueCommand::Release { meant, skip_quarantined } => {
-            let is_skipped = |item: &QueueItem| {
-                skip_quarantined && HoldReason::of_item(item).and_then(HoldReason::quarantine_text).is_some()
-            };
-            let ids = find(client, meant, Some(true), &QueueChange::Release, is_skipped)?;
+        QueueCommand::Release { meant, include_quarantined, skip_quarantined: _ } => {
+            let ids = find_releasable(client, meant, include_quarantined)?;
             // Otherwise the node does it, with the first message.
             if ids.is_empty() {
                 super::alert::resume_if_paused(client);
@@ -192,6 +193,23 @@ fn find(
     let now = mail::time::rfc3339(SystemClock.now());
     let is_left = |item: &QueueItem| *how == QueueChange::Retry && item.attempts == 0 && item.next_attempt > now;
     Ok(found.into_iter().filter(|item| !is_left(item) && !is_skipped(item)).map(|item| item.id).collect())
+}
+
+/// Ending a hold must not send what a scanner has stopped.
+fn find_releasable(client: &mut Client, meant: Meant, include_quarantined: bool) -> Result<Vec<String>, Failure> {
+    let skipped = Cell::new(0);
+    let is_skipped = |item: &QueueItem| {
+        let is_quarantined = HoldReason::of_item(item).and_then(HoldReason::quarantine_text).is_some();
+        let is_skipped = is_quarantined && !include_quarantined;
+        skipped.set(skipped.get() + u64::from(is_skipped));
+        is_skipped
+    };
+    let ids = find(client, meant, Some(true), &QueueChange::Release, is_skipped)?;
+    if skipped.get() > 0 {
+        let left = count(skipped.get(), "quarantined message", "quarantined messages");
+        eprintln!("skipped {left}; release by ID or with --include-quarantined");
+    }
+    Ok(ids)
 }
 
 /// Releasing the queue after maintenance or a restore must not send the spam of a stolen account.

@@ -28,6 +28,9 @@ pub struct QueueItem {
     pub trying: bool,
     /// Whether it is on hold.
     pub held: bool,
+    /// Whether that hold is a quarantine, which a release of a selection leaves alone. Absent if not.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub quarantined: bool,
     /// Its recipients.
     pub recipients: Vec<RecipientItem>,
 }

@@ -354,6 +354,7 @@ pub(super) fn item(message: MessageId, row: QueueRow, expiry: &Expiry) -> QueueI
         relay: None,
     };
     let held = is_held(&row);
+    let quarantined = HoldReason::of(&row).and_then(HoldReason::quarantine_text).is_some();
     let is_withheld = matches!(HoldReason::of(&row), Some(HoldReason::WithheldSpam(_)));
     // Clients parse `expires`, so spam that is kept forever has the date of other held mail.
     let expires_at = match expiry.withheld_ms {
@@ -371,6 +372,7 @@ pub(super) fn item(message: MessageId, row: QueueRow, expiry: &Expiry) -> QueueI
         attempts: row.attempts,
         trying: row.lease.is_some(),
         held,
+        quarantined,
         recipients: row.recipients.into_iter().map(recipient).collect(),
     }
 }

@@ -17,7 +17,7 @@ inputs! {
         /// In place of `from` and `to`.
         #[serde(default)]
         all: bool,
-        /// Of those, only the messages in this state.
+        /// Of those, only the messages in this state. Quarantined ones are released only if it is `quarantined`.
         state: Option<QueueState>,
         /// Of those, only the messages that `GET /queue` finds for this text.
         q: Option<String>,
@@ -68,6 +68,7 @@ async fn change_many(call: Call, selection: QueueSelection) -> Result<QueueProgr
         QueueAction::Remove => (QueueChange::Remove, None),
     };
     let is_broad_release = change == QueueChange::Release && from.is_none();
+    let skips_quarantined = change == QueueChange::Release && state != Some(QueueState::Quarantined);
     let list = command::QueueList { page: Page { after: cursor }, filter: QueueFilter { from, to, held, state, q } };
     let mut items = call.run(list).await?;
     items.truncate(API_QUEUE_CHANGES_MAX);
@@ -76,6 +77,10 @@ async fn change_many(call: Call, selection: QueueSelection) -> Result<QueueProgr
     let now = humantime::format_rfc3339_seconds(SystemTime::now()).to_string();
     items.retain(|item| change != QueueChange::Retry || item.attempts > 0 || item.next_attempt <= now);
     for item in items {
+        if skips_quarantined && item.quarantined {
+            progress.refused.push(format!("{}: in quarantine; release it by its ID, or select that state", item.id));
+            continue;
+        }
         if is_broad_release && let Some(reason) = item.account_hold() {
             progress.refused.push(format!("{}: {reason}", item.id));
             continue;

@@ -69,8 +69,8 @@ export const t = texts({
     "Alle diese Nachrichten von {from} an {to} werden endgültig gelöscht. Die Absender erfahren davon nichts.",
   ],
   bulkRelease: [
-    "This also releases matching messages from quarantine.",
-    "Das gibt auch passende Nachrichten aus der Quarantäne frei.",
+    "Quarantined messages stay on hold. Release those in their own tab.",
+    "Nachrichten in Quarantäne bleiben angehalten. Geben Sie diese im eigenen Reiter frei.",
   ],
   changed: [
     { one: "One message changed.", other: "{count} messages changed." },
