@@ -163,24 +163,32 @@ fn the_console_opens_for_reading_on_a_full_disk() {
 }
 
 #[test]
-#[ignore = "long: .ci/full processes"]
-fn a_token_is_a_finding_while_its_creator_is_disabled() {
+fn a_token_works_only_while_its_creator_can_use_its_role() {
     let server = Server::start();
     add_users(&server.node);
     let session = Client::session(&server.node, ANN, &Value::Null);
     let session = session.keeping(&session.call(CONFIRM, json!({ "password": PASSWORD })));
-    session
-        .call("POST /api-tokens", json!({ "name": "deploy", "role": { "name": "admin" }, "valid_seconds": 3600 }))
-        .ok();
-    let orphans = || {
-        let overview = server.admin.get("/overview");
-        let items = overview["attention"].as_array().unwrap().iter().filter(|item| item["kind"] == "orphaned-token");
-        Value::from_iter(items.map(|item| item["subject"].clone()))
+    let create = |creator: &Client, name: &str| {
+        let new = json!({ "name": name, "role": { "name": "admin" }, "valid_seconds": 3600 });
+        let created = creator.call("POST /api-tokens", new).ok();
+        let bearer = format!("Bearer {}", created["secret"].as_str().unwrap());
+        Client::anonymous(&server.node).with("Authorization", &bearer)
     };
-    assert_eq!(orphans(), json!([]));
-    run(&server.node, &format!("account disable {ANN}"));
-    wait_until("the token is named", PATIENCE, || orphans() == json!(["deploy"]));
-    assert!(run(&server.node, "status").contains("the API token deploy still works"));
-    run(&server.node, &format!("account enable {ANN}"));
-    wait_until("the finding ends", PATIENCE, || orphans() == json!([]));
+    let deploy = create(&session, "deploy");
+    let (child, unaffected) = (create(&deploy, "child"), create(&server.admin, "unaffected"));
+
+    for (command, status) in [
+        (format!("account disable {ANN}"), 401),
+        (format!("account enable {ANN}"), 200),
+        (format!("account role {ANN} help-desk"), 401),
+        (format!("account role {ANN} admin"), 200),
+        (format!("account remove {ANN} --yes"), 401),
+    ] {
+        run(&server.node, &command);
+        let statuses = [&deploy, &child, &unaffected].map(|token| token.call("GET /accounts", "").status);
+        assert_eq!(statuses, [status, status, 200], "{command}");
+    }
+    wait_until("the token is named", PATIENCE, || {
+        String::from_utf8_lossy(&server.node.cli(&["status"]).stdout).contains("the API token deploy no longer works")
+    });
 }

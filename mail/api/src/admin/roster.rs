@@ -60,7 +60,7 @@ pub struct RemovedAccount {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schema(value_type = Option<Vec<String>>)]
     pub left: Vec<super::Note>,
-    /// What still names it or outlives it, such as routes, its API tokens, and lists without another member.
+    /// What still names it or outlives it, such as routes, and lists without another member.
     #[schema(value_type = Vec<String>)]
     pub still_there: Vec<super::Note>,
     /// What was done first to cancel its meetings.

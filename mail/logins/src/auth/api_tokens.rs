@@ -1,6 +1,6 @@
-//! The rows of API tokens, and who has created each. A token outlives its creator, so that no automation stops unasked.
+//! The rows of API tokens, and who has created each. A token works only while its creator could use its role (I23).
 
-use mail_api::admin::Role;
+use mail_api::admin::{Role, RoleName};
 use model::directory::{holders, registry, rename, roles, view};
 use model::{AccountId, Read, ReadError, UnixMillis};
 use serde::{Deserialize, Serialize};
@@ -21,7 +21,7 @@ pub struct TokenRow {
     pub creator: Option<u64>,
 }
 
-/// A valid token whose creator could not create it today.
+/// A token that has not expired, and is refused because of its creator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Orphan {
     pub name: String,
@@ -71,6 +71,31 @@ impl TokenRow {
         let found = former.or(present.map(|(id, _)| id)).or(rename::former_owner(rows, address)?);
         Ok(Some(found.unwrap_or(UNKNOWN)))
     }
+
+    /// Why its creator cannot use its role now. A token from the command line has no such reason.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    pub fn loss(&self, rows: &dyn Read) -> Result<Option<Loss>, ReadError> {
+        let Some(account) = self.account(rows)? else { return Ok(None) };
+        Ok(match view::account(rows, account)? {
+            None => Some(Loss::Removed),
+            Some(row) if !row.enabled => Some(Loss::Disabled),
+            Some(_) if roles::of(rows, account)?.is_some_and(|own| covers(&own, &self.role)) => None,
+            Some(_) => Some(Loss::Demoted),
+        })
+    }
+}
+
+fn covers(own: &roles::Role, token: &Role) -> bool {
+    match (own, token.name) {
+        (roles::Role::Admin, _) => true,
+        (roles::Role::DomainAdmin(domains), RoleName::DomainAdmin) => {
+            token.domains.iter().all(|it| domains.contains(it))
+        }
+        (roles::Role::HelpDesk, RoleName::HelpDesk) | (roles::Role::ReadOnly, RoleName::ReadOnly) => true,
+        _ => false,
+    }
 }
 
 /// All tokens by name, also expired ones.
@@ -81,7 +106,7 @@ pub fn all(rows: &dyn Read) -> Result<Vec<(String, TokenRow)>, ReadError> {
     registry::API_TOKEN.all(rows)?.into_iter().map(|(name, json)| Ok((name, TokenRow::parse(&json)?))).collect()
 }
 
-/// The names of the valid tokens that an account has created, itself or through a token.
+/// The names of the unexpired tokens that an account has created, itself or through a token.
 ///
 /// # Errors
 /// When the directory cannot be read.
@@ -102,14 +127,9 @@ pub fn made_by(rows: &dyn Read, account: AccountId, now: UnixMillis) -> Result<V
 pub fn orphaned(rows: &dyn Read, now: UnixMillis) -> Result<Vec<Orphan>, ReadError> {
     let mut orphans = Vec::new();
     for (name, token) in all(rows)?.into_iter().filter(|(_, token)| now < token.expires_at) {
-        let Some(account) = token.account(rows)? else { continue };
-        let loss = match view::account(rows, account)? {
-            None => Loss::Removed,
-            Some(row) if !row.enabled => Loss::Disabled,
-            Some(_) if roles::of(rows, account)? == Some(roles::Role::Admin) => continue,
-            Some(_) => Loss::Demoted,
-        };
-        orphans.push(Orphan { name, created_by: token.created_by, loss });
+        if let Some(loss) = token.loss(rows)? {
+            orphans.push(Orphan { name, created_by: token.created_by, loss });
+        }
     }
     Ok(orphans)
 }
@@ -117,7 +137,6 @@ pub fn orphaned(rows: &dyn Read, now: UnixMillis) -> Result<Vec<Orphan>, ReadErr
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mail_api::admin::RoleName;
     use model::directory::DirectoryCommand::{self, *};
     use model::directory::row::Credentials;
     use model::memory::MemoryTxn;
@@ -147,6 +166,10 @@ mod tests {
         assert!(losses(&rows, 3).is_empty());
         run(&mut rows, 3, RenameAccount { old: "ann@x".into(), new: "lee@x".into() });
         assert_eq!(made_by(&rows, ann, 3).unwrap(), ["deploy"]);
+        run(&mut rows, 4, SetRole { account: ann, role: Some(roles::Role::ReadOnly) });
+        assert_eq!(losses(&rows, 4), [Loss::Demoted]);
+        let reader = TokenRow { role: RoleName::ReadOnly.into(), ..all(&rows).unwrap().remove(0).1 };
+        assert_eq!(reader.loss(&rows).unwrap(), None, "she can still use that role");
         run(&mut rows, 4, SetRole { account: ann, role: None });
         assert_eq!(losses(&rows, 4), [Loss::Demoted]);
         run(&mut rows, 5, SetEnabled { address: "lee@x".into(), enabled: false });

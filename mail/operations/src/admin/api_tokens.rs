@@ -36,21 +36,25 @@ pub(super) async fn take_domain(admin: &Admin, name: &str, domain: &str) -> Resu
     explained(swap(admin, name, Some(stored), new).await?, name, &[]).map(drop)
 }
 
-/// A warning for each valid token of an account that has lost the right to create it.
-pub(super) fn outliving(admin: &Admin, account: AccountId) -> Result<Vec<Note>, AdminError> {
+/// A warning for each token that an account has created, and whose role it cannot use.
+pub(super) fn stopped(admin: &Admin, account: AccountId) -> Result<Vec<Note>, AdminError> {
     let now = admin.services.clock.now();
-    let names = admin.with_rows(|rows| made_by(rows, account, now))?;
-    let text = |name| format!("its API token {name} still works; to end that, use: mailnode api-token revoke {name}");
-    Ok(names.into_iter().map(|name| Note::for_admins(text(name))).collect())
+    let mut notes = Vec::new();
+    for name in admin.with_rows(|rows| made_by(rows, account, now))? {
+        if valid(admin, &name)?.is_none() {
+            notes.push(Note::for_admins(format!("its API token {name} no longer works; replace it if it is in use")));
+        }
+    }
+    Ok(notes)
 }
 
 /// The account behind a caller, also behind a token.
 fn creator(admin: &Admin, by: &Caller) -> Result<Option<u64>, AdminError> {
     let directory = &admin.services.directory;
     let account = match (by.interface, by.name.strip_prefix(roles::TOKEN)) {
-        (Interface::Api, Some(name)) => match unexpired(admin, name)? {
+        (Interface::Api, Some(name)) => match valid(admin, name)? {
             Some(parent) => directory.with_rows(|rows| parent.account(rows)),
-            None => Ok(None),
+            None => return Err(AdminError::forbidden(format!("{} is no longer valid", by.name))),
         },
         (Interface::Console, _) => directory.with_rows(|rows| view::account_id(rows, &by.name)),
         _ => Ok(None),
@@ -64,11 +68,11 @@ pub(super) fn verify<'a>(admin: &Admin, secret: &'a str) -> Result<Option<(&'a s
         return Ok(None);
     };
     let matches = |row: &Row| row.hash.as_bytes().ct_eq(hash(secret).as_bytes()).into();
-    Ok(unexpired(admin, name)?.filter(matches).map(|row| (name, row.role)))
+    Ok(valid(admin, name)?.filter(matches).map(|row| (name, row.role)))
 }
 
 pub(super) fn role(admin: &Admin, name: &str) -> Result<Option<Role>, AdminError> {
-    Ok(unexpired(admin, name)?.map(|row| row.role))
+    Ok(valid(admin, name)?.map(|row| row.role))
 }
 
 async fn create(
@@ -125,9 +129,12 @@ fn stored(admin: &Admin, name: &str) -> Result<Option<String>, AdminError> {
     admin.with_rows(|rows| view::setting(rows, &setting))
 }
 
-fn unexpired(admin: &Admin, name: &str) -> Result<Option<Row>, AdminError> {
+/// Unless it has expired, or its creator can no longer use its role.
+fn valid(admin: &Admin, name: &str) -> Result<Option<Row>, AdminError> {
     let row = stored(admin, name)?.as_deref().map(parse).transpose()?;
-    Ok(row.filter(|row| admin.services.clock.now() < row.expires_at))
+    let Some(row) = row.filter(|row| admin.services.clock.now() < row.expires_at) else { return Ok(None) };
+    let loss = admin.with_rows(|rows| row.loss(rows))?;
+    Ok(loss.is_none().then_some(row))
 }
 
 fn parse(json: &str) -> Result<Row, AdminError> {

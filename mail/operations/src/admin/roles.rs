@@ -34,13 +34,13 @@ async fn set(
         RoleName::ReadOnly => roles::Role::ReadOnly,
     });
     let is_granted = role.is_some();
-    let tokens = if role == Some(roles::Role::Admin) { Vec::new() } else { api_tokens::outliving(admin, account)? };
     explained(admin.try_to_change_directory(DirectoryCommand::SetRole { account, role }).await?, name, &[])?;
     // The holder of a password link would get the role.
     if is_granted && audit::link_creator(admin, name).await?.as_ref() != Some(&caller.name) {
         admin.change_directory(DirectoryCommand::SetPasswordLink { account, link: None }).await?;
     }
     let last = last_admin_warning(admin, before.admin).await?;
+    let tokens = api_tokens::stopped(admin.refreshed().await, account)?;
     Ok(links::done_with(last.into_iter().chain(links::role_warning(admin, account)?).chain(tokens)))
 }
 

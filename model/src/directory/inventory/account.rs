@@ -126,8 +126,8 @@ holdings! {
     PasswordLink "password-link":         Suspended Erased   Kept    Lost     Lost     Omitted  Managed;
     SourceLink "source-link":             Stays     Erased   Kept    Lost     Lost     Omitted  Managed;
     Role "role":                          Suspended Erased   Kept    Lost     Lost     Accounts Untouched;
-    /// One that it has created. Automation depends on tokens, so only an explicit command revokes them.
-    ApiToken "api-token":                 Named     Named    Kept    Remained Remained Omitted  Untouched;
+    /// One that it has created. It works only while the account could use its role.
+    ApiToken "api-token":                 Suspended Ends     Kept    Lost     Lost     Omitted  Untouched;
     /// An open alias that leads to it alone.
     Alias "alias":                        Stays     Leaves   Follows Returns  Lost     Accounts Managed;
     /// Its address stays reserved for ever.

@@ -52,7 +52,7 @@ impl Admin {
 }
 
 fn orphaned_token(Orphan { name, created_by, loss }: Orphan) -> Finding {
-    let text = format!("the API token {name} still works, although its creator {created_by} {loss}");
+    let text = format!("the API token {name} no longer works, because its creator {created_by} {loss}");
     let remedy = format!("replace it if it is in use, then: mailnode api-token revoke {name}");
     Finding::new(Kind::OrphanedToken, Warning, &name, text).remedy(remedy)
 }
