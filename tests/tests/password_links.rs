@@ -105,3 +105,27 @@ fn links_are_revoked_guesses_are_throttled_and_the_second_factor_stays() {
     let (_, log) = node.stop();
     assert!(log.contains("invalid password link") && !log.contains(&token[8..40]) && !log.contains(NEW), "{log}");
 }
+
+#[test]
+fn a_reset_ends_app_passwords_unless_they_are_kept() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let data = tempfile::tempdir().unwrap();
+    let node = Node::start_with(data.path(), &[]).unwrap();
+    node.add_account(ANN, PASSWORD);
+    let by_command = |flags: &[&str]| drop(run(&node, &[&["account", "password", ANN, "--generate"], flags].concat()));
+    let by_link = |flags: &[&str]| {
+        let url = run(&node, &[&["account", "password-link", ANN], flags].concat());
+        assert_eq!(redeem(node.address("https"), url.trim().rsplit('/').next().unwrap(), NEW), "204");
+    };
+
+    for reset in [&by_command as &dyn Fn(&[&str]), &by_link] {
+        let phone = run(&node, &["app-password", "add", ANN, "phone"]);
+        let logs_in = || Imap::connect(node.address("imap")).unwrap().login(ANN, phone.trim()).is_ok();
+        reset(&["--keep-credentials"]);
+        assert!(logs_in());
+        reset(&[]);
+        assert!(!logs_in());
+    }
+}

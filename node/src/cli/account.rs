@@ -58,15 +58,16 @@ pub enum AccountCommand {
         admin: bool,
     },
     /// Change an account's password
-    #[command(
-        after_help = "Closes sessions and connections that used the old password.\nApp passwords and passkeys stay valid; see:\n  mailnode app-password remove --help\n  mailnode passkey remove --help"
-    )]
+    #[command(after_help = "Closes sessions and connections, and removes the app passwords and passkeys.")]
     Password {
         /// Account address
         address: String,
         /// How the new one is given
         #[command(flatten)]
         password: PasswordSource,
+        /// Keep the app passwords and passkeys
+        #[arg(long)]
+        keep_credentials: bool,
     },
     /// Set what an account may do in the admin console
     Role(RoleArguments),
@@ -205,10 +206,10 @@ pub fn run(client: &mut Client, command: AccountCommand) -> Result<Exit, Failure
             }
             Ok(exit)
         }
-        AccountCommand::Password { address, password } => {
+        AccountCommand::Password { address, password, keep_credentials } => {
             let password = given(&address, &password)?;
             let weakness = weakness(&address, password.as_deref());
-            with_password(client, command::AccountPassword { address, password }, weakness)
+            with_password(client, command::AccountPassword { address, password, keep_credentials }, weakness)
         }
         AccountCommand::Role(arguments) => super::roles::set(client, arguments),
         AccountCommand::PasswordLink(arguments) => super::password_link::run(client, arguments),

@@ -12,7 +12,8 @@ use node_server::terminal::Destructive;
 
 /// Creates or revokes a link.
 #[derive(Debug, Args)]
-#[command(after_help = "The current password works until the link is used. A second factor stays on.\n\
+#[command(after_help = "The current password works until the link is used.\n\
+    Using it removes the app passwords and passkeys. A second factor stays on.\n\
     A new link or a new password revokes the account's previous link.\n\
     Example:\n  mailnode account password-link ann@example.org --valid 3d")]
 pub struct PasswordLinkArguments {
@@ -21,8 +22,11 @@ pub struct PasswordLinkArguments {
     /// Link lifetime, such as 30m, 1h or 2d
     #[arg(long, value_name = "TIME", default_value = "1d", value_parser = parse_validity)]
     pub valid: u64,
+    /// Keep the app passwords and passkeys when the link is used
+    #[arg(long)]
+    pub keep_credentials: bool,
     /// Revoke the account's link instead
-    #[arg(long, conflicts_with_all = ["valid", "json"], add = Destructive)]
+    #[arg(long, conflicts_with_all = ["valid", "keep_credentials", "json"], add = Destructive)]
     pub revoke: bool,
     /// Output format
     #[command(flatten)]
@@ -30,11 +34,11 @@ pub struct PasswordLinkArguments {
 }
 
 pub fn run(client: &mut Client, arguments: PasswordLinkArguments) -> Result<Exit, Failure> {
-    let PasswordLinkArguments { address, valid, revoke, listing: how } = arguments;
+    let PasswordLinkArguments { address, valid, keep_credentials, revoke, listing: how } = arguments;
     if revoke {
         return done(client, command::LinkRevoke { address });
     }
-    let link = client.call(command::LinkCreate { address, valid_seconds: valid })?;
+    let link = client.call(command::LinkCreate { address, valid_seconds: valid, keep_credentials })?;
     if how.json {
         return listing::json(&link);
     }

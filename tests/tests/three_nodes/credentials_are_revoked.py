@@ -251,7 +251,7 @@ def the_operator_revokes_one_credential_after_the_other():
     cli("app-password", "remove", own.user, re.search(r"^\d+", cli("app-password", "list", own.user), re.MULTILINE)[0])
     expect_end(by_removed, "The app password was removed")
     by_token = connect(token(own))
-    cli("account", "password", own.user, "--password-stdin", typed=NEW_PASSWORD)
+    cli("account", "password", own.user, "--password-stdin", "--keep-credentials", typed=NEW_PASSWORD)
     expect_end(first + by_password + by_token, "The password was changed")
     own = Login(own.user, NEW_PASSWORD)
     earlier, cookie = token(own), page(own)

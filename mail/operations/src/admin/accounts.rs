@@ -30,7 +30,9 @@ use std::time::Duration;
 
 execute! { admin: Admin, caller: Caller;
     AccountAdd { address, password, admin: is_admin } => add(admin, &address, password, is_admin, None).await,
-    AccountPassword { address, password } => set_password(admin, &address, password).await,
+    AccountPassword { address, password, keep_credentials } => {
+        super::password_reset::reset(admin, &address, password, keep_credentials).await
+    },
     AccountAccess { address, valid_seconds } => open(admin, &address, valid_seconds),
     AccountEnable { address, enabled } => set_enabled(admin, caller, (&address, enabled), false).await.map(Some),
     AccountEnableDryRun { address, enabled } => set_enabled(admin, caller, (&address, enabled), true).await,

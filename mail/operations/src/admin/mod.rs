@@ -39,6 +39,7 @@ mod moving;
 mod other_names;
 mod paging;
 mod password_link;
+mod password_reset;
 mod queue;
 mod quota;
 mod redirects;

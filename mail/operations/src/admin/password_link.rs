@@ -13,7 +13,9 @@ use model::directory::password_link::PasswordLink;
 use model::{AccountId, Feature};
 
 execute! { admin: Admin;
-    LinkCreate { address, valid_seconds } => create(admin, &address, valid_seconds).await,
+    LinkCreate { address, valid_seconds, keep_credentials } => {
+        create(admin, &address, valid_seconds, keep_credentials).await
+    },
     LinkRevoke { address } => {
         admin.needs_format(Feature::PasswordLinks, "using password links").await?;
         let (account, _) = existing(admin, &address)?;
@@ -21,7 +23,12 @@ execute! { admin: Admin;
     },
 }
 
-async fn create(admin: &Admin, name: &str, valid_seconds: u64) -> Result<LinkItem, AdminError> {
+async fn create(
+    admin: &Admin,
+    name: &str,
+    valid_seconds: u64,
+    keeps_credentials: bool,
+) -> Result<LinkItem, AdminError> {
     admin.needs_format(Feature::PasswordLinks, "using password links").await?;
     let (account, row) = existing(admin, name)?;
     super::auth::links::refuse_if_linked(admin, name, "password")?;
@@ -33,7 +40,7 @@ async fn create(admin: &Admin, name: &str, valid_seconds: u64) -> Result<LinkIte
     let origin =
         origin.ok_or_else(|| refused("this node has no HTTPS port; create the link on a node that has one"))?;
     let page = format!("{origin}/#/password/");
-    issue(admin, (account, row.address), &page, valid_seconds).await
+    issue_token(admin, (account, row.address), LinkToken::new(account, keeps_credentials), &page, valid_seconds).await
 }
 
 /// Replaces the account's link. Its URL is `page` followed by the token.
@@ -43,7 +50,16 @@ pub(super) async fn issue(
     page: &str,
     valid_seconds: u64,
 ) -> Result<LinkItem, AdminError> {
-    let token = LinkToken::new(account);
+    issue_token(admin, (account, address), LinkToken::new(account, false), page, valid_seconds).await
+}
+
+async fn issue_token(
+    admin: &Admin,
+    (account, address): (AccountId, String),
+    token: LinkToken,
+    page: &str,
+    valid_seconds: u64,
+) -> Result<LinkItem, AdminError> {
     let expires_at = admin.services.clock.now().saturating_add(valid_seconds.min(TOKEN_VALID_SECONDS_MAX) * 1000);
     let link = Some(PasswordLink { hash: token.hash(), expires_at });
     admin.change_directory(DirectoryCommand::SetPasswordLink { account, link }).await?;

@@ -122,7 +122,8 @@ mod tests {
     async fn commands_go_there_and_replies_come_back_even_in_a_deep_directory() {
         with_server(|data| {
             let mut client = Client::connect(&data).unwrap();
-            let ask = command::AccountPassword { address: "ann@example.org".into(), password: None };
+            let ask =
+                command::AccountPassword { address: "ann@example.org".into(), password: None, keep_credentials: false };
             assert_eq!(client.call(ask).unwrap(), Some("generated".into()));
             let error = client.call(command::Status).unwrap_err();
             assert!(error.is_refusal());
@@ -141,7 +142,8 @@ mod tests {
         stage.explain(Some("no answer".to_owned()));
         assert_eq!(reason(command::Status.into()).await.unwrap(), "no answer");
 
-        let change = command::AccountPassword { address: "ann@example.org".into(), password: None };
+        let change =
+            command::AccountPassword { address: "ann@example.org".into(), password: None, keep_credentials: false };
         let start = async {
             tokio::time::sleep(2 * crate::limits::START_REPORTED_AFTER).await;
             stage.open(Serving { handler: Arc::new(Names), transfers: None });

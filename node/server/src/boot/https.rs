@@ -9,6 +9,7 @@ use crate::tls::Tls;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::auth::passkeys::Passkeys;
+use mail::auth::passkeys::Passkeys;
 use mail::auth::{Gate, SingleSignOn};
 use mail::dav_service::{DavBackend, DavServer};
 use mail::jmap::{HostKeys, JmapOptions, JmapService};
@@ -39,6 +40,7 @@ pub fn start(
     let keys = Box::new(NodeKeys { tls: services.tls.clone(), push: push::start(services, &mailboxes)? });
     let lenient_using = services.settings.live(|values| values.jmap_lenient_using);
     let cors_origins = services.settings.live(|values| values.cors_origins.clone());
+    let links = Arc::new(Passkeys::new(services.passwords.clone(), mailboxes.clone()));
     let backend = DavBackend { mailboxes: mailboxes.clone(), outbox: outbox.clone() };
     let dav = Arc::new(DavServer::new(backend, services.passwords.clone(), services.metrics.clone()));
     let jmap = JmapService::new(JmapOptions {
@@ -51,7 +53,6 @@ pub fn start(
         cors_origins,
     });
     let remote = Remote(push::foreign(services)?);
-    let links = Arc::new(services.passwords.clone());
     let sign_on = Arc::new(SingleSignOn {
         passwords: services.passwords.clone(),
         sources: services.sources.clone(),

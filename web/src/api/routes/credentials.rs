@@ -9,6 +9,16 @@ inputs! {
     struct NewPassword {
         /// Generated if left out.
         password: Option<String>,
+        /// Keeps the app passwords and passkeys.
+        #[serde(default)]
+        keep_credentials: bool,
+    }
+    struct NewLink {
+        /// From a minute to 30 days.
+        valid_seconds: Option<u64>,
+        /// Keeps the app passwords and passkeys when the link is used.
+        #[serde(default)]
+        keep_credentials: bool,
     }
     struct NewAppPassword {
         name: String,
@@ -38,8 +48,12 @@ pub fn routes() -> Vec<Route> {
             "/accounts/{address}/password",
             "setPassword",
             "Set the password",
-            async |call, NewPassword { password }| {
-                with_password(&call, command::AccountPassword { address: call.path("address"), password }).await
+            async |call, NewPassword { password, keep_credentials }| {
+                with_password(
+                    &call,
+                    command::AccountPassword { address: call.path("address"), password, keep_credentials },
+                )
+                .await
             },
         ),
         post("/accounts/{address}/password-link", "createLink", "Create a password link, by default for a day", link),
@@ -74,8 +88,9 @@ pub fn routes() -> Vec<Route> {
     ]
 }
 
-async fn link(call: Call, validity: Validity) -> Result<LinkItem, Problem> {
-    call.run(command::LinkCreate { address: call.path("address"), valid_seconds: validity.or(DAY_SECONDS)? }).await
+async fn link(call: Call, NewLink { valid_seconds, keep_credentials }: NewLink) -> Result<LinkItem, Problem> {
+    let valid_seconds = Validity { valid_seconds }.or(DAY_SECONDS)?;
+    call.run(command::LinkCreate { address: call.path("address"), valid_seconds, keep_credentials }).await
 }
 
 async fn open(call: Call, validity: Validity) -> Result<Password, Problem> {

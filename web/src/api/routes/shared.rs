@@ -11,7 +11,7 @@ pub const DAY_SECONDS: u64 = 24 * HOUR_SECONDS;
 inputs! {
     pub struct Validity {
         /// From a minute to 30 days.
-        valid_seconds: Option<u64>,
+        pub valid_seconds: Option<u64>,
     }
     pub struct Cursor {
         /// The `next` of the page before.

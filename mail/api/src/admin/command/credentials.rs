@@ -4,9 +4,11 @@ use super::prelude::*;
 use crate::password_link::LinkItem;
 
 commands! { Credentials:
-    /// Without a password, the node generates one and replies it.
-    "account-password" AccountPassword { address: String, password: Option<String> } -> "password?" Option<String> {
-        text: format!("account password {address}"),
+    /// Without a password, the node generates one and replies it. App passwords and passkeys end, unless they are kept.
+    "account-password" AccountPassword {
+        address: String, password: Option<String>, #[serde(default)] keep_credentials: bool,
+    } -> "password?" Option<String> {
+        text: format!("account password {address}{}", flag("keep-credentials", *keep_credentials)),
         rights: on_users(&[DomainAdmin, HelpDesk], [address]),
         effect: Changes(Directory, Atomic), risk: Opens(address), redact: nothing,
     }
@@ -19,8 +21,13 @@ commands! { Credentials:
     }
 
     /// Creates a link that sets the password. It replaces the account's previous one.
-    "password-link/create" LinkCreate { address: String, valid_seconds: u64 } -> "password-link" LinkItem {
-        text: format!("account password-link {address} --valid {}m", valid_seconds / 60),
+    "password-link/create" LinkCreate {
+        address: String, valid_seconds: u64, #[serde(default)] keep_credentials: bool,
+    } -> "password-link" LinkItem {
+        text: format!(
+            "account password-link {address} --valid {}m{}",
+            valid_seconds / 60, flag("keep-credentials", *keep_credentials),
+        ),
         rights: on_users(&[DomainAdmin, HelpDesk], [address]),
         effect: Changes(Directory, Atomic), risk: Opens(address), redact: nothing,
     }

@@ -8,10 +8,11 @@ use super::passwords::{AuthError, Origin, Owner, OwnerError, Passwords};
 use crate::limits::PASSKEYS_PER_ACCOUNT_MAX;
 use challenge::Challenges;
 use futures::FutureExt;
+use futures::future::BoxFuture;
 use mail_core::accounts::Account;
 use mail_mailbox::mailbox::Mailboxes;
 use model::AccountId;
-use model::directory::access::{AccessId, AccessRow};
+use model::directory::access::{AccessId, AccessKind, AccessRow};
 use model::limits::ACCESS_NAME_BYTES_MAX;
 use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectResult, ObjectRow};
@@ -27,7 +28,7 @@ const TRIES_MAX: usize = 4;
 /// The passkeys of all accounts. Clones share everything.
 #[derive(Clone)]
 pub struct Passkeys {
-    passwords: Passwords,
+    pub(super) passwords: Passwords,
     mailboxes: Mailboxes,
 }
 
@@ -226,6 +227,23 @@ impl Passkeys {
             && self.change(account, id, ObjectAction::Destroy).await? == ObjectResult::Done;
         end_sessions().await.map_err(|_| StoreError::Unavailable)?;
         Ok(is_removed)
+    }
+
+    /// Removes all, and the account's app passwords: the ways in that knowing its password could have opened.
+    ///
+    /// # Errors
+    /// `Unavailable` without a quorum.
+    pub fn remove_with_app_passwords<'a>(&'a self, account: &'a Account) -> BoxFuture<'a, Result<(), StoreError>> {
+        Box::pin(async move {
+            let passkeys = self.list(account).await?;
+            let is_app_password = |_, row: &AccessRow| row.kind == AccessKind::AppPassword;
+            let removed = self.passwords.remove_accesses(account.id, is_app_password).boxed().await;
+            removed.map_err(|_| StoreError::Unavailable)?;
+            for (id, _) in passkeys {
+                self.remove(account, id, None).await?;
+            }
+            Ok(())
+        })
     }
 
     async fn find(&self, account: &Account, id: u64) -> Result<Option<(ObjectRow, Passkey)>, StoreError> {

@@ -4,6 +4,7 @@
 use super::strength::{self, Weak};
 use super::{Account, AuthError, DeriveError, PAGE, Passwords, prepared, unreadable};
 use crate::auth::logins::{Client, Reason, Refused};
+use crate::auth::passkeys::Passkeys;
 use data_encoding::BASE32_NOPAD;
 use futures::FutureExt;
 use futures::future::BoxFuture;
@@ -18,32 +19,46 @@ use std::net::IpAddr;
 pub struct LinkToken {
     account: AccountId,
     secret: [u8; 32],
+    /// Whether app passwords and passkeys outlive its use. The hash covers this, so its holder cannot change it.
+    keeps_credentials: bool,
 }
 
+/// Ends a token that keeps the credentials.
+const KEEPS: &[u8] = &[1];
+
 impl LinkToken {
-    pub fn new(account: AccountId) -> LinkToken {
-        LinkToken { account, secret: ids::random() }
+    pub fn new(account: AccountId, keeps_credentials: bool) -> LinkToken {
+        LinkToken { account, secret: ids::random(), keeps_credentials }
     }
 
     pub fn hash(&self) -> [u8; 32] {
-        blake3::hash(&self.secret).into()
+        blake3::hash(&[&self.secret[..], self.suffix()].concat()).into()
+    }
+
+    fn suffix(&self) -> &'static [u8] {
+        if self.keeps_credentials { KEEPS } else { &[] }
     }
 
     /// Letters and digits only: chat programs take other characters for markup or for the end of a link.
     pub fn encode(&self) -> String {
-        BASE32_NOPAD.encode(&[&self.secret[..], &self.account.0.to_be_bytes()].concat()).to_ascii_lowercase()
+        BASE32_NOPAD
+            .encode(&[&self.secret[..], &self.account.0.to_be_bytes(), self.suffix()].concat())
+            .to_ascii_lowercase()
     }
 
     fn decode(text: &str) -> Option<LinkToken> {
         let bytes = BASE32_NOPAD.decode(text.to_ascii_uppercase().as_bytes()).ok()?;
-        let (secret, account) = bytes.split_first_chunk()?;
-        Some(LinkToken { account: AccountId(u64::from_be_bytes(account.try_into().ok()?)), secret: *secret })
+        let (secret, rest) = bytes.split_first_chunk()?;
+        let (account, suffix) = rest.split_first_chunk()?;
+        let account = AccountId(u64::from_be_bytes(*account));
+        let token = LinkToken { account, secret: *secret, keeps_credentials: !suffix.is_empty() };
+        (suffix == token.suffix()).then_some(token)
     }
 }
 
 impl Passwords {
-    /// The account of a valid link, and the link's hash.
-    async fn verify_link(&self, peer: IpAddr, token: &str) -> Result<(Account, [u8; 32]), LinkError> {
+    /// The account of a valid link, and the link.
+    async fn verify_link(&self, peer: IpAddr, token: &str) -> Result<(Account, LinkToken), LinkError> {
         let token = LinkToken::decode(token).ok_or(LinkError::Invalid)?;
         let client = Client { protocol: PAGE, mechanism: Mechanism::Plain, session: SessionId(0), peer };
         // Not the account's address: guesses at its password must not block the link, nor the reverse.
@@ -55,7 +70,7 @@ impl Passwords {
         };
         // This is not a login, so the network does not become a known one.
         attempt.not_checked();
-        Ok((found.map_err(|_| LinkError::Unavailable)?, token.hash()))
+        Ok((found.map_err(|_| LinkError::Unavailable)?, token))
     }
 
     async fn account_of_link(&self, token: &LinkToken) -> Result<Option<Account>, AuthError> {
@@ -70,12 +85,23 @@ impl Passwords {
             .map(|row| Account::of(token.account, row)))
     }
 
-    async fn set_by_link(&self, peer: IpAddr, token: &str, password: &str) -> Result<(), LinkError> {
-        let (account, hash) = self.verify_link(peer, token).await?;
+    async fn set_by_link(
+        &self,
+        passkeys: &Passkeys,
+        peer: IpAddr,
+        token: &str,
+        password: &str,
+    ) -> Result<(), LinkError> {
+        let (account, link) = self.verify_link(peer, token).await?;
         strength::check(&account.address, password).map_err(weak)?;
         let password = prepared(password).map_err(not_derived)?;
         let credentials = self.derive_in_turn(password.clone()).await.map_err(not_derived)?;
-        let command = DirectoryCommand::RedeemPasswordLink { account: account.id, hash, credentials };
+
+        // Before, so that a failure leaves the link to be used again; after, for those added in between.
+        if !link.keeps_credentials {
+            passkeys.remove_with_app_passwords(&account).await.map_err(|_| LinkError::Unavailable)?;
+        }
+        let command = DirectoryCommand::RedeemPasswordLink { account: account.id, hash: link.hash(), credentials };
         match self.shared.writer.write(command).await {
             Ok(Reply::Done) => {}
             Ok(_) => return Err(LinkError::Invalid),
@@ -84,15 +110,25 @@ impl Passwords {
                 return Err(LinkError::Unavailable);
             }
         }
+        if !link.keeps_credentials
+            && let Err(error) = passkeys.remove_with_app_passwords(&account).await
+        {
+            tracing::warn!(
+                account = account.address,
+                ?error,
+                "concurrently added credentials may not have been removed"
+            );
+        }
+
         self.keep_sha1_keys(&account.address, &password).await;
         tracing::info!(account = account.address, address = %peer, "password set through a link");
         Ok(())
     }
 }
 
-impl PasswordLinks for Passwords {
+impl PasswordLinks for Passkeys {
     fn check_link<'a>(&'a self, peer: IpAddr, token: &'a str) -> BoxFuture<'a, Result<String, LinkError>> {
-        async move { Ok(self.verify_link(peer, token).await?.0.address) }.boxed()
+        async move { Ok(self.passwords.verify_link(peer, token).await?.0.address) }.boxed()
     }
 
     fn redeem_link<'a>(
@@ -101,7 +137,7 @@ impl PasswordLinks for Passwords {
         token: &'a str,
         password: &'a str,
     ) -> BoxFuture<'a, Result<(), LinkError>> {
-        self.set_by_link(peer, token, password).boxed()
+        self.passwords.set_by_link(self, peer, token, password).boxed()
     }
 }
 

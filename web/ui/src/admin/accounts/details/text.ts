@@ -168,8 +168,8 @@ export const t = texts({
   ],
   password: ["Password", "Passwort"],
   passwordHint: [
-    "A new password ends all sessions. App passwords stay valid.",
-    "Ein neues Passwort beendet alle Sitzungen. App-Passwörter bleiben gültig.",
+    "A new password ends all sessions, and removes app passwords and passkeys.",
+    "Ein neues Passwort beendet alle Sitzungen und entfernt App-Passwörter und Passkeys.",
   ],
   externalPassword: [
     "It is changed in the login source {name}.",
