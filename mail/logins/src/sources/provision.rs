@@ -6,7 +6,7 @@ use super::sync::{SyncOptions, link_kind, plan, report, unavailable};
 use super::{Listing, SourceError, Sources, Steps, User};
 use mail_api::admin::{AdminError, ErrorKind, Source, SourceOptions};
 use mail_core::replication::audit::AuditScope;
-use model::directory::links::{self, LinkKind};
+use model::directory::links::{self, LinkKind, Standing};
 use model::directory::row::AccountRow;
 use model::directory::sync::{Batch, Linked, UserChange};
 use model::directory::{DirectoryCommand, domain_of};
@@ -115,14 +115,22 @@ impl Sources {
         })
     }
 
-    /// Links an account to the user with this id, in place of its link of the same kind, even if it has a role.
+    /// Links an account to the user with this id, in place of its link of the same kind, even if it has a role. If its
+    /// user had vanished, the operator vouches that this is the same person.
     ///
     /// # Errors
     /// When the user has another account, or the directory is unavailable.
     pub async fn link(&self, source: &Source, account: AccountId, id: &str) -> Result<(), AdminError> {
         check_id(id).map_err(AdminError::refused)?;
         let context = self.begin_run(source).await?;
+        let earlier = self.directory.with_rows(|rows| links::of(rows, account, context.kind)).map_err(unavailable)?;
+        // The next run or login records the new stamp.
+        let revival = [UserChange::SetPasswordStamp(String::new()), UserChange::SetStanding(Standing::Active)];
+        let has_vanished = source.has_passwords() && earlier.is_some_and(|link| link.standing == Standing::Vanished);
+        let mut changes = Vec::from_iter(revival.into_iter().filter(|_| has_vanished).map(|it| (id.to_owned(), it)));
+
         match self.linked(source, id)? {
+            Some(linked) if linked.account == account && has_vanished => self.change_link(context.batch(changes)).await,
             Some(linked) if linked.account == account => Ok(()),
             Some(Linked { row, .. }) => Err(AdminError::exists(format!("the user is linked to {}", row.address))
                 .remedy("see: mailnode auth unlink")),
@@ -134,8 +142,8 @@ impl Sources {
                 } else {
                     self.prepare_unlinking(account, context.kind).await?;
                 }
-                self.change_link(context.batch(vec![(id.to_owned(), UserChange::Adopt { account, is_explicit: true })]))
-                    .await
+                changes.insert(0, (id.to_owned(), UserChange::Adopt { account, is_explicit: true }));
+                self.change_link(context.batch(changes)).await
             }
         }
     }

@@ -45,6 +45,8 @@ pub struct User {
     pub disabled: bool,
     /// Changes with the password, such as `pwdLastSet`; empty if the source has no such value.
     pub password_stamp: String,
+    /// Set for a system user, whose id may be given to another person later.
+    pub uid: Option<u32>,
 }
 
 /// A group as the source has it.

@@ -138,6 +138,33 @@ fn a_reused_uid_gets_no_mail_and_a_rename_by_the_guide_keeps_it() {
 
 #[test]
 #[ignore = "long: .ci/full processes"]
+fn a_new_user_with_a_vanished_users_name_gets_the_mail_only_by_a_link() {
+    let Some(machine) = Machine::new() else { return };
+    let node = machine.node();
+    run(&node, ADD);
+    sync(&node);
+    deliver(&node, CAT);
+    run(&node, &format!("app-password add {CAT} phone"));
+    let vanish_and_return_as = |line: &str| {
+        machine.replace("cat:x:1002", "cat:x:2");
+        assert_eq!(sync(&node)["vanished"], 1);
+        machine.replace("cat:x:2", line);
+        sync(&node)
+    };
+    assert_eq!(vanish_and_return_as("cat:x:1002")["enabled"], 1);
+
+    let report = vanish_and_return_as("cat:x:7001");
+    assert!(report["warnings"].to_string().contains("mailnode auth link cat@example.org"), "{report}");
+    assert_eq!(by_password(&node, Protocol::Imap, CAT, PASSWORD), Outcome::Disabled);
+
+    run(&node, &format!("auth link {CAT}"));
+    assert_eq!(sync(&node)["vanished"], 0);
+    assert_eq!(messages(&node, CAT), 1);
+    assert!(!run(&node, &format!("app-password list {CAT}")).contains("phone"));
+}
+
+#[test]
+#[ignore = "long: .ci/full processes"]
 fn links_by_uid_follow_a_rename_and_refuse_another_uid() {
     let Some(machine) = Machine::new() else { return };
     let node = machine.node();

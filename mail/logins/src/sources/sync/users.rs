@@ -11,7 +11,7 @@ use model::limits::{
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The users that can have an account.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Users {
     pub by_id: BTreeMap<String, User>,
     /// Ids of several different entries. Their accounts are left as they are.

@@ -10,7 +10,10 @@ use crate::limits::admin::{
 };
 use mail::sources::{Steps, adoption, configured};
 use mail_api::admin::AdminError;
-use mail_api::admin::{AuthStep, LdapOptions, SECRET_MASK, Source, SourceChange, SourceOptions, SourceStored};
+use mail_api::admin::{
+    AuthStep, LdapOptions, LdapPreset, SECRET_MASK, Source, SourceChange, SourceOptions, SourceStored,
+};
+use model::directory::links::{self, LinkKind};
 use model::directory::registry;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
@@ -89,8 +92,23 @@ pub async fn set(admin: &Admin, mut change: SourceChange) -> Result<SourceStored
             AdminError::refused("link-by-uid cannot change, since no account would match its user").remedy(advice)
         );
     }
+    if let (SourceOptions::Ldap(before), SourceOptions::Ldap(after)) = (&old.options, &change.source.options)
+        && id_attribute(before) != id_attribute(after)
+        && !admin.with_rows(|rows| links::accounts(rows, LinkKind::Password, &old.name))?.is_empty()
+    {
+        let advice = "remove the source, and add it under a new name with --adopt";
+        return Err(
+            AdminError::refused("the id attribute cannot change, since no account would match its user").remedy(advice)
+        );
+    }
     unmask(&mut change.source.options, Some(old.options))?;
     store(admin, snapshot, change).await
+}
+
+/// The attribute that links accounts to users, in lower case.
+fn id_attribute(options: &LdapOptions) -> String {
+    let of_preset = if options.preset == LdapPreset::Ad { "objectGUID" } else { "entryUUID" };
+    options.attributes.get("id").map_or_else(|| of_preset.to_owned(), |names| names.join(",")).to_ascii_lowercase()
 }
 
 pub async fn remove(admin: &Admin, name: &str) -> Result<(), AdminError> {

@@ -2,11 +2,12 @@
 
 use crate::admin::accounts::existing;
 use crate::admin::errors::{about, unreadable};
-use crate::admin::{Admin, arguments, withheld};
+use crate::admin::{Admin, arguments, password_reset, withheld};
+use mail::accounts::Account;
 use mail::sources::{SourceError, Steps};
 use mail_api::admin::AdminError;
 use mail_api::admin::{AddressChange, Note, Source, SourceOptions};
-use model::directory::links::{self, Link, LinkKind};
+use model::directory::links::{self, Link, LinkKind, Standing};
 use model::directory::rename::original_address;
 use model::directory::{domain_of, roles};
 use model::{AccountId, Read, ReadError};
@@ -29,6 +30,11 @@ pub(super) async fn link(
     if !is_linked && let Some(remedy) = withheld::remedy(admin, &address)? {
         let danger = "a link could give that user the former holder's mailbox";
         return Err(withheld::refusal(&address).remedy(format!("{danger}; {remedy}")));
+    }
+    // They may be a predecessor's, and would work again.
+    if former.as_ref().is_some_and(|link| link.standing == Standing::Vanished) {
+        let owner = Account { id: account, shard: row.shard, address: row.address.clone() };
+        password_reset::end_credentials(admin, &owner).await?;
     }
     admin.services.sources.link(&source, account, &id).await.map_err(about(name))?;
     let taken = former.filter(|_| !is_linked).map(|former| {

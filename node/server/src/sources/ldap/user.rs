@@ -53,6 +53,7 @@ pub fn read(schema: &Schema, entry: &Entry, now: UnixMillis, warnings: &mut Vec<
         quota_bytes: quota_bytes.filter(|bytes| *bytes > 0),
         disabled: is_disabled(entry, now),
         password_stamp: entry.texts(&schema.stamp).collect::<Vec<_>>().join(" "),
+        uid: None,
     })
 }
 

@@ -93,6 +93,7 @@ impl Pam {
             quota_bytes: None,
             disabled: user.disabled,
             password_stamp: user.password_stamp,
+            uid: Some(user.uid),
         }
     }
 }

@@ -15,16 +15,31 @@ pub(super) fn standing(user: &User) -> Standing {
     if user.disabled { Standing::Disabled } else { Standing::Active }
 }
 
-/// Hashed, since a source may derive its value from the password.
+/// The password's stamp, hashed, since a source may derive its value from the password. A uid follows after a colon.
 pub(super) fn stamp(source: &Source, user: &User) -> String {
+    let password = password_stamp(source, user);
+    user.uid.map_or_else(|| password.clone(), |uid| format!("{password}:{uid}"))
+}
+
+fn password_stamp(source: &Source, user: &User) -> String {
     hex::encode(&blake3::hash(&codec::encode(&(&source.name, &user.id, &user.password_stamp))).as_bytes()[..8])
 }
 
-/// The change that records a new password.
+/// The change that records a new password. It ends the sessions, so another uid alone is none: nodes may differ in
+/// those, and earlier releases stored no uid. A missing uid is added only for a user without a hash.
 pub fn new_stamp(source: &Source, user: &User, row: &AccountRow) -> Option<UserChange> {
-    let (stored, stamp) = (row.credentials.external_stamp().unwrap_or_default(), stamp(source, user));
-    let is_known = stored.is_empty() || !user.password_stamp.is_empty();
-    (source.has_passwords() && is_known && stored != stamp).then_some(UserChange::SetPasswordStamp(stamp))
+    let (stored, password) = (row.credentials.external_stamp().unwrap_or_default(), password_stamp(source, user));
+    let is_due = match user.password_stamp.is_empty() {
+        true => stored.is_empty() || (stored == password && user.uid.is_some()),
+        false => stored.split(':').next() != Some(password.as_str()),
+    };
+    (source.has_passwords() && is_due).then(|| UserChange::SetPasswordStamp(stamp(source, user)))
+}
+
+/// Whether a system user has the uid and the password hash that the account knows.
+pub(super) fn is_same_person(source: &Source, user: &User, row: &AccountRow) -> bool {
+    let stored = row.credentials.external_stamp().unwrap_or_default();
+    stored == stamp(source, user) || (!user.password_stamp.is_empty() && stored == password_stamp(source, user))
 }
 
 impl Planner<'_> {

@@ -6,6 +6,7 @@ mod attributes;
 mod groups;
 mod guards;
 mod handovers;
+mod successors;
 #[cfg(test)]
 mod tests;
 
@@ -26,6 +27,7 @@ use model::directory::withheld::Holder;
 use model::overlay::Overlay;
 use model::{GroupId, Read, ReadError, Refusal, Reply};
 use std::collections::{BTreeMap, BTreeSet};
+use successors::without_successors;
 
 /// A few changes, each with its user's id, that must share an entry. A run may be interrupted after any step.
 pub type Step = Vec<(String, UserChange)>;
@@ -107,6 +109,7 @@ impl Context {
 
 /// Plans for a complete listing.
 pub fn all(rows: &dyn Read, context: &Context, users: &Users) -> Result<Plan, ReadError> {
+    let users = &*without_successors(rows, context, users)?;
     let mut planner = Planner::new(rows, context, users)?;
     planner.update_standings()?;
     planner.finish_renames()?;
@@ -133,6 +136,7 @@ pub fn all(rows: &dyn Read, context: &Context, users: &Users) -> Result<Plan, Re
 
 /// Plans for a user who logs in. The groups may be missing, and only a listing shows who else claims an alias.
 pub fn login(rows: &dyn Read, context: &Context, users: &Users) -> Result<Plan, ReadError> {
+    let users = &*without_successors(rows, context, users)?;
     let mut planner = Planner::new(rows, context, users)?;
     planner.rename_accounts()?;
     for user in users.by_id.values() {

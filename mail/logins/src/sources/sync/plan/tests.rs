@@ -322,6 +322,39 @@ fn an_old_listing_undoes_no_login_before_or_after_it_is_planned() {
 }
 
 #[test]
+fn a_vanished_system_user_returns_only_with_the_same_uid_and_hash() {
+    let kim = |uid, hash: &str| User { uid, password_stamp: hash.into(), ..user("kim", "kim") };
+    for (before, after, is_same) in [
+        (kim(Some(1000), "a"), kim(Some(1000), "a"), true),
+        (kim(Some(1000), ""), kim(Some(1000), ""), true),
+        (kim(Some(1000), "a"), kim(Some(7001), "a"), false),
+        (kim(Some(1000), "a"), kim(Some(1000), "b"), false),
+        (kim(Some(1000), "a"), kim(Some(1000), ""), false),
+        (kim(Some(1000), ""), kim(Some(7001), ""), false),
+        // An earlier release has stored no uid.
+        (kim(None, "a"), kim(Some(1000), "a"), true),
+        (kim(None, "a"), kim(Some(1000), "b"), false),
+        // LDAP does not reuse ids.
+        (kim(None, "a"), kim(None, "b"), true),
+    ] {
+        let mut site = Site::with(std::slice::from_ref(&before));
+        site.sync(&[]);
+        site.log_in(after.clone());
+        let report = site.sync(std::slice::from_ref(&after));
+        let is_named = format!("{:?}", report.warnings).contains("mailnode auth link kim@example.org");
+        assert_eq!((site.of("kim").row.enabled, is_named), (is_same, !is_same), "{before:?} {after:?}");
+    }
+}
+
+#[test]
+fn another_uid_alone_ends_no_sessions() {
+    let kim = |uid| User { uid, password_stamp: "a".into(), ..user("kim", "kim") };
+    for before in [None, Some(1000)] {
+        assert_eq!(Site::with(&[kim(before)]).sync(&[kim(Some(1001))]).updated, 0);
+    }
+}
+
+#[test]
 fn a_removed_account_is_created_anew() {
     let mut site = Site::with(&[user("A", "ann")]);
     site.run(RetireAccount { address: at("ann") });
