@@ -12,7 +12,8 @@ pub use mail_core::{
     submissions, threads, time, trace, units,
 };
 pub use mail_flow::{
-    dav, delivery, digest, imip, inbound, jobs, outbox, queue, recipients, reports, salvage, scripts, snooze, undelete,
+    dav, delivery, digest, filtering, imip, inbound, jobs, outbox, queue, recipients, reports, salvage, scripts,
+    snooze, undelete,
 };
 pub use mail_junk::spam;
 pub use mail_logins::{auth, sending_rate, sources};

@@ -101,13 +101,13 @@ impl BodyWriter {
         Ok(())
     }
 
-    /// Appends all bytes of another body, which is given up, without those reserved for its head.
+    /// Appends all bytes of another body, without those reserved for its head.
     ///
     /// # Errors
     /// As [`Self::write`].
     pub async fn append<F: Future<Output = Push>>(
         &mut self,
-        mut body: BodyWriter,
+        body: &mut BodyWriter,
         push: impl Fn() -> F,
     ) -> io::Result<()> {
         let staged = Arc::new(body.staged.take().ok_or_else(lost)?);

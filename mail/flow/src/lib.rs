@@ -9,6 +9,7 @@ pub mod delivery;
 pub mod digest;
 mod due;
 mod expiry;
+pub mod filtering;
 pub mod imip;
 pub mod inbound;
 pub mod jobs;

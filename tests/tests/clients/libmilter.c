@@ -1,5 +1,6 @@
 /* A content filter on libmilter. Arguments: its socket, and "all" or "end" for the steps that it asks for.
- * The HELO name or a recipient's detail says what it decides. At the end it writes what it was told into header fields. */
+ * The HELO name or a recipient's detail says what it decides. At the end it writes what it was told into header fields,
+ * and if the last recipient says so, it quarantines the message, or replaces its body and that recipient. */
 
 #include <libmilter/mfapi.h>
 #include <stdio.h>
@@ -13,6 +14,7 @@ struct session {
 static sfsistat decide(SMFICTX *context, const char *text) {
     if (strstr(text, "accept")) return SMFIS_ACCEPT;
     if (strstr(text, "discard")) return SMFIS_DISCARD;
+    if (strstr(text, "defer")) return SMFIS_TEMPFAIL;
     if (!strstr(text, "reject")) return SMFIS_CONTINUE;
     smfi_setreply(context, "550", "5.7.1", "100%% unwanted");
     return SMFIS_REJECT;
@@ -49,6 +51,15 @@ static sfsistat on_end(SMFICTX *context) {
         snprintf(line, sizeof line, "%s=%s", *name, value ? value : "none");
         smfi_addheader(context, "X-Macro", line);
     }
+
+    char *recipient = smfi_getsymval(context, "{rcpt_addr}");
+    if (recipient && strstr(recipient, "virus")) smfi_quarantine(context, "Eicar");
+    if (recipient && strstr(recipient, "clean")) {
+        snprintf(line, sizeof line, "<%s>", recipient);
+        smfi_delrcpt(context, line);
+        smfi_addrcpt(context, "<ann@example.org>");
+        smfi_replacebody(context, (unsigned char *)"cleaned\n", 8);
+    }
     return SMFIS_CONTINUE;
 }
 
@@ -59,7 +70,9 @@ static sfsistat on_close(SMFICTX *context) {
 }
 
 int main(int count, char **arguments) {
-    struct smfiDesc filter = {.xxfi_name = "test", .xxfi_version = SMFI_VERSION, .xxfi_flags = SMFIF_ADDHDRS,
+    struct smfiDesc filter = {.xxfi_name = "test", .xxfi_version = SMFI_VERSION,
+                              .xxfi_flags = SMFIF_ADDHDRS | SMFIF_CHGBODY | SMFIF_ADDRCPT | SMFIF_DELRCPT |
+                                            SMFIF_QUARANTINE,
                               .xxfi_eom = on_end, .xxfi_close = on_close};
     if (count != 3) return 2;
     if (strcmp(arguments[2], "all") == 0) {

@@ -1,10 +1,12 @@
 //! Real content filters: Debian's rspamd, and `libmilter.c`. Clients get public addresses by the PROXY protocol.
 
-use super::world::{PASSWORD, USER};
+use super::jmap::{ask, curl, parse};
+use super::world::{PASSWORD, USER, World};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use clients::imap::Imap;
 use clients::smtp::Smtp;
+use serde_json::json;
 use std::io::Write;
 use std::net::Ipv4Addr;
 use std::os::unix::net::UnixStream;
@@ -202,4 +204,62 @@ fn libmilter_gets_the_macros_of_steps_that_it_skips() {
         let delivered = site.messages("INBOX", count).pop().unwrap();
         macros.iter().for_each(|value| assert_fields(&delivered, &[&format!("X-Macro: {value}")]));
     }
+}
+
+#[test]
+fn mail_by_jmap_passes_libmilter_and_its_quarantine_outlasts_a_release_of_all() {
+    let home = tempfile::tempdir().unwrap();
+    let Some((filter, address)) = libmilter(home.path(), "all") else { return };
+    let (dns, relay) = (name_server(), Sink::start().unwrap());
+    let flags = ["--milter", &address, "--dns", &dns.address.to_string(), "--relay", &relay.address.to_string()];
+    let Some(world) = World::start_with(&["curl"], &flags) else { return };
+    let session = parse(&curl(&world, "/jmap/session").run().ok());
+    let account = &session["primaryAccounts"]["urn:ietf:params:jmap:mail"];
+    let query = json!([["Mailbox/query", { "accountId": account, "filter": { "role": "drafts" } }, "m"]]);
+    let drafts = ask(&world, "--http2", query)[0]["ids"][0].as_str().unwrap().to_owned();
+    // Why it is not sent, if so.
+    let send = |to: &str| {
+        let email = json!({
+            "mailboxIds": { &drafts: true }, "from": [{ "email": USER }], "to": [{ "email": to }],
+            "textBody": [{ "partId": "1" }], "bodyValues": { "1": { "value": "original" } },
+        });
+        let submission = json!({ "identityId": "own", "emailId": "#e" });
+        let calls = json!([
+            ["Email/set", { "accountId": account, "create": { "e": email } }, "e"],
+            ["EmailSubmission/set", { "accountId": account, "create": { "s": submission } }, "s"],
+        ]);
+        let set = ask(&world, "--http2", calls)[1].clone();
+        let error = &set["notCreated"]["s"];
+        assert!(set["created"]["s"].is_object() || error["type"] == "forbiddenToSend", "{set}");
+        error["description"].as_str().unwrap_or_default().to_owned()
+    };
+    let inbox = |count: usize| {
+        let mut imap = Imap::connect(world.address("imap")).unwrap();
+        imap.login(USER, PASSWORD).unwrap();
+        wait_until("the inbox fills", PATIENCE, || imap.ok("EXAMINE INBOX").unwrap().exists() == Some(count as u64));
+        String::from_utf8(imap.ok(&format!("FETCH {count} BODY.PEEK[]")).unwrap().untagged.concat()).unwrap()
+    };
+
+    assert_eq!(send("reject@example.net"), "550 5.7.1 <reject@example.net>: 100% unwanted");
+    assert!(send("defer@example.net").starts_with("451 4.7.1"));
+    for to in ["discard@example.net", "ann+virus@example.org", "clean@example.net"] {
+        assert_eq!(send(to), "", "{to}");
+    }
+    let cleaned = inbox(1);
+    assert_fields(&cleaned, &["X-Macro: {auth_authen}=ann@example.org", "X-Macro: {auth_type}=HTTP", "\r\ncleaned"]);
+    assert!(!cleaned.contains("original"), "{cleaned}");
+    let trace = || world.cli(&["trace", USER]);
+    for step in ["100% unwanted", "discarded by a milter", "changed by a milter: body and envelope"] {
+        wait_until(step, PATIENCE, || trace().contains(step));
+    }
+
+    for selection in [&["--all"][..], &["--from", USER]] {
+        assert_eq!(world.cli(&[&["queue", "release"], selection].concat()), "0 of 0 messages\n");
+    }
+    assert_eq!(parse(&world.cli(&["queue", "list", "--held", "--json"]))[0]["quarantined"], true);
+    world.cli(&["queue", "release", "--all", "--include-quarantined"]);
+    assert!(inbox(2).contains("\r\n\r\noriginal"));
+
+    drop(filter);
+    assert!(send(USER).starts_with("451 4.7.1 The content filter is unavailable"));
 }

@@ -138,7 +138,7 @@ fn spam_is_not_forwarded_outside() {
     site.assert_filed(BOB, "for all", "Junk", BY_GTUBE);
     assert!(site.relayed_except(1).is_empty());
     site.await_trace("held in the queue for external recipients of team@example.org");
-    site.run(&["queue", "release", "--all", "--skip-quarantined"]);
+    site.run(&["queue", "release", "--all"]);
     assert!(site.run(&["queue", "list"]).contains("on hold: spam, not forwarded"));
     let id = site.json(&["queue", "list"])[0]["id"].as_str().unwrap().to_owned();
     assert!(site.json(&["queue", "list"])[0]["never_expires"].is_null());
@@ -147,7 +147,7 @@ fn spam_is_not_forwarded_outside() {
     let kept = site.json(&["queue", "show", &id]);
     assert_eq!(kept["never_expires"], true);
     chrono::DateTime::parse_from_rfc3339(kept["expires"].as_str().unwrap()).unwrap();
-    site.run(&["queue", "release", "--all"]);
+    site.run(&["queue", "release", "--all", "--include-quarantined"]);
     assert_eq!(site.relayed_except(0), ["away@example.net", "member@example.net"]);
 
     site.write_to(&[ANN], "good", "");
@@ -218,6 +218,18 @@ fn only_scripts_that_test_for_spam_see_it_and_they_send_nothing_outside() {
     send("good");
     site.assert_filed(ANN, "good", "Drafts", "no, -100 of 5; allowed=-100");
     assert_eq!(site.relayed_except(0), [SENDER]);
+}
+
+#[test]
+#[ignore = "long: .ci/full processes"]
+fn the_script_before_decides_about_spam_without_testing_for_it() {
+    let site = Site::start(&[]);
+    let rules = r#"require "fileinto"; if header :is "subject" "program" { fileinto "Trash"; }"#;
+    site.run(&["sieve", "global", "set", "before", &site.file("rules", rules)]);
+    for (subject, folder) in [("program", "Trash"), ("other", "Junk")] {
+        site.write_to(&[ANN], subject, GTUBE);
+        site.assert_filed(ANN, subject, folder, BY_GTUBE);
+    }
 }
 
 #[test]

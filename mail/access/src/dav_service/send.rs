@@ -4,19 +4,22 @@
 use super::DavBackend;
 use crate::limits::dav::INLINE_MAIL_BYTES_MAX;
 use bytes::Bytes;
+use cluster::Push;
 use mail_core::accounts::Account;
+use mail_core::body::BodyWriter;
 use mail_core::trace::TraceEvent;
-use mail_flow::delivery::Message;
-use mail_flow::outbox::Addressed;
+use mail_flow::delivery::{Message, Withheld};
+use mail_flow::outbox::{Addressed, Draft, section_bytes};
 use mail_flow::recipients::Resolved;
 use model::limits::INLINE_BODY_BYTES_MAX;
 use model::{BodyHash, BodyRef, UnixMillis};
 use protocols::address::Address;
 use protocols::dav::{self, Context, Error, Plan};
 use protocols::jmap::Refused;
-use protocols::mime::fields;
+use protocols::mime::{fields, read_range};
 use protocols::smtp::{Body, Mail, Recipient};
 use std::collections::BTreeSet;
+use std::future::ready;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Readiness {
@@ -29,7 +32,16 @@ pub(super) enum Readiness {
 struct Accepted {
     envelope: Mail,
     recipients: Vec<Resolved>,
+    /// As the event names them.
+    to: Vec<String>,
     text: Vec<u8>,
+}
+
+/// A message that the content filters and the global script `before` have let pass.
+struct Screened {
+    draft: Draft,
+    withheld: Option<Withheld>,
+    text: Bytes,
 }
 
 impl DavBackend {
@@ -59,18 +71,58 @@ impl DavBackend {
             self.outbox.charge(owner.id, recipients - *charged, now).map_err(refusal)?;
             *charged = recipients;
         }
+
+        let mut screened = Vec::new();
+        for Accepted { envelope, recipients, to, text } in accepted {
+            let draft = Draft::new(self.mailboxes.proposer.operation(), envelope, recipients);
+            match Box::pin(self.screen(owner, draft, text, now)).await {
+                Err(Refused::Filtered(reply)) if reply.is_permanent() => refused.extend(to),
+                outcome => screened.extend(outcome.map_err(refusal)?),
+            }
+        }
+        if !refused.is_empty() {
+            context.undeliverable.extend(refused);
+            return Ok(Readiness::PlanAgain);
+        }
+
         let mut inline_bytes = 0;
-        for Accepted { envelope, recipients, text } in accepted {
-            let id = self.mailboxes.proposer.operation();
-            let addressed = self.outbox.address((owner.id, id), now, envelope, recipients).map_err(refusal)?;
+        for Screened { draft, withheld, text } in screened {
+            let addressed = self.outbox.address(owner.id, now, draft).map_err(refusal)?;
             let Addressed { message, local_top, outside_top } = addressed;
             let local_body = local_top.map(|top| add_body(plan, &top, &text, &mut inline_bytes));
             let outside_body = outside_top.map(|top| add_body(plan, &top, &text, &mut inline_bytes));
             let message = Message { local_body, outside_body, ..message };
-            let rows = self.outbox.rows(&message, &text, now, event).await;
+            let rows = self.outbox.rows((&message, withheld.as_ref()), &text, now, event).await;
             plan.transaction.messages.extend(rows.map_err(refusal)?);
         }
         Ok(Readiness::Ready)
+    }
+
+    /// `None` if a filter discards it.
+    async fn screen(
+        &self,
+        owner: &Account,
+        mut draft: Draft,
+        mut text: Vec<u8>,
+        now: UnixMillis,
+    ) -> Result<Option<Screened>, Refused> {
+        if self.outbox.has_filters() {
+            let (pieces, below) = (&self.mailboxes.pieces, text.split_off(section_bytes(&text)));
+            let mut rest = BodyWriter::new(&self.mailboxes.proposer.cluster.bodies(), pieces);
+            rest.write(&below, || ready(Push::empty())).await.map_err(|_| Refused::Unavailable)?;
+            if !self.outbox.filter(owner, &mut draft, (&mut text, &mut rest), pieces, now).await? {
+                return Ok(None);
+            }
+            // A plan has its mail in memory.
+            let whole = rest.inspect(text, |source, size| read_range(source, 0..size, usize::MAX)).await;
+            text = whole.and_then(|whole| whole).map_err(|_| Refused::Unavailable)?;
+        }
+
+        let text = Bytes::from(text);
+        let (hash, size) = (BodyHash(*blake3::hash(&text).as_bytes()), text.len() as u64);
+        let body = BodyRef { hash, size, inline: Some(text.clone()) };
+        let withheld = self.outbox.ask_before(owner, &mut draft, &body).await?;
+        Ok(Some(Screened { draft, withheld, text }))
     }
 
     /// `None` after adding to `refused`. What can never be sent does not stop the change: the event could not even be
@@ -104,7 +156,9 @@ impl DavBackend {
         let body = if text.is_ascii() { Body::SevenBit } else { Body::EightBit };
         let envelope = Mail { sender: Address::parse(&from).ok(), body, smtputf8, ..Mail::default() };
         let invalid = match self.outbox.resolve(owner.id, &envelope, &recipients, now).await {
-            Ok(recipients) if recipients.len() == to.len() => return Ok(Some(Accepted { envelope, recipients, text })),
+            Ok(recipients) if recipients.len() == to.len() => {
+                return Ok(Some(Accepted { envelope, recipients, to, text }));
+            }
             Ok(_) => Vec::new(),
             Err(Refused::Recipients(invalid)) => invalid,
             Err(Refused::TooManyMembers(reason)) => {
@@ -153,8 +207,10 @@ fn refusal(refused: Refused) -> Error {
         Refused::TooMany(limit) | Refused::OverHourlyLimit(limit) => {
             Error::Status(429, format!("An account can send mail to {limit} recipients within an hour."))
         }
-        Refused::Recipients(_) | Refused::TooManyMembers(_) | Refused::TooLarge(_) | Refused::Unavailable => {
-            Error::Unavailable
-        }
+        Refused::Recipients(_)
+        | Refused::TooManyMembers(_)
+        | Refused::TooLarge(_)
+        | Refused::Filtered(_)
+        | Refused::Unavailable => Error::Unavailable,
     }
 }

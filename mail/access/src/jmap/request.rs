@@ -11,10 +11,11 @@ use super::store::AccountStore;
 use super::submitted::{Submitted, record_submitter};
 use super::upload::keep_upload;
 use crate::limits::{APPEND_INLINE_BYTES_MAX, READ_PATIENCE};
+use cluster::Push;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_core::accounts::Account;
-use mail_core::body::BodyWriter;
+use mail_core::body::{BodyWriter, Pieces};
 use mail_flow::outbox::{Outbox, Stage};
 use mail_mailbox::mailbox::{Mailboxes, blocking_io, broken};
 use model::mailbox::MailboxCommand;
@@ -23,6 +24,7 @@ use model::{AccountId, BodyRef, Feature, GroupId, Reply};
 use protocols::imap::store::StoreError;
 use protocols::jmap::compose::{Composer, Composition};
 use protocols::jmap::{Done, Exchange, Outcome, Owner, Want, Work};
+use std::future::ready;
 use std::io;
 use std::sync::Arc;
 use tokio_util::sync::CancellationToken;
@@ -159,7 +161,7 @@ async fn run_work(
                     continue;
                 }
                 let id = mailboxes.proposer.operation();
-                queued.push(store.outbox.make_ready(&mut staging, (owner.id, id), store.now, message).await);
+                queued.push(store.outbox.make_ready(&mut staging, (owner, id), store.now, message).await);
             }
             Done::Outgoing(queued)
         }
@@ -228,20 +230,19 @@ impl<'a> Staging<'a> {
     }
 
     async fn write_within(&mut self, message: Composition, bytes_max: u64) -> Result<BodyRef, StoreError> {
-        self.compose(message, bytes_max).await.map_err(|error| match error.kind() {
-            io::ErrorKind::FileTooLarge => StoreError::Limit,
-            io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => StoreError::DiskFull,
-            _ => {
-                tracing::warn!(%error, "failed to stage a client's message");
-                StoreError::Unavailable
-            }
-        })
+        let (cluster, shard) = (&self.mailboxes.proposer.cluster, self.shard);
+        let body = self.compose(message, bytes_max, || cluster.push(shard)).await.map_err(not_staged)?;
+        self.finish(body).await.map_err(not_staged)
     }
 
-    async fn compose(&mut self, message: Composition, bytes_max: u64) -> io::Result<BodyRef> {
-        let cluster = &self.mailboxes.proposer.cluster;
-        let mut body = BodyWriter::new(&cluster.bodies(), &self.mailboxes.pieces);
-        let (mut composer, push) = (Composer::new(message), || cluster.push(self.shard));
+    async fn compose<F: Future<Output = Push>>(
+        &self,
+        message: Composition,
+        bytes_max: u64,
+        push: impl Fn() -> F,
+    ) -> io::Result<BodyWriter> {
+        let mut body = BodyWriter::new(&self.mailboxes.proposer.cluster.bodies(), &self.mailboxes.pieces);
+        let mut composer = Composer::new(message);
         loop {
             let store = self.store.clone();
             let (advanced, chunk) = blocking_io(move || {
@@ -250,12 +251,17 @@ impl<'a> Staging<'a> {
             })
             .await?;
             composer = advanced;
-            let Some(chunk) = chunk else { break };
+            let Some(chunk) = chunk else { return Ok(body) };
             if body.size() + chunk.len() as u64 > bytes_max {
                 return Err(io::ErrorKind::FileTooLarge.into());
             }
-            body.write(&chunk, push).await?;
+            body.write(&chunk, &push).await?;
         }
+    }
+
+    async fn finish(&mut self, body: BodyWriter) -> io::Result<BodyRef> {
+        let (cluster, shard) = (&self.mailboxes.proposer.cluster, self.shard);
+        let push = || cluster.push(shard);
         let fits_in_entry = self.inline_bytes + body.size() <= APPEND_INLINE_BYTES_MAX;
         let body = if fits_in_entry { body.finish(push).await? } else { body.finish_as_file(push).await? };
         self.inline_bytes += body.inline.as_ref().map_or(0, |bytes| bytes.len() as u64);
@@ -267,5 +273,35 @@ impl Stage for Staging<'_> {
     fn stage(&mut self, message: Composition) -> BoxFuture<'_, Result<BodyRef, StoreError>> {
         // As in SMTP, our trace fields do not count against `message-size`, which the caller has checked.
         self.write_within(message, u64::MAX).boxed()
+    }
+
+    fn spool(&mut self, part: Composition) -> BoxFuture<'_, Result<BodyWriter, StoreError>> {
+        async move { self.compose(part, u64::MAX, || ready(Push::empty())).await.map_err(not_staged) }.boxed()
+    }
+
+    fn join<'a>(&'a mut self, top: Vec<u8>, rest: &'a mut BodyWriter) -> BoxFuture<'a, Result<BodyRef, StoreError>> {
+        async move {
+            let (cluster, shard) = (&self.mailboxes.proposer.cluster, self.shard);
+            let mut body = BodyWriter::new(&cluster.bodies(), &self.mailboxes.pieces);
+            body.write(&top, || cluster.push(shard)).await.map_err(not_staged)?;
+            body.append(rest, || cluster.push(shard)).await.map_err(not_staged)?;
+            self.finish(body).await.map_err(not_staged)
+        }
+        .boxed()
+    }
+
+    fn pieces(&self) -> &Pieces {
+        &self.mailboxes.pieces
+    }
+}
+
+fn not_staged(error: io::Error) -> StoreError {
+    match error.kind() {
+        io::ErrorKind::FileTooLarge => StoreError::Limit,
+        io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded => StoreError::DiskFull,
+        _ => {
+            tracing::warn!(%error, "failed to stage a client's message");
+            StoreError::Unavailable
+        }
     }
 }

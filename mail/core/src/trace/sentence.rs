@@ -82,6 +82,8 @@ pub fn sentence(message: &str, details: &BTreeMap<String, String>) -> String {
         Scored => say(&name, SCORED),
         Judged => say(&name, JUDGED),
         JunkNotForwarded => say(&name, &[(" of ", "alias", "")]),
+        ChangedByMilter => say(&name, &[(": ", "reason", "")]),
+        StoppedByScript => say(&name, &[(": mail to ", "alias", "")]),
         LoopEnded => say(&name, &[(": the message has come back from where ", "alias", " leads")]),
         ListLeftOut => say(&name, &[(": ", "list", " does not admit the sender"), (" of mail to ", "alias", "")]),
         ReportLeftOut => say(&name, &[(": ", "list", "")]),

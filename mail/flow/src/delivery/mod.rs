@@ -32,7 +32,7 @@ use crate::recipients::{LocalTarget, Policy, Resolved};
 use crate::scripts::{Arrival, Filters};
 use accept::Acceptance;
 use cluster::{Clock, Cluster, Push};
-use commit::{Enqueuer, Results, Shards};
+use commit::{Enqueuer, Results, Shards, leads, try_blocking, with_fields};
 use futures::FutureExt as _;
 use futures::future::BoxFuture;
 use local::reconsider::Wishes;
@@ -48,6 +48,7 @@ use model::directory::view::Target;
 use model::queue::NewQueued;
 use model::{AccountId, BodyRef, GroupId, MessageId, OperationId, UnixMillis};
 use onward::Forwarding;
+use protocols::smtp::received::return_path;
 use protocols::smtp::{Mail, Reply};
 use std::collections::BTreeSet;
 use std::io;
@@ -140,6 +141,29 @@ impl Delivery {
         self.spam.as_deref()
     }
 
+    /// The message, and what of it is held, after the global script `before` has decided about its forwarding.
+    ///
+    /// # Errors
+    /// The reply that refuses the message.
+    pub(crate) fn ask_before(
+        &self,
+        mut message: Message,
+        mut withheld: Option<Withheld>,
+    ) -> BoxFuture<'_, Result<(Message, Option<Withheld>), Reply>> {
+        Box::pin(async move {
+            let Some(outside) = message.outside_body.clone() else { return Ok((message, withheld)) };
+            let seen = (message.id, &message.mail, message.local_body.as_ref().unwrap_or(&outside));
+            self.forwarding().ask_before(seen, &mut message.recipients, &mut withheld).await?;
+
+            // An account that only forwards may get it now.
+            if message.local_body.is_none() && leads(&message.recipients, false) {
+                let (bodies, path) = (self.shards.cluster.bodies(), return_path(message.mail.sender.as_ref()));
+                message.local_body = Some(try_blocking(move || with_fields(&bodies, &outside, 0..0, &path)).await?);
+            }
+            Ok((message, withheld))
+        })
+    }
+
     /// Takes responsibility. When this returns `Ok` for a recipient the message is durable (I1).
     ///
     /// Answers for every recipient in order, or with [`Answers::One`] once. `Err` holds a 4xx or 5xx reply.
@@ -186,12 +210,12 @@ impl Delivery {
         local::deliver_in(self, shard, operation, arrival, targets).map(|attempt| attempt.results).boxed()
     }
 
-    /// The queue rows of a message. Their first attempt is not before `send_at`.
-    pub fn queued(&self, message: &Message, send_at: UnixMillis) -> Vec<NewQueued> {
-        let mut queued = self.queue.rows(message, None);
+    /// The queue rows of a message. Their first attempt is not before `send_at`; those on hold stay so.
+    pub fn queued(&self, message: &Message, withheld: Option<&Withheld>, send_at: UnixMillis) -> Vec<NewQueued> {
+        let (mut queued, due_at) = (self.queue.rows(message, withheld), send_at.max(message.accepted_at));
         for new in &mut queued {
-            new.row.next_attempt_at = send_at.max(message.accepted_at);
-            new.row.expires_at = new.row.next_attempt_at.saturating_add(self.queue.retry.get().lifetime_ms);
+            new.row.next_attempt_at = new.row.next_attempt_at.max(due_at);
+            new.row.expires_at = due_at.saturating_add(self.queue.retry.get().lifetime_ms);
         }
         queued
     }
@@ -205,7 +229,17 @@ impl Delivery {
         operation: OperationId,
         messages: &'a [&Message],
     ) -> BoxFuture<'a, Result<(), Unconfirmed>> {
-        let rows = messages.iter().flat_map(|message| self.queue.rows(message, None)).collect();
+        self.queue_once_withholding(operation, messages, None)
+    }
+
+    /// As [`Self::queue_once`], where a part of the first message is held.
+    pub(crate) fn queue_once_withholding<'a>(
+        &'a self,
+        operation: OperationId,
+        messages: &'a [&Message],
+        mut withheld: Option<&Withheld>,
+    ) -> BoxFuture<'a, Result<(), Unconfirmed>> {
+        let rows = messages.iter().flat_map(|message| self.queue.rows(message, withheld.take())).collect();
         self.queue.queue_once(operation, messages, rows).boxed()
     }
 

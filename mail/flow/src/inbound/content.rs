@@ -28,7 +28,7 @@ impl<F: ContentFilter> InboundSession<F> {
         let held = self.relayed.as_ref().map_or(Ok(None), |relayed| relayed.reason_to_hold(spool.results()))?;
         let (scored, quarantine) = self.weigh(spool).await?.unzip();
         let quarantine = quarantine.flatten().or(held);
-        let filtered = self.services.metrics.count(Refusal::Filter, self.filter.end().await);
+        let filtered = self.services.metrics.count(Refusal::Filter, Box::pin(self.pass_filters(spool)).await);
         let mut findings =
             filtered.inspect_err(|_| tracing::debug!(target: TRACE, id = %spool.id(), "stopped by a milter"))?;
         if findings.is_discarded {
@@ -48,6 +48,17 @@ impl<F: ContentFilter> InboundSession<F> {
         // Boxed, so that idle sessions do not hold its memory.
         let judged = Box::pin(junk::judge(&self.services, filter, spool, reasons)).await;
         Ok((findings, judged.map_err(|error| not_stored(&error))?))
+    }
+
+    /// Shows the message to the content filters, and applies what they change in its body and envelope.
+    async fn pass_filters(&mut self, spool: &mut Spool) -> Result<Findings, Reply> {
+        let Some(content) = spool.content() else { return Ok(Findings::default()) };
+        let mut findings = self.filter.end(content).await?;
+        if !findings.is_discarded && !findings.envelope.is_empty() {
+            spool.readdress(&self.services, self.peer, &mut findings).await?;
+        }
+        findings.trace_changes(spool.id());
+        Ok(findings)
     }
 
     /// Finds out whether a message of another host comes from where it says. Returns the DMARC policy that applies.

@@ -4,9 +4,9 @@ use super::Inbound;
 use super::spool::{Spool, is_local};
 use crate::delivery::local::reconsider::Doubtful;
 use crate::limits::spam::evidence::HISTORY_TIMEOUT;
-use crate::recipients::{LocalTarget, Resolved, as_addressed};
+use crate::recipients::{LocalTarget, Resolved, members};
 use mail_core::accounts::Account;
-use mail_core::directory::{Directory, Resolution};
+use mail_core::directory::Directory;
 use mail_core::optional::Step;
 use mail_core::replication::reading::read_until;
 use mail_core::trace::TraceEvent;
@@ -126,14 +126,6 @@ impl Forwarding<'_> {
             Step::Score.run(id, || wishes.is_wanted(&rows, &target, message, (&mut *source, size)))
         });
         Ok(found.await?.unwrap_or(false))
-    }
-}
-
-/// Where the address leads if no account forwards.
-fn members(directory: &Directory, address: &Address) -> Vec<Target> {
-    match directory.resolve(&address.unquoted()) {
-        Ok(Resolution::Targets(targets)) => as_addressed(address, &targets),
-        _ => Vec::new(),
     }
 }
 

@@ -14,7 +14,6 @@ mod authentication;
 mod client;
 mod completion;
 mod content;
-mod content_filter;
 mod digest;
 mod envelope;
 mod forwarding;
@@ -33,9 +32,9 @@ mod spool;
 mod tarpit;
 mod trace_fields;
 
+pub use crate::filtering::{ContentFilter, Findings};
 pub use authentication::Authenticator;
 pub use client::Client;
-pub use content_filter::{ContentFilter, Findings};
 pub use greylist::Greylist;
 pub(crate) use header_names::HeaderNames;
 pub use mail_core::dns::list::{DnsList, Listing};

@@ -165,7 +165,6 @@ impl<F: ContentFilter> InboundSession<F> {
         self.digest.push(bytes);
         self.calendar.push(bytes);
         self.store(bytes).await;
-        self.filter.take(bytes).await;
     }
 
     /// The header section has ended. `user` is the account that has logged in.
@@ -184,8 +183,6 @@ impl<F: ContentFilter> InboundSession<F> {
             self.lose_message(reply);
         }
         self.spool.iter_mut().for_each(Spool::end_header);
-        let header = self.spool.as_ref().map(Spool::kept_header).unwrap_or_default();
-        self.filter.end_header(header, facts.ended_by_empty_line).await;
     }
 
     /// Drops the message under way.
@@ -227,6 +224,7 @@ impl<F: ContentFilter> InboundSession<F> {
             return vec![accepted(id); replies];
         }
         let is_junk = judged.is_junk || findings.quarantine.is_some();
+        let is_ordinary = !self.calendar.is_found() && !findings.has_new_body;
         let reporter = self.services.reports.reporter(spool.envelope(), spool.results());
         let message = match spool.finish(&self.services.hostname, findings, self.services.clock.now()).await {
             Ok(message) => message,
@@ -235,14 +233,21 @@ impl<F: ContentFilter> InboundSession<F> {
                 return vec![Verdict::Refuse(not_stored(&error)); RECIPIENTS_MAX];
             }
         };
-        if !self.calendar.is_found() {
+        let (message, withheld) = match self.services.delivery.ask_before(message, judged.withheld.take()).await {
+            Ok(decided) => decided,
+            Err(reply) => {
+                self.services.metrics.messages_refused.increment();
+                return vec![Verdict::Refuse(reply); replies];
+            }
+        };
+        if is_ordinary {
             self.services.delivery.note_ordinary(id);
         }
         let digest = std::mem::take(&mut self.digest).finish();
         let transmitted = Some(Transmitted { digest, has_message_id: self.names.message_id.is_some() });
-        let handling = Handling { submitter: self.client.account(), withheld: judged.withheld.take(), transmitted };
+        let handling = Handling { submitter: self.client.account(), withheld, transmitted };
         let mut results = match self.client {
-            Client::Sendmail(_) => vec![Box::pin(self.propose_local(Some(&message))).await],
+            Client::Sendmail(_) => vec![Box::pin(self.propose_local(Some(&message), handling.withheld.as_ref())).await],
             _ => self.services.delivery.accept_with(&message, answers, &handling).await,
         };
         // The client must not hear of archive copies, which come last.

@@ -7,6 +7,7 @@ use super::sender_policy::may_use_any_sender;
 use super::trace_fields::{Above, Header, Top};
 use super::{Client, Findings, Inbound};
 use crate::delivery::{Delivery, Message};
+use crate::filtering::Content;
 use crate::recipients::{JUNK, Resolved, Sender, forwarding_marks};
 use cluster::{Bodies, Push};
 use futures::future::BoxFuture;
@@ -22,8 +23,8 @@ use model::mailbox::row::seconds;
 use model::{AccountId, BodyRef, MessageId, UnixMillis};
 use protocols::authentication::Results;
 use protocols::mime::ReadAt;
-use protocols::smtp::Envelope;
 use protocols::smtp::received::{self, Received};
+use protocols::smtp::{Body, Envelope, Reply};
 use std::collections::BTreeSet;
 use std::io;
 use std::net::IpAddr;
@@ -42,6 +43,7 @@ pub struct Spool {
     delivery: Delivery,
     /// Where bodies are staged.
     staging: (Arc<Bodies>, Pieces),
+    /// While the header section is kept, the only body: both copies are made from it.
     local: Option<BodyWriter>,
     outside: Option<BodyWriter>,
     /// What of them is written last.
@@ -94,13 +96,14 @@ impl Spool {
         let is_filtered = !client.is_submitting() && services.delivery.spam().is_some_and(SpamFilter::is_on);
         let (top, local) = match top {
             Top::Nothing if is_filtered => (Top::Verdict, Some(BodyWriter::below_head(bodies, pieces))),
+            top @ Top::Header(_) => (top, Some(new_body(bodies, pieces))),
             // Spam and mail in a loop stay in the mailbox of an account that otherwise only forwards.
             top => (top, (any_local || client.account().is_none()).then(|| new_body(bodies, pieces))),
         };
         let mut spool = Spool {
             staging: (Arc::clone(bodies), pieces.clone()),
             local,
-            outside: any_outside.then(|| new_body(bodies, pieces)),
+            outside: (any_outside && !keeps_header).then(|| new_body(bodies, pieces)),
             top,
             id,
             recipients,
@@ -273,8 +276,34 @@ impl Spool {
     }
 
     /// The header section while it is kept for content filters.
-    pub fn kept_header(&self) -> &[u8] {
+    fn kept_header(&self) -> &[u8] {
         if let Top::Header(header) = &self.top { &header.section } else { &[] }
+    }
+
+    /// The complete message, if it is kept for content filters.
+    pub fn content(&mut self) -> Option<Content<'_>> {
+        let (Top::Header(header), Some(rest)) = (&self.top, &mut self.local) else { return None };
+        let is_binary = self.envelope.mail.body == Body::Binary;
+        Some(Content { header: &header.section, rest, staging: &self.staging, is_binary })
+    }
+
+    /// Applies what content filters change in the envelope. Archive copies and the marks of forwarding follow.
+    ///
+    /// # Errors
+    /// The reply when a change cannot be made.
+    pub async fn readdress(&mut self, services: &Inbound, peer: IpAddr, findings: &mut Findings) -> Result<(), Reply> {
+        self.recipients.truncate(self.given);
+        findings.readdress(services.policy(), &mut self.envelope.mail, &mut self.recipients).await?;
+        self.given = self.recipients.len();
+
+        if let Top::Header(header) = &mut self.top {
+            header.received =
+                received_field(services, self.id, &self.envelope, (peer, self.client), services.clock.now())
+                    + &forwarding_marks(&self.directory, self.id, &self.recipients);
+        }
+        let copies = archive_copies(services, self.id, (&self.envelope, self.client), &self.recipients);
+        self.recipients.extend(copies);
+        Ok(())
     }
 
     /// Whether content filters may change the header section after the spam filter has read it.
@@ -306,15 +335,16 @@ impl Spool {
         Box::pin(async move {
             // The verdict may have changed the targets.
             let leads = |here: bool| self.recipients.iter().flat_map(|to| &to.targets).any(|to| is_local(to) == here);
-            let local = self.local.take().filter(|_| leads(true));
-            let outside = self.outside.take().filter(|_| leads(false));
+            let (is_local, is_outside) = (leads(true), leads(false));
+            let (mut local, mut outside) = (self.local.take(), self.outside.take());
             let (mut local_body, mut outside_body) = (None, None);
-            if let Some(body) = local {
-                local_body = Some(self.finish_body(body, self.local_top(hostname, &findings)?).await?);
+            if is_local {
+                local_body = self.finish_body(&mut local, self.local_top(hostname, &findings)?).await?;
             }
-            if let Some(body) = outside {
+            if is_outside {
                 let above = self.top.above("", hostname, self.results.as_ref(), &findings.changes)?;
-                outside_body = Some(self.finish_body(body, above).await?);
+                let body = if self.is_editable() { &mut local } else { &mut outside };
+                outside_body = self.finish_body(body, above).await?;
             }
             Ok(Message {
                 id: self.id,
@@ -343,18 +373,22 @@ impl Spool {
         above(&top).or_else(|_| above(&return_path))
     }
 
-    async fn finish_body(&self, body: BodyWriter, above: Above) -> io::Result<BodyRef> {
+    /// A body that is copied stays, for the other copy.
+    async fn finish_body(&self, kept: &mut Option<BodyWriter>, above: Above) -> io::Result<Option<BodyRef>> {
+        let Some(mut body) = kept.take() else { return Ok(None) };
         let push = || self.delivery.push(self.id, &self.envelope.mail, &self.recipients);
-        match above {
+        let finished = match above {
             Above::Nothing => body.finish(push).await,
             Above::Head(head) => body.finish_below(*head, push).await,
             Above::Copied(fields) => {
                 let mut joined = BodyWriter::new(&self.staging.0, &self.staging.1);
                 joined.write(&fields, push).await?;
-                joined.append(body, push).await?;
+                joined.append(&mut body, push).await?;
+                *kept = Some(body);
                 joined.finish(push).await
             }
-        }
+        };
+        finished.map(Some)
     }
 }
 

@@ -22,4 +22,4 @@ pub use loops::{end_loops, forwarding_marks};
 pub use policy::Policy;
 pub use routed::DOUBLE_BOUNCE;
 pub use srs::{outgoing_sender, rewriting_domain};
-pub use targets::{JUNK, LocalTarget, Resolved, as_addressed, as_written, local_targets};
+pub use targets::{JUNK, LocalTarget, Resolved, as_addressed, as_written, local_targets, members};

@@ -1,6 +1,6 @@
 //! Where a recipient address leads: the accounts and folders to deliver to.
 
-use mail_core::directory::fold;
+use mail_core::directory::{Directory, Resolution, fold};
 use mail_core::masks::Masked;
 use mail_core::trace::TraceEvent;
 use model::directory::view::Target;
@@ -51,7 +51,7 @@ pub struct LocalTarget {
     pub folder: Option<String>,
     /// Set by delivery when the account has no such folder.
     pub is_folder_missing: bool,
-    /// See [`JUNK`]. No script runs for such a message, and it gets no vacation response.
+    /// See [`JUNK`]. Only the global script `before` runs for such a message, and it gets no vacation response.
     pub is_junk: bool,
     /// Whether an `archive:` rule has added it. Its scripts do not answer the sender, who must not learn of it.
     pub is_archive_copy: bool,
@@ -83,7 +83,7 @@ impl LocalTarget {
         }
     }
 
-    /// Whether it came through a mask that is switched off: it goes to Trash, and no script runs.
+    /// Whether it came through a mask that is switched off: it goes to Trash, and no script can keep it.
     pub fn is_unwanted(&self) -> bool {
         self.mask.as_ref().is_some_and(Masked::is_off)
     }
@@ -103,6 +103,14 @@ pub fn local_targets<'a>(targets: impl Iterator<Item = (&'a Address, &'a Target)
         Target::Outside(_) | Target::Waiting { .. } => None,
     };
     targets.map(local).collect()
+}
+
+/// Where the address leads if no account forwards.
+pub fn members(directory: &Directory, address: &Address) -> Vec<Target> {
+    match directory.resolve(&address.unquoted()) {
+        Ok(Resolution::Targets(targets)) => as_addressed(address, &targets),
+        _ => Vec::new(),
+    }
 }
 
 /// As [`as_written`], for an address that a sender has chosen: that cannot set the mark [`JUNK`].

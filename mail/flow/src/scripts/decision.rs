@@ -176,6 +176,14 @@ impl Filters {
         Ok(has_globals || targets.iter().any(|target| self.filtered.contains(target.account)))
     }
 
+    /// The global script `before`, if there is one.
+    ///
+    /// # Errors
+    /// When the directory cannot be read.
+    pub fn before(&self) -> Result<Option<Arc<Script>>, ReadError> {
+        self.globals.around(&self.directory).map(|[before, _]| before)
+    }
+
     /// Whether a script that runs for the account can do without room in the mailbox.
     ///
     /// # Errors
@@ -277,9 +285,6 @@ impl Filters {
     ) -> io::Result<Decision> {
         let now = query.now();
         let unread = |error: ReadError| io::Error::other(error.to_string());
-        if target.is_unwanted() {
-            return Ok(Decision::AsAddressed);
-        }
         if arrival.mail.sender.is_none() {
             let source = MessageSource::of(bodies, &arrival.body);
             // A digest quotes senders, who could steer it and its links through a script's conditions.
@@ -287,11 +292,13 @@ impl Filters {
                 return Ok(Decision::AsAddressed);
             }
         }
-        // A script that does not ask about spam would sort it among good mail.
-        let is_spam = is_spam(target);
-        let [before, after] =
-            [before, after].map(|script| script.as_ref().filter(|script| !is_spam || script.tests_for_spam()));
-        let own = self.compiled.active(rows, target.account).map_err(unread)?;
+        // A script that does not ask about spam would sort it among good mail. Only `before`, which holds the rules of
+        // the site, runs for every message.
+        let is_only_before = target.is_unwanted() || (target.is_junk && !is_spam(target));
+        let is_spam = is_spam(target) || target.is_junk;
+        let before = before.as_ref();
+        let after = after.as_ref().filter(|script| !is_only_before && (!is_spam || script.tests_for_spam()));
+        let own = self.compiled.active(rows, target.account).map_err(unread)?.filter(|_| !is_only_before);
         let own = own.filter(|own| !is_spam || own.script.as_ref().is_ok_and(|script| script.tests_for_spam()));
         let place = usize::from(before.is_some());
         let compiled = own.as_ref().and_then(|own| own.script.as_ref().ok());
@@ -301,7 +308,7 @@ impl Filters {
         let is_masked = target.mask.is_some();
         let is_silent = is_spam || target.is_archive_copy || is_masked;
         let response = vacation::script(rows, target.account, now).map_err(unread)?.filter(|_| !is_silent);
-        if scripts.is_empty() && own.is_none() && response.is_none() || target.is_junk && !is_spam {
+        if scripts.is_empty() && own.is_none() && response.is_none() {
             return Ok(Decision::AsAddressed);
         }
         let (mut owner, occasion) = self.surroundings(rows, (arrival.id, &arrival.mail), target, now);
@@ -311,6 +318,10 @@ impl Filters {
         if owner.is_in_doubt {
             // A guess would discard the message, or keep it twice.
             return Ok(Decision::Refused(Reply::try_later("The clock of this node is in doubt")));
+        }
+        // The owner of a mask that is switched off wants its mail in no folder but Trash.
+        if target.is_unwanted() && outcome.actions.iter().any(|action| matches!(action, Action::Store(_))) {
+            return Ok(Decision::AsAddressed);
         }
         outcome.actions.retain(|action| match action {
             Action::Send(mail) if mail.purpose == Purpose::Notification => !is_spam && !is_masked,

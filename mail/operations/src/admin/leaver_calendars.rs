@@ -104,6 +104,7 @@ pub(super) async fn cancel(admin: &Admin, owner: &Account, ids: Vec<Vec<u8>>) ->
         delivery: services.delivery.clone(),
         hostname: services.hostname.clone(),
         sending: SendingRate::new(0),
+        filters: None,
     };
     unless_gone(DavBackend { mailboxes: services.mailboxes.clone(), outbox }.cancel_meetings(owner, ids).await)
 }

@@ -375,7 +375,8 @@ async fn serve(
     jobs::start(services, &mailboxes, delivery.clone(), https_port)?;
     let alerts = crate::alerts::new(services, delivery.clone(), protocols::resolver(&services.config)?);
     let (directory, hostname) = (services.directory.clone(), services.config.hostname.clone());
-    let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending: services.sending.clone() };
+    let (sending, filters) = (services.sending.clone(), Some(protocols::submission_filters(services)));
+    let outbox = Outbox { directory, delivery: delivery.clone(), hostname, sending, filters };
     let kinds = vec![kinds, mail::jmap::kinds(&mailboxes, &outbox)];
     let policies = outbound.policies.clone();
     broadcast::hear(services, policies.clone());

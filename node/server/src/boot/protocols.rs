@@ -7,6 +7,7 @@ use crate::actors::mailbox::MailboxActors;
 use crate::config::{Config, Service};
 use crate::context::Services;
 use crate::dns::Dns;
+use crate::milter::Submissions;
 use crate::milter::training::TrainingFolder;
 use crate::net::{ListenerSpec, Security};
 use crate::runtime::processors;
@@ -18,6 +19,7 @@ use crate::servers::smtp::{Smtp, SmtpServices};
 use mail::accounts::Proposer;
 use mail::body::Pieces;
 use mail::delivery::Delivery;
+use mail::filtering::SubmissionFilter;
 use mail::imip::Calendars;
 use mail::inbound::{Authenticator, DnsList, Inbound, Screening, Thresholds};
 use mail::mailbox::{FullText, Mailboxes, Trainer};
@@ -145,6 +147,16 @@ fn smtp(
         trusts: Arc::new(move |address| settings.current().trusts(address)),
         message_bytes_max: values.message_bytes_max,
     }
+}
+
+/// The milters, for mail that users send without SMTP.
+pub(super) fn submission_filters(services: &Services) -> Arc<dyn SubmissionFilter> {
+    Arc::new(Submissions {
+        addresses: services.settings.live(|values| values.filters.clone()),
+        hostname: services.config.hostname.clone(),
+        streaks: services.streaks.clone(),
+        metrics: Arc::clone(&services.metrics),
+    })
 }
 
 /// Where clients of this node find JMAP. The port is that of this machine: what a balancer publishes is not known here.

@@ -2,7 +2,8 @@
 //! gives them (`MILTER_README`, "Sendmail macro emulation").
 
 use mail::inbound::HostName;
-use std::net::SocketAddr;
+use mail::inbound::sendmail::HELO;
+use std::net::{Ipv4Addr, SocketAddr};
 
 /// The value of a macro for a name that was not found.
 const UNKNOWN: &str = "unknown";
@@ -30,6 +31,13 @@ pub struct Client {
 }
 
 impl Client {
+    /// A client without a connection of its own. As with Postfix, it is `localhost`.
+    pub fn local(hostname: &str, login: Option<(String, &'static str)>) -> Client {
+        let here = SocketAddr::from((Ipv4Addr::LOCALHOST, 0));
+        let (name, helo) = (HostName::Confirmed(HELO.to_owned()), HELO.to_owned());
+        Client { peer: here, name, local: here, helo, hostname: hostname.to_owned(), login, tls: None }
+    }
+
     /// Its confirmed reverse name.
     pub(super) fn confirmed_name(&self) -> Option<&str> {
         if let HostName::Confirmed(name) = &self.name { Some(name) } else { None }

@@ -2,8 +2,9 @@
 
 use crate::config::{FilterAddress, Place};
 use futures::FutureExt;
+use mail::filtering::NewBody;
 use protocols::limits::milter::{CONNECT_TIMEOUT, MESSAGE_TIMEOUT, STEP_TIMEOUT};
-use protocols::milter::{Answer, Change, Filter, Step};
+use protocols::milter::{Answer, Broken, Change, Filter, Step};
 use std::io;
 use std::pin::pin;
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
@@ -61,11 +62,16 @@ impl Connection {
         read.now_or_never().is_some()
     }
 
-    /// Asks about a step; without an answer it goes on.
+    /// Asks about a step; without an answer it goes on. `new_body` is for the end of a message.
     ///
     /// # Errors
     /// When the filter does not answer in time or breaks the protocol.
-    pub async fn ask(&mut self, step: Step<'_>, macros: &[(&str, String)]) -> io::Result<Answer> {
+    pub async fn ask(
+        &mut self,
+        step: Step<'_>,
+        macros: &[(&str, String)],
+        mut new_body: Option<&mut NewBody>,
+    ) -> io::Result<Answer> {
         if !self.filter.send(&step, macros, &mut self.output) {
             if self.output.len() > GATHERED_BYTES_MAX {
                 timeout(STEP_TIMEOUT, self.flush()).await.map_err(|_| io::ErrorKind::TimedOut)??;
@@ -79,6 +85,11 @@ impl Connection {
         loop {
             match self.filter.answer().map_err(io::Error::other)? {
                 Some(Answer::Progress) => end = last.min(Instant::now() + patience),
+                Some(Answer::Body(bytes)) => match &mut new_body {
+                    Some(body) if Instant::now() < last => body.push(bytes).await,
+                    Some(_) => return Err(io::ErrorKind::TimedOut.into()),
+                    None => return Err(io::Error::other(Broken("new body before the end of the message"))),
+                },
                 Some(answer) => return Ok(answer),
                 None => timeout_at(end, self.read()).await.map_err(|_| io::ErrorKind::TimedOut)??,
             }

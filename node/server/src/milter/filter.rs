@@ -4,8 +4,10 @@
 use super::client::{Client, Macros};
 use super::connection::Connection;
 use crate::config::{FilterAddress, OnFailure};
+use mail::filtering::{Content, NewBody};
 use mail::health::{Service, Streaks};
-use protocols::milter::{Answer, Change, Step};
+use protocols::limits::milter::BODY_CHUNK_BYTES_MAX;
+use protocols::milter::{Answer, Change, HeaderFields, Step};
 use protocols::smtp::{EnhancedCode, Reply};
 use std::io;
 use std::sync::Arc;
@@ -84,8 +86,58 @@ impl Filter {
         Ok(())
     }
 
+    /// Whether it has hung up without a decision, as filters do while a slow client sends a large message.
+    pub(super) fn has_hung_up(&mut self) -> bool {
+        self.is_listening() && self.connection.as_mut().is_some_and(Connection::is_closed)
+    }
+
+    fn is_listening(&self) -> bool {
+        matches!(self.decision, Decision::Open) && self.connection.is_some()
+    }
+
+    /// Shows it the complete message, with this `header`. Returns whether it has replaced the body.
+    pub(super) async fn inspect(
+        &mut self,
+        header: &[u8],
+        content: &mut Content<'_>,
+        macros: &[(&str, String)],
+    ) -> Result<bool, Reply> {
+        for (name, value) in HeaderFields(header) {
+            self.ask(Step::Field(name, &value), macros).await?;
+        }
+        self.ask(Step::HeaderEnd, macros).await?;
+
+        let mut offset = 0;
+        while self.is_listening() && !self.skips_body {
+            let piece = content.read(&mut offset).await?;
+            if piece.is_empty() {
+                break;
+            }
+            for chunk in piece.chunks(BODY_CHUNK_BYTES_MAX) {
+                self.ask(Step::Body(chunk), macros).await?;
+            }
+        }
+
+        let mut new_body = content.new_body();
+        self.ask_with(Step::End, macros, Some(&mut new_body)).await?;
+        // An optional filter that has failed may have sent only a part.
+        if self.connection.is_none() || self.discards() {
+            return Ok(false);
+        }
+        content.replace(new_body).await
+    }
+
     /// Asks about a step, unless the filter has decided already.
     pub(super) async fn ask(&mut self, step: Step<'_>, macros: &[(&str, String)]) -> Result<(), Reply> {
+        self.ask_with(step, macros, None).await
+    }
+
+    async fn ask_with(
+        &mut self,
+        step: Step<'_>,
+        macros: &[(&str, String)],
+        new_body: Option<&mut NewBody>,
+    ) -> Result<(), Reply> {
         let is_body = matches!(step, Step::Body(_));
         let is_about_client = matches!(step, Step::Connect { .. } | Step::Helo(_));
         let connection = match (&self.decision, &mut self.connection) {
@@ -93,14 +145,14 @@ impl Filter {
             (Decision::Open, Some(connection)) if !(is_body && self.skips_body) => connection,
             _ => return Ok(()),
         };
-        let answer = connection.ask(step, macros).await;
+        let answer = connection.ask(step, macros, new_body).await;
         match &answer {
             Err(error) => self.streaks.failed(Service::Milter, &self.address.to_string(), error.to_string()),
             Ok(Answer::Continue | Answer::Progress | Answer::Skip) if !matches!(step, Step::End) => {}
             Ok(_) => self.streaks.worked(Service::Milter, &self.address),
         }
         match answer {
-            Ok(Answer::Continue | Answer::Progress) => {}
+            Ok(Answer::Continue | Answer::Progress | Answer::Body(_)) => {}
             Ok(Answer::Skip) => self.skips_body |= is_body,
             Ok(Answer::Accept) => (self.decision, self.accepts_client) = (Decision::Accepted, is_about_client),
             Ok(Answer::Discard) if is_about_client => {

@@ -1,14 +1,14 @@
-//! The filters of one SMTP session. Each is asked about sender, recipients and message; the first refusal counts, and what they want to
-//! add is gathered.
+//! The filters of one SMTP session. All are asked about sender and recipients. The complete message then passes them in
+//! turn, so each sees the header and body that the earlier ones have left. The first refusal counts.
 
 use super::client::Client;
 use super::filter::Filter;
 use crate::config::FilterAddress;
 use mail::dns::Resolver;
+use mail::filtering::{Content, ContentFilter, Findings};
 use mail::health::Streaks;
-use mail::inbound::{ContentFilter, Findings, HostName};
-use protocols::limits::milter::BODY_CHUNK_BYTES_MAX;
-use protocols::milter::{Change, HeaderFields, Step};
+use mail::inbound::HostName;
+use protocols::milter::{Change, Step, as_counted};
 use protocols::smtp::Reply;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -16,13 +16,18 @@ use std::sync::Arc;
 /// The filters of a session.
 pub struct Filters {
     filters: Vec<Filter>,
-    /// Bytes of the empty line behind it that are still to come; `None` while the header section arrives.
-    empty_line: Option<usize>,
-    /// A filter has refused the message that is still arriving.
-    refusal: Option<Reply>,
+    /// For a filter that has to be told again.
+    envelope: Option<Box<Envelope>>,
     /// The macro `i`: the id of the message.
     message: [(&'static str, String); 1],
     client_name: Option<HostName>,
+}
+
+/// What the filters have accepted of the transaction.
+struct Envelope {
+    client: Client,
+    sender: String,
+    recipients: Vec<String>,
 }
 
 impl Filters {
@@ -30,8 +35,7 @@ impl Filters {
     pub fn new(addresses: &[Arc<FilterAddress>], streaks: &Streaks) -> Filters {
         Filters {
             filters: addresses.iter().map(|address| Filter::new(address.clone(), streaks.clone())).collect(),
-            empty_line: None,
-            refusal: None,
+            envelope: None,
             message: [("i", String::new())],
             client_name: None,
         }
@@ -53,6 +57,8 @@ impl Filters {
         for filter in &mut self.filters {
             filter.mail(client, sender).await?;
         }
+        let envelope = Envelope { client: client.clone(), sender: sender.to_owned(), recipients: Vec::new() };
+        self.envelope = Some(Box::new(envelope));
         Ok(())
     }
 
@@ -61,13 +67,6 @@ impl Filters {
         for filter in &mut self.filters {
             filter.quit().await;
         }
-    }
-
-    async fn ask_all(&mut self, step: Step<'_>) -> Result<(), Reply> {
-        for filter in &mut self.filters {
-            filter.ask(step, &self.message).await?;
-        }
-        Ok(())
     }
 }
 
@@ -78,56 +77,56 @@ impl ContentFilter for Filters {
 
     async fn recipient(&mut self, recipient: &str) -> Result<(), Reply> {
         for filter in &mut self.filters {
-            filter.ask(Step::Recipient(recipient), &[("{rcpt_addr}", recipient.to_owned())]).await?;
+            ask_recipient(filter, recipient).await?;
+        }
+        if let Some(envelope) = &mut self.envelope {
+            envelope.recipients.push(recipient.to_owned());
         }
         Ok(())
     }
 
     async fn begin(&mut self, message: String) -> Result<(), Reply> {
-        (self.message, self.empty_line, self.refusal) = ([("i", message)], None, None);
-        self.ask_all(Step::Data).await
-    }
-
-    async fn take(&mut self, bytes: &[u8]) {
-        if self.is_empty() || self.refusal.is_some() {
-            return;
-        }
-        let Some(empty_line) = &mut self.empty_line else { return };
-        let (skipped, body) = bytes.split_at((*empty_line).min(bytes.len()));
-        *empty_line -= skipped.len();
-        for chunk in body.chunks(BODY_CHUNK_BYTES_MAX) {
-            if let Err(refusal) = self.ask_all(Step::Body(chunk)).await {
-                self.refusal = Some(refusal);
-                return;
-            }
-        }
-    }
-
-    async fn end_header(&mut self, section: &[u8], has_empty_line: bool) {
-        self.empty_line = Some(if has_empty_line { "\r\n".len() } else { 0 });
-        for (name, value) in HeaderFields(section) {
-            if self.refusal.is_some() {
-                return;
-            }
-            self.refusal = self.ask_all(Step::Field(name, &value)).await.err();
-        }
-        if self.refusal.is_none() {
-            self.refusal = self.ask_all(Step::HeaderEnd).await.err();
-        }
-    }
-
-    async fn end(&mut self) -> Result<Findings, Reply> {
-        if let Some(refusal) = self.refusal.take() {
-            return Err(refusal);
-        }
-        self.ask_all(Step::End).await?;
-        let mut findings = Findings::default();
+        self.message = [("i", message)];
         for filter in &mut self.filters {
-            findings.is_discarded |= filter.discards();
+            filter.ask(Step::Data, &self.message).await?;
+        }
+        Ok(())
+    }
+
+    async fn end(&mut self, mut content: Content<'_>) -> Result<Findings, Reply> {
+        let envelope = self.envelope.take();
+        let mut findings = Findings { is_discarded: self.filters.iter().any(Filter::discards), ..Findings::default() };
+        for filter in &mut self.filters {
+            if findings.is_discarded {
+                break;
+            }
+            if let Some(envelope) = envelope.as_ref().filter(|_| filter.has_hung_up()) {
+                envelope.repeat(filter).await?;
+                filter.ask(Step::Data, &self.message).await?;
+            }
+
+            let header = as_counted(content.header, &findings.changes);
+            findings.has_new_body |= filter.inspect(&header, &mut content, &self.message).await?;
+            findings.is_discarded = filter.discards();
             filter.take_changes().into_iter().for_each(|change| add_change(&mut findings, change, &filter.address));
         }
         Ok(findings)
     }
+}
+
+impl Envelope {
+    /// Begins the transaction again, on a new connection.
+    async fn repeat(&self, filter: &mut Filter) -> Result<(), Reply> {
+        filter.mail(&self.client, &self.sender).await?;
+        for recipient in &self.recipients {
+            ask_recipient(filter, recipient).await?;
+        }
+        Ok(())
+    }
+}
+
+async fn ask_recipient(filter: &mut Filter, recipient: &str) -> Result<(), Reply> {
+    filter.ask(Step::Recipient(recipient), &[("{rcpt_addr}", recipient.to_owned())]).await
 }
 
 fn add_change(findings: &mut Findings, change: Change, milter: &FilterAddress) {
@@ -142,8 +141,6 @@ fn add_change(findings: &mut Findings, change: Change, milter: &FilterAddress) {
             tracing::info!(%milter, reason, "quarantined");
             findings.quarantine = Some(reason);
         }
-        Change::Other(change) => {
-            tracing::warn!(%milter, %change, "milter requested an unsupported modification");
-        }
+        Change::Envelope(change) => findings.envelope.push(change),
     }
 }

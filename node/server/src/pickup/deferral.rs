@@ -3,7 +3,7 @@
 
 use crate::limits::pickup::{DEFERRED_GAP_MS_MAX, DEFERRED_MS_MAX, DEFERRED_STEP_MS};
 use crate::milter::{Client, Filters};
-use mail::inbound::{ContentFilter, Findings};
+use mail::filtering::{Content, ContentFilter, Findings};
 use protocols::smtp::{EnhancedCode, Reply};
 use tokio::time::Instant;
 
@@ -58,16 +58,8 @@ impl ContentFilter for Expiring {
         self.filters.begin(message).await.map_err(|reply| self.judge(reply))
     }
 
-    async fn take(&mut self, bytes: &[u8]) {
-        self.filters.take(bytes).await;
-    }
-
-    async fn end_header(&mut self, section: &[u8], has_empty_line: bool) {
-        self.filters.end_header(section, has_empty_line).await;
-    }
-
-    async fn end(&mut self) -> Result<Findings, Reply> {
-        self.filters.end().await.map_err(|reply| self.judge(reply))
+    async fn end(&mut self, content: Content<'_>) -> Result<Findings, Reply> {
+        self.filters.end(content).await.map_err(|reply| self.judge(reply))
     }
 }
 

@@ -10,8 +10,8 @@ use crate::servers::smtp::SmtpServices;
 use crate::spool::Spooled;
 use cluster::runtime::blocking;
 use mail::ids::SessionId;
-use mail::inbound::sendmail::{Failed, HELO, Proposal, Returned};
-use mail::inbound::{Client, HostName, InboundSession};
+use mail::inbound::sendmail::{Failed, Proposal, Returned};
+use mail::inbound::{Client, InboundSession};
 use mail::limits::queue::{RETURNED_BYTES_MAX, RETURNED_HEADER_BYTES_MAX};
 use protocols::smtp::server::{Event, Intake, Service, Verdict};
 use protocols::smtp::{Body, Mail, Notify, Recipient, Reply, Return, xtext};
@@ -20,7 +20,7 @@ use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
-/// The client's address in logs and for content filters, as with Postfix.
+/// The client's address in logs, as with Postfix.
 const HERE: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
 
 /// Why a file stays in the spool.
@@ -104,7 +104,8 @@ pub(super) async fn run(
 impl Attempt<'_> {
     async fn offer(&mut self, recipients: Vec<Recipient>, mut failed: Vec<Failed>) -> Result<(), Reply> {
         let sender = self.mail.sender_text();
-        if let Err(reply) = self.session.filter.mail(&filters_client(self.smtp), &sender).await {
+        let client = milter::Client::local(&self.smtp.inbound.hostname, None);
+        if let Err(reply) = self.session.filter.mail(&client, &sender).await {
             return self.refuse(recipients, failed, &reply).await;
         }
         let accepted = self.session.add_local_recipients(recipients, &mut failed).await?;
@@ -139,18 +140,6 @@ impl Attempt<'_> {
         let returned = self.content.returned(false).await?;
         self.session.fail_local(&self.mail, failed, returned);
         Ok(())
-    }
-}
-
-fn filters_client(smtp: &SmtpServices) -> milter::Client {
-    milter::Client {
-        peer: HERE,
-        name: HostName::Confirmed(HELO.to_owned()),
-        local: HERE,
-        helo: HELO.to_owned(),
-        hostname: smtp.inbound.hostname.clone(),
-        login: None,
-        tls: None,
     }
 }
 

@@ -83,6 +83,7 @@ impl Site {
             delivery: world.delivery.clone(),
             hostname: "node.example.org".into(),
             sending: SendingRate::new(3),
+            filters: None,
         };
         let passwords = Passwords::new(world.directory.clone(), [1; 32], 2).unwrap();
         let server = DavServer::new(DavBackend { mailboxes: mailboxes.clone(), outbox }, passwords, Arc::default());

@@ -1,6 +1,7 @@
 //! Content filters: what they are asked, and what follows from their answers.
 
 use crate::sessions::Node;
+use crate::sink::{Script, Sink};
 use crate::world::{Plan, until};
 use model::queue::row::Progress;
 use parking_lot::Mutex;
@@ -51,7 +52,7 @@ async fn packet(stream: &mut TcpStream) -> std::io::Result<(u8, Vec<u8>)> {
     Ok((letter, data))
 }
 
-fn go_on() -> Option<Vec<Vec<u8>>> {
+pub fn go_on() -> Option<Vec<Vec<u8>>> {
     Some(vec![b"c".to_vec()])
 }
 
@@ -201,5 +202,73 @@ async fn a_filter_that_greets_and_fails_on_every_message_is_a_finding_until_one_
     assert!(node.smtp.streaks.findings("one")[0].text.starts_with(&format!("the milter {address} has failed")));
     assert!(bring(&node, "Subject: x\r\n\r\nhello").await.starts_with("250"));
     assert!(node.smtp.streaks.findings("one").is_empty());
+    node.stop().await;
+}
+
+/// Answers to the end of a message, and then "continue".
+fn at_end(letter: u8, answers: &[&[u8]]) -> Option<Vec<Vec<u8>>> {
+    let answers = answers.iter().filter(|_| letter == b'E').map(|answer| answer.to_vec());
+    Some(answers.chain([b"c".to_vec()]).collect())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_body_and_envelope_apply_and_the_next_filter_sees_that_body() {
+    let (cleaner, _) = filter(|letter, _| {
+        let large = [b"b".as_slice(), &b"0123456789\n".repeat(5_000)].concat();
+        let envelope: [&[u8]; 4] = [
+            b"-<ANN@example.org>\0",
+            b"+ben@example.org\0",
+            b"2<z@far.example>\0NOTIFY=NEVER\0",
+            b"e<new@example.org>\0",
+        ];
+        at_end(letter, &[&[&b"hX-Cleaned\0yes\0"[..], b"bclean\r", b"b\n", &large, &large], &envelope[..]].concat())
+    })
+    .await;
+    let (scanner, heard) =
+        filter(|_, text| if text.contains("virus") { Some(vec![b"r".to_vec()]) } else { go_on() }).await;
+    let sink = Sink::start(Script::default()).await;
+    let node =
+        Node::start(Plan { filters: vec![cleaner.to_string(), scanner.to_string()], ..Plan::relay(sink.address) })
+            .await;
+
+    assert!(bring(&node, "Subject: x\r\n\r\nvirus").await.starts_with("250"));
+    node.world.drained().await;
+    assert!(node.world.inbox(0).is_empty());
+    let (local, sent) = (node.world.inbox(1).remove(0), sink.taken.lock().pop().unwrap());
+    assert!(local.starts_with("Return-Path: <new@example.org>\r\nDelivered-To: ben@example.org\r\n"));
+    assert!(sent.sender.contains("new@example.org") && sent.recipients.concat().contains("z@far.example"));
+    let body = format!("Subject: x\r\n\r\nclean\r\n{}", "0123456789\r\n".repeat(10_000));
+    for copy in [local, sent.data] {
+        assert!(copy.contains("X-Cleaned: yes\r\n") && copy.ends_with(&body), "{}", &copy[..500]);
+    }
+    assert!(heard.lock().iter().any(|step| step == "LX-Cleaned|yes|"));
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_envelope_without_recipients_is_discarded_and_one_that_cannot_be_made_is_deferred() {
+    let (emptier, _) = filter(|letter, _| at_end(letter, &[b"-<ann@example.org>\0"])).await;
+    let (garbler, _) = filter(|letter, _| at_end(letter, &[b"+<no address@@>\0"])).await;
+    let (guesser, _) = filter(|letter, _| at_end(letter, &[b"+<nobody@example.org>\0"])).await;
+    for (address, reply, stored, bounces) in
+        [(emptier, "250", 0, 0), (garbler, "451 4.3.5", 0, 0), (guesser, "250", 1, 1)]
+    {
+        let sink = Sink::start(Script::default()).await;
+        let node = Node::start(Plan { filters: vec![address.to_string()], ..Plan::relay(sink.address) }).await;
+        assert!(bring(&node, "Subject: x\r\n\r\nhello").await.starts_with(reply), "{reply}");
+        until("the bounce has left", || sink.taken.lock().len() == bounces).await;
+        node.world.drained().await;
+        assert_eq!(node.world.inbox(0).len(), stored);
+        assert!(sink.taken.lock().iter().all(|bounce| bounce.data.contains("Status: 5.1.1")));
+        node.stop().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn half_a_body_of_an_optional_filter_is_dropped() {
+    let (broken, _) = filter(|letter, _| at_end(letter, &[b"bhalf", b"?"])).await;
+    let node = filtered(&[format!("optional:{broken}")]).await;
+    assert!(bring(&node, "Subject: x\r\n\r\nwhole").await.starts_with("250"));
+    assert!(node.world.inbox(0)[0].ends_with("\r\n\r\nwhole\r\n"));
     node.stop().await;
 }

@@ -1,5 +1,6 @@
 //! JMAP's calendars on a real store: ids, series, guests, limits, and answers to invitations.
 
+use crate::filters::{filter, go_on};
 use crate::sink::{Script, Sink};
 use crate::world::{ANN, BEN, Plan, World};
 use cluster::SystemClock;
@@ -13,6 +14,7 @@ use model::Feature;
 use model::directory::DirectoryCommand;
 use model::directory::quota::{Quota, Scope};
 use model::directory::row::SettingValue;
+use node_server::milter::Submissions;
 use protocols::jmap::{Request, ids};
 use serde_json::{Value, json};
 use std::sync::Arc;
@@ -54,6 +56,7 @@ impl Site {
             delivery: world.delivery.clone(),
             hostname: "node.example.org".into(),
             sending: SendingRate::new(3),
+            filters: None,
         };
         let [ann, ben] = [(0, ANN.0), (1, BEN.0)].map(|(at, address): (usize, &str)| {
             let (id, shard) = world.accounts[at];
@@ -356,4 +359,38 @@ async fn a_full_account_can_delete_an_occurrence_and_end_a_series() {
     site.set(ann, json!({ "destroy": [fourth], "range": "following" })).await;
     assert_eq!(site.month(ann, None).await.len(), 2);
     site.world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn invitations_pass_the_content_filters() {
+    let (address, _) = filter(|letter, text| match letter {
+        b'R' if text.contains("barred") => Some(vec![b"r".to_vec()]),
+        b'R' if text.contains("later") => Some(vec![b"t".to_vec()]),
+        b'E' => Some(vec![b"hX-Seen\0yes\0".to_vec(), b"c".to_vec()]),
+        _ => go_on(),
+    })
+    .await;
+    let mut site = Site::start(None).await;
+    site.outbox.filters = Some(Arc::new(Submissions {
+        addresses: vec![Arc::new(address.to_string().parse().unwrap())].into(),
+        hostname: "node.example.org".into(),
+        streaks: Default::default(),
+        metrics: Arc::default(),
+    }));
+    let meeting = |name: &str| {
+        let mut meeting = event(name);
+        meeting["participants"] =
+            json!({ "1": { "email": format!("{name}@a.example"), "roles": { "attendee": true } } });
+        json!({ "create": { "new": meeting } })
+    };
+
+    assert!(site.set(&site.ann, meeting("barred")).await["created"].is_object());
+    assert_eq!(site.set(&site.ann, meeting("later")).await["notCreated"]["new"]["type"], "serverUnavailable");
+    site.set(&site.ann, meeting("zoe")).await;
+    assert_eq!(Vec::from_iter(site.world.recipients().into_keys()), ["zoe@a.example"]);
+
+    site.world.start_queue().await;
+    site.world.drained().await;
+    let sent = site.sink.taken.lock().pop().unwrap().data;
+    assert!(sent.contains("X-Seen: yes\r\nReceived: by") && sent.contains("text/calendar"), "{sent}");
 }

@@ -16,6 +16,7 @@ mod families;
 mod filters;
 mod forwarding;
 mod gateways;
+mod global_before;
 mod groups;
 mod hanging;
 mod imip;

@@ -8,8 +8,14 @@ pub const PACKET_BYTES_MAX: usize = 1024 * 1024;
 /// Bytes of a body sent at a time (`MILTER_CHUNK_SIZE` of libmilter).
 pub const BODY_CHUNK_BYTES_MAX: usize = 65_535;
 
-/// Changes that a filter may ask for in one message.
+/// Changes that a filter may ask for in one message, apart from those of its envelope and body.
 pub const CHANGES_MAX: usize = 100;
+
+/// Changes of one envelope: a filter may replace each of a thousand recipients.
+pub const ENVELOPE_CHANGES_MAX: usize = 2_048;
+
+/// Bytes of an address that a filter names, with its ESMTP parameters: a command line of SMTP fits.
+pub const PATH_BYTES_MAX: usize = 1_024;
 
 /// Bytes of a header field that a filter adds.
 pub const VALUE_BYTES_MAX: usize = 16 * 1024;

@@ -1,7 +1,7 @@
 //! What filters answer.
 
-use crate::limits::milter::VALUE_BYTES_MAX;
-use crate::smtp::{EnhancedCode, Reply};
+use crate::limits::milter::{PATH_BYTES_MAX, VALUE_BYTES_MAX};
+use crate::smtp::{EnhancedCode, Notify, Reply};
 
 /// The filter broke the protocol: nothing it says later can be understood.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -23,6 +23,8 @@ pub enum Answer {
     Refuse(Reply),
     /// It works on the message and needs more time.
     Progress,
+    /// The next bytes of a body that replaces the message's. The decision is still to come.
+    Body(Vec<u8>),
 }
 
 /// What a filter asks to change when it has seen the whole message.
@@ -46,8 +48,19 @@ pub enum Change {
     },
     /// Keep the message from its recipients, and why.
     Quarantine(String),
-    /// Something that was not offered to the filter.
-    Other(char),
+    /// Change the sender or the recipients.
+    Envelope(EnvelopeChange),
+}
+
+/// A change of the envelope. Addresses are as the filter wrote them, without angle brackets.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum EnvelopeChange {
+    /// Add a recipient, with the value of its parameter NOTIFY.
+    AddRecipient(String, Option<Notify>),
+    /// Remove a recipient, and all that it expands to.
+    RemoveRecipient(String),
+    /// Replace the sender; empty for the null sender.
+    Sender(String),
 }
 
 /// What one packet says.
@@ -78,10 +91,30 @@ pub(super) fn parse(letter: u8, data: &[u8]) -> Result<Said, Broken> {
             }));
         }
         b'q' => return Ok(Said::Change(Change::Quarantine(text(data)))),
-        b'b' | b'+' | b'2' | b'-' | b'e' => return Ok(Said::Change(Change::Other(letter.into()))),
+        b'b' => Answer::Body(data.to_vec()),
+        b'+' | b'2' | b'-' | b'e' => return envelope(letter, data).map(|it| Said::Change(Change::Envelope(it))),
         _ => return Err(Broken("unknown response code")),
     };
     Ok(Said::Answer(answer))
+}
+
+/// An address, and perhaps ESMTP parameters behind a NUL.
+fn envelope(letter: u8, data: &[u8]) -> Result<EnvelopeChange, Broken> {
+    if data.len() > PATH_BYTES_MAX {
+        return Err(Broken("address too long"));
+    }
+    let mut parts = data.split(|byte| *byte == 0).map(text);
+    let (path, parameters) = (parts.next().unwrap_or_default(), parts.next().unwrap_or_default());
+    let path = path.trim();
+    let address = path.strip_prefix('<').and_then(|inner| inner.strip_suffix('>')).unwrap_or(path).to_owned();
+
+    let parameters = parameters.to_ascii_uppercase();
+    let notify = parameters.split_ascii_whitespace().find_map(|it| Notify::parse(it.strip_prefix("NOTIFY=")?));
+    Ok(match letter {
+        b'-' => EnvelopeChange::RemoveRecipient(address),
+        b'e' => EnvelopeChange::Sender(address),
+        _ => EnvelopeChange::AddRecipient(address, notify),
+    })
 }
 
 fn rejected() -> Reply {
@@ -170,6 +203,17 @@ mod tests {
         for odd in ["250 2.0.0 Ok", "", "xyz", "5", "99999 x", "\u{20ac}\u{20ac}"] {
             assert_eq!(refused(odd), "550 5.7.1 Rejected by a content filter", "{odd}");
         }
+    }
+
+    #[test]
+    fn addresses_come_with_or_without_brackets_and_parameters() {
+        use EnvelopeChange::*;
+        assert_eq!(envelope(b'+', b"a@x\0"), Ok(AddRecipient("a@x".into(), None)));
+        let silent = AddRecipient("a@x".into(), Some(Notify::NEVER));
+        assert_eq!(envelope(b'2', b"<a@x>\0ORCPT=rfc822;b@x notify=never\0"), Ok(silent));
+        assert_eq!(envelope(b'-', b"<a@x>\0"), Ok(RemoveRecipient("a@x".into())));
+        assert_eq!(envelope(b'e', b"<>\0SIZE=1\0"), Ok(Sender(String::new())));
+        assert!(envelope(b'+', &[b'a'; PATH_BYTES_MAX + 1]).is_err());
     }
 
     #[test]

@@ -2,13 +2,13 @@
 
 use super::answer::{Answer, Broken, Change, Said, parse};
 use super::packet::{Packets, write};
-use crate::limits::milter::{BODY_CHUNK_BYTES_MAX, CHANGES_MAX};
+use crate::limits::milter::{BODY_CHUNK_BYTES_MAX, CHANGES_MAX, ENVELOPE_CHANGES_MAX};
 use std::net::SocketAddr;
 
 /// The version that is spoken; filters may answer with an earlier one.
 const VERSION: u32 = 6;
-/// Offered: adding and changing header fields, and quarantine (`SMFIF_ADDHDRS`, `SMFIF_CHGHDRS`, `SMFIF_QUARANTINE`).
-const ACTIONS: u32 = 0x01 | 0x10 | 0x20;
+/// Offered: every change of header, body and envelope, and quarantine (`SMFIF_ADDHDRS` to `SMFIF_ADDRCPT_PAR`).
+const ACTIONS: u32 = 0xff;
 /// Offered: every step may be left out or go without an answer, and steps of a kind may be skipped (`SMFIP_*`).
 const PROTOCOL: u32 = 0x1f_ffff & !(REJECTED_RECIPIENTS | LEADING_SPACE | UNKNOWN_COMMANDS);
 const REJECTED_RECIPIENTS: u32 = 0x800;
@@ -163,11 +163,17 @@ impl Filter {
         while let Some((letter, data)) = self.packets.next()? {
             match parse(letter, &data)? {
                 Said::Answer(answer) => return Ok(Some(answer)),
-                Said::Change(_) if self.changes.len() >= CHANGES_MAX => return Err(Broken("too many modifications")),
+                Said::Change(change) if !self.has_room_for(&change) => return Err(Broken("too many modifications")),
                 Said::Change(change) => self.changes.push(change),
             }
         }
         Ok(None)
+    }
+
+    fn has_room_for(&self, change: &Change) -> bool {
+        let is_envelope = |change: &Change| matches!(change, Change::Envelope(_));
+        let alike = self.changes.iter().filter(|other| is_envelope(other) == is_envelope(change)).count();
+        alike < if is_envelope(change) { ENVELOPE_CHANGES_MAX } else { CHANGES_MAX }
     }
 
     /// What it asks to change, once the message has ended.
@@ -235,11 +241,12 @@ mod tests {
         write(&mut wire, b'c', &[]);
         filter.handle_input(&wire);
         assert_eq!(filter.answer(), Ok(Some(Answer::Progress)));
+        assert_eq!(filter.answer(), Ok(Some(Answer::Body(b"another body".to_vec()))));
         assert_eq!(filter.answer(), Ok(Some(Answer::Continue)));
         assert_eq!(filter.answer(), Ok(None));
         let field = Change::AddField { name: "X-Spam".into(), value: "Yes".into() };
         let deleted = Change::ChangeField { place: 1, name: "Subject".into(), value: String::new() };
-        assert_eq!(filter.take_changes(), [field, Change::Quarantine("bad".into()), deleted, Change::Other('b')]);
+        assert_eq!(filter.take_changes(), [field, Change::Quarantine("bad".into()), deleted]);
     }
 
     #[test]

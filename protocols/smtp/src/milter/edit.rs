@@ -16,6 +16,20 @@ struct Field {
 /// The header fields that are added, each with its CRLF, and the section with the changes. A change counts the fields
 /// that were added before it, after those of the section. A verdict that replaces a field of the sender counts as added.
 pub fn edit(section: &[u8], changes: &[Change]) -> (String, Vec<u8>) {
+    let (mut added, mut changed) = (Vec::new(), Vec::with_capacity(section.len()));
+    for field in changed_fields(section, changes) {
+        let target = if field.is_added { &mut added } else { &mut changed };
+        target.extend(field.bytes);
+    }
+    (String::from_utf8_lossy(&added).into_owned(), changed)
+}
+
+/// The changed section for the next filter, with the fields in the order in which its changes count them.
+pub fn as_counted(section: &[u8], changes: &[Change]) -> Vec<u8> {
+    changed_fields(section, changes).into_iter().flat_map(|field| field.bytes).collect()
+}
+
+fn changed_fields(section: &[u8], changes: &[Change]) -> Vec<Field> {
     let mut fields = Vec::new();
     let mut rest = section;
     while !rest.is_empty() {
@@ -35,7 +49,7 @@ pub fn edit(section: &[u8], changes: &[Change]) -> (String, Vec<u8>) {
                 }
                 (name, value, at)
             }
-            Change::Quarantine(_) | Change::Other(_) => continue,
+            Change::Quarantine(_) | Change::Envelope(_) => continue,
         };
         let bytes = format!("{name}: {value}\r\n").into_bytes();
         match at.and_then(|at| fields.get_mut(at)) {
@@ -43,12 +57,7 @@ pub fn edit(section: &[u8], changes: &[Change]) -> (String, Vec<u8>) {
             None => fields.push(Field { bytes, is_added: true }),
         }
     }
-    let (mut added, mut changed) = (Vec::new(), Vec::with_capacity(section.len()));
-    for field in fields {
-        let target = if field.is_added { &mut added } else { &mut changed };
-        target.extend(field.bytes);
-    }
-    (String::from_utf8_lossy(&added).into_owned(), changed)
+    fields
 }
 
 fn is_verdict(name: &str) -> bool {

@@ -7,7 +7,7 @@ mod edit;
 mod header;
 mod packet;
 
-pub use answer::{Answer, Broken, Change};
+pub use answer::{Answer, Broken, Change, EnvelopeChange};
 pub use client::{Filter, Step};
-pub use edit::edit;
+pub use edit::{as_counted, edit};
 pub use header::HeaderFields;

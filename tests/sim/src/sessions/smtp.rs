@@ -117,11 +117,7 @@ impl ContentFilter for NoFilter {
         Ok(())
     }
 
-    async fn take(&mut self, _: &[u8]) {}
-
-    async fn end_header(&mut self, _: &[u8], _: bool) {}
-
-    async fn end(&mut self) -> Result<Findings, Reply> {
+    async fn end(&mut self, _: mail::filtering::Content<'_>) -> Result<Findings, Reply> {
         Ok(Findings::default())
     }
 }

@@ -71,6 +71,7 @@ pub fn outbox(proposer: &Proposer) -> Outbox {
         delivery: delivery(proposer),
         hostname: "mail.example.org".into(),
         sending: SendingRate::new(0),
+        filters: None,
     }
 }
 

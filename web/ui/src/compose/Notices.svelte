@@ -20,6 +20,7 @@
     const { refusal: reason, refusedRecipients: refused } = composer;
     if (reason === "invalidRecipients" && refused.length > 0)
       return t("compose.refused.recipients", { count: refused.length, names: listOf(refused) });
+    if (reason === "forbiddenToSend") return t("compose.refused.filter", { reason: composer.refusalText });
     return reason && t(`compose.refused.${REASONS.includes(reason) ? reason : "other"}` as Key);
   });
   let unknown: string[] = $state([]);

@@ -46,6 +46,8 @@ export class Composer {
   isChangedElsewhere = $state(false);
   /** Why it was not sent, as the type of a JMAP error. */
   refusal: string | null = $state(null);
+  /** The server's own words for `refusal`. */
+  refusalText = $state("");
   /** The addresses that the server has refused. */
   refusedRecipients: string[] = $state([]);
   /** What the sender is asked before the message is sent at `sendAt` (`null`: now). */

@@ -89,6 +89,7 @@ async function saveAndSubmit(composer: Composer, sendAt: Date | null): Promise<v
   } catch (error) {
     composer.sending = null;
     composer.refusal = error instanceof JmapError ? error.type : "serverFail";
+    composer.refusalText = error instanceof JmapError ? error.description : "";
     composer.refusedRecipients = error instanceof InvalidRecipients ? error.addresses : [];
     composer.keepHere();
     show(composer);

@@ -1,6 +1,7 @@
 //! Where the mail of an account goes that keeps none: by its forwarding, or else by its script. Nobody reads its inbox,
 //! so its Junk digest and what is rescued from its Junk go the same way. Rescued spam also goes where copies go.
 
+mod before;
 pub mod digest_route;
 
 use super::commit::{Content, Shards, try_blocking, unread};

@@ -2,7 +2,7 @@
 //! queued together or not at all.
 
 use super::bounce::{Failed, Failures, Returned};
-use crate::delivery::{Message, Unconfirmed};
+use crate::delivery::{Message, Unconfirmed, Withheld};
 use crate::inbound::{ContentFilter, InboundSession};
 use cluster::runtime::blocking;
 use model::{MessageId, UnixMillis};
@@ -45,7 +45,7 @@ impl<F: ContentFilter> InboundSession<F> {
     /// # Errors
     /// The reply when the report is not durable.
     pub async fn end_local(&mut self) -> Result<(), Reply> {
-        self.propose_local(None).await
+        self.propose_local(None, None).await
     }
 
     /// Whether the attempt has failed with a proposal that may take effect nevertheless.
@@ -53,7 +53,11 @@ impl<F: ContentFilter> InboundSession<F> {
         self.proposal.as_ref().is_some_and(|proposal| proposal.is_in_doubt)
     }
 
-    pub(in crate::inbound) async fn propose_local(&mut self, message: Option<&Message>) -> Result<(), Reply> {
+    pub(in crate::inbound) async fn propose_local(
+        &mut self,
+        message: Option<&Message>,
+        withheld: Option<&Withheld>,
+    ) -> Result<(), Reply> {
         let proposal = self.proposal.as_ref().ok_or_else(not_begun)?;
         let (id, write_ahead) = (proposal.id, Arc::clone(&proposal.write_ahead));
         let report = match &proposal.failures {
@@ -64,7 +68,7 @@ impl<F: ContentFilter> InboundSession<F> {
         if !messages.is_empty() {
             let written = blocking(move || write_ahead()).await.unwrap_or_else(|error| Err(error.into()));
             written.map_err(|error| Reply::try_later(format!("The spool file cannot be renamed: {error}")))?;
-            let queued = self.services.delivery.queue_once(id, &messages).await;
+            let queued = self.services.delivery.queue_once_withholding(id, &messages, withheld).await;
             if let Err(Unconfirmed { reply, is_in_doubt }) = queued {
                 self.proposal.iter_mut().for_each(|proposal| proposal.is_in_doubt |= is_in_doubt);
                 return Err(reply);

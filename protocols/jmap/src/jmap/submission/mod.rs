@@ -15,7 +15,7 @@ use super::error::SetError;
 use model::UnixMillis;
 use model::limits::ALIAS_TARGETS_MAX;
 use model::queue::NewQueued;
-use protocols_smtp::smtp::{Mail, Recipient};
+use protocols_smtp::smtp::{Mail, Recipient, Reply};
 use serde_json::{Value, json};
 
 /// A message that is to be made ready for the queue.
@@ -55,6 +55,8 @@ pub enum Refused {
     TooManyMembers(String),
     /// It has more than so many bytes.
     TooLarge(u64),
+    /// A content filter, or the global script `before`, rejects or defers it.
+    Filtered(Reply),
     /// It cannot be stored now.
     Unavailable,
 }
@@ -76,6 +78,8 @@ impl Refused {
                 SetError::new("tooManyRecipients", text.clone()).with("maxRecipients", json!(ALIAS_TARGETS_MAX))
             }
             Refused::TooLarge(bytes_max) => too_large(*bytes_max),
+            // Also for a deferral: clients repeat `serverUnavailable` without a word to their user.
+            Refused::Filtered(reply) => SetError::new("forbiddenToSend", reply.to_string()),
             Refused::Unavailable => {
                 SetError::new("serverUnavailable", "the message cannot be stored now, try again later")
             }

@@ -15,6 +15,11 @@ impl Intake {
         Intake(Content::new(1, bytes_max, true).submitted())
     }
 
+    /// As [`Self::new`], for a BINARYMIME body, which stays unchanged.
+    pub fn binary(bytes_max: u64) -> Intake {
+        Intake(Content::new(1, bytes_max, false).submitted())
+    }
+
     /// The next bytes, without dot-stuffing; none at the end of the message.
     pub fn push(&mut self, bytes: Vec<u8>) -> VecDeque<Event> {
         let mut events = VecDeque::new();

@@ -127,6 +127,7 @@ export const compose = {
   "compose.refused.blobNotFound": "Nicht gesendet: Ein Anhang ist abgelaufen. Hängen Sie ihn noch einmal an.",
   "compose.refused.uploadFailed":
     "Nicht gesendet: Eine Datei wurde nicht hochgeladen. Entfernen Sie sie oder hängen Sie sie noch einmal an.",
+  "compose.refused.filter": "Nicht gesendet. Der Mailfilter des Servers antwortete: {reason}",
   "compose.refused.other": "Die Nachricht wurde nicht gesendet. Versuchen Sie es noch einmal.",
   "action.replyList": "An die Liste antworten",
   "action.editAsNew": "Als neu bearbeiten",

@@ -133,6 +133,7 @@ export const compose = {
   "compose.refused.tooLarge": "Not sent: the message is too large.",
   "compose.refused.blobNotFound": "Not sent: an attachment has expired. Attach it again.",
   "compose.refused.uploadFailed": "Not sent: a file was not uploaded. Remove it or attach it again.",
+  "compose.refused.filter": "Not sent. The server’s mail filter answered: {reason}",
   "compose.refused.other": "The message was not sent. Try again.",
   "action.replyList": "Reply to list",
   "action.editAsNew": "Edit as new",

@@ -124,6 +124,7 @@ export const compose = {
   "compose.refused.tooLarge": "No enviado: el mensaje es demasiado grande.",
   "compose.refused.blobNotFound": "No enviado: un adjunto ha caducado. Vuelve a adjuntarlo.",
   "compose.refused.uploadFailed": "No enviado: un archivo no se subió. Quítalo o vuelve a adjuntarlo.",
+  "compose.refused.filter": "No enviado. El filtro de correo del servidor respondió: {reason}",
   "compose.refused.other": "El mensaje no se envió. Inténtalo de nuevo.",
   "action.replyList": "Responder a la lista",
   "action.editAsNew": "Editar como nuevo",

@@ -127,6 +127,7 @@ export const compose = {
   "compose.refused.blobNotFound": "Non envoyé : une pièce jointe a expiré. Joignez-la de nouveau.",
   "compose.refused.uploadFailed":
     "Non envoyé : un fichier n’a pas été chargé. Retirez-le ou joignez-le de nouveau.",
+  "compose.refused.filter": "Non envoyé. Le filtre de messagerie du serveur a répondu : {reason}",
   "compose.refused.other": "Le message n’a pas été envoyé. Réessayez.",
   "action.replyList": "Répondre à la liste",
   "action.editAsNew": "Modifier comme nouveau",

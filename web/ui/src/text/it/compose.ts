@@ -124,6 +124,7 @@ export const compose = {
   "compose.refused.tooLarge": "Non inviato: il messaggio è troppo grande.",
   "compose.refused.blobNotFound": "Non inviato: un allegato è scaduto. Allegalo di nuovo.",
   "compose.refused.uploadFailed": "Non inviato: un file non è stato caricato. Rimuovilo o allegalo di nuovo.",
+  "compose.refused.filter": "Non inviato. Il filtro di posta del server ha risposto: {reason}",
   "compose.refused.other": "Il messaggio non è stato inviato. Riprova.",
   "action.replyList": "Rispondi alla lista",
   "action.editAsNew": "Modifica come nuovo",

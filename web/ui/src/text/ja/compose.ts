@@ -119,6 +119,7 @@ export const compose = {
   "compose.refused.blobNotFound": "未送信：添付ファイルの期限が切れました。添付し直してください。",
   "compose.refused.uploadFailed":
     "未送信：アップロードされていないファイルがあります。削除するか添付し直してください。",
+  "compose.refused.filter": "未送信。サーバーのメールフィルターからの応答：{reason}",
   "compose.refused.other": "送信できませんでした。再度お試しください。",
   "action.replyList": "リストに返信",
   "action.editAsNew": "新規メッセージとして編集",

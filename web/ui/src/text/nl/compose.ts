@@ -125,6 +125,7 @@ export const compose = {
   "compose.refused.blobNotFound": "Niet verzonden: een bijlage is verlopen. Voeg die opnieuw bij.",
   "compose.refused.uploadFailed":
     "Niet verzonden: een bestand is niet geüpload. Verwijder het of voeg het opnieuw bij.",
+  "compose.refused.filter": "Niet verzonden. Het mailfilter van de server antwoordde: {reason}",
   "compose.refused.other": "Het bericht is niet verzonden. Probeer het opnieuw.",
   "action.replyList": "Lijst beantwoorden",
   "action.editAsNew": "Als nieuw bewerken",

@@ -124,6 +124,7 @@ export const compose = {
   "compose.refused.tooLarge": "Não enviada: a mensagem é grande demais.",
   "compose.refused.blobNotFound": "Não enviada: um anexo expirou. Anexe-o novamente.",
   "compose.refused.uploadFailed": "Não enviada: um arquivo não foi carregado. Remova-o ou anexe-o novamente.",
+  "compose.refused.filter": "Não enviada. O filtro de e-mail do servidor respondeu: {reason}",
   "compose.refused.other": "A mensagem não foi enviada. Tente novamente.",
   "action.replyList": "Responder à lista",
   "action.editAsNew": "Editar como nova",

@@ -1,24 +1,31 @@
 //! Mail that owners send without SMTP: their messages made ready for the queue of their shard.
 
-use crate::delivery::{Delivery, Message, listed, overlaps};
+mod filtered;
+
+pub use filtered::{Draft, section_bytes};
+
+use crate::delivery::{Delivery, Message, Withheld, listed, overlaps};
+use crate::filtering::SubmissionFilter;
 use crate::inbound::HeaderNames;
 use crate::recipients::{Fanout, LIST_TOO_LARGE, Policy, Resolved, Sender, WITHHELD, forwarding_marks};
 use futures::future::BoxFuture;
 use mail_core::TRACE;
 use mail_core::accounts::Account;
+use mail_core::body::{BodyWriter, Pieces};
 use mail_core::directory::Directory;
 use mail_core::trace::TraceEvent;
 use mail_junk::spam::SpamFilter;
 use mail_logins::sending_rate::SendingRate;
 use model::mailbox::row::seconds;
-use model::queue::NewQueued;
+use model::queue::{HELD, NewQueued};
 use model::{AccountId, BodyRef, MessageId, UnixMillis};
 use protocols::imap::store::StoreError;
 use protocols::jmap::compose::{Composition, Piece};
 use protocols::jmap::{Outgoing, Prepared, Refused};
 use protocols::limits::jmap::SUBMISSION_OVERLAPS_MAX;
 use protocols::smtp::received::{by_http, return_path};
-use protocols::smtp::{Mail, Recipient};
+use protocols::smtp::{Mail, Recipient, Reply};
+use std::sync::Arc;
 
 /// What it takes to send. Clones share everything.
 #[derive(Clone)]
@@ -31,12 +38,23 @@ pub struct Outbox {
     pub hostname: String,
     /// Bounds what users send.
     pub sending: SendingRate,
+    /// The content filters; `None` for mail that the cluster sends in an account's name.
+    pub filters: Option<Arc<dyn SubmissionFilter>>,
 }
 
 /// Keeps the bytes of a message, so that an entry can name them.
 pub trait Stage: Send {
     /// Stages a message.
     fn stage(&mut self, message: Composition) -> BoxFuture<'_, Result<BodyRef, StoreError>>;
+
+    /// Writes a part of a message on this node only, for content filters.
+    fn spool(&mut self, part: Composition) -> BoxFuture<'_, Result<BodyWriter, StoreError>>;
+
+    /// Stages `top`, followed by a part from [`Self::spool`].
+    fn join<'a>(&'a mut self, top: Vec<u8>, rest: &'a mut BodyWriter) -> BoxFuture<'a, Result<BodyRef, StoreError>>;
+
+    /// The memory for large bodies.
+    fn pieces(&self) -> &Pieces;
 }
 
 /// A message that lacks its bodies, with the fields above each one that it needs.
@@ -54,25 +72,43 @@ impl Outbox {
     pub async fn make_ready(
         &self,
         stage: &mut dyn Stage,
-        (owner, id): (AccountId, MessageId),
+        (owner, id): (&Account, MessageId),
         now: UnixMillis,
         message: Outgoing,
     ) -> Result<Prepared, Refused> {
-        let Outgoing { header, content, mail, recipients, send_at } = message;
-        let resolved = self.resolve(owner, &mail, &recipients, now).await?;
-        self.charge(owner, recipients.len(), now)?;
-        let overlaps = overlaps(&resolved).take(SUBMISSION_OVERLAPS_MAX).collect();
-        let Addressed { message, local_top, outside_top } = self.address((owner, id), now, mail, resolved)?;
+        let Outgoing { mut header, content, mail, recipients, send_at } = message;
+        let resolved = self.resolve(owner.id, &mail, &recipients, now).await?;
+        self.charge(owner.id, recipients.len(), now)?;
+        let mut draft = Draft::new(id, mail, resolved);
+        let blob = || Piece::Blob { source: content.clone(), is_encoded: false };
+
+        let mut filtered = None;
+        if self.has_filters() {
+            let empty_line = header.split_off(section_bytes(&header));
+            let rest = stage.spool(Composition { pieces: vec![Piece::Bytes(empty_line), blob()] }).await;
+            let (rest, pieces) = (filtered.insert(rest.map_err(|_| Refused::Unavailable)?), stage.pieces().clone());
+            if !Box::pin(self.filter(owner, &mut draft, (&mut header, rest), &pieces, now)).await? {
+                return Ok(Prepared { queued: Vec::new(), overlaps: Vec::new() });
+            }
+        }
+
+        let overlaps = overlaps(&draft.recipients).take(SUBMISSION_OVERLAPS_MAX).collect();
+        let Addressed { message, local_top, outside_top } = self.address(owner.id, now, draft.clone())?;
         let mut body = async |top: Option<String>| {
             let Some(top) = top else { return Ok(None) };
-            let rest = Piece::Blob { source: content.clone(), is_encoded: false };
-            let whole = Composition { pieces: vec![Piece::Bytes([top.as_bytes(), &header].concat()), rest] };
-            stage.stage(whole).await.map(Some).map_err(|_| Refused::Unavailable)
+            let top = [top.as_bytes(), &header].concat();
+            let staged = match &mut filtered {
+                Some(rest) => stage.join(top, rest).await,
+                None => stage.stage(Composition { pieces: vec![Piece::Bytes(top), blob()] }).await,
+            };
+            staged.map(Some).map_err(|_| Refused::Unavailable)
         };
         let local_body = body(local_top).await?;
         let outside_body = body(outside_top).await?;
-        let message = Message { local_body, outside_body, ..message };
-        let queued = self.rows(&message, &header, send_at, TraceEvent::SubmittedViaJmap).await?;
+
+        let decided = self.delivery.ask_before(Message { local_body, outside_body, ..message }, None).await;
+        let (message, withheld) = decided.map_err(|reply| stopped(owner, &draft, &header, reply))?;
+        let queued = self.rows((&message, withheld.as_ref()), &header, send_at, TraceEvent::SubmittedViaJmap).await?;
         Ok(Prepared { queued, overlaps })
     }
 
@@ -119,16 +155,28 @@ impl Outbox {
         Err(if can_wait { Refused::TooMany(limit) } else { Refused::OverHourlyLimit(limit) })
     }
 
-    /// Adds the archive's copies, and writes the trace fields.
-    pub fn address(
+    /// Has the global script `before` decide about the forwarding of a message that is in memory.
+    ///
+    /// # Errors
+    /// [`Refused`].
+    pub async fn ask_before(
         &self,
-        (owner, id): (AccountId, MessageId),
-        now: UnixMillis,
-        mail: Mail,
-        mut recipients: Vec<Resolved>,
-    ) -> Result<Addressed, Refused> {
-        let received =
-            by_http(&self.hostname, &id.to_hex(), seconds(now)) + &forwarding_marks(&self.directory, id, &recipients);
+        owner: &Account,
+        draft: &mut Draft,
+        text: &BodyRef,
+    ) -> Result<Option<Withheld>, Refused> {
+        let (mut withheld, seen) = (None, (draft.id, &draft.mail, text));
+        let decided = self.delivery.forwarding().ask_before(seen, &mut draft.recipients, &mut withheld).await;
+        decided.map_err(|reply| stopped(owner, draft, text.inline.as_deref().unwrap_or_default(), reply))?;
+        Ok(withheld)
+    }
+
+    /// Adds the archive's copies, and writes the trace fields.
+    pub fn address(&self, owner: AccountId, now: UnixMillis, draft: Draft) -> Result<Addressed, Refused> {
+        let Draft { id, mail, mut recipients, added, quarantine } = draft;
+        let received = added
+            + &by_http(&self.hostname, &id.to_hex(), seconds(now))
+            + &forwarding_marks(&self.directory, id, &recipients);
         let copies =
             self.policy(now).archive_copies(sender(owner, &mail), &recipients).map_err(|_| Refused::Unavailable)?;
         recipients.extend(copies);
@@ -137,22 +185,25 @@ impl Outbox {
         let local_top = leads(true).then(|| return_path(mail.sender.as_ref()) + &received);
         let outside_top = leads(false).then_some(received);
         let message =
-            Message { id, accepted_at: now, mail, recipients, local_body: None, outside_body: None, quarantine: None };
+            Message { id, accepted_at: now, mail, recipients, local_body: None, outside_body: None, quarantine };
         Ok(Addressed { message, local_top, outside_top })
     }
 
     /// The queue rows of a message that has its bodies. `event` ties its id to the Message-ID in `header`.
     pub async fn rows(
         &self,
-        message: &Message,
+        (message, withheld): (&Message, Option<&Withheld>),
         header: &[u8],
         send_at: UnixMillis,
         event: TraceEvent,
     ) -> Result<Vec<NewQueued>, Refused> {
-        let queued = self.delivery.queue.prepare_rows(self.delivery.queued(message, send_at)).await;
+        let queued = self.delivery.queue.prepare_rows(self.delivery.queued(message, withheld, send_at)).await;
         let (queued, id) = (queued.map_err(|_| Refused::Unavailable)?, message.id);
         if let Some(message_id) = HeaderNames::of(header).message_id {
             tracing::debug!(target: TRACE, %id, message_id, "{event}");
+        }
+        if let Some(reason) = &message.quarantine {
+            tracing::debug!(target: TRACE, %id, reason, "{}", TraceEvent::Quarantined);
         }
         message.recipients.iter().for_each(|to| to.trace_left_out(id));
         Ok(queued)
@@ -161,6 +212,15 @@ impl Outbox {
     pub fn policy(&self, now: UnixMillis) -> Policy<'_> {
         Policy { directory: &self.directory, hostname: &self.hostname, now }
     }
+}
+
+/// The global script `before` has rejected the message, or could not be asked.
+fn stopped(owner: &Account, draft: &Draft, header: &[u8], reply: Reply) -> Refused {
+    if !reply.is_permanent() {
+        return Refused::Unavailable;
+    }
+    draft.log_end(owner, header, TraceEvent::MessageRefused, Some(&reply));
+    Refused::Filtered(reply)
 }
 
 fn sender(owner: AccountId, mail: &Mail) -> Sender<'_> {
@@ -178,6 +238,7 @@ pub fn record_queued(owner: &Account, new: &NewQueued, spam: Option<&SpamFilter>
     let to = listed(row.recipients.iter().map(|to| &to.address));
     let members = listed(row.recipients.iter().filter(|to| to.original.is_some()).map(|to| &to.address));
     let expanded = (!members.is_empty()).then_some(members);
-    let waits_seconds = row.next_attempt_at.saturating_sub(row.accepted_at) / 1000;
+    let due_at = if row.next_attempt_at == HELD { row.accepted_at } else { row.next_attempt_at };
+    let waits_seconds = due_at.saturating_sub(row.accepted_at) / 1000;
     tracing::info!(%id, account, from, to, expanded, recipients, bytes = row.size, waits_seconds, "{event}");
 }
