@@ -28,6 +28,10 @@ pub const FIELD_VALUE_BYTES_MAX: usize = 16 * 1024;
 /// Addresses kept in one envelope, all fields together: four times RCPT's usual bound of 1000.
 pub const ADDRESSES_MAX: usize = 4000;
 
+/// Octets behind an address that are searched for another one without a comma between: a whole line. It keeps the
+/// work on a list linear.
+pub const ADDRESS_LOOKAHEAD_BYTES_MAX: usize = 1000;
+
 /// Octets that the descriptions of all parts and their embedded envelopes may keep together. Beyond, a part
 /// keeps its type and offsets only. It bounds the memory and the stored record of a hostile message.
 pub const STRUCTURE_BYTES_MAX: usize = 1024 * 1024;
@@ -62,6 +66,9 @@ pub const WRAP_GAP_BYTES_MAX: usize = 64;
 /// White space held back at a line's end by the quoted-printable decoder until it knows whether the line ends
 /// there; RFC 2045 section 6.7 allows 76 octets in a line, so a longer run is content.
 pub const QUOTED_PRINTABLE_SPACE_BYTES_MAX: usize = 1000;
+
+/// Digits from which a line behind the padding of base64 is more data: no word of a footer is as long.
+pub const BASE64_HELD_DIGITS_MAX: usize = 48;
 
 /// Path segments of a relative URL that names a part by the end of its Content-Location. Each one is a key in memory.
 pub const LOCATION_SEGMENTS_MAX: usize = 8;

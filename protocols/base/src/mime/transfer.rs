@@ -5,7 +5,7 @@ use std::io;
 
 use super::read_at::{RangeReader, ReadAt};
 use super::structure::Part;
-use crate::limits::mime::QUOTED_PRINTABLE_SPACE_BYTES_MAX;
+use crate::limits::mime::{BASE64_HELD_DIGITS_MAX, QUOTED_PRINTABLE_SPACE_BYTES_MAX};
 
 /// A transfer encoding by its meaning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,12 +38,12 @@ impl TransferEncoding {
 }
 
 /// A streaming decoder. Any chunking of the input gives the same output.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Decoder {
     state: State,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 enum State {
     Identity,
     Base64(Base64),
@@ -75,7 +75,7 @@ impl Decoder {
     pub fn finish(&mut self, into: &mut Vec<u8>) {
         match &mut self.state {
             State::Identity => {}
-            State::Base64(base64) => base64.flush(into),
+            State::Base64(base64) => base64.finish(into),
             State::QuotedPrintable(quoted_printable) => quoted_printable.finish(into),
         }
     }
@@ -106,7 +106,7 @@ pub fn decoded_size(part: &Part, source: &mut dyn ReadAt) -> io::Result<Result<u
 pub(super) fn decode_base64(text: &[u8], into: &mut Vec<u8>) {
     let mut base64 = Base64::default();
     base64.push(text, into);
-    base64.flush(into);
+    base64.finish(into);
 }
 
 /// Decodes `marker` and two hexadecimal digits wherever they stand: `=C3` of encoded words, `%C3` of RFC 2231.
@@ -130,7 +130,7 @@ pub fn unescape(text: &[u8], marker: u8) -> Vec<u8> {
 
 /// Not part of the alphabet (RFC 2045 section 6.8): "must be ignored by decoding software".
 const SKIP: u8 = 0xff;
-/// `=`: the end of the data (RFC 2045 section 6.8); lists append plain text behind it.
+/// `=`, which ends a piece of data (RFC 2045 section 6.8).
 const PAD: u8 = 0xfe;
 
 const BASE64_VALUES: [u8; 256] = {
@@ -145,11 +145,32 @@ const BASE64_VALUES: [u8; 256] = {
     values
 };
 
-#[derive(Debug, Default)]
+/// Behind padding, some programs go on with a piece that they have encoded separately, and lists append a footer in
+/// plain text. So each line from there on is held back until it shows which it is, and the first text ends the data.
+#[derive(Clone, Debug, Default)]
 struct Base64 {
+    group: Group,
+    /// Set by the first padding.
+    line: Option<Line>,
+    is_ended: bool,
+}
+
+/// Up to three digits that wait for the fourth.
+#[derive(Clone, Debug, Default)]
+struct Group {
     bits: u32,
     digits: u8,
-    is_ended: bool,
+}
+
+/// The rest of a line behind padding.
+#[derive(Clone, Debug, Default)]
+struct Line {
+    /// The values of its digits, as far as they are not decoded.
+    held: Vec<u8>,
+    is_long: bool,
+    /// Whether white space or half of the padding has followed the digits, so that no more of them can.
+    is_closed: bool,
+    pads: usize,
 }
 
 impl Base64 {
@@ -157,22 +178,74 @@ impl Base64 {
         into.reserve(chunk.len() / 4 * 3 + 3);
         let mut rest = chunk;
         while !self.is_ended && !rest.is_empty() {
-            if self.digits == 0 {
+            if self.group.digits == 0 && self.line.as_ref().is_none_or(|line| line.is_long && !line.is_closed) {
                 rest = decode_quads(rest, into);
             }
             let Some((&octet, tail)) = rest.split_first() else { return };
             rest = tail;
-            match BASE64_VALUES[usize::from(octet)] {
-                SKIP => {}
-                PAD => {
-                    self.flush(into);
-                    self.is_ended = true;
+            match (&mut self.line, BASE64_VALUES[usize::from(octet)]) {
+                (Some(line), _) => self.is_ended = !line.push(octet, &mut self.group, into),
+                (None, SKIP) => {}
+                (None, PAD) => {
+                    self.group.flush(into);
+                    self.line = Some(Line::default());
                 }
-                value => self.push_digit(value, into),
+                (None, value) => self.group.push_digit(value, into),
             }
         }
     }
 
+    fn finish(&mut self, into: &mut Vec<u8>) {
+        self.push(b"\n", into);
+        self.group.flush(into);
+    }
+}
+
+impl Line {
+    /// Returns false if the line is text.
+    fn push(&mut self, octet: u8, group: &mut Group, into: &mut Vec<u8>) -> bool {
+        let (digits, is_empty) = (usize::from(group.digits) + self.held.len(), self.held.is_empty() && !self.is_long);
+        match (octet, BASE64_VALUES[usize::from(octet)]) {
+            (b'\n', _) if is_empty || self.is_long || self.pads > 0 || digits.is_multiple_of(4) => {
+                self.end(group, into)
+            }
+            (b' ' | b'\t' | b'\r', _) => self.is_closed = !is_empty,
+            (_, SKIP) => return false,
+            (_, PAD) if is_empty => group.flush(into),
+            (_, PAD) if digits % 4 < 2 => return false,
+            (_, PAD) => {
+                (self.pads, self.is_closed) = (self.pads + 1, true);
+                if (digits + self.pads).is_multiple_of(4) {
+                    self.end(group, into);
+                }
+            }
+            _ if self.is_closed => return false,
+            (_, value) => {
+                self.held.push(value);
+                self.is_long |= self.held.len() >= BASE64_HELD_DIGITS_MAX;
+                if self.is_long {
+                    self.release(group, into);
+                }
+            }
+        }
+        true
+    }
+
+    fn release(&mut self, group: &mut Group, into: &mut Vec<u8>) {
+        self.held.drain(..).for_each(|value| group.push_digit(value, into));
+    }
+
+    /// The line, or a padded piece in it, was data.
+    fn end(&mut self, group: &mut Group, into: &mut Vec<u8>) {
+        self.release(group, into);
+        if self.pads > 0 {
+            group.flush(into);
+        }
+        (self.is_long, self.is_closed, self.pads) = (false, false, 0);
+    }
+}
+
+impl Group {
     fn push_digit(&mut self, value: u8, into: &mut Vec<u8>) {
         self.bits = self.bits << 6 | u32::from(value);
         self.digits += 1;
@@ -212,7 +285,7 @@ fn decode_quads<'a>(chunk: &'a [u8], into: &mut Vec<u8>) -> &'a [u8] {
 
 /// Octets that cannot be passed on before the next ones are seen: an escape begun, or white space that is dropped
 /// if the line ends behind it (RFC 2045 section 6.7 rule 3).
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct QuotedPrintable {
     held: Vec<u8>,
 }
@@ -327,6 +400,34 @@ mod tests {
         assert_eq!(decode("aGVsbG8"), "hello");
         assert_eq!(decode("a"), "");
         assert_eq!(decode("===="), "");
+    }
+
+    #[test]
+    fn base64_goes_on_behind_padding_until_a_footer() {
+        let decode = |text: &str| decode(TransferEncoding::Base64, text);
+        assert_eq!(decode("JVBERg==\r\nLTEuNA==\r\n"), "%PDF-1.4");
+        assert_eq!(decode("JVBERg==LTEuNA== LQ=\r\n=\r\n\r\nLQ=="), "%PDF-1.4--");
+        for data in ["SGVsbG8gd29ybGQ=", "SGVsbG8=\r\nIHdvcmxk"] {
+            for footer in
+                ["", "-- \r\nlist footer", "\r\nlist footer", "Unsubscribe", "=====\r\nSent by", "size=3", "id=5"]
+            {
+                assert_eq!(decode(&format!("{data}\r\n{footer}")), "Hello world", "{footer}");
+            }
+        }
+    }
+
+    #[test]
+    fn separately_encoded_pieces_are_whole_at_any_line_length() {
+        use base64::Engine as _;
+        let piece = Vec::from_iter((0..8192_u32).map(|at| (at % 251) as u8));
+        let digits = base64::engine::general_purpose::STANDARD.encode(&piece);
+        for columns in [4, 64, 75, 76, usize::MAX] {
+            let lines = digits.as_bytes().chunks(columns).flat_map(|line| [line, b"\r\n"].concat());
+            let text = Vec::from_iter(lines).repeat(3);
+            for chunk_bytes in [1, 100, usize::MAX] {
+                assert!(decode_in_chunks(TransferEncoding::Base64, &text, chunk_bytes) == piece.repeat(3), "{columns}");
+            }
+        }
     }
 
     #[test]

@@ -30,9 +30,8 @@ enum Node {
 }
 
 struct Decoded {
-    encoding: TransferEncoding,
-    /// Encoded chunks that can be decoded on their own, each with its decoded offset.
-    chunks: Vec<(u64, View)>,
+    /// For each chunk: its decoded offset, the encoded bytes from it on, and the decoder's state before it.
+    chunks: Vec<(u64, View, Decoder)>,
     /// Index and content of the chunk that was read last.
     cache: Mutex<Option<(usize, Vec<u8>)>>,
 }
@@ -104,20 +103,24 @@ impl View {
         if matches!(encoding, TransferEncoding::Identity | TransferEncoding::Unknown) {
             return Ok(self.clone());
         }
-        let (mut rest, mut chunks, mut length) = (self.clone(), Vec::new(), 0);
-        while rest.length() > 0 {
-            let mut chunk = rest.head(body, READ_CHUNK_BYTES)?;
-            // Padding ends base64; lists append plain text behind it.
-            if encoding == TransferEncoding::Base64 && chunk.contains(&b'=') {
-                rest = rest.slice(0..chunk.len() as u64);
-            } else if rest.length() > chunk.len() as u64 {
-                chunk.truncate(last_break(&chunk, encoding).unwrap_or(chunk.len()));
-            }
-            chunks.push((length, rest.slice(0..chunk.len() as u64)));
-            length += decode(&chunk, encoding)?.len() as u64;
-            rest = rest.slice(chunk.len() as u64..u64::MAX);
+        let mut decoder = Decoder::new(encoding).map_err(io::Error::other)?;
+        let (mut chunks, mut length) = (Vec::new(), 0);
+        for start in (0..self.length()).step_by(READ_CHUNK_BYTES) {
+            let rest = self.slice(start..u64::MAX);
+            chunks.push((length, rest.clone(), decoder.clone()));
+            length += rest.decode_chunk(body, &mut decoder)?.len() as u64;
         }
-        Ok(View::new(Node::Decoded(Decoded { encoding, chunks, cache: Mutex::default() }), length))
+        Ok(View::new(Node::Decoded(Decoded { chunks, cache: Mutex::default() }), length))
+    }
+
+    /// The content of its first chunk.
+    fn decode_chunk(&self, body: &mut dyn ReadAt, decoder: &mut Decoder) -> io::Result<Vec<u8>> {
+        let mut content = Vec::new();
+        decoder.push(&self.head(body, READ_CHUNK_BYTES)?, &mut content);
+        if self.length() <= READ_CHUNK_BYTES as u64 {
+            decoder.finish(&mut content);
+        }
+        Ok(content)
     }
 
     /// Its first bytes.
@@ -164,13 +167,13 @@ impl View {
 
 impl Decoded {
     fn read_some(&self, body: &mut dyn ReadAt, at: u64, buffer: &mut [u8]) -> io::Result<usize> {
-        let index = self.chunks.partition_point(|(start, _)| *start <= at) - 1;
-        let (start, encoded) = &self.chunks[index];
+        let index = self.chunks.partition_point(|(start, ..)| *start <= at) - 1;
+        let (start, encoded, decoder) = &self.chunks[index];
         let cache = || self.cache.lock().unwrap_or_else(PoisonError::into_inner);
         let cached = cache().take();
         let chunk = match cached {
             Some((cached, chunk)) if cached == index => chunk,
-            _ => decode(&encoded.head(body, READ_CHUNK_BYTES)?, self.encoding)?,
+            _ => encoded.decode_chunk(body, &mut decoder.clone())?,
         };
         let count = chunk.as_slice().read_at(at - start, buffer);
         *cache() = Some((index, chunk));
@@ -178,21 +181,20 @@ impl Decoded {
     }
 }
 
-fn decode(chunk: &[u8], encoding: TransferEncoding) -> io::Result<Vec<u8>> {
-    let (mut decoder, mut content) = (Decoder::new(encoding).map_err(io::Error::other)?, Vec::new());
-    decoder.push(chunk, &mut content);
-    decoder.finish(&mut content);
-    Ok(content)
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use protocols_base::mime::write::base64_lines;
 
-/// The last offset above 0 at which a decoder holds nothing back: after a group of base64, or outside an escape.
-fn last_break(chunk: &[u8], encoding: TransferEncoding) -> Option<usize> {
-    if encoding != TransferEncoding::Base64 {
-        let is_break = |pair: &[u8]| pair[1] == b'\n' || !pair.contains(&b'=') && !pair[1].is_ascii_whitespace();
-        return chunk.windows(2).rposition(is_break).map(|at| at + 2);
+    #[test]
+    fn base64_in_padded_pieces_is_read_at_any_offset() {
+        let piece = Vec::from_iter((0..20_000_u32).map(|at| (at % 251) as u8));
+        let text = base64_lines(&piece).repeat(5) + "-- \r\nlist footer\r\n";
+        let (body, content) = (&mut text.as_bytes(), piece.repeat(5));
+
+        let view = View::body(text.len() as u64).decoded(body, TransferEncoding::Base64).unwrap();
+        for start in [70_001, 0, 99_999] {
+            assert!(view.slice(start as u64..u64::MAX).head(body, usize::MAX).unwrap() == content[start..], "{start}");
+        }
     }
-    let is_digit = |at: &usize| matches!(chunk[*at], b'A'..=b'Z' | b'a'..=b'z' | b'0'..=b'9' | b'+' | b'/');
-    let mut digits = (0..chunk.len()).filter(is_digit);
-    let held = digits.clone().count() % 4;
-    digits.nth_back(held).map(|at| at + 1)
 }
