@@ -1,6 +1,7 @@
 //! Aliases and lists: their members, and who may write to them.
 
 use super::row::{AliasRow, key};
+use super::{DirectoryCommand, registry};
 use super::{domain_of, groups, holders, is_address, is_over_bounds, masks, put, refused, rename, send_as, view};
 use crate::format::Feature;
 use crate::ids::UnixMillis;
@@ -35,6 +36,21 @@ pub fn senders_in_force(from: &dyn Read, address: &str) -> Result<Option<Senders
         }
     }
     Ok(Some(found))
+}
+
+/// Whether getting the mail of an alias can give the right to send as it.
+pub fn lends_address(from: &dyn Read, address: &str) -> Result<bool, ReadError> {
+    Ok(from.get(&send_as_off(address))?.is_none())
+}
+
+/// The command that sets [`lends_address`]. It needs [`Feature::EndingAccess`].
+pub fn lend_address(address: &str, lends: bool) -> DirectoryCommand {
+    let value = (!lends).then(|| "off".to_owned().into());
+    DirectoryCommand::SetSetting { name: registry::ALIAS_SEND_AS_OFF.of(address), value }
+}
+
+fn send_as_off(address: &str) -> Vec<u8> {
+    key::setting(&registry::ALIAS_SEND_AS_OFF.of(address))
 }
 
 /// What the targets of an alias or a forwarding may be.
@@ -101,7 +117,7 @@ pub(super) fn copy(txn: &mut dyn Txn, now: UnixMillis, old: &str, new: &str) -> 
         return refused(refusal);
     }
 
-    for key in [key::list_senders, key::former_address] {
+    for key in [key::list_senders, key::former_address, send_as_off] {
         if let Some(value) = txn.get(&key(old))? {
             txn.put(&key(new), &value);
         }
@@ -121,6 +137,10 @@ pub(super) fn remove(txn: &mut dyn Txn, now: UnixMillis, address: &str) -> Resul
     holders::record_alias_removal(txn, now, address)?;
     for key in [key::alias, key::list_senders, key::former_address] {
         txn.delete(&key(address));
+    }
+    // Earlier formats lack this row.
+    if !lends_address(txn, address)? {
+        txn.delete(&send_as_off(address));
     }
     Ok(Reply::Done)
 }

@@ -39,6 +39,8 @@ registry! {
         /// By domain: the DNS records that have been seen right, one a line.
         ALERTS_PUBLISHED: Family<str> = "alerts published ";
         ALERTS_STATE: SettingKey = "alerts state";
+        /// Marks an alias whose members may not send as it. Format 21.
+        ALIAS_SEND_AS_OFF: Family<str> = "alias send-as-off ";
         API_TOKEN: Family<str> = "api-token ";
         /// By login source, a space and a user's id: what that user does not get without a link.
         AUTH_BARRED: Family<str> = "auth barred ";
@@ -249,6 +251,7 @@ mod tests {
             (ALERTS_PUBLISHED.of("x"), "alerts published x"),
             (ALERTS_DNS.of("x"), "alerts dns x"),
             (ALERTS_STATE, "alerts state"),
+            (ALIAS_SEND_AS_OFF.of("x"), "alias send-as-off x"),
             (API_TOKEN.of("x"), "api-token x"),
             (AUTH_BARRED.of("x"), "auth barred x"),
             (AUTH_REVISION, "auth revision"),

@@ -74,6 +74,8 @@ pub enum AliasCommand {
         #[arg(required = true)]
         senders: Vec<String>,
     },
+    /// Show or set whether the members of an alias may send as it
+    SendAs(super::send_as::AliasSendAs),
     /// List aliases
     List(Listing),
     /// Remove an alias
@@ -205,6 +207,7 @@ pub fn alias(client: &mut Client, command: AliasCommand) -> Result<Exit, Failure
         AliasCommand::Member(MemberCommand::Add(which)) => change(client, members(which, true)),
         AliasCommand::Member(MemberCommand::Remove(which)) => change(client, members(which, false)),
         AliasCommand::Senders { address, senders } => change(client, command::AliasSenders { address, senders }),
+        AliasCommand::SendAs(which) => super::send_as::of_alias(client, which),
         AliasCommand::List(how) => {
             let items = client.list(command::AliasList, |item| item.address.clone())?;
             let exit = listing::aliases(&items, how);

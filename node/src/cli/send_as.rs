@@ -1,16 +1,17 @@
-//! `account send-as …`, `account from-check`, and `account show`, which includes the send-as entries.
+//! `account send-as …`, `alias send-as`, `account from-check`, and `account show`, which includes the grants.
 
 use super::arguments::Listing;
 use super::exit::{Exit, Failure};
 use super::listing;
 use super::run::done;
-use clap::{Subcommand, ValueEnum};
+use clap::{Args, Subcommand, ValueEnum};
 use mail_api::admin::{AccountDetails, command};
 use node_server::admin::Client;
 use node_server::terminal::{Destructive, table};
 
 const EXAMPLE: &str = "\
-An account can always send as its own address and as aliases that lead to it.
+An account needs no grant for its own address, or for most aliases that lead
+to it; see: mailnode alias send-as --help
 A domain includes the addresses of other accounts in it, but no subdomains.
 It does not have to be local. '*' allows any address; only a full administrator
 can grant it.
@@ -19,6 +20,25 @@ Examples:
   mailnode account send-as add printer@example.org scanner@example.org
   mailnode account send-as add shop@example.org @shop.example
   mailnode account send-as add mailman@example.org '*'";
+
+const ALIAS_HELP: &str = "\
+While it is on, which is the default, a member may send as the alias if both are
+in one tenant and, for a list, the member may write to it. Grants of `account
+send-as add` apply in either mode.
+
+Example:
+  mailnode alias send-as all@example.org off";
+
+/// `alias send-as`
+#[derive(Debug, Args)]
+#[command(after_help = ALIAS_HELP)]
+pub struct AliasSendAs {
+    /// Alias address
+    address: String,
+    /// New mode; without it, the current one is shown
+    #[arg(value_parser = ["on", "off"])]
+    mode: Option<String>,
+}
 
 /// `account send-as …`
 #[derive(Debug, Subcommand)]
@@ -41,7 +61,7 @@ pub enum SendAsCommand {
         #[arg(required = true)]
         senders: Vec<String>,
     },
-    /// List the additional addresses and domains that an account may send as
+    /// List an account's grants, and the lists that it may send as; --json has only the grants
     List {
         /// Account address
         address: String,
@@ -67,13 +87,20 @@ pub fn run(client: &mut Client, command: SendAsCommand) -> Result<Exit, Failure>
             done(client, command::AccountSendAs { address, senders, add: false })
         }
         SendAsCommand::List { address, listing: how } => {
-            let senders = client.call(command::AccountShow { address })?.send_as;
+            let senders = client.call(command::AccountShow { address: address.clone() })?.send_as;
             if how.json {
                 return listing::json(&senders);
             }
-            listing::print(&senders.into_iter().map(|sender| sender + "\n").collect::<String>())
+            let lists = client.call(command::AccountSendAsLists { address })?;
+            let lines = senders.into_iter().chain(lists.into_iter().map(|list| list + "  (as a member)"));
+            listing::print(&lines.map(|line| line + "\n").collect::<String>())
         }
     }
+}
+
+pub fn of_alias(client: &mut Client, AliasSendAs { address, mode }: AliasSendAs) -> Result<Exit, Failure> {
+    let is_allowed = client.call(command::AliasSendAs { address, allowed: mode.map(|mode| mode == "on") })?;
+    listing::print(if is_allowed { "on\n" } else { "off\n" })
 }
 
 pub fn from_check(client: &mut Client, mode: Option<FromCheckMode>, how: Listing) -> Result<Exit, Failure> {

@@ -8,6 +8,7 @@ use tests::programs::Finished;
 /// swaks's exit codes: MAIL refused, the message refused.
 const EXIT_SENDER: i32 = 23;
 const EXIT_MESSAGE: i32 = 26;
+const ALL: &str = "all@example.org";
 const SCANNER: &str = "scanner@example.org";
 
 fn send(world: &World, envelope: &str, from: &str) -> Finished {
@@ -71,6 +72,16 @@ fn an_account_sends_as_what_an_administrator_allows() {
     world.cli(&["account", "send-as", "remove", USER, SCANNER]);
     send(&world, USER, SCANNER).fails_with(EXIT_MESSAGE);
     assert_eq!(world.cli(&["account", "send-as", "list", USER]), "@shop.example\n");
+
+    world.cli(&["alias", "add", ALL, USER, "admin@example.org"]);
+    assert_eq!(world.cli(&["account", "send-as", "list", USER]), "@shop.example\nall@example.org  (as a member)\n");
+    world.cli(&["alias", "senders", ALL, "admin@example.org"]);
+    send(&world, USER, ALL).fails_with(EXIT_MESSAGE);
+    world.cli(&["alias", "senders", ALL, "members"]);
+    send(&world, USER, ALL).ok();
+    world.cli(&["alias", "send-as", ALL, "off"]);
+    assert_eq!(world.cli(&["alias", "send-as", ALL]), "off\n");
+    assert!(!sends_by_jmap(&world, ALL));
 }
 
 #[test]

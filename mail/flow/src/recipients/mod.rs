@@ -7,6 +7,7 @@ mod handovers;
 mod lists;
 mod loops;
 pub mod machine;
+mod membership;
 mod own;
 mod policy;
 mod routed;

@@ -85,14 +85,15 @@ impl Policy<'_> {
         self.directory.with_rows(|rows| view::is_removed(rows, &plain)).map_err(|error| unreadable(&error))
     }
 
-    /// Whether an account may use an address, as it is written, as sender or author: one that it owns, or one that a
-    /// send-as grant covers. Text that is no address belongs to no account. `@domain` and `*` cover no mask.
+    /// Whether an account may use an address, as it is written, as sender or author: one that it owns, within the rules
+    /// for members, or one that a send-as grant covers. Text that is no address belongs to no account. `@domain` and
+    /// `*` cover no mask.
     ///
     /// # Errors
     /// As [`Self::owns`].
     pub fn may_send_as(&self, account: AccountId, address: &str) -> Result<bool, Reply> {
         let Some(address) = parse_sender(address) else { return Ok(false) };
-        if self.owns(account, &address)? {
+        if self.sends_as_recipient(account, &address)? {
             return Ok(true);
         }
         let Ok(plain) = normalise_address(&address.unquoted()) else {
@@ -293,7 +294,7 @@ impl Policy<'_> {
         self.directory.resolve(&plain).map_err(|error| unreadable(&error))
     }
 
-    fn expand(&self, local: &str, domain: &str) -> Result<Result<Arc<Expansion>, NoTarget>, Reply> {
+    pub(super) fn expand(&self, local: &str, domain: &str) -> Result<Result<Arc<Expansion>, NoTarget>, Reply> {
         self.directory.expand(&format!("{local}@{domain}")).map_err(|error| unreadable(&error))
     }
 
@@ -340,7 +341,7 @@ impl Policy<'_> {
     }
 
     /// See [`without_closed_lists`]. The recipient is refused if nothing else is left.
-    fn open_to(
+    pub(super) fn open_to(
         &self,
         sender: Sender<'_>,
         (local, domain): (&str, &str),

@@ -2,18 +2,22 @@
 
 use super::Admin;
 use super::accounts::existing;
+use super::arguments::address;
 use super::errors::explained;
 use mail::directory::{local_domain, normalise_new_address};
-use mail_api::admin::AdminError;
+use mail::recipients::Policy;
+use mail_api::admin::{AdminError, ErrorCode};
 use mail_api::execute;
 use model::directory::send_as::{self, FromCheck};
-use model::directory::{DirectoryCommand, registry};
+use model::directory::{DirectoryCommand, aliases, registry, view};
 use model::limits::SEND_AS_PER_ACCOUNT_MAX;
 use model::{Feature, Refusal};
 use std::collections::BTreeSet;
 
 execute! { admin: Admin;
     AccountSendAs { address, senders, add } => change(admin, &address, &senders, add).await,
+    AccountSendAsLists { address } => lists(admin, &address).await,
+    AliasSendAs { address, allowed } => switch(admin, &address, allowed).await,
     FromCheck { enforce } => from_check(admin, enforce).await,
 }
 
@@ -30,11 +34,32 @@ async fn change(admin: &Admin, name: &str, senders: &[String], add: bool) -> Res
     let grants = if have_left { present } else { grants };
     let missing = grants.iter().find(|grant| !listed.contains(*grant)).map_or("a sender", String::as_str);
     let unlisted = AdminError::not_found(format!("{missing} is not on the account's list, nothing removed"))
-        .remedy("see: mailnode account send-as list");
+        .remedy("see: mailnode account send-as list; for the right of a member, see: mailnode alias send-as --help");
     let (add, remove) = if add { (grants, Vec::new()) } else { (Vec::new(), grants) };
     let reply = admin.try_to_change_directory(DirectoryCommand::SendAs { account, add, remove }).await?;
     explained(reply, name, &[(Refusal::Limit, AdminError::refused(too_many())), (Refusal::NotFound, unlisted)])?;
     if have_left { super::departures::unmark(admin, &account.0.to_string(), &absent).await } else { Ok(()) }
+}
+
+async fn lists(admin: &Admin, name: &str) -> Result<Vec<String>, AdminError> {
+    let (account, _) = existing(admin, name)?;
+    let (directory, now) = (admin.services.directory.clone(), admin.services.clock.now());
+    admin.read_directory(move |_| Policy { directory: &directory, hostname: "", now }.lists_to_send_as(account)).await
+}
+
+async fn switch(admin: &Admin, name: &str, allowed: Option<bool>) -> Result<bool, AdminError> {
+    let alias = address(admin, name)?;
+    if admin.with_rows(|rows| view::alias(rows, &alias))?.is_none() {
+        return Err(AdminError::not_found("no such alias")
+            .code(ErrorCode::NoAlias)
+            .see("mailnode alias list")
+            .about(name));
+    }
+    let Some(allowed) = allowed else { return admin.with_rows(|rows| aliases::lends_address(rows, &alias)) };
+
+    admin.needs_format(Feature::EndingAccess, "changing who may send as an alias").await?;
+    admin.change_directory(aliases::lend_address(&alias, allowed)).await?;
+    Ok(allowed)
 }
 
 async fn from_check(admin: &Admin, enforce: Option<bool>) -> Result<String, AdminError> {

@@ -33,6 +33,7 @@ const SETTINGS: &[(&str, Owner)] = {
         ("alerts dns ", Domain(DomainHolding::DnsHistory)),
         ("alerts published ", Domain(DomainHolding::DnsHistory)),
         ("alerts state", Cluster),
+        ("alias send-as-off ", Account(Holding::Alias)),
         ("api-token ", Account(Holding::ApiToken)),
         ("auth barred ", Cluster),
         ("auth revision", Cluster),

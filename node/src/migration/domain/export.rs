@@ -61,6 +61,10 @@ pub fn export(client: &mut Client, name: String) -> Result<DomainFile, ClientErr
     }
     for alias in aliases {
         if domain_of(&alias.address) == domain {
+            if !client.call(command::AliasSendAs { address: alias.address.clone(), allowed: None })? {
+                let command = format!("mailnode alias send-as {} off", alias.address);
+                file.leave_out(&alias.address, &[format!("that its members may not send as it; run: {command}")]);
+            }
             file.aliases.push(Alias { address: alias.address, targets: alias.targets, senders: alias.senders });
         }
     }

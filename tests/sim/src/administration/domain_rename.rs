@@ -26,13 +26,14 @@ pub async fn run(world: Arc<World>) {
     let rename = |dry_run| command::DomainRename { old: OLD.to_owned(), new: NEW.to_owned(), dry_run };
     let [ann, leaver, list] = ["ann", "leaver", "list"].map(|name| format!("{name}@{OLD}"));
     let brand = BrandChange { name: Some("Former".to_owned()), ..BrandChange::default() };
-    let setup: [AdminCommand; 8] = [
+    let setup: [AdminCommand; 9] = [
         command::DomainAdd { name: OLD.to_owned() }.into(),
         rename(true).into(),
         command::BrandSet { domain: Some(OLD.to_owned()), change: brand }.into(),
         import(ann.clone()),
         import(leaver.clone()),
         command::AliasAdd { address: list.clone(), targets: vec![ann, leaver.clone()] }.into(),
+        command::AliasSendAs { address: list.clone(), allowed: Some(false) }.into(),
         command::AliasSenders { address: list, senders: vec!["members".into()] }.into(),
         command::AccountRemove { address: leaver }.into(),
     ];
@@ -61,6 +62,7 @@ fn has_moved(rows: &dyn Read) -> Result<bool, ReadError> {
     Ok(reached.iter().map(view::Target::address).eq([ann.as_str()])
         && view::alias(rows, &list)?.is_some_and(|row| row.targets == [ann.as_str()])
         && aliases::senders(rows, &list)?.is_some()
+        && !aliases::lends_address(rows, &list)?
         && undelete::retired(rows, &format!("leaver@{OLD}"))?.is_empty()
         && view::setting(rows, &registry::BRAND.of(NEW))?.is_some()
         && view::setting(rows, &registry::BRAND.of(OLD))?.is_none()

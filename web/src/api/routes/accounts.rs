@@ -124,6 +124,14 @@ fn mail_handling() -> Vec<Route> {
             call.run(command::RetentionList { address: call.path("address") }).await.map(Items::all)
         }),
         put("/accounts/{address}/retention", "setFolderRetention", "Set a folder's retention", set_retention),
+        get(
+            "/accounts/{address}/send-as-lists",
+            "listSendAsLists",
+            "Lists it may send as",
+            async |call, _: Nothing| {
+                call.run(command::AccountSendAsLists { address: call.path("address") }).await.map(Items::all)
+            },
+        ),
         post("/accounts/{address}/send-as", "addSendAs", "Allow other senders", async |call, SendAs { senders }| {
             send_as(&call, not_empty("senders", senders)?, true).await
         }),

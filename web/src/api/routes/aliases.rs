@@ -20,6 +20,11 @@ inputs! {
         /// `anyone` alone, or any of `members`, `accounts`, addresses and `@domain`s.
         senders: Vec<String>,
     }
+    #[derive(Serialize)]
+    struct MembersSendAs {
+        /// Whether members may send as the alias without a grant.
+        allowed: bool,
+    }
 }
 
 pub fn routes() -> Vec<Route> {
@@ -41,6 +46,18 @@ pub fn routes() -> Vec<Route> {
             let (address, senders) = (call.path("address"), not_empty("senders", senders)?);
             call.changed(command::AliasSenders { address, senders }).await
         }),
+        get(
+            "/aliases/{address}/send-as",
+            "getAliasSendAs",
+            "Whether members may send as it",
+            async |call, _: Nothing| send_as(&call, None).await,
+        ),
+        put(
+            "/aliases/{address}/send-as",
+            "setAliasSendAs",
+            "Let members send as it",
+            async |call, new: MembersSendAs| send_as(&call, Some(new.allowed)).await,
+        ),
         get("/groups", "listGroups", "List groups", async |call, _: Nothing| {
             call.run(command::GroupList).await.map(Items::all)
         }),
@@ -55,6 +72,11 @@ pub fn routes() -> Vec<Route> {
             change_group(&call, vec![call.path("member")], false).await
         }),
     ]
+}
+
+async fn send_as(call: &Call, allowed: Option<bool>) -> Result<MembersSendAs, Problem> {
+    let allowed = call.run(command::AliasSendAs { address: call.path("address"), allowed }).await?;
+    Ok(MembersSendAs { allowed })
 }
 
 async fn change_alias(call: &Call, members: Vec<String>, add: bool) -> Result<AddressChange, Problem> {

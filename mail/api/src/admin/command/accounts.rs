@@ -101,6 +101,20 @@ commands! { Accounts:
         effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
     }
 
+    /// The lists that an account may send as because it is a member.
+    "account-send-as-lists" AccountSendAsLists { address: String } -> "lists" Vec<String> {
+        text: format!("account send-as list {address}"),
+        rights: allow(ALL, [address]), effect: Reads, risk: Harmless,
+        redact: |lists, viewer| lists.retain(|list| viewer.owns(list)),
+    }
+
+    /// Shows or sets whether the members of an alias may send as it.
+    "alias-send-as" AliasSendAs { address: String, allowed: Option<bool> } -> "allowed" bool {
+        text: format!("alias send-as {address}{}", allowed.map_or("", |allowed| if allowed { " on" } else { " off" })),
+        rights: allow(if allowed.is_some() { &[DomainAdmin] } else { ALL }, [address]),
+        effect: if allowed.is_some() { Changes(Directory, Atomic) } else { Reads }, risk: Harmless, redact: nothing,
+    }
+
     /// Shows or sets whether mail with a `From` address that the account may not use is rejected or only logged.
     /// Replies `enforce` or `log`.
     "from-check" FromCheck { enforce: Option<bool> } -> "from-check" String {

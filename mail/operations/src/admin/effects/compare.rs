@@ -122,9 +122,11 @@ impl<'a> Comparison<'a> {
             self.destinations(found, address)?;
 
             let [owned, owns] = [self.before.owners(address)?, self.after.owners(address)?];
-            for &account in owned.symmetric_difference(&owns) {
-                let could = owned.contains(&account) || self.before.may_send_as(account, address)?;
-                let can = owns.contains(&account) || self.after.may_send_as(account, address)?;
+            // A member who stays can still leave the list's tenant, or its senders.
+            let staying = owned.intersection(&owns).filter(|account| self.is_concerned(**account));
+            for &account in owned.symmetric_difference(&owns).chain(staying) {
+                let (could, can) =
+                    (self.before.may_send_as(account, address)?, self.after.may_send_as(account, address)?);
                 self.note_sender(found, (could, can), account, address)?;
             }
         }
