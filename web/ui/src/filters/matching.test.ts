@@ -7,7 +7,10 @@ const rule: Rule = { name: "", match: "all", conditions: [], actions: [], stop: 
 
 test.each<[Test, string, string, boolean]>([
   ["contains", "VOICE", "Invoice 7", true],
-  ["contains", "über", "Über", false],
+  ["contains", "über", "Über", true],
+  ["contains", "uber", "Über", false],
+  ["is", "счёт", "СЧЁТ", true],
+  ["matches", "gr??e aus zü*", "Grüße aus ZÜRICH", true],
   ["is", "invoice", "Invoice 7", false],
   ["matches", "*v?ice*", "Invoice", true],
   ["matches", "??ber", "über", true],

@@ -47,22 +47,38 @@ function holds({ field, test, value }: Condition, email: Candidate): boolean | u
     return lists.flatMap((list) => list ?? []).map((address) => address.email);
   };
   const texts = field === "body" ? email.texts : HEADERS[field]!.flatMap(values);
-  return texts?.some((text) => compare(test, foldAscii(text), foldAscii(value)));
+  const [fold, units] = needsUnicode(value) ? [foldUnicode, characters] : [foldAscii, octets];
+  return texts?.some((text) => compare(test, fold(text), fold(value), units));
 }
 
 /** Sieve's default comparator, `i;ascii-casemap`. */
 export const foldAscii = (text: string) => text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
 
-function compare(test: Test, text: string, key: string): boolean {
-  if (test === "matches") return matchesGlob(octets(text), octets(key));
+/** Whether a value has a letter whose case the default comparator does not ignore. */
+export const needsUnicode = (value: string) => /(?![A-Za-z])\p{Changes_When_Casemapped}/u.test(value);
+
+/** `i;unicode-casemap` (RFC 5051), which leaves a letter alone whose upper case is longer. */
+function foldUnicode(text: string): string {
+  const upper = (letter: string) =>
+    letter.toUpperCase().length === letter.length ? letter.toUpperCase() : letter;
+  const fold = (letters: string) => letters.replace(/\p{Changes_When_Uppercased}/gu, upper);
+  return fold(fold(text.normalize("NFC")).normalize("NFKD"));
+}
+
+type Units = Uint8Array | Uint32Array;
+
+/** `?` in a pattern stands for one of the `units`. */
+function compare(test: Test, text: string, key: string, units: (text: string) => Units): boolean {
+  if (test === "matches") return matchesGlob(units(text), units(key));
   return test === "is" ? text === key : text.includes(key);
 }
 
 const octets = (text: string) => new TextEncoder().encode(text);
+const characters = (text: string) => Uint32Array.from(text.normalize("NFC"), (one) => one.codePointAt(0)!);
 const [STAR, ANY, ESCAPE] = octets("*?\\");
 
 /** RFC 5228 section 2.7.1. A regular expression would backtrack for minutes with a few stars. */
-function matchesGlob(text: Uint8Array, key: Uint8Array): boolean {
+function matchesGlob(text: Units, key: Units): boolean {
   let [inText, inKey] = [0, 0];
   let star: { inText: number; inKey: number } | undefined;
   while (inText < text.length) {

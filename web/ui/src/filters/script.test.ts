@@ -53,6 +53,20 @@ test("rules are recovered from the script, whatever its line ends", () => {
   expect(readScript("\n")).toEqual([]);
 });
 
+test("a value with other letters than A to Z ignores their case too", () => {
+  const german: Rule[] = [
+    { ...rules[1], conditions: [{ field: "subject", test: "contains", value: "über" }] },
+  ];
+  const script = writeScript(german);
+  expect(script).toContain('require ["comparator-i;unicode-casemap", "copy"];');
+  expect(script).toContain('if header :comparator "i;unicode-casemap" :contains "subject" "über" {');
+  expect(readScript(script)).toEqual(german);
+  const earlier = script
+    .replace('"comparator-i;unicode-casemap", ', "")
+    .replace(':comparator "i;unicode-casemap" ', "");
+  expect(readScript(earlier)).toEqual(german);
+});
+
 test("a script that was written or changed by hand has no rules", () => {
   const script = writeScript(rules);
   for (const other of [
