@@ -207,6 +207,20 @@ fn nobody_sends_as_somebody_else() {
 }
 
 #[test]
+fn a_stored_from_field_is_sent_with_no_other_author_in_it() {
+    let submit = |from: &str| {
+        let mut account = Account::new();
+        account.append("Drafts", model::Flags::DRAFT, 5, &format!("To: a@x.test\r\nFrom: {from}\r\n\r\ntext\r\n"));
+        let submission = json!({ "emailId": account.query(json!({}))[0], "identityId": "own" });
+        let set = account.call("EmailSubmission/set", json!({ "create": { "s": submission } })).unwrap();
+        account.queue().pop().map(|(_, message)| message).ok_or_else(|| set["notCreated"]["s"]["type"].clone())
+    };
+    assert_eq!(submit("<ann@example.org> Chief <bob@x.test>"), Err(json!("forbiddenFrom")));
+    assert!(submit("bob@x.test Chief <ann@example.org>").unwrap().contains("From: \"bob@x.test Chief\" <ann@"));
+    assert!(submit("ann@example.org\r\nX: y\rFrom: bob@x.test").unwrap().contains("X: y From: bob"));
+}
+
+#[test]
 fn identities_and_the_vacation_response_are_kept() {
     let mut account = Account::new();
     let get = |account: &mut Account| account.call("Identity/get", json!({ "ids": null })).unwrap();

@@ -19,6 +19,7 @@ mod mbsync;
 mod message_size;
 mod milters;
 mod neomutt;
+mod one_author;
 mod pop3;
 mod push;
 mod python;

@@ -1,5 +1,5 @@
-//! Notices a milter or relay that greets, and so passes its probe, but fails on all real mail; and MX hosts
-//! that refuse all mail of this node.
+//! Notices a milter or relay that greets, and so passes its probe, but fails on all real mail; MX hosts that
+//! refuse all mail of this node; and private clients whose mail goes to Junk.
 
 use super::{Finding, Kind, Level};
 use crate::limits::health::{BLOCK_LIFETIME, STREAK_FAILURES_MIN, STREAK_LIFETIME, STREAKS_MAX};
@@ -21,6 +21,8 @@ pub enum Service {
     Relay,
     /// MX hosts refused a message by policy. Their address is a pattern of `mx:` rules.
     Exchanges,
+    /// An untrusted client with a private address failed DMARC. The reason is the author's domain.
+    PrivateClient,
 }
 
 /// The last attempt that MX hosts refused.
@@ -82,17 +84,31 @@ impl Streaks {
         self.0.lock().retain(|streak| !is_over(streak));
     }
 
+    /// Ends the streaks of the private clients that the settings have come to name.
+    pub fn forget_clients(&self, is_named: impl Fn(IpAddr) -> bool) {
+        let is_over = |streak: &Streak| {
+            streak.service == Service::PrivateClient && streak.address.parse::<IpAddr>().is_ok_and(&is_named)
+        };
+        self.0.lock().retain(|streak| !is_over(streak));
+    }
+
     /// Only warnings: a few odd messages in a row can cause one.
     pub fn findings(&self, node: &str) -> Vec<Finding> {
         let all = self.0.lock();
-        let long = all.iter().filter(|streak| streak.failures >= STREAK_FAILURES_MIN && streak.is_recent());
+        let long = all.iter().filter(|streak| streak.is_long() && streak.is_recent());
         long.map(|streak| streak.finding(node)).collect()
     }
 }
 
 impl Streak {
+    /// A device may send one message a day, and nobody looks for it in Junk.
+    fn is_long(&self) -> bool {
+        self.failures >= STREAK_FAILURES_MIN || self.service == Service::PrivateClient
+    }
+
     fn is_recent(&self) -> bool {
-        self.last_at.elapsed() < if self.block.is_some() { BLOCK_LIFETIME } else { STREAK_LIFETIME }
+        let is_rare = self.block.is_some() || self.service == Service::PrivateClient;
+        self.last_at.elapsed() < if is_rare { BLOCK_LIFETIME } else { STREAK_LIFETIME }
     }
 
     fn kind(&self) -> Kind {
@@ -100,6 +116,7 @@ impl Streak {
             Service::Milter => Kind::Milter,
             Service::Relay => Kind::RelayDown,
             Service::Exchanges => Kind::Blocked,
+            Service::PrivateClient => Kind::Other,
         }
     }
 
@@ -113,6 +130,12 @@ impl Streak {
             Service::Relay => (
                 format!("the relay {address} has refused the last {failures} attempts of {node}: {last_reason}"),
                 "let the relay accept this node, or check the settings relay and route".to_owned(),
+            ),
+            Service::PrivateClient => (
+                format!("{node}: mail of the private client {address} went to Junk: it fails DMARC for {last_reason}"),
+                "if it is your own device, let it log in or add it to the setting trusted-network; a mail server \
+                 belongs in gateway-network; never list a proxy or NAT gateway, which must pass on the sender's address"
+                    .to_owned(),
             ),
             Service::Exchanges => {
                 let domain = self.block.as_ref().map_or("", |block| &block.domain);

@@ -8,10 +8,12 @@ use futures::future::{join, join_all};
 use ipnet::IpNet;
 use mail_core::directory::Directory;
 use mail_core::dns::Resolver;
+use mail_core::health::{Service, Streaks};
 use mail_core::ip::is_public;
 use protocols::address::Address;
 use protocols::authentication::{Answers, Authentication, Client, Outcome, Policy, Results, Stripper, check_client};
 use protocols::dkim::Verifier;
+use protocols::mime::with_plain_from;
 use protocols::smtp::received_from::Source;
 use protocols::smtp::{Envelope, Reply, srs};
 use std::net::IpAddr;
@@ -31,6 +33,8 @@ pub struct Authenticator {
     pub trusted_forwarders: Vec<String>,
     /// Hosts whose Received fields are believed.
     pub gateways: Vec<IpNet>,
+    /// Counts the mail of private clients that goes to Junk, for `status`.
+    pub streaks: Streaks,
 }
 
 /// Who brings a message that is checked.
@@ -46,6 +50,8 @@ pub struct Arriving {
     checked: Option<(Bringer, Verifier)>,
     stripper: Stripper,
     passed: Vec<u8>,
+    /// Whether `passed` gathers the header section, whose From field may have to be replaced.
+    holds_header: bool,
 }
 
 impl Authenticator {
@@ -54,9 +60,8 @@ impl Authenticator {
         !from.is_submitting() && from != super::Client::Unnamed && is_listed(&self.gateways, peer)
     }
 
-    /// `None` for LMTP, whose clients are trusted: they may have written results under the name of this host. Hosts in
-    /// a private network are not checked: they are one's own, or a proxy hides the real one, and SPF says nothing about
-    /// either. Mail of a gateway is checked in both cases.
+    /// `None` for LMTP, whose clients are trusted: they may have written results under the name of this host. Mail of a
+    /// gateway is checked even then. A host in a private network is checked only for a policy to enforce.
     pub fn begin(&self, from: super::Client, peer: IpAddr, envelope: &Envelope) -> Option<Arriving> {
         let is_gateway = self.is_gateway(from, peer);
         if from == super::Client::Agent && !is_gateway {
@@ -67,13 +72,14 @@ impl Authenticator {
             (true, sender) => Bringer::Gateway(sender),
             (false, sender) => Bringer::Host(Client { address, helo: envelope.helo.clone(), sender }),
         };
-        let is_checked = is_gateway || (from.is_stranger() && is_public(address));
+        let is_checked = is_gateway || (from.is_stranger() && (is_public(address) || self.enforces));
         let nodes = self.directory.hostnames().unwrap_or_default();
         let names = nodes.iter().chain([&self.hostname]).cloned();
         Some(Arriving {
             checked: is_checked.then(|| (bringer(), Verifier::default())),
             stripper: Stripper::new(names.filter(|name| !name.is_empty())),
             passed: Vec::new(),
+            holds_header: is_checked,
         })
     }
 
@@ -103,18 +109,30 @@ impl Authenticator {
                 }
                 // Without a host, only signatures are checked. SPF might have passed, so DMARC has not failed.
                 Ok(results) if results.client.is_none() && results.dmarc.outcome == Outcome::Fail => return None,
-                Ok(results) => return Some(results),
+                Ok(results) => return self.unless_private(results),
                 Err(questions) => questions,
             };
-            let asked = join_all(questions.iter().map(|question| self.dns.answer(question)));
-            match timeout_at(deadline, asked).await {
-                Ok(answers) => {
-                    let known = questions.into_iter().zip(answers);
-                    known.for_each(|(question, answer)| authentication.answers().add(question, answer));
+            // Each has its own timeout, or a sender's silent name server would cost the answer about the author.
+            let asked = join_all(questions.iter().map(|question| timeout_at(deadline, self.dns.answer(question))));
+            let answers = asked.await;
+            for (question, answer) in questions.into_iter().zip(answers) {
+                match answer {
+                    Ok(answer) => authentication.answers().add(question, answer),
+                    Err(_) => authentication.answers().end(),
                 }
-                Err(_) => authentication.answers().end(),
             }
         }
+    }
+
+    /// A private client is a device of the site, or a proxy that hides the real one. SPF says nothing about either, so
+    /// its results count only if a policy applies.
+    fn unless_private(&self, results: Results) -> Option<Results> {
+        let Some(client) = private_client(&results) else { return Some(results) };
+        if self.policy(&results) == Policy::None {
+            return None;
+        }
+        self.streaks.failed(Service::PrivateClient, &client.to_string(), shown_domain(&results));
+        Some(results)
     }
 
     /// The client with the sender that it gave to the gateway. An SRS address is the gateway's work, unless SPF shows
@@ -147,10 +165,12 @@ impl Authenticator {
         }
     }
 
-    /// What the author's domain asks for, when it is to be done.
+    /// What the author's domain asks for, when it is to be done. A private client is never refused: a device would
+    /// lose its message.
     pub fn policy(&self, results: &Results) -> Policy {
         let applies = self.enforces && results.dmarc.outcome == Outcome::Fail && results.voucher().is_none();
-        if applies { results.dmarc.policy } else { Policy::None }
+        let strictest = if private_client(results).is_some() { Policy::Quarantine } else { Policy::Reject };
+        if applies { results.dmarc.policy.min(strictest) } else { Policy::None }
     }
 }
 
@@ -160,34 +180,55 @@ impl Arriving {
         self.checked.is_some()
     }
 
-    /// Takes the next octets of the message and returns those that are to be stored: without results that claim to be ours.
+    /// Takes the next octets of the message and returns those that are to be stored: without results that claim to be
+    /// ours, and with a From field that shows only the authors that are checked.
     pub fn take(&mut self, octets: &[u8]) -> &[u8] {
         if let Some((_, verifier)) = &mut self.checked {
             verifier.push(octets);
         }
-        self.passed.clear();
+        if !self.holds_header {
+            self.passed.clear();
+        }
         self.stripper.push(octets, &mut self.passed);
-        &self.passed
+
+        if self.holds_header && self.stripper.is_in_body() {
+            (self.passed, self.holds_header) = (with_plain_from(&self.passed), false);
+        }
+        if self.holds_header { &[] } else { &self.passed }
     }
 
-    /// The header section ends: what was held back of it.
+    /// The header section ends, and is kept for content filters: what was held back of it, with From as it came.
     pub fn end_header(&mut self) -> Vec<u8> {
-        let mut rest = Vec::new();
+        let mut rest = self.take_held();
         self.stripper.end_header(&mut rest);
         rest
     }
 
     /// The message ends: what was held back.
     pub fn rest(&mut self) -> Vec<u8> {
-        let mut rest = Vec::new();
+        let (is_header, mut rest) = (self.holds_header, self.take_held());
         self.stripper.finish(&mut rest);
-        rest
+        if is_header { with_plain_from(&rest) } else { rest }
     }
+
+    fn take_held(&mut self) -> Vec<u8> {
+        if std::mem::take(&mut self.holds_header) { std::mem::take(&mut self.passed) } else { Vec::new() }
+    }
+}
+
+fn private_client(results: &Results) -> Option<IpAddr> {
+    results.client.as_ref().map(|client| client.address).filter(|address| !is_public(*address))
+}
+
+/// Empty if From has too many.
+fn shown_domain(results: &Results) -> String {
+    results.dmarc.domain.chars().filter(char::is_ascii_graphic).take(255).collect()
 }
 
 /// RFC 9989 section 7.2: the text names DMARC.
 pub fn refusal(results: &Results) -> Reply {
-    let domain: String = results.dmarc.domain.chars().filter(char::is_ascii_graphic).take(255).collect();
-    let text = format!("Rejected by the DMARC policy of {domain}");
-    Reply::forbidden(text)
+    if results.dmarc.domain.is_empty() {
+        return Reply::forbidden("Rejected by DMARC: From names too many domains");
+    }
+    Reply::forbidden(format!("Rejected by the DMARC policy of {}", shown_domain(results)))
 }

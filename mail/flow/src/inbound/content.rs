@@ -7,6 +7,7 @@ use super::session::{InboundSession, not_stored};
 use super::spool::Spool;
 use super::{ContentFilter, Findings};
 use mail_core::TRACE;
+use mail_core::ip::is_public;
 use mail_core::metrics::Refusal;
 use mail_core::optional::Step;
 use mail_core::trace::TraceEvent;
@@ -88,7 +89,7 @@ impl<F: ContentFilter> InboundSession<F> {
             %id, %session, spf, dkim = dkim.join(" "), dmarc, author, voucher, hop, ?policy,
             "{}", TraceEvent::SenderChecked
         );
-        if let (Some(counts), Some(source)) = (&self.services.counts, source) {
+        if let (Some(counts), Some(source)) = (&self.services.counts, source.filter(|host| is_public(*host))) {
             counts.add_message(source, results, policy);
         }
         if policy != Policy::Reject {

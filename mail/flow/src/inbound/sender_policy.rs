@@ -5,6 +5,7 @@ use mail_core::accounts::Account;
 use mail_core::masks;
 use model::directory::send_as::{self, FromCheck};
 use protocols::address::Address;
+use protocols::mime::ambiguous_from;
 use protocols::smtp::submission::{agents, authors};
 use protocols::smtp::{EnhancedCode, Reply};
 
@@ -81,7 +82,9 @@ pub async fn check_authors(
             checked.push(author);
         }
     }
-    let Some(foreign) = policy.find_foreign(user.id, &checked).await? else { return Ok(Authorship::Own) };
+    let ambiguous = ambiguous_from(header);
+    let foreign = policy.find_foreign(user.id, &checked).await?;
+    let Some(foreign) = foreign.or(ambiguous.as_ref()) else { return Ok(Authorship::Own) };
     match policy.author_check()? {
         FromCheck::Enforce => {}
         FromCheck::Sender => {

@@ -86,7 +86,8 @@ impl Spool {
         let arriving = services.authenticator.begin(client, peer, &envelope);
         let (bodies, pieces) = (&services.bodies, &services.pieces);
         let (top, new_body): (_, fn(_, _) -> _) = if keeps_header {
-            let header = Header { received: received.clone(), section: Vec::new(), is_complete: false };
+            let is_checked = arriving.as_ref().is_some_and(Arriving::is_checked);
+            let header = Header { received: received.clone(), section: Vec::new(), is_complete: false, is_checked };
             (Top::Header(header), BodyWriter::new)
         } else if arriving.as_ref().is_some_and(Arriving::is_checked) {
             (Top::Trace, BodyWriter::below_head)

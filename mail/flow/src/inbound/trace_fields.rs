@@ -5,6 +5,7 @@ use cluster::HEAD_BYTES;
 use mail_core::body::Head;
 use protocols::authentication::{self, Results};
 use protocols::milter::{Change, edit};
+use protocols::mime::with_plain_from;
 use std::io;
 
 /// What of a message is written last.
@@ -27,6 +28,8 @@ pub struct Header {
     pub section: Vec<u8>,
     /// Whether the rest of the message follows.
     pub is_complete: bool,
+    /// Whether its authors are checked by DMARC.
+    pub is_checked: bool,
 }
 
 /// The fields that complete one body.
@@ -82,6 +85,8 @@ impl Header {
     fn finish(&self, above: &str, hostname: &str, results: Option<&Results>, changes: &[Change]) -> Vec<u8> {
         let results = results.map(|results| authentication::field(hostname, results)).unwrap_or_default();
         let (added, section) = edit(&self.section, changes);
+        // Only now: filters verify signatures too.
+        let section = if self.is_checked { with_plain_from(&section) } else { section };
         let fields = format!("{above}{results}{added}{}", self.received);
         [fields.into_bytes(), section].concat()
     }

@@ -23,6 +23,9 @@ pub(super) async fn of_machine(NodeAdmin { services, facts }: &NodeAdmin) -> Fin
     );
     let mut all = Findings { found: services.outages.get(), unchecked: Vec::new() };
     let values = if is_disk_hung(cluster) { services.settings.last() } else { services.settings.current() };
+    services
+        .streaks
+        .forget_clients(|ip| values.trusts(ip) || values.gateway_networks.iter().any(|it| it.contains(&ip)));
     services.streaks.forget_blocks(|hosts, domain| values.routing.avoids_exchanges(hosts, domain));
     all.found.extend(services.streaks.findings(name));
     all.found.extend(mail::runner::findings(services.runner.jobs(), name));

@@ -129,6 +129,7 @@ fn smtp(
             enforces: !values.dmarc_observe_only,
             trusted_forwarders: values.trusted_forwarders.clone(),
             gateways: values.gateway_networks.clone(),
+            streaks: services.streaks.clone(),
         },
         counts: values.dmarc_reports.then(|| services.reports.counts.clone()),
         reports: Arc::new(services.reports.received.clone()),

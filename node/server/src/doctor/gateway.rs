@@ -1,7 +1,7 @@
 //! The gateway of the container in which this node runs. Docker's proxy connects from it on behalf of outside clients.
 //!
-//! With `-p 25:25` on a network without IPv6, every sender on IPv6 appears as 172.17.0.1. Mail from a private address
-//! is not checked, so a forged message reaches the inbox. Only the arrival of such mail shows how ports are published.
+//! With `-p 25:25` on a network without IPv6, every sender on IPv6 appears as 172.17.0.1. Such mail fails SPF and
+//! escapes block lists. Only the arrival of such mail shows how ports are published.
 
 use crate::limits::GATEWAY_FINDING_LIFETIME;
 use mail::health::{Finding, Kind, Level};
@@ -11,7 +11,7 @@ use std::path::Path;
 use std::sync::Arc;
 use tokio::time::Instant;
 
-/// Notices unchecked mail from the gateway. Clones share what was seen.
+/// Notices mail from the gateway. Clones share what was seen.
 #[derive(Clone, Default)]
 pub struct ContainerGateway {
     address: Option<IpAddr>,
@@ -36,7 +36,7 @@ impl ContainerGateway {
         self.last_mail.lock().filter(|at| at.elapsed() < GATEWAY_FINDING_LIFETIME)?;
         let text = format!(
             "{node}: port 25 has received mail from the container's gateway {}, which hides the sender's address: \
-             such mail skips SPF, DMARC and block lists",
+             such mail skips block lists, and goes to Junk if its DMARC policy needs SPF",
             self.address?
         );
         let remedy = "unless the host itself sent it, publish the ports on IPv4 only (-p 0.0.0.0:25:25), or give the \

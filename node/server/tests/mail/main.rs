@@ -5,6 +5,7 @@
 
 mod arc;
 mod authority;
+mod authors;
 mod blocks;
 mod conversion;
 mod copies;

@@ -70,6 +70,7 @@ async fn a_sloppy_author_is_repaired_and_then_checked() {
         ("From: ann (Cron Daemon)", "250"),
         ("From: ben (Cron Daemon)", refused),
         ("From: =?utf-8?q?ben=40example.org?=", refused),
+        ("From: (ben@example.org)", "550 5.7.1 You cannot send as (ben@example.org)"),
         ("Bcc: ben@example.org,\r\nsecret@example.net", "554 5.6.0"),
     ] {
         submit(&mut client, header, reply).await;

@@ -79,6 +79,7 @@ impl Node {
                 enforces,
                 trusted_forwarders: vec!["example.org".to_owned()],
                 gateways,
+                streaks: world.streaks.clone(),
             },
             screening: Screening {
                 dns,

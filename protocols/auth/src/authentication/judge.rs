@@ -2,7 +2,7 @@
 
 use super::Outcome;
 use super::arc::{Arc, Forwarder, passes_dmarc, voucher};
-use super::dmarc::{self, Dmarc, Identifier};
+use super::dmarc::{self, Dmarc, Identifier, Policy};
 use super::lookup::{Answer, Answers, Missing, Question};
 use super::spf::{Spf, check_host};
 use crate::dkim::{KeyRecord, Signature, Verdict, Verification, Word};
@@ -10,7 +10,7 @@ use crate::limits::authentication::AUTHOR_DOMAINS_MAX;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use protocols_base::address::Address;
-use protocols_base::mime::{addresses, fields};
+use protocols_base::mime::{claimed_authors, fields};
 use std::net::IpAddr;
 
 /// Who brought the message.
@@ -107,7 +107,7 @@ impl Authentication {
         missing.extend(self.keys());
         let authors = authors(self.message.header());
         // The policy can be asked for before it is known who signed.
-        for author in &authors {
+        for author in authors.iter().take(AUTHOR_DOMAINS_MAX) {
             missing.extend(dmarc::evaluate(author, &[], &self.answers).err().into_iter().flatten());
         }
         let Some(spf) = spf.filter(|_| missing.is_empty()) else { return Err(unique(missing)) };
@@ -203,10 +203,16 @@ impl Authentication {
 
     /// A message with authors in several domains passes when all of them do (RFC 9989 section 11.5 warns of what is hidden there).
     fn dmarc(&self, authors: &[String], identifiers: &[Identifier]) -> Result<Dmarc, Vec<Question>> {
+        if authors.len() > AUTHOR_DOMAINS_MAX {
+            return Ok(Dmarc { outcome: Outcome::Fail, policy: Policy::Reject, ..Dmarc::none("") });
+        }
+
         let mut worst = None;
         for author in authors {
             let dmarc = dmarc::evaluate(author, identifiers, &self.answers)?;
-            let weight = |dmarc: &Dmarc| (dmarc.outcome == Outcome::Fail, dmarc.outcome != Outcome::Pass);
+            let weight = |dmarc: &Dmarc| {
+                ((dmarc.outcome == Outcome::Fail).then_some(dmarc.policy), dmarc.outcome != Outcome::Pass)
+            };
             if worst.as_ref().is_none_or(|worst| weight(worst) < weight(&dmarc)) {
                 worst = Some(dmarc);
             }
@@ -254,13 +260,13 @@ fn identifiers(spf: &Spf, dkim: &[SignatureResult]) -> Vec<Identifier> {
     identifiers
 }
 
-/// The domains of the authors, each once.
+/// The domains of the authors, each once; at most one more than are evaluated.
 fn authors(header: &[u8]) -> Vec<String> {
-    let from = fields(header).filter(|field| field.is("From")).flat_map(|field| addresses(field.value));
+    let from = fields(header).filter(|field| field.is("From")).flat_map(|field| claimed_authors(field.value));
     let domain = |address: protocols_base::mime::Address| String::from_utf8(address.host?.to_vec()).ok();
     let mut domains: Vec<String> = Vec::new();
     for domain in from.filter_map(domain).filter(|domain| !domain.is_empty()).map(|domain| ascii(&domain)) {
-        if !domains.contains(&domain) && domains.len() < AUTHOR_DOMAINS_MAX {
+        if !domains.contains(&domain) && domains.len() <= AUTHOR_DOMAINS_MAX {
             domains.push(domain);
         }
     }
@@ -289,7 +295,7 @@ fn unique(questions: Vec<Question>) -> Vec<Question> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::authentication::{Policy, field};
+    use crate::authentication::field;
     use crate::dkim::{Algorithm, Signer, SigningKey, Verifier};
 
     const SEED: [u8; 32] = [7; 32];
@@ -373,6 +379,26 @@ mod tests {
         let report = authenticated(MESSAGE, None, &records(""));
         assert_eq!((report.spf.is_helo, report.spf.domain.as_str()), (true, "mx.x.example"));
         assert_eq!(authenticated("Subject: none\r\n\r\n", None, &[]).dmarc.outcome, Outcome::None);
+    }
+
+    #[test]
+    fn no_other_author_excuses_a_forged_one() {
+        let mut records = records("");
+        records.push(("_dmarc.lax.example", "v=DMARC1; p=none".into()));
+        for (from, domain) in [
+            ("b@free.example \"Bank\" <a@x.example>", "x.example"),
+            ("<b@free.example> \"Bank\" <a@x.example>", "x.example"),
+            ("=?utf-8?q?a=40x.example?=, b@free.example", "x.example"),
+            ("b@lax.example, a@x.example", "x.example"),
+            ("b@1.example, b@2.example, b@3.example, b@4.example, a@x.example", ""),
+        ] {
+            let dmarc = authenticated(&format!("From: {from}\r\n\r\n"), Some("b@free.example"), &records).dmarc;
+            assert_eq!(
+                (dmarc.outcome, dmarc.policy, &*dmarc.domain),
+                (Outcome::Fail, Policy::Reject, domain),
+                "{from}"
+            );
+        }
     }
 
     /// The message as `domain` leads it on, which has found `results`.

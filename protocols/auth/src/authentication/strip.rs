@@ -43,6 +43,11 @@ impl Stripper {
         self.removed
     }
 
+    /// Whether the header section has ended.
+    pub fn is_in_body(&self) -> bool {
+        self.state == State::Body
+    }
+
     /// Takes the next octets, and appends those that pass.
     pub fn push(&mut self, octets: &[u8], passed: &mut Vec<u8>) {
         let mut rest = octets;

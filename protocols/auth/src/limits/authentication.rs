@@ -19,4 +19,5 @@ pub const DMARC_LABELS_MAX: usize = 8;
 pub const RESULTS_FIELD_BYTES_MAX: usize = 16 * 1024;
 
 /// Domains in the From field that DMARC is evaluated for. RFC 9989 section 5.3.1 asks for one; messages with two are rare or hostile.
+/// A message with more fails as if by `p=reject`.
 pub const AUTHOR_DOMAINS_MAX: usize = 4;

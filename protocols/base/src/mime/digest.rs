@@ -38,5 +38,5 @@ pub struct DigestSummary {
 
 impl Digest {
     /// Raised whenever the meaning or the order of a stored field changes, or the output of [`super::envelope_text`].
-    pub const VERSION: u8 = 4;
+    pub const VERSION: u8 = 5;
 }

@@ -1,6 +1,6 @@
 //! Views of one message: its MIME tree, envelope, sections, decoded content, IMAP text forms, search and preview.
 //! A message goes in as chunks (`Scanner`) or is read by ranges (`ReadAt`); it is never held whole.
-//! This module never opens a file, never alters a message, and refuses none: odd input gives a coarser view.
+//! This module never opens a file, never alters a stored message, and refuses none: odd input gives a coarser view.
 //!
 //! The usual way: at delivery every chunk is pushed into a [`Scanner`], whose [`Digest`] is stored beside the
 //! message. Everything IMAP asks later is made from the digest alone, or from it and the file by ranges.
@@ -49,7 +49,7 @@ mod undecoded;
 mod unwrapped;
 pub mod write;
 
-pub use address::{Address, addresses};
+pub use address::{Address, addresses, ambiguous_from, claimed_authors, with_plain_from, with_quoted_from};
 pub use calendar::{CalendarSearch, calendar_text, mentions_calendar, scheduling_part};
 pub use content::{PartText, part_text};
 pub use date::SentDate;

@@ -3,7 +3,7 @@
 
 use protocols_base::address::Address as EnvelopeAddress;
 use protocols_base::mime::write::{field, mailbox};
-use protocols_base::mime::{Address, addresses, decode_text, fields, unfold};
+use protocols_base::mime::{Address, addresses, decode_text, fields, unfold, with_quoted_from};
 
 /// The header section with its sloppy From fields rewritten; `domain` completes a name such as `root`. A field whose
 /// meaning is in doubt stays as it is. quirk_sloppy_from.
@@ -16,7 +16,7 @@ pub fn with_repaired_from(header: &[u8], domain: &str) -> Vec<u8> {
             None => repaired.extend_from_slice(old.whole),
         }
     }
-    repaired
+    with_quoted_from(&repaired)
 }
 
 /// The words of the new value.
@@ -77,6 +77,7 @@ mod tests {
             ("Cron Daemon <root>", "Cron Daemon <root@x.test>"),
             ("Miller, Ann <ann@x.test>", "\"Miller, Ann\" <ann@x.test>"),
             ("Shop, Inc.\r\n <ann@x.test>", "\"Shop, Inc.\" <ann@x.test>"),
+            ("Art@Work GmbH <ann@x.test>", "\"Art@Work GmbH\" <ann@x.test>"),
             ("=?utf-8?q?ann=40x.test?=", "ann@x.test"),
             ("=?utf-8?q?Ann_=3Cann=40x.test=3E?=", "Ann <ann@x.test>"),
         ] {

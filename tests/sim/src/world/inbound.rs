@@ -57,6 +57,7 @@ pub fn start(proposer: &Proposer, backup: Backup, tallies: Tallies) -> Arc<Inbou
             enforces: true,
             trusted_forwarders: Vec::new(),
             gateways: Vec::new(),
+            streaks: Default::default(),
         },
         screening: Screening {
             dns: Arc::new(Lists),

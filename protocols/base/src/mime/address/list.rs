@@ -4,7 +4,7 @@
 use memchr::memchr;
 
 use super::Address;
-use crate::limits::mime::FIELD_VALUE_BYTES_MAX;
+use crate::limits::mime::{ADDRESS_LOOKAHEAD_BYTES_MAX, FIELD_VALUE_BYTES_MAX};
 use crate::mime::encoded_word::EncodedWord;
 use crate::mime::raw_text::RawText;
 use crate::mime::structured::comment_length;
@@ -41,6 +41,8 @@ struct Words {
     ends_in_dot: bool,
     space_pending: bool,
     quoted: bool,
+    /// An address in brackets follows, so an `@` or a colon is text.
+    is_name: bool,
     comment: Vec<u8>,
 }
 
@@ -64,6 +66,14 @@ impl Words {
     fn is_empty(&self) -> bool {
         self.text.is_empty() && !self.quoted
     }
+}
+
+/// What stands before the next separator, outside quotes and comments.
+#[derive(PartialEq, Eq)]
+enum Ahead {
+    NoAddress,
+    BareAddress,
+    AngleAddress,
 }
 
 struct ListParser<'a> {
@@ -112,15 +122,17 @@ impl ListParser<'_> {
                     }
                 }
                 b'<' => return Some(self.angle_address(&words)),
+                // `a@b Ltd <c@d>`: the address is the one in brackets.
+                b'@' if words.is_name || self.look_ahead() == Ahead::AngleAddress => {
+                    words.is_name = true;
+                    words.separate(false);
+                    words.push(b"@");
+                }
                 b'@' => {
                     let host = self.domain();
-                    if !self.is_before_angle() {
-                        return Some(self.bare_address(&words, &host));
-                    }
-                    // `a@b <c@d>`: the first one is the display name.
-                    words.push(&[b"@", &*host].concat());
+                    return Some(self.bare_address(&words, &host));
                 }
-                b':' if !self.in_group => {
+                b':' if !self.in_group && !words.is_name => {
                     self.in_group = true;
                     return Some(Address { mailbox: Some(kept(&words.text)), ..Address::default() });
                 }
@@ -189,12 +201,24 @@ impl ListParser<'_> {
         Address { name: kept_if_any(name), route: None, mailbox: Some(kept(&words.local)), host: Some(kept(host)) }
     }
 
-    fn is_before_angle(&mut self) -> bool {
-        let rest = self.rest;
-        self.skip_space();
-        let is_before = self.rest.first() == Some(&b'<');
-        self.rest = rest;
-        is_before
+    fn look_ahead(&self) -> Ahead {
+        let mut ahead = ListParser { rest: &self.rest[..self.rest.len().min(ADDRESS_LOOKAHEAD_BYTES_MAX)], ..*self };
+        let (mut found, mut is_in_brackets) = (Ahead::NoAddress, false);
+        loop {
+            ahead.skip_space();
+            if let Some(word) = encoded_word(ahead.rest) {
+                ahead.rest = &ahead.rest[word.len()..];
+                continue;
+            }
+            match ahead.bump() {
+                None | Some(b',' | b';') => return found,
+                Some(b'"') => _ = ahead.quoted_string(),
+                Some(bracket @ (b'<' | b'>')) => is_in_brackets = bracket == b'<',
+                Some(b'@') if is_in_brackets => return Ahead::AngleAddress,
+                Some(b'@') => found = Ahead::BareAddress,
+                Some(_) => {}
+            }
+        }
     }
 
     /// White space and comments.
@@ -266,12 +290,15 @@ impl ListParser<'_> {
         domain
     }
 
-    /// Skips what stands between an address and the next separator; returns the last comment in it.
+    /// Skips what stands between an address and the next separator; returns the last comment in it. If that has
+    /// another address, a comma is missing, and only the comments before the next entry are skipped.
     fn skip_to_separator(&mut self) -> Vec<u8> {
-        let mut last = Vec::new();
+        let (mut last, lacks_comma) = (Vec::new(), self.look_ahead() != Ahead::NoAddress);
         while let Some(octet) = self.rest.first().filter(|octet| !matches!(octet, b',' | b';')) {
             if let Some(comment) = self.comment() {
                 last = comment;
+            } else if lacks_comma && !octet.is_ascii_whitespace() && *octet != b'>' {
+                break;
             } else if *octet == b'"' {
                 self.bump();
                 self.quoted_string();
@@ -429,6 +456,17 @@ mod tests {
     fn the_address_in_brackets_is_the_address() {
         assert_eq!(parse("boss@bank.example <evil@x>"), ["boss@bank.example|-|evil|x"]);
         assert_eq!(parse("a@b (c) <d@e>, f@g"), ["a@b|-|d|e", "-|-|f|g"]);
+        assert_eq!(parse("Art@Work GmbH <i@x>"), ["Art@Work GmbH|-|i|x"]);
+        assert_eq!(parse("Ann @ Shop: \"A, B\" <h@x>"), ["Ann @ Shop: A, B|-|h|x"]);
+        assert_eq!(parse("a@b <Ann Lee>"), ["-|-|a|b"]);
+    }
+
+    #[test]
+    fn a_missing_comma_hides_no_address() {
+        assert_eq!(parse("<a@x> (A) \"Bank\" <b@y>"), ["A|-|a|x", "Bank|-|b|y"]);
+        assert_eq!(parse("a@x b@y"), ["-|-|a|x", "-|-|b|y"]);
+        assert_eq!(parse("<<a@x>> b@y"), ["-|-|a|x", "-|-|b|y"]);
+        assert_eq!(parse("<a@x> Jr \"b@y\""), ["-|-|a|x"]);
     }
 
     #[test]

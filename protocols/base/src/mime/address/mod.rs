@@ -1,7 +1,10 @@
 //! Addresses of header fields, as the raw pieces that IMAP's envelope wants; display names stay encoded.
 
+mod author;
 mod list;
+mod plain;
 
+pub use author::{ambiguous_from, claimed_authors, with_plain_from, with_quoted_from};
 pub(super) use list::parse_addresses;
 
 use serde::{Deserialize, Serialize};

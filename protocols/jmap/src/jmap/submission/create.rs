@@ -15,9 +15,12 @@ use model::mailbox::email::EmailId;
 use model::mailbox::lookup;
 use protocols_base::address::Address;
 use protocols_base::limits::mime::HEADER_SECTION_BYTES_MAX;
-use protocols_base::mime::{FilterMode, TransferEncoding, fields, filter_fields, read_range};
+use protocols_base::mime::{
+    FilterMode, TransferEncoding, ambiguous_from, fields, filter_fields, read_range, with_quoted_from,
+};
 use protocols_smtp::smtp::Body;
 use protocols_smtp::smtp::body_start::misplaced_text;
+use protocols_smtp::smtp::submission::authors;
 use serde_json::{Value, json};
 
 /// What the properties name.
@@ -54,6 +57,25 @@ fn text_start(header: &[u8]) -> Option<usize> {
     (!fields(header.get(start..)?).any(|field| field.is("Bcc") || field.is("From"))).then_some(start)
 }
 
+/// The header section as it is checked and sent. RFC 6409 section 6.1: who sends in the name of others is refused.
+fn with_own_authors(store: &dyn Store, mut header: Vec<u8>) -> Result<Vec<u8>, SetError> {
+    // A CR alone would be sent as a line end, and could begin another From field.
+    let mut next = None;
+    for octet in header.iter_mut().rev() {
+        if *octet == b'\r' && next != Some(b'\n') {
+            *octet = b' ';
+        }
+        next = Some(*octet);
+    }
+
+    let header = with_quoted_from(&header);
+    let authors = authors(&header);
+    if authors.is_empty() || ambiguous_from(&header).is_some() || !authors.iter().all(|from| store.may_send_as(from)) {
+        return Err(SetError::new("forbiddenFrom", "the From address does not belong to your account"));
+    }
+    Ok(header)
+}
+
 /// The object to store and the message to queue.
 pub fn create(store: &dyn Store, properties: Members, created: &Created) -> Result<(Kept, Outgoing), SetError> {
     let Named { email, identity_id, identity, envelope: given } = resolve(store, properties, created)?;
@@ -63,12 +85,6 @@ pub fn create(store: &dyn Store, properties: Members, created: &Created) -> Resu
     let mut envelope = given.unwrap_or_else(|| Envelope::of(header, from));
     if !store.may_send_as(&envelope.mail_from.email) {
         return Err(SetError::new("forbiddenMailFrom", "the envelope sender does not belong to your account"));
-    }
-    // RFC 6409 section 6.1: who sends in the name of others is refused.
-    if header.from.is_empty()
-        || !header.from.iter().filter_map(|from| from.address()).all(|from| store.may_send_as(&from))
-    {
-        return Err(SetError::new("forbiddenFrom", "the From address does not belong to your account"));
     }
     let envelope::Read { mut mail, recipients, send_at, is_scheduled } = envelope.read(store.now())?;
     let range = digest.structure.root().map_or(0..0, |root| root.header.clone());
@@ -85,6 +101,7 @@ pub fn create(store: &dyn Store, properties: Members, created: &Created) -> Resu
         content.start = start as u64;
         header.truncate(start);
     }
+    let header = with_own_authors(store, header)?;
     // RFC 8621 section 7.5: Bcc is not sent.
     let header = filter_fields(&header, &["Bcc"], FilterMode::Drop);
     let header = match store.conceal(&header, &mail, &recipients).map_err(MethodError::from)? {
