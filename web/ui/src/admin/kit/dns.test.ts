@@ -8,6 +8,7 @@ test("an MX record fits each kind of form", () => {
   const mx = (form: Form) => fields("firm.test.", "MX", "10 mail.firm.test.", form);
   expect(mx("plain")).toEqual({ host: "@", priority: "10", target: "mail.firm.test" });
   expect(mx("dotted")).toEqual({ host: "@", priority: "10", target: "mail.firm.test." });
+  expect(mx("quoted")).toEqual(mx("dotted"));
   expect(mx("zone")).toEqual({ host: "", value: "10 mail.firm.test." });
 });
 
@@ -28,6 +29,7 @@ test("the strings of a text are joined, unless the form wants quotes", () => {
   const value = String.raw`"v=DKIM1; p=AB" "CD; n=\"x\" " "y"`;
   expect(fields("a._domainkey.firm.test.", "TXT", value).value).toBe('v=DKIM1; p=ABCD; n="x" y');
   expect(fields("a._domainkey.firm.test.", "TXT", value, "zone").value).toBe(value);
+  expect(fields("firm.test.", "TXT", value, "quoted")).toEqual({ host: "@", value });
 });
 
 test("only a name in the domain has a host", () => {

@@ -7,9 +7,10 @@ export type Field = "host" | "priority" | "weight" | "port" | "target" | "flags"
 /**
  * - `plain`: a field for each part, text without quotes, and targets without the final dot.
  * - `dotted`: the same, but the provider appends the zone to a target without the final dot.
+ * - `quoted`: as `dotted`, but a TXT value is in quoted strings of up to 255 characters.
  * - `zone`: one value as in a zone file. `@` would be taken literally.
  */
-export const FORMS = ["plain", "dotted", "zone"] as const;
+export const FORMS = ["plain", "dotted", "quoted", "zone"] as const;
 export type Form = (typeof FORMS)[number];
 
 const PARTS: Partial<Record<string, Field[]>> = {
@@ -48,7 +49,7 @@ function hostOf(name: string, domain: string, form: Form): [Field, string][] {
 export function fieldsOf({ name, kind, value }: Item, domain: string, form: Form): [Field, string][] {
   if (!value) return [];
   const host = hostOf(name, domain, form);
-  if (form === "zone") return [...host, ["value", value]];
+  if (form === "zone" || (form === "quoted" && kind === "TXT")) return [...host, ["value", value]];
 
   const words = value.split(" ");
   const parts = (PARTS[kind] ?? ["value"]).map((field, index): [Field, string] => {
