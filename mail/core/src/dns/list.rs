@@ -187,7 +187,7 @@ impl DnsList {
     async fn answer(&self, dns: &dyn Resolver, address: IpAddr) -> Option<Vec<IpAddr>> {
         match dns.answer(&Question::Addresses4(entry_name(address, &self.zone))).await {
             Answer::Trouble => None,
-            Answer::Addresses(found) => Some(found),
+            Answer::Addresses(found) => Some(found.into_iter().map(|code| usual_code(&self.zone, code)).collect()),
             _ => Some(Vec::new()),
         }
     }
@@ -223,6 +223,18 @@ impl DnsList {
 
 fn test_address(address: Ipv4Addr, is_ipv6: bool) -> IpAddr {
     if is_ipv6 { address.to_ipv6_mapped().into() } else { address.into() }
+}
+
+/// To some resolvers over their limit, dnswl.org answers that every host has its highest trust, in its category 10 of
+/// "special cases". The test entries are answered as usual.
+fn usual_code(zone: &str, code: IpAddr) -> IpAddr {
+    let IpAddr::V4(answer) = code else { return code };
+    match answer.octets() {
+        _ if !zone.ends_with(".dnswl.org") => code,
+        [127, 0, 10, 3 | 255] => IpAddr::from([127, 0, 0, 255]),
+        [127, 0, 10, _] => IpAddr::from([127, 0, 10, 0]),
+        _ => code,
+    }
 }
 
 /// Answers outside of 127.0.0.0/8 are those of a domain that was sold, or of a resolver that invents addresses.
@@ -271,6 +283,35 @@ fn nibbles(address: Ipv6Addr) -> impl Iterator<Item = u8> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use futures::future::BoxFuture;
+
+    /// Passes the test queries, and has this entry for every other host.
+    struct Always([u8; 4]);
+
+    impl Resolver for Always {
+        fn answer<'a>(&'a self, question: &'a Question) -> BoxFuture<'a, Answer> {
+            let found: Vec<IpAddr> = match question {
+                Question::Addresses4(name) if name.starts_with("1.0.0.127.") => Vec::new(),
+                Question::Addresses4(name) if name.starts_with("2.0.0.127.") => vec![[127, 0, 10, 0].into()],
+                _ => vec![self.0.into()],
+            };
+            Box::pin(async { Answer::Addresses(found) })
+        }
+    }
+
+    #[tokio::test]
+    async fn the_special_cases_of_dnswl_earn_nothing() {
+        for (zone, code, expected) in [
+            ("list.dnswl.org", [127, 0, 10, 3], None),
+            ("list.dnswl.org", [127, 0, 10, 2], None),
+            ("list.dnswl.org", [127, 0, 5, 3], Some(Weight::Points(-2))),
+            ("allow.example", [127, 0, 10, 3], Some(Weight::Points(-2))),
+        ] {
+            let list = DnsList::of_items(&[format!("{zone}:2-3=-2").parse().unwrap()]).remove(0);
+            let weight = list.weigh(&Always(code), Purpose::Allow, [192, 0, 2, 1].into()).await;
+            assert_eq!(weight, expected, "{zone} {code:?}");
+        }
+    }
 
     #[test]
     fn entries_are_named_as_in_the_rfc() {

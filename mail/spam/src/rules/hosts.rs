@@ -67,8 +67,8 @@ pub fn link_domains(excerpt: &Excerpt, is_exempt: impl Fn(&str) -> bool) -> Vec<
     listed_names(linked.chain(www_hosts(&excerpt.text)), LINK_DOMAINS_MAX, is_exempt)
 }
 
-/// The names to look up in DNS lists, each once: registered domains, and then the names one label below them, where
-/// hosting services put their customers. `is_exempt` is given each whole host.
+/// The names to look up in DNS lists, each once: registered domains; whole hosts, which SURBL and Spamhaus list; and
+/// the names one label below the domains, where hosting services put their customers. `is_exempt` is given each host.
 pub fn listed_names<'h>(
     hosts: impl Iterator<Item = &'h str>,
     names_max: usize,
@@ -77,12 +77,14 @@ pub fn listed_names<'h>(
     let mut hosts: Vec<String> = hosts.filter_map(host_name).collect();
     hosts.dedup();
     hosts.retain(|host| !is_exempt(host));
+    let whole = hosts.iter().map(String::as_str);
+    let whole = whole.filter(|host| host.strip_prefix("www.") != Some(registered_domain(host)));
     let customers = hosts.iter().filter_map(|host| {
         let registered = registered_domain(host);
         with_parents(host).take_while(|name| *name != registered).last().filter(|name| !name.starts_with("www."))
     });
     let mut names: Vec<String> = Vec::new();
-    for name in hosts.iter().map(|host| registered_domain(host)).chain(customers) {
+    for name in hosts.iter().map(|host| registered_domain(host)).chain(whole).chain(customers) {
         if names.len() < names_max && !names.iter().any(|known| known == name) {
             names.push(name.to_owned());
         }

@@ -153,7 +153,7 @@ fn link_domains_are_unique_and_bounded() {
     let hosts = ["a.b.pages.example", "www.shop.co.uk", "shop.co.uk", "192.0.2.1", "own.example", "intranet"];
     assert_eq!(
         domains(hosts.map(|host| anchor(host, "")).concat()),
-        ["pages.example", "shop.co.uk", "b.pages.example"]
+        ["pages.example", "shop.co.uk", "a.b.pages.example", "b.pages.example"]
     );
     let written = "(WWW.a.example). 请看http://b.example谢谢 请看www.c.example谢谢 http://d.рф awww.no";
     let written = link_domains(&excerpt("text/plain; charset=utf-8", written), |_| false);
