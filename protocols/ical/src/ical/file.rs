@@ -1,6 +1,7 @@
 //! Whole calendars as `.ics` files: split into one object for each UID, and joined again.
 //! Splitting repairs the encoding, and a broken component costs only itself.
 
+mod home_zone;
 mod mend;
 mod versions;
 
@@ -17,6 +18,7 @@ use crate::limits::ical::{
     RESOURCE_BYTES_MAX,
 };
 use encoding_rs::{UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use home_zone::HomeZone;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::vec;
@@ -53,6 +55,7 @@ pub struct Contents {
     pub mended: usize,
     pub method: Option<String>,
     zones: FileZones,
+    home_zone: Option<HomeZone>,
     series: vec::IntoIter<Series>,
     skipped: vec::IntoIter<Skipped>,
 }
@@ -84,6 +87,7 @@ struct Piece<'a> {
 struct Cut<'a> {
     header: Header,
     method: Option<String>,
+    home_zone: Option<String>,
     pieces: Vec<Piece<'a>>,
     /// The names of components that no calendar holds.
     unknown: Vec<&'a str>,
@@ -113,14 +117,18 @@ pub fn read(file: &[u8]) -> Contents {
 }
 
 /// As [`read`], for a feed or a ticket. Their generators may give one UID to different events, which are then told apart
-/// by their starts. In an export, these would be versions of one event.
+/// by their starts. In an export, these would be versions of one event. Their times follow
+/// X-WR-TIMEZONE; in an export, a floating time is its owner's choice.
 pub fn read_generated(file: &[u8]) -> Contents {
     read_with(file, Some(Namesakes::default()))
 }
 
 fn read_with(file: &[u8], mut namesakes: Option<Namesakes>) -> Contents {
     let (text, is_encoding_guessed) = repair(file);
-    let Cut { header, method, pieces, unknown, marked, begun, ended } = cut(&text);
+    let Cut { header, method, home_zone, pieces, unknown, marked, begun, ended } = cut(&text);
+    // The times of an invitation must stay those that its organiser has.
+    let is_published = namesakes.is_some() && method.as_ref().is_none_or(|it| it.eq_ignore_ascii_case("PUBLISH"));
+    let home_zone = home_zone.filter(|_| is_published && begun == 1).and_then(|name| HomeZone::named(&name));
     let mut zones = FileZones { zones: BTreeMap::new(), bytes_left: FILE_ZONE_COPIES_BYTES_MAX };
     let (mut all, mut places, mut skipped) = (Vec::<Vec<Version>>::new(), BTreeMap::new(), Vec::new());
     let mut mended = 0;
@@ -171,7 +179,18 @@ fn read_with(file: &[u8], mut namesakes: Option<Namesakes>) -> Contents {
     }
     let (is_other_data, is_cut_short) = (begun == 0 && series.is_empty(), ended < begun);
     let (series, skipped) = (series.into_iter(), skipped.into_iter());
-    Contents { header, is_other_data, is_cut_short, is_encoding_guessed, mended, method, zones, series, skipped }
+    Contents {
+        header,
+        is_other_data,
+        is_cut_short,
+        is_encoding_guessed,
+        mended,
+        method,
+        zones,
+        home_zone,
+        series,
+        skipped,
+    }
 }
 
 impl Iterator for Contents {
@@ -179,7 +198,7 @@ impl Iterator for Contents {
 
     fn next(&mut self) -> Option<Self::Item> {
         match self.series.next() {
-            Some(series) => Some(series.into_object(&mut self.zones)),
+            Some(series) => Some(series.into_object(&mut self.zones, self.home_zone.as_mut())),
             None => self.skipped.next().map(Err),
         }
     }
@@ -256,6 +275,7 @@ fn cut(text: &str) -> Cut<'_> {
             if open.is_none() {
                 cut.header.note(line);
                 cut.method = cut.method.take().or_else(|| text_of(line, &["METHOD"]));
+                cut.home_zone = cut.home_zone.take().or_else(|| text_of(line, &["X-WR-TIMEZONE"]));
                 cut.marked.extend(text_of(line, &[ACCESS]).is_some_and(|it| !is_public(&it)).then_some(cut.begun));
                 // These are parts of a piece that lacks its BEGIN, or of an unknown component.
                 let is_part = ["VALARM", "STANDARD", "DAYLIGHT", "AVAILABLE"].map(|it| it.eq_ignore_ascii_case(value));
@@ -305,11 +325,15 @@ impl Series {
         Series { instances: if is_marked { private(instances) } else { instances }, calendars }
     }
 
-    fn into_object(self, zones: &mut FileZones) -> Result<Object, Skipped> {
+    fn into_object(mut self, zones: &mut FileZones, home_zone: Option<&mut HomeZone>) -> Result<Object, Skipped> {
+        let home_zone = home_zone.and_then(|zone| zone.adopt(&mut self.instances));
         let named = self.instances.iter().find(|instance| is_master(instance)).or(self.instances.first());
         let (uid, named) = (named.and_then(uid_of), named.and_then(|instance| instance.property("SUMMARY")));
         let title = named.map(Property::text_value).unwrap_or_default();
         let object = zones.copies(&self.calendars, &self.instances).and_then(|mut components| {
+            let key = |definition: &Component| zone::name_of(definition).map(|name| zone::key(&name));
+            let missing = home_zone.filter(|home| components.iter().all(|known| key(known) != key(home)));
+            components.extend(missing);
             components.extend(self.instances);
             let calendar = Component { components, ..empty_calendar() };
             check_size(&calendar)?;
