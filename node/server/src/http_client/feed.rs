@@ -3,15 +3,26 @@
 use super::foreign::{Failure, Foreign};
 use super::text::{AGENT, whole};
 use crate::limits::FEED_TIMEOUT;
+use cluster::{Clock, SystemClock};
 use futures::future::BoxFuture;
 use hyper::header::{
     ACCEPT, ETAG, HeaderName, HeaderValue, IF_MODIFIED_SINCE, IF_NONE_MATCH, LAST_MODIFIED, USER_AGENT,
 };
 use hyper::{HeaderMap, StatusCode};
 use mail::dav::subscriptions::{FeedClient, Fetched};
+use model::UnixMillis;
 use protocols::dav::subscription::{self, FailureKind, FeedUrl, Validators};
 use protocols::limits::dav::{FEED_BYTES_MAX, FEED_URL_BYTES_MAX};
 use tokio::time::timeout;
+use url::Url;
+
+/// Where Outlook publishes calendars. These hosts send all but current browsers to an error page.
+const OUTLOOK_DOMAINS: [&str; 6] =
+    ["office365.com", "office365.us", "office.com", "outlook.com", "live.com", "cloud.microsoft"];
+/// A version of Chrome and the day of its release, 2025-08-05.
+const CHROME_RELEASE: (u64, UnixMillis) = (139, 1_754_352_000_000);
+/// Chrome has a new version at least every four weeks.
+const CHROME_CYCLE_MS: u64 = 28 * 24 * 3600 * 1000;
 
 impl FeedClient for Foreign {
     fn fetch<'a>(
@@ -33,14 +44,7 @@ impl FeedClient for Foreign {
 impl Foreign {
     /// The media type is not checked: many servers send `text/plain` or `application/octet-stream`.
     async fn feed(&self, url: &FeedUrl, known: &Validators) -> Result<Fetched, Failure> {
-        let fields = [
-            (ACCEPT, Some("text/calendar, */*;q=0.1")),
-            (USER_AGENT, Some(AGENT)),
-            (IF_NONE_MATCH, known.etag.as_deref()),
-            (IF_MODIFIED_SINCE, known.last_modified.as_deref()),
-        ];
-        let fields = fields.into_iter().filter_map(|(name, value)| Some((name, HeaderValue::from_str(value?).ok()?)));
-        let headers = HeaderMap::from_iter(fields);
+        let headers = |url: &Url| request_fields(url, known);
         let (response, _connection) = self.follow(&url.to_http(), &headers).await?;
 
         let field = |name: HeaderName| {
@@ -48,8 +52,34 @@ impl Foreign {
             (value.len() <= FEED_URL_BYTES_MAX).then(|| value.to_owned())
         };
         let validators = Validators { etag: field(ETAG), last_modified: field(LAST_MODIFIED) };
-        Ok(Fetched::Changed(whole(response.into_body(), FEED_BYTES_MAX).await?, validators))
+        Ok(Fetched::Changed(whole(response, FEED_BYTES_MAX).await?, validators))
     }
+}
+
+fn request_fields(url: &Url, known: &Validators) -> HeaderMap {
+    let agent = agent(url, SystemClock.now());
+    let fields = [
+        (ACCEPT, Some("text/calendar, */*;q=0.1")),
+        (USER_AGENT, Some(agent.as_str())),
+        (IF_NONE_MATCH, known.etag.as_deref()),
+        (IF_MODIFIED_SINCE, known.last_modified.as_deref()),
+    ];
+    fields.into_iter().filter_map(|(name, value)| Some((name, HeaderValue::from_str(value?).ok()?))).collect()
+}
+
+/// Chrome's version follows the date, so that it stays current in a release that runs for years.
+fn agent(url: &Url, now: UnixMillis) -> String {
+    let host = format!(".{}", url.host_str().unwrap_or_default().trim_end_matches('.'));
+    if !OUTLOOK_DOMAINS.iter().any(|domain| host.ends_with(&format!(".{domain}"))) {
+        return AGENT.to_owned();
+    }
+
+    let (known, released) = CHROME_RELEASE;
+    let version = known + now.saturating_sub(released) / CHROME_CYCLE_MS;
+    format!(
+        "Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 (KHTML, like Gecko) Chrome/{version}.0.0.0 Safari/537.36 \
+         {AGENT}"
+    )
 }
 
 fn explained(failure: &Failure) -> subscription::Failure {
@@ -64,4 +94,16 @@ fn explained(failure: &Failure) -> subscription::Failure {
         }
     };
     subscription::Failure::new(kind, description)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_version_of_chrome_follows_the_date() {
+        let url = Url::parse("https://outlook.live.com/a.ics").unwrap();
+        let on_2027_01_15 = 1_800_000_000_000;
+        assert!(agent(&url, 0).contains(" Chrome/139.") && agent(&url, on_2027_01_15).contains(" Chrome/157."));
+    }
 }

@@ -2,14 +2,14 @@
 //! server learns no more than that a node has asked: there are no cookies, no referrer, no language, no address of the reader.
 
 use super::destination::{Destinations, NoAddress};
-use super::request::{Connection, connect, exchange, tls};
+use super::request::{Connection, connect, exchange, location, tls};
 use crate::limits::{IMAGE_BYTES_MAX, IMAGE_TIMEOUT, IMAGES_AT_ONCE_MAX, REDIRECTS_MAX, UNSUBSCRIBE_TIMEOUT};
 use bytes::Bytes;
 use futures::StreamExt;
 use futures::stream::{BoxStream, try_unfold};
 use http_body_util::{BodyExt, Full};
 use hyper::body::{Body, Incoming};
-use hyper::header::{ACCEPT, CONNECTION, CONTENT_TYPE, HOST, HeaderValue, LOCATION, USER_AGENT};
+use hyper::header::{ACCEPT, CONNECTION, CONTENT_TYPE, HOST, HeaderValue, USER_AGENT};
 use hyper::{HeaderMap, Request, StatusCode};
 use std::io;
 use std::net::IpAddr;
@@ -89,7 +89,7 @@ impl Foreign {
         let until = Instant::now() + IMAGE_TIMEOUT;
         let begun = async {
             let turn = self.images.clone().acquire_owned().await.map_err(io::Error::other)?;
-            let headers = HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("image/*"))]);
+            let headers = |_: &Url| HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("image/*"))]);
             Ok((self.follow(url, &headers).await?, turn))
         };
         let ((response, connection), turn) = timeout_at(until, begun).await.unwrap_or(Err(Failure::Late))?;
@@ -100,22 +100,21 @@ impl Foreign {
         Ok(try_unfold(content, Reading::next).boxed())
     }
 
-    /// A GET with these fields, through redirects. Any final status but 200 is an error.
+    /// A GET through redirects, with the fields for each URL. Any final status but 200 is an error.
     pub(super) async fn follow(
         &self,
         url: &str,
-        headers: &HeaderMap,
+        headers: &(dyn Fn(&Url) -> HeaderMap + Sync),
     ) -> Result<(hyper::Response<Incoming>, Connection), Failure> {
         let mut url = Url::parse(url).map_err(|_| Failure::Url)?;
         for _ in 0..=REDIRECTS_MAX {
             let mut request = Request::new(Full::default());
-            request.headers_mut().clone_from(headers);
+            *request.headers_mut() = headers(&url);
             let (response, connection) = self.ask(&url, request).await?;
             match response.status() {
                 StatusCode::OK => return Ok((response, connection)),
                 status if status.is_redirection() && status != StatusCode::NOT_MODIFIED => {
-                    let next = response.headers().get(LOCATION).and_then(|next| next.to_str().ok());
-                    url = next.and_then(|next| url.join(next).ok()).ok_or(Failure::Status(status))?;
+                    url = location(&url, response.headers()).ok_or(Failure::Status(status))?;
                 }
                 status => return Err(Failure::Status(status)),
             }

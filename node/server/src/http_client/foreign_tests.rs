@@ -2,7 +2,12 @@
 
 use super::*;
 use crate::dns::Dns;
+use flate2::Compression;
+use flate2::read::{GzEncoder, ZlibEncoder};
 use futures::TryStreamExt;
+use mail::dav::subscriptions::{FeedClient, Fetched};
+use protocols::dav::subscription::{FailureKind, FeedUrl, Validators};
+use protocols::limits::dav::FEED_BYTES_MAX;
 use std::net::{Ipv4Addr, SocketAddr};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, UdpSocket};
@@ -20,6 +25,10 @@ fn asking(name_server: SocketAddr, allowed: &[&str]) -> Foreign {
 
 /// Gives these responses to one connection each; returns its address, and the requests at the end.
 async fn server(responses: Vec<String>) -> (String, tokio::task::JoinHandle<Vec<String>>) {
+    raw_server(responses.into_iter().map(String::into_bytes).collect()).await
+}
+
+async fn raw_server(responses: Vec<Vec<u8>>) -> (String, tokio::task::JoinHandle<Vec<String>>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = format!("http://{}", listener.local_addr().unwrap());
     let served = tokio::spawn(async move {
@@ -32,7 +41,7 @@ async fn server(responses: Vec<String>) -> (String, tokio::task::JoinHandle<Vec<
             }
             requests.push(String::from_utf8(request).unwrap());
             // A client that has had enough is gone.
-            drop(stream.write_all(response.as_bytes()).await);
+            drop(stream.write_all(&response).await);
         }
         requests
     });
@@ -135,4 +144,51 @@ async fn names_lead_to_the_addresses_that_were_checked_alone() {
     let port = address.rsplit(':').next().unwrap();
     let mixed = asking(name_server(&[[10, 0, 0, 1], [127, 0, 0, 1]]).await, &["127.0.0.0/8"]);
     assert_eq!(read(&mixed, &format!("http://mixed.example:{port}/")).await, Ok(b"x".to_vec()));
+}
+
+/// Every name leads to this machine.
+async fn feed(url: &str) -> Result<Vec<u8>, FailureKind> {
+    let foreign = asking(name_server(&[[127, 0, 0, 1]]).await, &["127.0.0.0/8"]);
+    match foreign.fetch(&FeedUrl::parse(url).unwrap(), &Validators::default()).await {
+        Ok(Fetched::Changed(bytes, _)) => Ok(bytes.to_vec()),
+        Ok(Fetched::Unchanged) => panic!("nothing was known"),
+        Err(failure) => Err(failure.kind),
+    }
+}
+
+fn encoded(encoding: &str, mut body: impl io::Read) -> Vec<u8> {
+    let mut response = format!("HTTP/1.1 200 OK\r\nContent-Encoding: {encoding}\r\n\r\n").into_bytes();
+    body.read_to_end(&mut response).unwrap();
+    response
+}
+
+#[tokio::test]
+async fn a_feed_is_unpacked_within_its_limit() {
+    let (text, large, level) = (&b"BEGIN:VCALENDAR"[..], vec![b'x'; FEED_BYTES_MAX + 1], Compression::fast());
+    let mut cut_short = encoded("gzip", GzEncoder::new(text, level));
+    cut_short.truncate(cut_short.len() - 10);
+    for (response, expected) in [
+        (encoded("gzip", GzEncoder::new(text, level)), Ok(text.to_vec())),
+        (encoded("deflate", ZlibEncoder::new(text, level)), Ok(text.to_vec())),
+        (encoded("gzip", text), Ok(text.to_vec())),
+        (encoded("gzip", GzEncoder::new(&large[..], level)), Err(FailureKind::TooLarge)),
+        (cut_short, Err(FailureKind::Unreachable)),
+    ] {
+        let (address, _served) = raw_server(vec![response]).await;
+        assert_eq!(feed(&address).await, expected);
+    }
+}
+
+#[tokio::test]
+async fn a_feed_is_followed_to_raw_bytes_and_only_outlook_sees_a_browser() {
+    let (last, at_outlook) = server(vec!["HTTP/1.1 200 OK\r\n\r\nx".into()]).await;
+    let outlook = last.replace("127.0.0.1", "outlook.office365.com");
+    let redirect = |to: &[u8]| [b"HTTP/1.1 302 Found\r\nLocation: ", to, b"\r\n\r\n"].concat();
+    let redirects = vec![redirect(b"/Gr\xfc.ics"), redirect(format!("{outlook}/Grüße.ics").as_bytes())];
+    let (first, elsewhere) = raw_server(redirects).await;
+    assert_eq!(feed(&first.replace("127.0.0.1", "notoffice365.com")).await, Ok(b"x".to_vec()));
+
+    let (elsewhere, at_outlook) = (elsewhere.await.unwrap(), at_outlook.await.unwrap().remove(0));
+    assert!(elsewhere[1].starts_with("GET /Gr%FC.ics ") && !elsewhere.concat().contains("Chrome"), "{elsewhere:?}");
+    assert!(at_outlook.starts_with("GET /Gr%C3%BC%C3%9Fe.ics ") && at_outlook.contains(" Chrome/"), "{at_outlook}");
 }

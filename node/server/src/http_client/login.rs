@@ -1,7 +1,7 @@
 //! Blocking requests with a user's password (RFC 7617), to a server that the operator names. The password goes only to
 //! that scheme, host and port, or from HTTP to HTTPS on that host; a request to anywhere else is not sent at all.
 
-use super::request::exchange;
+use super::request::{exchange, location};
 use crate::limits::outside::{BRIEF_RETRY_TIMEOUT, LONG_RETRY_TIMEOUT};
 use crate::limits::{DAV_RESPONSE_BYTES_MAX, DAV_SILENCE_TIMEOUT, REDIRECTS_MAX};
 use crate::outside::{self, Failed};
@@ -9,7 +9,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
 use http_body_util::{BodyExt, Full};
-use hyper::header::{AUTHORIZATION, CONNECTION, CONTENT_TYPE, HOST, LOCATION, USER_AGENT};
+use hyper::header::{AUTHORIZATION, CONNECTION, CONTENT_TYPE, HOST, USER_AGENT};
 use hyper::{Request, StatusCode};
 use rustls::ClientConfig;
 use std::cell::Cell;
@@ -127,8 +127,7 @@ impl Login {
             return Err(Failed::Temporary(error, outside::retry_after(headers)));
         }
         self.has_answered.set(true);
-        let location = headers.get(LOCATION).filter(|_| status.is_redirection());
-        if let Some(next) = location.and_then(|next| url.join(next.to_str().ok()?).ok()) {
+        if let Some(next) = location(url, headers).filter(|_| status.is_redirection()) {
             return Ok(Step::Redirect(next));
         }
         if !status.is_success() {

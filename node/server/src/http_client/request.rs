@@ -4,9 +4,10 @@ use crate::limits::HTTP_HEADER_BYTES_MAX;
 use crate::outside;
 use bytes::Bytes;
 use http_body_util::Full;
-use hyper::Request;
 use hyper::body::Incoming;
 use hyper::client::conn::http1;
+use hyper::header::LOCATION;
+use hyper::{HeaderMap, Request};
 use hyper_util::rt::TokioIo;
 use rustls::pki_types::ServerName;
 use rustls::{ClientConfig, RootCertStore};
@@ -18,6 +19,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_util::task::AbortOnDropHandle;
+use url::Url;
 
 /// What a server answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -122,6 +124,12 @@ async fn exchange_on(
     let driven = AbortOnDropHandle::new(tokio::spawn(connection));
     let response = sender.send_request(request).await.map_err(io::Error::other)?;
     Ok((response, driven))
+}
+
+/// Where a redirect from `url` leads. Servers write raw UTF-8 and other bytes, which browsers percent-encode.
+pub(super) fn location(url: &Url, headers: &HeaderMap) -> Option<Url> {
+    let encoded = |byte: &u8| if byte.is_ascii() { char::from(*byte).to_string() } else { format!("%{byte:02X}") };
+    url.join(&String::from_iter(headers.get(LOCATION)?.as_bytes().iter().map(encoded))).ok()
 }
 
 /// The text of a failure to connect. `advice` says how to trust an unknown issuer.
