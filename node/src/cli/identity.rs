@@ -23,14 +23,14 @@ pub enum DkimCommand {
     },
     /// Generate new keys; the old keys keep signing while the new DNS records propagate
     #[command(
-        after_help = "Publish the new records right away. Keep the old ones until `dkim list` says they can be removed.\nExample:\n  mailnode domain dkim rotate example.org --after 2d"
+        after_help = "The new keys sign two days after their records appear in the DNS. Keep the old records until `dkim list` says they can\nbe removed.\nExample:\n  mailnode domain dkim rotate example.org"
     )]
     Rotate {
         /// Local domain
         domain: String,
-        /// Delay before the new keys start signing, such as 30m, 1h or 2d
-        #[arg(long, value_name = "TIME", default_value = "2d", value_parser = parse_validity)]
-        after: u64,
+        /// Start signing after this time, such as 30m or 2d, even if the new records are not published
+        #[arg(long, value_name = "TIME", value_parser = parse_validity)]
+        after: Option<u64>,
         /// How they are shown
         #[command(flatten)]
         listing: Listing,
@@ -41,7 +41,7 @@ pub fn dkim(client: &mut Client, command: DkimCommand) -> Result<Exit, Failure> 
     let (keys, how) = match command {
         DkimCommand::List { domain, listing } => (client.call(command::DkimList { domain })?, listing),
         DkimCommand::Rotate { domain, after, listing } => {
-            super::time::warn_if_short("--after", Some(after), mail::units::plausible::DELAY_SECONDS_MIN);
+            super::time::warn_if_short("--after", after, mail::units::plausible::DELAY_SECONDS_MIN);
             (client.call(command::DkimRotate { domain, overlap_seconds: after })?, listing)
         }
     };

@@ -387,7 +387,7 @@ test("domains get new keys and options, also under an international name", LONG,
   await visit("domains/bücher.example/dkim");
   await press("Rotate keys");
   await save();
-  await sees("Signs from");
+  await sees("Not published");
   await look("domain-rotated");
   await visit("domains/bücher.example/options");
   await press("Edit: Catch-all");

@@ -1,6 +1,6 @@
 //! Gives keys to domains that have none, and new ones to those whose operator asks for them.
 
-use super::{DomainKey, KeyGenerator, generate};
+use super::{DomainKey, KeyGenerator, UNPUBLISHED, generate};
 use crate::directory::Directory;
 use crate::limits::jobs::{DKIM_WRITE_ID_PERIOD_MS, DKIM_WRITE_IDS_MAX};
 use crate::replication::propose::propose_in_directory;
@@ -45,14 +45,16 @@ impl KeyManager {
         self.compare_and_set(domain, &[], &made).await
     }
 
-    /// Adds keys that sign after so many seconds; forgets those that still wait, and those whose records are not needed any more.
+    /// Adds keys that sign after so many seconds, or else once [`super::Rotation`] has found their records. Forgets
+    /// those that still wait, and those whose records are not needed any more.
     ///
     /// # Errors
     /// Why it was not done, in words.
-    pub async fn rotate(&self, domain: &str, overlap_seconds: u64) -> Result<Vec<DomainKey>, String> {
+    pub async fn rotate(&self, domain: &str, overlap_seconds: Option<u64>) -> Result<Vec<DomainKey>, String> {
         self.catch_up().await?;
         let (known, now) = (self.read(domain)?, self.clock.now());
-        let signs_from = now.saturating_add(overlap_seconds.saturating_mul(1000));
+        let signs_from =
+            overlap_seconds.map_or(UNPUBLISHED, |seconds| now.saturating_add(seconds.saturating_mul(1000)));
         let mut keys = dkim::kept(&known, now);
         keys.extend(self.generated(known.clone(), now, signs_from).await?);
         self.replace(domain, &known, &keys).await.map(|()| keys)

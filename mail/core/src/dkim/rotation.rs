@@ -33,7 +33,8 @@ impl Rotation {
     /// # Errors
     /// That of the last domain that failed.
     pub async fn round(&self, now: UnixMillis) -> Outcome {
-        let Some(age) = self.age.get() else { return Ok(()) };
+        // Without a schedule, it still completes the rotations that an operator has begun.
+        let age = self.age.get().unwrap_or(Duration::MAX);
         let is_due = move |from| from == UNPUBLISHED || Duration::from_millis(now.saturating_sub(from)) >= age;
         let due = self.keys.domains(move |keys| keys.iter().map(|key| key.signs_from).max().is_some_and(is_due));
         let mut outcome = Ok(());

@@ -219,7 +219,7 @@ async fn domains_without_keys_get_them_and_new_ones_take_over_after_the_overlap(
     assert_eq!(kinds(&first), [("rsa", KeyState::Signing), ("ed25519", KeyState::Signing)]);
     maker.fill().await.unwrap();
     assert_eq!(maker.ensure("example.org").await.unwrap(), first);
-    let both = maker.rotate("example.org", 3600).await.unwrap();
+    let both = maker.rotate("example.org", Some(3600)).await.unwrap();
     let waiting = [("rsa", KeyState::Waiting), ("ed25519", KeyState::Waiting)];
     assert_eq!((&both[..2], &kinds(&both)[2..]), (&first[..], &waiting[..]));
     let content = "Received: by node.example.org with HTTP id 1;\r\n\tnow\r\nFrom: ann@example.org\r\n\r\ntext\r\n";
@@ -232,12 +232,33 @@ async fn domains_without_keys_get_them_and_new_ones_take_over_after_the_overlap(
     };
     signed_by(&first).await;
     // Those that never signed are replaced.
-    let new = maker.rotate("example.org", 0).await.unwrap();
+    let new = maker.rotate("example.org", Some(0)).await.unwrap();
     assert!(new.len() == 4 && matches!(kinds(&new)[0], ("rsa", KeyState::Retired(_))), "{new:?}");
     assert!(both[2..].iter().all(|waited| new.iter().all(|key| key.selector != waited.selector)));
     signed_by(&new[2..]).await;
     maker.forget("example.org").await.unwrap();
     assert_eq!(read(&world.directory, "example.org").unwrap(), []);
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn keys_of_a_rotation_by_hand_wait_for_their_records_too() {
+    let world = World::start(Plan::dns(Zone::default().serve().await, 25)).await;
+    let (cluster, directory) = (world.cluster.clone(), world.directory.clone());
+    let maker = KeyManager::new(cluster, directory, Arc::new(SystemClock), Arc::new(SystemKeyGenerator));
+    let first = maker.ensure("example.org").await.unwrap();
+    let made = maker.rotate("example.org", None).await.unwrap();
+
+    let day = |number: u64| first[0].signs_from + number * 24 * 3600 * 1000;
+    for (published, expected) in [(&made[..2], [true, true, false, false]), (&made[..], [false, false, true, true])] {
+        let records = published.iter().map(|key| Record::of("example.org", key).unwrap());
+        let zone = records.fold(Zone::default(), |zone, record| zone.text(&record.name, &record.text));
+        let dns = Arc::new(Dns::at(zone.serve().await).unwrap());
+        Rotation { keys: maker.clone(), dns, age: None::<Duration>.into() }.round(day(9)).await.unwrap();
+
+        let states = states(&read(&world.directory, "example.org").unwrap(), day(11));
+        assert_eq!(Vec::from_iter(states.into_iter().map(|state| state == KeyState::Signing)), expected);
+    }
     world.stop().await;
 }
 

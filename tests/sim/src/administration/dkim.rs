@@ -39,7 +39,7 @@ pub async fn run(world: Arc<World>, administration: Arc<Administration>, domain:
 pub async fn publish(world: &World, administration: &Administration, domain: &str, rotates: bool) -> Vec<DkimKeyItem> {
     // A replica that lags refuses to list a new domain.
     let keys = match rotates {
-        true => execute(world, command::DkimRotate { domain: domain.to_owned(), overlap_seconds: 0 })
+        true => execute(world, command::DkimRotate { domain: domain.to_owned(), overlap_seconds: Some(0) })
             .await
             .reply::<command::DkimRotate>(),
         false => execute(world, command::DkimList { domain: domain.to_owned() }).await.reply::<command::DkimList>(),

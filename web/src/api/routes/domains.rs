@@ -1,6 +1,6 @@
 //! Domains, their DNS records and their DKIM keys.
 
-use super::shared::{DAY_SECONDS, within};
+use super::shared::within;
 use crate::api::prelude::*;
 use crate::limits::API_VALID_SECONDS;
 use mail_api::admin::{AddressChange, ChangeReport};
@@ -33,7 +33,7 @@ inputs! {
         check: bool,
     }
     struct Rotation {
-        /// Until the new keys sign: from a minute to 30 days, by default two days.
+        /// Until the new keys sign: from a minute to 30 days. By default, two days after their records are published.
         overlap_seconds: Option<u64>,
     }
 }
@@ -84,8 +84,7 @@ pub fn routes() -> Vec<Route> {
             call.run(command::DkimList { domain: call.path("domain") }).await.map(Items::all)
         }),
         post("/domains/{domain}/dkim", "rotateDkimKeys", "Rotate DKIM keys", async |call, given: Rotation| {
-            let overlap = within("overlap_seconds", given.overlap_seconds, API_VALID_SECONDS)?;
-            let overlap_seconds = overlap.unwrap_or(2 * DAY_SECONDS);
+            let overlap_seconds = within("overlap_seconds", given.overlap_seconds, API_VALID_SECONDS)?;
             call.run(command::DkimRotate { domain: call.path("domain"), overlap_seconds }).await.map(Items::all)
         }),
     ]

@@ -114,9 +114,13 @@ commands! { Domains:
         rights: admins(), effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
     }
 
-    /// Creates keys that sign after `overlap_seconds`. Until then their records are published.
-    "dkim/{domain}/rotate" DkimRotate { domain: String, overlap_seconds: u64 } -> "dkim-keys" Vec<DkimKeyItem> {
-        text: format!("domain dkim rotate {domain} --after {}m", overlap_seconds / 60),
+    /// Creates keys that sign after `overlap_seconds`, or else two days after their records are found in the DNS.
+    "dkim/{domain}/rotate" DkimRotate { domain: String, overlap_seconds: Option<u64> }
+        -> "dkim-keys" Vec<DkimKeyItem> {
+        text: match overlap_seconds {
+            Some(seconds) => format!("domain dkim rotate {domain} --after {}m", seconds / 60),
+            None => format!("domain dkim rotate {domain}"),
+        },
         rights: allow(&[DomainAdmin], [domain]), effect: Changes(Directory, Atomic), risk: Harmless, redact: nothing,
     }
 

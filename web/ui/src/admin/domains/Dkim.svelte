@@ -6,6 +6,7 @@
     Badge,
     Button,
     Card,
+    Checkbox,
     common,
     DnsRecords,
     FormDialog,
@@ -25,10 +26,14 @@
     keys.value?.items.filter(({ state }) => ["waiting", "unpublished"].includes(state)) ?? [],
   );
   let isRotating = $state(false);
+  let isTimed = $state(false);
   let seconds = $state(2 * DAY_SECONDS);
 
   const save = () =>
-    api.post("/domains/{domain}/dkim", { path: { domain }, body: { overlap_seconds: seconds } });
+    api.post("/domains/{domain}/dkim", {
+      path: { domain },
+      body: isTimed ? { overlap_seconds: seconds } : {},
+    });
 </script>
 
 <Card title={t("dkim")} hint={t("dkimHint")}>
@@ -67,6 +72,13 @@
 {#if isRotating}
   <FormDialog title={t("rotate")} submit={t("rotate")} close={() => (isRotating = false)} {save}>
     <p>{t("rotateHint", { domain })}</p>
-    <Lifetime label={t("overlap")} bind:seconds choices={[HOUR_SECONDS, 2 * DAY_SECONDS, 7 * DAY_SECONDS]} />
+    <Checkbox label={t("timed")} bind:checked={isTimed} />
+    {#if isTimed}
+      <Lifetime
+        label={t("overlap")}
+        bind:seconds
+        choices={[HOUR_SECONDS, 2 * DAY_SECONDS, 7 * DAY_SECONDS]}
+      />
+    {/if}
   </FormDialog>
 {/if}

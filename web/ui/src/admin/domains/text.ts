@@ -69,8 +69,12 @@ export const t = texts({
   keepUntil: ["Keep its record until {time}", "Eintrag bis {time} behalten"],
   rotate: ["Rotate keys", "Schlüssel wechseln"],
   rotateHint: [
-    "This creates new keys for {domain}. Publish their DNS records before they start signing, or receivers cannot verify your mail.",
-    "Dies erzeugt neue Schlüssel für {domain}. Veröffentlichen Sie deren DNS-Einträge, bevor sie signieren, sonst können Empfänger Ihre E-Mails nicht prüfen.",
+    "This creates new keys for {domain}. They start signing two days after you have published their DNS records.",
+    "Dies erzeugt neue Schlüssel für {domain}. Sie signieren zwei Tage, nachdem Sie deren DNS-Einträge veröffentlicht haben.",
+  ],
+  timed: [
+    "Start at a fixed time, even without the records",
+    "Zu fester Zeit beginnen, auch ohne die Einträge",
   ],
   overlap: ["Delay before the new keys sign", "Wartezeit, bis die neuen Schlüssel signieren"],
   publish: [
