@@ -11,6 +11,7 @@ const QUARANTINED: &str = "quarantined:";
 const NOT_FORWARDED: &str = "spam is not forwarded,";
 const SALVAGED: &str = "salvaged from a diverged node; it may have been sent or removed already";
 const TLS_REQUIRED: &str = " (TLS is required for relay authentication)";
+const LOGIN_REFUSED: EnhancedCode = EnhancedCode::new(4, 7, 8);
 
 /// Why a message is on hold. An operator's hold has no reason.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -27,13 +28,15 @@ pub enum HoldReason<'a> {
     Salvaged,
 }
 
-/// A wrong setting of the relay, for which mail waits.
+/// A fault of the relay or of its settings, for which mail waits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RelayFault {
     /// The relay refuses the login, or demands one.
     Login,
     /// Its name has no address.
     Address,
+    /// The customer's quota there is used up.
+    Quota,
     /// Its TLS is not good enough for a login, with the status of the failure.
     Tls(EnhancedCode),
 }
@@ -109,10 +112,15 @@ impl RelayFault {
     /// The result of a recipient that waits for this fault.
     pub fn reply(self, text: String) -> Reply {
         match self {
-            Self::Login => Reply::new(451, EnhancedCode::new(4, 7, 8), text),
-            Self::Address => Reply::new(451, EnhancedCode::new(4, 3, 5), text),
+            Self::Login => Reply::new(451, LOGIN_REFUSED, text),
+            Self::Address | Self::Quota => Reply::new(451, EnhancedCode::new(4, 3, 5), text),
             Self::Tls(status) => Reply::new(451, status, text + TLS_REQUIRED),
         }
+    }
+
+    /// Whether a reply of this node is that of [`Self::Login`].
+    pub fn is_of_login(reply: &Reply) -> bool {
+        reply.enhanced() == Some(LOGIN_REFUSED)
     }
 
     /// The text of the fault for which a message waits. `None` while it is on hold.
@@ -224,6 +232,7 @@ mod tests {
         for (fault, stored) in [
             (RelayFault::Login, "451 4.7.8 r"),
             (RelayFault::Address, "451 4.3.5 r"),
+            (RelayFault::Quota, "451 4.3.5 r"),
             (tls, "451 4.7.5 r (TLS is required for relay authentication)"),
         ] {
             assert_eq!(fault.reply("r".into()).to_string(), stored);

@@ -11,6 +11,7 @@
 
 use protocols::address::Address;
 use protocols::mime::{Field, addresses, fields, write};
+use std::collections::BTreeSet;
 
 /// Services check these as they check From. They describe the first author's sending.
 const OF_FIRST_SENDER: [&str; 2] = ["Sender", "Return-Path"];
@@ -24,6 +25,10 @@ pub struct HeaderEdit {
     pub drops_signatures: bool,
     /// Whole fields, put at the top.
     pub added: &'static str,
+    /// Of these fields only the first is kept.
+    pub single: &'static [&'static str],
+    /// Fields whose names begin so are removed.
+    pub dropped_prefixes: &'static [&'static str],
 }
 
 /// The address in From.
@@ -51,7 +56,11 @@ impl HeaderEdit {
             (field.is("From") && self.author.is_some())
                 || (field.is("DKIM-Signature") && (self.drops_signatures || self.author.is_some()))
                 || (is_forwarded && OF_FIRST_SENDER.iter().any(|name| field.is(name)))
+                || self.dropped_prefixes.iter().any(|prefix| has_prefix(field, prefix))
         };
+        let mut seen = BTreeSet::new();
+        let mut is_repeated =
+            |field: &Field<'_>| self.single.iter().find(|name| field.is(name)).is_some_and(|name| !seen.insert(*name));
 
         let mut edited = self.added.as_bytes().to_vec();
         let mut end = 0;
@@ -60,7 +69,7 @@ impl HeaderEdit {
             end += field.whole.len();
             if let Some(author) = author.take_if(|_| field.is("From")) {
                 edited.extend(author_fields(author, Some(&field), start));
-            } else if !is_dropped(&field) {
+            } else if !is_dropped(&field) && !is_repeated(&field) {
                 edited.extend_from_slice(field.whole);
             }
         }
@@ -71,6 +80,10 @@ impl HeaderEdit {
         edited.extend_from_slice(start.get(end..).unwrap_or_default());
         edited
     }
+}
+
+fn has_prefix(field: &Field<'_>, prefix: &str) -> bool {
+    field.name.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix.as_bytes()))
 }
 
 /// What stands in the place of the field `from`.

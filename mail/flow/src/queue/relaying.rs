@@ -142,8 +142,14 @@ impl Worker {
         let author_domain = author.as_ref().map(|author| author.address().domain().to_owned());
         let scope = Scope { signing, unsigned_fields: provider.rewritten_fields, author_domain };
         parcel.signatures = Arc::new(parcel.signatures.within(scope));
-        let edit =
-            HeaderEdit { author, drops_signatures: provider.refuses_second_signature, added: provider.added_fields };
+        let edit = HeaderEdit {
+            author,
+            drops_signatures: provider.refuses_second_signature,
+            added: provider.added_fields,
+            single: provider.single_fields,
+            // A stranger must not give the service instructions in its customer's name.
+            dropped_prefixes: if origin.is_sent_here { &[] } else { provider.control_prefixes },
+        };
         parcel.edit = (edit != HeaderEdit::default()).then(|| Arc::new(edit));
         Ok(())
     }

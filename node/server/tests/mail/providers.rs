@@ -9,6 +9,7 @@ use crate::sink::{Script, Sink, Step, Taken};
 use crate::world::{ANN, BEN, Plan, until};
 use cluster::{Clock, SystemClock};
 use mail::dkim::{DomainKey, store};
+use mail::hold_reason::RelayFault;
 use mail::retry::Retry;
 use model::directory::sending::{self, SendingLimit};
 use model::directory::{DirectoryCommand, registry};
@@ -58,17 +59,20 @@ const SES: StandIn = StandIn {
     ..VERIFYING
 };
 const GMAIL: StandIn = StandIn { host: "smtp.gmail.com", ..MAILBOX };
+const WORKSPACE: StandIn = StandIn { host: "smtp-relay.gmail.com", recipients_max: 100, ..OPEN };
+const MICROSOFT: StandIn = StandIn { host: "smtp.office365.com", ..MAILBOX };
+const MAILGUN: StandIn = StandIn { host: "smtp.eu.mailgun.org", ..OPEN };
 const POSTMARK: StandIn = StandIn { host: "smtp.postmarkapp.com", recipients_max: 50, ..VERIFYING };
 
 const ALL: [StandIn; 10] = [
     SES,
-    StandIn { host: "smtp.eu.mailgun.org", ..OPEN },
+    MAILGUN,
     POSTMARK,
     StandIn { host: "smtp-relay.brevo.com", recipients_max: 99, replaces: &["Message-ID"], ..VERIFYING },
     StandIn { host: "mail-eu.smtp2go.com", ..VERIFYING },
     GMAIL,
-    StandIn { host: "smtp-relay.gmail.com", recipients_max: 100, ..OPEN },
-    StandIn { host: "smtp.office365.com", ..MAILBOX },
+    WORKSPACE,
+    MICROSOFT,
     StandIn { host: "example-org.mail.protection.outlook.com", recipients_max: 500, ..OPEN },
     // Not in the table: it has only its login to go by.
     StandIn { host: "smtp.hoster.test", signatures_max: 1, ..OPEN },
@@ -254,15 +258,56 @@ async fn forwarded_mail_is_in_the_name_of_the_domain_that_forwards_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn mail_waits_while_a_daily_quota_is_used_up() {
-    let used_up = Script { content: ["550 5.4.5 Daily user sending limit exceeded"].into(), ..Script::default() };
-    let site = GMAIL.start(used_up).await;
-    site.node.world.send_as(ANN.0, &["x@example.net"], LETTER.as_bytes()).await;
+async fn mail_waits_while_a_quota_is_used_up_and_the_relay_is_named() {
+    let microsoft = [
+        "554 5.2.0 STOREDRV.Submission.Exception:SubmissionQuotaExceededException",
+        "554 5.2.2 mailbox full; STOREDRV.Submission.Exception:QuotaExceededException",
+    ];
+    let workspace = ["550-5.7.1 Daily SMTP relay sending limit exceeded for\r\n550 5.7.1 this customer."];
+    for (stand_in, used_up, other) in [
+        (GMAIL, &["550 5.4.5 Daily user sending limit exceeded"][..], "550 5.7.1 Unsolicited mail"),
+        (WORKSPACE, &workspace[..], "550 5.7.1 Invalid credentials for relay"),
+        (MICROSOFT, &microsoft[..], "554 5.2.0 STOREDRV.Submission.Exception:SendAsDeniedException"),
+    ] {
+        let content = used_up.iter().copied().chain([other]).collect();
+        let site = stand_in.start(Script { content, ..Script::default() }).await;
+        for (number, reply) in used_up.iter().enumerate() {
+            let recipient = format!("x{number}@example.net");
+            site.node.world.send_as(ANN.0, &[&recipient], LETTER.as_bytes()).await;
 
-    let waiting = || site.node.world.recipients().remove("x@example.net");
-    until("it was tried", || waiting().is_none_or(|(_, text)| !text.is_empty())).await;
-    assert_eq!(waiting().map(|(progress, _)| progress), Some(Progress::Pending));
-    site.node.stop().await;
+            let waiting = || site.node.world.recipients().remove(&recipient);
+            until("it was tried", || waiting().is_none_or(|(_, text)| !text.is_empty())).await;
+            let (progress, text) = waiting().unwrap_or_else(|| panic!("bounced after {reply}"));
+            assert_eq!(progress, Progress::Pending);
+            assert!(RelayFault::text_in(&text).is_some_and(|fault| fault.contains(stand_in.host)), "{text}");
+        }
+
+        site.node.world.send_as(ANN.0, &["other@example.net"], LETTER.as_bytes()).await;
+        until("another refusal bounces", || site.node.world.inbox(0).len() == 1).await;
+        site.node.stop().await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_the_customer_instructs_a_service_and_ses_gets_no_field_twice() {
+    for (stand_in, instruction, copies) in
+        [(SES, "x-ses-configuration-set: a\r\n", 1), (MAILGUN, "X-Mailgun-Tag: a\r\n", 2)]
+    {
+        let site = stand_in.start(Script::default()).await;
+        site.alias("info", &["far@example.net"]).await;
+        let repeated = "Delivered-To: b@list.example\r\nList-Id: <a>\r\nDelivered-To: a@list.example\r\nlist-id: <b>";
+        let foreign = format!("{instruction}{repeated}\r\nFrom: alice@sender.example\r\n\r\nList-Id: text");
+        assert!(hand_over(&site.node, "9.9.9.9", "info@example.org", &foreign).await.starts_with("250"));
+
+        let data = site.sent().await.remove(0).data;
+        let count = |name| fields(data.as_bytes()).filter(|field| field.is(name)).count();
+        assert_eq!([count("Delivered-To"), count("List-Id")], [copies; 2], "{data}");
+        assert!(!data.contains(instruction) && data.ends_with("\r\n\r\nList-Id: text\r\n"), "{data}");
+
+        site.node.world.send_as(ANN.0, &["x@example.net"], format!("{instruction}{LETTER}").as_bytes()).await;
+        assert!(site.sent().await[0].data.contains(instruction));
+        site.node.stop().await;
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

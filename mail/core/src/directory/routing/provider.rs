@@ -7,7 +7,7 @@
 
 use crate::host_port::HostPort;
 use model::directory::sending::SendingLimit;
-use protocols::smtp::EnhancedCode;
+use protocols::smtp::{EnhancedCode, Reply};
 
 /// What one service demands.
 #[derive(Debug, PartialEq, Eq)]
@@ -28,6 +28,10 @@ pub struct Provider {
     pub rewritten_fields: &'static [&'static str],
     /// Header fields that make it leave a message as it is, each with its CRLF.
     pub added_fields: &'static str,
+    /// Header fields of which it refuses a second one.
+    pub single_fields: &'static [&'static str],
+    /// How the names of the header fields begin that it takes as its customer's instructions.
+    pub control_prefixes: &'static [&'static str],
     /// Whether it refuses a message with two DKIM-Signature fields.
     pub refuses_second_signature: bool,
     /// Whether it refuses or drops mail from the null sender.
@@ -38,8 +42,11 @@ pub struct Provider {
     pub recipients_max: usize,
     /// Applies where the operator has set no limit for the relay.
     pub limit: SendingLimit,
-    /// Permanent codes by which it says that a daily quota is used up. Such mail waits.
-    pub quota_codes: &'static [EnhancedCode],
+    /// Permanent replies by which it says that the customer's quota is used up: a status, and words of the text where
+    /// that status has other meanings too.
+    quota_replies: &'static [(EnhancedCode, &'static str)],
+    /// Whether it takes an OAuth token instead of a password.
+    pub takes_token: bool,
     /// What the operator has to do at the provider.
     pub advice: &'static str,
 }
@@ -64,14 +71,32 @@ const PLAIN: Provider = Provider {
     spf: None,
     rewritten_fields: &[],
     added_fields: "",
+    single_fields: &[],
+    control_prefixes: &[],
     refuses_second_signature: false,
     refuses_null_sender: true,
     authors: Authors::OwnDomains,
     recipients_max: 100,
     limit: SendingLimit { connections: None, per_minute: None },
-    quota_codes: &[],
+    quota_replies: &[],
+    takes_token: false,
     advice: "",
 };
+
+/// From "Amazon SES header fields" in its developer guide.
+#[rustfmt::skip]
+const SES_SINGLE_FIELDS: &[&str] = &[
+    "Accept-Language", "acceptLanguage", "Archived-At", "Auto-Submitted", "Bounces-to", "Comments",
+    "Content-Alternative", "Content-Base", "Content-Class", "Content-Description", "Content-Disposition",
+    "Content-Duration", "Content-ID", "Content-Language", "Content-Length", "Content-Location", "Content-MD5",
+    "Content-Transfer-Encoding", "Content-Type", "Date", "Delivered-To", "Disposition-Notification-Options",
+    "Disposition-Notification-To", "DomainKey-Signature", "Errors-To", "From", "Importance", "In-Reply-To", "Keywords",
+    "List-Archive", "List-Help", "List-Id", "List-Owner", "List-Post", "List-Subscribe", "List-Unsubscribe",
+    "List-Unsubscribe-Post", "Message-Context", "Message-ID", "MIME-Version", "Organization", "Original-From",
+    "Original-Message-ID", "Original-Recipient", "Original-Subject", "Precedence", "Priority", "References", "Reply-To",
+    "Return-Path", "Return-Receipt-To", "Sender", "Sensitivity", "Solicitation", "Subject", "Thread-Index",
+    "Thread-Topic", "User-Agent", "VBR-Info",
+];
 
 /// All known services.
 pub static PROVIDERS: [Provider; 9] = [
@@ -82,6 +107,8 @@ pub static PROVIDERS: [Provider; 9] = [
         usual_address: "email-smtp.REGION.amazonaws.com:587",
         implicit_tls_ports: &[2465],
         rewritten_fields: &["Date", "Message-ID"],
+        single_fields: SES_SINGLE_FIELDS,
+        control_prefixes: &["X-SES-"],
         refuses_second_signature: true,
         recipients_max: 50,
         // The rate of a new account, which the provider raises later.
@@ -95,6 +122,7 @@ pub static PROVIDERS: [Provider; 9] = [
         hosts: &["smtp.mailgun.org", "smtp.*.mailgun.org"],
         usual_address: "smtp.mailgun.org:587",
         spf: Some("include:mailgun.org"),
+        control_prefixes: &["X-Mailgun-"],
         authors: Authors::Any,
         recipients_max: 1000,
         advice: "verify each domain there, turn tracking off, and log in with the domain's SMTP credentials",
@@ -106,6 +134,7 @@ pub static PROVIDERS: [Provider; 9] = [
         hosts: &["smtp.postmarkapp.com", "smtp-broadcasts.postmarkapp.com"],
         usual_address: "smtp.postmarkapp.com:587",
         added_fields: "X-PM-KeepID: true\r\n",
+        control_prefixes: &["X-PM-"],
         recipients_max: 50,
         limit: SendingLimit { connections: Some(10), per_minute: None },
         advice: "verify each domain there with its DKIM record, and log in with the server token as name and password",
@@ -117,6 +146,7 @@ pub static PROVIDERS: [Provider; 9] = [
         hosts: &["smtp-relay.brevo.com", "smtp-relay.sendinblue.com"],
         usual_address: "smtp-relay.brevo.com:587",
         rewritten_fields: &["Message-ID"],
+        control_prefixes: &["X-Mailin-", "X-Sib-"],
         recipients_max: 99,
         advice: "authenticate each domain there, and log in with an SMTP key",
         ..PLAIN
@@ -137,7 +167,7 @@ pub static PROVIDERS: [Provider; 9] = [
         usual_address: "smtp.gmail.com:587",
         spf: Some("include:_spf.google.com"),
         authors: Authors::Login,
-        quota_codes: &[EnhancedCode::new(5, 4, 5)],
+        quota_replies: &[(EnhancedCode::new(5, 4, 5), "")],
         advice: "log in with an app password, and add each address under \"Send mail as\", or Gmail replaces it in From",
         ..PLAIN
     },
@@ -148,21 +178,8 @@ pub static PROVIDERS: [Provider; 9] = [
         usual_address: "smtp-relay.gmail.com:587",
         spf: Some("include:_spf.google.com"),
         authors: Authors::Any,
-        quota_codes: &[EnhancedCode::new(5, 4, 5)],
+        quota_replies: &[(EnhancedCode::new(5, 4, 5), ""), (EnhancedCode::new(5, 7, 1), "Daily SMTP relay")],
         advice: "allow the nodes in its SMTP relay service, for the addresses in your domains",
-        ..PLAIN
-    },
-    Provider {
-        id: "microsoft365",
-        name: "Microsoft 365 (mailbox)",
-        hosts: &["smtp.office365.com", "smtp-legacy.office365.com", "smtp-mail.outlook.com"],
-        usual_address: "smtp.office365.com:587",
-        spf: Some("include:spf.protection.outlook.com"),
-        authors: Authors::Login,
-        limit: SendingLimit { connections: Some(3), per_minute: Some(30) },
-        quota_codes: &[EnhancedCode::new(5, 1, 90)],
-        advice: "allow SMTP AUTH with a password for the mailbox, and give it Send As for each address; a connector \
-            needs neither",
         ..PLAIN
     },
     Provider {
@@ -176,6 +193,26 @@ pub static PROVIDERS: [Provider; 9] = [
         authors: Authors::Any,
         recipients_max: 500,
         advice: "add an inbound connector for the nodes' addresses, and each domain as an accepted domain",
+        ..PLAIN
+    },
+    Provider {
+        id: "microsoft365",
+        name: "Microsoft 365 (mailbox)",
+        hosts: &["smtp.office365.com", "smtp-legacy.office365.com", "smtp-mail.outlook.com"],
+        usual_address: "smtp.office365.com:587",
+        spf: Some("include:spf.protection.outlook.com"),
+        authors: Authors::Login,
+        limit: SendingLimit { connections: Some(3), per_minute: Some(30) },
+        quota_replies: &[
+            (EnhancedCode::new(5, 1, 90), ""),
+            (EnhancedCode::new(5, 2, 0), "SubmissionQuotaExceededException"),
+            (EnhancedCode::new(5, 2, 2), "Submission quota exceeded"),
+            // The login's own mailbox is full.
+            (EnhancedCode::new(5, 2, 2), "STOREDRV.Submission.Exception"),
+        ],
+        takes_token: true,
+        advice: "log in with an OAuth application that has SMTP.SendAsApp and the mailbox, allow SMTP AUTH for that \
+            mailbox, and give it Send As for each address; a connector needs none of these",
         ..PLAIN
     },
 ];
@@ -199,6 +236,12 @@ impl Provider {
     pub fn fixed_address(&self) -> Option<HostPort> {
         let has_blank = self.usual_address.contains(|letter: char| letter.is_ascii_uppercase());
         self.usual_address.parse().ok().filter(|_| !has_blank)
+    }
+
+    /// Whether a refusal is about the customer's quota, and not about the message.
+    pub fn is_over_quota(&self, reply: &Reply) -> bool {
+        let mut known = self.quota_replies.iter();
+        known.any(|(status, words)| reply.enhanced() == Some(*status) && reply.text().contains(words))
     }
 
     /// All ids, for messages.

@@ -29,7 +29,6 @@ pub(super) fn name_failed_handshake(host: &str, fault: &str, outcome: &mut Outco
 /// Defers recipients when the relay has refused the login or demands one (RFC 4954 section 6), or its quota is used up.
 pub(super) fn defer_for_relay(host: &str, hop: &NextHop, conversation: &mut Conversation) {
     let Some(relay) = &hop.relay else { return };
-    let quota_codes = relay.provider.map_or(&[][..], |provider| provider.quota_codes);
 
     // Postfix demands a login only by "554 5.7.1 Access denied" for every recipient.
     let is_denied = |outcome: &Outcome| {
@@ -43,8 +42,9 @@ pub(super) fn defer_for_relay(host: &str, hop: &NextHop, conversation: &mut Conv
 
     for outcome in &mut conversation.outcomes {
         let (Outcome::Refused(report) | Outcome::TryLater(report)) = &*outcome else { continue };
-        if report.reply.enhanced().is_some_and(|status| quota_codes.contains(&status)) {
-            *outcome = Outcome::TryLater(report.clone());
+        if relay.provider.is_some_and(|provider| provider.is_over_quota(&report.reply)) {
+            let text = format!("the quota at the relay {host} is used up: {}", report.reply);
+            *outcome = deferred(report.stage, RelayFault::Quota.reply(text));
         } else if lacks_login {
             let text = format!("the relay {host} offers a login, none is set, and it said: {}", report.reply);
             *outcome = deferred(report.stage, RelayFault::Login.reply(text));
