@@ -1,4 +1,5 @@
-//! A mail host for tests in a thread of its own: takes every message, unless it is closed, and counts.
+//! A mail host for tests in a thread of its own: takes every message, unless it is closed, and counts. It refuses the
+//! login `ann` with the password `wrong`.
 
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
@@ -135,6 +136,7 @@ impl Shared {
                     "354 go\r\n"
                 }
                 command if command.starts_with(b"EHLO") => "250-host\r\n250 AUTH PLAIN\r\n",
+                b"AUTH PLAIN AGFubgB3cm9uZw==" => "535 5.7.8 wrong password\r\n",
                 command if command.starts_with(b"AUTH") => {
                     self.change(|counts| counts.logins.push(String::from_utf8_lossy(command).into_owned()));
                     "235 ok\r\n"

@@ -21,6 +21,11 @@ fn setup_stores_a_relay_and_the_records_cover_it() {
 
     assert_has(&node.text(), &[&format!("{relay} accepts the login")]);
 
+    fs::write(machine.path("wrong"), "ann\nwrong\n").unwrap();
+    machine.run("mailnode settings set relay-login wrong", 0);
+    let checked = machine.run("mailnode doctor", 1);
+    assert!(checked.contains("535 5.7.8 wrong password") && !checked.contains("accepts the login"), "{checked}");
+
     let said = machine.run(&format!("mailnode settings set relay-provider {}=microsoft365", sink.address), 0);
     assert_has(&said, &["the relay is Microsoft 365"]);
     let records = machine.run("mailnode dns example.org", 0);
@@ -28,7 +33,8 @@ fn setup_stores_a_relay_and_the_records_cover_it() {
     assert_has(&machine.run("mailnode queue limits --json", 0), &["\"per_minute\": 30"]);
 
     // The login was meant for the first relay.
-    machine.run(&format!("{setup} 127.0.0.1:9 --relay-spf spf.example.net"), 0);
+    let second = Sink::start().unwrap();
+    machine.run(&format!("{setup} {} --relay-spf spf.example.net", second.address), 0);
     assert!(!machine.run("mailnode settings export", 0).contains("\nrelay-login"));
     assert_has(&machine.run("mailnode dns example.org", 0), &[" include:spf.example.net -all"]);
 }

@@ -53,13 +53,20 @@ pub async fn check_login(sender: &Sender, hop: &NextHop, recipient: &Address) ->
             sender.router.addresses(hop, &host, families).await.ok()?.into_iter().min_by_key(|peer| peer.ip())?;
         match sender.try_address(&host, &address, errand, &Demand::Opportunistic).boxed().await {
             Ok(session) => {
+                let refusal = session.conversation.outcomes.first().and_then(login_refusal);
                 finish(session.conversation).await;
-                Some(Ok(()))
+                Some(refusal.map_or(Ok(()), Err))
             }
             Err(obstacle) => RelayFault::text_in(&obstacle.reply.to_string()).map(|_| Err(obstacle.reply.clone())),
         }
     };
     timeout_at(deadline + CALLOUT_QUIT_TIMEOUT, attempt).await.ok()?
+}
+
+/// A refusal at AUTH, or a later demand for a login, is no obstacle: it is the recipient's outcome.
+fn login_refusal(outcome: &Outcome) -> Option<Reply> {
+    let Outcome::TryLater(report) = outcome else { return None };
+    (!report.from_remote && RelayFault::is_of_login(&report.reply)).then(|| report.reply.clone())
 }
 
 async fn finish(conversation: Conversation) -> Probed {
