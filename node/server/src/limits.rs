@@ -7,6 +7,7 @@ pub mod oidc;
 pub mod outside;
 pub mod pam;
 pub mod pickup;
+pub mod relay;
 pub mod sessions;
 pub mod spool;
 pub mod webhook;

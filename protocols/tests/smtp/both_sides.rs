@@ -5,7 +5,7 @@ use super::driver::{self, Driver};
 use proptest::prelude::*;
 use protocols::address::Address;
 use protocols::sasl::Password;
-use protocols::smtp::client::{CloseReason, Config, Message, Outcome, Stage, TlsPolicy};
+use protocols::smtp::client::{CloseReason, Config, Credentials, Message, Outcome, Stage, TlsPolicy};
 use protocols::smtp::server::{Service, Tls};
 use protocols::smtp::{Body, Mail, Notify, OriginalRecipient, Recipient, Return};
 
@@ -112,7 +112,7 @@ fn lmtp_has_one_result_per_recipient_at_the_end() {
 
 #[test]
 fn a_relay_is_authenticated_to_under_tls_only() {
-    let credentials = Some(("ann".to_owned(), Password::new("secret".into())));
+    let credentials = Some(Credentials::Password("ann".to_owned(), Password::new("secret".into())));
     let config = Config { credentials, ..client_driver::config(TlsPolicy::Required) };
     let messages = || vec![message(&["b@example.org"], b"x\r\n", Body::SevenBit)];
     let (_, server) = send(Service::Submission, Tls::Offered, config.clone(), messages(), 100);
@@ -379,7 +379,7 @@ fn a_host_that_refuses_in_its_greeting_is_left_with_quit() {
 
 #[test]
 fn a_password_is_not_sent_in_the_plain_although_the_host_asks_for_it() {
-    let credentials = Some(("ann".to_owned(), Password::new("secret".into())));
+    let credentials = Some(Credentials::Password("ann".to_owned(), Password::new("secret".into())));
     for (peer_is_loopback, expected) in [(false, "QUIT\r\n"), (true, "AUTH PLAIN AGFubgBzZWNyZXQ=\r\n")] {
         let tls = TlsPolicy::Opportunistic;
         let config = Config { credentials: credentials.clone(), peer_is_loopback, ..client_driver::config(tls) };
@@ -390,7 +390,7 @@ fn a_password_is_not_sent_in_the_plain_although_the_host_asks_for_it() {
 
 #[test]
 fn a_host_that_takes_no_auth_plain_is_given_user_name_and_password_one_by_one() {
-    let credentials = Some(("ann".to_owned(), Password::new("secret".into())));
+    let credentials = Some(Credentials::Password("ann".to_owned(), Password::new("secret".into())));
     let config = Config { credentials, peer_is_loopback: true, ..client_driver::config(TlsPolicy::Never) };
     let turns = ["220 x\r\n", "250-x\r\n250 AUTH XOAUTH2 LOGIN\r\n", "334 VXNlcm5hbWU6\r\n", "334 UGFzc3dvcmQ6\r\n"];
     let expected = ["EHLO client.example.net\r\n", "AUTH LOGIN\r\n", "YW5u\r\n", "c2VjcmV0\r\n"];
@@ -404,4 +404,22 @@ fn a_host_that_takes_no_auth_plain_is_given_user_name_and_password_one_by_one() 
         };
         assert_eq!(failed, kind, "{last}");
     }
+}
+
+#[test]
+fn a_token_goes_only_to_a_safe_host_that_offers_xoauth2() {
+    let client = |peer_is_loopback| {
+        let credentials = Some(Credentials::Token("ann".to_owned(), Password::new("t".into())));
+        let config = Config { credentials, peer_is_loopback, ..client_driver::config(TlsPolicy::Never) };
+        ClientDriver::new(config, Vec::new(), 100)
+    };
+    let offer = "250-x\r\n250 AUTH LOGIN XOAUTH2\r\n";
+    assert_eq!(against(&mut client(false), &["220 x\r\n", offer])[1], "QUIT\r\n");
+    assert_eq!(against(&mut client(true), &["220 x\r\n", "250-x\r\n250 AUTH PLAIN LOGIN\r\n"])[1], "QUIT\r\n");
+
+    let mut refused = client(true);
+    let said = against(&mut refused, &["220 x\r\n", offer, "334 \r\n", "334 e30=\r\n", "535 no\r\n"]);
+    assert_eq!(said[1..], ["AUTH XOAUTH2\r\n", "dXNlcj1hbm4BYXV0aD1CZWFyZXIgdAEB\r\n", "\r\n", "QUIT\r\n"]);
+    let Some(CloseReason::Failed(outcome)) = refused.closed else { panic!() };
+    assert_eq!(codes(&[*outcome])[0].0, 'l');
 }

@@ -1,6 +1,7 @@
 //! What the table says about one setting, and how its values are checked and shown.
 
 use super::Values;
+use crate::directory::routing::OauthClient;
 use crate::limits::settings::{EXCERPT_BYTES_MAX, ITEM_BYTES_MAX};
 use mail_api::admin::{SECRET_MASK, masked_rule};
 
@@ -112,10 +113,11 @@ impl Definition {
     /// An item without its secret.
     pub fn masked(&self, item: &str) -> String {
         match self.kind {
-            Kind::Secret | Kind::Login => SECRET_MASK.to_owned(),
+            Kind::Secret => SECRET_MASK.to_owned(),
+            Kind::Login => login_mask(item),
             Kind::HostLogins => {
                 let host = item.split_once('=').map(|(host, _)| host).filter(|host| !host.contains('\n'));
-                format!("{}={SECRET_MASK}", host.unwrap_or_default())
+                format!("{}={}", host.unwrap_or_default(), login_mask(item))
             }
             Kind::Zones => match super::parse::public_zone(item) {
                 public if public == item => item.to_owned(),
@@ -152,4 +154,9 @@ pub(super) fn excerpt(mut items: Vec<String>) -> Vec<String> {
         items.push(format!("and {rest} more"));
     }
     items
+}
+
+/// Says whether a login has an OAuth client, and nothing else.
+fn login_mask(item: &str) -> String {
+    if item.lines().count() > 2 { OauthClient::masked_login() } else { SECRET_MASK.to_owned() }
 }

@@ -4,6 +4,7 @@ pub use crate::host_port::{HostPort, host_port, hostname};
 pub use model::directory::zones::parse_name as zone;
 
 use super::AlertTo;
+use crate::directory::routing::OauthClient;
 use crate::directory::{local_domain, normalise_new_address};
 use crate::limits::MESSAGE_BYTES_MAX;
 use crate::limits::settings::{GREETING_DELAY_SECONDS_MAX, MESSAGE_BYTES_MIN};
@@ -18,8 +19,8 @@ use protocols::sasl::Password;
 use std::net::IpAddr;
 use std::time::Duration;
 
-/// A user name and its password.
-pub type Login = (String, Password);
+/// A user name and its password, which is the secret of the OAuth client if there is one.
+pub type Login = ((String, Password), Option<OauthClient>);
 
 pub(super) fn number(text: &str) -> Result<u32, String> {
     text.parse().map_err(|_| "expected a whole number".to_owned())
@@ -117,8 +118,9 @@ pub(super) fn from_check(text: &str) -> Result<(), String> {
 
 pub(super) fn login(text: &str) -> Result<Login, String> {
     match text.split('\n').collect::<Vec<_>>()[..] {
-        [user, password] if !user.is_empty() && !password.is_empty() => {
-            Ok((user.to_owned(), Password::new(password.to_owned())))
+        [user, password, ref oauth @ ..] if !user.is_empty() && !password.is_empty() && oauth.len() <= 1 => {
+            let oauth = oauth.first().map(|line| line.parse()).transpose()?;
+            Ok(((user.to_owned(), Password::new(password.to_owned())), oauth))
         }
         _ => Err("expected two lines, user name and password".to_owned()),
     }

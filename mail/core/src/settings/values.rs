@@ -163,11 +163,19 @@ impl Values {
     }
 
     fn with_routing(self) -> Values {
+        let set_login = |relay: &mut Relay, login: Option<&Login>| {
+            relay.login = login.map(|(credentials, _)| credentials.clone());
+            relay.oauth = login.and_then(|(_, oauth)| oauth.clone()).map(Box::new);
+        };
         let mut rules = self.rules.clone();
         for relay in rules.iter_mut().filter_map(Rule::relay_mut) {
-            relay.login = self.route_logins.iter().rfind(|(host, _)| relay.is_at(host)).map(|(_, login)| login.clone());
+            let login = self.route_logins.iter().rfind(|(host, _)| relay.is_at(host)).map(|(_, login)| login);
+            set_login(relay, login);
         }
-        let relay = self.relay.clone().map(|address| Relay { login: self.relay_login.clone(), ..Relay::new(address) });
+        let mut relay = self.relay.clone().map(Relay::new);
+        if let Some(relay) = &mut relay {
+            set_login(relay, self.relay_login.as_ref());
+        }
         let routing = Routing::new(rules, relay, self.default_domain.clone()).with_options(self.relay_options.clone());
         Values { routing: Arc::new(routing), ..self }
     }

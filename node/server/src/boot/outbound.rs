@@ -12,6 +12,7 @@ use crate::outbound::queue::Queue;
 use crate::outbound::queue::connection::Connector;
 use crate::outbound::queue::hosts::Hosts;
 use crate::outbound::queue::idle::IdleSessions;
+use crate::outbound::queue::logins::Logins;
 use crate::outbound::queue::route::Router;
 use crate::outbound::queue::sender::Sender;
 use crate::outbound::queue::sts::Policies;
@@ -53,6 +54,7 @@ pub async fn prepare(
     let (hostname, sources) = (config.hostname.clone(), config.source_addresses.clone());
     let shares = Shares::new(services.directory.clone(), services.cluster.clone()).coming_from(&sources);
     let connector = Connector::new(&own_ports, authorities.clone()).map_err(not_started)?.coming_from(&sources);
+    let logins = Logins::new(dns.clone(), authorities.clone()).map_err(not_started)?;
     let (hosts, idle, counts) = (Hosts::default(), IdleSessions::default(), services.reports.counts.clone());
     let outside = services.settings.derived({
         let (shares, policies, directory) = (shares.clone(), policies.clone(), services.directory.clone());
@@ -63,6 +65,7 @@ pub async fn prepare(
             Arc::new(Sender {
                 router: Router::new(dns.clone(), &hostname, MX_PORT).among(names).coming_from(&sources),
                 connector: connector.clone(),
+                logins: logins.clone(),
                 hostname: hostname.clone(),
                 hosts: hosts.clone(),
                 shares: shares.clone(),

@@ -2,6 +2,7 @@
 
 use super::{ConfigError, Token, parse};
 use crate::text_file::{self, Text};
+use mail::directory::routing::OauthClient;
 use std::io;
 use std::path::PathBuf;
 
@@ -26,10 +27,15 @@ pub fn token_in(path: PathBuf) -> Result<Token, ConfigError> {
 /// What was expected, without the text.
 pub fn login_item(text: &Text) -> Result<String, String> {
     let lines = text.secret_lines().collect::<io::Result<Vec<_>>>().map_err(|error| error.to_string())?;
+    let are_comments = |count: usize| lines.iter().take(count).all(|line| line.starts_with('#'));
+    let is_oauth = |line: &str| line.split_whitespace().next() == Some(OauthClient::KEYWORD);
     match lines.as_slice() {
         // Comments come first, because a password may begin with their sign.
-        [comments @ .., user, password] if comments.iter().all(|line| line.starts_with('#')) => {
+        [comments @ .., user, password] if are_comments(comments.len()) => {
             Ok(format!("{}\n{}", user.trim(), password.trim_end()))
+        }
+        [comments @ .., user, secret, oauth] if are_comments(comments.len()) && is_oauth(oauth) => {
+            Ok(format!("{}\n{}\n{}", user.trim(), secret.trim_end(), oauth.trim()))
         }
         _ => Err(format!("expected two lines, user name and password, but found {}", lines.len())),
     }
@@ -51,6 +57,8 @@ mod tests {
             let login = read(file(bytes).to_path_buf(), login_item).unwrap();
             assert_eq!(login, "ann\n#sé cret");
         }
+        let oauth = read(file("# relay\nann\nsecret\noauth example.org 1 \n").to_path_buf(), login_item).unwrap();
+        assert_eq!(oauth, "ann\nsecret\noauth example.org 1");
         let error = |bytes: &[u8]| read(file(bytes).to_path_buf(), login_item).unwrap_err().to_string();
         assert!(error(b"ann\ns\xe9cret").contains("line 2 is not UTF-8"));
         assert!(error(b"host\nann\nsecret").contains("found 3"));

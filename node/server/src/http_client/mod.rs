@@ -11,6 +11,7 @@ mod foreign;
 mod login;
 mod request;
 mod text;
+mod token;
 mod webhook;
 mod webhook_format;
 
@@ -18,4 +19,5 @@ pub use destination::{Destinations, NoAddress};
 pub use foreign::{Failure, Foreign};
 pub use login::{Answer, Login, NoAnswer, Question};
 pub use request::{Response, authorities, connect, exchange, send, tls, tls_trusting, with_advice};
+pub use token::{NoToken, Token};
 pub use webhook::Webhook;

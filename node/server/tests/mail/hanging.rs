@@ -192,6 +192,7 @@ async fn send_to<F: Future<Output = ()> + Send + 'static>(
         tls: TlsPolicy::Never,
         demand: &Demand::Opportunistic,
         relay: None,
+        credentials: None,
         deadline: Instant::now() + DESTINATION_TIMEOUT,
     };
     converse(&Connector::new(&[], RootCertStore::empty()).unwrap(), Box::new(ours), introduction, Purpose::Send(parcel))

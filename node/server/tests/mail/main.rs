@@ -32,6 +32,7 @@ mod providers;
 mod quota;
 mod recipients;
 mod records;
+mod relay_logins;
 mod reports;
 mod requiretls;
 mod routed_sessions;

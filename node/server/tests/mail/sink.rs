@@ -12,6 +12,8 @@ use tokio_rustls::TlsAcceptor;
 /// What the host does. Lists are used up one by one; then it says yes.
 #[derive(Default)]
 pub struct Script {
+    /// Replies to AUTH.
+    pub login: VecDeque<&'static str>,
     /// Replies to RCPT.
     pub recipient: VecDeque<&'static str>,
     /// Replies to the final dot; `drop` closes the connection without one.
@@ -200,7 +202,11 @@ impl Host {
                 return self.start_tls(stream.into_inner()).await;
             } else if verb.starts_with("AUTH") {
                 line.trim().clone_into(&mut login);
-                "235 welcome".to_owned()
+                if verb == "AUTH XOAUTH2" {
+                    stream.write_all(b"334 \r\n").await?;
+                    stream.read_line(&mut login).await?;
+                }
+                self.script.lock().login.pop_front().unwrap_or("235 welcome").to_owned()
             } else if let Some(reply) = second.filter(|_| verb.starts_with("MAIL") && !sender.is_empty()) {
                 reply.to_owned()
             } else if let Some(reply) = verb.starts_with("MAIL").then(|| refusal(Step::Mail(&line))).flatten() {

@@ -28,6 +28,7 @@ use node_server::outbound::queue::Queue;
 use node_server::outbound::queue::connection::Connector;
 use node_server::outbound::queue::hosts::Hosts;
 use node_server::outbound::queue::idle::IdleSessions;
+use node_server::outbound::queue::logins::Logins;
 use node_server::outbound::queue::route::Router;
 use node_server::outbound::queue::sender::Sender;
 use node_server::outbound::queue::sts::Policies;
@@ -104,6 +105,8 @@ pub struct Plan {
     pub enforces: bool,
     /// User name and password for the relay, and for the hosts of `from:` rules.
     pub login: Option<(&'static str, &'static str)>,
+    /// The third line of the relay's login.
+    pub oauth: Option<String>,
     /// Content filters, as `--milter` names them.
     pub filters: Vec<String>,
     /// DNS lists that refuse or count points, and that allow.
@@ -153,6 +156,7 @@ impl Plan {
             thresholds: None,
             greeting_delay: Duration::ZERO,
             login: None,
+            oauth: None,
             policies: None,
             anchors: None,
             authorities: Arc::new(RootCertStore::empty()),
@@ -174,7 +178,8 @@ impl Plan {
         };
         let rules = self.routes.iter().map(rule).collect();
         let named = |at: SocketAddr| self.relay_name.map_or(at.to_string(), |name| format!("{name}:{}", at.port()));
-        let relay = self.relay.map(|relay| Relay { login, ..Relay::new(named(relay).parse().unwrap()) });
+        let oauth = self.oauth.as_ref().map(|line| Box::new(line.parse().unwrap()));
+        let relay = self.relay.map(|relay| Relay { login, oauth, ..Relay::new(named(relay).parse().unwrap()) });
         Routing::new(rules, relay, None)
     }
 }
@@ -245,6 +250,7 @@ impl World {
         let policies = plan.policies.map(|port| policies(port, dns.clone(), plan.authorities.clone()));
         let shares = Shares::new(self.directory.clone(), self.cluster.clone());
         let outside: Arc<dyn mail::queue::Outside> = Arc::new(Sender {
+            logins: Logins::new(dns.clone(), plan.authorities.clone()).unwrap(),
             router: Router::new(dns, "node.example.org", plan.port)
                 .among(vec![OTHER_NODE.to_owned()].into())
                 .coming_from(&plan.sources),

@@ -3,7 +3,7 @@
 use super::questions::ask;
 use crate::cli::password;
 use clap::Args;
-use mail::directory::routing::Provider;
+use mail::directory::routing::{OauthClient, Provider};
 use mail::host_port::{HostPort, hostname, relay_host};
 use mail::settings::Values;
 use mail_api::admin::SettingTexts;
@@ -74,7 +74,28 @@ fn ask_for_login(relay: &HostPort) -> io::Result<Option<String>> {
     if user.is_empty() {
         return Ok(None);
     }
-    Ok(Some(format!("{user}\n{}", password::existing("Its password: ")?)))
+
+    let takes_token = Provider::at(&relay.host).is_some_and(|provider| provider.takes_token);
+    let oauth = if takes_token { ask_for_oauth()? } else { None };
+    Ok(Some(match oauth {
+        Some(line) => format!("{user}\n{}\n{line}", password::existing("Its client secret: ")?),
+        None => format!("{user}\n{}", password::existing("Its password: ")?),
+    }))
+}
+
+/// The third line of the login.
+fn ask_for_oauth() -> io::Result<Option<String>> {
+    let question = "Tenant of the OAuth application; none to log in with a password";
+    let tenant = ask(question, "--relay-login", "", |text| match text {
+        "" => Ok(None),
+        tenant => hostname(tenant).map(Some).map_err(|_| "expected the tenant's id or domain".to_owned()),
+    })?;
+    let Some(tenant) = tenant else { return Ok(None) };
+
+    ask("Its client id", "--relay-login", "", |id| {
+        let line = format!("{} {tenant} {id}", OauthClient::KEYWORD);
+        line.parse::<OauthClient>().map(|_| Some(line)).map_err(|_| "expected the application's id".to_owned())
+    })
 }
 
 fn ask_for_spf(relay: &HostPort) -> io::Result<Option<String>> {

@@ -1,6 +1,6 @@
 //! Where a route sends mail.
 
-use super::Provider;
+use super::{OauthClient, Provider};
 use crate::host_port::{HostPort, relay_host};
 use crate::limits::settings::SOCKET_PATH_BYTES_MAX;
 use protocols::sasl::Password;
@@ -30,6 +30,8 @@ pub struct Relay {
     pub lmtp: bool,
     /// User name and password, when it wants them.
     pub login: Option<(String, Password)>,
+    /// With it, the password is this client's secret, and the relay gets a token instead.
+    pub oauth: Option<Box<OauthClient>>,
     /// The service that it belongs to, if its rules are known.
     pub provider: Option<&'static Provider>,
 }
@@ -49,7 +51,8 @@ const SUBMISSIONS_PORT: u16 = 465;
 impl Relay {
     /// One without a password that speaks SMTP.
     pub fn new(address: HostPort) -> Relay {
-        Relay { provider: Provider::at(&address.host), address: Endpoint::Tcp(address), lmtp: false, login: None }
+        let provider = Provider::at(&address.host);
+        Relay { provider, address: Endpoint::Tcp(address), lmtp: false, login: None, oauth: None }
     }
 
     /// Whether it sends mail for customers, as far as can be known.
@@ -109,7 +112,7 @@ impl FromStr for Relay {
         };
         Ok(match address {
             Endpoint::Tcp(address) if bare.is_none() => Relay::new(address),
-            address => Relay { address, lmtp: true, login: None, provider: None },
+            address => Relay { address, lmtp: true, login: None, oauth: None, provider: None },
         })
     }
 }

@@ -3,6 +3,7 @@
 mod archive;
 mod hop;
 mod names;
+mod oauth;
 mod pattern;
 mod provider;
 mod relays;
@@ -12,6 +13,7 @@ mod table;
 pub use archive::sole_account;
 pub use hop::{Endpoint, Hop, Relay, relay_name};
 pub(super) use names::Renamed;
+pub use oauth::OauthClient;
 pub use pattern::Pattern;
 pub use provider::{Authors, PROVIDERS, Provider};
 pub use relays::{RelayOptions, RelaySpf, Signing};

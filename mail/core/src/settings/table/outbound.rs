@@ -39,8 +39,8 @@ pub(super) const SETTINGS: &[Definition] = &[
         kind: Kind::Login,
         value_name: "FILE",
         default: None,
-        help: "File with the relay's user name and password on two lines; requires TLS with a valid certificate, \
-            except on loopback",
+        help: "File with the relay's user name and password on two lines, and for Microsoft 365 \"oauth TENANT \
+            CLIENT-ID\" on a third; requires TLS with a valid certificate, except on loopback",
         read: |all, text| parse::login(text).map(|value| all.relay_login = Some(value)),
     },
     Definition {

@@ -1,6 +1,6 @@
 //! Finds the changes of settings that nodes of earlier releases would ignore, and so bounce or misroute mail. Pure.
 
-use mail::directory::routing::Rule;
+use mail::directory::routing::{OauthClient, Rule};
 use mail_api::admin::SettingChange;
 use model::Feature;
 
@@ -32,6 +32,10 @@ fn needed(name: &str, item: &str) -> Option<(Feature, String)> {
         "dnsbl" if item.contains(':') || item.contains("=-") => {
             Some((Feature::RelayRules, "choosing codes or negative points in dnsbl".to_owned()))
         }
+        // Earlier releases cannot read its third line.
+        "relay-login" | "route-login" if item.ends_with(&OauthClient::masked_login()) => {
+            Some((Feature::EndingAccess, format!("using OAuth in {name}")))
+        }
         _ if SINCE_FORMAT_19.contains(&name) => Some((Feature::SickNodes, format!("setting {name}"))),
         _ if SINCE_FORMAT_20.contains(&name) => Some((Feature::RelayRules, format!("setting {name}"))),
         _ => None,
@@ -50,6 +54,14 @@ mod tests {
         let added = added.split_whitespace().map(str::to_owned).collect();
         let change = SettingChange { name: name.to_owned(), removed: Vec::new(), added };
         latest_needed(&[change]).map(|(feature, _)| feature.since())
+    }
+
+    #[test]
+    fn only_a_login_with_oauth_needs_a_format() {
+        for (name, login) in [("relay-login", "ann\npw"), ("route-login", "a.test:25=ann\npw")] {
+            let needed = |item: &str| format_of(name, &mail::settings::find(name).unwrap().masked(item));
+            assert_eq!([needed(login), needed(&format!("{login}\noauth a.test 1"))], [None, Some(21)]);
+        }
     }
 
     #[test]

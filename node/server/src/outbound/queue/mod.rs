@@ -9,6 +9,7 @@ pub mod connection;
 mod deferrals;
 pub mod hosts;
 pub mod idle;
+pub mod logins;
 pub mod probe;
 mod refusals;
 pub mod route;

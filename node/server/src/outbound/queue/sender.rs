@@ -7,6 +7,7 @@ use super::connection::{Connector, Peer, Stream, connect_unix};
 use super::deferrals::{defer_for_relay, name_failed_handshake};
 use super::hosts::{Hosts, Place};
 use super::idle::IdleSessions;
+use super::logins::Logins;
 use super::refusals::{count_at_exchanges, count_at_relay};
 use super::route::{NextHost, Router, no_records};
 use super::sessions::Sessions;
@@ -45,6 +46,8 @@ pub struct Sender {
     pub router: Router,
     /// Connects to them.
     pub connector: Connector,
+    /// Has the credentials for relays.
+    pub logins: Logins,
     /// This node's name for EHLO.
     pub hostname: String,
     /// Which hosts are busy or silent.
@@ -366,6 +369,12 @@ impl Sender {
         errand: Errand<'_>,
         (demand, tls): (&Demand, TlsPolicy),
     ) -> Result<(Conversation, Option<IpAddr>), Obstacle> {
+        let relay = errand.hop.relay.as_ref();
+        let credentials = match relay {
+            Some(relay) => self.logins.credentials(relay).boxed().await?,
+            None => None,
+        };
+
         let (stream, own_address, tls) = match address {
             Peer::Unix(path) => {
                 let stream: Box<dyn Stream> = Box::new(connect_unix(path).await?);
@@ -375,9 +384,12 @@ impl Sender {
                 let stream = self.connector.connect(*address, &host.name, &errand.hop.domain).await?;
                 let own_address = stream.local_addr().ok().map(|address| address.ip());
                 let stream: Box<dyn Stream> = Box::new(stream);
-                if errand.hop.relay.as_ref().and_then(Relay::implicit_tls_port).is_some() {
+                if relay.and_then(Relay::implicit_tls_port).is_some() {
                     let secured = self.connector.start_tls(&host.name, *address, stream, demand).boxed().await;
-                    let failed = |fault| Obstacle::later(4, 1, format!("TLS with {}: {fault}", host.name));
+                    let failed = |fault| {
+                        let text = format!("TLS with {}: {fault}", host.name);
+                        if *demand == Demand::Relay { demand.unmet(None, &text) } else { Obstacle::later(4, 1, text) }
+                    };
                     (secured.map_err(failed)?.stream, own_address, TlsPolicy::Active)
                 } else {
                     (stream, own_address, tls)
@@ -390,10 +402,17 @@ impl Sender {
             address: address.clone(),
             tls,
             demand,
-            relay: errand.hop.relay.as_ref(),
+            relay,
+            credentials,
             deadline: errand.deadline,
         };
-        Ok((converse(&self.connector, stream, introduction, errand.purpose).boxed().await, own_address))
+        let conversation = converse(&self.connector, stream, introduction, errand.purpose).boxed().await;
+
+        let oauth = relay.and_then(|relay| relay.oauth.as_deref());
+        if let Some(client) = oauth.filter(|_| failed_at(Stage::Auth, &conversation)) {
+            self.logins.forget(client).await;
+        }
+        Ok((conversation, own_address))
     }
 }
 
@@ -447,8 +466,12 @@ async fn waives_tls(parcel: &Parcel) -> bool {
 }
 
 fn tls_failed(conversation: &Conversation) -> bool {
-    let at_tls = |outcome: &Outcome| report(outcome).is_some_and(|(_, report)| report.stage == Stage::StartTls);
-    conversation.outcomes.iter().all(at_tls)
+    failed_at(Stage::StartTls, conversation)
+}
+
+fn failed_at(stage: Stage, conversation: &Conversation) -> bool {
+    let is_there = |outcome: &Outcome| report(outcome).is_some_and(|(_, report)| report.stage == stage);
+    conversation.outcomes.iter().all(is_there)
 }
 
 fn report(outcome: &Outcome) -> Option<(Verdict, &Report)> {

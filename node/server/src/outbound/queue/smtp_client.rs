@@ -11,7 +11,9 @@ use mail::directory::routing::Relay;
 use mail::queue::parcel::{Content, Parcel};
 use protocols::address::Address;
 use protocols::limits::smtp::CLIENT_QUIT_TIMEOUT;
-use protocols::smtp::client::{Client, CloseReason, Config, Event, Message, Outcome, Report, Stage, TlsPolicy};
+use protocols::smtp::client::{
+    Client, CloseReason, Config, Credentials, Event, Message, Outcome, Report, Stage, TlsPolicy,
+};
 use protocols::smtp::{EnhancedCode, Reply};
 use std::io;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
@@ -89,8 +91,10 @@ pub struct Introduction<'a> {
     pub tls: TlsPolicy,
     /// What certificate the host must show.
     pub demand: &'a Demand,
-    /// The relay that it is, if it is one: what it speaks, and the login for it.
+    /// The relay that it is, if it is one.
     pub relay: Option<&'a Relay>,
+    /// For that relay.
+    pub credentials: Option<Credentials>,
     /// When it must be over, but for the reply to a message whose end was sent.
     pub deadline: Instant,
 }
@@ -107,7 +111,7 @@ pub async fn converse(
         lmtp: introduction.relay.is_some_and(|relay| relay.lmtp),
         tls: introduction.tls,
         peer_is_loopback: introduction.address.is_local(),
-        credentials: introduction.relay.and_then(|relay| relay.login.clone()),
+        credentials: introduction.credentials,
     });
     let Introduction { host, address, demand, relay, deadline, .. } = introduction;
     let link = Link { connector: Some(connector), stream: Some(stream), host, address, demand, relay, fault: None };

@@ -18,6 +18,7 @@ pub(super) struct Extensions {
     pub(super) deliver_by: Option<u32>,
     pub(super) auth_plain: bool,
     pub(super) auth_login: bool,
+    pub(super) auth_xoauth2: bool,
 }
 
 impl Extensions {
@@ -49,6 +50,7 @@ impl Extensions {
                     for name in words {
                         extensions.auth_plain |= name.eq_ignore_ascii_case("PLAIN");
                         extensions.auth_login |= name.eq_ignore_ascii_case("LOGIN");
+                        extensions.auth_xoauth2 |= name.eq_ignore_ascii_case("XOAUTH2");
                     }
                 }
                 _ => {}

@@ -2,7 +2,7 @@
 
 use super::super::reply::{EnhancedCode, Reply};
 use super::extensions::Extensions;
-use super::{Client, Event, Mode, Outcome, Stage, TlsPolicy};
+use super::{Client, Credentials, Event, Mode, Outcome, Stage, TlsPolicy};
 use protocols_base::sasl::{client, wire};
 use zeroize::Zeroizing;
 
@@ -76,19 +76,27 @@ impl Client {
             let enhanced = EnhancedCode::new(4, 7, 4);
             return self.leave(Outcome::broken(Stage::StartTls, enhanced, "The remote server refused STARTTLS"));
         }
-        let Some((username, password)) = &self.config.credentials else { return self.become_ready() };
+        let Some(credentials) = &self.config.credentials else { return self.become_ready() };
         // RFC 4954 section 4: a readable password is not sent in the plain.
         let is_safe = self.tls_active || self.config.peer_is_loopback;
-        let (line, answers) = if is_safe && self.extensions.auth_plain {
-            (format!("AUTH PLAIN {}", wire::encode(&client::plain(username, password))), Vec::new())
-        } else if is_safe && self.extensions.auth_login {
+        let (line, answers) = match credentials {
+            Credentials::Password(username, password) if is_safe && self.extensions.auth_plain => {
+                (format!("AUTH PLAIN {}", wire::encode(&client::plain(username, password))), Vec::new())
+            }
             // Without a standard (draft-murchison-sasl-login): the host asks for the user name, then for the password.
-            let answers = [password.as_bytes(), username.as_bytes()];
-            ("AUTH LOGIN".to_owned(), answers.map(|answer| Zeroizing::new(wire::encode(answer))).into())
-        } else {
-            let enhanced = EnhancedCode::new(4, 7, 0);
-            let text = "The relay does not offer AUTH PLAIN or LOGIN over a secure connection";
-            return self.leave(Outcome::broken(Stage::Auth, enhanced, text));
+            Credentials::Password(username, password) if is_safe && self.extensions.auth_login => {
+                let answers = [password.as_bytes(), username.as_bytes()];
+                ("AUTH LOGIN".to_owned(), answers.map(|answer| Zeroizing::new(wire::encode(answer))).into())
+            }
+            // A token is too long for a command line (RFC 4954 section 4). A second challenge describes a failure,
+            // and the refusal follows an empty answer.
+            Credentials::Token(username, token) if is_safe && self.extensions.auth_xoauth2 => {
+                let message = Zeroizing::new(format!("user={username}\x01auth=Bearer {}\x01\x01", token.as_str()));
+                let answers = [String::new(), wire::encode(message.as_bytes())];
+                ("AUTH XOAUTH2".to_owned(), answers.map(Zeroizing::new).into())
+            }
+            Credentials::Password(..) => return self.leave(not_offered("PLAIN or LOGIN")),
+            Credentials::Token(..) => return self.leave(not_offered("XOAUTH2")),
         };
         self.command(&line);
         self.mode = Mode::Auth(answers);
@@ -104,4 +112,9 @@ impl Client {
         self.fail(outcome);
         self.command("QUIT");
     }
+}
+
+fn not_offered(mechanisms: &str) -> Outcome {
+    let text = format!("The relay does not offer AUTH {mechanisms} over a secure connection");
+    Outcome::broken(Stage::Auth, EnhancedCode::new(4, 7, 0), text)
 }

@@ -54,8 +54,17 @@ pub struct Config {
     pub tls: TlsPolicy,
     /// Whether the host is this machine, so that a readable password is safe without TLS.
     pub peer_is_loopback: bool,
-    /// User name and password for AUTH, when a relay needs them.
-    pub credentials: Option<(String, Password)>,
+    /// For AUTH, when a relay needs it.
+    pub credentials: Option<Credentials>,
+}
+
+/// A user name, and what proves it.
+#[derive(Debug, Clone)]
+pub enum Credentials {
+    /// For PLAIN or LOGIN.
+    Password(String, Password),
+    /// An OAuth access token, for XOAUTH2.
+    Token(String, Password),
 }
 
 /// One message to send: its envelope and what must be known of its content beforehand.
@@ -257,7 +266,7 @@ impl Client {
 
     /// Whether the host offers a login that this client could use. Known once [`Event::Ready`] came.
     pub fn offers_login(&self) -> bool {
-        self.extensions.auth_plain || self.extensions.auth_login
+        self.extensions.auth_plain || self.extensions.auth_login || self.extensions.auth_xoauth2
     }
 
     /// Whether the host offers DSN: it gets RET, ENVID, NOTIFY and ORCPT, and reports success itself when asked to

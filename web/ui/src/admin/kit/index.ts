@@ -32,6 +32,7 @@ export { default as FormDialog } from "./FormDialog.svelte";
 export { default as JoinCommand } from "./JoinCommand.svelte";
 export { default as Loaded } from "./Loaded.svelte";
 export { default as Notice } from "./Notice.svelte";
+export { default as OauthFields } from "./OauthFields.svelte";
 export { default as Page } from "./Page.svelte";
 export { default as Pager } from "./Pager.svelte";
 export { default as Progress } from "./Progress.svelte";

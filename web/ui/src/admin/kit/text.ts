@@ -72,6 +72,12 @@ export const t = texts({
     "Install the same release on the new machine and run:",
     "Installieren Sie dieselbe Version auf dem neuen Rechner und starten Sie dort:",
   ],
+  oauthTenant: ["OAuth tenant", "OAuth-Mandant"],
+  oauthClient: ["OAuth client ID", "OAuth-Client-ID"],
+  oauthHint: [
+    "Only for Microsoft 365. The password is then the application’s client secret.",
+    "Nur für Microsoft 365. Das Passwort ist dann der geheime Clientschlüssel der Anwendung.",
+  ],
   joinValid: [
     "The token admits one node and is valid for {time}. The new node must reach {address} by UDP.",
     "Das Token lässt einen Knoten zu und gilt {time}. Der neue Knoten muss {address} per UDP erreichen.",
@@ -82,7 +88,8 @@ export const t = texts({
 export const dns = texts({
   provider: ["DNS provider", "DNS-Anbieter"],
   plain: ["Cloudflare, GoDaddy, IONOS, others", "Cloudflare, GoDaddy, IONOS, andere"],
-  dotted: ["Hetzner, OVH", "Hetzner, OVH"],
+  dotted: ["OVH", "OVH"],
+  quoted: ["Hetzner", "Hetzner"],
   zone: ["Route 53, Google Cloud DNS", "Route 53, Google Cloud DNS"],
   relative: [
     "“Host” is relative to {domain}. In any other zone, start from the full name.",

@@ -2,7 +2,7 @@
 <script lang="ts">
   import { untrack } from "svelte";
   import { VERBATIM } from "../forms";
-  import { Checkbox, TextField, type Schema } from "../kit";
+  import { Checkbox, OauthFields, TextField, type Schema } from "../kit";
   import ChangeDialog from "./ChangeDialog.svelte";
   import { describe } from "./descriptions";
   import { t } from "./text";
@@ -11,7 +11,7 @@
   const { name, cluster, is_list, overrides } = untrack(() => setting);
   const { title, help } = untrack(() => describe(setting));
   const stored = $state(cluster.map((item) => ({ item, isRemoved: false })));
-  const login = $state({ host: "", user: "", password: "" });
+  const login = $state({ host: "", user: "", password: "", oauth: "" });
   const required = $derived(Object.values(login).some(Boolean));
   const items = $derived.by(() => {
     const kept = stored.filter(({ isRemoved }) => !isRemoved).map(({ item }) => item);
@@ -19,7 +19,7 @@
     const prefix = is_list ? `${login.host.trim()}=` : "";
     return [
       ...kept.filter((item) => !item.startsWith(prefix)),
-      `${prefix}${login.user.trim()}\n${login.password}`,
+      `${prefix}${login.user.trim()}\n${login.password}${login.oauth}`,
     ];
   });
 </script>
@@ -41,6 +41,7 @@
     autocomplete="new-password"
     {required}
   />
+  <OauthFields bind:line={login.oauth} />
   {#each stored as entry (entry)}
     <Checkbox
       label={t("removeLogin")}

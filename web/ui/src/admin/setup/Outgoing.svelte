@@ -1,7 +1,7 @@
 <!-- The relay, and consent to checks that contact third parties. -->
 <script lang="ts">
   import { untrack } from "svelte";
-  import { api, Checkbox, Loaded, Notice, resource, SelectField, TextField } from "../kit";
+  import { api, Checkbox, Loaded, Notice, OauthFields, resource, SelectField, TextField } from "../kit";
   import Step from "./Step.svelte";
   import type { Status } from "./steps";
   import { t } from "./text";
@@ -13,6 +13,7 @@
   let spf = $state("");
   let user = $state("");
   let password = $state("");
+  let oauth = $state("");
 
   /** The id of a known provider, or empty for another. */
   let providerId = $state("");
@@ -48,7 +49,7 @@
 
   async function save() {
     const host = usesRelay ? relay.trim() : "";
-    const login = usesRelay && user ? [`${user.trim()}\n${password}`] : [];
+    const login = usesRelay && user ? [`${user.trim()}\n${password}${oauth}`] : [];
     const blank = provider?.address.match(/[A-Z]{2,}/)?.[0];
     if (blank && host.includes(blank)) throw new Error(t("relayBlank", { blank }));
 
@@ -98,7 +99,7 @@
             bind:value={user}
             autocomplete="off"
             autocapitalize="none"
-            required={password !== ""}
+            required={password !== "" || oauth !== ""}
           />
           <TextField
             label={t("relayPassword")}
@@ -107,6 +108,7 @@
             autocomplete="new-password"
             required={user !== ""}
           />
+          {#if providerId === "microsoft365"}<OauthFields bind:line={oauth} />{/if}
           {#if !provider}
             <TextField
               label={t("relaySpf")}
