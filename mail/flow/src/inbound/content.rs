@@ -29,7 +29,8 @@ impl<F: ContentFilter> InboundSession<F> {
         let held = self.relayed.as_ref().map_or(Ok(None), |relayed| relayed.reason_to_hold(spool.results()))?;
         let (scored, quarantine) = self.weigh(spool).await?.unzip();
         let quarantine = quarantine.flatten().or(held);
-        let filtered = self.services.metrics.count(Refusal::Filter, Box::pin(self.pass_filters(spool)).await);
+        let filtered = Box::pin(self.pass_filters(spool)).await;
+        let filtered = self.services.metrics.count(Refusal::Filter, filtered);
         let mut findings =
             filtered.inspect_err(|_| tracing::debug!(target: TRACE, id = %spool.id(), "stopped by a milter"))?;
         if findings.is_discarded {
