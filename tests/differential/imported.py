@@ -1,5 +1,6 @@
 """With `--imported`, nobody sets the cluster up: `import postfix` brings each site from the running judge."""
 
+import json
 import os
 import subprocess
 from dataclasses import replace
@@ -26,6 +27,10 @@ class AfterImport(AgainstPostfix):
         command = self.cluster.nodes[0].command("import", "postfix")
         command += ["--postfix-config", postfix.directory, "--dovecot-config", dovecot.directory / "dovecot.conf"]
         environment = postfix.environment | {"PATH": f"{postfix.root}/usr/sbin:{os.environ['PATH']}"}
+
+        # The judge has parameters for its private directories and for scripts, which the import does not know.
+        dry = subprocess.run([*command, "--dry-run", "--json"], env=environment, capture_output=True, check=False)
+        command += [f"--accept={it['place']}" for it in json.loads(dry.stdout)["lines"] if it["status"] == "unsafe"]
 
         done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
         if done.returncode:

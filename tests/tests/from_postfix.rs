@@ -15,7 +15,8 @@ const YESCRYPT: &str = "$y$j9T$saltsaltsaltsalt$F73YbbNPmMPmqFHGH9qYvJKKOZe/Ulh2
 const ANN: &str = "ann@localhost.localdomain";
 const POSTCONF: &str = include_str!("../../node/src/migration/postfix/tests/system_users.postconf");
 const DOVECONF: &str = include_str!("../../node/src/migration/postfix/tests/system_users.doveconf");
-const MORE: &str = "smtpd_milters = inet:localhost:8891\ntransport_maps = hash:/etc/postfix/transport\n\
+const MORE: &str = "inet_interfaces = all\nsmtpd_milters = inet:localhost:8891\n\
+                    transport_maps = hash:/etc/postfix/transport\n\
                     smtp_sasl_auth_enable = yes\n\
                     smtp_sasl_password_maps = inline:{ [127.0.0.1]:2525=me:hidden-word }\n";
 
@@ -79,6 +80,15 @@ fn a_host_moves_and_a_second_run_follows_its_changes() {
     let dry = said(node.cli(&[&import[..], &["--dry-run"]].concat()));
     assert_eq!(with_status(&dry, "carried"), with_status(&preview, "carried"));
     assert!(!cli("account list").contains(ANN));
+
+    // A filter that ends forbids the switch until it is accepted.
+    write(&root, "postconf", &format!("{POSTCONF}{MORE}content_filter = scan:[127.0.0.1]:10024\n"));
+    let refused = node.cli(&[&import[..], &["--dry-run"]].concat());
+    let report = String::from_utf8(refused.stdout).unwrap();
+    assert!(refused.status.code() == Some(1) && report.contains(r#""verdict": "unsafe""#), "{report}");
+    said(node.cli(&[&import[..], &["--dry-run", "--accept", "content_filter"]].concat()));
+    write(&root, "postconf", &format!("{POSTCONF}{MORE}"));
+
     assert_eq!(with_status(&said(node.cli(&import)), "carried").len(), with_status(&dry, "carried").len());
 
     assert!(Imap::connect(node.address("imap")).unwrap().login("bob@localhost.localdomain", PASSWORD).is_err());
@@ -123,6 +133,8 @@ fn a_host_moves_and_a_second_run_follows_its_changes() {
         format!("account {ANN}, disabled (locked on the old host)"),
         "alias new@localhost.localdomain to bob@localhost.localdomain".to_owned(),
     ];
+    let check = String::from_utf8(node.cli(&[&import[..], &["--check"]].concat()).stdout).unwrap();
+    assert_eq!(with_status(&check, "unsafe"), [format!("{ANN} is locked on the old host, but enabled here")]);
     let dry = said(node.cli(&[&import[..], &["--dry-run", "--no-mail"]].concat()));
     assert_eq!(with_status(&dry, "carried"), changes);
     let report = said(node.cli(&[&import[..], &["--no-mail"]].concat()));

@@ -22,12 +22,13 @@ pub const HELP: &str = "\
 Run it as root on the old host. It reports what carries over and, line by line, what does not.
 Then it compares both servers: where each address leads, and each login's folders. For that,
 Dovecot must be running.
+Where access may get wider, it exits with 1 until --accept names that line.
 Run it again for new mail and the old host's changes; what was changed here stays.
 
 Examples:
   mailnode import postfix --dry-run
   mailnode import postfix
-  mailnode import postfix --check";
+  mailnode import postfix --check --accept content_filter --accept /etc/dovecot/users:7";
 
 const NO_RECORD: &str = "\
 Most of the old host's accounts exist here, but this node has no record of an import. Accounts are matched by \
@@ -52,6 +53,9 @@ pub struct PostfixArguments {
     /// The same for all accounts that were here before, except those with an administrative role
     #[arg(long, add = Destructive)]
     pub merge_all: bool,
+    /// Accept the unsafe lines of the report that begin with this parameter, file or FILE:LINE (repeatable)
+    #[arg(long, value_name = "PLACE", add = Destructive)]
+    pub accept: Vec<String>,
     /// Postfix's configuration directory [default: that of postconf]
     #[arg(long, value_name = "DIRECTORY", conflicts_with = "postconf")]
     pub postfix_config: Option<PathBuf>,
@@ -113,8 +117,9 @@ pub fn run(data: &Path, arguments: &PostfixArguments) -> Result<Exit, Failure> {
     } else if done.is_err() {
         findings.unchecked("the rest, since the run is incomplete");
     }
+    findings.accept(&arguments.accept);
     if arguments.check {
-        findings.lines.retain(|line| line.status == Status::Error);
+        findings.lines.retain(|line| matches!(line.status, Status::Error | Status::Unsafe));
     }
     show(&findings, arguments)?;
     if let Err(stop) = done {
@@ -125,7 +130,7 @@ pub fn run(data: &Path, arguments: &PostfixArguments) -> Result<Exit, Failure> {
     if !arguments.dry_run && !arguments.check && aliases.is_file() {
         crate::migration::aliases::adopt(data, &aliases)?;
     }
-    Ok(if findings.count(Status::Error) == 0 { Exit::Done } else { Exit::Refused })
+    Ok(if findings.obstacles().next().is_none() { Exit::Done } else { Exit::Refused })
 }
 
 fn may_merge_all(arguments: &PostfixArguments) -> io::Result<bool> {

@@ -15,6 +15,9 @@ pub enum ProgramError {
     /// With the last line that it wrote to standard error.
     #[error("{1}")]
     Failed(&'static str, String),
+    /// With the line's number.
+    #[error("line {0} of postmap's output belongs to no key that it was asked for")]
+    Unattributed(usize),
 }
 
 /// `postmap`, with Postfix's configuration directory unless that is the usual one. Postfix need not run.
@@ -46,7 +49,7 @@ pub fn command(program: &str, configuration: Option<&Path>) -> Command {
 impl Postmap {
     /// All keys and values of a table that can be listed.
     pub fn list(&self, table: &str) -> Result<Vec<(String, String)>, ProgramError> {
-        Ok(pairs(&self.run(&["-s", table], Stdio::null())?))
+        entries(&self.run(&["-s", table], Stdio::null())?, |_| true)
     }
 
     /// Those of the keys that a table has, with their values.
@@ -57,7 +60,7 @@ impl Postmap {
             input.rewind().map(|()| input)
         };
         let input = write().map_err(|error| ProgramError::NotRun("postmap", error))?;
-        Ok(pairs(&self.run(&["-q", "-", table], input.into())?))
+        answers(&self.run(&["-q", "-", table], input.into())?, keys)
     }
 
     fn run(&self, arguments: &[&str], input: Stdio) -> Result<String, ProgramError> {
@@ -103,6 +106,28 @@ impl Doveadm {
     }
 }
 
+/// `postmap` answers in the order of the `keys`, and leaves out those that it does not find.
+fn answers(output: &str, keys: &BTreeSet<String>) -> Result<Vec<(String, String)>, ProgramError> {
+    let mut unanswered = keys.iter();
+    entries(output, |key| unanswered.any(|asked| asked.eq_ignore_ascii_case(key)))
+}
+
+/// `KEY<TAB>VALUE` lines. A value from a database may have line breaks, which Postfix takes for white space.
+fn entries(output: &str, mut is_key: impl FnMut(&str) -> bool) -> Result<Vec<(String, String)>, ProgramError> {
+    let mut entries = Vec::<(String, String)>::new();
+    for (number, line) in (1..).zip(output.lines()).filter(|(_, line)| !line.trim().is_empty()) {
+        match (line.split_once('\t').filter(|(key, _)| !key.trim().is_empty()), entries.last_mut()) {
+            (Some((key, value)), _) if is_key(key) => entries.push((key.to_owned(), value.trim().to_owned())),
+            (None, Some((_, value))) => {
+                value.extend((!value.is_empty()).then_some(' '));
+                value.push_str(line.trim());
+            }
+            _ => return Err(ProgramError::Unattributed(number)),
+        }
+    }
+    Ok(entries)
+}
+
 fn pairs(output: &str) -> Vec<(String, String)> {
     let pairs = output.lines().filter_map(|line| line.split_once('\t'));
     pairs.map(|(key, value)| (key.to_owned(), value.trim().to_owned())).collect()
@@ -112,4 +137,23 @@ fn failure(program: &'static str, output: &Output) -> ProgramError {
     let said = String::from_utf8_lossy(&output.stderr);
     let last = said.lines().rfind(|line| !line.trim().is_empty());
     ProgramError::Failed(program, last.map_or_else(|| format!("{program} failed: {}", output.status), str::to_owned))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_line_of_an_answer_belongs_to_a_key() {
+        let keys = BTreeSet::from(["all@x", "ben@x", "team@x"].map(str::to_owned));
+        let expected = [("all@x", "ada@x ben@x cy@x"), ("team@x", "di@x")].map(|(a, b)| (a.to_owned(), b.to_owned()));
+        for end in ["\r\n", "\n", "\n\n\t"] {
+            let output = format!("all@x\tada@x{end}ben@x{end}cy@x\nteam@x\t{end}di@x{end}\n");
+            assert_eq!(answers(&output, &keys).unwrap(), expected, "{end:?}");
+        }
+
+        for output in ["ada@x\n", "all@x\tada@x\ncy@x\tdi@x\n", "team@x\tada@x\nben@x\tcy@x\n"] {
+            assert!(matches!(answers(output, &keys), Err(ProgramError::Unattributed(_))), "{output:?}");
+        }
+    }
 }

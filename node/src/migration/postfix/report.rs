@@ -17,6 +17,8 @@ pub enum Status {
     Kept,
     /// mailnode behaves differently.
     NotCarried,
+    /// As `NotCarried`, and access may get wider or users' rules end. [`Findings::accept`] makes it `NotCarried`.
+    Unsafe,
     /// It cannot be read, or the node refused it.
     Error,
 }
@@ -60,7 +62,7 @@ pub enum Verdict {
     Safe,
     /// No error was found, but something could not be compared.
     Unchecked,
-    /// Mail would be lost or misdirected.
+    /// Mail would be lost or misdirected, or access would get wider.
     Unsafe,
 }
 
@@ -90,9 +92,27 @@ impl Findings {
         }
     }
 
+    /// The operator accepts the unsafe lines of these places. A file stands for all its lines.
+    pub fn accept(&mut self, places: &[String]) {
+        let is_named = |line: &Line| {
+            let file = line.place.rsplit_once(':').filter(|(_, number)| number.parse::<usize>().is_ok());
+            places.iter().any(|place| *place == line.place || file.is_some_and(|(file, _)| file == place))
+        };
+        for line in self.lines.iter_mut().filter(|line| line.status == Status::Unsafe && is_named(line)) {
+            line.status = Status::NotCarried;
+            line.text += " (accepted)";
+        }
+    }
+
+    /// The lines that forbid a switch, errors first.
+    pub fn obstacles(&self) -> impl Iterator<Item = &Line> {
+        let with = |status: Status| self.lines.iter().filter(move |line| line.status == status);
+        with(Status::Error).chain(with(Status::Unsafe))
+    }
+
     /// With its verdict.
     pub fn judged(&self) -> Judged<'_> {
-        let verdict = match (self.count(Status::Error), self.unchecked.len()) {
+        let verdict = match (self.obstacles().count(), self.unchecked.len()) {
             (0, 0) => Verdict::Safe,
             (0, _) => Verdict::Unchecked,
             _ => Verdict::Unsafe,
@@ -108,10 +128,13 @@ impl Findings {
             Verdict::Unsafe => "Not safe to switch. These things first:\n".to_owned(),
         };
 
-        let errors = self.lines.iter().filter(|line| line.status == Status::Error);
-        text.extend(errors.take(ERRORS_NAMED_MAX).map(Line::shown));
-        if let more @ 1.. = self.count(Status::Error).saturating_sub(ERRORS_NAMED_MAX) {
-            let _ = writeln!(text, "  and {more} more, under \"failed\"");
+        text.extend(self.obstacles().take(ERRORS_NAMED_MAX).map(Line::shown));
+        if let more @ 1.. = self.obstacles().count().saturating_sub(ERRORS_NAMED_MAX) {
+            let _ = writeln!(text, "  and {more} more, at the end");
+        }
+        if let Some(Line { place, .. }) = self.obstacles().find(|line| line.status == Status::Unsafe) {
+            let how = format!("name its place, as in: --accept '{place}'");
+            let _ = writeln!(text, "When you have replaced what an \"unsafe\" line names, or can do without it, {how}");
         }
         text.extend(self.unchecked.iter().map(|what| format!("Not compared: {what}.\n")));
         if self.count(Status::NotCarried) + self.count(Status::Kept) > 0 {
@@ -138,6 +161,7 @@ impl Findings {
             (Status::NotNeeded, "not needed"),
             (Status::Kept, "kept as it is here"),
             (Status::NotCarried, "not carried over"),
+            (Status::Unsafe, "unsafe"),
             (Status::Error, "failed"),
         ];
         let mut text = self.opening();

@@ -65,7 +65,7 @@ impl Node {
                     return brought.with_scripts(|done| scripts(&mut node, path, *owner, done, &mut report));
                 }
                 let mut source = open(*store, path, *owner, &unfinished, self.folders.uidl_format.clone())?;
-                let wishes = Wishes { keep_uids: *store == Store::Maildir, below: None };
+                let wishes = Wishes { keep_uids: *store == Store::Maildir, ..Wishes::default() };
                 let intake = Intake::new(node, wishes).with_uses(&self.folders.uses);
                 let intake = if *store == Store::Mbox { intake.following_growth(path) } else { intake };
                 let (copied, done) = intake.named(&address).run_recorded(source.as_mut(), &mut brought);

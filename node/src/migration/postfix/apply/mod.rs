@@ -119,6 +119,9 @@ impl Node {
         let census = (plan.has_mail && mode != Mode::DryRun).then(|| self.count_old_mail(&plan));
         let addresses = OldAddresses::take(&mut plan);
         let Plan { steps, mut findings, .. } = plan;
+        if mode == Mode::Check {
+            self.check_logins(&steps, &mut findings);
+        }
         let steps = if mode == Mode::Check { &[] } else { &steps[..] };
         let mut stages = steps.chunk_by(|left, right| left.change.rank() == right.change.rank());
         let done = withdrawn.and_then(|()| {

@@ -8,14 +8,13 @@ use std::collections::HashSet;
 use std::io::{self, BufRead, BufReader, Write};
 use std::process::{Child, Command, Stdio};
 
-/// A POP3 session would otherwise save ids, move mail out of `new`, read each message, lock out the user, record a
-/// login, or hide messages.
-const POP3_OVERRIDES: [&str; 6] = [
+/// A POP3 session would otherwise save ids, move mail out of `new`, read each message, lock out the user, or hide
+/// messages.
+const POP3_OVERRIDES: [&str; 5] = [
     "pop3_save_uidl=no",
     "pop3_no_flag_updates=yes",
     "pop3_fast_size_lookups=yes",
     "pop3_lock_session=no",
-    "plugin/last_login_dict=",
     "pop3_deleted_flag=",
 ];
 

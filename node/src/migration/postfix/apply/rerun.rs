@@ -1,6 +1,6 @@
 //! What the old host has locked, unlocked or removed since an earlier run.
 
-use super::super::change::{forward_value, targets_value};
+use super::super::change::{Change, forward_value, quota_value, targets_value};
 use super::super::plan::{Plan, Step};
 use super::super::report::{Findings, Status};
 use super::Node;
@@ -8,7 +8,24 @@ use super::ledger::NAME;
 use mail_api::admin::{ImportItem, command};
 use node_server::admin::ClientError;
 
+const OTHER_PASSWORD: &str = "its password has changed on the old host, and not here";
+
 impl Node {
+    /// For a run that only compares: names the accounts that the old host has closed further since they were imported.
+    pub(super) fn check_logins(&self, steps: &[Step], findings: &mut Findings) {
+        for Step { place, change, .. } in steps.iter().filter(|step| self.ledger.has(&step.change)) {
+            let Change::Account(ImportItem { address, disabled, .. }) = change else { continue };
+            if !self.accounts.contains(address) || self.disabled.contains(address) {
+                continue;
+            }
+            if *disabled {
+                findings.add(Status::Unsafe, place, format!("{address} is locked on the old host, but enabled here"));
+            } else if self.ledger.differs(change) {
+                findings.add(Status::Unsafe, place, format!("{address}: {OTHER_PASSWORD}"));
+            }
+        }
+    }
+
     /// For an account that exists here. The node has no command that replaces a hash.
     pub(super) fn revisit(
         &mut self,
@@ -26,8 +43,8 @@ impl Node {
         }
         if has_other_password {
             let how = format!("set it with `mailnode account password {}`", self.renames.current(address));
-            let text = format!("{account}: its password has changed on the old host, and not here; {how}");
-            findings.add(Status::NotCarried, place, text);
+            let status = if is_disabled || item.disabled { Status::NotCarried } else { Status::Unsafe };
+            findings.add(status, place, format!("{account}: {OTHER_PASSWORD}; {how}"));
         }
         let (there, here) = if item.disabled { ("locked", "enabled") } else { ("unlocked", "disabled") };
         if is_disabled == item.disabled {
@@ -52,7 +69,7 @@ impl Node {
         Ok(())
     }
 
-    /// Removes the redirections that only an earlier run has found, and names everything else of that kind.
+    /// Removes the redirections and lifted quotas that only an earlier run has found, and names the rest.
     pub(super) fn withdraw(&mut self, plan: &mut Plan, is_dry_run: bool) -> Result<(), ClientError> {
         let has_errors = plan.findings.count(Status::Error) > 0;
         for key in self.ledger.keys_besides(&plan.keys) {
@@ -65,7 +82,8 @@ impl Node {
             let name_here = self.name_here(kind, name);
             let shown = key.strip_suffix(name).map_or_else(|| key.clone(), |start| format!("{start}{name_here}"));
             let discarded = name.strip_suffix("=discard").filter(|_| kind == "route");
-            let obstacle = if discarded.is_none() && !matches!(kind, "alias" | "forward" | "catch-all") {
+            let is_lifted = kind == "quota" && plan.unlimited.contains(name);
+            let obstacle = if discarded.is_none() && !is_lifted && !matches!(kind, "alias" | "forward" | "catch-all") {
                 Some("the import does not remove such things")
             } else if !self.ledger.wrote(&key, &here) {
                 Some("it was changed here")
@@ -78,7 +96,8 @@ impl Node {
             };
             if let Some(obstacle) = obstacle {
                 let text = format!("{shown}: no longer found on the old host, but not removed here, since {obstacle}");
-                plan.findings.add(Status::NotCarried, NAME, text);
+                let status = if self.gives_access(kind, name)? { Status::Unsafe } else { Status::NotCarried };
+                plan.findings.add(status, NAME, text);
                 continue;
             }
             match if is_dry_run { Ok(()) } else { self.remove(kind, name_here.clone()) } {
@@ -92,6 +111,18 @@ impl Node {
             }
         }
         Ok(())
+    }
+
+    /// Whether what is left here of a key lets somebody log in, send or relay.
+    fn gives_access(&mut self, kind: &str, name: &str) -> Result<bool, ClientError> {
+        Ok(match (kind, name.split_once(' ')) {
+            ("account", _) => !self.disabled.contains(name),
+            ("send-as", Some((account, sender))) => {
+                let sender = self.ledger.written(&format!("{kind} {name}"), sender);
+                self.details(account)?.is_some_and(|details| details.send_as.contains(&sender))
+            }
+            _ => kind == "trusted-network",
+        })
     }
 
     /// The name in a key of the ledger, after renames. A rule or grant has kept the addresses it was made with.
@@ -123,6 +154,7 @@ impl Node {
             "domain" => domain.map(|_| String::new()),
             "domain-alias" => domain.and_then(|known| known.alias_of.clone()),
             "route" => self.has_rule(&self.name_here(kind, name)).then(|| name.to_owned()),
+            "quota" => self.quotas.iter().find(|it| it.of == name).map(|it| quota_value(it.bytes, it.messages)),
             "account" => self.accounts.contains(name).then(String::new),
             "forward" => self.details(name)?.and_then(|details| details.forward).as_ref().map(forward_value),
             _ => match self.settings.iter().find(|known| known.name == kind) {
@@ -136,6 +168,7 @@ impl Node {
         match kind {
             "alias" => self.client.call(command::AliasRemove { address: name }).map(drop),
             "forward" => self.client.call(command::AccountForward { address: name, forward: None }).map(drop),
+            "quota" => self.client.call(command::QuotaRemove { of: name }),
             "catch-all" => self.client.call(command::CatchAll { domain: name, target: None }).map(drop),
             _ => self.client.call(command::RouteRemove { rules: vec![name] }).map(drop),
         }

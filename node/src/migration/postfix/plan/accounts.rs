@@ -5,7 +5,7 @@ use super::super::change::Change;
 use super::super::parse::doveconf::{Block, expand};
 use super::super::parse::users::{self, Shadow};
 use super::dovecot::enforces_quota;
-use super::{Planner, mailboxes, twins};
+use super::{Planner, mailboxes, scripts, twins};
 use mail_api::admin::ImportItem;
 use mail_operations::admin::check_alone;
 use model::directory::row::Credentials;
@@ -54,7 +54,7 @@ pub(super) struct Candidate {
     /// If Dovecot changes the login's name.
     pub real_name: Option<String>,
     quota: Option<Quota>,
-    /// Extra fields of a passwd-file that have no equivalent.
+    /// Extra fields of a passwd-file or userdb that have no equivalent.
     skipped: BTreeSet<String>,
 }
 
@@ -81,7 +81,8 @@ pub(super) fn plan(planner: &mut Planner<'_>, existing: &BTreeSet<String>, liste
         }
         for name in skipped {
             let effect = passwd::effect_of_skipping(&name);
-            planner.not_carried(&place, format!("{address}: the extra field {name} has no equivalent{effect}"));
+            let is_unsafe = passwd::limits_networks(&name) || scripts::is_extra(name.trim_start_matches("userdb_"));
+            planner.lost(is_unsafe, &place, format!("{address}: the extra field {name} has no equivalent{effect}"));
         }
         users.push(user);
     }
@@ -107,6 +108,8 @@ fn ask_dovecot(planner: &mut Planner<'_>, candidate: &mut Candidate) {
     user.home = field("home").or(user.home.take());
     user.answer = Answer::Known;
 
+    let extra_scripts = fields.iter().filter(|(name, it)| scripts::is_extra(name) && !it.is_empty());
+    candidate.skipped.extend(extra_scripts.map(|(name, _)| format!("userdb_{name}")));
     candidate.real_name = field("user");
     candidate.quota =
         fields.iter().fold(candidate.quota, |known, (name, it)| Quota::with_field(known, name, it).or(known));

@@ -3,9 +3,10 @@
 use super::super::change::Change;
 use super::super::parse::doveconf::Block;
 use super::super::parse::table::words;
-use super::super::report::Status::{self, NotCarried, NotNeeded};
-use super::Planner;
+use super::super::report::Status::{self, NotCarried, NotNeeded, Unsafe};
+use super::accounts::User;
 use super::verdicts::{DOVECOT, verdict};
+use super::{Planner, Step, scripts};
 use mail::units;
 use node_server::accounts_file::passwd::Quota;
 
@@ -15,9 +16,12 @@ const OF_FOLDERS: [&str; 3] = ["pop3_uidl_format", "special_use", "mailbox_speci
 const FILTERS: [&str; 3] = ["protocol", "remote", "local"];
 const USUAL_PORTS: [&str; 8] = ["0", "110", "143", "465", "587", "993", "995", "4190"];
 
-pub(super) fn plan(planner: &mut Planner<'_>) {
+pub(super) fn plan(planner: &mut Planner<'_>, users: &[User]) {
     let mut quota = None;
-    walk(planner, &planner.host.dovecot, "dovecot", &mut quota);
+    walk(planner, users, &planner.host.dovecot, "dovecot", &mut quota);
+    if quota.is_none_or(|quota| quota == Quota::default()) {
+        drop_quotas_without_limit(planner);
+    }
 
     match quota {
         Some(quota) if enforces_quota(&planner.host.dovecot) => {
@@ -28,14 +32,32 @@ pub(super) fn plan(planner: &mut Planner<'_>) {
     }
 }
 
+/// They are exceptions only where the old host has a default limit. Otherwise they would override a later one here.
+fn drop_quotas_without_limit(planner: &mut Planner<'_>) {
+    for step in std::mem::take(&mut planner.plan.steps) {
+        match step {
+            Step { place, change: Change::Quota { of, quota }, .. } if quota == Quota::default() => {
+                planner.not_needed(&place, format!("{of} had no limit, and needs no quota of its own"));
+                planner.plan.unlimited.insert(of);
+            }
+            step => planner.plan.steps.push(step),
+        }
+    }
+}
+
 /// Whether any protocol loads the quota plugin.
 pub(super) fn enforces_quota(block: &Block) -> bool {
     let is_listed = block.get("mail_plugins").is_some_and(|list| words(list).contains(&"quota"));
     is_listed || block.within("mail_plugins", "quota") == Some("yes") || block.blocks.iter().any(enforces_quota)
 }
 
-fn walk(planner: &mut Planner<'_>, block: &Block, place: &str, quota: &mut Option<Quota>) {
+fn walk(planner: &mut Planner<'_>, users: &[User], block: &Block, place: &str, quota: &mut Option<Quota>) {
     for (name, value) in block.settings.iter().filter(|(name, _)| !OF_FOLDERS.contains(&name.as_str())) {
+        if scripts::is_extra(name) && scripts::is_per_user(value) {
+            scripts::report(planner, users, &format!("{place} {name}"), value);
+            continue;
+        }
+
         let is_short = block.kind == "quota" && !name.starts_with("quota_");
         let name = if is_short { format!("quota_{name}") } else { name.clone() };
         let (status, text) = match Quota::with_field(*quota, &name, value) {
@@ -53,14 +75,23 @@ fn walk(planner: &mut Planner<'_>, block: &Block, place: &str, quota: &mut Optio
 
     for inner in &block.blocks {
         let own_place = inner.place().replacen("dovecot", place, 1);
+        if inner.kind == "passdb"
+            && let Some(text) = restriction(planner, inner)
+        {
+            planner.widens(&own_place, text);
+        }
+
         match inner.kind.as_str() {
-            "plugin" => walk(planner, inner, place, quota),
+            "plugin" => walk(planner, users, inner, place, quota),
             kind if kind == "quota" || FILTERS.contains(&kind) => {
                 planner.not_needed(&own_place, "its settings are listed on their own");
-                walk(planner, inner, &own_place, quota);
+                walk(planner, users, inner, &own_place, quota);
             }
             "namespace" if inner.get("inbox") == Some("yes") || inner.name == "inbox" => {
                 inbox(planner, inner, &own_place);
+            }
+            "sieve_script" if let Some(location) = scripts::per_user_location(inner) => {
+                scripts::report(planner, users, &own_place, &location);
             }
             "userdb" if planner.host.doveadm.is_some() => {
                 planner.not_needed(&own_place, "Dovecot was asked for each login's home and quota");
@@ -107,6 +138,22 @@ fn inbox(planner: &mut Planner<'_>, namespace: &Block, place: &str) {
     }
 }
 
+/// Whom a passdb has kept out, beyond what the lines of a passwd-file say.
+fn restriction(planner: &Planner<'_>, passdb: &Block) -> Option<&'static str> {
+    if passdb.get("deny") == Some("yes") && passdb.driver() != "passwd-file" {
+        return Some("the users that it denies cannot be listed, and can log in again; use `mailnode account disable`");
+    }
+
+    // Dovecot 2.3 has the query in a file, and 2.4 in the section.
+    let file = passdb.get("args").filter(|_| matches!(passdb.driver(), "sql" | "ldap"));
+    let queries = file.and_then(|path| planner.host.files.text(path).ok()).unwrap_or_default();
+    let lines = queries.lines().filter(|line| !line.trim_start().starts_with('#'));
+    let settings = passdb.blocks.iter().chain([passdb]).flat_map(|block| &block.settings);
+    let mut texts = lines.chain(settings.flat_map(|(name, value)| [name.as_str(), value.as_str()]));
+    let names_networks = texts.any(|text| text.contains("allow_nets") || text.contains("allow_real_nets"));
+    names_networks.then_some("allow_nets has no equivalent; access gets wider: passwords now work from every network")
+}
+
 fn section(block: &Block) -> (Status, &'static str) {
     match (block.kind.as_str(), block.driver()) {
         ("passdb", _) if block.get("master") == Some("yes") => {
@@ -139,7 +186,7 @@ fn section(block: &Block) -> (Status, &'static str) {
             (NotCarried, "its mail is not read; import it into an account, and use `mailnode account share`")
         }
         ("sieve_script", _) if block.get("type").is_some_and(|kind| kind != "personal") => {
-            (NotCarried, "this script no longer runs; use `mailnode sieve global set`")
+            (Unsafe, "this script no longer runs; use `mailnode sieve global set`")
         }
         ("sieve_script", _) => (NotNeeded, "the users' scripts are listed on their own"),
         ("service", _) => service(block),
@@ -156,7 +203,7 @@ fn service(block: &Block) -> (Status, &'static str) {
     if block.name.ends_with("-login") && ports.any(|port| !USUAL_PORTS.contains(&port)) {
         (NotCarried, "clients on its unusual port cannot connect; set them to the standard one")
     } else if block.get("executable").is_some_and(|command| command.contains("script-login")) {
-        (NotCarried, "this script no longer runs at login; check whether it refused users or changed their settings")
+        (Unsafe, "this script no longer runs at login; check whether it refused users or changed their settings")
     } else {
         (NotNeeded, "it concerns how Dovecot itself works")
     }

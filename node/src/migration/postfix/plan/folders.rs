@@ -23,7 +23,8 @@ pub struct FolderSettings {
     pub own_prefixes: Vec<String>,
     /// Those of shared, public and virtual namespaces, and of aliases.
     pub other_prefixes: Vec<String>,
-    /// Settings, as `NAME=VALUE`, that keep Dovecot's programs from expunging mail and from opening that of others.
+    /// Settings, as `NAME=VALUE`, that keep Dovecot's programs from expunging mail, from opening that of others,
+    /// and from recording a login.
     pub overrides: Vec<String>,
 }
 
@@ -36,6 +37,11 @@ pub(super) fn plan(planner: &mut Planner<'_>) {
         planner.plan.folders.own_prefixes.push(String::new());
     }
     pop3_ids(planner);
+
+    // Each version ignores or refuses the other's notation.
+    let is_2_4 = planner.host.dovecot.get("dovecot_config_version").is_some();
+    let no_last_login = if is_2_4 { "mail_plugins/last_login=no" } else { "plugin/last_login_dict=" };
+    planner.plan.folders.overrides.push(no_last_login.to_owned());
 }
 
 fn add_namespace(planner: &mut Planner<'_>, namespace: &Block) {

@@ -216,7 +216,7 @@ fn carry(planner: &mut Planner<'_>, user: &User, stores: Vec<(Store, String)>) -
 }
 
 /// Dovecot's own answer, or else what its configuration and the operator say.
-fn home(host: &Host, user: &User) -> Option<String> {
+pub(super) fn home(host: &Host, user: &User) -> Option<String> {
     if user.answer == Answer::Known {
         return user.home.clone();
     }

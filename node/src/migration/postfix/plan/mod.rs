@@ -8,12 +8,14 @@ mod dovecot;
 mod expected;
 mod folders;
 mod leftovers;
+mod logins;
 mod mailboxes;
 mod networks;
 mod parameters;
 mod redirects;
 mod relays;
 mod restrictions;
+mod scripts;
 mod senders;
 mod settings;
 mod tables;
@@ -68,6 +70,8 @@ pub struct Plan {
     pub(super) owners: BTreeMap<String, Option<u32>>,
     /// Addresses whose entry exists, but could not be used in full.
     pub(super) skipped: BTreeSet<String>,
+    /// Accounts that have no limit on the old host, and need no quota of their own for that.
+    pub(super) unlimited: BTreeSet<String>,
     /// Names the host and its tables. What another origin has brought is not missing from this one.
     pub(super) origin: String,
     /// Where the old host's addresses led.
@@ -154,14 +158,15 @@ pub fn plan(host: &Host, existing: &BTreeSet<String>) -> Plan {
     logins.report_unused(&mut planner);
     redirects::plan(&mut planner, &users, virtuals);
     planner.plan.expected = expected::all(&planner);
-    senders::plan(&mut planner);
+    let grants = senders::plan(&mut planner);
+    logins::plan(&mut planner, &users, &listed, &grants);
     restrictions::plan(&mut planner);
     networks::plan(&mut planner);
     settings::plan(&mut planner);
     tls::plan(&mut planner);
     dkim::plan(&mut planner);
     parameters::account_for_the_rest(&mut planner);
-    dovecot::plan(&mut planner);
+    dovecot::plan(&mut planner, &users);
     folders::plan(&mut planner);
     planner.plan.steps.sort_by_key(|step| step.change.rank());
     planner.plan.keys = planner.plan.steps.iter().map(|step| step.change.key()).collect();
@@ -207,7 +212,11 @@ impl Planner<'_> {
     fn set(&mut self, place: &str, name: &'static str, item: impl Into<String>, remark: &str) {
         let item = item.into();
         match find(name).map(|setting| setting.check_item(&item)) {
-            Some(Err(reason)) => self.not_carried(place, format!("{name} {}: {reason}", masked(name, &item))),
+            Some(Err(reason)) => {
+                let restricts =
+                    matches!(name, "dnsbl" | "milter") || item.starts_with("tls:") || item.ends_with("=reject");
+                self.lost(restricts, place, format!("{name} {}: {reason}", masked(name, &item)));
+            }
             _ => self.carry_noting(place, Change::Setting { name, item }, remark),
         }
     }
@@ -218,6 +227,16 @@ impl Planner<'_> {
 
     fn not_carried(&mut self, place: &str, reason: impl Into<String>) {
         self.plan.findings.add(Status::NotCarried, place, reason);
+    }
+
+    /// For what is not carried, and has kept somebody out.
+    fn widens(&mut self, place: &str, reason: impl Into<String>) {
+        self.plan.findings.add(Status::Unsafe, place, reason);
+    }
+
+    /// [`Self::widens`] or [`Self::not_carried`].
+    fn lost(&mut self, is_unsafe: bool, place: &str, reason: impl Into<String>) {
+        self.plan.findings.add(if is_unsafe { Status::Unsafe } else { Status::NotCarried }, place, reason);
     }
 
     fn error(&mut self, place: &str, reason: impl Into<String>) {

@@ -2,6 +2,7 @@
 
 use super::super::change::Change;
 use super::super::parse::table::{Entry, words};
+use super::super::report::Status;
 use super::Planner;
 
 pub(super) const STAGES: [&str; 7] = ["client", "helo", "sender", "relay", "recipient", "data", "end_of_data"];
@@ -65,7 +66,8 @@ pub(super) fn plan(planner: &mut Planner<'_>) {
                         "{}: mail that it refused on this port now passes; see `mailnode route add --help`",
                         check.shown()
                     );
-                    planner.plan.findings.add(super::Status::NotCarried, &service.place, text);
+                    let status = if check.only_permits() { Status::NotCarried } else { Status::Unsafe };
+                    planner.plan.findings.add(status, &service.place, text);
                 }
             }
         }
@@ -73,6 +75,10 @@ pub(super) fn plan(planner: &mut Planner<'_>) {
 }
 
 impl Check<'_> {
+    fn only_permits(&self) -> bool {
+        self.name.starts_with("permit_")
+    }
+
     /// Only with a table's name: a zone may hold a subscriber's key.
     fn shown(&self) -> String {
         if self.name.starts_with("check_") { format!("{} {}", self.name, self.argument) } else { self.name.to_owned() }
@@ -122,8 +128,9 @@ fn restriction(planner: &mut Planner<'_>, place: &str, check: &Check<'_>) {
             }
         }
         "reject_rbl_client" if is_whole_list => planner.set(place, "dnsbl", zone, ""),
-        "reject_rbl_client" => planner
-            .not_carried(place, format!("{name} with a filter: its hosts get through; set `dnsbl` to ZONE:CODES")),
+        "reject_rbl_client" => {
+            planner.widens(place, format!("{name} with a filter: its hosts get through; set `dnsbl` to ZONE:CODES"))
+        }
         "permit_dnswl_client" => planner.set(place, "dnswl", zone, ""),
         "reject_unknown_client_hostname" => planner.set(place, "require-reverse-dns", "true", ""),
         _ => {
@@ -137,7 +144,8 @@ fn restriction(planner: &mut Planner<'_>, place: &str, check: &Check<'_>) {
                 _ if name.contains("_rhsbl") => "the setting `uribl` scores the domains of links and senders",
                 _ => "the spam filter or a milter can judge it",
             };
-            planner.not_carried(place, format!("{}: mail that it refused may pass; {instead}", check.shown()));
+            let text = format!("{}: mail that it refused may pass; {instead}", check.shown());
+            planner.lost(!check.only_permits(), place, text);
         }
     }
 }
@@ -174,7 +182,7 @@ fn recipient_access(planner: &mut Planner<'_>, entry: &Entry, check: &Check<'_>)
         }
         _ => format!("{key} now accepts mail, without {action}; `mailnode route add ADDRESS=reject` refuses it"),
     };
-    planner.not_carried(place, text);
+    planner.lost(!matches!(action.as_str(), "ok" | "dunno"), place, text);
 }
 
 fn sender_access(planner: &mut Planner<'_>, entry: &Entry, check: &Check<'_>) {
@@ -185,11 +193,12 @@ fn sender_access(planner: &mut Planner<'_>, entry: &Entry, check: &Check<'_>) {
         "reject" => "reject",
         other => {
             let text = format!("{key}: its mail now passes without {other}; a `from:` route can reject it");
-            return planner.not_carried(place, text);
+            return planner.widens(place, text);
         }
     };
     if key.ends_with('@') || key == "<>" {
-        return planner.not_carried(
+        return planner.lost(
+            action == "reject",
             place,
             format!("{key} is now checked as every other sender is; `from:` routes take no such key"),
         );
@@ -209,7 +218,7 @@ fn sender_access(planner: &mut Planner<'_>, entry: &Entry, check: &Check<'_>) {
     let is_own = key == "*" || planner.domains.is_local(key.trim_start_matches('.'));
     if old == "reject" && is_own && !check.spares_logins {
         let how = "`mailnode account disable` stops that, but also the user's other logins";
-        planner.not_carried(place, format!("{key} can send again, as the route spares own clients; {how}"));
+        planner.widens(place, format!("{key} can send again, as the route spares own clients; {how}"));
     } else if old == "ok" && check.precedes_host_check {
         let how = "if its host is refused, use the setting `dnswl`, or score the list as ZONE=POINTS";
         planner.not_carried(place, format!("{key} no longer overrides DNS lists or `require-reverse-dns`; {how}"));

@@ -2,26 +2,39 @@
 
 use super::super::change::Change;
 use super::super::parse::table::{Entry, Table, logical_lines, words};
-use super::Planner;
+use super::{Planner, mailboxes};
+use std::collections::HashSet;
 
 const USE_SIEVE: &str = "mail that this check matched now passes unchanged; use a global Sieve script or a milter";
 
-pub(super) fn plan(planner: &mut Planner<'_>) {
+/// One login of an entry in `smtpd_sender_login_maps`.
+pub(super) struct Grant {
+    pub place: String,
+    /// As it is written.
+    pub login: String,
+    /// An address, `@DOMAIN` or `*`.
+    pub sender: String,
+}
+
+pub(super) fn plan(planner: &mut Planner<'_>) -> Vec<Grant> {
     archive(planner);
-    sender_check(planner);
+    let mut grants = Vec::new();
     for list in lists(planner, &["smtpd_sender_login_maps"]) {
         for entry in planner.entries("smtpd_sender_login_maps", &list) {
-            send_as(planner, &entry);
+            send_as(planner, &entry, &mut grants);
         }
     }
+    sender_check(planner, &grants);
+
     for list in lists(planner, &["header_checks", "smtp_header_checks"]) {
         for word in words(&list) {
             match Table::of(word) {
                 Table::Patterns(path) if !path.starts_with('{') => header_checks(planner, path),
-                _ => planner.not_carried("header_checks", USE_SIEVE),
+                _ => planner.widens("header_checks", USE_SIEVE),
             }
         }
     }
+    grants
 }
 
 /// The different values of these parameters in main.cf and master.cf.
@@ -36,7 +49,7 @@ fn lists(planner: &Planner<'_>, names: &[&str]) -> Vec<String> {
 }
 
 /// Postfix checks at most the envelope sender, and only on request.
-fn sender_check(planner: &mut Planner<'_>) {
+fn sender_check(planner: &mut Planner<'_>, grants: &[Grant]) {
     if !lists(planner, &["smtpd_sasl_auth_enable"]).iter().any(|value| value.eq_ignore_ascii_case("yes")) {
         return;
     }
@@ -50,6 +63,29 @@ fn sender_check(planner: &mut Planner<'_>) {
          allow others with `mailnode account send-as add`"
     );
     planner.not_carried("smtpd_sender_login_maps", text);
+
+    let opened = if was_checked { without_grant(planner, grants) } else { Vec::new() };
+    if !opened.is_empty() {
+        let text = "accounts may now send as the aliases that lead to them, which Postfix refused for";
+        planner.widens("smtpd_sender_login_maps", format!("{text} {}", mailboxes::some_of(&opened)));
+    }
+}
+
+/// The aliases and catch-alls that lead to an account which could not send as them.
+fn without_grant(planner: &Planner<'_>, grants: &[Grant]) -> Vec<String> {
+    let granted: HashSet<_> =
+        grants.iter().map(|it| (it.sender.as_str(), planner.domains.address(&it.login))).collect();
+    let lacks = |sender: &str, target: &String| {
+        let keys = [sender, &sender[sender.rfind('@').unwrap_or(0)..], "*"];
+        planner.accounts.contains(target) && !keys.into_iter().any(|key| granted.contains(&(key, target.clone())))
+    };
+
+    let senders = planner.plan.steps.iter().filter_map(|step| match &step.change {
+        Change::Alias { address, targets } => Some((address.clone(), targets.as_slice())),
+        Change::CatchAll { domain, target } => Some((format!("@{domain}"), std::slice::from_ref(target))),
+        _ => None,
+    });
+    senders.filter(|(sender, targets)| targets.iter().any(|target| lacks(sender, target))).map(|it| it.0).collect()
 }
 
 fn archive(planner: &mut Planner<'_>) {
@@ -81,9 +117,10 @@ fn archive(planner: &mut Planner<'_>) {
     }
 }
 
-fn send_as(planner: &mut Planner<'_>, entry: &Entry) {
+fn send_as(planner: &mut Planner<'_>, entry: &Entry, grants: &mut Vec<Grant>) {
     let sender = if entry.key == "*" { entry.key.clone() } else { planner.domains.address(&entry.key) };
     for login in words(&entry.value) {
+        grants.push(Grant { place: entry.place.clone(), login: login.to_owned(), sender: sender.clone() });
         let address = planner.domains.address(login);
         if address == sender {
             planner.not_needed(&entry.place, format!("{address} may send as itself"));
@@ -92,7 +129,7 @@ fn send_as(planner: &mut Planner<'_>, entry: &Entry) {
         } else if planner.accounts.contains(&address) {
             planner.carry(&entry.place, Change::SendAs { address, sender: sender.clone() });
         } else {
-            planner.not_carried(&entry.place, format!("{address} is no account, so it cannot send as {sender}"));
+            planner.not_carried(&entry.place, format!("{login} is no account, so it cannot send as {sender}"));
         }
     }
 }
@@ -112,7 +149,7 @@ fn header_checks(planner: &mut Planner<'_>, path: &str) {
         if start.starts_with("received") && !start.starts_with("received-") && is_removed {
             planner.set(&place, "route", "from:*=hide-client", "");
         } else if !lower.starts_with("if ") && lower != "endif" {
-            planner.not_carried(&place, USE_SIEVE);
+            planner.widens(&place, USE_SIEVE);
         }
     }
 }

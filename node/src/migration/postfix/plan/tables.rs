@@ -107,7 +107,7 @@ impl Planner<'_> {
         let mut answers = match self.candidates.ask((self.host, postmap), word, for_domains) {
             Ok(answers) => answers,
             Err(error) => {
-                let status = if leads_mail(parameter) { Status::Error } else { Status::NotCarried };
+                let status = if leads_mail(parameter) { Status::Error } else { unread(parameter) };
                 self.plan.findings.add(
                     status,
                     parameter,
@@ -131,7 +131,7 @@ impl Planner<'_> {
                  names elsewhere; any other entry has no effect here. {}",
                 how_to_export(parameter)
             );
-            self.not_carried(place, text);
+            self.plan.findings.add(unread(parameter), place, text);
             self.note_unlisted(parameter);
         }
         let entry = |(key, value): (String, String)| Entry { place: place.to_owned(), key: key.to_lowercase(), value };
@@ -146,7 +146,7 @@ impl Planner<'_> {
 
     fn without_postmap(&mut self, parameter: &str, word: &str) -> Vec<Entry> {
         let rerun = how_to_export(parameter);
-        let table = Table::of(word);
+        let (table, status) = (Table::of(word), unread(parameter));
         if matches!(table, Table::Sql(_) | Table::Ldap(_) | Table::Other(_)) {
             self.note_unlisted(parameter);
         }
@@ -160,23 +160,27 @@ impl Planner<'_> {
                 self.note_unlisted(parameter);
                 let reason = format!("{parameter} has no patterns here; {}", instead_of_patterns(parameter));
                 if path.starts_with('{') {
-                    self.not_carried(parameter, reason);
+                    self.plan.findings.add(status, parameter, reason);
                     return Vec::new();
                 }
                 for (number, _) in table::logical_lines(&self.read(path).unwrap_or_default()) {
-                    self.not_carried(&format!("{path}:{number}"), reason.as_str());
+                    self.plan.findings.add(status, &format!("{path}:{number}"), reason.as_str());
                 }
             }
             Table::Sql(path) => {
                 let query = example_query(parameter);
                 let reason = format!("{path} is in SQL, which only the old host can read. {rerun}, as from `{query}`");
-                self.not_carried(parameter, reason);
+                self.plan.findings.add(status, parameter, reason);
             }
             Table::Ldap(path) => {
-                self.not_carried(parameter, format!("{path} is in LDAP, which only the old host can read. {rerun}"));
+                self.plan.findings.add(
+                    status,
+                    parameter,
+                    format!("{path} is in LDAP, which only the old host can read. {rerun}"),
+                );
             }
             Table::Other(kind) => {
-                self.not_carried(parameter, format!("only the old host can read a {kind} table. {rerun}"))
+                self.plan.findings.add(status, parameter, format!("only the old host can read a {kind} table. {rerun}"))
             }
         }
         Vec::new()
@@ -186,6 +190,12 @@ impl Planner<'_> {
 /// Whether an address can bounce for want of an entry.
 fn leads_mail(parameter: &str) -> bool {
     OF_ADDRESSES.contains(&parameter) || parameter == "alias_maps"
+}
+
+/// Of entries that cannot be read or carried.
+fn unread(parameter: &str) -> Status {
+    let restricts = parameter.ends_with("_restrictions") || parameter == "smtp_tls_policy_maps";
+    if restricts { Status::Unsafe } else { Status::NotCarried }
 }
 
 fn how_to_export(parameter: &str) -> String {

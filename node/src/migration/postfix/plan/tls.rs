@@ -25,8 +25,8 @@ pub(super) fn plan(planner: &mut Planner<'_>) {
 
         if patterns.is_empty() {
             let how = "if mail that goes there must have TLS, use `mailnode route add tls:PATTERN=verified`";
-            planner
-                .not_carried(&place, format!("{key} is the next hop of no recipient here, so it has no rule; {how}"));
+            let text = format!("{key} is the next hop of no recipient here, so it has no rule; {how}");
+            planner.lost(level(&value) != "optional" || is_dane(&value), &place, text);
         }
         policies.extend(patterns.into_iter().map(|pattern| (pattern.clone(), (place.clone(), value.clone()))));
     }
@@ -36,7 +36,7 @@ pub(super) fn plan(planner: &mut Planner<'_>) {
         for pattern in hops.keys() {
             policies.entry(pattern.clone()).or_insert_with(|| (LEVEL.to_owned(), usual.clone()));
         }
-    } else if level(&usual) != "optional" || usual == "dane" {
+    } else if level(&usual) != "optional" || is_dane(&usual) {
         policies.entry("*".to_owned()).or_insert_with(|| (LEVEL.to_owned(), usual.clone()));
     }
 
@@ -44,11 +44,11 @@ pub(super) fn plan(planner: &mut Planner<'_>) {
     for (pattern, (place, policy)) in &policies {
         if level(policy) != "optional" || has_wide_demand && pattern != "*" {
             planner.set(place, "route", format!("tls:{pattern}={}", level(policy)), "");
-        } else if !policy.starts_with("dane") {
+        } else if !is_dane(policy) {
             planner.not_needed(place, format!("{pattern}: TLS is used where it is offered"));
         }
         if let Some(text) = weakness(policy, hops.get(pattern).is_some_and(|way| way != "mx")) {
-            planner.not_carried(place, format!("{pattern}: {text}"));
+            planner.widens(place, format!("{pattern}: {text}"));
         }
     }
 }
@@ -71,6 +71,10 @@ fn level(policy: &str) -> &'static str {
         Some("verify" | "secure") => "verified",
         Some(_) => "encrypted",
     }
+}
+
+fn is_dane(policy: &str) -> bool {
+    policy.to_lowercase().starts_with("dane")
 }
 
 /// What Postfix checked and the route does not.

@@ -1,15 +1,16 @@
-//! Rules that say what becomes of a parameter that is not carried over. Without a rule it is `not-carried`.
+//! Rules that say what becomes of a parameter that is not carried over. Without a rule it is `unsafe`, since it
+//! may have been a restriction.
 //!
 //! A rule lists patterns. `NAME` matches any value, `NAME=a|b` a list of only these words, and `NAME=` the empty value.
 //! A name may begin or end with `*`; in a `NotNeeded` rule, only if no parameter of that family affects mail or logins.
 
 use super::super::parse::table::words;
-use super::super::report::Status::{self, NotCarried, NotNeeded};
+use super::super::report::Status::{self, NotCarried, NotNeeded, Unsafe};
 
 /// The first match counts.
 type Rules = &'static [(&'static str, Status, &'static str)];
 
-const UNKNOWN: &str = "the import does not know this value, so its effect ends; check whether users rely on it";
+const UNKNOWN: &str = "the import does not know this value, so its effect ends; check whether it restricted anything";
 const CERTIFICATE: &str = "clients see another certificate; use `mailnode certificate on`, or give the node readable \
                            copies with --certificate and --private-key";
 const BIND: &str = "a node listens on all addresses; limit it with --bind";
@@ -59,12 +60,12 @@ pub(super) const POSTFIX: Rules = &[
     ),
     (
         "smtpd_tls_security_level=encrypt smtpd_enforce_tls=yes",
-        NotCarried,
+        Unsafe,
         "port 25 also takes mail without TLS; no setting prevents that",
     ),
     (
         "smtp_enforce_tls=yes smtp_tls_per_site smtp_tls_security_level",
-        NotCarried,
+        Unsafe,
         "mail may leave without TLS; use `mailnode route add tls:PATTERN=verified`",
     ),
     ("smtpd_tls_auth_only", NotCarried, "clients without TLS cannot log in, except from loopback; turn TLS on in them"),
@@ -95,7 +96,7 @@ pub(super) const POSTFIX: Rules = &[
         "logins are built in",
     ),
     ("smtpd_sasl_type cyrus_sasl_*", NotCarried, "users that only Cyrus SASL knows cannot send; add their accounts"),
-    ("inet_interfaces", NotCarried, BIND),
+    ("inet_interfaces", Unsafe, BIND),
     ("inet_protocols", NotCarried, "a node uses both IPv4 and IPv6; limit it with --bind and --source-address"),
     (
         "smtp_bind_address* smtp_address_preference",
@@ -106,14 +107,10 @@ pub(super) const POSTFIX: Rules = &[
     ("recipient_delimiter", NotCarried, DELIMITER),
     (
         "content_filter smtpd_proxy_filter *_milters",
-        NotCarried,
+        Unsafe,
         "this filter no longer sees that mail; see the settings `milter` and `spam-filter`",
     ),
-    (
-        "body_checks *_header_checks",
-        NotCarried,
-        "mail that it matched now passes; use a global Sieve script or a milter",
-    ),
+    ("body_checks *_header_checks", Unsafe, "mail that it matched now passes; use a global Sieve script or a milter"),
     (
         "mailbox_command* forward_path",
         NotCarried,
@@ -124,6 +121,7 @@ pub(super) const POSTFIX: Rules = &[
         NotCarried,
         "this mail takes the usual way; use `mailnode route add`, or the setting `relay`",
     ),
+    ("smtpd_restriction_classes", Unsafe, "mail that these classes refused now passes; see `mailnode alias senders`"),
     ("luser_relay", NotCarried, "unknown recipients are refused; use `mailnode catch-all`"),
     (
         "*canonical_maps *canonical_classes *_generic_maps masquerade_* append_dot_mydomain",
@@ -132,7 +130,7 @@ pub(super) const POSTFIX: Rules = &[
     ),
     (
         "postscreen_dnsbl_sites postscreen_access_list postscreen_greet_action=enforce|drop",
-        NotCarried,
+        Unsafe,
         "hosts that postscreen refused get through; see the settings `dnsbl`, `dnswl` and `greeting-delay`",
     ),
     (
@@ -142,12 +140,8 @@ pub(super) const POSTFIX: Rules = &[
         NotNeeded,
         "it only tunes postscreen, whose lists and tests have their own lines",
     ),
-    ("authorized_submit_users", NotCarried, "every Unix user may use sendmail; use the setting `sendmail-user`"),
-    (
-        "smtpd_reject_unlisted_sender",
-        NotCarried,
-        "strangers may use unknown local senders; publish DMARC with p=reject",
-    ),
+    ("authorized_submit_users", Unsafe, "every Unix user may use sendmail; use the setting `sendmail-user`"),
+    ("smtpd_reject_unlisted_sender", Unsafe, "strangers may use unknown local senders; publish DMARC with p=reject"),
     (
         "smtputf8_enable=no *_discard_ehlo_keywords",
         NotCarried,
@@ -192,7 +186,8 @@ pub(super) const DOVECOT: Rules = &[
     ("ssl_cert ssl_key ssl_server ssl_server_cert_file ssl_server_key_file local_name", NotCarried, CERTIFICATE),
     (
         "disable_plaintext_auth=yes auth_allow_cleartext=no ssl=yes|required auth_mechanisms=plain|login|scram-sha-256 \
-         auth_username_format=%lu|%u listen=*|::|[::] recipient_delimiter=+ protocols=imap|pop3|lmtp|sieve|submission \
+         auth_username_format=%lu|%u listen=*|::|[::] recipient_delimiter=+ \
+         protocols=imap|pop3|lmtp|sieve|submission|none \
          lda_mailbox_autocreate=yes lda_mailbox_autosubscribe=yes imap_metadata=yes",
         NotNeeded,
         SAME,
@@ -221,9 +216,8 @@ pub(super) const DOVECOT: Rules = &[
     ),
     (
         "sieve_before* sieve_after* sieve_default* sieve_global sieve_global_dir sieve_global_path",
-        NotCarried,
-        "these scripts no longer run; use `mailnode sieve global set`. If they come from a dict, they are the users' \
-         own filters and vacation replies, which each user must set again",
+        Unsafe,
+        "these scripts no longer run; use `mailnode sieve global set`",
     ),
     ("sieve_max_redirects", NotCarried, "a script may redirect to 4 addresses; use the setting `sieve-redirects`"),
     (
@@ -242,7 +236,7 @@ pub(super) const DOVECOT: Rules = &[
     ),
     ("mailbox_alias_*", NotCarried, "the folder has only its real name; choose that in the clients"),
     ("autoexpunge* mailbox_autoexpunge*", NotCarried, "this mail stays; see the setting `folder-retention`"),
-    ("listen", NotCarried, BIND),
+    ("listen", Unsafe, BIND),
     ("recipient_delimiter", NotCarried, DELIMITER),
     (
         "mail_plugins=$mail_plugins|quota|imap_quota|quota_clone|sieve|imap_sieve|acl|imap_acl|zlib|imap_zlib|\
@@ -296,5 +290,5 @@ pub(super) fn find(rules: Rules, name: &str, value: &str) -> Option<(Status, &'s
 }
 
 pub(super) fn verdict(rules: Rules, name: &str, value: &str) -> (Status, &'static str) {
-    find(rules, name, value).unwrap_or((NotCarried, UNKNOWN))
+    find(rules, name, value).unwrap_or((Unsafe, UNKNOWN))
 }

@@ -36,7 +36,7 @@ fn wider_access_and_empty_mailboxes_are_named() {
     let root =
         root(&[("etc/dovecot/users", users), ("etc/dovecot/denied", ""), ("etc/access", "ann@example.org REJECT\n")]);
     let expected = [
-        "NotCarried /etc/dovecot/users:1: ann@example.org: the extra field allow_nets has no equivalent; access gets",
+        "Unsafe /etc/dovecot/users:1: ann@example.org: the extra field allow_nets has no equivalent; access gets",
         "NotCarried /etc/dovecot/users:2: bob@example.org: the extra field user has no equivalent; the login opened",
         "Carried /etc/access:1: route ann@example.org=reject",
         "Error accounts: no mail was found for ann@example.org, bob@example.org;",

@@ -1,5 +1,6 @@
 //! Plans for whole hosts. The files beside this one are output of Postfix 3.7 and Dovecot 2.3.
 
+mod access;
 mod layouts;
 mod left_behind;
 mod trust;
@@ -28,10 +29,9 @@ fn root(files: &[(&str, &str)]) -> TempDir {
     root
 }
 
-/// Lines as `Status place: text`, after checking that every parameter and block has one.
-fn report((postconf, doveconf): (&str, &str), root: &TempDir) -> String {
+fn host((postconf, doveconf): (&str, &str), root: &TempDir) -> Host {
     let (postconf, dovecot) = (Postconf::parse(postconf, "").unwrap(), Block::parse(doveconf).unwrap());
-    let host = Host {
+    Host {
         postconf,
         dovecot,
         files: Files::below(root.path()),
@@ -39,7 +39,12 @@ fn report((postconf, doveconf): (&str, &str), root: &TempDir) -> String {
         postmap: None,
         doveadm: None,
         home: None,
-    };
+    }
+}
+
+/// Lines as `Status place: text`, after checking that every parameter and block has one.
+fn report(configuration: (&str, &str), root: &TempDir) -> String {
+    let host = host(configuration, root);
     let lines = plan(&host, &BTreeSet::new()).preview().lines;
     let blocks = host.dovecot.blocks.iter().filter(|block| block.kind != "plugin").map(Block::place);
     for place in host.postconf.names().map(str::to_owned).chain(blocks) {
@@ -230,9 +235,9 @@ fn virtual_users_with_routes_and_keys() {
         "Carried smtpd_sender_restrictions: route from:*.spam.example=reject",
         "Carried smtpd_sender_restrictions: route from:good@spam.example=accept",
         "Carried smtpd_recipient_restrictions: dnsbl zen.spamhaus.org",
-        "NotCarried smtpd_recipient_restrictions: check_policy_service",
+        "Unsafe smtpd_recipient_restrictions: check_policy_service",
         "Carried /etc/postfix/header_checks:1: route from:*=hide-client",
-        "NotCarried /etc/postfix/header_checks:2:",
+        "Unsafe /etc/postfix/header_checks:2:",
         "Carried mynetworks: trusted-network 192.168.1.0/24",
         "NotCarried mynetworks: 203.0.113.0/24 is public",
         "NotCarried mynetworks: 10.0.0.0/7 is public",

@@ -15,15 +15,15 @@ fn a_rule_is_for_a_name_and_a_value() {
                   -o smtpd_sasl_auth_enable=yes\n \
                   -o smtpd_client_restrictions=check_sasl_access,hash:/b,permit_sasl_authenticated,reject\n";
     let expected = [
-        "NotCarried smtpd_tls_req_ccert:",
+        "Unsafe smtpd_tls_req_ccert:",
         "NotCarried smtpd_tls_auth_only:",
         "NotNeeded biff:",
         "NotCarried local_recipient_maps:",
         "NotCarried dovecot auth_mechanisms: clients set to CRAM-MD5",
         "NotNeeded dovecot ssl:",
-        "NotCarried dovecot protocol imap imap_max_line_length:",
+        "Unsafe dovecot protocol imap imap_max_line_length:",
         "NotCarried /etc/postfix/master.cf:1: mynetworks:",
-        "NotCarried /etc/postfix/master.cf:1: check_sasl_access hash:/b:",
+        "Unsafe /etc/postfix/master.cf:1: check_sasl_access hash:/b:",
         "NotCarried smtpd_sender_login_maps: a login could use any sender",
     ];
     let report = lines(postconf, doveconf, &[("etc/postfix/master.cf", master)]);
@@ -36,7 +36,7 @@ fn a_demand_for_tls_follows_the_next_hop() {
     let expected = [
         "Carried smtp_tls_security_level: route tls:*=encrypted",
         "Carried smtp_tls_policy_maps: route tls:bank.example=verified",
-        "NotCarried smtp_tls_policy_maps: bank.example: the certificate must name the MX host",
+        "Unsafe smtp_tls_policy_maps: bank.example: the certificate must name the MX host",
         "Carried smtp_tls_policy_maps: route tls:*.old.example=optional",
     ];
     expect(&lines(&format!("{maps}smtp_tls_security_level = encrypt\n"), "", &[]), &expected, &[]);
@@ -58,10 +58,10 @@ fn an_access_table_counts_where_it_is_in_its_list() {
                     smtpd_recipient_restrictions = check_recipient_access inline:{ burnt@example.org=REJECT }, \
                     permit_sasl_authenticated, check_recipient_access inline:{ all@example.org=REJECT }\n";
     let expected = [
-        "NotCarried smtpd_sender_restrictions: kid@example.org can send again",
+        "Unsafe smtpd_sender_restrictions: kid@example.org can send again",
         "NotCarried smtpd_sender_restrictions: partner.example no longer overrides DNS lists",
         "Carried smtpd_recipient_restrictions: route burnt@example.org=reject",
-        "NotCarried smtpd_recipient_restrictions: all@example.org was refused only to strangers",
+        "Unsafe smtpd_recipient_restrictions: all@example.org was refused only to strangers",
     ];
     expect(&lines(postconf, "", &[]), &expected, &[": example.org can send", "route all@"]);
 }
