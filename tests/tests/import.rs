@@ -192,6 +192,16 @@ fn moves_on(node: &Node, directory: &Path) {
         "{taken:?}"
     );
     assert_eq!(code(&import(&second, &directory.join("export.jsonl"), &[])), 0);
+
+    // No export has a second factor, and the password alone must not log in.
+    let (guarded, password, path) = ("guarded@example.org", "a password for tests", directory.join("guarded.csv"));
+    node.add_account(guarded, password);
+    assert_eq!(code(&node.cli(&["second-factor", "on", guarded])), 0);
+    let exported = node.cli(&["account", "export", path.to_str().unwrap()]);
+    assert!(text(&exported.stderr).contains("guarded@example.org: the second factor"), "{exported:?}");
+    assert!(text(&import(&second, &path, &[]).stdout).starts_with("1 created"));
+    assert!(messages(&second, guarded, password).is_err());
+
     for (name, _) in HASHES {
         assert_eq!(
             messages(&second, &address(name), secret(name)).unwrap_or_else(|error| panic!("{name}: {error}")),

@@ -35,6 +35,7 @@ Examples:
 
 const EXPORT_HELP: &str = "\
 With --domain, the admin mark and the aliases and send-as entries in other domains are left out and named.
+Second factors are not exported, so an account that has one is exported as disabled.
 
 Examples:
   mailnode account export accounts.csv

@@ -110,6 +110,28 @@ fn aliases_by_target(client: &mut Client) -> Result<HashMap<String, Vec<String>>
     }
 }
 
+/// The node exports an account with a second factor as disabled.
+fn explain_second_factor(
+    client: &mut Client,
+    ImportItem { address, disabled, .. }: &ImportItem,
+) -> Result<(), Failure> {
+    if !disabled {
+        return Ok(());
+    }
+    match client.call(command::AccountShow { address: address.clone() }) {
+        Ok(details) if details.second_factor => {
+            let line = format!(
+                "left out: {address}: the second factor, so the account is exported as disabled; after the import, \
+                 run `mailnode second-factor on`, then `mailnode account enable`"
+            );
+            Ok(writeln!(io::stderr(), "{}", printable(&line))?)
+        }
+        // A refusal means that it was removed meanwhile.
+        Err(error) if !error.is_refusal() => Err(error.into()),
+        _ => Ok(()),
+    }
+}
+
 /// Writes the selected accounts and takes their aliases out of `aliases`.
 fn write(
     client: &mut Client,
@@ -127,6 +149,7 @@ fn write(
             if selection.has(&item.address) && seen.insert(item.address.clone()) {
                 item.aliases = aliases.remove(&item.address).unwrap_or_default();
                 selection.confine(&mut item)?;
+                explain_second_factor(client, &item)?;
                 let over = item.aliases.split_off(item.aliases.len().min(ALIASES_PER_IMPORTED_MAX));
                 aliases.entry(String::new()).or_default().extend(over);
                 out.write_all(accounts_file::write(&item, format).as_bytes())?;

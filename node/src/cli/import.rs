@@ -275,6 +275,14 @@ mod tests {
     }
 
     #[test]
+    fn a_wrong_name_has_one_reason() {
+        let rows = ["A\tB", "A\u{7}B", &"A".repeat(300)].map(|name| format!("a@example.org,{name},secret-word\n"));
+        let (_, report) = entries(&format!("address,name,password\n{}", rows.concat()));
+        let reasons = Vec::from_iter(report.wrong.iter().map(|wrong| wrong.reason.replace("the name ", "")));
+        assert_eq!(reasons, ["contains a tab", "contains the control character U+0007", "is longer than 256 bytes"]);
+    }
+
+    #[test]
     fn an_address_that_comes_twice_is_wrong_the_second_time() {
         let (entries, report) = entries(
             "address,password,aliases\n\

@@ -18,7 +18,7 @@ use mail_api::execute;
 use model::directory::caps::Room;
 use model::directory::import::NewAccount;
 use model::directory::row::{Credentials, NodeRow, NodeState};
-use model::directory::{DirectoryCommand, domain_of, send_as, view};
+use model::directory::{DirectoryCommand, access, domain_of, send_as, view};
 use model::limits::ALIASES_PER_IMPORTED_MAX;
 use model::{AccountId, Feature, GroupId, Imported, Read, ReadError, Refusal, Reply};
 use protocols::sasl::Password;
@@ -364,10 +364,11 @@ fn emptiest(counts: &mut BTreeMap<GroupId, u64>) -> GroupId {
 fn export(admin: &Admin, after: u64) -> Result<ExportPage, AdminError> {
     let page = |rows: &dyn Read| {
         let accounts = view::accounts_after(rows, AccountId(after), IMPORT_BATCH_ACCOUNTS_MAX)?.into_iter();
-        accounts.map(|(id, row)| Ok((id, row, send_as::grants(rows, id)?))).collect::<Result<Vec<_>, ReadError>>()
+        let whole = |(id, row)| Ok((id, row, send_as::grants(rows, id)?, access::second_factor(rows, id)?.is_some()));
+        accounts.map(whole).collect::<Result<Vec<_>, ReadError>>()
     };
     let page = admin.with_rows(page)?;
-    let page = fitting(page.into_iter().map(|(id, row, grants)| {
+    let page = fitting(page.into_iter().map(|(id, row, grants, has_second_factor)| {
         let foreign = row.credentials.is_foreign();
         let hash = if row.credentials.is_external() { no_password() } else { row.credentials.argon2 };
         let item = ImportItem {
@@ -377,7 +378,8 @@ fn export(admin: &Admin, after: u64) -> Result<ExportPage, AdminError> {
             hash: Some(if foreign { hash } else { format!("{{ARGON2ID}}{hash}") }),
             aliases: Vec::new(),
             admin: row.admin,
-            disabled: !row.enabled,
+            // An export has no second factors, so the password alone would log in at the destination.
+            disabled: !row.enabled || has_second_factor,
             send_as: Vec::from_iter(grants),
         };
         (id.0, item)

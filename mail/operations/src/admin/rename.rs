@@ -129,10 +129,15 @@ async fn set_display_name(admin: &Admin, address: &str, name: &str) -> Result<Ad
 }
 
 pub(super) fn check_display_name(name: &str) -> Result<(), String> {
-    if name.len() > ACCOUNT_NAME_BYTES_MAX || name.chars().any(char::is_control) {
-        return Err(format!("the name is longer than {ACCOUNT_NAME_BYTES_MAX} bytes or contains control characters"));
+    if name.len() > ACCOUNT_NAME_BYTES_MAX {
+        return Err(format!("the name is longer than {ACCOUNT_NAME_BYTES_MAX} bytes"));
     }
-    Ok(())
+    match name.chars().find(|character| character.is_control()) {
+        None => Ok(()),
+        Some('\t') => Err("the name contains a tab".to_owned()),
+        Some('\r' | '\n') => Err("the name contains a line break".to_owned()),
+        Some(other) => Err(format!("the name contains the control character U+{:04X}", u32::from(other))),
+    }
 }
 
 /// The identity that every account has. Its name and address default to the directory's.

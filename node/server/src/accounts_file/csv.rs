@@ -16,7 +16,7 @@ pub fn parse(text: &Text) -> Result<Accounts, String> {
     let origin = Origin::of(&Vec::from_iter(table.names.iter().map(String::as_str)));
     let (mut lines, mut notes) = (Vec::new(), Notes::new());
     notes.extend(lost_aliases_note(&table));
-    notes.extend(unknown_state_note(&table));
+    notes.extend(unknown_state_note(&table)?);
     for Row { line: number, cells } in table.rows {
         let item = cells.map_err(Wrong::new).and_then(|cells| account(&cells, origin, &mut notes));
         lines.push(Line { number, item });
@@ -35,16 +35,20 @@ fn lost_aliases_note(table: &Table) -> Option<String> {
     ))
 }
 
-/// The column that blocks users may have a title in a language that is not known here.
-fn unknown_state_note(table: &Table) -> Option<String> {
-    let has_state = table.found.iter().any(|column| fields::STATES.contains(column));
-    (!has_state && !table.skipped_flags.is_empty()).then(|| {
-        format!(
-            "all accounts arrive enabled: no known column says who is blocked; if one of {:?} does, \
-             rename it to \"disabled\" or \"active\" before the import",
-            table.skipped_flags
-        )
-    })
+/// The column that blocks users may have a title in a language that is not known here. Microsoft's lists of users have
+/// such a column, so they are refused.
+fn unknown_state_note(table: &Table) -> Result<Option<String>, String> {
+    if table.skipped_flags.is_empty() || table.found.iter().any(|column| fields::STATES.contains(column)) {
+        return Ok(None);
+    }
+    let doubt = format!(
+        "no known column says who is blocked; if one of {:?} does, rename it to \"disabled\" or \"active\"",
+        table.skipped_flags
+    );
+    if table.found.contains(&fields::PRINCIPAL) {
+        return Err(format!("{doubt}, and otherwise remove these columns"));
+    }
+    Ok(Some(format!("all accounts arrive enabled: {doubt} before the import")))
 }
 
 fn account(cells: &Cells, origin: Origin, notes: &mut Notes) -> Result<ImportItem, Wrong> {

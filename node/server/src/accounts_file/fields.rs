@@ -58,7 +58,7 @@ pub const WITH_ADDRESSES: [&str; 3] = ["address", "aliases", "send_as"];
 /// Exchange's column for the address.
 const PRIMARY: &str = "primary smtp address";
 /// Entra's login name, which is the address only if nothing names another.
-const PRINCIPAL: &str = "user principal name";
+pub const PRINCIPAL: &str = "user principal name";
 /// Microsoft gives each user an address below this domain, whose mail no other server gets.
 const MICROSOFT_DOMAIN: &str = ".onmicrosoft.com";
 
@@ -168,6 +168,10 @@ fn secret(get: Get<'_>) -> Result<(Option<String>, Option<String>), String> {
         (Some(digest), None, Some(scheme)) => (None, Some(format!("{{{scheme}}}{digest}"))),
         // Dovecot's SQL tables keep the hash in the column `password`.
         (Some(password), None, _) if foreign::is_hash(password.trim_start_matches('!')) => (None, Some(password)),
+        (Some(password), None, _) if suspect::resembles_hash(&password) => {
+            let how = "put its scheme before it, such as {PLAIN-MD5} or {SSHA512}, or {PLAIN} if users type it so";
+            return Err(format!("the password looks like a hash; {how}"));
+        }
         (password, hash, _) => (password, hash),
     })
 }

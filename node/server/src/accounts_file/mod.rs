@@ -66,21 +66,10 @@ pub fn parse_with_quotas(bytes: &[u8], format: Option<FileFormat>, quotas: &mut 
         Some(FileFormat::Jsonl) => jsonl::parse(content)?,
         None if jsonl::is_json(content) => jsonl::parse(content)?,
         None if passwd::is_passwd_file(content) => passwd::parse(content, quotas),
-        Some(FileFormat::Csv) | None => return csv::parse(&text).map(with_hash_note),
+        Some(FileFormat::Csv) | None => return csv::parse(&text),
     };
     accounts.notes.extend(encoding_note(&text));
-    Ok(with_hash_note(accounts))
-}
-
-fn with_hash_note(mut accounts: Accounts) -> Accounts {
-    let is_suspect = |item: &ImportItem| item.password.as_deref().is_some_and(suspect::resembles_hash);
-    if let Some(Line { number, .. }) = accounts.lines.iter().find(|line| line.item.as_ref().is_ok_and(is_suspect)) {
-        accounts.notes.push(format!(
-            "values that look like hashes were taken as plain passwords, first on line {number}; \
-             a hash needs its scheme, such as {{PLAIN-MD5}}"
-        ));
-    }
-    accounts
+    Ok(accounts)
 }
 
 /// What a file of this form begins with.

@@ -73,14 +73,24 @@ pub(super) fn parse(text: &str, quotas: &mut Quotas) -> Accounts {
         quotas.extend(user.quota.map(|quota| (user.line, quota)));
         lines.push(Line { number: user.line, item: Ok(user.item) });
     }
+
+    // "No limit" is an exception only beside users who had the old host's default. Otherwise it would block ours.
+    if quotas.len() == lines.len() {
+        quotas.retain(|_, quota| *quota != Quota::default());
+    }
     let note = |name: &String| format!("extra field {name:?} was skipped{}", effect_of_skipping(name));
     Accounts { lines, notes: skipped.iter().map(note).collect(), may_lack_passwords: false }
+}
+
+/// Whether this extra field lets the user log in only from some networks.
+pub fn limits_networks(name: &str) -> bool {
+    matches!(name.trim_start_matches("userdb_"), "allow_nets" | "allow_real_nets")
 }
 
 /// What changes without this extra field, as the end of a sentence. Empty for most.
 pub fn effect_of_skipping(name: &str) -> &'static str {
     match name.trim_start_matches("userdb_") {
-        "allow_nets" | "allow_real_nets" => "; access gets wider: the password now works from every network",
+        _ if limits_networks(name) => "; access gets wider: the password now works from every network",
         "user" | "username" | "domain" => {
             "; the login opened the mailbox of another name, and now opens its own, which may be empty: \
              log in with that name, or copy the mail with `mailnode import maildir`"

@@ -5,8 +5,12 @@ pub const WITHHELD: &str = "****";
 /// What databases and spreadsheets write for a missing value or a failed formula.
 const PLACEHOLDERS: [&str; 10] =
     ["NULL", r"\N", "#N/A", "#NAME?", "#VALUE!", "#REF!", "#ERROR!", "#NV", "#WERT!", "#BEZUG!"];
-/// Of MD5, SHA-1, SHA-256 and SHA-512.
-const HEX_DIGEST_LENGTHS: [usize; 4] = [32, 40, 64, 128];
+/// Of MD5, SHA-1 and the SHA-2 family. A salt adds to them.
+const HEX_DIGEST_LENGTH_MIN: usize = 32;
+/// Of an MD5 digest, which is padded.
+const PADDED_DIGEST_LENGTH_MIN: usize = 24;
+/// Of a salted SHA-1 digest, the shortest that needs no padding.
+const UNPADDED_DIGEST_LENGTH_MIN: usize = 32;
 
 /// A missing, masked or locked password, or a number that a spreadsheet has rounded. Anybody could guess it.
 pub fn is_placeholder(password: &str) -> bool {
@@ -16,7 +20,15 @@ pub fn is_placeholder(password: &str) -> bool {
 
 /// A bare digest, or the notation of crypt(3) with an unknown method. A generated password can look the same.
 pub fn resembles_hash(password: &str) -> bool {
-    let digits = password.trim_start_matches('*');
-    let is_digest = HEX_DIGEST_LENGTHS.contains(&digits.len()) && digits.bytes().all(|c| c.is_ascii_hexdigit());
-    is_digest || password.starts_with('$') && password.matches('$').count() > 1 && password.len() >= 26
+    // `passwd -l` puts the first before a hash, and MySQL the second.
+    let value = password.trim().trim_start_matches(['!', '*']);
+    let is_hex = value.len() >= HEX_DIGEST_LENGTH_MIN && value.bytes().all(|c| c.is_ascii_hexdigit());
+    let is_crypt = value.starts_with('$') && value.matches('$').count() > 1 && value.len() >= 26;
+    is_hex || is_crypt || is_base64_digest(value)
+}
+
+fn is_base64_digest(value: &str) -> bool {
+    let length_min = if value.ends_with('=') { PADDED_DIGEST_LENGTH_MIN } else { UNPADDED_DIGEST_LENGTH_MIN };
+    let has_both_cases = value.bytes().any(|c| c.is_ascii_lowercase()) && value.bytes().any(|c| c.is_ascii_uppercase());
+    value.len() >= length_min && has_both_cases && data_encoding::BASE64.decode(value.as_bytes()).is_ok()
 }

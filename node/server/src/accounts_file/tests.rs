@@ -31,6 +31,35 @@ fn a_placeholder_or_a_locked_hash_does_not_become_a_password() {
 }
 
 #[test]
+fn a_hash_without_a_scheme_does_not_become_a_password() {
+    let md5 = "0f3a9c1d5e7b2a4c6d8e9f0a1b2c3d4e";
+    let encoded = |bytes: u8| data_encoding::BASE64.encode(&Vec::from_iter(100..100 + bytes));
+    let others = [md5.to_owned(), format!("!{md5}"), format!("*{md5}01234567"), format!("$apr1$abc${md5}")];
+    for value in [16, 20, 24, 32, 68].map(encoded).into_iter().chain(others) {
+        for text in [format!("username,password\na@x,{value}"), format!(r#"{{"user":"a@x","password":"{value}"}}"#)] {
+            assert!(outcomes(&text)[0].contains("looks like a hash"), "{text}");
+        }
+    }
+
+    assert_eq!(items(format!("address,password\na@x,{{PLAIN}}{md5}"))[0].hash, Some(format!("{{PLAIN}}{md5}")));
+    for password in ["CorrectHorseBatteryStaple123", "correcthorsebatterystaplecorrect", "0f3a9c1d5e7b2a4c"] {
+        assert_eq!(outcomes(&format!("address,password\na@x,{password}")), [format!("2 {password}")]);
+    }
+}
+
+#[test]
+fn a_quota_of_0_is_set_only_as_an_exception() {
+    let lines_with_quota = |second: &str| {
+        let (text, mut quotas) =
+            (format!("a@x:x::::::userdb_quota_rule=*:bytes=0\nb@x:x::::::{second}"), Quotas::new());
+        parse_with_quotas(text.as_bytes(), None, &mut quotas).unwrap();
+        Vec::from_iter(quotas.into_keys())
+    };
+    assert_eq!(lines_with_quota("userdb_quota_rule=*:bytes=5M"), [2]);
+    assert_eq!(lines_with_quota(""), [1]);
+}
+
+#[test]
 fn rows_below_another_header_are_not_read_by_the_first() {
     let found = outcomes("address,password,name\na@x,p,A\naddress,name,password\nb@x,B,q\nEmail,Password,Name\nc@x,r,");
     assert_eq!(found, ["2 p", "4 the header on line 3 has other columns; import that table separately", "6 r"]);
@@ -39,8 +68,6 @@ fn rows_below_another_header_are_not_read_by_the_first() {
 #[test]
 fn doubtful_readings_get_a_note() {
     for (text, note) in [
-        ("address,password\na@x,5f4dcc3b5aa765d61d8327deb882cf99", "plain passwords, first on line 2"),
-        (r#"{"user":"a@x","password":"$apr1$abc$aaaaaaaaaaaaaaaaaaaaaa"}"#, "plain passwords, first on line 1"),
         ("address,name,password,disabled\na@x,p,false", "empty ones, first on line 2"),
         ("username,email,password\na@x,b@x,p", "\"username\" was skipped in favour of \"email\""),
     ] {
@@ -226,7 +253,7 @@ fn no_status_enables_an_account_by_a_guess() {
 }
 
 #[test]
-fn blocked_and_deleted_users_of_microsoft_arrive_disabled_or_with_a_warning() {
+fn blocked_and_deleted_users_of_microsoft_arrive_disabled_or_not_at_all() {
     let warns = |text: &str| read(text).unwrap().notes.concat().contains("all accounts arrive enabled");
     for header in [
         "Anmeldeinformationen blockieren,Anzeigename,Benutzerprinzipalname",
@@ -240,7 +267,8 @@ fn blocked_and_deleted_users_of_microsoft_arrive_disabled_or_with_a_warning() {
     }
     let found = items("User principal name,Soft deletion time stamp\na@x,2024-01-01 10:00:00Z\nb@x,");
     assert_eq!((found[0].disabled, found[1].disabled), (true, false));
-    assert!(warns("User principal name,Blokada\na@x,True\nb@x,"));
+    assert!(read("User principal name,Blokada\na@x,True\nb@x,").is_err_and(|error| error.contains("Blokada")));
+    assert!(warns("address,Newsletter\na@x,True\nb@x,"));
     assert!(!warns("User principal name,City\na@x,True\nb@x,Kiel"));
 }
 
