@@ -2,7 +2,6 @@
 
 use super::super::report::Report;
 use super::super::source::{Role, SourceFolder};
-use super::bin_label::BinLabel;
 use super::files::MailFile;
 use super::positions::Positions;
 use super::reader::Reader;
@@ -14,7 +13,7 @@ use protocols::mbox::{Cause, Dialect, Entry, Finding, Label, Position, Severity}
 use std::collections::{BTreeMap, VecDeque};
 use std::io;
 
-/// A folder, and the messages that have not been listed yet.
+/// A folder, and where its messages start.
 pub struct Folder {
     pub source: SourceFolder,
     pub bytes: u64,
@@ -30,7 +29,6 @@ pub struct Index {
     /// By levels, and for a label by file too: a Takeout of selected labels repeats a message in the file of each,
     /// and a separate pass finds it present.
     folders: BTreeMap<(Vec<String>, Option<usize>), Folder>,
-    pub bin: BinLabel,
 }
 
 fn levels(name: &str) -> impl Iterator<Item = String> {
@@ -38,10 +36,10 @@ fn levels(name: &str) -> impl Iterator<Item = String> {
 }
 
 impl Index {
-    pub fn new(destination: Option<&str>, dialect: Option<Dialect>, bin: BinLabel) -> Index {
+    pub fn new(destination: Option<&str>, dialect: Option<Dialect>) -> Index {
         let destination = destination.filter(|name| !name.eq_ignore_ascii_case(INBOX));
         let destination = destination.into_iter().flat_map(levels).collect();
-        Index { destination, dialect, folders: BTreeMap::new(), bin }
+        Index { destination, dialect, folders: BTreeMap::new() }
     }
 
     pub fn into_folders(self) -> Vec<Folder> {
@@ -68,7 +66,7 @@ impl Index {
         let mut notes = BTreeMap::new();
         let mut ahead = first.into_iter().chain(second);
         while let Some(entry) = ahead.next().map_or_else(|| reader.next_entry(), |entry| Ok(Some(entry)))? {
-            let labels = if has_labels { self.bin.labels(file, &reader, &entry)? } else { Vec::new() };
+            let labels = if has_labels { entry.labels.clone() } else { Vec::new() };
             let (size, Entry { start, findings, is_skipped, .. }) = (entry.bytes(), entry);
             findings.iter().for_each(|finding| add_finding(&file.place, finding, &mut notes, report));
             let mut add = |label, start: Position| {

@@ -2,7 +2,6 @@
 //! messages of each folder start; the second reads them in batches. The format itself is in [`protocols::mbox`].
 
 mod archive;
-mod bin_label;
 mod files;
 mod index;
 mod layout;
@@ -17,7 +16,6 @@ use super::owner::Owner;
 use super::record::Unfinished;
 use super::report::Report;
 use super::source::{Extent, Fingerprint, Item, Offer, Source, SourceFolder, Span, Stop, Take, Taken};
-use bin_label::{BIN, BinLabel};
 use chrono::{DateTime, Local};
 pub(super) use files::decode_name;
 use files::{MailFile, State};
@@ -25,8 +23,10 @@ use index::{Folder, Index};
 use model::Flags;
 use node_server::admin::Labels;
 use node_server::limits::MBOX_BATCH_MESSAGES;
+use positions::Positions;
 use protocols::mbox::{Dialect, Entry};
 use reader::Reader;
+use std::collections::VecDeque;
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -55,6 +55,8 @@ pub struct MboxSource {
     dialect: Option<Dialect>,
     files: Vec<MailFile>,
     folders: Vec<Folder>,
+    /// What remains of the folder that is being listed, by the number of each file.
+    unlisted: VecDeque<(usize, Positions)>,
     batch: Option<Batch>,
     has_folder_list: bool,
     /// `Some` if other programs may be writing to the files.
@@ -93,6 +95,7 @@ impl MboxSource {
             dialect,
             files,
             folders,
+            unlisted: VecDeque::new(),
             batch: None,
             has_folder_list: false,
             unfinished: None,
@@ -111,9 +114,8 @@ impl MboxSource {
         MboxSource { unfinished: Some(earlier), ..self }
     }
 
-    fn next_batch(&mut self, folder: usize) -> Result<Option<Batch>, Stop> {
-        let Some(folder) = self.folders.get_mut(folder) else { return Ok(None) };
-        while let Some((file, positions)) = folder.messages.front_mut() {
+    fn next_batch(&mut self) -> Result<Option<Batch>, Stop> {
+        while let Some((file, positions)) = self.unlisted.front_mut() {
             let starts: Vec<_> = positions.by_ref().take(MBOX_BATCH_MESSAGES).collect();
             if let Some(file) = self.files.get(*file).filter(|_| !starts.is_empty()) {
                 let batch = Reader::open(file, self.dialect).and_then(|mut reader| {
@@ -125,7 +127,7 @@ impl MboxSource {
                 });
                 return batch.map(Some).map_err(|error| failed(&file.place, &error));
             }
-            folder.messages.pop_front();
+            self.unlisted.pop_front();
         }
         Ok(None)
     }
@@ -171,8 +173,7 @@ impl Source for MboxSource {
             placed.extend(readpst::place(&mut listed, report).map_err(|error| failed(&path, &error))?);
         }
 
-        let mut index = Index::new(self.destination.as_deref(), self.dialect, BinLabel::default());
-        let mut added = Vec::new();
+        let mut index = Index::new(self.destination.as_deref(), self.dialect);
         for (number, (mut file, folder)) in layout::arrange(listed, &placed, report).into_iter().enumerate() {
             let ready = match &mut self.unfinished {
                 Some(known) => live::cut(&mut file, self.dialect, known, report),
@@ -181,24 +182,11 @@ impl Source for MboxSource {
             match ready.and_then(|()| index.add(number, &file, &folder, report)) {
                 Err(error) if file.names.is_empty() => return Err(failed(&path, &error)),
                 Err(error) => report.problem(&file.place, error.to_string()),
-                Ok(()) => added.push((number, folder)),
+                Ok(()) => {}
             }
             self.files.push(file);
         }
 
-        if let Some(bin) = index.bin.corrected() {
-            index = Index::new(self.destination.as_deref(), self.dialect, bin);
-            for (number, folder) in added {
-                let Some(file) = self.files.get(number) else { continue };
-                // The findings are in the report already.
-                index
-                    .add(number, file, &folder, &mut Report::default())
-                    .map_err(|error| failed(&file.place, &error))?;
-            }
-        }
-        if index.bin.was_trash() {
-            report.note(BIN, "this label is taken for the trash, as in a British account; mail there expires");
-        }
         self.folders = index.into_folders();
         if self.folders.is_empty() {
             return Err(Stop::Source(format!("{path} contains no mbox files")));
@@ -223,11 +211,12 @@ impl Source for MboxSource {
     }
 
     fn items(&mut self, folder: usize, _: &mut Report) -> Result<Vec<Item>, Stop> {
+        self.unlisted = self.folders.get(folder).map(|folder| folder.messages.clone()).unwrap_or_default();
         self.more_items(folder)
     }
 
-    fn more_items(&mut self, folder: usize) -> Result<Vec<Item>, Stop> {
-        self.batch = self.next_batch(folder)?;
+    fn more_items(&mut self, _: usize) -> Result<Vec<Item>, Stop> {
+        self.batch = self.next_batch()?;
         let Some(Batch { entries, state, .. }) = &self.batch else { return Ok(Vec::new()) };
         Ok(entries.iter().enumerate().map(|(at, entry)| item(at, entry, state.clone())).collect())
     }

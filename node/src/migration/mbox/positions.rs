@@ -4,7 +4,7 @@ use protocols::mbox::Position;
 use std::collections::VecDeque;
 
 /// See the module.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Positions {
     bytes: VecDeque<u8>,
     pushed: Position,

@@ -78,17 +78,6 @@ impl Reader {
         Body { reader: self, parts: entry.parts.iter(), part: 0..0, decoder, decoded: io::Cursor::default() }
     }
 
-    /// The beginning of an entry as the file has it, with all fields that record the message's state.
-    pub fn head(&self, entry: &Entry) -> io::Result<Vec<u8>> {
-        let end = entry
-            .parts
-            .last()
-            .map_or(entry.start.offset, |last| last.end.min(last.start + MBOX_SEEK_READ_BYTES as u64));
-        let mut bytes = vec![0; (end - entry.start.offset) as usize];
-        self.file.read_exact_at(&mut bytes, self.range.start + entry.start.offset)?;
-        Ok(bytes)
-    }
-
     /// See [`super::Source::fingerprint`].
     pub fn fingerprint(&mut self, entry: &Entry, span: Span, bytes: Option<u32>) -> io::Result<Option<Fingerprint>> {
         let Some((last, earlier)) = entry.parts.split_last() else { return Ok(None) };

@@ -48,7 +48,7 @@ struct Meta {
     unread: u32,
     #[serde(rename = "FlagStr", default)]
     flags: String,
-    /// Divided by colons.
+    /// See [`tag_names`].
     #[serde(rename = "TagNames", default)]
     tags: String,
 }
@@ -119,13 +119,41 @@ impl Meta {
         let flags = FLAGS.into_iter().filter(|(letter, _)| self.flags.contains(*letter)).map(|(_, name)| name);
         flags.chain((self.unread == 0).then_some("\\Seen")).for_each(|name| labels::add(&mut found, name));
 
-        for tag in self.tags.split(':').filter(|tag| !tag.is_empty()) {
+        for tag in tag_names(&self.tags) {
             let keyword = tag.replace(' ', "_");
             labels::add(&mut found, &keyword);
             if !found.keywords.iter().any(|known| known.eq_ignore_ascii_case(&keyword)) {
-                lost_tags.insert(tag.to_owned());
+                lost_tags.insert(tag);
             }
         }
         found
+    }
+}
+
+/// Splits at colons. A backslash escapes a colon or a backslash.
+fn tag_names(list: &str) -> Vec<String> {
+    let (mut names, mut name) = (Vec::new(), String::new());
+    let mut characters = list.chars().peekable();
+    while let Some(character) = characters.next() {
+        match character {
+            '\\' => name.push(characters.next_if(|next| matches!(next, ':' | '\\')).unwrap_or('\\')),
+            ':' => names.push(std::mem::take(&mut name)),
+            _ => name.push(character),
+        }
+    }
+
+    names.push(name);
+    names.retain(|name| !name.is_empty());
+    names
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backslash_escapes_a_colon_or_a_backslash() {
+        assert_eq!(tag_names(r"Client\:Acme:Todo"), ["Client:Acme", "Todo"]);
+        assert_eq!(tag_names(r"a\\:b\c::d\"), [r"a\", r"b\c", r"d\"]);
     }
 }

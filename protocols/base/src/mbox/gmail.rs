@@ -27,8 +27,11 @@ const COLUMNS: [System; 11] = {
 };
 
 /// The names of [`COLUMNS`] in lower case, with `|` between spellings. `*` stands for further words. English is first.
+///
+/// `Bin` is missing on purpose. It is the trash of a British account and a user's own label in any other, and a message
+/// does not show which. As an ordinary folder it loses nothing, whereas mail in the trash expires.
 const LANGUAGES: [&str; 9] = [
-    "inbox,sent,drafts|draft,spam,trash|bin,archived,unread,opened,starred,important,category personal|category social|\
+    "inbox,sent,drafts|draft,spam,trash,archived,unread,opened,starred,important,category personal|category social|\
      category promotions|category updates|category forums|category purchases|category travel|category bills",
     "posteingang,gesendet,entwürfe|entwurf,spam,papierkorb,archiviert,ungelesen,geöffnet,markiert,wichtig,kategorie*",
     "boîte de réception,messages envoyés|envoyés|envoyé,brouillons|brouillon,spam,corbeille,messages archivés|archivés,\

@@ -126,6 +126,8 @@ fn gmail_labels_are_folders_and_flags() {
     for (labels, folders, keywords) in [
         ("Inbox,Opened,Starred", vec![Label::Inbox], "$seen $flagged"),
         ("Spam,Unread", vec![Label::Junk], ""),
+        ("Inbox,Opened,Bin", vec![Label::Inbox, named("Bin")], "$seen"),
+        ("Archived,Unread,Bin", vec![named("Bin")], ""),
         ("Trash,Sent,Work", vec![Label::Trash], "$seen"),
         ("Archived,Important,Category\n Updates,IMAP_NonJunk", vec![Label::Archive], "$seen $Important NonJunk"),
         ("Unread,Wichtig,Category Theory", vec![named("Category Theory"), named("Wichtig")], ""),
