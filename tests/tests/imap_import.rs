@@ -103,6 +103,15 @@ fn look_alikes_arrive_stand_ins_do_not_and_a_rerun_downloads_only_what_is_new() 
     server.lock().messages.extend([("All", 3, three), ("Work", 3, three)]);
     assert_eq!(import("ann", &[]).0, ([1, 3, 0, 0], vec![3]));
 
+    // What was deleted here is neither downloaded nor stored, and a new label brings one more copy.
+    let mut ann = Imap::connect(node.address("imap")).unwrap();
+    ann.login("ann@example.org", "a password for tests").unwrap();
+    for command in ["SELECT Archive", "STORE 1 +FLAGS (\\Deleted)", "EXPUNGE"] {
+        ann.ok(command).unwrap();
+    }
+    server.lock().messages.insert(0, ("Also", 3, three));
+    assert_eq!(import("ann", &[]).0, ([1, 4, 0, 0], vec![3]));
+
     // A message that is cut short is a problem, and is not remembered.
     node.add_account("cy@example.org", "a password for tests");
     server.lock().messages = vec![("INBOX", 1, "Subject: ti")];

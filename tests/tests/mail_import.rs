@@ -161,10 +161,10 @@ fn a_message_with_the_size_date_and_uid_of_another_is_not_taken_for_it() {
 }
 
 #[test]
-fn a_rerun_brings_deleted_mail_again_and_moved_mail_not() {
+fn a_rerun_brings_neither_deleted_nor_moved_mail_again() {
     let directory = tempfile::tempdir().unwrap();
     let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
-    for (path, subject) in [("cur/1", "twin"), ("cur/2", "deleted"), (".Work/cur/3", "work")] {
+    for (path, subject) in [("cur/1", "twin"), ("cur/2", "deleted"), ("cur/5", "done"), (".Work/cur/3", "work")] {
         write(&root, &format!("{path}.host:2,"), format!("Subject: {subject}\n\n"));
     }
     write(&root, ".Work/dovecot-uidlist", "3 V9 N4\n3 :3.host\n");
@@ -174,7 +174,7 @@ fn a_rerun_brings_deleted_mail_again_and_moved_mail_not() {
             report(&node, &[&["import", "maildir", "ann@example.org", root.to_str().unwrap()][..], flags].concat());
         (counts(&found), found["moved"].as_u64())
     };
-    assert_eq!(import(&[]), ([3, 0, 0], None));
+    assert_eq!(import(&[]), ([4, 0, 0], None));
     let mut imap = log_in(&node, "ann@example.org");
     for command in
         ["CREATE Tax", "RENAME Work Job", "SELECT INBOX", "STORE 2 +FLAGS (\\Deleted)", "EXPUNGE", "MOVE 1 Tax"]
@@ -183,10 +183,14 @@ fn a_rerun_brings_deleted_mail_again_and_moved_mail_not() {
     }
     // The moved message is now in a second folder of the source, and arrives there.
     write(&root, ".Also/cur/4.host:2,", "Subject: twin\n\n");
-    assert_eq!(import(&["--keep-uids"]), ([2, 2, 0], Some(2)));
-    assert_eq!(import(&[]), ([0, 4, 0], Some(2)));
+    write(&root, ".Done/cur/6.host:2,", "Subject: done\n\n");
+    fs::remove_file(root.join("cur/5.host:2,")).unwrap();
+    assert_eq!(import(&["--keep-uids"]), ([1, 4, 0], Some(2)));
+    assert_eq!(import(&[]), ([0, 5, 0], Some(2)));
+    assert!(!seen(&mut imap, "INBOX").contains("deleted") && !seen(&mut imap, "Done").contains("done"));
     assert!(seen(&mut imap, "Also").contains("twin") && !seen(&mut imap, "INBOX").contains("twin"));
-    assert_eq!(import(&["--below", "Restored"]), ([4, 0, 0], None));
+    assert_eq!(import(&["--below", "Restored"]), ([5, 0, 0], None));
+    assert_eq!(import(&["--again"]), ([2, 3, 0], Some(2)));
 }
 
 #[test]

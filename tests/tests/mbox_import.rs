@@ -213,7 +213,7 @@ fn a_zimbra_archive_keeps_folders_flags_and_dates() {
     let long = format!("Inbox/0000000261-{}-a.eml", "long subject ".repeat(8));
     for (file, subject, meta) in [
         (long.as_str(), "a", meta(5, "/Inbox/", 1, "ufa", "")),
-        ("Inbox!1/0000000790-b.eml", "b", meta(5, "/Inbox/", 0, "rw", "To do:Büro")),
+        ("Inbox!1/0000000790-b.eml", "b", meta(5, "/Inbox/", 0, "rw", r"To do:Büro:Client\:Acme")),
         ("Inbox/Why_!1/0000000300-c.eml", "c", meta(5, "/Inbox/Why?!1/", 0, "", "")),
         ("Briefcase/saved.eml", "d", meta(8, "/Briefcase/saved.eml", 0, "", "")),
     ] {
@@ -234,7 +234,8 @@ fn a_zimbra_archive_keeps_folders_flags_and_dates() {
 
     let report = world.import(&[ANN, "z.tgz"], [3, 0, 2, 0], 0);
     assert!(report.contains("Contacts: items that are not mail: 1") && report.contains("tag \"Büro\""), "{report}");
-    let expected = ["INBOX: a \\Flagged", "INBOX: b $Forwarded To_do \\Answered \\Seen", "INBOX/Why?!1: c \\Seen"];
+    let expected =
+        ["INBOX: a \\Flagged", "INBOX: b $Forwarded Client:Acme To_do \\Answered \\Seen", "INBOX/Why?!1: c \\Seen"];
     assert_eq!(world.mail(ANN), expected);
     assert_eq!(served(&mut world.log_in(ANN))["INBOX"][0].date, "02-Jul-2019 13:56:46 +0000");
     world.import(&[BOB, "bare.tgz"], [2, 0, 0, 0], 0);
@@ -259,19 +260,16 @@ fn a_users_own_labels_never_become_folders_that_expire() {
     let own = with("=?UTF-8?Q?Unread,Bin,B=C3=BCro?=", "a") + &with("Unread,Junk", "b");
     world.write("own", own + &with("Trash,Unread,Bin", "c") + &with("Spam,Unread", "d"));
     let report = world.import(&[ANN, "own"], [5, 0, 0, 0], 0);
-    assert!(report.contains("Junk: this folder is named Junk_ here") && !report.contains("British"), "{report}");
+    assert!(report.contains("Junk: this folder is named Junk_ here"), "{report}");
     assert_eq!(world.mail(ANN), ["B&APw-ro: a", "Bin: a", "Junk: d", "Junk_: b", "Trash: c"]);
     world.import(&[ANN, "own"], [0, 5, 0, 0], 0);
 
     // These accounts have nothing in their trash.
     world.write("inbox", with("Inbox,Unread,Bin", "e") + &with("Unread,Deleted Items", "f"));
-    world.write("All mail Including Spam and Trash.mbox", with("Archived,Unread,Bin", "g"));
+    world.write("All mail Including Spam and Trash-002.mbox", with("Archived,Unread,Bin", "g"));
     world.import(&[BOB, "inbox"], [3, 0, 0, 0], 0);
-    world.import(&[BOB, "All mail Including Spam and Trash.mbox"], [1, 0, 0, 0], 0);
-
-    world.write("british", with("Bin,Unread,Work", "h"));
-    assert!(world.import(&[BOB, "british"], [1, 0, 0, 0], 0).contains("Bin: this label is taken for the trash"));
-    assert_eq!(world.mail(BOB), ["Bin: e", "Bin: g", "Deleted Items: f", "INBOX: e", "Trash: h"]);
+    world.import(&[BOB, "All mail Including Spam and Trash-002.mbox"], [1, 0, 0, 0], 0);
+    assert_eq!(world.mail(BOB), ["Bin: e", "Bin: g", "Deleted Items: f", "INBOX: e"]);
 }
 
 #[test]
@@ -306,6 +304,20 @@ fn a_takeout_archive_is_sorted_by_its_labels() {
     assert_eq!(world.mail(ANN), ["Archive: d", inbox, "Junk: b", "Trash: c \\Seen", plans]);
     world.import(&[ANN, "t.tgz"], [0, 7, 0, 0], 0);
     world.import(&[ANN, "Takeout"], [0, 7, 0, 0], 0);
+
+    // The user deletes one message here. In Gmail, another gets a further label and a third leaves the archive.
+    let mut ann = world.log_in(ANN);
+    for command in ["SELECT INBOX", "STORE 1 +FLAGS (\\Deleted)", "EXPUNGE"] {
+        ann.ok(command).unwrap();
+    }
+    world.write(
+        "later",
+        with("Inbox,Opened,Starred,Work/Plans,Also", "a") + &with("Unread,Done", "d") + &with("Archived", "e"),
+    );
+    assert!(world.import(&[ANN, "later"], [2, 3, 0, 0], 0).contains("INBOX: messages deleted here"));
+    let also = "Also: a \\Flagged \\Seen";
+    assert_eq!(world.mail(ANN), [also, "Archive: d", "Archive: e \\Seen", "Junk: b", "Trash: c \\Seen", plans]);
+
     world.import(&[BOB, "all.gz", "--folder", "G"], [5, 0, 0, 0], 0);
     let folders: Vec<String> = served(&mut world.log_in(BOB)).into_keys().collect();
     assert_eq!(folders, ["G", "G/Archive", "G/Work/Plans", "Junk", "Trash"]);

@@ -6,8 +6,8 @@ use super::imap_accounts;
 use super::imap_server::Endpoint;
 use super::listing::{json, print};
 use crate::migration::{
-    Credentials, ExportFormat, ImapSource, ImportLock, Intake, MaildirSource, MboxDialect, MboxSource, Placements,
-    Report, Source, Stop, Tls, Wishes, open_for_import, survey,
+    Credentials, ExportFormat, History, ImapSource, ImportLock, Intake, MaildirSource, MboxDialect, MboxSource,
+    Placements, Report, Source, Stop, Tls, Wishes, open_for_import, survey,
 };
 use clap::{Args, Subcommand};
 use mail_api::admin::command;
@@ -21,7 +21,7 @@ const MAILDIR_HELP: &str = "\
 Reads Maildir++ and Dovecot layouts, including flags, keywords, dates and subscriptions.
 Messages may be compressed with gzip, bzip2, lz4 or zstd.
 Run it as a user who can read both the Maildir and the node's data directory.
-Run it again to import mail that has arrived since.
+Run it again to import mail that has arrived since. What was deleted here stays deleted.
 
 Examples:
   mailnode import maildir ann@example.org /var/vmail/example.org/ann/Maildir --dry-run
@@ -30,7 +30,7 @@ Examples:
 const IMAP_HELP: &str = "\
 The source server is not modified. The password is read from a prompt, standard input or a file.
 Shared folders and those of other users are left out unless --include names them.
-Run the command again to import mail that has arrived since.
+Run the command again to import mail that has arrived since. What was deleted here stays deleted.
 
 Examples:
   mailnode import imap ann@example.org imap.example.net --user ann
@@ -192,6 +192,9 @@ pub struct ImportOptions {
     /// List folders with message counts and sizes without importing
     #[arg(long)]
     pub dry_run: bool,
+    /// Also copy mail that was deleted here, or moved at the source, since an earlier import
+    #[arg(long)]
+    pub again: bool,
     /// How the report is shown
     #[command(flatten)]
     pub listing: Listing,
@@ -219,14 +222,14 @@ pub struct ExportArguments {
 pub fn import(data: &Path, command: ImportCommand) -> Result<Exit, Failure> {
     match command {
         ImportCommand::Maildir { address, directory, place, how } => {
-            copy(data, &address, &mut MaildirSource::open(&directory).map_err(failure)?, None, wishes(place), how)
+            copy(data, &address, &mut MaildirSource::open(&directory).map_err(failure)?, None, wishes(place, how), how)
         }
         ImportCommand::Mbox { address, path, folder, dialect, how } => copy(
             data,
             &address,
             &mut MboxSource::open(&path, folder, dialect).map_err(failure)?,
             Some(path.as_path()),
-            Wishes::default(),
+            Wishes { again: how.again, ..Wishes::default() },
             how,
         ),
         ImportCommand::Imap(arguments) => {
@@ -236,10 +239,10 @@ pub fn import(data: &Path, command: ImportCommand) -> Result<Exit, Failure> {
                 None => Credentials::Password(endpoint.ask_password(&arguments.user)?),
             };
             let mut source = ImapSource::open(endpoint.for_user(&arguments.user, credentials)).map_err(failure)?;
-            copy(data, &arguments.address, &mut source, None, wishes(options.place), options.how)
+            copy(data, &arguments.address, &mut source, None, wishes(options.place, options.how), options.how)
         }
         ImportCommand::ImapAccounts(arguments) => {
-            imap_accounts::import(data, &arguments, wishes(arguments.options.place.clone()))
+            imap_accounts::import(data, &arguments, wishes(arguments.options.place.clone(), arguments.options.how))
         }
     }
 }
@@ -261,8 +264,8 @@ pub fn export(data: &Path, arguments: ExportArguments) -> Result<Exit, Failure> 
     exit
 }
 
-fn wishes(place: PlaceOptions) -> Wishes {
-    Wishes { keep_uids: place.keep_uids, below: place.below }
+fn wishes(place: PlaceOptions, how: ImportOptions) -> Wishes {
+    Wishes { keep_uids: place.keep_uids, below: place.below, again: how.again }
 }
 
 /// `mbox` is the path of the source, if that is an mbox store.
@@ -281,7 +284,8 @@ fn copy(
     let mut node = open(data, &address)?;
     let placements = Placements::read(data, &address, source, wishes.below.as_deref());
     if lock.is_some() {
-        let mut intake = Intake::new(node, wishes).with_placements(placements);
+        let history = History::read(data, &address, wishes.again).map_err(failure)?;
+        let mut intake = Intake::new(node, wishes).with_placements(placements).with_history(history);
         if let Some(path) = mbox {
             intake = intake.following_growth(path);
         }

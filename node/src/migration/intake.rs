@@ -5,7 +5,7 @@ use super::names::{Target, assign_uses, avoid_snoozed, exact_targets, is_all_bel
 use super::names::{prefixed_targets, targets, was_prefix_kept};
 use super::placements::Placements;
 use super::progress::Progress;
-use super::record::{MboxStore, Record, Verdict, short};
+use super::record::{History, MboxStore, Record, Verdict, short};
 use super::report::Report;
 use super::source::{Digest, Item, Offer, Role, Source, SourceFolder, Stop, Taken};
 use mail::limits::MESSAGE_BYTES_MAX;
@@ -41,6 +41,8 @@ pub struct Wishes {
     pub keep_uids: bool,
     /// A folder that everything goes into.
     pub below: Option<String>,
+    /// Mail is copied although it was deleted here, or moved at the source, since an earlier run.
+    pub again: bool,
 }
 
 /// Lists what would be copied.
@@ -161,6 +163,13 @@ impl Intake {
         Intake { placements, ..self }
     }
 
+    /// Keeps out what earlier runs have brought, wherever it is now.
+    #[must_use]
+    pub fn with_history(mut self, history: History) -> Intake {
+        self.record.history = Some(history);
+        self
+    }
+
     /// With the special uses that the source's server gives to folders of these names.
     pub(super) fn with_uses(self, uses: &[(String, FolderUse)]) -> Intake {
         Intake { uses: uses.to_vec(), ..self }
@@ -181,7 +190,8 @@ impl Intake {
         }
         self.report.unconfirmed = self.unsettled.0;
         self.progress.finish();
-        (self.report, done)
+        let saved = self.record.history.as_mut().map_or(Ok(()), History::save);
+        (self.report, done.and(saved))
     }
 
     pub(super) fn copy_folders(&mut self, source: &mut dyn Source) -> Result<(), Stop> {
@@ -192,6 +202,7 @@ impl Intake {
         self.record.open(&mut self.node, &here)?;
         let targets = plan(source, &folders, &here, &self.wishes, &mut self.placements, &mut self.report);
         self.placements.save();
+        self.record.aim(&targets, &here, self.wishes.below.as_deref());
         let mut order: Vec<usize> = (0..folders.len()).collect();
         // What other folders have is not copied again from the folder that has everything.
         order.sort_by_key(|at| folders.get(*at).is_some_and(|folder| folder.role == Some(Role::All)));
@@ -204,6 +215,7 @@ impl Intake {
                 copied?;
             }
         }
+        self.copy_postponed(source, &folders, &targets)?;
         self.record.finish(&mut self.node, &mut self.report)
     }
 
@@ -221,7 +233,7 @@ impl Intake {
         };
 
         // `import postfix` follows a rename here, but a node without its record fills a folder of the planned name.
-        self.record.enter(folder, &FolderItem { name: target.name.clone(), ..here.clone() });
+        self.record.enter(at, folder, &FolderItem { name: target.name.clone(), ..here.clone() });
         let mut items = source.items(at, &mut self.report)?;
         let mut count = items.len();
         let before = self.report.copied;
@@ -373,6 +385,10 @@ impl Intake {
             self.unsettled = (0, 0);
             if let Some(brought) = &mut self.record.brought {
                 brought.confirm_sent()?;
+            }
+            if let Some(history) = &mut self.record.history {
+                history.confirm_sent();
+                history.save_if_due()?;
             }
         }
         Ok(())

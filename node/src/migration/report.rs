@@ -21,6 +21,9 @@ pub struct Report {
     /// Those of them that have been moved to another folder here.
     #[serde(skip_serializing_if = "is_zero")]
     pub moved: u64,
+    /// Those of them that have been deleted here.
+    #[serde(skip_serializing_if = "is_zero")]
+    pub deleted: u64,
     /// What could not be copied. The first ones, in the order of finding them.
     pub problems: Vec<Problem>,
     /// How many there are in all.
@@ -104,6 +107,9 @@ impl Report {
         }
         if self.moved > 0 {
             let _ = write!(text, " ({} moved to other folders)", self.moved);
+        }
+        if self.deleted > 0 {
+            let _ = write!(text, " ({} deleted since)", self.deleted);
         }
         if self.unconfirmed > 0 {
             let _ = write!(text, ", {} sent but not confirmed", self.unconfirmed);

@@ -8,7 +8,7 @@ use super::import::about;
 use super::listing::{json, print};
 use super::mail::ImapAccountsArguments;
 use crate::migration::{
-    ImapServer, ImapSource, ImportLock, Intake, Placements, Report, Stop, Surveyed, Wishes, open_for_import,
+    History, ImapServer, ImapSource, ImportLock, Intake, Placements, Report, Stop, Surveyed, Wishes, open_for_import,
     print_line, survey,
 };
 use indicatif::HumanBytes;
@@ -103,7 +103,8 @@ impl Batch<'_> {
             outcome.folders = Some(survey(&mut source, &mut node, &self.wishes, placements, &mut outcome.report)?);
             return Ok(());
         }
-        let intake = Intake::new(node, self.wishes.clone()).with_placements(placements);
+        let history = History::read(self.data, &entry.address, self.wishes.again)?;
+        let intake = Intake::new(node, self.wishes.clone()).with_placements(placements).with_history(history);
         let (report, done) = intake.named(&entry.address).run(&mut source);
         outcome.report = report;
         done

@@ -28,6 +28,11 @@ impl MboxStore {
         MboxStore { path: path.canonicalize().unwrap_or_else(|_| path.to_owned()), passes: BTreeMap::new() }
     }
 
+    /// Canonical, if it can be resolved.
+    pub fn path(&self) -> &Path {
+        &self.path
+    }
+
     /// Begins a folder of the source that goes into `folder`.
     pub fn enter(&mut self, levels: &[String], folder: FolderKey) -> Growth {
         let name = levels.join("/");

@@ -11,6 +11,7 @@
 //! | which messages may be incomplete | [`tails`] | with the account |
 //! | source key and hash, by server and user | [`downloads`] | on this node, as a cache |
 //! | source key and hash, also of mail deleted since | [`brought`] | on this node, for `import postfix` |
+//! | folder and hash, also of mail deleted since | [`history`] | on this node, for the other imports |
 //!
 //! Bytes that differ are always copied. Afterwards [`reconcile`] removes what proves to be a cut copy.
 //!
@@ -22,6 +23,7 @@ mod brought;
 mod digest;
 mod downloads;
 mod growth;
+mod history;
 mod known;
 mod reconcile;
 mod replace;
@@ -32,7 +34,9 @@ pub use brought::{Brought, Comparison, Unfinished};
 pub use digest::{Hashing, digest, hash, short};
 pub use downloads::Hashes;
 pub use growth::MboxStore;
+pub use history::{History, Postponed, mark};
 
+use super::names::Target;
 use super::report::Report;
 use super::source::{Digest, Item, Role, SourceFolder, Stop};
 use growth::Growth;
@@ -40,7 +44,7 @@ use known::{Known, Origin};
 use mail::limits::FLAGS_PER_ENTRY;
 use mail::mailbox::first_folders::FolderKey;
 use model::UidSet;
-use node_server::admin::{FolderItem, Labels, MessageItem, TransferClient, TransferRequest};
+use node_server::admin::{FolderItem, FolderUse, Labels, MessageItem, TransferClient, TransferRequest};
 use reconcile::{Compared, Scope};
 use replace::{Repair, Run};
 use replicated::Replicated;
@@ -52,6 +56,8 @@ pub struct Record {
     pub replicated: Replicated,
     /// For `import postfix`.
     pub brought: Option<Brought>,
+    /// For the other imports.
+    pub history: Option<History>,
     /// If the source is one.
     pub mbox: Option<MboxStore>,
     /// The folder that is being filled.
@@ -84,7 +90,7 @@ pub enum Verdict {
     New,
     /// The folder has it, or it was moved from there.
     Present,
-    /// An earlier `import postfix` has copied it, whatever became of it.
+    /// An earlier run has copied it, whatever became of it. [`History`] may yet ask for it in a second pass.
     Brought,
     /// It came to its place at the source during this run. Only the next can tell whether it was moved or copied there.
     Undecided,
@@ -99,8 +105,30 @@ impl Record {
         Ok(())
     }
 
-    /// Begins a folder of the source that goes into `here`. Until [`Self::select`], `here` counts as empty.
-    pub fn enter(&mut self, source: &SourceFolder, here: &FolderItem) {
+    /// After [`Self::open`], with the places of the source's folders. `below` is a folder that takes all of them.
+    pub fn aim(&mut self, targets: &[Target], here: &[FolderItem], below: Option<&str>) {
+        let Some(history) = &mut self.history else { return };
+        let key = |target: &Target| {
+            let existing = here.iter().find(|it| it.name == target.name);
+            replicated::key_of(&target.name, existing.map_or(target.special_use, |it| it.special_use))
+        };
+        let expiring = [FolderUse::Junk, FolderUse::Trash].map(|it| replicated::key_of("", Some(it)));
+
+        // A server has usually lost its name to the new one by the last run, so only mbox stores are told apart.
+        let store = self.mbox.as_ref().map(|store| store.path().display().to_string()).unwrap_or_default();
+        let source = format!("{}\n{store}", below.unwrap_or_default());
+        history.open(source, &Vec::from_iter(targets.iter().map(key)), &expiring, &self.replicated);
+    }
+
+    /// Begins the second pass over a folder that goes into `here`.
+    pub fn enter_again(&mut self, node: &mut TransferClient, here: &FolderItem) -> Result<(), Stop> {
+        self.folder = Folder { key: replicated::key(here), ..Folder::default() };
+        // For the folder's keywords.
+        Ok(node.messages(here.id, |item, labels| self.folder.known.add(&item, labels))?)
+    }
+
+    /// Begins the source's folder `at`, which goes into `here`. Until [`Self::select`], `here` counts as empty.
+    pub fn enter(&mut self, at: usize, source: &SourceFolder, here: &FolderItem) {
         self.run.first_uids.entry(here.id).or_insert(here.uidnext);
 
         let key = replicated::key(here);
@@ -112,6 +140,9 @@ impl Record {
             number: self.brought.as_mut().map_or(0, |brought| brought.folder(&source.levels)),
             brought_before: self.brought.as_ref().map_or(0, Brought::count),
         };
+        if let Some(history) = &mut self.history {
+            history.enter(at, key, self.folder.is_all);
+        }
     }
 
     /// Takes out the items that were [`Verdict::Brought`] under their id, and so need not be read. These then have
@@ -137,6 +168,9 @@ impl Record {
 
     /// The node has refused some of the `items` that were sent. Keeps those that must be offered again.
     pub fn retry(&mut self, items: &mut Vec<Item>) {
+        if let Some(history) = &mut self.history {
+            history.repeat();
+        }
         if let Some(brought) = &mut self.brought {
             brought.forget_sent();
             brought.remove_recorded_after(self.folder.brought_before, self.folder.number, items);
@@ -174,13 +208,28 @@ impl Record {
             known.claim(hash, &Labels::default());
         }
 
+        let mut unread = known.select(items);
+        if let Some(history) = &mut self.history {
+            known.claimed().for_each(|hash| history.add_present(hash));
+            // One with dropped keywords was not looked for yet.
+            let kept_out = unread.extract_if(.., |item| {
+                item.hash.is_some_and(|hash| known.admit(&item.labels).1.is_empty() && history.keeps_out(item, hash))
+            });
+            let hashes = Vec::from_iter(kept_out.filter_map(|item| item.hash));
+            self.add_at_source(hashes);
+        }
+
         self.folder.known = known;
-        Ok(self.folder.known.select(items))
+        Ok(unread)
     }
 
     /// For a message that was read to its end. Each copy here answers for one message of the source.
     pub fn judge(&mut self, item: &Item, size: u64, hash: Digest) -> Verdict {
         self.add_at_source([hash]);
+        if let Some(is_owed) = self.history.as_mut().and_then(|history| history.takes_owed(hash)) {
+            return if is_owed { Verdict::New } else { Verdict::Brought };
+        }
+
         let Folder { known, growth, number, .. } = &mut self.folder;
         if let Some(growth) = growth {
             growth.meet(&self.replicated.tails, hash);
@@ -200,6 +249,15 @@ impl Record {
         let is_there = known.claim(&hash, &item.labels);
         if let Some(brought) = &mut self.brought {
             brought.add(*number, (id, hash), &item.labels, is_there);
+        }
+        if let Some(history) = &mut self.history {
+            if is_there {
+                history.add_present(hash);
+            } else if history.keeps_out(item, hash) {
+                return Verdict::Brought;
+            } else {
+                history.add_sent(hash);
+            }
         }
         if is_there {
             return Verdict::Present;
@@ -225,6 +283,10 @@ impl Record {
         if moved > 0 && self.brought.is_none() {
             report.moved += moved;
             report.note(&here.name, format!("messages moved to other folders here, and not copied again: {moved}"));
+        }
+        if let Some(deleted @ 1..) = self.history.as_ref().map(History::deleted) {
+            report.deleted += deleted;
+            report.note(&here.name, format!("messages deleted here, and not copied again without --again: {deleted}"));
         }
 
         let mut repair = Repair { node, report, run: &mut self.run };

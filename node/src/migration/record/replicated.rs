@@ -14,7 +14,7 @@ use mail::limits::FIRST_FOLDERS_PER_CHUNK;
 use mail::mailbox::first_folders::FolderKey;
 use model::limits::OBJECTS_PER_ENTRY_MAX;
 use model::mailbox::name::SNOOZED;
-use node_server::admin::{ClientError, FolderItem, TransferClient, TransferRequest};
+use node_server::admin::{ClientError, FolderItem, FolderUse, TransferClient, TransferRequest};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// One copy of a message. The record has the bytes of the two fields.
@@ -89,6 +89,11 @@ impl Replicated {
         write(node, &[Entry { folder: SPENT, hash }])
     }
 
+    /// The first folder and the hash of each message that the account had when the run began.
+    pub fn copies(&self) -> impl Iterator<Item = (FolderKey, Digest)> {
+        self.entries.iter().map(|it| (it.folder, it.hash))
+    }
+
     /// Of the messages that were first seen in a folder, wherever they are now. Ascending.
     pub fn hashes(&self, folder: FolderKey) -> impl Iterator<Item = Digest> {
         let start = self.entries.partition_point(|it| it.folder < folder);
@@ -121,9 +126,14 @@ fn unite(mut later: Vec<Entry>, earlier: Vec<Entry>) -> Vec<Entry> {
 
 /// By what an import chooses a folder, and not by its id: one that was renamed or deleted is created again.
 pub fn key(folder: &FolderItem) -> FolderKey {
+    key_of(&folder.name, folder.special_use)
+}
+
+/// The same for a folder that need not exist yet.
+pub fn key_of(name: &str, special_use: Option<FolderUse>) -> FolderKey {
     // What an earlier release has imported into Snoozed counts as moved there.
-    let name = if folder.name == IMPORTED_SNOOZED { SNOOZED } else { folder.name.as_str() };
-    let text = folder.special_use.map_or_else(|| format!("name {name}"), |it| format!("use {it:?}"));
+    let name = if name == IMPORTED_SNOOZED { SNOOZED } else { name };
+    let text = special_use.map_or_else(|| format!("name {name}"), |it| format!("use {it:?}"));
     let mut key: FolderKey = blake3::hash(text.as_bytes()).as_bytes().first_chunk().copied().unwrap_or_default();
     key[0] &= !TAIL_BIT;
     key
