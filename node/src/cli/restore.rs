@@ -26,7 +26,7 @@ Without --account, fills an empty data directory. The result is a cluster of one
 queue on hold and its backup and alerts paused.
 With --account, adds to the running cluster the mail that the account lacks: what it had at --at,
 or else at any time in the backup. Nothing is removed or overwritten. A removed account returns with
-its last password, and disabled if it was disabled; a redirect that was ended stays ended.
+a new password, and disabled if it was disabled; a redirect that was ended stays ended.
 
 Examples:
   mailnode restore /mnt/backup/mail --key-file backup.key
@@ -68,7 +68,8 @@ pub fn run(data: &Path, arguments: RestoreArguments) -> Result<Exit, Failure> {
     let command = command::BackupRestore { access, request: AccountRestore { address, from, options, dry_run } };
     let report = on_node(data, command)?;
     let summary = format!("{} {}\n", if dry_run { "would restore" } else { "restored" }, contents(&report));
-    show(&report, &(summary + &super::effects::text(&report.effects, dry_run)), listing)
+    let password = report.password.as_ref().map_or_else(String::new, |password| format!("password: {password}\n"));
+    show(&report, &(summary + &password + &super::effects::text(&report.effects, dry_run)), listing)
 }
 
 /// What one account has got.

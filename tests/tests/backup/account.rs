@@ -58,6 +58,7 @@ fn what_an_account_lacks_comes_back_once() {
     shell.save();
     assert_eq!(shell.json("live", "undelete --list")[0]["address"], ANN);
     assert_eq!(restore("")[2], 5);
+    shell.program("live", &format!("account password {ANN} --password-stdin")).input(PASSWORD).run().ok();
     assert_eq!(shell.json("live", &format!("account show {ANN}"))["admin"], false, "no role returns");
     assert_eq!(all(&mut login(&node, ANN)), expected);
 

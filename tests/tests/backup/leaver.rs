@@ -95,8 +95,7 @@ fn a_leaver_returns_disabled_although_the_backup_has_missed_that() {
 }
 
 #[test]
-#[ignore = "long: .ci/full processes"]
-fn an_account_that_was_removed_by_mistake_returns_with_its_last_password_and_its_redirect() {
+fn an_account_that_was_removed_by_mistake_returns_with_a_new_password_and_its_redirect() {
     let (shell, node, moment) = start();
     let changed = shell.run("live", &format!("account password {ANN} --generate")).ok();
     let password = changed.trim().rsplit(' ').next().unwrap();
@@ -107,7 +106,8 @@ fn an_account_that_was_removed_by_mistake_returns_with_its_last_password_and_its
     let text = shell.run("live", &format!("{line} --dry-run")).ok();
     assert!(text.contains("would restore the account, 1 message, 6 folders, 1 filter, 1 setting\n"), "{text}");
     let report = as_foreseen(&shell, &line);
-    assert!(logs_in(&node, password) && !logs_in(&node, PASSWORD) && is_redirecting(&shell));
+    assert!(!text.contains("password: ") && !logs_in(&node, password) && !logs_in(&node, PASSWORD));
+    assert!(logs_in(&node, report["password"].as_str().unwrap()) && is_redirecting(&shell));
     assert_eq!(
         ["login", "mail", "reply"].map(|kind| begun(&report, kind)),
         [json!([""]), json!([ANN, HOME]), json!([""])]

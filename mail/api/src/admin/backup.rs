@@ -168,6 +168,9 @@ pub struct RestoreReport {
     pub until: Option<String>,
     /// Accounts that were created.
     pub accounts: u64,
+    /// The new password of a removed account that has returned.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub password: Option<String>,
     /// Messages that were put into mailboxes.
     pub messages: u64,
     /// Folders that were created, for one account.

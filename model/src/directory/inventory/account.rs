@@ -118,7 +118,7 @@ macro_rules! holdings {
 
 holdings! {
     //                                    disable   removal  rename  undelete restore  export   sync
-    Password "password":                  Suspended Erased   Kept    Lost     Returns  Accounts Managed;
+    Password "password":                  Suspended Erased   Kept    Lost     Lost     Accounts Managed;
     SecondFactor "second-factor":         Stays     Erased   Kept    Lost     Lost     Omitted  Untouched;
     Session "session":                    Suspended Erased   Kept    Lost     Lost     Omitted  Managed;
     AppPassword "app-password":           Suspended Erased   Kept    Lost     Lost     Omitted  Untouched;

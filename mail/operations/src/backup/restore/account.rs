@@ -126,6 +126,8 @@ pub fn restore_account(repository: &Repository, live: Live<'_>, request: &Accoun
         repair(&plan, mailboxes.proposer().cluster.store(), findings)?;
     }
     let created = end.map(|end| recreate(&live, &owner, &end, findings)).transpose()?;
+    let (created, password) = created.unzip();
+    report.password = password.flatten();
     let account = created.or(existing).ok_or(StoreError::Internal)?;
     if let Some(link) =
         live.with_directory(|rows| holders::continuation(rows, &account.address, owner.id, account.id))?

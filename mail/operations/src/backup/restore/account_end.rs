@@ -1,7 +1,7 @@
 //! A removed account as it last was. A restore takes content from its moment, and access from here.
 //!
-//! Ann leaves on Monday and is removed on Friday. A restore to Sunday must not enable her account, bring back a
-//! password that she has changed since, or resume a redirect that was ended.
+//! Ann leaves on Monday and is removed on Friday. A restore to Sunday must not enable her account, or resume a
+//! redirect that was ended.
 
 use super::account_history::{Owner, Source};
 use super::point::RestorePoint;

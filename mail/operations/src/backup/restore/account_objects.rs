@@ -7,6 +7,7 @@ use super::account_scripts::Redirects;
 use super::point::Findings;
 use crate::backup::error::{BackupError, Result};
 use mail::accounts::Account;
+use mail::auth::passwords::{Passwords, generated};
 use mail::mailbox::first_folders::adoption;
 use mail::quota::cap_refusal;
 use mail::sources::sync::is_withheld;
@@ -23,10 +24,19 @@ use model::mailbox::journal::Kind;
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult};
 use model::{AccountId, Feature, GroupId, Imported, Read, Refusal, Reply};
 
-/// Creates a removed account again, with its name and its last password, and without its role.
-pub fn recreate(live: &Live<'_>, owner: &Owner, end: &End, findings: &mut Findings) -> Result<Account> {
+/// Creates a removed account again, with its name and without its role. Also returns its new password, unless its
+/// passwords were a login source's: whoever knew the old one may be why it was removed (I23).
+pub fn recreate(
+    live: &Live<'_>,
+    owner: &Owner,
+    end: &End,
+    findings: &mut Findings,
+) -> Result<(Account, Option<String>)> {
     let AccountRow { address, name, shard, admin, enabled, .. } = owner.row.clone();
-    let credentials = end.row.credentials.clone();
+    let password = (!end.row.credentials.is_external()).then(generated::password);
+    let derived = password.as_deref().map(Passwords::derive).transpose();
+    let derived = derived.map_err(|error| BackupError::Unavailable(error.to_string()))?;
+    let credentials = derived.unwrap_or_else(|| end.row.credentials.clone());
     if is_withheld(&live.read(GroupId::DIRECTORY)?, &address)? {
         return Err(BackupError::Refused(format!(
             "{address}: a login source withholds this address for a new user; add an account with another address, \
@@ -45,7 +55,7 @@ pub fn recreate(live: &Live<'_>, owner: &Owner, end: &End, findings: &mut Findin
             "the account has no link to its login source, app passwords or shares; see: mailnode auth link {address}"
         )
     } else {
-        "the account has its last password, but no role, aliases, lists, app passwords, shares or own quota".into()
+        "the account has a new password, and no role, aliases, lists, app passwords, shares or own quota".into()
     });
     let why_disabled = if !enabled {
         Some("as it was")
@@ -69,7 +79,7 @@ pub fn recreate(live: &Live<'_>, owner: &Owner, end: &End, findings: &mut Findin
             let record = live.with_directory(|rows| departure::record_recreation(rows, owner.id, id))?;
             live.change_directory(record)?;
             note_main_domain(live, &address, findings)?;
-            return Ok(Account { id, shard, address });
+            return Ok((Account { id, shard, address }, password.filter(|_| live.dry_run.is_none())));
         }
         Some(Imported::Refused(Refusal::NotFound)) => "its domain is not local; add it with: mailnode domain add",
         Some(Imported::Refused(Refusal::Capped)) => {

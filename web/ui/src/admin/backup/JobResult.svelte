@@ -1,7 +1,7 @@
 <!-- The progress or the result of a job. -->
 <script lang="ts">
   import EffectList from "../effects/EffectList.svelte";
-  import { fileSize, Notice, type Schema } from "../kit";
+  import { fileSize, Notice, Secret, type Schema } from "../kit";
   import { t } from "./text";
 
   let { job, isPreview = false }: { job: Schema["BackupJob"]; isPreview?: boolean } = $props();
@@ -27,6 +27,10 @@
     {isPreview
       ? t("wouldRestore", { count: messages })
       : t("restored", { messages, folders, events, contacts, others: objects - contacts })}
+    {#if restored.password}
+      <p>{t("newPassword")}</p>
+      <Secret text={restored.password} />
+    {/if}
     <EffectList report={restored} isDone={!isPreview} />
   {/if}
   {#each [...problems, ...(restored?.notes ?? [])] as line, index (index)}<p class="small">{line}</p>{/each}

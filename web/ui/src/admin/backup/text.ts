@@ -98,6 +98,7 @@ export const t = texts({
     "Restored. Messages: {messages}, folders: {folders}, events: {events}, contacts: {contacts}, other items: {others}.",
     "Wiederhergestellt. Nachrichten: {messages}, Ordner: {folders}, Termine: {events}, Kontakte: {contacts}, Sonstiges: {others}.",
   ],
+  newPassword: ["The account has a new password:", "Das Konto hat ein neues Passwort:"],
   generations: ["Moments that can be restored", "Wiederherstellbare Zeiträume"],
   from: ["From", "Von"],
   until: ["Until", "Bis"],
