@@ -5,7 +5,7 @@ use model::directory::DirectoryCommand;
 use model::directory::members::MemberCommand::{self, *};
 use model::directory::recovery::Recovery;
 use model::directory::row::{Credentials, NodeFacts, NodeState, ScramKeys};
-use model::directory::view;
+use model::directory::{tenants, view};
 use model::{AccountId, Command, GroupId, NodeId, Refusal, Reply};
 
 const SHARD: GroupId = GroupId(4);
@@ -128,4 +128,18 @@ fn a_removed_node_holds_no_format_back() {
     run(&mut directory, Announce { node: NodeId(1), facts: facts("one", 1, 3) });
     assert_eq!(run(&mut directory, recovery(100)), Reply::Done);
     assert_eq!(run(&mut directory, Activate { format: 3 }), Reply::Done);
+}
+
+#[test]
+fn an_upgrade_publishes_no_users_of_a_cluster_that_never_had_the_directory() {
+    for (formats, is_on) in [([19, 21], false), ([20, 21], true), ([19, 20], true)] {
+        let mut directory = two_nodes();
+        run_any(&mut directory, DirectoryCommand::AddDomain { name: "shared.test".into() });
+        for format in formats {
+            run(&mut directory, Announce { node: NodeId(1), facts: facts("one", 1, format) });
+            run(&mut directory, Announce { node: NodeId(2), facts: facts("two", 2, format) });
+            assert_eq!(run(&mut directory, Activate { format }), Reply::Done);
+        }
+        assert_eq!(tenants::has_colleagues(&directory.rows, "shared.test").unwrap(), is_on, "{formats:?}");
+    }
 }

@@ -10,6 +10,10 @@ use std::collections::BTreeSet;
 /// Begins a target of an alias that is a group.
 pub const TARGET_PREFIX: &str = "group:";
 
+/// What a grant to `anyone` is stored as from format 21 on: the accounts of the owner's domain, or of its named tenant.
+/// No other group can have this name. Its members depend on the owner, so [`groups_of`] never has it.
+pub const NEIGHBOURS: &str = "@";
+
 /// The group that a target of an alias names. Such a target has no `@`, so it is never an address.
 pub fn of_target(target: &str) -> Option<String> {
     target.strip_prefix(TARGET_PREFIX).and_then(name)

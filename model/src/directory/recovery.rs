@@ -2,7 +2,7 @@
 
 use super::members::{NODE_COUNTER, REPLICA_COUNTER, raise};
 use super::row::{GroupRow, NodeRow, NodeState, ReplicaPlace, key};
-use super::{account_ids, put, refused, send_as, view, witnesses};
+use super::{account_ids, put, refused, send_as, tenants, view, witnesses};
 use crate::format::Feature;
 use crate::ids::{GroupId, NodeId, UnixMillis};
 use crate::limits::SHARDS;
@@ -73,6 +73,7 @@ pub fn activate(txn: &mut dyn Txn, now: UnixMillis, format: u32) -> Result<Reply
         return refused(Refusal::Outdated);
     }
     send_as::keep_mode(txn, active, format)?;
+    tenants::keep_directories_off(txn, active, format)?;
     if Feature::Filing.is_in(active) && !Feature::SickNodes.is_in(active) && Feature::SickNodes.is_in(format) {
         raise(txn, FORMAT_19_COUNTER, now)?;
     }

@@ -53,8 +53,29 @@ pub fn are_colleagues(from: &dyn Read, one: &str, other: &str) -> Result<bool, R
     if !view::supports(from, Feature::Colleagues)? {
         return Ok(one == other);
     }
-    let is_joined = one == other || of(from, one)?.zip(of(from, other)?).is_some_and(|(own, others)| own == others);
-    Ok(is_joined && has_colleagues(from, one)? && has_colleagues(from, other)?)
+    Ok(are_joined(from, one, other)? && has_colleagues(from, one)? && has_colleagues(from, other)?)
+}
+
+/// Whether two domains are the same, or of one named tenant.
+fn are_joined(from: &dyn Read, one: &str, other: &str) -> Result<bool, ReadError> {
+    Ok(one == other || of(from, one)?.zip(of(from, other)?).is_some_and(|(own, others)| own == others))
+}
+
+/// Whether `user` is among the [`groups::NEIGHBOURS`] of `owner`. An account that is unknown here is nobody's.
+pub fn are_neighbours(from: &dyn Read, owner: AccountId, user: AccountId) -> Result<bool, ReadError> {
+    let Some((owner, user)) = view::account(from, owner)?.zip(view::account(from, user)?) else { return Ok(false) };
+    are_joined(from, domain_of(&owner.address), domain_of(&user.address))
+}
+
+/// A cluster that has never had a directory of colleagues does not publish its users by an upgrade: unrelated customers
+/// may share a domain. One that has had it keeps its switches.
+pub(super) fn keep_directories_off(txn: &mut dyn Txn, from: u32, to: u32) -> Result<(), ReadError> {
+    if !Feature::Colleagues.is_in(from) && Feature::EndingAccess.is_in(to) {
+        for (domain, _) in view::domains(txn)? {
+            txn.put(&key::setting(&registry::DOMAIN_HIDDEN.of(&domain)), b"yes");
+        }
+    }
+    Ok(())
 }
 
 /// Whether a group has a member with whom the account `owner` may share.

@@ -5,6 +5,7 @@
 use super::journal::Kind;
 use super::object;
 use crate::codec;
+use crate::directory::groups::NEIGHBOURS;
 use crate::ids::{AccountId, FolderId};
 use crate::txn::{Read, ReadError};
 use serde::{Deserialize, Serialize};
@@ -91,12 +92,30 @@ impl Not for Rights {
 /// Whom an entry is about.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Grantee {
-    /// Every account.
+    /// Every account with which the owner may share. From format 21 on, new rights go to [`Grantee::neighbours`].
     Anyone,
     /// One account.
     Account(AccountId),
     /// The members of a group ([`crate::directory::groups`]).
     Group(String),
+}
+
+impl Grantee {
+    /// The group [`NEIGHBOURS`].
+    pub fn neighbours() -> Grantee {
+        Grantee::Group(NEIGHBOURS.to_owned())
+    }
+
+    /// Whether users know it as `anyone`.
+    pub fn is_anyone(&self) -> bool {
+        *self == Grantee::Anyone || matches!(self, Grantee::Group(name) if name == NEIGHBOURS)
+    }
+
+    /// As users know it.
+    #[must_use]
+    pub fn shown(&self) -> Grantee {
+        if self.is_anyone() { Grantee::Anyone } else { self.clone() }
+    }
 }
 
 /// Rights of a grantee.
@@ -160,9 +179,26 @@ impl Acl {
         }
     }
 
-    /// Whether it names a group, so that groups count for the rights of an account.
+    /// The list as users know it, with one entry for `anyone`.
+    #[must_use]
+    pub fn shown(mut self) -> Acl {
+        if let Some(near) = self.0.remove(&Grantee::neighbours()) {
+            let anyone = self.0.entry(Grantee::Anyone).or_default();
+            anyone.allowed = anyone.allowed | near.allowed;
+        }
+        self
+    }
+
+    /// Replaces the [`Self::shown`] entry for `anyone`. Other domains keep the rights that they had, and gain none.
+    pub fn set_anyone(&mut self, Grant { allowed, denied }: Grant) {
+        let kept = self.0.get(&Grantee::Anyone).map_or(Rights::NONE, |old| old.allowed & allowed);
+        self.set(Grantee::Anyone, Grant { allowed: kept, denied });
+        self.set(Grantee::neighbours(), Grant { allowed: allowed & !kept, denied: Rights::NONE });
+    }
+
+    /// Whether it names a group with members of its own, so that these count for the rights of an account.
     pub fn names_groups(&self) -> bool {
-        self.0.keys().any(|grantee| matches!(grantee, Grantee::Group(_)))
+        self.0.keys().any(|grantee| matches!(grantee, Grantee::Group(_)) && !grantee.is_anyone())
     }
 
     /// Whether a grantee is allowed anything.
@@ -246,6 +282,28 @@ mod tests {
         acl.set(Grantee::Anyone, Grant::default());
         assert!(!acl.allows(&Grantee::Anyone) && acl.allows(&Grantee::Account(BOB)));
         assert_eq!(rights(&acl, AccountId(3)), Rights::NONE);
+    }
+
+    #[test]
+    fn other_domains_keep_what_anyone_had_and_gain_nothing() {
+        let (read, insert) = (Rights::LOOKUP | Rights::READ, Rights::INSERT);
+        let near = BTreeSet::from([NEIGHBOURS.to_owned()]);
+        let rights = |acl: &Acl| (acl.rights_of(BOB, &near), acl.rights_of(BOB, &BTreeSet::new()));
+
+        let mut acl = Acl([(Grantee::Anyone, allowed(read))].into());
+        acl.set_anyone(allowed(read | insert));
+        assert_eq!(rights(&acl), (read | insert, read));
+        assert_eq!(acl.clone().shown(), Acl([(Grantee::Anyone, allowed(read | insert))].into()));
+        assert!(!acl.names_groups());
+
+        acl.set_anyone(Grant::default());
+        assert_eq!(acl, Acl::default());
+        acl.set_anyone(allowed(read));
+        assert_eq!(rights(&acl), (read, Rights::NONE));
+
+        acl.set(Grantee::Account(BOB), allowed(insert));
+        acl.set_anyone(Grant { allowed: read, denied: insert });
+        assert_eq!(rights(&acl), (read, Rights::NONE), "a denial holds for everybody");
     }
 
     #[test]

@@ -71,7 +71,7 @@ pub struct Grant {
     /// The collection
     #[command(flatten)]
     named: Named,
-    /// Account address, group:NAME, or anyone for all accounts of the tenant
+    /// Account address, group:NAME, or anyone for all accounts of the domain or its tenant
     grantee: String,
     /// NAME is an address book
     #[arg(long)]

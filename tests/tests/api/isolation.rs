@@ -3,6 +3,7 @@
 use super::{Client, Server, run};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
+use clients::dav::Dav;
 use clients::imap::Imap;
 use clients::smtp::Smtp;
 use serde_json::{Value, json};
@@ -70,6 +71,7 @@ fn whatever_one_tenant_does_another_sees_and_gets_the_same() {
     let (mut ann, mut sue) = (login(node, "ann@firm.example"), login(node, "sue@shop.example"));
     // Shared before the tenants part.
     ann.ok("SETACL INBOX anyone lr").unwrap();
+    ann.ok("SETACL INBOX sue@shop.example lr").unwrap();
     sue.ok("SETACL INBOX ann@firm.example lr").unwrap();
     sue.ok("EXAMINE \"Other Users/ann@firm.example/INBOX\"").unwrap();
     sue.ok("UNSELECT").unwrap();
@@ -138,6 +140,41 @@ fn add_firm_and_shop(node: &Node) {
         run(node, &format!("domain add {domain}"));
         node.add_account(&format!("{user}@{domain}"), PASSWORD);
     }
+}
+
+#[test]
+fn a_grant_to_anyone_ends_at_the_domain_or_its_named_tenant() {
+    let Server { node, .. } = &Server::start();
+    add_firm_and_shop(node);
+    node.add_account("boss@firm.example", PASSWORD);
+    let mut ann = login(node, "ann@firm.example");
+    ann.ok("SETACL INBOX anyone lr").unwrap();
+    assert!(ann.ok("GETACL INBOX").unwrap().text().contains("\"anyone\" \"lr\""));
+    run(node, "calendar share ann@firm.example calendar anyone --rights read");
+
+    let access = |user: &str| {
+        let basic = format!("Basic {}", STANDARD.encode(format!("{user}:{PASSWORD}")));
+        let session = Client::anonymous(node).with("Authorization", &basic).at_root("GET /jmap/session", "").ok();
+        let (mut imap, mut dav) = (login(node, user), Dav::login(node.address("https"), user, PASSWORD));
+        let home = dav.propfind(&format!("/dav/calendars/{user}/"), 1, &["d:displayname"]).unwrap();
+        [
+            imap.ok("LIST \"\" *").unwrap().text().contains("ann@"),
+            imap.ok("EXAMINE \"Other Users/ann@firm.example/INBOX\"").is_ok(),
+            session["accounts"].to_string().contains("ann@"),
+            home.multistatus().unwrap().entries.iter().any(|entry| entry.name().ends_with("~calendar")),
+        ]
+    };
+    let both = || ["boss@firm.example", "sue@shop.example"].map(access);
+    assert_eq!(both(), [[true; 4], [false; 4]]);
+
+    for domain in ["firm", "shop"] {
+        run(node, &format!("domain tenant {domain}.example one"));
+    }
+    assert_eq!(both(), [[true; 4]; 2]);
+
+    ann.ok("DELETEACL INBOX anyone").unwrap();
+    run(node, "calendar unshare ann@firm.example calendar anyone");
+    assert_eq!(both(), [[false; 4]; 2]);
 }
 
 #[test]

@@ -34,7 +34,7 @@ impl DavBackend {
         if is_guest && !self.mailboxes.may_share(owner.id, user.id)? {
             return Err(Error::not_found());
         }
-        context.access = access(user.id, &groups);
+        context.access = self.mailboxes.grantees_at(owner.id, user.id, &access(user.id, &groups))?;
         if let Path::Home(service, _) = request.path
             && lists_shares
         {

@@ -32,11 +32,12 @@ impl Call for ReadBusy {
     type Answer = Availability;
 
     async fn run(self, mailboxes: Mailboxes) -> Result<Availability, StoreError> {
-        let ReadBusy { owner, context, range } = self;
+        let ReadBusy { owner, mut context, range } = self;
         let target = Target { shard: owner.shard, account: context.user.account };
-        let cluster = mailboxes.proposer.cluster.clone();
+        let (cluster, directory) = (mailboxes.proposer.cluster.clone(), mailboxes.clone());
         let reading = read_shard(&mailboxes, target, move |shard| {
             let is_colleague = is_colleague(&read_directory(&cluster)?, &owner.address, &context.user.address)?;
+            context.access = directory.grantees_at(owner.id, context.user.account, &context.access)?;
             busy(&shard.store(&owner), &context, range, is_colleague)
         });
         match reading.await {

@@ -48,12 +48,14 @@ impl Call for ListShares {
     async fn run(self, mailboxes: Mailboxes) -> Result<Shared, StoreError> {
         let ListShares { shard, candidates, mut context, service } = self;
         let target = Target { shard, account: context.user.account };
+        let directory = mailboxes.clone();
         let listing = read_shard(&mailboxes, target, move |shard| {
             let mut shared = Vec::new();
             for owner in candidates {
                 // Rights depend on the id alone. The client's node adds the rest.
                 let (name, address) = (String::new(), owner.address.clone());
                 context.owner = Person { account: owner.id, name, address, addresses: Vec::new() };
+                context.access = directory.grantees_at(owner.id, context.user.account, &context.access)?;
                 let collections = collection::list(&shard.store(&owner), &context, service)?;
                 if !collections.is_empty() {
                     shared.push((owner, collections));

@@ -73,10 +73,11 @@ impl SharedWatch {
             if watched.is_due
                 && !mailboxes.proposer.cluster.has_lost_quorum(owner.shard)
                 && let Ok(namespace) = namespace(mailboxes, id)
+                && let Ok(groups) = mailboxes.groups_at(id, user, &groups)
             {
                 let (target, namespace) = (Target::from(owner), namespace.to_owned());
                 due.push(id);
-                reads.push((target, SharedCounts { namespace, owner: owner.clone(), user, groups: groups.clone() }));
+                reads.push((target, SharedCounts { namespace, owner: owner.clone(), user, groups }));
             }
             self.owners.insert(id, watched);
         }

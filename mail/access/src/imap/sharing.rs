@@ -62,13 +62,18 @@ pub(super) async fn shared_with(
     owners: Vec<Account>,
     patience: Duration,
 ) -> (Vec<MailboxInfo>, bool) {
-    let mut by_shard: BTreeMap<GroupId, Vec<Account>> = BTreeMap::new();
-    for owner in owners {
-        by_shard.entry(owner.shard).or_default().push(owner);
-    }
     let (mut all, mut reads, mut is_stale) = (Vec::new(), Vec::new(), false);
+    let mut by_shard: BTreeMap<(GroupId, BTreeSet<String>), Vec<Account>> = BTreeMap::new();
+    for owner in owners {
+        let Ok(groups) = mailboxes.groups_at(owner.id, user, &groups) else {
+            is_stale = true;
+            all.push(stand_in(mailboxes, &owner));
+            continue;
+        };
+        by_shard.entry((owner.shard, groups)).or_default().push(owner);
+    }
     let mut stand_ins: Vec<Vec<MailboxInfo>> = Vec::new();
-    for (shard, owners) in by_shard {
+    for ((shard, groups), owners) in by_shard {
         let roots: Vec<MailboxInfo> = owners.iter().map(|owner| stand_in(mailboxes, owner)).collect();
         let named = owners.into_iter().map(|owner| Ok((namespace(mailboxes, owner.id)?.to_owned(), owner)));
         let Ok(owners) = named.collect::<Result<Vec<_>, ReadError>>() else {
@@ -77,7 +82,7 @@ pub(super) async fn shared_with(
             continue;
         };
         stand_ins.push(roots);
-        reads.push((Target { shard, account: user }, SharedWith { owners, user, groups: groups.clone() }));
+        reads.push((Target { shard, account: user }, SharedWith { owners, user, groups }));
     }
     let results = reading::each(mailboxes, Freshness::OrStale(Some(patience)), reads).await;
     for (result, roots) in results.into_iter().zip(stand_ins) {

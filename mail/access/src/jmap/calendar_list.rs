@@ -191,8 +191,11 @@ impl Call for ListCalendarSharers {
 
     async fn run(self, mailboxes: Mailboxes) -> Result<Vec<Sharing>, StoreError> {
         let ListCalendarSharers { shard, owners, user, access, freshness } = self;
+        let directory = mailboxes.clone();
         let reading = read_for_list(&mailboxes, shard, freshness, move |from, is_stale| {
-            let found = owners.into_iter().map(|owner| sharing_of(from, is_stale, owner, user, &access));
+            let found = owners
+                .into_iter()
+                .map(|owner| sharing_of(from, is_stale, owner, user, &directory.grantees_at(owner, user, &access)?));
             found.collect::<Result<Vec<Sharing>, ReadError>>()
         });
         reading.await

@@ -134,8 +134,9 @@ impl Call for ListSharers {
 
     async fn run(self, mailboxes: Mailboxes) -> Result<Vec<SharedAccount>, StoreError> {
         let ListSharers { shard, candidates, user, groups, freshness } = self;
+        let directory = mailboxes.clone();
         let reading = read_for_list(&mailboxes, shard, freshness, move |from, is_stale| {
-            sharing_with(from, is_stale, candidates, user, &groups)
+            sharing_with(from, is_stale, candidates, user, |owner| directory.groups_at(owner, user, &groups))
         });
         reading.await
     }
@@ -151,11 +152,11 @@ fn sharing_with(
     is_stale: bool,
     owners: Vec<Account>,
     user: AccountId,
-    groups: &BTreeSet<String>,
+    groups_at: impl Fn(AccountId) -> Result<BTreeSet<String>, ReadError>,
 ) -> Result<Vec<SharedAccount>, ReadError> {
     let mut accounts = Vec::new();
     for owner in owners {
-        let folders = shared_folders(from, owner.id, user, groups)?;
+        let folders = shared_folders(from, owner.id, user, &groups_at(owner.id)?)?;
         if !folders.is_empty() {
             let is_read_only = folders.iter().all(|folder| folder.rights.is_read_only());
             accounts.push(SharedAccount { id: owner.id, address: owner.address, is_read_only });

@@ -12,7 +12,7 @@ use mail_flow::outbox::Outbox;
 use mail_mailbox::mailbox::sharing::Other;
 use mail_mailbox::mailbox::{Mailboxes, broken, on_blocking_thread, seen, unread};
 use model::mailbox::name::SEPARATOR;
-use model::mailbox::sharing::{Acl, Grant, Grantee, Rights, acls};
+use model::mailbox::sharing::{Grant, Grantee, Rights, acls};
 use model::mailbox::{row, view};
 use model::{AccountId, FolderId, Read, ReadError, Reply};
 use protocols::imap::store::StoreError;
@@ -113,6 +113,7 @@ async fn read_guest(
     let (view, lists) = read_view(view, move |from| acls(from, owner)).await?;
     let names_groups = lists.iter().any(|(_, list)| list.names_groups());
     let groups = if names_groups { mailboxes.groups_of(user).await? } else { BTreeSet::new() };
+    let groups = mailboxes.groups_at(owner, user, &groups).map_err(|error| broken(&error))?;
     read_view(view, move |from| Guest::read(from, owner, user, &groups)).await
 }
 
@@ -150,12 +151,7 @@ async fn change_share(
         Grantee::Group(name) => Other::Group(name.clone()),
         Grantee::Account(id) => Other::Account(find_account(directory, *id)?),
     };
-    let edit = |list: &mut Acl| {
-        let before = list.0.get(&grantee).copied().unwrap_or_default();
-        list.set(grantee.clone(), Grant { allowed: rights, ..before });
-    };
-    mailboxes.change_acl(owner, actor, folder, &other, edit).await?;
-    mailboxes.note_sharing(owner, &other, folder).await?;
+    mailboxes.change_grant(owner, actor, folder, &other, |before| Grant { allowed: rights, ..before }).await?;
     Ok(Reply::Done)
 }
 

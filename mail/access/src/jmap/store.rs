@@ -217,10 +217,10 @@ impl AccountStore {
 
 /// See [`Store::identifier`].
 pub(super) fn identifier(directory: &Directory, grantee: &Grantee) -> Result<Option<String>, ReadError> {
-    Ok(match grantee {
+    Ok(match grantee.shown() {
         Grantee::Anyone => Some(EVERYBODY[0].to_owned()),
         Grantee::Group(name) => Some(format!("{}{name}", GROUP[0])),
-        Grantee::Account(id) => directory.account_by_id(*id)?.map(|row| row.address),
+        Grantee::Account(id) => directory.account_by_id(id)?.map(|row| row.address),
     })
 }
 

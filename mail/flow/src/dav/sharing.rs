@@ -7,9 +7,9 @@ use mail_core::accounts::Account;
 use mail_core::directory::Directory;
 use mail_mailbox::mailbox::Mailboxes;
 use mail_mailbox::mailbox::sharing::{DAV_HINTS, EVERYBODY, GROUP};
-use model::AccountId;
-use model::directory::{groups, tenants};
+use model::directory::{groups, tenants, view};
 use model::mailbox::sharing::Grantee;
+use model::{AccountId, Feature};
 use protocols::dav::{Error, Rights, Service, Store, collection, sharing};
 
 /// Sets the rights of `identifier` on the owner's collection with this `id`; `None` revokes them. An identifier is as
@@ -52,16 +52,17 @@ pub async fn grant(
 pub fn grantee(directory: &Directory, owner: AccountId, identifier: &str) -> Result<Option<Grantee>, Error> {
     let Some(found) = named(directory, identifier)? else { return Ok(None) };
     let may_share = directory.with_rows(|rows| match &found {
-        Grantee::Anyone => Ok(true),
         Grantee::Account(guest) => Ok(*guest != owner && tenants::accounts_may_share(rows, owner, *guest)?),
-        Grantee::Group(name) => tenants::has_group(rows, owner, name),
+        Grantee::Group(name) if !found.is_anyone() => tenants::has_group(rows, owner, name),
+        Grantee::Anyone | Grantee::Group(_) => Ok(true),
     })?;
     Ok(may_share.then_some(found))
 }
 
 fn named(directory: &Directory, identifier: &str) -> Result<Option<Grantee>, Error> {
     if EVERYBODY.iter().any(|name| identifier.eq_ignore_ascii_case(name)) {
-        return Ok(Some(Grantee::Anyone));
+        let is_confined = directory.with_rows(|rows| view::supports(rows, Feature::EndingAccess))?;
+        return Ok(Some(if is_confined { Grantee::neighbours() } else { Grantee::Anyone }));
     }
     if let Some(group) = GROUP.iter().find_map(|start| identifier.strip_prefix(start)) {
         return Ok(groups::name(group).map(Grantee::Group));

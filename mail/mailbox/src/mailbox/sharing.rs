@@ -16,13 +16,15 @@ use faults::Fault;
 use mail_core::accounts::Account;
 use mail_core::delegation::{Kinds, Query};
 use mail_core::quota::read_directory;
-use model::directory::{groups, shared, tenants};
+use mail_core::replication::format::supports;
+use model::directory::groups::{self, NEIGHBOURS};
+use model::directory::{shared, tenants};
 use model::limits::ACL_ENTRIES_MAX;
 use model::mailbox::MailboxCommand;
 use model::mailbox::journal::{self, Kind};
 use model::mailbox::object::{self, ObjectAction, ObjectChange, ObjectChanges, ObjectResult, ObjectRow};
-use model::mailbox::sharing::{Acl, Grantee, Rights};
-use model::{AccountId, FolderId, GroupId, ModSeq, Read, ReadError, Reply, codec};
+use model::mailbox::sharing::{Acl, Grant, Grantee, Rights};
+use model::{AccountId, Feature, FolderId, GroupId, ModSeq, Read, ReadError, Reply, codec};
 use protocols::imap::mailbox_name::{OTHER_USERS, SHARED};
 use protocols::imap::store::StoreError;
 use serde::{Deserialize, Serialize};
@@ -133,6 +135,34 @@ pub(super) fn add_kinds(kinds: &mut Kinds) {
 }
 
 impl Mailboxes {
+    /// Edits the entry of `other` in a folder's list, as users know it, and its hint. What `anyone` gains ends at the
+    /// owner's domain or named tenant.
+    ///
+    /// # Errors
+    /// As [`Self::change_acl`].
+    pub async fn change_grant(
+        &self,
+        owner: &Account,
+        actor: AccountId,
+        folder: FolderId,
+        other: &Other,
+        edit: impl Fn(Grant) -> Grant,
+    ) -> Result<(), StoreError> {
+        let grantee = other.grantee();
+        let edited = |acl: &Acl| edit(acl.clone().shown().0.get(&grantee).copied().unwrap_or_default());
+
+        let is_confined = grantee == Grantee::Anyone
+            && supports(&self.proposer.cluster, Feature::EndingAccess).await.map_err(|_| StoreError::Unavailable)?;
+        if is_confined {
+            let neighbours = Other::Group(NEIGHBOURS.to_owned());
+            self.change_acl(owner, actor, folder, &neighbours, |acl: &mut Acl| acl.set_anyone(edited(acl))).await?;
+            self.note_sharing(owner, &neighbours, folder).await.map_err(StoreError::after_a_change)?;
+        } else {
+            self.change_acl(owner, actor, folder, other, |acl: &mut Acl| acl.set(grantee.clone(), edited(acl))).await?;
+        }
+        self.note_sharing(owner, other, folder).await.map_err(StoreError::after_a_change)
+    }
+
     /// Changes the access control list of a mailbox. `edit` may add rights for `other` only, whose hint is written
     /// first. [`Mailboxes::note_sharing`] should follow. Retries are limited by time, not by number, because concurrent
     /// grants succeed one at a time.
@@ -166,7 +196,7 @@ impl Mailboxes {
             if actor != account {
                 let names_groups = stored.acl()?.names_groups();
                 let groups = if names_groups { self.groups_of(actor).await? } else { BTreeSet::new() };
-                stored.admit(actor, &groups)?;
+                stored.admit(actor, &self.groups_at(account, actor, &groups).map_err(|error| broken(&error))?)?;
             }
             let (changes, is_grant) = stored.edited(&other.grantee(), &edit)?;
             if is_grant {
@@ -191,6 +221,29 @@ impl Mailboxes {
     /// When the directory cannot be read here.
     pub fn may_share(&self, owner: AccountId, user: AccountId) -> Result<bool, ReadError> {
         tenants::accounts_may_share(&read_directory(&self.proposer.cluster)?, owner, user)
+    }
+
+    fn is_neighbour(&self, owner: AccountId, user: AccountId) -> Result<bool, ReadError> {
+        tenants::are_neighbours(&read_directory(&self.proposer.cluster)?, owner, user)
+    }
+
+    /// The groups by which a user has rights in the account of `owner`: its `own`, and perhaps [`NEIGHBOURS`].
+    ///
+    /// # Errors
+    /// When the directory cannot be read here.
+    pub fn groups_at(
+        &self,
+        owner: AccountId,
+        user: AccountId,
+        own: &BTreeSet<String>,
+    ) -> Result<BTreeSet<String>, ReadError> {
+        Ok(own.iter().cloned().chain(self.is_neighbour(owner, user)?.then(|| NEIGHBOURS.to_owned())).collect())
+    }
+
+    /// As [`Self::groups_at`], for the grantees that cover a user in calendars and address books.
+    pub fn grantees_at(&self, owner: AccountId, user: AccountId, own: &[Grantee]) -> Result<Vec<Grantee>, ReadError> {
+        let others = own.iter().filter(|grantee| **grantee != Grantee::neighbours()).cloned();
+        Ok(others.chain(self.is_neighbour(owner, user)?.then(Grantee::neighbours)).collect())
     }
 
     /// Accounts of the user's tenant that share something with everybody or with one of these groups, `count` at most of
@@ -230,6 +283,14 @@ impl Mailboxes {
             }
             owners.extend(found);
         }
+
+        let mut near = Vec::new();
+        for owner in (rows.group)(NEIGHBOURS).all(&directory)?.keys().filter_map(|id| id.parse().ok()).map(AccountId) {
+            if near.len() < count && tenants::are_neighbours(&directory, owner, user)? {
+                near.push(owner);
+            }
+        }
+        owners.extend(near);
         Ok(owners)
     }
 

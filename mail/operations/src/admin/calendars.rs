@@ -85,7 +85,7 @@ async fn list(admin: &Admin, owner: &Account) -> Result<Vec<CollectionItem>, Adm
 
 /// `None` for a removed account.
 pub(super) fn name_of(admin: &Admin, grantee: Grantee) -> Result<Option<String>, AdminError> {
-    Ok(match grantee {
+    Ok(match grantee.shown() {
         Grantee::Anyone => Some("anyone".to_owned()),
         Grantee::Group(name) => Some(format!("{GROUP_PREFIX}{name}")),
         Grantee::Account(id) => admin.services.directory.account_by_id(id).map_err(unreadable)?.map(|row| row.address),

@@ -41,7 +41,7 @@ async fn list_shares(admin: &Admin, address: &str, from: usize) -> Result<Vec<Fo
 
     let mut shares = Vec::new();
     for (folder, acl) in mailboxes.read(owner.shard, read).await.map_err(interrupted)? {
-        for (grantee, grant) in acl.0 {
+        for (grantee, grant) in acl.shown().0 {
             let Some(grantee) = super::calendars::name_of(admin, grantee)? else { continue };
             let (allowed, denied) = (letters(grant.allowed), letters(grant.denied));
             shares.push(FolderShare { folder: folder.clone(), grantee, allowed, denied });
@@ -69,12 +69,10 @@ async fn set_share(admin: &Admin, address: &str, share: FolderShare) -> Result<(
     let missing = || AdminError::not_found("no such folder").remedy("import the account's mail first");
     let folder = folder.map_err(interrupted)?.ok_or_else(missing)?;
 
-    let edit = |acl: &mut Acl| acl.set(other.grantee(), grant);
-    match mailboxes.change_acl(&owner, account, folder, &other, edit).await {
+    match mailboxes.change_grant(&owner, account, folder, &other, |_| grant).await {
         Err(protocols::StoreError::Limit) => Err(AdminError::refused("the folder's list of shares is full")),
         changed => changed.map_err(interrupted),
-    }?;
-    mailboxes.note_sharing(&owner, &other, folder).await.map_err(interrupted)
+    }
 }
 
 /// Only a denial can name an account of another tenant.

@@ -102,7 +102,7 @@ pub fn edit(
         for (grantee, label, rights) in grants {
             match rights {
                 Some(rights) => grant(store, sharing, grantee, label, *rights)?,
-                None => sharing.grants.retain(|grant| grant.grantee != *grantee),
+                None => sharing.grants.retain(|grant| grant.grantee.shown() != grantee.shown()),
             }
         }
         if is_published.is_some() {
@@ -218,8 +218,10 @@ pub(super) fn grant(
     if rights == Rights::Owner || *grantee == Grantee::Account(store.account()) {
         return Err(Error::Status(403, "A collection has one owner, who has all rights.".into()));
     }
-    let new = Grant { grantee: grantee.clone(), label: label.to_owned(), rights };
-    let old = sharing.grants.iter_mut().find(|grant| grant.grantee == *grantee);
+    let old = sharing.grants.iter_mut().find(|grant| grant.grantee.shown() == grantee.shown());
+    // A grant to `anyone` that reaches other domains does so until its rights are raised.
+    let stored = old.as_ref().filter(|old| old.rights >= rights).map_or(grantee, |old| &old.grantee).clone();
+    let new = Grant { grantee: stored, label: label.to_owned(), rights };
     // A grant to themselves, or a new one to a group, invites those who have left again.
     match grantee {
         Grantee::Account(account) => sharing.left.retain(|left| left != account),

@@ -223,7 +223,7 @@ impl MailboxSession {
         let mut checked = Vec::with_capacity(places.len());
         for (place, list) in places.into_iter().zip(lists) {
             checked.push(place.and_then(|place| {
-                let rights = list.map_or(place.rights, |list| list.rights_of(user, &groups));
+                let rights = list.map_or(Ok(place.rights), |list| self.granted(&list, &place.owner, &groups))?;
                 needs.check(rights).map(|()| Place { rights, ..place })
             }));
         }
@@ -287,7 +287,13 @@ impl MailboxSession {
         }
         let list = self.acl_of(owner, which).await?;
         let groups = if list.names_groups() { self.mailboxes.groups_of(user.id).await? } else { BTreeSet::new() };
-        Ok(list.rights_of(user.id, &groups))
+        self.granted(&list, owner, &groups)
+    }
+
+    /// What a list of `owner` gives the user, who is in these groups.
+    fn granted(&self, list: &Acl, owner: &Account, groups: &BTreeSet<String>) -> Result<Rights, StoreError> {
+        let user = self.user()?.id;
+        Ok(list.rights_of(user, &self.mailboxes.groups_at(owner.id, user, groups).map_err(unreadable)?))
     }
 
     pub(super) async fn acl_of(&self, owner: &Account, which: Which) -> Result<Acl, StoreError> {

@@ -6,7 +6,7 @@ use crate::imap::reads::{Inheritance, Which};
 use mail_mailbox::mailbox::sharing::{EVERYBODY, GROUP, Other};
 use model::directory::{groups, tenants};
 use model::mailbox::name;
-use model::mailbox::sharing::{Acl, Grant, Grantee};
+use model::mailbox::sharing::{Grant, Grantee};
 use model::{FolderId, GroupId, Read};
 use protocols::imap::store::{AclAction, Reply, Rights, StoreError, StoreMode};
 
@@ -34,16 +34,13 @@ impl MailboxSession {
                 {
                     self.check_members(name).await?;
                 }
-                let (owner, grantee) = (self.owner()?, other.grantee());
-                let edit = |acl: &mut Acl| {
-                    let mut grant = acl.0.get(&grantee).copied().unwrap_or_default();
+                let edit = |mut grant: Grant| {
                     let part = if is_negative { &mut grant.denied } else { &mut grant.allowed };
                     *part = changed(*part, mode, rights);
-                    acl.set(grantee.clone(), grant);
+                    grant
                 };
-                let actor = self.user()?.id;
-                self.mailboxes.change_acl(&owner, actor, folder, &other, edit).await?;
-                self.mailboxes.note_sharing(&owner, &other, folder).await.map_err(StoreError::after_a_change)?;
+                let (owner, actor) = (self.owner()?, self.user()?.id);
+                self.mailboxes.change_grant(&owner, actor, folder, &other, edit).await?;
                 Ok(Reply::Done)
             }
         }
@@ -54,7 +51,7 @@ impl MailboxSession {
         let owner = self.owner()?;
         let list = self.acl_of(&owner, Which::Id(folder)).await?;
         let mut entries = vec![(owner.address.clone(), Rights::ALL)];
-        for (grantee, Grant { allowed, denied }) in list.0 {
+        for (grantee, Grant { allowed, denied }) in list.shown().0 {
             let identifier = match grantee {
                 Grantee::Anyone => EVERYBODY[0].to_owned(),
                 Grantee::Group(name) => format!("{}{name}", GROUP[0]),

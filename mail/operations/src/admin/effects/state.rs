@@ -50,6 +50,8 @@ pub(super) struct Person {
 pub(super) struct Access {
     pub is_enabled: bool,
     tenant: Option<String>,
+    /// Where a grant to `anyone` ends without a tenant.
+    domain: Option<String>,
     groups: BTreeSet<String>,
 }
 
@@ -193,15 +195,17 @@ impl State {
         let mut folders = self.holdings.get(&owner).into_iter().flat_map(|holdings| &holdings.folders);
         let Some((_, acl)) = folders.find(|(name, _)| name == INBOX) else { return false };
 
-        let is_open = acl.names_groups() || acl.allows(&Grantee::Anyone);
+        let is_open = acl.names_groups() || acl.0.keys().any(Grantee::is_anyone);
         let mut guests = acl.accounts().chain(self.people.keys().copied().take_while(|_| is_open));
-        guests.any(|guest| self.guest(owner, guest).is_some_and(|access| may_read(acl, guest, access)))
+        guests.any(|guest| self.guest(owner, guest).is_some_and(|groups| may_read(acl, guest, &groups)))
     }
 
-    /// `None` if no share of `owner` counts for the account.
-    fn guest(&self, owner: AccountId, guest: AccountId) -> Option<&Access> {
-        let (home, access) = (&self.people.get(&owner)?.access.tenant, &self.user(guest)?.access);
-        (owner != guest && *home == access.tenant).then_some(access)
+    /// The groups by which the account has rights at `owner`; `None` if no share of `owner` counts for it.
+    fn guest(&self, owner: AccountId, guest: AccountId) -> Option<BTreeSet<String>> {
+        let (home, access) = (&self.people.get(&owner)?.access, &self.user(guest)?.access);
+        let neighbours = (home.domain == access.domain).then(|| groups::NEIGHBOURS.to_owned());
+        (owner != guest && home.tenant == access.tenant)
+            .then(|| access.groups.iter().cloned().chain(neighbours).collect())
     }
 
     /// The accounts that the shares of `owner` name; `None` if one names a group or anyone.
@@ -219,14 +223,14 @@ impl State {
 
     /// What `guest` can read of `owner`, by name.
     pub fn readable(&self, owner: AccountId, guest: AccountId) -> BTreeSet<(Thing, &str)> {
-        let (Some(holdings), Some(access)) = (self.holdings.get(&owner), self.guest(owner, guest)) else {
+        let (Some(holdings), Some(groups)) = (self.holdings.get(&owner), self.guest(owner, guest)) else {
             return BTreeSet::new();
         };
-        let folders = holdings.folders.iter().filter(|(_, acl)| may_read(acl, guest, access));
+        let folders = holdings.folders.iter().filter(|(_, acl)| may_read(acl, guest, &groups));
         let mut found = BTreeSet::from_iter(folders.map(|(name, _)| (Thing::Folder, name.as_str())));
 
         for (name, shared) in &holdings.collections {
-            if shared.rights_of(guest, &access.groups) >= Some(dav::Rights::Read) {
+            if shared.rights_of(guest, &groups) >= Some(dav::Rights::Read) {
                 let thing = if shared.service == Service::Calendars { Thing::Calendar } else { Thing::AddressBook };
                 found.insert((thing, name));
             }
@@ -282,8 +286,8 @@ impl State {
     }
 }
 
-fn may_read(acl: &Acl, guest: AccountId, access: &Access) -> bool {
-    acl.rights_of(guest, &access.groups).contains(Rights::READ)
+fn may_read(acl: &Acl, guest: AccountId, groups: &BTreeSet<String>) -> bool {
+    acl.rights_of(guest, groups).contains(Rights::READ)
 }
 
 fn concrete(address: &str) -> String {
@@ -314,9 +318,11 @@ fn people(rows: &Rows, domains: &BTreeSet<String>) -> Result<BTreeMap<AccountId,
     for (id, row) in view::accounts(rows)? {
         let has_role = row.admin || lesser_roles.contains_key(&id);
         let role = if has_role { crate::admin::roles::of(rows, id)? } else { None };
+        let tenant = tenant_of.get(domain_of(&row.address)).cloned().flatten();
         let access = Access {
             is_enabled: row.enabled,
-            tenant: tenant_of.get(domain_of(&row.address)).cloned().flatten(),
+            domain: tenant.is_none().then(|| domain_of(&row.address).to_owned()),
+            tenant,
             groups: groups_of.remove(&id).unwrap_or_default(),
         };
         let person = Person {

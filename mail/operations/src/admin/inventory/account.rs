@@ -234,7 +234,7 @@ fn shares(shard: &dyn Read, directory: &dyn Read, id: AccountId) -> Result<Found
     let links = counted(links, "secret link to a calendar", "secret links to calendars");
     found.extend(links.into_iter().map(|note| (Holding::CalendarLink, note)));
     for (words, grantee) in grantees {
-        let note = match grantee {
+        let note = match grantee.shown() {
             Grantee::Anyone => Some(Note::new(format!("{words} anyone"), &[])),
             Grantee::Account(other) if !tenants::accounts_may_share(directory, id, other)? => None,
             Grantee::Account(other) => view::account(directory, other)?.map(|row| about(words, &row.address)),

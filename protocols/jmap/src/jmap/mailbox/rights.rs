@@ -55,7 +55,7 @@ type Entries = BTreeMap<String, (Grantee, Rights)>;
 /// Accounts that were removed are left out.
 fn entries(store: &dyn Store, folder: FolderId) -> Result<Entries, MethodError> {
     let mut entries = Entries::new();
-    for (grantee, grant) in acl(store.rows(), store.account(), folder)?.0 {
+    for (grantee, grant) in acl(store.rows(), store.account(), folder)?.shown().0 {
         let identifier = store.identifier(&grantee)?.filter(|_| grant.allowed != Rights::NONE);
         entries.extend(identifier.map(|identifier| (identifier, (grantee, grant.allowed))));
     }

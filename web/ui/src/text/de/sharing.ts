@@ -10,7 +10,8 @@ export const sharing = {
   "sharing.share": "Freigeben …",
   "sharing.title": "„{folder}“ freigeben",
   "sharing.who": "Freigeben für",
-  "sharing.whoHint": "Eine Adresse auf diesem Server, $name für eine Gruppe oder „anyone“ für alle Benutzer.",
+  "sharing.whoHint":
+    "Eine Adresse auf diesem Server, $name für eine Gruppe oder „anyone“ für die ganze Organisation.",
   "sharing.access": "Zugriff",
   "sharing.everybody": "Alle Benutzer",
   "sharing.subfolders": "Neue Unterordner erhalten dieselben Rechte. Bestehende behalten ihre.",

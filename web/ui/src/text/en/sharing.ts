@@ -10,7 +10,7 @@ export const sharing = {
   "sharing.share": "Share…",
   "sharing.title": "Share “{folder}”",
   "sharing.who": "Share with",
-  "sharing.whoHint": "An address on this server, $name for a group, or “anyone” for all users.",
+  "sharing.whoHint": "An address on this server, $name for a group, or “anyone” for your whole organisation.",
   "sharing.access": "Access",
   "sharing.everybody": "All users",
   "sharing.subfolders": "New subfolders get the same access. Existing ones keep theirs.",

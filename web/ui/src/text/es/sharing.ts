@@ -11,7 +11,7 @@ export const sharing = {
   "sharing.title": "Compartir «{folder}»",
   "sharing.who": "Compartir con",
   "sharing.whoHint":
-    "Una dirección de este servidor, $nombre para un grupo o «anyone» para todos los usuarios.",
+    "Una dirección de este servidor, $nombre para un grupo o «anyone» para toda la organización.",
   "sharing.access": "Acceso",
   "sharing.everybody": "Todos los usuarios",
   "sharing.subfolders": "Las subcarpetas nuevas heredan este acceso. Las existentes conservan el suyo.",

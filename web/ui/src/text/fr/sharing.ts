@@ -12,7 +12,7 @@ export const sharing = {
   "sharing.title": "Partager « {folder} »",
   "sharing.who": "Partager avec",
   "sharing.whoHint":
-    "Une adresse de ce serveur, $nom pour un groupe ou « anyone » pour tous les utilisateurs.",
+    "Une adresse de ce serveur, $nom pour un groupe ou « anyone » pour toute l’organisation.",
   "sharing.access": "Accès",
   "sharing.everybody": "Tous les utilisateurs",
   "sharing.subfolders": "Les nouveaux sous-dossiers héritent de cet accès. Les autres gardent le leur.",

@@ -10,7 +10,8 @@ export const sharing = {
   "sharing.share": "Condividi…",
   "sharing.title": "Condividi “{folder}”",
   "sharing.who": "Condividi con",
-  "sharing.whoHint": "Un indirizzo di questo server, $nome per un gruppo o “anyone” per tutti gli utenti.",
+  "sharing.whoHint":
+    "Un indirizzo di questo server, $nome per un gruppo o “anyone” per tutta l’organizzazione.",
   "sharing.access": "Accesso",
   "sharing.everybody": "Tutti gli utenti",
   "sharing.subfolders":

@@ -10,7 +10,7 @@ export const sharing = {
   "sharing.share": "共有…",
   "sharing.title": "「{folder}」を共有",
   "sharing.who": "共有相手",
-  "sharing.whoHint": "このサーバーのアドレスを入力します。グループは $名前、全ユーザーは「anyone」です。",
+  "sharing.whoHint": "このサーバーのアドレスを入力します。グループは $名前、組織の全員は「anyone」です。",
   "sharing.access": "アクセス権",
   "sharing.everybody": "すべてのユーザー",
   "sharing.subfolders": "新しいサブフォルダは同じアクセス権になります。既存のものは変わりません。",

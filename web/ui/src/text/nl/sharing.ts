@@ -10,7 +10,7 @@ export const sharing = {
   "sharing.share": "Delen…",
   "sharing.title": "‘{folder}’ delen",
   "sharing.who": "Delen met",
-  "sharing.whoHint": "Een adres op deze server, $naam voor een groep of ‘anyone’ voor alle gebruikers.",
+  "sharing.whoHint": "Een adres op deze server, $naam voor een groep of ‘anyone’ voor de hele organisatie.",
   "sharing.access": "Toegang",
   "sharing.everybody": "Alle gebruikers",
   "sharing.subfolders": "Nieuwe submappen krijgen dezelfde toegang. Bestaande blijven ongewijzigd.",

@@ -10,7 +10,7 @@ export const sharing = {
   "sharing.share": "Compartilhar…",
   "sharing.title": "Compartilhar “{folder}”",
   "sharing.who": "Compartilhar com",
-  "sharing.whoHint": "Um endereço deste servidor, $nome para um grupo ou “anyone” para todos os usuários.",
+  "sharing.whoHint": "Um endereço deste servidor, $nome para um grupo ou “anyone” para toda a organização.",
   "sharing.access": "Acesso",
   "sharing.everybody": "Todos os usuários",
   "sharing.subfolders": "Novas subpastas herdam este acesso. As existentes mantêm o que têm.",
