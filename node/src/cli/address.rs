@@ -33,8 +33,8 @@ Example:
 
 const RENAME_HELP: &str = "\
 Mail, passwords, rights and sessions stay. The user name is the new address from now on,
-so it must be changed in mail programs. In another domain, other archive rules and
-shares may apply; a terminal is then asked first.
+so it must be changed in mail programs. In another domain, other shares may apply;
+a terminal is then asked first. A rename that would end archiving is refused.
 
 Example:
   mailnode account rename ann.lee@example.org ann.berg@example.org";
@@ -119,6 +119,9 @@ pub enum AccountAddressCommand {
         address: String,
         /// New address, in any local domain
         new_address: String,
+        /// Rename it even if an archive rule of its domain then no longer covers it
+        #[arg(long, add = Destructive)]
+        end_archiving: bool,
         /// Rehearsal
         #[command(flatten)]
         dry_run: DryRun,
@@ -221,9 +224,14 @@ pub fn alias(client: &mut Client, command: AliasCommand) -> Result<Exit, Failure
 
 pub fn account(client: &mut Client, command: AccountAddressCommand) -> Result<Exit, Failure> {
     match command {
-        AccountAddressCommand::Rename { address: old, new_address: new, dry_run, consent, listing: how } => {
-            rename(client, command::AccountRenameDryRun { old, new }, dry_run, consent, how)
-        }
+        AccountAddressCommand::Rename {
+            address: old,
+            new_address: new,
+            end_archiving,
+            dry_run,
+            consent,
+            listing: how,
+        } => rename(client, command::AccountRenameDryRun { old, new, end_archiving }, dry_run, consent, how),
         AccountAddressCommand::Name { address, name } => change(client, command::AccountName { address, name }),
         AccountAddressCommand::Forward { address, targets, no_copy, off } => {
             let forward = (!off).then_some(Forwarding { targets, keeps_copy: !no_copy });
@@ -244,7 +252,7 @@ fn rename(
     if dry_run {
         return effects::print(&client.call(rehearsal)?, true, how);
     }
-    let command::AccountRenameDryRun { old, new } = rehearsal.clone();
+    let command::AccountRenameDryRun { old, new, end_archiving } = rehearsal.clone();
     if let Some(ChangeReport { effects, .. }) = effects::rehearse(client, consent, rehearsal)?
         && effects::is_surprising(&effects)
     {
@@ -252,7 +260,7 @@ fn rename(
     }
 
     let note = format!("{old} is now an alias; mail programs must log in as {new}\n");
-    let exit = effects::print(&client.call(command::AccountRename { old, new })?, false, how)?;
+    let exit = effects::print(&client.call(command::AccountRename { old, new, end_archiving })?, false, how)?;
     if how.json { Ok(exit) } else { listing::print(&note) }
 }
 

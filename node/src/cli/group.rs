@@ -25,6 +25,9 @@ pub enum GroupCommand {
         /// Account addresses
         #[arg(required = true)]
         members: Vec<String>,
+        /// Give a new group the shares and lists that already name it
+        #[arg(long, add = Destructive)]
+        reuse: bool,
         /// Rehearsal, confirmation and output format
         #[command(flatten)]
         options: ChangeOptions,
@@ -50,11 +53,11 @@ pub enum GroupCommand {
 
 pub fn run(client: &mut Client, command: GroupCommand) -> Result<Exit, Failure> {
     match command {
-        GroupCommand::Add { name, members, options } => {
-            change(client, command::GroupDryRun { name, members, add: true }, &options)
+        GroupCommand::Add { name, members, reuse, options } => {
+            change(client, command::GroupDryRun { name, members, add: true, reuse }, &options)
         }
         GroupCommand::Remove { name, members, all: _, options } => {
-            change(client, command::GroupDryRun { name, members, add: false }, &options)
+            change(client, command::GroupDryRun { name, members, add: false, reuse: false }, &options)
         }
         GroupCommand::List(how) => listing::groups(&client.call(command::GroupList)?, how),
     }
@@ -64,31 +67,22 @@ fn change(client: &mut Client, rehearsal: command::GroupDryRun, options: &Change
     if options.dry_run.dry_run {
         return effects::print(&client.call(rehearsal)?, true, options.listing);
     }
-    if consent::is_asked(options.consent) {
+    if rehearsal.members.is_empty() && consent::is_asked(options.consent) {
         ask(client, rehearsal.clone(), options.consent)?;
     }
 
-    let command::GroupDryRun { name, members, add } = rehearsal;
-    let report = client.call(command::Group { name, members, add, with_effects: true })?.unwrap_or_default();
+    let command::GroupDryRun { name, members, add, reuse } = rehearsal;
+    let report = client.call(command::Group { name, members, add, reuse, with_effects: true })?.unwrap_or_default();
     effects::print(&report, false, options.listing)
 }
 
-/// Asks before a group is removed, and before a new one gets what an earlier one of its name had.
+/// Asks before a group is removed.
 fn ask(client: &mut Client, rehearsal: command::GroupDryRun, consent: Consent) -> Result<(), Failure> {
     let name = rehearsal.name.clone();
     let group = client.call(command::GroupList)?.into_iter().find(|group| group.name.eq_ignore_ascii_case(&name));
-    let is_new = group.is_none();
-    let heading = match group {
-        None if rehearsal.add => format!("The group {name} is new, but shares or lists already name it."),
-        Some(group) if rehearsal.members.is_empty() => {
-            format!("The group {name} will be removed.\nMembers: {}", some_of(&group.members))
-        }
-        _ => return Ok(()),
-    };
+    let Some(group) = group else { return Ok(()) };
 
+    let heading = format!("The group {name} will be removed.\nMembers: {}", some_of(&group.members));
     let ChangeReport { effects, .. } = effects::rehearse(client, consent, rehearsal)?.unwrap_or_default();
-    if is_new && effects.effects.is_empty() {
-        return Ok(());
-    }
     consent::ask(consent, &(heading + &effects::question(&effects)))
 }

@@ -13,8 +13,9 @@ use std::path::Path;
 
 pub const LEAVE_HELP: &str = "\
 Disables the account, removes its role, sessions, app passwords, passkeys and password link,
-revokes the API tokens that it created, and deactivates its Sieve script. Scheduled mail is held.
-The account keeps its mail and still receives mail. Repeat the command if it is interrupted.
+revokes the API tokens that it created, deactivates its Sieve script, and stops forwarding to
+outside addresses. Scheduled mail is held. The account keeps its mail and still receives mail.
+`account enable` ends the hand-over and the reply. Repeat the command if it is interrupted.
 
 Example:
   mailnode account leave ann@example.org --hand-to bob@example.org --reply 'Please write to bob@example.org.'";
@@ -33,6 +34,9 @@ pub struct LeaveArguments {
     /// Answer new mail with this text
     #[arg(long, value_name = "TEXT")]
     reply: Option<String>,
+    /// Go on forwarding its mail to outside addresses
+    #[arg(long, add = Destructive)]
+    keep_forwarding: bool,
     /// Cancel the future meetings that it organises, by mail to their attendees
     #[arg(long, add = Destructive)]
     cancel_meetings: bool,
@@ -74,9 +78,19 @@ pub enum UserScriptCommand {
 }
 
 pub fn leave(data: &Path, arguments: LeaveArguments) -> Result<Exit, Failure> {
-    let LeaveArguments { address, hand_to, take_from, reply, cancel_meetings, dry_run, consent, listing: how } =
-        arguments;
-    let request = command::AccountLeave { address, hand_to, take_from, reply, cancel_meetings, dry_run };
+    let LeaveArguments {
+        address,
+        hand_to,
+        take_from,
+        reply,
+        keep_forwarding,
+        cancel_meetings,
+        dry_run,
+        consent,
+        listing: how,
+    } = arguments;
+    let request =
+        command::AccountLeave { address, hand_to, take_from, reply, keep_forwarding, cancel_meetings, dry_run };
     if !dry_run && consent::is_asked(consent) {
         let plan = call(data, command::AccountLeave { dry_run: true, ..request.clone() })?;
         if !plan.steps.is_empty() {

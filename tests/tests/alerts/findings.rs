@@ -68,7 +68,7 @@ fn an_emptied_group_missing_records_a_refusing_list_and_no_administrator_are_fin
         assert!(doctor.contains(part), "{part}: {doctor}");
     }
 
-    cli(&node, "group add sales ann@example.org", 0);
+    cli(&node, "group add sales ann@example.org --reuse", 0);
     wait_for_events(&webhook, &["dead-alias (sales@"], &["begin", "end"]);
     cli(&node, &format!("account disable {OPERATOR}"), 0);
     node.cli(&["account", "disable", "admin@example.org"]);

@@ -56,6 +56,7 @@ fn a_person_leaves_returns_moves_and_is_removed() {
         "alias add all@example.org ann@example.org bob@example.org",
         "alias add orders@example.org ann@example.org",
         "account forward cleo@example.org ann@example.org --no-copy",
+        "account forward ann@example.org ann@private.example",
         "group add sales ann@example.org cleo@example.org",
     ] {
         run(node, command);
@@ -63,22 +64,32 @@ fn a_person_leaves_returns_moves_and_is_removed() {
     activate_script(node, ANN, "require \"copy\"; redirect :copy \"ann@home.example\";");
     login(node, BOB).ok("SETACL Archive $sales lr").unwrap();
     let mut ann = login(node, ANN);
+    ann.ok(&format!("SETACL Sent {BOB} lr")).unwrap();
     for flags in ["\\Seen", ""] {
         ann.append("INBOX", flags, b"Subject: s\r\n\r\n").unwrap();
     }
 
     let unread = "mail for ann@example.org, cleo@example.org and orders@example.org is now left unread";
-    says(node, &format!("account leave {ANN}"), &[unread, "no longer goes to ann@home.example"]);
+    let outside = ["no longer goes to ann@home.example", "still goes to ann@private.example"];
+    says(node, &format!("account leave {ANN} --keep-forwarding"), &outside);
+    says(node, &format!("account leave {ANN}"), &[unread, "no longer goes to ann@private.example"]);
     let command = format!("account leave {ANN} --hand-to {BOB} --reply Gone");
     says(node, &command, &["is no longer left unread", "bob@example.org can now read the folders"]);
     let (mut bob, inbox) = (login(node, BOB), format!("\"Other Users/{ANN}/INBOX\""));
     assert!(bob.ok("LSUB \"\" *").unwrap().text().contains(&inbox));
     assert_eq!(bob.ok(&format!("STATUS {inbox} (UNSEEN)")).unwrap().number_after("UNSEEN"), Some(1));
 
-    let kept = ["bob@example.org can still read the folders", "still gets an automatic reply", "can now log in"];
-    says(node, &format!("account enable {ANN}"), &kept);
+    let ended =
+        ["bob@example.org can no longer read the folders", "no longer gets an automatic reply", "can now log in"];
+    says(node, &format!("account enable {ANN}"), &ended);
+    assert!(bob.ok(&format!("STATUS {inbox} (UNSEEN)")).is_err());
+    assert!(bob.ok(&format!("MYRIGHTS \"Other Users/{ANN}/Sent\"")).unwrap().text().contains("\"lr\""));
+
+    let refused = node.cli(&["account", "rename", ANN, "ann@new.example"]);
+    let remedy = "route add archive:ann@new.example=vault@example.org";
+    assert!(!refused.status.success() && String::from_utf8_lossy(&refused.stderr).contains(remedy), "{refused:?}");
     let archive = "mail to and from ann@new.example is no longer archived in vault@example.org";
-    says(node, &format!("account rename {ANN} ann@new.example"), &[archive]);
+    says(node, &format!("account rename {ANN} ann@new.example --end-archiving"), &[archive]);
 
     let access = "ann@new.example can no longer read the folder \"Archive\" of bob@example.org";
     if installed(&["script"]) {

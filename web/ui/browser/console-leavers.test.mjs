@@ -85,7 +85,7 @@ test("one dialog sees a leaver out, after a preview that changes nothing", async
   assert.equal((await fetch(`${world.base}/jmap/session`, { headers: basic(ANN) })).ok, false);
 
   await press("Enable");
-  await dialog.getByText(`${BOB} can still read the folders`).waitFor();
+  await dialog.getByText(`${BOB} can no longer read the folders`).waitFor();
   await dialog.getByText(`${ANN} can now log in`).waitFor();
   await look("leaver-enable");
   assert.equal(json("account", "show", ANN).enabled, false);

@@ -39,6 +39,7 @@ pub enum LeaveStepKind {
     PasswordLink,
     CalendarLinks,
     Script,
+    Forwarding,
     TakeBack,
     HandOver,
     Reply,

@@ -8,6 +8,7 @@ use model::mailbox::sharing::{Acl, Grant, Grantee, Rights, acl};
 use model::mailbox::{MailboxCommand, view};
 use model::{AccountId, Flags, FolderId, Read, UidSet};
 use protocols::imap::store::StoreError;
+use std::collections::BTreeMap;
 
 /// Numbers of folders.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -28,6 +29,55 @@ struct Folder {
 }
 
 impl Mailboxes {
+    /// The colleague's own entry in each folder that has one, with the folder's name. What is denied to anyone counts
+    /// as not allowed, since a hand-over lifts that denial.
+    ///
+    /// # Errors
+    /// As [`Mailboxes::read`].
+    pub async fn grants_to(
+        &self,
+        owner: &Account,
+        colleague: AccountId,
+    ) -> Result<Vec<(FolderId, String, Grant)>, StoreError> {
+        let account = owner.id;
+        let look = move |rows: &dyn Read| {
+            let mut found = Vec::new();
+            for folder in view::folders(rows, account)? {
+                let list = acl(rows, account, folder.id)?.0;
+                let denied = list.get(&Grantee::Anyone).map_or(Rights::NONE, |anyone| anyone.denied);
+                if let Some(own) = list.get(&Grantee::Account(colleague)) {
+                    found.push((folder.id, folder.row.name, Grant { allowed: own.allowed & !denied, ..*own }));
+                }
+            }
+            Ok(found)
+        };
+        self.read(owner.shard, look).await
+    }
+
+    /// Ends a hand-over: the colleague has the `earlier` entries again, and no others.
+    ///
+    /// # Errors
+    /// As [`Mailboxes::change`]. A repeated call finishes the work.
+    pub async fn take_back(
+        &self,
+        owner: &Account,
+        colleague: &Account,
+        earlier: &BTreeMap<FolderId, Grant>,
+    ) -> Result<(), StoreError> {
+        let (guest, present) = (Other::Account(colleague.clone()), self.grants_to(owner, colleague.id).await?);
+        for (id, name, _) in &present {
+            let grant = earlier.get(id).copied().unwrap_or_default();
+            if grant.allowed == Rights::NONE {
+                let folder = Folder { id: *id, name: name.clone(), differs: true, is_hidden: false };
+                self.prepare(owner, colleague, &folder, false).await?;
+            }
+            self.change_acl(owner, owner.id, *id, &guest, |list: &mut Acl| list.set(guest.grantee(), grant)).await?;
+        }
+
+        let Some((first, ..)) = present.first() else { return Ok(()) };
+        self.note_sharing(owner, &guest, *first).await
+    }
+
     /// Makes `allowed` all that the colleague's own entry says in each folder. Where that gives access, the colleague is
     /// subscribed, and has read what the owner has read. Without rights, the subscriptions end.
     ///

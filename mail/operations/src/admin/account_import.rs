@@ -6,14 +6,14 @@
 use super::errors::{accepted, blocking, refusal_words, transient, unreadable};
 use super::paging::fitting;
 use super::send_as::parse_grants;
-use super::{Admin, Services, other_names};
+use super::{Admin, Services, other_names, reuse};
 use crate::limits::admin::{IMPORT_BATCH_ACCOUNTS_MAX, IMPORT_BATCH_BYTES_MAX, SHARD_COUNT_LIFETIME};
 use cluster::runtime::Instant;
 use futures::StreamExt;
 use mail::auth::passwords::foreign::{self, Given};
 use mail::auth::passwords::{Passwords, prepared, strength};
 use mail::directory::{Directory, parse_new_address, references};
-use mail_api::admin::{AddressChange, AdminError, AliasItem, ExportPage, ImportItem, ImportOutcome, Note};
+use mail_api::admin::{AddressChange, AdminError, AliasItem, Caller, ExportPage, ImportItem, ImportOutcome, Note};
 use mail_api::execute;
 use model::directory::caps::Room;
 use model::directory::import::NewAccount;
@@ -24,9 +24,9 @@ use model::{AccountId, Feature, GroupId, Imported, Read, ReadError, Refusal, Rep
 use protocols::sasl::Password;
 use std::collections::{BTreeMap, BTreeSet};
 
-execute! { admin: Admin;
-    AccountCheck { accounts } => check(admin, &accounts).await,
-    AccountImport { accounts } => import(admin, &accounts).await,
+execute! { admin: Admin, caller: Caller;
+    AccountCheck { accounts } => check(admin, caller, &accounts).await,
+    AccountImport { accounts } => import(admin, caller, &accounts).await,
     AccountReferences { addresses } => inherited(admin, addresses).await,
     AccountExport { after } => export(admin, after),
     AliasExport { after } => export_aliases(admin, after.as_deref()),
@@ -119,8 +119,8 @@ pub fn check_alone(item: &ImportItem) -> Result<Checked, String> {
 }
 
 /// What would become of these accounts. Writes nothing.
-async fn check(admin: &Admin, items: &[ImportItem]) -> Result<Vec<ImportOutcome>, AdminError> {
-    Ok(checked(admin, items).await?.into_iter().map(|(outcome, _)| outcome).collect())
+async fn check(admin: &Admin, caller: &Caller, items: &[ImportItem]) -> Result<Vec<ImportOutcome>, AdminError> {
+    Ok(checked(admin, caller, items).await?.into_iter().map(|(outcome, _)| outcome).collect())
 }
 
 /// What new accounts or aliases with these addresses would inherit. An import leaves those that exist as they are.
@@ -159,10 +159,10 @@ fn in_domain_aliases(rows: &dyn Read, new: &[String]) -> Result<Vec<Note>, ReadE
 }
 
 /// Makes those of these accounts that can be made.
-async fn import(admin: &Admin, items: &[ImportItem]) -> Result<Vec<ImportOutcome>, AdminError> {
+async fn import(admin: &Admin, caller: &Caller, items: &[ImportItem]) -> Result<Vec<ImportOutcome>, AdminError> {
     let mut outcomes = Vec::with_capacity(items.len());
     let mut fresh = Vec::new();
-    for (at, (outcome, checked)) in checked(admin, items).await?.into_iter().enumerate() {
+    for (at, (outcome, checked)) in checked(admin, caller, items).await?.into_iter().enumerate() {
         if outcome == ImportOutcome::Made {
             fresh.extend(checked.map(|checked| (at, checked)));
         }
@@ -180,7 +180,11 @@ async fn import(admin: &Admin, items: &[ImportItem]) -> Result<Vec<ImportOutcome
     Ok(outcomes)
 }
 
-async fn checked(admin: &Admin, items: &[ImportItem]) -> Result<Vec<(ImportOutcome, Option<Checked>)>, AdminError> {
+async fn checked(
+    admin: &Admin,
+    caller: &Caller,
+    items: &[ImportItem],
+) -> Result<Vec<(ImportOutcome, Option<Checked>)>, AdminError> {
     let bytes: usize = items.iter().map(ImportItem::bytes).sum();
     if items.len() > IMPORT_BATCH_ACCOUNTS_MAX || bytes > IMPORT_BATCH_BYTES_MAX {
         return Err(AdminError::refused(format!(
@@ -202,10 +206,15 @@ async fn checked(admin: &Admin, items: &[ImportItem]) -> Result<Vec<(ImportOutco
         return Err(AdminError::unavailable("a majority of the nodes is unreachable"));
     }
     let nodes = Vec::from_iter(directory.with_rows(|rows| view::nodes(rows)).map_err(unreadable)?.into_values());
+    let addresses = items.iter().filter_map(|item| parse_new_address(&item.address).ok()).collect();
+    let obstacles = reuse::obstacles(admin, caller, addresses).await?;
     let mut room = Room::default();
     let outcome = |item: &ImportItem| match check_alone(item) {
         Err(reason) => Ok((ImportOutcome::Wrong(reason), None)),
-        Ok(checked) => Ok((standing(directory, &nodes, &checked, &mut room)?, Some(checked))),
+        Ok(checked) => match obstacles.get(&checked.address) {
+            Some(reason) => Ok((ImportOutcome::Wrong(reason.clone()), None)),
+            None => Ok((standing(directory, &nodes, &checked, &mut room)?, Some(checked))),
+        },
     };
     items.iter().map(outcome).collect::<Result<_, ReadError>>().map_err(unreadable)
 }

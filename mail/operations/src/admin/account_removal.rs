@@ -55,6 +55,7 @@ async fn remove(
     if found.address.starts_with('"') && !name.trim_start().starts_with('"') {
         return Err(missing().remedy(format!("did you mean '{}'?", found.address)));
     }
+    super::archives::check_account_removal(admin, account).await.map_err(about(name))?;
     let mut steps = Vec::new();
     if request.cancel_meetings {
         steps = Box::pin(leaver::with_meetings_cancelled(admin, caller, name)).await?;

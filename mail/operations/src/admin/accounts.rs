@@ -6,7 +6,7 @@ use super::auth::links;
 use super::effects::Watch;
 use super::errors::{explained, no_account, not_local, taken_by_mask, transient, unreadable};
 use super::routing::mentions;
-use super::{Admin, other_names};
+use super::{Admin, leaver_return, other_names, reuse};
 use crate::limits::TEMPORARY_PASSWORDS_MAX;
 use crate::limits::admin::{ADMIN_PAGE_ITEMS_MAX, TOKEN_VALID_SECONDS_MAX};
 use mail::accounts::Account;
@@ -29,7 +29,10 @@ use model::{AccountId, Feature, GroupId, Imported, Read, ReadError, Refusal, Rep
 use std::time::Duration;
 
 execute! { admin: Admin, caller: Caller;
-    AccountAdd { address, password, admin: is_admin } => add(admin, &address, password, is_admin, None).await,
+    AccountAdd { address, password, admin: is_admin } => {
+        reuse::check(admin, caller, &new_address(admin, &address)?).await?;
+        add(admin, &address, password, is_admin, None).await
+    },
     AccountPassword { address, password, keep_credentials } => {
         super::password_reset::reset(admin, &address, password, keep_credentials).await
     },
@@ -142,6 +145,9 @@ async fn set_enabled(
     let subjects = if enabled { &[name][..] } else { &[] };
     let watch = Watch::begin(admin, caller, subjects, dry_run).await?;
     let admin = watch.acting(admin);
+    if enabled && let Some((id, row)) = super::arguments::account(admin, name)? {
+        Box::pin(leaver_return::end_arrangements(admin, &Account::of(id, row))).await?;
+    }
     let reply = admin.try_to_change_directory(DirectoryCommand::SetEnabled { address, enabled }).await?;
     explained(reply, name, &[(Refusal::NotFound, no_account())])?;
 

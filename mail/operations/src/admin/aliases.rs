@@ -155,6 +155,7 @@ pub(super) async fn foreign_lists(admin: &Admin, address: &str) -> Result<Vec<No
 
 pub(super) async fn remove(admin: &Admin, alias: &str) -> Result<AddressChange, AdminError> {
     let address = address(admin, alias)?;
+    super::archives::check_alias_removal(admin, &address)?;
     let command = DirectoryCommand::RemoveAlias { address: address.clone() };
     let rules = mentions::references(admin, std::slice::from_ref(&address))?;
     let list = address.clone();

@@ -3,11 +3,12 @@
 
 use super::errors::unreadable;
 use super::{Admin, api_tokens};
+use mail::directory::routing::{Action, Hop, Pattern, Rule};
 use mail_api::admin::AdminError;
 use model::directory::inventory::{DomainHolding, departure};
 use model::directory::quota::Scope;
 use model::directory::roles::{self, Role};
-use model::directory::{DirectoryCommand, registry, undelete, view};
+use model::directory::{DirectoryCommand, domain_of, registry, undelete, view};
 use model::{AccountId, Read, ReadError};
 
 /// An account with the role `domain-admin`.
@@ -36,6 +37,16 @@ pub(super) fn tokens(rows: &dyn Read, domain: &str) -> Result<Vec<String>, ReadE
     Ok(all.filter(|(_, token)| token.role.domains.iter().any(|name| name == domain)).map(|(name, _)| name).collect())
 }
 
+/// Whether a rule is a [`DomainHolding::UsersRoute`] of the domain.
+pub(super) fn takes_users_mail(rule: &Rule, domain: &str) -> bool {
+    let is_named = match &rule.pattern {
+        Pattern::Address(address) => domain_of(address) == domain,
+        Pattern::Domain(name) => name == domain,
+        Pattern::Subdomains(_) | Pattern::Any => false,
+    };
+    is_named && matches!(rule.action, Action::Archive(..) | Action::From(Hop::Host(_)))
+}
+
 /// For a domain that was just removed.
 pub(super) async fn release(admin: &Admin, domain: &str) -> Result<(), AdminError> {
     use DomainHolding::*;
@@ -51,7 +62,7 @@ pub(super) async fn release(admin: &Admin, domain: &str) -> Result<(), AdminErro
                 }
             }
             // There are none, or the removal would have been refused.
-            Accounts | Aliases | AliasDomain | LoginSource => {}
+            Accounts | Aliases | AliasDomain | LoginSource | UsersRoute => {}
             // The entry that removes the domain deletes them, and the alerts forget the history.
             AliasOf | CatchAll | Tenancy | Brand | SpamList | DnsHistory => {}
             RemovedAccounts | MaskedAddresses | Route | Setting | Reference => {}

@@ -71,6 +71,13 @@ pub(super) async fn remove(admin: &Admin, name: &str) -> Result<(), AdminError> 
         let remedy = "change the archive rule, or the alias or forwarding that leads there; see: mailnode route list";
         return Err(AdminError::refused(text).remedy(remedy));
     }
+    let routing = admin.services.directory.routing();
+    if let Some(rule) = routing.rules().iter().find(|rule| domain_removal::takes_users_mail(rule, &removed))
+        && admin.services.directory.is_local_domain(&removed).map_err(unreadable)?
+    {
+        let text = format!("{name}: still has the route {rule}, which would apply to its next owner");
+        return Err(AdminError::refused(text).remedy(format!("remove it first: mailnode route remove {rule}")));
+    }
     let reply = admin.try_to_change_directory(DirectoryCommand::RemoveDomain { name: removed.clone() }).await?;
     let in_use = AdminError::refused("still has accounts or aliases, or another domain is an alias of it").remedy(
         "remove them first; if the addresses move to another server, keep them in other domains' lists with: \

@@ -3,24 +3,28 @@
 
 use super::accounts::existing;
 use super::effects::{Holdings, Watch};
-use super::errors::interrupted;
+use super::errors::{blocking, interrupted};
 use super::leaver_calendars::{self, Collections};
 use super::leaver_mail::submitted;
 use super::rights::domain_of;
-use super::{Admin, api_tokens, roles, sieve, vacation};
+use super::{Admin, api_tokens, leaver_return, roles, sieve, vacation};
 use mail::accounts::Account;
 use mail::auth::api_tokens::made_by;
+use mail::directory::Directory;
 use mail::mailbox::handover::{self, Handover};
+use mail::scripts::targets::stays_here;
 use mail_api::admin::{AdminError, Caller, ErrorKind, LeaveReport, LeaveStep, LeaveStepKind, Note, RoleName, command};
 use mail_api::execute;
 use model::directory::access::{self, AccessCommand, AccessKind};
+use model::directory::forward::{self, Forward};
 use model::directory::inventory::departure;
 use model::directory::links::{self, LinkKind};
 use model::directory::row::key;
-use model::directory::{DirectoryCommand, forward, tenants};
+use model::directory::{DirectoryCommand, tenants};
 use model::limits::ACL_ENTRIES_MAX;
-use model::mailbox::sharing::{Grantee, Rights};
-use model::{Feature, Read};
+use model::mailbox::sharing::Rights;
+use model::{AccountId, Feature, Read, ReadError};
+use protocols::address::Address;
 use protocols::{StoreError, dav};
 use serde_json::Value;
 
@@ -54,13 +58,16 @@ pub(super) async fn with_meetings_cancelled(
 ) -> Result<Vec<LeaveStep>, AdminError> {
     let (address, dry_run) = (address.to_owned(), admin.is_rehearsal());
     let (hand_to, take_from, reply) = (None, None, None);
-    let request = command::AccountLeave { address, hand_to, take_from, reply, cancel_meetings: true, dry_run };
+    let (keep_forwarding, cancel_meetings) = (false, true);
+    let request =
+        command::AccountLeave { address, hand_to, take_from, reply, keep_forwarding, cancel_meetings, dry_run };
     Ok(leave(admin, caller, request).await?.steps)
 }
 
 /// In a dry run `admin` is that of the rehearsal.
 async fn leave(admin: &Admin, caller: &Caller, request: command::AccountLeave) -> Result<LeaveReport, AdminError> {
-    let command::AccountLeave { address, hand_to, take_from, reply, cancel_meetings, dry_run } = request;
+    let command::AccountLeave { address, hand_to, take_from, reply, keep_forwarding, cancel_meetings, dry_run } =
+        request;
     admin.needs_format(Feature::Console, "using account leave").await?;
     let (id, row) = existing(admin, &address)?;
     let owner = Account { id, shard: row.shard, address: row.address };
@@ -73,6 +80,9 @@ async fn leave(admin: &Admin, caller: &Caller, request: command::AccountLeave) -
     let reply = reply.map(|text| vacation::endless(admin, &text).map(|changes| (text, changes))).transpose()?;
 
     leaving.end_login(row.enabled).await?;
+    if !keep_forwarding {
+        leaving.end_forwarding(caller).await?;
+    }
     leaving.revoke_tokens(caller).await?;
     leaving.end_credentials().await?;
     leaving.end_calendar_links().await?;
@@ -80,8 +90,10 @@ async fn leave(admin: &Admin, caller: &Caller, request: command::AccountLeave) -
     if let Some(colleague) = &take_from {
         leaving.share(colleague, Rights::NONE).await?;
         leaving.take_collections(colleague).await?;
+        leaver_return::forget_hand_over(admin, &leaving.owner, colleague).await?;
     }
     if let Some(colleague) = &hand_to {
+        leaver_return::record_hand_over(admin, &leaving.owner, colleague).await?;
         // Without the right to share it further.
         leaving.share(colleague, !Rights::ADMINISTER).await?;
         leaving.hand_over_calendars(colleague).await?;
@@ -225,6 +237,25 @@ impl Leaving<'_> {
         Ok(())
     }
 
+    /// Colleagues stay targets. If there are none, the mail stays in the mailbox.
+    async fn end_forwarding(&mut self, caller: &Caller) -> Result<(), AdminError> {
+        let (admin, account) = (self.admin, self.owner.id);
+        let Some(Forward { targets, keeps_copy }) = admin.with_rows(|rows| forward::of(rows, account))? else {
+            return Ok(());
+        };
+        let directory = admin.services.directory.clone();
+        let (inside, outside) = blocking(move || split_targets(&directory, account, targets)).await?;
+        if outside.is_empty() {
+            return Ok(());
+        }
+
+        // A target may be of another customer's domain.
+        let named = if caller.domains().is_none() { outside.join(", ") } else { "outside addresses".to_owned() };
+        self.step(LeaveStepKind::Forwarding, format!("stop forwarding to {named}"));
+        let forward = (!inside.is_empty()).then_some(Forward { targets: inside, keeps_copy });
+        admin.change_directory(DirectoryCommand::SetForward { account, forward }).await.map(drop)
+    }
+
     /// Whatever its targets: it could also discard or reject mail, or answer in place of the reply.
     async fn deactivate_script(&mut self) -> Result<(), AdminError> {
         let scripts = sieve::scripts(self.admin, &self.owner).await?;
@@ -296,16 +327,7 @@ impl Leaving<'_> {
         collections: Vec<(dav::Service, String)>,
         rights: Option<dav::Rights>,
     ) -> Result<(), AdminError> {
-        self.rehearse(|holdings| {
-            let all = holdings.collections.iter_mut().map(|(_, shared)| shared);
-            for shared in all.filter(|shared| collections.contains(&(shared.service, shared.id.clone()))) {
-                shared.grants.retain(|(grantee, _)| *grantee != Grantee::Account(colleague.id));
-                if let Some(rights) = rights {
-                    shared.grants.push((Grantee::Account(colleague.id), rights));
-                    shared.left.remove(&colleague.id);
-                }
-            }
-        });
+        self.rehearse(|holdings| holdings.share(&collections, colleague.id, rights));
         if !collections.is_empty() && self.step(kind, text) {
             for collection in collections {
                 leaver_calendars::share(self.admin, (&self.owner, colleague), collection, rights).await?;
@@ -330,6 +352,7 @@ impl Leaving<'_> {
 
     async fn set_reply(&mut self, reply: Option<(String, Value)>) -> Result<(), AdminError> {
         let Some((text, changes)) = reply else { return Ok(()) };
+        leaver_return::record_reply(self.admin, &self.owner).await?;
         self.rehearse(|holdings| holdings.has_reply = true);
 
         let old = vacation::show(self.admin, &self.owner.address).await?;
@@ -359,6 +382,23 @@ impl Leaving<'_> {
         }
         Ok(())
     }
+}
+
+/// Those that stay within the owner's tenant, and the others. A colleague counts, wherever their own mail goes.
+fn split_targets(
+    directory: &Directory,
+    owner: AccountId,
+    targets: Vec<String>,
+) -> Result<(Vec<String>, Vec<String>), ReadError> {
+    let (mut inside, mut outside) = (Vec::new(), Vec::new());
+    for target in targets {
+        let stays = match directory.account(&target)?.filter(|(id, _)| *id != owner) {
+            Some((id, _)) => directory.with_rows(|rows| tenants::accounts_may_share(rows, owner, id))?,
+            None => Address::parse(&target).map_or(Ok(false), |address| stays_here(directory, owner, &address))?,
+        };
+        if stays { inside.push(target) } else { outside.push(target) }
+    }
+    Ok((inside, outside))
 }
 
 /// Another run may have removed it meanwhile.

@@ -20,6 +20,7 @@ use protocols::StoreError;
 use protocols::dav::sharing::{self, Shared};
 use protocols::dav::write::upcoming;
 use protocols::dav::{Error, Rights, Service, Store, collection, subscription};
+use std::collections::BTreeMap;
 
 /// An account's collections at one moment.
 pub(super) struct Collections {
@@ -53,6 +54,16 @@ impl Collections {
             |(grantee, rights): &(Grantee, Rights)| *grantee == Grantee::Account(colleague) && *rights >= least;
         let granted = self.shared.iter().filter(|shared| shared.grants.iter().any(covers));
         granted.map(|shared| (shared.service, shared.id.clone())).collect()
+    }
+
+    /// The rights that `colleague` has in person, by the calendar's id.
+    pub fn calendar_rights(&self, colleague: AccountId) -> BTreeMap<String, Rights> {
+        let mut found = BTreeMap::new();
+        for shared in self.shared.iter().filter(|shared| shared.service == Service::Calendars) {
+            let own = shared.grants.iter().find(|(grantee, _)| *grantee == Grantee::Account(colleague));
+            found.extend(own.map(|(_, rights)| (shared.id.clone(), *rights)));
+        }
+        found
     }
 
     /// The calendars in use that `colleague` cannot change yet.

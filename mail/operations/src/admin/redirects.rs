@@ -2,13 +2,15 @@
 //! `@domain` stands for every address of a domain.
 
 use super::Admin;
-use super::errors::blocking;
+use super::errors::{blocking, transient};
 use super::paging::fitting;
 use crate::limits::admin::{REDIRECT_SEARCH_ACCOUNTS_MAX, REDIRECT_SEARCH_BYTES_MAX};
-use mail::directory::login_name;
 use mail::directory::references::may_mean;
+use mail::directory::{Directory, login_name};
 use mail::scripts::stored::{self, StoredScript};
+use mail::scripts::targets;
 use mail_api::admin::{AdminError, Note};
+use model::directory::row::AccountRow;
 use model::directory::{domain_of, tenants, view};
 use model::{AccountId, GroupId, Read, ReadError};
 use protocols::sieve::compile;
@@ -34,6 +36,49 @@ pub(super) async fn warnings(admin: &Admin, addresses: &[String], adverb: &str) 
     fitting(found.into_iter().map(sentence).chain(rest))
 }
 
+/// Each of these addresses to which a script in use sends, with the script's owner and name. Unlike the warnings, it
+/// searches all scripts or fails.
+pub(super) async fn in_use(admin: &Admin, addresses: &[String]) -> Result<Vec<(String, String, String)>, AdminError> {
+    if addresses.is_empty() {
+        return Ok(Vec::new());
+    }
+    let mut found = Vec::new();
+    for (shard, owners) in by_shard(admin.read_directory(view::accounts).await?) {
+        let rows = admin.services.cluster.read(shard).await.map_err(transient)?;
+        let (directory, addresses) = (admin.services.directory.clone(), addresses.to_vec());
+        found.extend(blocking(move || in_use_in_shard(&rows, &directory, &owners, &addresses)).await?);
+    }
+    Ok(found)
+}
+
+fn in_use_in_shard(
+    shard: &dyn Read,
+    directory: &Directory,
+    owners: &[(AccountId, String)],
+    addresses: &[String],
+) -> Result<Vec<(String, String, String)>, ReadError> {
+    let mut found = Vec::new();
+    for (id, owner) in owners {
+        for script in targets::of(shard, directory, *id)?.into_iter().filter(|script| script.is_in_use) {
+            let all = Vec::from_iter(script.local.iter().chain(&script.outside).map(|target| login_name(target)));
+            for address in directory.with_rows(|rows| meant(rows, &all, addresses))? {
+                if directory.with_rows(|rows| tenants::may_share(rows, owner, &address))? {
+                    found.push((address, owner.clone(), script.name.clone()));
+                }
+            }
+        }
+    }
+    Ok(found)
+}
+
+fn by_shard(accounts: Vec<(AccountId, AccountRow)>) -> BTreeMap<GroupId, Vec<(AccountId, String)>> {
+    let mut shards = BTreeMap::<GroupId, Vec<(AccountId, String)>>::new();
+    for (id, row) in accounts {
+        shards.entry(row.shard).or_default().push((id, row.address));
+    }
+    shards
+}
+
 /// Also returns whether all scripts were searched: no command fails because a shard is down.
 async fn find(admin: &Admin, addresses: &[String]) -> (Vec<(String, Note)>, bool) {
     let mut found = Vec::new();
@@ -45,12 +90,8 @@ async fn search(admin: &Admin, addresses: &[String], found: &mut Vec<(String, No
     let read = |rows: &dyn Read| view::accounts_after(rows, AccountId(0), REDIRECT_SEARCH_ACCOUNTS_MAX + 1);
     let accounts = admin.read_directory(read).await?;
     let (mut is_complete, mut room) = (accounts.len() <= REDIRECT_SEARCH_ACCOUNTS_MAX, REDIRECT_SEARCH_BYTES_MAX);
-    let mut shards = BTreeMap::<GroupId, Vec<(AccountId, String)>>::new();
-    for (id, row) in accounts {
-        shards.entry(row.shard).or_default().push((id, row.address));
-    }
     let cluster = &admin.services.cluster;
-    for (shard, owners) in shards {
+    for (shard, owners) in by_shard(accounts) {
         // A replica here is recent enough for a warning, and needs no leader.
         let rows = match cluster.read_stale(shard) {
             Ok(rows) => Ok(rows),
@@ -100,9 +141,14 @@ fn in_shard(
 fn named(directory: &dyn Read, script: &StoredScript, addresses: &[String]) -> Result<BTreeSet<String>, ReadError> {
     let reach = compile(script.text.as_bytes()).map(|script| script.reach().clone()).unwrap_or_default();
     let targets = Vec::from_iter(reach.addresses.iter().map(|target| login_name(&target.to_string())));
+    meant(directory, &targets, addresses)
+}
+
+/// Those of `addresses` that one of the normalised `targets` means.
+fn meant(directory: &dyn Read, targets: &[String], addresses: &[String]) -> Result<BTreeSet<String>, ReadError> {
     let mut found = BTreeSet::new();
     for address in addresses {
-        for target in &targets {
+        for target in targets {
             if address.strip_prefix('@') == Some(domain_of(target)) {
                 found.insert(target.clone());
             } else if may_mean(directory, target, address)? {

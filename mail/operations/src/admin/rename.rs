@@ -9,21 +9,23 @@ use super::errors::{explained, interrupted, no_account, not_local, unreadable};
 use super::jmap_objects::Object;
 use super::paging::fitting;
 use super::routing::mentions;
-use super::{Admin, other_names, references, withheld};
+use super::{Admin, archives, other_names, references, reuse, withheld};
 use mail::accounts::{Account, renamed};
 use mail::sources::sync::is_withheld_as_target;
 use mail_api::admin::{AddressChange, AdminError, Caller, ChangeReport, Note};
 use mail_api::execute;
 use model::directory::inventory::{Rename, ties};
 use model::directory::quota::Quota;
-use model::directory::{DirectoryCommand, rename, view};
+use model::directory::{DirectoryCommand, holders, rename, view};
 use model::limits::ACCOUNT_NAME_BYTES_MAX;
 use model::mailbox::journal::Kind;
 use model::{AccountId, Feature, Read, ReadError, Refusal};
 
 execute! { admin: Admin, caller: Caller;
-    AccountRename { old, new } => watched(admin, caller, (&old, &new), false).await,
-    AccountRenameDryRun { old, new } => watched(admin, caller, (&old, &new), true).await,
+    AccountRename { old, new, end_archiving } => watched(admin, caller, (&old, &new), end_archiving, false).await,
+    AccountRenameDryRun { old, new, end_archiving } => {
+        watched(admin, caller, (&old, &new), end_archiving, true).await
+    },
     AccountName { address, name } => set_display_name(admin, &address, &name).await,
 }
 
@@ -31,8 +33,21 @@ async fn watched(
     admin: &Admin,
     caller: &Caller,
     (old, new): (&str, &str),
+    end_archiving: bool,
     dry_run: bool,
 ) -> Result<ChangeReport, AdminError> {
+    if let Some((account, row)) = super::arguments::account(admin, old)? {
+        check_single(new)?;
+        let new = new_address(admin, new)?;
+        let former = admin.with_rows(|rows| holders::ever(rows, &new))?;
+        if former.is_empty() || former.iter().any(|holder| *holder != account) {
+            reuse::check(admin, caller, &new).await?;
+        }
+        if !end_archiving {
+            archives::check_rename(admin, &row.address, &new)?;
+        }
+    }
+
     // What the account has in its shard goes by its id, and stays as it is.
     let watch = Watch::begin(admin, caller, &[], dry_run).await?;
     let change = set_address(watch.acting(admin), old, new).await?;

@@ -220,6 +220,9 @@ async fn add_account(
     if withheld::remedy(admin, &address(admin, new)?)?.is_some() {
         return Err(withheld::refusal(new).remedy("name an unused address with --into"));
     }
+    if address(admin, new)? != old.address {
+        super::reuse::check(admin, caller, &address(admin, new)?).await?;
+    }
     // Under another address the account gets no aliases or lists.
     if address(admin, new)? == old.address && is_unused(admin, new)? {
         mark(admin, &old, true).await?;
@@ -255,6 +258,9 @@ async fn recreate(admin: &Admin, old: &Retired, new: &Account) -> Result<(), Adm
     }
     if was_disabled(admin, old.account)? {
         admin.change_directory(DirectoryCommand::SetEnabled { address: new.address.clone(), enabled: false }).await?;
+    }
+    if let Some(mark) = admin.services.directory.setting(&departure::leaving_reply(old.account)).map_err(unreadable)? {
+        admin.set_setting(departure::leaving_reply(new.id), Some(mark.into())).await?;
     }
     if let Some(link) = admin.with_rows(|rows| holders::succession(rows, old, (new.id, &new.address)))? {
         admin.change_directory(link).await?;

@@ -20,6 +20,8 @@ pub const TEST_MESSAGE_LIFETIME_MS: u64 = 3600 * 1000;
 pub const REDIRECT_SEARCH_ACCOUNTS_MAX: usize = 50_000;
 /// Bytes of scripts that such a search compiles: the command waits for it.
 pub const REDIRECT_SEARCH_BYTES_MAX: usize = 32 * 1024 * 1024;
+/// Owners whose grants to `anyone` a survey confirms: each costs a read of its folders.
+pub const WIDE_SHARERS_CHECKED_MAX: usize = 200;
 /// The name of a brand: it fits a tab, and two lines of the login page.
 pub const BRAND_NAME_CHARACTERS_MAX: usize = 40;
 /// A logo's file. In base64 it must fit a row of the directory, which every node has.

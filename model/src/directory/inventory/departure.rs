@@ -6,13 +6,15 @@ use crate::directory::{DirectoryCommand, undelete, view};
 use crate::ids::{AccountId, UnixMillis};
 use crate::txn::{Read, ReadError};
 use crate::{codec, hex};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 // Marks of an account. They are among its ties, and so expire with them. Only the names of ties have a space.
 const UNDELETING: &str = "undeleting";
 const DISABLED: &str = "disabled";
 const RECREATES: &str = "recreates";
 const LEFT: &str = "left";
+const REPLIES: &str = "replies";
+const HANDED_TO: &str = "handed-to/";
 
 fn key(account: AccountId, tie: &Tie) -> SettingKey {
     registry::ties_of(account).of(&format!("{} {}", tie.holding().name(), tie.place()))
@@ -55,6 +57,24 @@ pub fn was_disabled(account: AccountId) -> SettingKey {
 /// No login source adopts an account that has it.
 pub fn last_leave(account: AccountId) -> SettingKey {
     registry::ties_of(account).of(LEFT)
+}
+
+/// The row that says that `account leave` has set the account's automatic reply. From format 21 on.
+pub fn leaving_reply(account: AccountId) -> SettingKey {
+    registry::ties_of(account).of(REPLIES)
+}
+
+/// The row that says that `account leave` has handed the mailbox to `colleague`, and which rights that account had
+/// before. From format 21 on.
+pub fn hand_over(account: AccountId, colleague: AccountId) -> SettingKey {
+    registry::ties_of(account).of(&format!("{HANDED_TO}{}", colleague.0))
+}
+
+/// The values of all [`hand_over`] rows of an account, by colleague.
+pub fn hand_overs(from: &dyn Read, account: AccountId) -> Result<BTreeMap<AccountId, String>, ReadError> {
+    let colleague = |name: &str| name.strip_prefix(HANDED_TO)?.parse().ok().map(AccountId);
+    let rows = registry::ties_of(account).all(from)?.into_iter();
+    Ok(rows.filter_map(|(name, value)| Some((colleague(&name)?, value))).collect())
 }
 
 /// The command that records that an undelete or restore has created `new` for `old`, and so for all that `old` was.

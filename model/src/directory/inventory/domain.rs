@@ -46,6 +46,8 @@ holdings! {
     /// Another domain is an alias of it.
     AliasDomain "alias-domain": Blocks;
     LoginSource "login-source": Blocks;
+    /// An archive rule or a relay for its users' mail, which would apply to the next customer of that name.
+    UsersRoute "users-route": Blocks;
     /// It is an alias of another domain.
     AliasOf "alias-of": Ends;
     CatchAll "catch-all": Ends;

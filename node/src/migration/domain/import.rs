@@ -166,7 +166,10 @@ impl Import<'_> {
 
         let name = group.name.clone();
         let is_free = !joined.is_empty() || self.is_unused(&place, &name, &members)?;
-        if !is_free || self.change(&place, command::Group { name, members, add: true, with_effects: false })?.is_none()
+        if !is_free
+            || self
+                .change(&place, command::Group { name, members, add: true, reuse: true, with_effects: false })?
+                .is_none()
         {
             self.audience.give_up_group(&group.name);
         }
@@ -175,7 +178,8 @@ impl Import<'_> {
 
     /// Whether a new group gives its members nothing of a stranger: shares and lists outlive a group of that name.
     fn is_unused(&mut self, place: &str, name: &str, members: &[String]) -> Result<bool, ClientError> {
-        let rehearsal = command::GroupDryRun { name: name.to_owned(), members: members.to_vec(), add: true };
+        let rehearsal =
+            command::GroupDryRun { name: name.to_owned(), members: members.to_vec(), add: true, reuse: true };
         let Some(report) = self.attempt(place, rehearsal)? else { return Ok(false) };
         let inherited = inherited(self.file, &report.effects);
         Ok(self.admit(place, inherited.map_or(Ok(()), Err)))

@@ -46,7 +46,13 @@ pub async fn run(world: Arc<World>, number: u64) {
     let name = |step| format!("r{number}-{step}@{DOMAIN}");
     expect_done(&world, "creating a member", &execute(&world, import(name(0))).await, Repeat::IsRefused);
     change(&world, members(name(0), true), Repeat::Succeeds).await;
-    let group = command::Group { name: format!("g{number}"), members: vec![name(0)], add: true, with_effects: true };
+    let group = command::Group {
+        name: format!("g{number}"),
+        members: vec![name(0)],
+        add: true,
+        reuse: false,
+        with_effects: true,
+    };
     expect_done(&world, "joining a group", &execute(&world, group).await, Repeat::Succeeds);
     let by_group = format!("g{number}@{DOMAIN}");
     let alias = command::AliasAdd { address: by_group.clone(), targets: vec![format!("group:g{number}")] };
@@ -59,7 +65,12 @@ pub async fn run(world: Arc<World>, number: u64) {
     let mut expected = Expected { addresses: vec![by_group, name(0)], present, absent: Vec::new() };
     for step in 1..=RENAMES {
         on(&world, world.any_machine(), |node| deliver(node, name(step - 1))).await;
-        change(&world, command::AccountRename { old: name(step - 1), new: name(step) }, Repeat::Succeeds).await;
+        change(
+            &world,
+            command::AccountRename { old: name(step - 1), new: name(step), end_archiving: false },
+            Repeat::Succeeds,
+        )
+        .await;
         expected.addresses.push(name(step));
         let member = remote(&format!("m{number}-{step}"));
         // An attempt with an unknown outcome may be applied after a removal.

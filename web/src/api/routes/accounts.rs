@@ -21,6 +21,9 @@ inputs! {
     }
     struct NewAddress {
         address: String,
+        /// Renames it even if an archive rule of its domain then no longer covers it.
+        #[serde(default)]
+        end_archiving: bool,
         /// Only lists the effects.
         #[serde(default)]
         dry_run: bool,
@@ -152,12 +155,12 @@ async fn set_enabled(call: Call, EnabledChange { enabled, dry_run }: EnabledChan
     call.run(command::AccountEnable { address, enabled }).await.map(Option::unwrap_or_default)
 }
 
-async fn rename(call: Call, NewAddress { address: new, dry_run }: NewAddress) -> Result<ChangeReport, Problem> {
-    let old = call.path("address");
+async fn rename(call: Call, given: NewAddress) -> Result<ChangeReport, Problem> {
+    let (old, NewAddress { address: new, end_archiving, dry_run }) = (call.path("address"), given);
     if dry_run {
-        return call.run(command::AccountRenameDryRun { old, new }).await;
+        return call.run(command::AccountRenameDryRun { old, new, end_archiving }).await;
     }
-    call.run(command::AccountRename { old, new }).await
+    call.run(command::AccountRename { old, new, end_archiving }).await
 }
 
 async fn forward(call: Call, forward: Option<Forwarding>) -> Result<AddressChange, Problem> {

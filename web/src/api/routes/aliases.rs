@@ -12,6 +12,9 @@ inputs! {
         members: Vec<String>,
         /// False removes them.
         add: bool,
+        /// Gives a new group the shares and lists that already name it.
+        #[serde(default)]
+        reuse: bool,
         /// Only lists the effects.
         #[serde(default)]
         dry_run: bool,
@@ -83,14 +86,15 @@ async fn change_alias(call: &Call, members: Vec<String>, add: bool) -> Result<Ad
     call.changed(command::AliasMembers { address: call.path("address"), members, add }).await
 }
 
-async fn report_group(call: Call, GroupChange { members, add, dry_run }: GroupChange) -> Result<ChangeReport, Problem> {
+async fn report_group(call: Call, change: GroupChange) -> Result<ChangeReport, Problem> {
+    let GroupChange { members, add, reuse, dry_run } = change;
     let (name, members) = (call.path("name"), if add { not_empty("members", members)? } else { members });
     if dry_run {
-        return call.run(command::GroupDryRun { name, members, add }).await;
+        return call.run(command::GroupDryRun { name, members, add, reuse }).await;
     }
-    call.run(command::Group { name, members, add, with_effects: true }).await.map(Option::unwrap_or_default)
+    call.run(command::Group { name, members, add, reuse, with_effects: true }).await.map(Option::unwrap_or_default)
 }
 
 async fn change_group(call: &Call, members: Vec<String>, add: bool) -> Result<(), Problem> {
-    call.done(command::Group { name: call.path("name"), members, add, with_effects: false }).await
+    call.done(command::Group { name: call.path("name"), members, add, reuse: false, with_effects: false }).await
 }

@@ -11,6 +11,9 @@ inputs! {
         take_from: Option<String>,
         /// The text of an automatic reply without an end.
         reply: Option<String>,
+        /// Goes on forwarding its mail to outside addresses.
+        #[serde(default)]
+        keep_forwarding: bool,
         /// Cancels the future meetings that the account organises, by mail to their attendees.
         #[serde(default)]
         cancel_meetings: bool,
@@ -31,8 +34,10 @@ pub fn routes() -> Vec<Route> {
 }
 
 async fn leave(call: Call, leaving: Leaving) -> Result<LeaveReport, Problem> {
-    let (address, Leaving { hand_to, take_from, reply, cancel_meetings, dry_run }) = (call.path("address"), leaving);
-    call.run(command::AccountLeave { address, hand_to, take_from, reply, cancel_meetings, dry_run }).await
+    let Leaving { hand_to, take_from, reply, keep_forwarding, cancel_meetings, dry_run } = leaving;
+    let address = call.path("address");
+    call.run(command::AccountLeave { address, hand_to, take_from, reply, keep_forwarding, cancel_meetings, dry_run })
+        .await
 }
 
 async fn show_script(call: Call, _: Nothing) -> Result<UserScriptText, Problem> {

@@ -37,11 +37,12 @@ commands! { Accounts:
         rights: readers(), effect: Reads, risk: Harmless, redact: nothing,
     }
 
-    /// Says whether an account may log in.
+    /// Says whether an account may log in. Enabling first ends the hand-over and the reply of [`AccountLeave`].
     "account-enable" AccountEnable { address: String, enabled: bool } -> "changed?" Option<ChangeReport> {
         text: format!("account {} {address}", if *enabled { "enable" } else { "disable" }),
         rights: if *enabled { on_users(&[DomainAdmin], [address]) } else { on_others(&[DomainAdmin], [address]) },
-        effect: Changes(Directory, Atomic), risk: Harmless, redact: any_foreign_changes,
+        effect: if *enabled { Changes(DirectoryAndShard, Steps) } else { Changes(Directory, Atomic) },
+        risk: Harmless, redact: any_foreign_changes,
     }
 
     /// A command of its own, since an earlier release would ignore a new field and make the change.
@@ -57,12 +58,13 @@ commands! { Accounts:
     /// role or be the caller; the execution checks their domains.
     "account-leave" AccountLeave {
         address: String, hand_to: Option<String>, take_from: Option<String>, reply: Option<String>,
-        #[serde(default)] cancel_meetings: bool, dry_run: bool,
+        #[serde(default)] keep_forwarding: bool, #[serde(default)] cancel_meetings: bool, dry_run: bool,
     } -> "leave-report" LeaveReport {
         text: format!(
-            "account leave {address}{}{}{}{}{}",
+            "account leave {address}{}{}{}{}{}{}",
             option("hand-to", hand_to.as_ref()), option("take-from", take_from.as_ref()),
-            flag("reply", reply.is_some()), flag("cancel-meetings", *cancel_meetings), flag("dry-run", *dry_run),
+            flag("reply", reply.is_some()), flag("keep-forwarding", *keep_forwarding),
+            flag("cancel-meetings", *cancel_meetings), flag("dry-run", *dry_run),
         ),
         rights: on_others(&[DomainAdmin], [address]),
         effect: if *dry_run { Rehearses } else { Changes(DirectoryAndShard, Steps) },
@@ -155,17 +157,21 @@ commands! { Accounts:
         rights: allow(&[], [address]), effect: Changes(Node, Atomic), risk: Opens(address), redact: nothing,
     }
 
-    /// Adds accounts to a group, or removes them from it. To remove none removes all.
+    /// Adds accounts to a group, or removes them from it. To remove none removes all. Only with `reuse` may a new group
+    /// have a name that shares or lists use.
     "group" Group {
         name: String, members: Vec<String>, add: bool,
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")] reuse: bool,
         #[serde(default, skip_serializing_if = "std::ops::Not::not")] with_effects: bool,
     } -> "changed?" Option<ChangeReport> {
-        text: format!("group {} {name}{}", add_or_remove(*add), words(members)),
+        text: format!("group {} {name}{}{}", add_or_remove(*add), words(members), flag("reuse", *reuse)),
         rights: admins(), effect: Changes(Directory, Steps), risk: Harmless, redact: nothing,
     }
 
-    "group-dry-run" GroupDryRun { name: String, members: Vec<String>, add: bool } -> "changed" ChangeReport {
-        text: format!("group {} {name}{} --dry-run", add_or_remove(*add), words(members)),
+    "group-dry-run" GroupDryRun {
+        name: String, members: Vec<String>, add: bool, #[serde(default)] reuse: bool,
+    } -> "changed" ChangeReport {
+        text: format!("group {} {name}{}{} --dry-run", add_or_remove(*add), words(members), flag("reuse", *reuse)),
         rights: admins(), effect: Rehearses, risk: Harmless, redact: nothing,
     }
 

@@ -4,14 +4,18 @@ use super::prelude::*;
 
 commands! { Addresses:
     /// The old address becomes an alias. Repeating it completes an interrupted rename.
-    "address/rename" AccountRename { old: String, new: String } -> "changed" ChangeReport {
-        text: format!("account rename {old} {new}"),
+    "address/rename" AccountRename {
+        old: String, new: String, #[serde(default)] end_archiving: bool,
+    } -> "changed" ChangeReport {
+        text: format!("account rename {old} {new}{}", flag("end-archiving", *end_archiving)),
         rights: moving(on_users(&[DomainAdmin], [old, new])), effect: Changes(Directory, Steps), risk: Harmless,
         redact: |report, viewer| foreign_notes(&mut report.change, viewer),
     }
 
-    "address/rename-dry-run" AccountRenameDryRun { old: String, new: String } -> "changed" ChangeReport {
-        text: format!("account rename {old} {new} --dry-run"),
+    "address/rename-dry-run" AccountRenameDryRun {
+        old: String, new: String, #[serde(default)] end_archiving: bool,
+    } -> "changed" ChangeReport {
+        text: format!("account rename {old} {new}{} --dry-run", flag("end-archiving", *end_archiving)),
         rights: moving(on_users(&[DomainAdmin], [old, new])), effect: Rehearses, risk: Harmless,
         redact: |report, viewer| foreign_notes(&mut report.change, viewer),
     }

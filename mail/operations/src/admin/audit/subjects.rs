@@ -47,9 +47,11 @@ mod tests {
 
     #[test]
     fn the_words_of_a_record_count_only_if_it_has_no_subjects() {
-        let rename = command::AccountRename { old: "x@a.example".into(), new: "y@B.example".into() }.into();
         let link =
             command::LinkCreate { address: "x@c.example".into(), valid_seconds: 60, keep_credentials: false }.into();
+        let rename =
+            command::AccountRename { old: "x@a.example".into(), new: "y@B.example".into(), end_archiving: false }
+                .into();
         let renamed = Subjects { domains: vec!["a.example".into(), "b.example".into()], is_password_link: false };
         let linked = Subjects { domains: vec!["c.example".into()], is_password_link: true };
         assert_eq!([of_command(&rename), of_command(&link)], [renamed.clone(), linked.clone()]);

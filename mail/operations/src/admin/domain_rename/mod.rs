@@ -40,6 +40,12 @@ execute! { admin: Admin, caller: Caller;
 async fn run(admin: &Admin, caller: &Caller, typed: (&str, &str), dry_run: bool) -> Result<DomainRenamed, AdminError> {
     admin.needs_format(Feature::DomainRename, "renaming domains").await?;
     let rename = Arc::new(parse(admin, typed)?);
+    let own_routes = admin.services.settings.overrides().0.get(settings::ROUTE);
+    let missing = own_routes.map(|(_, items)| settings::missing_archives(&rename, items)).unwrap_or_default();
+    if !missing.is_empty() {
+        return Err(refusal(&rename, missing));
+    }
+
     let (planned, now) = (Arc::clone(&rename), admin.services.clock.now());
     let rehearse = move |rows: &dyn Read| Ok((planned.rehearse(&mut Overlay::new(rows), now)?, notes(&planned, rows)?));
     let (moved, mut warnings) = admin.read_directory(rehearse).await?;

@@ -75,6 +75,8 @@ fn steps_of(holding: DomainHolding) -> &'static [(Phase, Planner)] {
         ApiToken => &[(Prepare, rights::extend_tokens)],
         Route => &[(Prepare, settings::copy_routes), (Clear, settings::clear_routes)],
         Setting => &[(Prepare, settings::copy), (Follow, settings::move_default), (Clear, settings::clear)],
+        // They move with the other routes.
+        UsersRoute => &[],
         // An alias of a third domain has nothing to move, and is refused.
         AliasOf => &[],
         // Each name has records of its own in the DNS. The new one gets its keys when it is added.

@@ -1,6 +1,7 @@
 //! Moves the routes and the cluster's other settings that name a domain. Each step is a revision in their history.
 
 use super::plan::{Change, Changes, Obstacles, Rename};
+use crate::admin::archives::is_covered;
 use crate::admin::settings::plan;
 use mail::directory::routing::{Action, Pattern, Rule};
 use mail::directory::{normalise_address, normalise_domain};
@@ -69,6 +70,28 @@ pub fn counterpart(rename: &Rename, rule: &Rule) -> Option<Rule> {
     Some(Rule { pattern, action: rule.action.clone() })
 }
 
+/// The rules with which the new name is archived as the old one is by a rule for `*.PARENT`.
+pub fn lost_archives(rename: &Rename, rules: &[Rule]) -> Vec<Rule> {
+    let matching = |domain: &str| {
+        let patterns = Pattern::matching_hosts(&[domain.to_owned()]);
+        let is_archive = |rule: &&Rule| matches!(rule.action, Action::Archive(..));
+        Vec::from_iter(rules.iter().filter(is_archive).filter(|rule| patterns.contains(&rule.pattern)).cloned())
+    };
+    let (before, after) = (matching(&rename.old), matching(&rename.new));
+
+    let lost = before.into_iter().filter(|it| matches!(it.pattern, Pattern::Subdomains(_)) && !is_covered(it, &after));
+    lost.map(|Rule { action, .. }| Rule { pattern: Pattern::Domain(rename.new.clone()), action }).collect()
+}
+
+/// The archive rules that a node's own `route` lacks for the new name. A rename cannot change that setting.
+pub fn missing_archives(rename: &Rename, own: &[String]) -> Vec<String> {
+    let rules = Vec::from_iter(own.iter().filter_map(|item| item.parse::<Rule>().ok()));
+    let archives = rules.iter().filter(|rule| matches!(rule.action, Action::Archive(..)));
+    let needed = archives.filter_map(|rule| counterpart(rename, rule)).chain(lost_archives(rename, &rules));
+    let missing = needed.filter(|rule| !rules.contains(rule));
+    missing.map(|rule| format!("archiving would end: this node's own route lacks {rule}")).collect()
+}
+
 pub fn obstacles(rename: &Rename, rows: &dyn Read) -> Obstacles {
     let (rules, mut found) = (rules(&Stored::read(rows)?.values), Vec::new());
     for rule in &rules {
@@ -82,7 +105,7 @@ pub fn obstacles(rename: &Rename, rows: &dyn Read) -> Obstacles {
 pub fn copy_routes(rename: &Rename, rows: &dyn Read) -> Changes {
     edited(rename, rows, |values| {
         let present = rules(values);
-        for rule in present.iter().filter_map(|rule| counterpart(rename, rule)) {
+        for rule in present.iter().filter_map(|rule| counterpart(rename, rule)).chain(lost_archives(rename, &present)) {
             if !present.contains(&rule) {
                 values.entry(ROUTE.to_owned()).or_default().push(rule.to_string());
             }

@@ -307,3 +307,20 @@ fn pam_follows_and_a_directory_must_change_its_addresses_first() {
     site.rename("old.test", "new.test").unwrap();
     assert_eq!(mail::sources::configured(&site.0).unwrap()[0].domains, words("old.test new.test"));
 }
+
+#[test]
+fn the_new_name_is_archived_as_the_old_one_was() {
+    let mut site = Site::firm();
+    let values = json!({ "route": words("archive:*.test=vault@far.example archive-to:*=all@far.example") });
+    site.run([set(registry::SETTINGS_VALUES, json!({ "values": values }))]);
+
+    let away = rename("old.test", "new.example");
+    away.rehearse(&mut site.0, 1).unwrap().map(drop).unwrap();
+    let routes = Stored::read(&site.0).unwrap().values.remove("route").unwrap();
+    assert_eq!(routes[2..], ["archive:new.example=vault@far.example"]);
+
+    let missing = |rename: &Rename, own: &str| super::settings::missing_archives(rename, &words(own)).len();
+    assert_eq!(missing(&away, "archive:old.test=v@far.example archive:*.test=w@far.example"), 2);
+    assert_eq!(missing(&away, "archive:old.test=v@far.example archive:new.example=v@far.example"), 0);
+    assert_eq!(missing(&rename("old.test", "new.test"), "archive:*.test=w@far.example"), 0);
+}

@@ -8,12 +8,13 @@ use futures::future::join_all;
 use mail::scripts::{self, stored, targets};
 use model::mailbox::account::FIRST_FOLDERS;
 use model::mailbox::journal::{Kind, KindRow};
-use model::mailbox::sharing::{self, Acl};
+use model::mailbox::sharing::{self, Acl, Grantee};
 use model::mailbox::view;
 use model::txn::scan_prefix;
 use model::{AccountId, GroupId, Read, ReadError, UnixMillis, codec, key};
 use protocols::address::Address;
 use protocols::dav::sharing::{Shared, named_collections};
+use protocols::dav::{Rights, Service};
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -58,6 +59,18 @@ impl Holdings {
             redirects: targets::in_use(scripts.collect()),
             has_reply: scripts::has_vacation_reply(shard, account, now)?,
         })
+    }
+
+    /// Sets the rights of an account in these collections, for a dry run. `None` revokes them.
+    pub fn share(&mut self, collections: &[(Service, String)], guest: AccountId, rights: Option<Rights>) {
+        let all = self.collections.iter_mut().map(|(_, shared)| shared);
+        for shared in all.filter(|shared| collections.contains(&(shared.service, shared.id.clone()))) {
+            shared.grants.retain(|(grantee, _)| *grantee != Grantee::Account(guest));
+            if let Some(rights) = rights {
+                shared.grants.push((Grantee::Account(guest), rights));
+                shared.left.remove(&guest);
+            }
+        }
     }
 
     /// Without the folders and collections that nobody else may use.

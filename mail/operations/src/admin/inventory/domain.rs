@@ -19,6 +19,7 @@ use model::{Read, ReadError, UnixMillis};
 /// What names a domain outside the directory's rows.
 struct Elsewhere {
     sources: Vec<Note>,
+    users_routes: Vec<Note>,
     routes: Vec<Note>,
     /// This node's own.
     settings: Vec<Note>,
@@ -36,13 +37,15 @@ pub(super) async fn show(admin: &Admin, name: &str) -> Result<Inventory, AdminEr
     }
     let routing = admin.services.directory.routing();
     let rules = routing.rules().iter().filter(|rule| is_about(rule, &domain));
-    let routes: Vec<Note> = rules.map(|rule| Note::for_admins(format!("the route {rule}"))).collect();
+    let (of_users, others): (Vec<_>, Vec<_>) = rules.partition(|rule| domain_removal::takes_users_mail(rule, &domain));
+    let notes = |rules: Vec<&Rule>| rules.iter().map(|rule| Note::for_admins(format!("the route {rule}"))).collect();
+    let (users_routes, routes) = (notes(of_users), notes(others));
     let own = admin.services.settings.overrides().0.iter();
     let own = own.filter(|(name, (_, items))| domain_rename::setting_names(name, items, &domain));
     let settings = own.map(|(name, (source, _))| Note::for_admins(format!("this node's {name} ({source})"))).collect();
     let scripts = redirects::references(admin, &[format!("@{domain}")]).await;
 
-    let elsewhere = Elsewhere { sources, routes, settings, scripts };
+    let elsewhere = Elsewhere { sources, users_routes, routes, settings, scripts };
     let list = move |rows: &dyn Read| {
         let mut items = Vec::new();
         for &holding in DomainHolding::ALL {
@@ -103,7 +106,7 @@ fn read(
     rows: &dyn Read,
     domain: &str,
     holding: DomainHolding,
-    Elsewhere { sources, routes, settings, scripts }: &Elsewhere,
+    Elsewhere { sources, users_routes, routes, settings, scripts }: &Elsewhere,
 ) -> Result<Vec<Note>, ReadError> {
     use DomainHolding::*;
     let about = |words: &str, name: String| Note::new(format!("{words} {name}"), &[&name]);
@@ -160,6 +163,7 @@ fn read(
                 "masked addresses (refused without the domain)",
             )
         }
+        UsersRoute => users_routes.clone(),
         Route => routes.clone(),
         Setting => {
             let all = Stored::read(rows)?.values.into_iter();

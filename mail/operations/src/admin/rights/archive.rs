@@ -1,9 +1,9 @@
 //! The addresses that only an administrator can change, because archive rules depend on them.
 
 use crate::admin::errors::unreadable;
-use crate::admin::{Admin, arguments};
+use crate::admin::{Admin, archives, arguments};
 use mail::directory::references::may_mean;
-use mail::directory::routing::{Action, Pattern, Routing, Rule, sole_account};
+use mail::directory::routing::{Action, Pattern, Routing, sole_account};
 use mail_api::admin::{AdminError, Naming};
 use model::directory::{holders, undelete, view};
 use model::{Read, ReadError, UnixMillis};
@@ -90,16 +90,7 @@ impl Reserved {
 /// Whether an archive would get less of an account's mail under the new address, as in another domain.
 pub(super) fn loses_rule(admin: &Admin, old: &str, new: &str) -> Result<bool, AdminError> {
     let (Some(old), Some(new)) = (stored(admin, old)?, stored(admin, new)?) else { return Ok(false) };
-    let rules = |address: &str| admin.services.directory.archive_rules(address).map_err(unreadable);
-    let (before, after) = (rules(&old)?, rules(&new)?);
-    let is_kept = |rule: &Rule| {
-        after.iter().any(|other| match (&rule.action, &other.action) {
-            (Action::Archive(was, archive), Action::Archive(is, same)) => archive == same && is.covers(*was),
-            _ => false,
-        })
-    };
-    // Rules for single addresses are the concern of `Reserved`.
-    Ok(before.iter().any(|rule| !matches!(rule.pattern, Pattern::Address(_)) && !is_kept(rule)))
+    Ok(archives::lost_by_rename(admin, &old, &new)?.is_some())
 }
 
 /// `None` for what is no address, such as a domain.

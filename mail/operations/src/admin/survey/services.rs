@@ -191,6 +191,7 @@ async fn notices(admin: &Admin, depth: Depth) -> Result<Vec<String>, AdminError>
     if depth == Depth::Full {
         notices.extend(admin.services.cluster.recovered().await.ok().flatten().and_then(lost_mail));
         notices.extend(substitute_accounts(&admin.read_directory(substitutes).await?));
+        notices.extend(crate::admin::shares::beyond_their_domain(admin).await.ok().flatten());
     }
     Ok(notices)
 }

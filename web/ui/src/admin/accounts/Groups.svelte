@@ -7,6 +7,7 @@
     api,
     Button,
     Card,
+    Checkbox,
     common,
     confirmDanger,
     FormDialog,
@@ -21,12 +22,15 @@
   import { t } from "./text";
 
   const groups = resource(() => api.get("/groups"));
-  let form = $state<{ name: string; text: string; old?: string[] }>();
+  let form = $state<{ name: string; text: string; old?: string[]; reuse?: boolean }>();
   let removed = $state("");
 
   /** To remove no member removes the group. */
   const change = (name: string, members: string[], add: boolean, dry_run = false) =>
-    api.post("/groups/{name}/changes", { path: { name }, body: { members, add, dry_run } });
+    api.post("/groups/{name}/changes", {
+      path: { name },
+      body: { members, add, reuse: form?.reuse, dry_run },
+    });
 
   async function save() {
     const { text, old } = form!;
@@ -62,7 +66,9 @@
 
 <Card title={t("groups")} hint={t("groupsHint")}>
   {#snippet actions()}
-    {#if isAdmin()}<Button onclick={() => (form = { name: "", text: "" })}>{t("addGroup")}</Button>{/if}
+    {#if isAdmin()}<Button onclick={() => (form = { name: "", text: "", reuse: false })}>
+        {t("addGroup")}
+      </Button>{/if}
   {/snippet}
   <Loaded of={groups}>
     {#snippet children({ items })}
@@ -88,5 +94,6 @@
   <FormDialog title={form.old ? form.name : t("addGroup")} close={() => (form = undefined)} {save}>
     {#if !form.old}<TextField label={t("name")} bind:value={form.name} required {...VERBATIM} />{/if}
     <TextArea label={t("memberLines")} bind:value={form.text} rows={6} required {...VERBATIM} />
+    {#if form.reuse !== undefined}<Checkbox label={t("reuseGroup")} bind:checked={form.reuse} />{/if}
   </FormDialog>
 {/if}

@@ -51,6 +51,10 @@ export const t = texts({
   addGroup: ["Add group", "Gruppe hinzufügen"],
   noGroups: ["No groups yet.", "Noch keine Gruppen."],
   groupExists: ["The group {name} exists already.", "Die Gruppe {name} gibt es bereits."],
+  reuseGroup: [
+    "Give it the shares and lists that already name it",
+    "Freigaben und Listen übernehmen, die diesen Namen bereits nennen",
+  ],
   members: ["Members", "Mitglieder"],
   memberLines: ["Members, one account on each line", "Mitglieder, ein Konto pro Zeile"],
   removeGroup: ["Remove group", "Gruppe entfernen"],

@@ -25,11 +25,13 @@
   let handTo = $state("");
   let takeFrom = $state("");
   let reply = $state("");
+  let keepsForwarding = $state(false);
   let cancelsMeetings = $state(false);
   const request = $derived({
     hand_to: bareAddress(handTo) || undefined,
     take_from: bareAddress(takeFrom) || undefined,
     reply: reply.trim() || undefined,
+    keep_forwarding: keepsForwarding || undefined,
     cancel_meetings: cancelsMeetings,
   });
   let preview = $state.raw<{ body: object; report: Report | null }>();
@@ -78,6 +80,7 @@
     <AccountField label={t("handTo")} bind:value={handTo} hint={t("handToHint")} />
     {#if !enabled}<AccountField label={t("takeFrom")} bind:value={takeFrom} hint={t("takeFromHint")} />{/if}
     <TextArea label={t("leaveReply")} bind:value={reply} rows={3} />
+    {#if account.forward}<Checkbox label={t("keepForwarding")} bind:checked={keepsForwarding} />{/if}
     <Checkbox label={t("cancelMeetings")} hint={t("cancelMeetingsHint")} bind:checked={cancelsMeetings} />
     {#if plan}
       <div class="stack" aria-live="polite" {@attach (part) => part.scrollIntoView({ block: "nearest" })}>

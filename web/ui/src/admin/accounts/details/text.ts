@@ -49,13 +49,13 @@ export const t = texts({
   start: ["Start", "Starten"],
   leaveTitle: ["Offboard {address}", "Austritt von {address}"],
   leaveText: [
-    "The account is disabled, and loses its role, API tokens, sessions, app passwords and passkeys. Its filter is deactivated. Its mail stays, and new mail still arrives.",
-    "Das Konto wird gesperrt und verliert Rolle, API-Tokens, Sitzungen, App-Passwörter und Passkeys. Sein Filter wird deaktiviert. Seine E-Mails bleiben, und neue kommen weiter an.",
+    "The account is disabled, and loses its role, API tokens, sessions, app passwords and passkeys. Its filter is deactivated, and forwarding to outside addresses ends. Its mail stays, and new mail still arrives.",
+    "Das Konto wird gesperrt und verliert Rolle, API-Tokens, Sitzungen, App-Passwörter und Passkeys. Sein Filter wird deaktiviert, und Weiterleitungen nach außen enden. Seine E-Mails bleiben, und neue kommen weiter an.",
   ],
   handTo: ["Hand the mailbox to", "Postfach übergeben an"],
   handToHint: [
-    "Optional. This account then sees all folders, and can change them.",
-    "Optional. Dieses Konto sieht dann alle Ordner und kann sie ändern.",
+    "Optional. This account then sees all folders, and can change them, until the account is enabled again.",
+    "Optional. Dieses Konto sieht dann alle Ordner und kann sie ändern, bis das Konto wieder entsperrt wird.",
   ],
   takeFrom: ["Take the mailbox from", "Postfach entziehen"],
   takeFromHint: [
@@ -63,6 +63,11 @@ export const t = texts({
     "Optional. Dieses Konto verliert den Zugriff auf alle Ordner.",
   ],
   leaveReply: ["Automatic reply (optional)", "Automatische Antwort (optional)"],
+  keepForwarding: ["Go on forwarding to outside addresses", "Weiter nach außen weiterleiten"],
+  endArchiving: [
+    "Rename even if its mail is then no longer archived",
+    "Auch umbenennen, wenn die E-Mails dann nicht mehr archiviert werden",
+  ],
   cancelMeetings: [
     "Cancel the future meetings that it organises",
     "Künftige Termine absagen, zu denen es einlädt",

@@ -1,0 +1,78 @@
+//! Refuses the renames and removals that would end archiving without anybody having asked for that.
+
+use super::Admin;
+use super::errors::unreadable;
+use mail::directory::routing::{Action, Pattern, Rule};
+use mail_api::admin::AdminError;
+use model::directory::rename;
+use model::directory::view::{self, Target};
+use model::{AccountId, Read};
+
+/// Whether one of `rules` gives the same archive all that `rule` does.
+pub(super) fn is_covered(rule: &Rule, rules: &[Rule]) -> bool {
+    rules.iter().any(|other| match (&rule.action, &other.action) {
+        (Action::Archive(was, archive), Action::Archive(is, same)) => archive == same && is.covers(*was),
+        _ => false,
+    })
+}
+
+fn rules(admin: &Admin, address: &str) -> Result<Vec<Rule>, AdminError> {
+    admin.services.directory.archive_rules(address).map_err(unreadable)
+}
+
+/// A rule that would copy less of an account's mail under the new address, as in another domain. Rules for single
+/// addresses follow the account.
+pub(super) fn lost_by_rename(admin: &Admin, old: &str, new: &str) -> Result<Option<Rule>, AdminError> {
+    let (before, after) = (rules(admin, old)?, rules(admin, new)?);
+    Ok(before.into_iter().find(|rule| !matches!(rule.pattern, Pattern::Address(_)) && !is_covered(rule, &after)))
+}
+
+/// For normalised addresses.
+pub(super) fn check_rename(admin: &Admin, old: &str, new: &str) -> Result<(), AdminError> {
+    let Some(rule) = lost_by_rename(admin, old, new)? else { return Ok(()) };
+    let kept = Rule { pattern: Pattern::Address(new.to_owned()), action: rule.action.clone() };
+    let error = AdminError::refused(format!("{old}: the route {rule} would no longer archive its mail"));
+    Err(error.remedy(format!("add --end-archiving, or first run: mailnode route add {kept}")))
+}
+
+/// Without the only account that gets an archive's copies, they would be lost.
+pub(super) async fn check_account_removal(admin: &Admin, removed: AccountId) -> Result<(), AdminError> {
+    let routing = admin.services.directory.routing();
+    let is_removed = move |target: &Target| matches!(target, Target::Account { account, .. } if *account == removed);
+    let find = move |rows: &dyn Read| {
+        for rule in routing.rules() {
+            if let Action::Archive(_, archive) = &rule.action
+                && rule.self_copier(rows)?.is_none()
+                && routing.archive_targets(rows, archive)?.is_ok_and(|targets| targets.iter().all(is_removed))
+            {
+                return Ok(Some(rule.to_string()));
+            }
+        }
+        Ok(None)
+    };
+    let Some(rule) = admin.read_directory(find).await? else { return Ok(()) };
+
+    let error = AdminError::refused(format!("the account gets the copies of the route {rule}, which would be lost"));
+    Err(error.remedy(format!("remove that first: mailnode route remove {rule}")))
+}
+
+/// A rule finds a renamed account, or a renamed archive, only while the former address is its alias.
+pub(super) fn check_alias_removal(admin: &Admin, alias: &str) -> Result<(), AdminError> {
+    let holder = admin.with_rows(|rows| {
+        let Some(account) = rename::former_owner(rows, alias)? else { return Ok(None) };
+        let targets = view::alias(rows, alias)?.map(|row| row.targets).unwrap_or_default();
+        Ok(view::account(rows, account)?.map(|row| row.address).filter(|address| targets == [address.as_str()]))
+    })?;
+    let Some(holder) = holder else { return Ok(()) };
+
+    let former = Pattern::Address(alias.to_owned());
+    let (by_alias, others): (Vec<_>, Vec<_>) = rules(admin, &holder)?.into_iter().partition(|it| it.pattern == former);
+    let routing = admin.services.directory.routing();
+    let is_archive =
+        |rule: &&Rule| matches!(&rule.action, Action::Archive(_, to) if view::split_subaddress(to).0 == alias);
+    let lost = by_alias.iter().find(|rule| !is_covered(rule, &others)).or(routing.rules().iter().find(is_archive));
+    let Some(rule) = lost else { return Ok(()) };
+
+    let error = AdminError::refused(format!("{alias}: without this alias, the route {rule} would archive nothing"));
+    Err(error.remedy(format!("replace it by a rule that names {holder}, or remove it; see: mailnode route list")))
+}
