@@ -1,4 +1,4 @@
-"""Changes generated firms, observes them from outside, and reports where that differs from the listed effects."""
+"""Changes generated firms, observes them from outside, and reports wrong lists of effects, and undue access."""
 
 import argparse
 import signal

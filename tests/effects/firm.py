@@ -37,6 +37,10 @@ class Firm:
     groups: dict[str, list[str]] = field(default_factory=dict)
     # All that have ever been named.
     addresses: set[str] = field(default_factory=set)
+    # Each leaver with a colleague who was handed the mailbox, until the account is enabled.
+    hand_overs: list[list[str]] = field(default_factory=list)
+    # The leavers who were given a reply, likewise.
+    answering: list[str] = field(default_factory=list)
 
     commands: list[tuple[str, ...]] = field(default_factory=list)
     shares: list[Share] = field(default_factory=list)
@@ -51,9 +55,18 @@ class Firm:
         tenant = self.tenants[domain_of(account)]
         return [other for other in self.people() if other != account and self.tenants[domain_of(other)] == tenant]
 
+    def are_neighbours(self, one: str, other: str) -> bool:
+        """Whether one's grant to `anyone` covers the other."""
+        own, others = domain_of(one), domain_of(other)
+        return own == others or self.tenants.get(own) is not None and self.tenants[own] == self.tenants.get(others)
+
     def rename(self, names: dict[str, str]) -> None:
-        for accounts in (self.accounts, *self.groups.values()):
+        for accounts in (self.accounts, self.answering, *self.groups.values(), *self.hand_overs):
             accounts[:] = [names.get(account, account) for account in accounts]
+
+    def end_arrangements(self, account: str) -> None:
+        self.hand_overs = [pair for pair in self.hand_overs if pair[0] != account]
+        self.answering = [other for other in self.answering if other != account]
 
     def describe(self) -> list[str]:
         return [

@@ -75,8 +75,10 @@ def inherits_nothing(before: set[Fact], after: set[Fact], newcomer: str, firm: F
     public = {
         (person_of(share.owner), f"{share.kind} {share.name}") for share in firm.shares if share.guest == "anyone"
     }
-    # Scripts are users' text and keep the address; the command warns of them.
+    # For a script of another tenant, the address is as good as an outside one.
+    strangers = {person_of(other) for other in set(firm.people()) - {newcomer, *firm.colleagues(newcomer)}}
     redirecting = {person_of(owner) for owner, target in firm.redirects.items() if person_of(target) == person}
+    redirecting &= strangers
     redirected = {fact.subject for fact in after if fact.kind == "mail" and person_of(fact.object) in redirecting}
 
     def is_expected(kind: str, subject: str, object_: str) -> bool:

@@ -43,7 +43,7 @@ class Administrator:
 
         choices = [
             (3 * has_people, self.leave),
-            (3 * bool(disabled), lambda after: Operation(("account", "enable", self.pick(disabled)), after)),
+            (3 * bool(disabled), lambda after: self.enable(after, disabled)),
             (3, self.rename),
             (4 * has_people, self.remove),
             (5 * bool(removed), lambda after: self.undelete(after, removed)),
@@ -77,18 +77,35 @@ class Administrator:
             flags += [self.random.choice(("--hand-to", "--hand-to", "--take-from")), self.random.choice(colleagues)]
         if self.random.random() < 0.4:
             flags += ["--reply", "Gone."]
+            firm.answering.append(account)
+        if self.random.random() < 0.2:
+            flags.append("--keep-forwarding")
+
+        if "--hand-to" in flags:
+            firm.hand_overs.append([account, flags[1]])
+        elif "--take-from" in flags:
+            firm.hand_overs = [pair for pair in firm.hand_overs if pair != [account, flags[1]]]
         return Operation(("account", "leave", account, *flags), firm)
+
+    def enable(self, firm: Firm, disabled: list[str]) -> Operation:
+        account = self.pick(disabled)
+        firm.end_arrangements(account)
+        return Operation(("account", "enable", account), firm)
+
+    def perhaps(self, flag: str) -> tuple[str, ...]:
+        return (flag,) if self.random.random() < 0.5 else ()
 
     def rename(self, firm: Firm) -> Operation:
         old = self.pick(firm.accounts)
         renames = {old: self.new_address(firm, old)}
         firm.rename(renames)
-        return Operation(("account", "rename", old, renames[old]), firm, renames)
+        return Operation(("account", "rename", old, renames[old], *self.perhaps("--end-archiving")), firm, renames)
 
     def remove(self, firm: Firm) -> Operation:
         account = self.pick(firm.accounts)
         firm.accounts.remove(account)
         firm.removed.append(account)
+        firm.end_arrangements(account)
         return Operation(("account", "remove", account), firm)
 
     def undelete(self, firm: Firm, removed: list[dict]) -> Operation:
@@ -104,10 +121,7 @@ class Administrator:
         address = self.pick(firm.removed * 6 + firm.accounts)
         moments = [moment for moment, accounts in self.moments if address in accounts]
         flags = ("--at", self.random.choice(moments)) if moments and self.random.random() < 0.7 else ()
-        operation = self.bring_back(("restore", self.server.backup, "--account", address, *flags), firm, address)
-        # It has its old password.
-        operation.created = None
-        return operation
+        return self.bring_back(("restore", self.server.backup, "--account", address, *flags), firm, address)
 
     def add_namesake(self, firm: Firm) -> Operation:
         address = self.pick(firm.removed)
@@ -134,7 +148,9 @@ class Administrator:
     def add_group_again(self, firm: Firm) -> Operation:
         name = next(name for name in GROUPS if name not in firm.groups)
         firm.groups[name] = some(self.random, firm.people(), 1, 3)
-        return Operation(("group", "add", name, *firm.groups[name]), firm)
+        if not (flags := self.perhaps("--reuse")):
+            firm.shares = [share for share in firm.shares if share.guest != f"group:{name}"]
+        return Operation(("group", "add", name, *firm.groups[name], *flags), firm)
 
     def rename_domain(self, firm: Firm) -> Operation:
         old, new = self.random.choice(list(firm.tenants)), f"new{next(self.numbers)}.example"

@@ -6,12 +6,14 @@ from collections.abc import Iterator
 from concurrent.futures import Executor
 from random import Random
 
+import access
 import judge
 from facts import Observation
 from firm import generate
 from observer import addresses_of, observe
 from operations import Administrator, Operation
 from server import PASSWORD, Server
+from users import log_in
 
 
 class Trial:
@@ -71,7 +73,12 @@ class Trial:
             yield from judge.unchanged(before, self.observe(operation))
             return
 
-        listed, after = judge.listed_in(reply), self.finish(operation)
+        if operation.created and (session := log_in(self.server, operation.created)):
+            with session:
+                yield f"{operation.created} returns with its old password"
+
+        firm, listed, after = self.firm, judge.listed_in(reply), self.finish(operation)
+        yield from access.after(operation, firm, before.facts, after.facts)
         self.counts.update(f"{change.fact.kind} {change.change}" for change in listed)
         if not reply["effects_complete"]:
             yield "the list is incomplete"
@@ -81,5 +88,13 @@ class Trial:
 
     def add_namesake(self, operation: Operation) -> Iterator[str]:
         before = self.last
-        self.server.node.cli(*operation.arguments)
+        done = self.server.node.run(*operation.arguments)
+        if done.returncode == 1 and "former holder" in done.stderr:
+            self.story.append(f"  refused: {done.stderr.strip()}")
+            self.counts["refused"] += 1
+            yield from judge.unchanged(before, self.observe(operation))
+            return
+        if done.returncode:
+            raise RuntimeError(f"exit code {done.returncode}: {done.stderr}")
+
         yield from judge.inherits_nothing(before.facts, self.finish(operation).facts, operation.created, self.firm)
