@@ -9,7 +9,6 @@ use crate::tls::Tls;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail::auth::passkeys::Passkeys;
-use mail::auth::passkeys::Passkeys;
 use mail::auth::{Gate, SingleSignOn};
 use mail::dav_service::{DavBackend, DavServer};
 use mail::jmap::{HostKeys, JmapOptions, JmapService};
