@@ -174,7 +174,7 @@ fn next_steps(report: &RestoreReport, url: &str) -> String {
         );
     }
     text += "Start the node. Unless this is a trial, then:\n";
-    text += "- end again the access that was ended after this moment: leavers, old passwords, shares, redirects\n";
+    text += "- end again the access that was ended after the backup's last moment\n";
     if report.held > 0 {
         let held = count(report.held, "message", "messages");
         text +=

@@ -80,7 +80,7 @@ fn a_leaver_returns_disabled_and_without_her_redirect() {
     assert!(notes.contains("disabled, as it was when it was removed") && notes.contains(HOME), "{notes}");
 
     let whole = shell.run("new", &format!("restore target --key-file key --at {moment}")).ok();
-    assert!(whole.contains(&format!("{ANN} has again what was ended later: its login")), "{whole}");
+    assert!(whole.contains(&format!("{ANN} returns without what was ended later: its login")), "{whole}");
 }
 
 #[test]
