@@ -47,7 +47,9 @@ impl Host {
     /// The first word of `line` is the program's name. Like cron, it passes hardly any environment.
     fn run_with(&self, mut command: Command, line: &str, input: &str) -> Output {
         let mut words = line.split(' ');
-        command.arg0(words.next().unwrap()).args(words).env_clear().env("MAILNODE_DATA", self.path("data"));
+        let given =
+            Vec::from_iter(command.get_envs().filter_map(|(name, value)| Some((name.to_owned(), value?.to_owned()))));
+        command.arg0(words.next().unwrap()).args(words).env_clear().envs(given).env("MAILNODE_DATA", self.path("data"));
         command.current_dir(self.0.path()).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
         let mut child = command.spawn().unwrap();
         // A command that reads nothing may be gone already.

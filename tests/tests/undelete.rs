@@ -225,7 +225,7 @@ fn a_purge_leaves_no_word_in_the_search_index_or_the_database() {
     // Beyond the preview. Among Bob's messages it is too small a part of its segment to cause a merge.
     let secret = [message("secret"), b"a line\r\n".repeat(100), format!("{WORD}\r\n").into_bytes()].concat();
     for number in 0..100 {
-        bob.append("INBOX", "", &if number == 50 { message("middle") } else { message("other") }).unwrap();
+        bob.append("INBOX", "", &message(if number == 50 { "middle" } else { "other" })).unwrap();
         if number == 50 {
             ann.append("INBOX", "", &secret).unwrap();
         }
@@ -239,7 +239,7 @@ fn a_purge_leaves_no_word_in_the_search_index_or_the_database() {
     wait_until("no file has the word", PATIENCE, || holders().is_empty());
 
     bob.ok("SELECT INBOX").unwrap();
-    assert!(bob.ok("SEARCH SUBJECT middle").unwrap().text().contains("* SEARCH 51\r"));
+    assert!(bob.ok("SEARCH SUBJECT middle").unwrap().text().lines().any(|line| line == "* SEARCH 51"));
 }
 
 #[test]
