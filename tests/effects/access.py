@@ -14,7 +14,7 @@ def after(operation: Operation, firm: Firm, before: set[Fact], now: set[Fact]) -
     """`firm` is the one before the operation."""
     before, now = ({renamed(fact, operation.renames) for fact in side} for side in (before, now))
     yield from reading(operation.after, now)
-    yield from gains(operation, now - before)
+    yield from gains(operation, before, now)
 
     match operation.arguments:
         case ("account", "leave", account, *flags):
@@ -43,10 +43,16 @@ def covers(share: Share, owner: str, reader: str, firm: Firm) -> bool:
     return person_of(reader) in map(person_of, guests)
 
 
-def gains(operation: Operation, begun: set[Fact]) -> Iterator[str]:
+def gains(operation: Operation, before: set[Fact], now: set[Fact]) -> Iterator[str]:
     """Only enabling gives a role, and only the account that returns can log in anew."""
     enabled = operation.arguments[2] if operation.name() == "account enable" else None
+    begun = now - before
     allowed = {"role": {enabled}, "login": {enabled, operation.created}}
+    if operation.name() == "domain rename":
+        # A domain's administrators get its new name too.
+        old, new = operation.arguments[2:]
+        begun -= {fact._replace(object=fact.object.replace(old, new)) for fact in before if fact.kind == "role"}
+
     for fact in sorted(begun):
         if fact.kind in allowed and fact.subject not in allowed[fact.kind]:
             yield f"nothing has asked for: {' '.join(fact)}"
