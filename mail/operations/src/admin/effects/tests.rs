@@ -78,6 +78,7 @@ fn a_rename_into_another_tenant_swaps_the_shares_and_nothing_else_that_follows()
             "mail for ann@b.test now goes to ann@b.test",
             "bob@a.test can no longer read the folder \"Plans\" of ann@b.test",
             "ann@b.test can now read the folder \"Offers\" of cy@b.test",
+            "ann@b.test can no longer send as all@a.test and ann@a.test",
         ]
     );
 }
