@@ -442,7 +442,7 @@ fn so_has_the_undo_of_format_21() {
     let part = CopyPart { source, destination, uids: UidSet::range(1, 260), copy: whole, order: PartOrder::First };
     let undo = MailboxCommand::UndoParts { account, whole };
     let log = [MailboxCommand::CopyPart { account, part }, undo.clone(), undo];
-    assert_eq!(every_state(&mut shard, log.map(retaining)), "");
+    assert_eq!(every_state(&mut shard, log.map(retaining)), "28ccc0e877d68666");
 }
 
 #[test]

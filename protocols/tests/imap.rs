@@ -253,7 +253,7 @@ macro_rules! transcripts {
 transcripts! {
     acl append append_binary atoms authenticate binary body_structure catenate charsets client_id close comments contexts condstore
     condstore_enabling copy_move create_delete_rename enable envelope errors esearch expunge expunged_elsewhere
-    extended_syntax fetch filters fresh http identify idle invalid internationalisation jmap_access keywords language lenient lifecycle list list_extended list_metadata list_status metadata
+    extended_syntax fetch filters fresh http identify idle interrupted invalid internationalisation jmap_access keywords language lenient lifecycle list list_extended list_metadata list_status metadata
     login logout message_limit moving multisearch names news nil no_quorum no_select notify notify_flags notify_metadata nul object_id pipelining preview privacy qresync quota replace save_date scram_sha1
     partial search search_expunged search_fuzzy search_header search_keys searchres sections select sent_dates sort special_use store store_overtaken subscribe
     thread timeout transport uid_commands uid_only uidvalidity unauthenticate unavailable_owner url_auth utf8
