@@ -48,6 +48,10 @@ pub(super) fn edited(stored: &Stored, edit: &SettingsEdit) -> Result<SettingText
             let remedy = "unset it first, change both with `settings apply`, or confirm with --yes";
             return Err(error.code(ErrorCode::MovesRelayLogin).remedy(remedy));
         }
+        if let Some(login) = displaced_login(old, &new).filter(|_| !edit.replace) {
+            let error = AdminError::refused("route-login is one list, and a relay in use would lose its login");
+            return Err(error.remedy(format!("keep it by also naming '{login}', or confirm with --yes")));
+        }
     }
     Ok(new)
 }
@@ -63,6 +67,23 @@ fn heir_of_login(old: &SettingTexts, new: &SettingTexts, edit: &SettingsEdit) ->
     let is_kept = new.get("relay-login")? != items(&edit.values, "relay-login");
     let host = relay_in(new)?.host;
     (is_kept && host != relay_in(old)?.host).then_some(host)
+}
+
+/// A route's login, masked, that is dropped while another is given. Nobody can read a password back.
+fn displaced_login(old: &SettingTexts, new: &SettingTexts) -> Option<String> {
+    let (before, after) = (items(old, "route-login"), items(new, "route-login"));
+    if without(after, before).is_empty() {
+        return None;
+    }
+
+    let host_of = |login: &str| parse::host_port(login.split_once('=')?.0).ok();
+    let rules = Vec::from_iter(items(new, "route").iter().filter_map(|item| item.parse::<Rule>().ok()));
+    let is_lost = |host: parse::HostPort| {
+        rules.iter().filter_map(Rule::relay).any(|relay| relay.is_at(&host))
+            && after.iter().all(|login| host_of(login).as_ref() != Some(&host))
+    };
+    let lost = before.iter().find(|login| host_of(login).is_some_and(is_lost))?;
+    Some(find("route-login")?.masked(lost))
 }
 
 /// In the order of the table, without secrets.
@@ -127,6 +148,23 @@ fn is_shortened(name: &str, old: &SettingTexts, new: &SettingTexts) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_new_login_displaces_none_that_a_route_uses() {
+        let texts = |hosts: &[&str], logins: &[&str]| {
+            let routes = hosts.iter().map(|host| format!("{host}={host}:25")).collect();
+            let logins = logins.iter().map(|login| (*login).to_owned()).collect();
+            SettingTexts::from([("route".to_owned(), routes), ("route-login".to_owned(), logins)])
+        };
+        let (both, a, b) = (["a.test", "b.test"], "a.test:25=ann\npw", "b.test:25=bob\npw");
+        let displaced = |hosts: &[&str], logins: &[&str]| displaced_login(&texts(&both, &[a]), &texts(hosts, logins));
+
+        assert_eq!(displaced(&both, &[b]).as_deref(), Some("a.test:25=(secret)"));
+        for logins in [&[a, b][..], &["a.test:25=ann\nnew"], &[]] {
+            assert_eq!(displaced(&both, logins), None, "{logins:?}");
+        }
+        assert_eq!(displaced(&["b.test"], &[b]), None);
+    }
 
     #[test]
     fn only_a_shorter_junk_retention_starts_its_time_again() {
