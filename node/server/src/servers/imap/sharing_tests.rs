@@ -194,6 +194,7 @@ async fn messages_go_between_accounts_with_the_flags_that_may_be_set() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn lists_name_everybody_and_deny_rights_and_are_inherited() {
     let node = Node::start().await;
+    node.add_accounts().await;
     let (mut ann, mut bob) = (node.login().await, node.login_as(OTHER_USER).await);
     ann.ok("CREATE Public").await;
     ann.ok("SETACL Public authenticated lrk").await;
@@ -223,6 +224,7 @@ async fn lists_name_everybody_and_deny_rights_and_are_inherited() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn mailboxes_that_belong_to_nobody_have_a_namespace_of_their_own() {
     let node = Node::start().await;
+    node.add_accounts().await;
     let (mut ann, mut bob) = (node.login().await, node.login_as(OTHER_USER).await);
     assert_eq!(
         bob.ok("NAMESPACE").await,
@@ -248,6 +250,7 @@ async fn mailboxes_that_belong_to_nobody_have_a_namespace_of_their_own() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn members_of_a_group_have_its_rights_while_they_are_in_it() {
     let node = Node::start().await;
+    node.add_accounts().await;
     let (mut ann, mut bob) = (node.login().await, node.login_as(OTHER_USER).await);
     ann.ok("CREATE Team").await;
     refused(&mut ann, "SETACL Team $sales lr", "[CANNOT]").await;
