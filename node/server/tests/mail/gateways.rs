@@ -95,7 +95,9 @@ async fn a_gateway_may_be_private_or_speak_lmtp_but_must_be_listed_and_named() {
         ((node.connect_unnamed().await, "EHLO"), false),
     ] {
         let (folder, text) = pass_on(&node, client, ALICE, &received("9.9.9.9")).await;
-        assert!(folder == "INBOX" && text.contains("dmarc=pass") == is_checked, "{text}");
+        // An unlisted one is a private client, and fails the author's policy itself.
+        let (expected, result) = if is_checked { ("INBOX", "dmarc=pass") } else { ("Junk", "dmarc=fail") };
+        assert!(folder == expected && text.contains(result), "{text}");
     }
     node.stop().await;
 }

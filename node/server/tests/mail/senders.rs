@@ -70,11 +70,20 @@ async fn a_sloppy_author_is_repaired_and_then_checked() {
         ("From: ann (Cron Daemon)", "250"),
         ("From: ben (Cron Daemon)", refused),
         ("From: =?utf-8?q?ben=40example.org?=", refused),
-        ("From: (ben@example.org)", "550 5.7.1 You cannot send as (ben@example.org)"),
         ("Bcc: ben@example.org,\r\nsecret@example.net", "554 5.6.0"),
     ] {
         submit(&mut client, header, reply).await;
     }
     assert_eq!(node.world.inbox(0).len(), 2);
+    node.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_field_that_shows_an_address_but_has_none_is_refused() {
+    let node = Node::start(Plan::relay("127.0.0.1:9".parse().unwrap())).await;
+    let mut client = of_ann(&node).await;
+    for from in ["(ben@example.org)", "\"ben@example.org\":;"] {
+        submit(&mut client, &format!("From: {from}"), &format!("550 5.7.1 You cannot send as {from}")).await;
+    }
     node.stop().await;
 }

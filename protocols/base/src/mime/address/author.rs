@@ -125,7 +125,7 @@ mod tests {
             "Ann@X.test <ann@x.test>",
             "Miller, Ann [Shop] <ann@x.test>;",
             "Jörg <jörg@bücher.test>",
-            "root@my_host., <a..b@[IPv6:::1]>",
+            "root@my_host, <a..b@[IPv6:::1]>",
             "MAILER-DAEMON",
             "<>",
         ] {
@@ -141,6 +141,7 @@ mod tests {
             ("Art@Work GmbH <info@x.test>", "\"Art@Work GmbH\" <info@x.test>"),
             ("<a@x.test> Bank <b@bank.test>", "a@x.test, Bank <b@bank.test>"),
             ("<a@x.test> \"b@bank.test\"", "a@x.test"),
+            ("\"b@bank.test\" <a@x.test.>", "\"b@bank.test\" <a@x.test>"),
             ("a@bank.te st", "a@bank.te"),
             ("a@bank.test .x.test", "a@bank.test.x.test"),
             ("=?utf-8?q?Bank_=3Cb=40bank.test=3E?=", "Bank <b@bank.test>"),
@@ -186,7 +187,7 @@ mod tests {
             let mut claimed = Vec::from_iter(claimed_authors(from.as_bytes()).iter().filter_map(Address::address));
             claimed.push(NO_ADDRESS.to_owned());
             for author in addresses(fields(&header).next().unwrap().value).iter().filter_map(Address::address) {
-                prop_assert!(!author.contains('@') || claimed.contains(&author), "{}", author);
+                prop_assert!(!author.contains('@') || claimed.iter().any(|it| it.trim_end_matches('.') == author), "{}", author);
             }
         }
     }

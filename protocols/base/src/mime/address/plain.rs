@@ -33,6 +33,7 @@ pub(super) fn is_plain(value: &[u8], tolerance: Tolerance) -> bool {
 /// The address of an entry in a safe form, if it has one.
 pub(super) fn plain_address(entry: &Address) -> Option<String> {
     let (local, host) = (str::from_utf8(entry.mailbox.as_ref()?).ok()?, str::from_utf8(entry.host.as_ref()?).ok()?);
+    let host = host.strip_suffix('.').unwrap_or(host);
     let text = if local.bytes().all(is_atom) { format!("{local}@{host}") } else { format!("\"{local}\"@{host}") };
     let is_whole = addr_spec(text.as_bytes())?.1.is_empty();
     is_whole.then_some(text)
@@ -119,7 +120,7 @@ fn addr_spec(text: &[u8]) -> Option<(&[u8], &[u8])> {
     Some(text.split_at(local.len() + 1 + length))
 }
 
-/// Hosts in private networks have underscores in their names, and some writers end a name with a dot.
+/// Hosts in private networks have underscores in their names. A final dot makes Python show the display name instead.
 fn domain_length(text: &[u8]) -> Option<usize> {
     let is_in_name = |octet: u8| octet.is_ascii_alphanumeric() || b"-._".contains(&octet) || !octet.is_ascii();
     let length = match text {
@@ -127,8 +128,7 @@ fn domain_length(text: &[u8]) -> Option<usize> {
         _ => run_length(text, is_in_name),
     };
 
-    let domain = str::from_utf8(text.get(..length)?).ok()?;
-    let name = domain.strip_suffix('.').unwrap_or(domain);
+    let name = str::from_utf8(text.get(..length)?).ok()?;
     let is_ascii_name = name.is_ascii() && !name.starts_with('[') && !name.split('.').any(str::is_empty);
     (is_ascii_name || normalise_domain(name).is_ok()).then_some(length)
 }
