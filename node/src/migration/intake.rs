@@ -202,7 +202,7 @@ impl Intake {
         self.record.open(&mut self.node, &here)?;
         let targets = plan(source, &folders, &here, &self.wishes, &mut self.placements, &mut self.report);
         self.placements.save();
-        self.record.aim(&targets, &here, self.wishes.below.as_deref());
+        self.record.aim(&targets, &here, self.wishes.below.as_deref().or(source.destination()));
         let mut order: Vec<usize> = (0..folders.len()).collect();
         // What other folders have is not copied again from the folder that has everything.
         order.sort_by_key(|at| folders.get(*at).is_some_and(|folder| folder.role == Some(Role::All)));

@@ -140,6 +140,11 @@ pub trait Source {
         false
     }
 
+    /// The folder here that it has put before the names of its folders.
+    fn destination(&self) -> Option<&str> {
+        None
+    }
+
     /// Whether `INBOX` may be a mere prefix of all names, as in Courier and Cyrus.
     fn may_prefix_inbox(&self) -> bool {
         true

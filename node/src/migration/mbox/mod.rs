@@ -198,6 +198,10 @@ impl Source for MboxSource {
         Ok(self.folders.get(folder).map_or((0, 0), |folder| (folder.source.messages, folder.bytes)))
     }
 
+    fn destination(&self) -> Option<&str> {
+        self.destination.as_deref()
+    }
+
     fn has_exact_names(&self) -> bool {
         self.has_folder_list
     }
