@@ -120,7 +120,7 @@ test("scripts are read and deactivated, and dialogs say what stays and goes", LO
 
   await visit(`accounts/${cleo}/general`);
   await press("Disable: Disable account");
-  await names(HOME);
+  await names("the API token deploy", HOME);
   await look("account-disable");
   await press("Cancel");
   await press("Edit: Role");
@@ -144,7 +144,7 @@ test("scripts are read and deactivated, and dialogs say what stays and goes", LO
 
   await visit(`accounts/${cleo}/general`);
   await press("Remove: Remove account");
-  await names("Taken out of", "the list team@example.org", "administer as help-desk");
+  await names("Taken out of", "the list team@example.org", "the API token deploy", "administer as help-desk");
   await bob.field(CANCEL).check();
   await names("disable the account");
   await bob.field(CANCEL).uncheck();

@@ -20,8 +20,8 @@ test("a removal names every item, also one of a later release", () => {
 
 test("disabling and the loss of a role name only what may surprise", () => {
   expect(effects("disable", items)).toEqual([
-    ["works", ["api-token", "forwarding"]],
-    ["suspended", ["redirect"]],
+    ["works", ["forwarding"]],
+    ["suspended", ["api-token", "redirect"]],
   ]);
-  expect(effects("demote", items)).toEqual([["works", ["api-token"]]]);
+  expect(effects("demote", items)).toEqual([["suspended", ["api-token"]]]);
 });

@@ -7,7 +7,7 @@ export type Change = "remove" | "disable" | "demote";
 /** What needs a decision comes first, and the effects of a later release last. */
 const ORDER = ["blocks", "works", "stays", "suspended", "ends", "leaves", "retained"];
 const ON_DISABLING: Record<string, string | undefined> = {
-  "api-token": "works",
+  "api-token": "suspended",
   forwarding: "works",
   redirect: "suspended",
   "scheduled-mail": "suspended",
