@@ -47,6 +47,15 @@ impl Hosts {
         with_status(&String::from_utf8(output.stdout).unwrap(), "error").join("\n")
     }
 
+    /// Gives a renamed account's former address to a new one, with a rule that still names it. The alias cannot be
+    /// removed while that rule exists.
+    fn give_away(&self, address: &str, rule: &str) {
+        said(self.run(&format!("route remove {rule}")));
+        said(self.run(&format!("alias remove {address}")));
+        self.node.add_account(address, PASSWORD);
+        said(self.run(&format!("route add {rule}")));
+    }
+
     /// Into Ann's Maildir.
     fn deliver(&self, path: &str, subject: &str) {
         write(&self.root, &format!("home/ann/Maildir/{path}"), &format!("Subject: {subject}\n\ntext\n"));
@@ -228,8 +237,7 @@ fn rules_follow_a_renamed_account_and_a_merged_one_gets_no_message_twice() {
     write(&hosts.root, "var/mail/ann", &format!("{spooled}xt\n\n"));
 
     said(hosts.run(&format!("account rename {BOB} {rob}")));
-    said(hosts.run(&format!("alias remove {BOB}")));
-    hosts.node.add_account(BOB, PASSWORD);
+    hosts.give_away(BOB, &format!("archive-to:{BOB}=early@ext.test"));
     write(&hosts.root, "etc/postfix/to", &format!("{BOB} early@ext.test\n{ANN} {BOB}\n"));
     write(&hosts.root, "etc/postfix/from", &format!("{BOB} home@ext.test\n"));
     write(&hosts.root, "home/bob/.forward", "/dev/null\n");
@@ -293,8 +301,7 @@ fn a_rule_is_followed_through_two_renames_and_a_grown_message_replaces_its_begin
     let whole = imap.ok("FETCH 1 (FLAGS BODY.PEEK[TEXT])").unwrap().text();
     assert!(whole.contains("three") && whole.contains("\\Flagged"), "{whole}");
 
-    said(hosts.run(&format!("alias remove {second}")));
-    hosts.node.add_account(&second, PASSWORD);
+    hosts.give_away(&second, &rule("bob2"));
     let report = said(hosts.import(""));
     assert!(has(&report, "not-carried", &format!("as {}", rule("bob2"))), "{report}");
     assert!(!report.contains("half written"), "{report}");
