@@ -173,7 +173,7 @@ impl World {
         let flags = format!(
             "--name {0} --hostname {0}.example.org --domain example.org --bind {address} --bind 127.0.0.1 \
              --port-offset 0 --advertise {address}:{CLUSTER_PORT} --relay {sink} --dns 127.0.0.1:9 \
-             --queue-retry-first 1 {zone}",
+             --dmarc-observe-only --queue-retry-first 1 {zone}",
             member.name
         );
         member.place.flags = flags.split_whitespace().map(str::to_owned).collect();

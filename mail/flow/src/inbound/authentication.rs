@@ -2,7 +2,7 @@
 //! The rules are in `protocols::authentication`; this asks the DNS, within its time.
 
 use super::gateway::{host_before, is_listed};
-use crate::limits::inbound::AUTHENTICATION_PATIENCE;
+use crate::limits::inbound::{AUTHENTICATION_PATIENCE, PRIVATE_AUTHENTICATION_PATIENCE};
 use cluster::runtime::{Instant, timeout_at};
 use futures::future::{join, join_all};
 use ipnet::IpNet;
@@ -98,7 +98,9 @@ impl Authenticator {
                 source => (None, source == Source::Ambiguous),
             },
         };
-        let deadline = Instant::now() + AUTHENTICATION_PATIENCE;
+        let is_private = client.as_ref().is_some_and(|client| !is_public(client.address));
+        let patience = if is_private { PRIVATE_AUTHENTICATION_PATIENCE } else { AUTHENTICATION_PATIENCE };
+        let deadline = Instant::now() + patience;
         let mut authentication = Authentication::new(client, message, now).trusting(&self.trusted_forwarders);
         loop {
             let questions = match authentication.results() {

@@ -7,6 +7,8 @@ use std::time::Duration;
 /// How long the DNS is asked about one incoming message (RFC 7208 section 4.6.4 asks for at least 20 s). What is not known then is a
 /// temporary error, and the message is taken.
 pub const AUTHENTICATION_PATIENCE: Duration = Duration::from_secs(20);
+/// The same for a private client. Devices give up early, and must still deliver while the site has no DNS.
+pub const PRIVATE_AUTHENTICATION_PATIENCE: Duration = Duration::from_secs(3);
 /// Received fields that are read to find the host before a gateway. Hosted services add about six.
 pub const GATEWAY_HOPS_MAX: usize = 16;
 /// Names of one address that are looked at: a host has one, a balancer perhaps some.
