@@ -132,7 +132,7 @@ fn judge_queue(all: &mut Findings, services: &Services, queue: &QueueSummary) {
         let reason = queue.relay_fault.as_ref().map_or_else(String::new, |(_, reason)| format!(": {reason}"));
         let text = format!("{} deferred{reason}", messages(queue.waiting_for_relay));
         let finding = Finding::new(Kind::Relay, Warning, "", text).counting(queue.waiting_for_relay);
-        all.found.push(finding.remedy("fix the relay settings, then run: mailnode queue retry --all"));
+        all.found.push(finding.remedy("fix the relay's settings or quota, then run: mailnode queue retry --all"));
     }
     if queue.quarantined > 0 {
         let text = format!("{} in quarantine until released or removed", messages(queue.quarantined));
