@@ -89,9 +89,9 @@ fn rules_are_added_explained_and_removed() {
     assert!(run("route add archive:ann@example.org=vault@example.org").contains(lost));
     assert!(run("route explain ann@example.org").contains(lost));
     assert!(String::from_utf8(node.cli(&["status"]).stdout).unwrap().contains(lost));
-    for command in ["alias add vault@example.org ann@example.org", "alias remove vault@example.org"] {
-        assert!(run(command).contains("the route archive:ann@example.org=vault@example.org"), "{command}");
-    }
+    let rule = "archive:ann@example.org=vault@example.org";
+    assert!(run("alias add vault@example.org ann@example.org").contains(&format!("the route {rule}")));
+    assert!(exits(&node, 1, "alias remove vault@example.org").contains(&format!("route remove {rule}")));
     let said = run("account add noreply@example.org");
     assert!(said.contains("does not arrive") && said.contains("noreply@example.org=discard"), "{said}");
     assert!(run("account rename noreply@example.org lee@example.org").contains("noreply@example.org=discard"));
@@ -109,8 +109,9 @@ fn rules_are_added_explained_and_removed() {
     run("route remove mx:*.big.test tls:example.net burnt@example.org");
 
     run("domain add vault.example");
-    run("alias add vault@example.org v@vault.example");
+    run("alias add vault@example.org v@vault.example --replace");
     assert!(exits(&node, 1, "domain remove vault.example").contains("archive copies go to v@vault.example"));
+    run(&format!("route remove {rule}"));
     run("alias remove vault@example.org");
     run("domain remove vault.example");
     assert!(run("route add archive:*=noreply@example.org").contains(lost), "it is discarded");

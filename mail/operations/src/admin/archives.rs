@@ -56,8 +56,27 @@ pub(super) async fn check_account_removal(admin: &Admin, removed: AccountId) -> 
     Err(error.remedy(format!("remove that first: mailnode route remove {rule}")))
 }
 
-/// A rule finds a renamed account, or a renamed archive, only while the former address is its alias.
 pub(super) fn check_alias_removal(admin: &Admin, alias: &str) -> Result<(), AdminError> {
+    check_archive_alias(admin, alias)?;
+    check_former_address(admin, alias)
+}
+
+/// Without the alias that an archive's copies go to, they would be lost.
+fn check_archive_alias(admin: &Admin, alias: &str) -> Result<(), AdminError> {
+    let routing = admin.services.directory.routing();
+    let is_archive =
+        |rule: &&Rule| matches!(&rule.action, Action::Archive(_, to) if view::split_subaddress(to).0 == alias);
+    let Some(rule) = routing.rules().iter().find(is_archive) else { return Ok(()) };
+    if admin.with_rows(|rows| view::alias(rows, alias))?.is_none() {
+        return Ok(());
+    }
+
+    let error = AdminError::refused(format!("{alias}: without this alias, the route {rule} would archive nothing"));
+    Err(error.remedy(format!("give it another archive, or remove it first: mailnode route remove {rule}")))
+}
+
+/// A rule finds a renamed account only while the former address is its alias.
+fn check_former_address(admin: &Admin, alias: &str) -> Result<(), AdminError> {
     let holder = admin.with_rows(|rows| {
         let Some(account) = rename::former_owner(rows, alias)? else { return Ok(None) };
         let targets = view::alias(rows, alias)?.map(|row| row.targets).unwrap_or_default();
@@ -67,11 +86,7 @@ pub(super) fn check_alias_removal(admin: &Admin, alias: &str) -> Result<(), Admi
 
     let former = Pattern::Address(alias.to_owned());
     let (by_alias, others): (Vec<_>, Vec<_>) = rules(admin, &holder)?.into_iter().partition(|it| it.pattern == former);
-    let routing = admin.services.directory.routing();
-    let is_archive =
-        |rule: &&Rule| matches!(&rule.action, Action::Archive(_, to) if view::split_subaddress(to).0 == alias);
-    let lost = by_alias.iter().find(|rule| !is_covered(rule, &others)).or(routing.rules().iter().find(is_archive));
-    let Some(rule) = lost else { return Ok(()) };
+    let Some(rule) = by_alias.iter().find(|rule| !is_covered(rule, &others)) else { return Ok(()) };
 
     let error = AdminError::refused(format!("{alias}: without this alias, the route {rule} would archive nothing"));
     Err(error.remedy(format!("replace it by a rule that names {holder}, or remove it; see: mailnode route list")))
