@@ -116,7 +116,9 @@ fn advance(
     let mut track = tracks.remove(&key).unwrap_or_default();
     // Only a leader's log never shrinks within a term.
     let last_log = if status.role == Role::Leader { status.last_log } else { status.applied };
-    let is_stuck = track.is_stuck(status.applied, replica.has_entries_to_apply());
+    // On a full disk, apply waits for space, and writes are refused with that reason.
+    let has_space = !replica.context().space.status().exhausted;
+    let is_stuck = has_space && track.is_stuck(status.applied, replica.has_entries_to_apply());
     track.positions.push_front(Position { term: status.term, last_log, applied: status.applied });
     track.positions.truncate(samples_in(REPLICA_LAG_MAX) + 1);
     let lasting = |time, goes_on| if goes_on { time + HEALTH_SAMPLE_INTERVAL } else { Duration::ZERO };
