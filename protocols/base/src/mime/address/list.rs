@@ -71,7 +71,7 @@ impl Words {
 /// What stands before the next separator, outside quotes and comments.
 #[derive(PartialEq, Eq)]
 enum Ahead {
-    NoAddress,
+    Nothing,
     BareAddress,
     AngleAddress,
 }
@@ -203,7 +203,7 @@ impl ListParser<'_> {
 
     fn look_ahead(&self) -> Ahead {
         let mut ahead = ListParser { rest: &self.rest[..self.rest.len().min(ADDRESS_LOOKAHEAD_BYTES_MAX)], ..*self };
-        let (mut found, mut is_in_brackets) = (Ahead::NoAddress, false);
+        let (mut found, mut is_in_brackets) = (Ahead::Nothing, false);
         loop {
             ahead.skip_space();
             if let Some(word) = encoded_word(ahead.rest) {
@@ -293,7 +293,7 @@ impl ListParser<'_> {
     /// Skips what stands between an address and the next separator; returns the last comment in it. If that has
     /// another address, a comma is missing, and only the comments before the next entry are skipped.
     fn skip_to_separator(&mut self) -> Vec<u8> {
-        let (mut last, lacks_comma) = (Vec::new(), self.look_ahead() != Ahead::NoAddress);
+        let (mut last, lacks_comma) = (Vec::new(), self.look_ahead() != Ahead::Nothing);
         while let Some(octet) = self.rest.first().filter(|octet| !matches!(octet, b',' | b';')) {
             if let Some(comment) = self.comment() {
                 last = comment;
