@@ -213,6 +213,25 @@ fn deleted_mail_expires_and_is_not_kept_when_undelete_is_off() {
 }
 
 #[test]
+#[ignore = "long: .ci/full processes"]
+fn a_purge_also_erases_what_the_queue_has_had() {
+    const WORD: &str = "qwzxkvjpbd";
+    let (_directory, node) = start();
+    assert!(node.cli(&["route", "add", &format!("archive:*={ANN}")]).status.success());
+    let mut smtp = clients::smtp::Smtp::connect(node.address("smtp")).unwrap();
+    smtp.command("EHLO mx.example.net").unwrap();
+    for _ in 0..5 {
+        assert_eq!(smtp.deliver("bob@example.net", &[ANN], message(WORD).trim_ascii_end()).unwrap().code, 250);
+    }
+    wait_until("the queue is empty", PATIENCE, || !node.cli(&["queue", "list"]).stdout.contains(&b'@'));
+
+    delete(&mut session(&node, ANN, PASSWORD), "INBOX", "1:*");
+    undelete(&node, &[ANN, "--purge", "--yes"]);
+    let is_stored = || Command::new("grep").args(["-rqsF", WORD]).arg(node.data().join("rows")).status().unwrap();
+    wait_until("the database lacks the subject", PATIENCE, || !is_stored().success());
+}
+
+#[test]
 fn a_purge_leaves_no_word_in_the_search_index_or_the_database() {
     const WORD: &str = "xqzjvkwpbd";
     let (_directory, node) = start();

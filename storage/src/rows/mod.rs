@@ -208,8 +208,9 @@ pub trait Rows: RowsRead {
     fn release_memory(&self) -> io::Result<()> {
         Ok(())
     }
-    /// Takes purged log entries out of all files, the write-ahead log included. Blocks while the logs are rewritten.
-    fn erase_purged_entries(&self) -> io::Result<()> {
+    /// Takes purged log entries out of all files, the write-ahead log included, and the deleted rows of mail in these
+    /// ranges of keys. Blocks while the files are rewritten.
+    fn erase_deleted(&self, _ranges: &[Range<Vec<u8>>]) -> io::Result<()> {
         Ok(())
     }
 }

@@ -3,7 +3,10 @@
 use super::database::{Damage, Database, Moment, broken, column_of};
 use super::{Batch, Column, Rows, RowsFigures, RowsRead, Sync, Visit};
 use crate::io_watch::{Access, IoWatch};
-use rocksdb::{DB, DBRawIterator, FlushOptions, ReadOptions, properties, statistics::Ticker};
+use rocksdb::{
+    BottommostLevelCompaction, CompactOptions, DB, DBRawIterator, FlushOptions, ReadOptions, properties,
+    statistics::Ticker,
+};
 use std::io;
 use std::ops::Range;
 use std::path::Path;
@@ -140,11 +143,21 @@ impl Rows for RocksRows {
         Ok(())
     }
 
-    fn erase_purged_entries(&self) -> io::Result<()> {
+    fn erase_deleted(&self, ranges: &[Range<Vec<u8>>]) -> io::Result<()> {
         let db = self.database()?;
         // A file of the write-ahead log is deleted only when all columns have flushed its rows.
         flush(&db)?;
-        db.compact_range_cf(column_of(&db, Column::RaftLog)?, None::<&[u8]>, None::<&[u8]>);
+
+        let mut options = CompactOptions::default();
+        options.set_exclusive_manual_compaction(false);
+        // Otherwise files may only be moved to the last level, with their deleted rows.
+        options.set_bottommost_level_compaction(BottommostLevelCompaction::ForceOptimized);
+        db.compact_range_cf_opt(column_of(&db, Column::RaftLog)?, None::<&[u8]>, None::<&[u8]>, &options);
+        for column in [Column::Index, Column::Cache] {
+            for Range { start, end } in ranges {
+                db.compact_range_cf_opt(column_of(&db, column)?, Some(start), Some(end), &options);
+            }
+        }
         Ok(())
     }
 
@@ -265,6 +278,33 @@ mod tests {
         let files = std::fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path());
         let mut logs = files.filter(|path| path.extension().is_some_and(|kind| kind == "log"));
         logs.any(|log| std::fs::read(log).unwrap().windows(bytes.len()).any(|part| part == bytes))
+    }
+
+    #[test]
+    fn an_erased_row_is_in_no_file() {
+        const SUBJECT: &[u8] = b"xqzjvkwpbd";
+        let directory = tempfile::tempdir().unwrap();
+        let rows = RocksRows::open(directory.path(), WalKind::Growing, 1 << 20).unwrap();
+        let is_on_disk = || {
+            let mut files = directory.path().read_dir().unwrap().flat_map(|entry| std::fs::read(entry?.path()));
+            files.any(|file| file.windows(SUBJECT.len()).any(|part| part == SUBJECT))
+        };
+
+        let (mut puts, mut deletes) = (Batch::default(), Batch::default());
+        for column in [Column::Index, Column::Cache] {
+            puts.put(column, vec![1, 1], SUBJECT.to_vec());
+            puts.put(column, vec![1, 2], b"kept".to_vec());
+            deletes.delete(column, vec![1, 1]);
+        }
+        for batch in [puts, deletes] {
+            rows.write(batch, Sync::Yes).unwrap();
+            rows.erase_deleted(&[]).unwrap();
+        }
+        assert!(is_on_disk());
+
+        rows.erase_deleted(&[crate::key::under(vec![1])]).unwrap();
+        assert!(!is_on_disk());
+        assert!(rows.get(Column::Index, &[1, 2]).unwrap().is_some());
     }
 
     #[test]

@@ -8,6 +8,7 @@ pub mod other_person;
 mod pending;
 mod present;
 mod reads;
+mod remnants;
 mod resources;
 pub(crate) mod retention;
 mod timeless;

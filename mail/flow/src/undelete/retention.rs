@@ -5,6 +5,7 @@
 //! entry with its audit record (I17).
 
 use super::low_disk::LowDisk;
+use super::remnants::Remnants;
 use crate::limits::ADMIN_PROPOSE_TIMEOUT;
 use crate::limits::undelete::{EXPIRY_INTERVAL, LOW_DISK_MESSAGES_MAX};
 use cluster::runtime::{Instant, blocking};
@@ -43,14 +44,13 @@ pub struct Retention {
     alert_delay: Live<Duration>,
     /// A full disk may take its record only after the erasure has made room.
     unrecorded: Option<EarlyErasure>,
-    /// The erasures after which the database was last flushed.
-    flushed: Vec<(GroupId, u64)>,
+    remnants: Remnants,
 }
 
 impl Retention {
     pub fn new(proposer: Proposer, alert_delay: Live<Duration>) -> Retention {
-        let (shards, flushed) = (Vec::new(), Vec::new());
-        Retention { proposer, shards, low_disk: LowDisk::default(), alert_delay, unrecorded: None, flushed }
+        let (shards, low_disk, remnants) = Default::default();
+        Retention { proposer, shards, low_disk, alert_delay, unrecorded: None, remnants }
     }
 
     /// What fails in one round is found again in the next.
@@ -64,12 +64,13 @@ impl Retention {
     }
 
     async fn erase(&mut self) -> Outcome {
-        let Retention { proposer, shards, low_disk, alert_delay, unrecorded, flushed } = self;
+        let Retention { proposer, shards, low_disk, alert_delay, unrecorded, remnants } = self;
         let cluster = &proposer.cluster;
         // Those of the round before: by now the other replicas have these entries, and need no snapshot for them.
         let is_purged = purge_logs(cluster, shards).await;
-        if is_purged {
-            flush_database(cluster, shards, flushed).await;
+        if is_purged && !shards.is_empty() {
+            let erasures = shards.iter().filter_map(|shard| Some((shard.group, shard.erased_at?)));
+            remnants.erase(cluster, erasures.collect()).await;
         }
         *shards = read_shards(cluster).await;
         if shards.iter().all(|shard| shard.oldest.is_none()) || proposer.clock.trusted_now().is_none() {
@@ -96,21 +97,6 @@ impl Retention {
 async fn purge_logs(cluster: &Cluster, shards: &[Shard]) -> bool {
     let purges = shards.iter().filter_map(|shard| Some(cluster.purge_log(shard.group, shard.erased_at?)));
     !join_all(purges).await.contains(&false)
-}
-
-/// Small messages are inside log entries, which the database's files keep after a purge. Rewriting those takes space,
-/// so it waits while the disk is low.
-async fn flush_database(cluster: &Cluster, shards: &[Shard], flushed: &mut Vec<(GroupId, u64)>) {
-    let erasures = Vec::from_iter(shards.iter().filter_map(|shard| Some((shard.group, shard.erased_at?))));
-    if erasures.iter().all(|erasure| flushed.contains(erasure)) || super::shortage(cluster).is_some() {
-        return;
-    }
-
-    let store = cluster.store().clone();
-    match blocking(move || store.erase_purged_entries()).await {
-        Ok(Ok(())) => *flushed = erasures,
-        _ => tracing::info!("failed to flush the database after an erasure, will retry"),
-    }
 }
 
 async fn read_shards(cluster: &Cluster) -> Vec<Shard> {

@@ -1,0 +1,61 @@
+//! After a purge the database's files still have the mail: its headers and previews in deleted rows, and small messages
+//! whole in log entries. Those are also in the log of another shard, if the message has passed its queue.
+
+use cluster::Cluster;
+use cluster::runtime::blocking;
+use futures::future::join_all;
+use model::GroupId;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What is left to erase on this node.
+#[derive(Clone, Default)]
+pub(super) struct Remnants {
+    /// The shards' [`model::mailbox::retained::erased_at`] in the last round.
+    seen: Option<BTreeMap<GroupId, u64>>,
+    /// How far each log is still to be purged.
+    logs: BTreeMap<GroupId, u64>,
+    /// The shards whose rows are to be rewritten, along with all logs. `None` when the files are clean.
+    due: Option<BTreeSet<GroupId>>,
+}
+
+impl Remnants {
+    /// The logs of the shards with `erasures` must be purged up to those.
+    pub async fn erase(&mut self, cluster: &Cluster, erasures: BTreeMap<GroupId, u64>) {
+        // The logs of the last round: by now the other replicas have these entries.
+        if !self.logs.is_empty() && self.purge_logs(cluster).await {
+            self.logs.clear();
+            self.due.get_or_insert_default();
+        }
+        self.notice(cluster, erasures);
+
+        // Rewriting takes space.
+        let Some(groups) = self.due.as_ref().filter(|_| super::shortage(cluster).is_none()) else { return };
+        let (groups, store) = (Vec::from_iter(groups.iter().copied()), cluster.store().clone());
+        match blocking(move || store.erase_deleted(&groups)).await {
+            Ok(Ok(())) => self.due = None,
+            _ => tracing::info!("failed to flush the database after an erasure, will retry"),
+        }
+    }
+
+    fn notice(&mut self, cluster: &Cluster, erasures: BTreeMap<GroupId, u64>) {
+        let Some(seen) = self.seen.replace(erasures.clone()) else {
+            // Erasures from before this start cost only the small rewrite of the logs.
+            self.due = (!erasures.is_empty()).then(BTreeSet::new);
+            return;
+        };
+
+        let new = Vec::from_iter(erasures.into_iter().filter(|(group, index)| seen.get(group) != Some(index)));
+        if !new.is_empty() {
+            self.due.get_or_insert_default().extend(new.into_iter().map(|(group, _)| group));
+            let shards = cluster.status().groups.into_iter().filter(|status| !status.group.is_directory());
+            self.logs = shards.filter_map(|status| Some((status.group, status.applied?))).collect();
+        }
+    }
+
+    /// It waits while a node is away, which would need a snapshot of every shard. Returns whether all are purged.
+    async fn purge_logs(&mut self, cluster: &Cluster) -> bool {
+        self.logs.retain(|group, _| cluster.groups().any(|here| here == *group));
+        let purges = self.logs.iter().map(|(group, index)| cluster.purge_log(*group, *index));
+        cluster.peers().iter().all(|peer| peer.connected) && !join_all(purges).await.contains(&false)
+    }
+}
