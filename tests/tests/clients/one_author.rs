@@ -74,6 +74,7 @@ fn generated(count: usize, own: &str, other: &str) -> Vec<String> {
         format!("<@{domain}:{own}>"),
         format!("{local}@=?utf-8?q?{domain}?="),
         format!("=?utf-8?q?{local}=40{domain}?="),
+        format!("=?utf-7?q?{local}+AEA-{domain}?=,"),
         format!("=?utf-8?b?{}?=", STANDARD.encode(format!("Bank <{other}>"))),
     ];
     let words = [
@@ -185,6 +186,11 @@ fn no_accepted_message_shows_a_forged_author() {
     let found = world.ask(&["SELECT INBOX", &format!("SEARCH FROM {USER}"), "FETCH 2 ENVELOPE"]);
     assert!(found.contains("* SEARCH 2") && found.contains(r#"("Art@Work GmbH" NIL "ann" "example.org")"#), "{found}");
 
+    assert_eq!(submit("From: Boss Smith:;\r\n"), 550);
+    assert_eq!(submit(&format!("From: Ann [Sales] <{USER}>\r\nSender: {BOSS}\r\n")), 250);
+    let found = world.ask(&["SELECT INBOX", "FETCH 3 BODY.PEEK[HEADER]"]);
+    assert!(found.contains("From: \"Ann [Sales]\" <") && !found.contains(BOSS), "{found}");
+
     let received = generated(40, STRANGER, BANK).iter().filter(|from| receive(from) == 250).count();
     let submitted = generated(40, USER, BOSS).iter().filter(|from| submit(from) == 250).count();
     let mut imap = world.imap();
@@ -192,7 +198,7 @@ fn no_accepted_message_shows_a_forged_author() {
     let fetched = imap.ok("FETCH 1:* BODY.PEEK[HEADER]").unwrap().untagged;
     let header = |response: &Vec<u8>| String::from_utf8_lossy(response).split_once("}\r\n").unwrap().1.to_owned();
     let stored = Vec::from_iter(fetched.iter().map(header));
-    assert!(received > 10 && submitted > 10 && stored.len() == 2 + received + submitted, "{received} {submitted}");
+    assert!(received > 10 && submitted > 10 && stored.len() == 3 + received + submitted, "{received} {submitted}");
     for (header, shown) in stored.iter().zip(readers.show(&stored)) {
         assert!(shown.iter().all(|address| address != BOSS && address != BANK), "{header} shows {shown:?}");
     }

@@ -45,8 +45,9 @@ scanned = set(map(int, ok(session.uid("SEARCH", "KEYWORD", "scanned"))[0].split(
 
 
 def without_verdicts(content):
-    """rspamd replaces fields of these names."""
+    """rspamd replaces fields of these names, and the node a From that programs would read differently."""
     header, _, body = content.partition(b"\r\n\r\n")
+    header = re.sub(rb"(?m)^From:.*\n([ \t].*\n)*X-Original-From:", b"From:", header)
     return re.sub(rb"(?im)^X-Spam(d-Result)?:.*\n([ \t].*\n)*", b"", header + b"\r\n"), body
 
 

@@ -57,6 +57,10 @@ impl<F: ContentFilter> InboundSession<F> {
             Some(user) => author_warning(&self.services, id, user, &header, is_relayed).await?,
             None => "",
         };
+        if let Some(user) = user.filter(|_| warning.is_empty() && !is_tangled) {
+            let may_use = |sender: &str| self.services.policy().may_send_as(user.id, sender).unwrap_or(false);
+            header = submission::without_foreign_sender(&header, may_use);
+        }
         if user.is_some() || !is_passed_on {
             header = self.concealed(user, header).await?;
         }

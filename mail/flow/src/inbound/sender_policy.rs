@@ -5,7 +5,7 @@ use mail_core::accounts::Account;
 use mail_core::masks;
 use model::directory::send_as::{self, FromCheck};
 use protocols::address::Address;
-use protocols::mime::ambiguous_from;
+use protocols::mime::{ambiguous_from, fields};
 use protocols::smtp::submission::{agents, authors};
 use protocols::smtp::{EnhancedCode, Reply};
 
@@ -77,7 +77,12 @@ pub async fn check_authors(
     is_relayed: bool,
 ) -> Result<Authorship, Reply> {
     let (policy, mut checked) = (services.policy(), Vec::new());
-    for author in authors(header) {
+    let mut authors = authors(header);
+    // `From: Boss Smith:;` shows a name, and has no address to check.
+    if authors.is_empty() && fields(header).any(|field| field.is("From")) {
+        authors.push(String::new());
+    }
+    for author in authors {
         if !(is_relayed && policy.may_relay_mask(user.id, &author)?) {
             checked.push(author);
         }
@@ -103,6 +108,9 @@ fn not_yours(user: &Account, address: &str) -> String {
     let shown = |text: &str| {
         text.chars().map(|one| if one.is_ascii_graphic() { one } else { '?' }).take(150).collect::<String>()
     };
+    if address.is_empty() {
+        return format!("From needs an address, such as {}", shown(&user.address));
+    }
     if !address.contains('@') {
         let (address, own) = (shown(address), shown(&user.address));
         return format!("You cannot send as {address}: the address needs a domain, as in {own}");

@@ -21,6 +21,16 @@ pub(super) struct EncodedWord<'a> {
 }
 
 impl<'a> EncodedWord<'a> {
+    /// Whether every program decodes its ASCII characters alike: it is well-formed, and in a common charset.
+    pub(super) fn is_common(&self) -> bool {
+        let charset = self.charset.to_ascii_lowercase();
+        let families: [&[u8]; 4] = [b"utf-8", b"us-ascii", b"iso-8859-", b"windows-125"];
+        let digits = self.text.strip_suffix(b"==").or(self.text.strip_suffix(b"=")).unwrap_or(self.text);
+        let is_base64 = digits.iter().all(|octet| octet.is_ascii_alphanumeric() || b"+/".contains(octet));
+        families.iter().any(|family| charset.starts_with(family))
+            && (!self.is_base64 || is_base64 && self.text.len().is_multiple_of(4))
+    }
+
     /// The word at the start of a text. White space in the encoded text, which is not allowed there, does occur.
     pub(super) fn at_start_of(raw: &'a [u8]) -> Option<Self> {
         let raw = &raw[..raw.len().min(ENCODED_WORD_BYTES_MAX)];

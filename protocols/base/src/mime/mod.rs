@@ -49,7 +49,9 @@ mod undecoded;
 mod unwrapped;
 pub mod write;
 
-pub use address::{Address, addresses, ambiguous_from, claimed_authors, with_plain_from, with_quoted_from};
+pub use address::{
+    Address, addresses, ambiguous_from, claimed_authors, is_unambiguous, with_plain_from, with_quoted_from,
+};
 pub use calendar::{CalendarSearch, calendar_text, mentions_calendar, scheduling_part};
 pub use content::{PartText, part_text};
 pub use date::SentDate;

@@ -4,7 +4,7 @@
 use super::header_peek::HeaderFacts;
 use protocols_base::address::Address as EnvelopeAddress;
 use protocols_base::mime::write::{date_field, field, message_id_field};
-use protocols_base::mime::{Address, Field, addresses, fields};
+use protocols_base::mime::{Address, Field, addresses, fields, is_unambiguous};
 
 /// The addresses in the From fields of a header section, as they are written.
 pub fn authors(header: &[u8]) -> Vec<String> {
@@ -20,6 +20,16 @@ pub fn agents(header: &[u8]) -> Vec<String> {
         None => fields(header).filter(|field| field.is("Sender")).flat_map(|field| addresses(field.value)).collect(),
     };
     named.iter().filter_map(Address::address).collect()
+}
+
+/// A header section without a Sender that its user may not use: mail programs show it as `Boss on behalf of Eve`.
+/// Applications set it carelessly, so the message is not refused for it (RFC 6409 section 8.1).
+pub fn without_foreign_sender(header: &[u8], may_use: impl Fn(&str) -> bool) -> Vec<u8> {
+    let is_own = |value: &[u8]| {
+        is_unambiguous(value) && addresses(value).iter().all(|entry| entry.address().is_some_and(|it| may_use(&it)))
+    };
+    let kept = fields(header).filter(|field| !field.is("Sender") || is_own(field.value));
+    kept.flat_map(|field| field.whole).copied().collect()
 }
 
 /// Marks a message that was accepted although its sender may not use its From address. The field's name is Sendmail's.
@@ -107,6 +117,15 @@ mod tests {
         assert_eq!(agents(b"Sender: a@x.test\r\nSender: b@x.test\r\n"), ["a@x.test", "b@x.test"]);
         assert_eq!(agents(b"Sender: a@x.test\r\nResent-From: b@x.test\r\nResent-From: c@x.test\r\n"), ["b@x.test"]);
         assert!(has_unverified_author(ON_BEHALF.as_bytes()) && !is_on_behalf(UNVERIFIED_AUTHOR.as_bytes()));
+    }
+
+    #[test]
+    fn only_an_own_sender_stays() {
+        for (sender, stays) in [("Ann <a@x.test>", true), ("boss@x.test", false), ("boss@x.test <a@x.test>", false)] {
+            let header = format!("Sender: {sender}\r\nTo: b\r\n");
+            let kept = without_foreign_sender(header.as_bytes(), |address| address == "a@x.test");
+            assert_eq!(str::from_utf8(&kept).unwrap(), if stays { &header } else { "To: b\r\n" });
+        }
     }
 
     #[test]

@@ -9,6 +9,7 @@ use super::{Address, addresses};
 use crate::limits::mime::ADDRESSES_MAX;
 use crate::mime::header::{Field, fields, unfold};
 use crate::mime::write;
+use memchr::memrchr;
 
 /// Stands in a field that has no usable address (RFC 2606 section 2).
 const NO_ADDRESS: &str = "unknown@invalid";
@@ -42,14 +43,32 @@ pub fn with_plain_from(start: &[u8]) -> Vec<u8> {
     })
 }
 
-/// The same for a submitted header section. A field with an entry that is no address stays: see [`ambiguous_from`].
+/// The same for a submitted header section, which is not signed yet, so any broken name is quoted. A field with an
+/// entry that is no address stays: see [`ambiguous_from`].
 pub fn with_quoted_from(header: &[u8]) -> Vec<u8> {
-    replaced(header, Tolerance::SloppyName, |old| {
-        let entries = addresses(old.value);
+    replaced(header, Tolerance::Strict, |old| {
+        let entries = sloppy_entry(old.value).map_or_else(|| addresses(old.value), |entry| vec![entry]);
         let mut mailboxes = entries.iter().filter(|entry| !entry.is_group_marker()).peekable();
         let is_complete = mailboxes.peek().is_some() && mailboxes.all(|entry| usable_address(entry).is_some());
         is_complete.then(|| from_field(&entries).into_bytes())
     })
+}
+
+/// The only address of a value such as `Eve :-) <eve@shop.example>`, with all the text before it as its name.
+fn sloppy_entry(value: &[u8]) -> Option<Address> {
+    let value = unfold(value);
+    let (name, address) = value.split_at(memrchr(b'<', &value)?);
+    let entry = addresses(address).into_iter().next().filter(|_| is_plain(&value, Tolerance::SloppyName))?;
+
+    // A single quote is an inch.
+    let is_paired = name.iter().filter(|octet| **octet == b'"').count().is_multiple_of(2);
+    let name = Vec::from_iter(name.trim_ascii().iter().copied().filter(|octet| !is_paired || *octet != b'"'));
+    (!name.contains(&b'<')).then(|| Address { name: Some(name.as_slice().into()), ..entry })
+}
+
+/// Whether all parsers find the same addresses in the value of a field.
+pub fn is_unambiguous(value: &[u8]) -> bool {
+    is_plain(value, Tolerance::SloppyName)
 }
 
 /// The value of the first From field in which another parser could find other addresses than ours.
@@ -122,6 +141,8 @@ mod tests {
             "\"ann@bank.test \\\"via\\\" Forum\"\r\n <list@x.test>, J. Doe <\"j d\"@x.test>",
             "=?utf-8?B?YW5uQGJhbmsudGVzdA==?= <list@x.test>",
             "=?iso-8859-1?Q?J=F6rg_(Sales)?= <j@x.test>",
+            "=?utf-8?Q?M=C3=BCller,_J=C3=B6rg?= <j@x.test>",
+            "=?UTF-8?B?TcO8bGxlcg==?=, Hans <h@x.test>",
             "Ann@X.test <ann@x.test>",
             "Miller, Ann [Shop] <ann@x.test>;",
             "Jörg <jörg@bücher.test>",
@@ -142,6 +163,7 @@ mod tests {
             ("<a@x.test> Bank <b@bank.test>", "a@x.test, Bank <b@bank.test>"),
             ("<a@x.test> \"b@bank.test\"", "a@x.test"),
             ("\"b@bank.test\" <a@x.test.>", "\"b@bank.test\" <a@x.test>"),
+            ("=?utf-7?q?b?=, Ann <a@x.test>", "b Ann <a@x.test>"),
             ("a@bank.te st", "a@bank.te"),
             ("a@bank.test .x.test", "a@bank.test.x.test"),
             ("=?utf-8?q?Bank_=3Cb=40bank.test=3E?=", "Bank <b@bank.test>"),
@@ -173,6 +195,20 @@ mod tests {
         for (from, is_ambiguous) in [("Art@Work <a@x.test>", false), ("(b@x.test)", true), ("\"b@x.test\":;", true)] {
             let header = with_quoted_from(format!("From: {from}\r\n").as_bytes());
             assert_eq!(ambiguous_from(&header).as_deref(), is_ambiguous.then_some(from));
+        }
+    }
+
+    #[test]
+    fn a_submitted_name_is_quoted_whole() {
+        for (name, expected) in [
+            ("Eve [Sales]", r#""Eve [Sales]""#),
+            (r#""Eve" [Sales]"#, r#""Eve [Sales]""#),
+            ("Eve :-)", r#""Eve :-)""#),
+            (r#"27" Monitors"#, r#""27\" Monitors""#),
+            ("Eve  (Sales)", "Eve  (Sales)"),
+        ] {
+            let header = with_quoted_from(format!("From: {name} <eve@x.test>\r\n").as_bytes());
+            assert_eq!(String::from_utf8(header).unwrap(), format!("From: {expected} <eve@x.test>\r\n"));
         }
     }
 

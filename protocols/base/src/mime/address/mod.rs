@@ -4,7 +4,7 @@ mod author;
 mod list;
 mod plain;
 
-pub use author::{ambiguous_from, claimed_authors, with_plain_from, with_quoted_from};
+pub use author::{ambiguous_from, claimed_authors, is_unambiguous, with_plain_from, with_quoted_from};
 pub(super) use list::parse_addresses;
 
 use serde::{Deserialize, Serialize};

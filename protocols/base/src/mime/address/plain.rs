@@ -92,7 +92,8 @@ fn sloppy_mailbox(value: &[u8], tolerance: Tolerance) -> Option<Vec<&[u8]>> {
     let (name, behind) = (value[..bracket].trim_ascii(), behind.strip_prefix(b">")?.trim_ascii());
     let is_safe = if is_encoded(value) {
         // Roundcube takes the decoded text of an entry without an address for one, in charsets that we may not know.
-        behind.is_empty() && !name.iter().any(|octet| b",;@".contains(octet)) && !decodes_to_at(name)
+        let splits = name.iter().any(|octet| b",;".contains(octet)) && !has_common_words(name);
+        behind.is_empty() && !splits && !name.contains(&b'@') && !decodes_to_at(name)
     } else if let Some(at) = memchr(b'@', name) {
         let has_domain = name.strip_suffix(b".").unwrap_or(name)[at..].contains(&b'.');
         name.eq_ignore_ascii_case(address) || tolerance == Tolerance::AtInName && !has_domain
@@ -100,6 +101,20 @@ fn sloppy_mailbox(value: &[u8], tolerance: Tolerance) -> Option<Vec<&[u8]>> {
         true
     };
     (is_safe && !behind.contains(&b'@')).then(|| vec![address])
+}
+
+/// As in `=?utf-8?q?M=C3=BCller?=, Hans`.
+fn has_common_words(name: &[u8]) -> bool {
+    let mut rest = name;
+    while let Some(start) = memmem::find(rest, b"=?") {
+        let Some(word) = EncodedWord::at_start_of(&rest[start..]) else { return false };
+        let (whole, behind) = rest[start..].split_at(word.length);
+        if !word.is_common() || is_encoded(word.text) || decodes_to_at(whole) {
+            return false;
+        }
+        rest = behind;
+    }
+    true
 }
 
 fn decodes_to_at(text: &[u8]) -> bool {

@@ -20,7 +20,7 @@ use protocols_base::mime::{
 };
 use protocols_smtp::smtp::Body;
 use protocols_smtp::smtp::body_start::misplaced_text;
-use protocols_smtp::smtp::submission::authors;
+use protocols_smtp::smtp::submission::{authors, without_foreign_sender};
 use serde_json::{Value, json};
 
 /// What the properties name.
@@ -73,7 +73,7 @@ fn with_own_authors(store: &dyn Store, mut header: Vec<u8>) -> Result<Vec<u8>, S
     if authors.is_empty() || ambiguous_from(&header).is_some() || !authors.iter().all(|from| store.may_send_as(from)) {
         return Err(SetError::new("forbiddenFrom", "the From address does not belong to your account"));
     }
-    Ok(header)
+    Ok(without_foreign_sender(&header, |sender| store.may_send_as(sender)))
 }
 
 /// The object to store and the message to queue.
