@@ -40,7 +40,7 @@ if envelope :localpart "to" "ann" {
     enclose :headers ["From", "To", "Date"] "enclosed";
 } elsif envelope :localpart "to" "rejects" {
     reject "Not wanted: ${subject}";
-} else {
+} elsif envelope :localpart "to" "discards" {
     discard;
 }"#;
 

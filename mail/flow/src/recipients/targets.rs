@@ -55,6 +55,8 @@ pub struct LocalTarget {
     pub is_junk: bool,
     /// Whether an `archive:` rule has added it. Its scripts do not answer the sender, who must not learn of it.
     pub is_archive_copy: bool,
+    /// Whether the message was accepted already, so that a refusal becomes a bounce.
+    pub is_queued: bool,
     /// The address by which the message came to it: that of RCPT.
     pub recipient: Address,
     /// Its own copy of the message, when it does not get the shared body.
@@ -76,6 +78,7 @@ impl LocalTarget {
             is_folder_missing,
             is_junk,
             is_archive_copy: false,
+            is_queued: false,
             recipient,
             body: None,
             verdict: None,

@@ -1,11 +1,10 @@
-//! What the global script `before` alone says of a message that is about to be forwarded. Changes nothing, and blocks
-//! on what it reads.
+//! The global script `before` on its own: what it says of a message that is about to be forwarded, and what it may do
+//! with spam. Stores nothing, and blocks on what it reads.
 
 use super::decision::Filters;
 use super::owner::special_use;
 use super::refusal::refusal;
 use crate::recipients::LocalTarget;
-use model::mailbox::name::INBOX;
 use model::mailbox::row::SpecialUse;
 use model::{MessageId, Read, UnixMillis};
 use protocols::mime::ReadAt;
@@ -16,10 +15,8 @@ use std::io;
 /// The decision of the script.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Ruling {
-    /// The message goes on to the inbox.
+    /// The message goes on to the inbox, or another folder for good mail.
     Keeps,
-    /// It goes into another folder for good mail.
-    Files,
     /// It is discarded, redirected, or filed in Junk or Trash.
     Stops,
     Rejects(Reply),
@@ -39,17 +36,28 @@ impl Filters {
         now: UnixMillis,
     ) -> io::Result<Ruling> {
         let (mut owner, occasion) = self.surroundings(rows, message, target, now);
-        let mut ruling = Ruling::Stops;
         for action in run_all(&[before], &occasion, source, &mut owner)?.actions {
             match action {
                 Action::Reject(rejection) => return Ok(Ruling::Rejects(refusal(&rejection.reason))),
                 Action::Store(store) if is_unwanted(&store.mailbox) => {}
-                Action::Store(store) if store.mailbox.name.eq_ignore_ascii_case(INBOX) => return Ok(Ruling::Keeps),
-                Action::Store(_) => ruling = Ruling::Files,
+                Action::Store(_) => return Ok(Ruling::Keeps),
                 Action::Redirect(_) | Action::Send(_) => {}
             }
         }
-        Ok(ruling)
+        Ok(Ruling::Stops)
+    }
+}
+
+/// A `before` that does not ask about spam only means to sort good mail. So spam stays in `junk`, wherever that script
+/// files it, but for Trash.
+pub(super) fn keep_in_junk(actions: &mut [Action], junk: &str) {
+    for action in actions {
+        if let Action::Store(store) = action
+            && store.origin.script == 0
+            && !is_unwanted(&store.mailbox)
+        {
+            store.mailbox = Mailbox::named(junk);
+        }
     }
 }
 

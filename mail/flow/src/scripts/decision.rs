@@ -1,5 +1,6 @@
 //! Runs the scripts of recipients for a message and says what is to become of it in each account. Blocks on what it reads.
 
+use super::before::keep_in_junk;
 use super::compiled::Compiled;
 use super::failures::{self, Failure, OwnScript};
 use super::filtered::FilteredAccounts;
@@ -323,10 +324,19 @@ impl Filters {
         if target.is_unwanted() && outcome.actions.iter().any(|action| matches!(action, Action::Store(_))) {
             return Ok(Decision::AsAddressed);
         }
+        // The message may have been delivered to others, or have left the site.
+        if target.is_archive_copy && outcome.actions.iter().any(|action| matches!(action, Action::Reject(_))) {
+            return Ok(Decision::AsAddressed);
+        }
+        if is_spam && before.is_some_and(|script| !script.tests_for_spam()) {
+            keep_in_junk(&mut outcome.actions, &occasion.mailbox);
+        }
         outcome.actions.retain(|action| match action {
             Action::Send(mail) if mail.purpose == Purpose::Notification => !is_spam && !is_masked,
             Action::Send(_) => !is_silent,
-            Action::Store(_) | Action::Redirect(_) | Action::Reject(_) => true,
+            // The queue would bounce it, so it is dropped.
+            Action::Reject(_) => !(is_spam && target.is_queued),
+            Action::Store(_) | Action::Redirect(_) => true,
         });
         let uncompiled = own.as_ref().and_then(|own| compile_error(own.script.as_ref().err()?, place));
         uncompiled.iter().for_each(|error| failures::report(arrival.id, target.account, error));

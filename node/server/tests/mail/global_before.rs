@@ -40,11 +40,13 @@ async fn send(node: &Node, recipients: &[&str], subject: &str, expected: &str) {
 
 fn subjects(sink: &Sink) -> Vec<String> {
     let subject = |data: &str| data.lines().find_map(|line| line.strip_prefix("Subject: ")).map(str::to_owned);
-    sink.taken.lock().drain(..).filter_map(|taken| subject(&taken.data)).collect()
+    let mut all = Vec::from_iter(sink.taken.lock().drain(..).filter_map(|taken| subject(&taken.data)));
+    all.sort();
+    all
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_account_forwards_only_what_the_script_keeps() {
+async fn an_account_does_not_forward_what_the_script_stops() {
     for keeps_copy in [false, true] {
         let (node, sink) = start(Vec::new()).await;
         let forward = Some(Forward { targets: vec!["ann@home.example".into()], keeps_copy });
@@ -54,10 +56,25 @@ async fn an_account_forwards_only_what_the_script_keeps() {
         }
         node.world.drained().await;
 
-        assert_eq!(subjects(&sink), ["good"]);
-        assert_eq!([node.world.inbox(0).len(), node.world.folder(0, "Review").len()], [usize::from(keeps_copy), 1]);
+        assert_eq!(subjects(&sink), ["good", "review"]);
+        assert_eq!(node.world.inbox(0).len(), usize::from(keeps_copy));
+        assert!(!keeps_copy || node.world.folder(0, "Review").len() == 1);
         node.stop().await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn an_archive_gets_what_the_script_rejects() {
+    let sink = Sink::start(Script::default()).await;
+    let routes = vec![format!("archive-to:{}={}", ANN.0, BEN.0)];
+    let node = Node::start(Plan { routes, ..Plan::relay(sink.address) }).await;
+    let (name, value) = (registry::SIEVE_SCRIPT.of("before"), Some(RULES.to_owned().into()));
+    change(&node, DirectoryCommand::SetSetting { name, value }).await;
+
+    send(&node, &[ANN.0], "exe", "250").await;
+    node.world.drained().await;
+    assert_eq!([node.world.inbox(0).len(), node.world.inbox(1).len()], [0, 1]);
+    node.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -81,10 +98,15 @@ async fn junk_passes_the_script_and_stays_junk_if_that_keeps_it() {
         b'E' => Some(vec![b"hX-Spam\0Yes\0".to_vec(), b"c".to_vec()]),
         _ => go_on(),
     };
-    let (node, _sink) = start(vec![filter(marks_all).await.0.to_string()]).await;
-    for (subject, reply) in [("exe", REJECTED), ("noise", "250"), ("other", "250")] {
+    let (node, sink) = start(vec![filter(marks_all).await.0.to_string()]).await;
+    for (subject, reply) in [("exe", REJECTED), ("noise", "250"), ("other", "250"), ("review", "250")] {
         send(&node, &[ANN.0], subject, reply).await;
     }
-    assert_eq!([node.world.inbox(0).len(), node.world.folder(0, "Junk").len()], [0, 1]);
+    // For two shards it is queued, and its sender is probably forged.
+    send(&node, &[ANN.0, BEN.0], "exe", "250").await;
+    node.world.drained().await;
+
+    assert_eq!([node.world.inbox(0).len(), node.world.folder(0, "Junk").len()], [0, 2]);
+    assert!(node.world.inbox(1).is_empty() && sink.taken.lock().is_empty());
     node.stop().await;
 }

@@ -120,9 +120,9 @@ async fn the_script_of_an_archive_does_not_answer_the_sender() {
         sieve::deliver(&node, "bob@sender.example", subject, "250").await;
         node.world.drained().await;
     }
-    until("the postmaster has heard of both lost copies", || node.world.inbox(2).len() == 2).await;
+    until("the postmaster has heard of the lost copy", || node.world.inbox(2).len() == 1).await;
     node.world.drained().await;
-    assert_eq!((node.world.inbox(0).len(), node.world.inbox(1).len(), recipients(&sink).len()), (3, 1, 0));
+    assert_eq!((node.world.inbox(0).len(), node.world.inbox(1).len(), recipients(&sink).len()), (3, 2, 0));
     node.stop().await;
 }
 

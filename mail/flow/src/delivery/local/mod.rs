@@ -40,7 +40,7 @@ use std::sync::Arc;
 
 /// Delivers a queued message; answers for every target in order. Again is no error: nothing is delivered twice.
 pub async fn deliver_queued(delivery: &Delivery, arrival: &Arrival, targets: &[LocalTarget]) -> Results {
-    let mut targets = targets.to_vec();
+    let mut targets = Vec::from_iter(targets.iter().map(|target| LocalTarget { is_queued: true, ..target.clone() }));
     let waiting = prepare_copies(delivery, arrival, &mut targets).await;
     let _hold = hold_bodies(&delivery.shards.cluster, arrival, &targets);
     let mut results = vec![Err(unavailable()); targets.len()];

@@ -127,8 +127,7 @@ impl Trial<'_> {
             false => self.ruling(None, LocalTarget::new(NO_ACCOUNT, written.clone(), address, None)).await?,
         };
         let stopped = match ruling {
-            // They have no folders here.
-            Ruling::Keeps | Ruling::Files => Stopped::default(),
+            Ruling::Keeps => Stopped::default(),
             Ruling::Stops => Stopped { targets: direct, rejection: None },
             Ruling::Rejects(reply) => Stopped { targets: direct, rejection: Some(reply) },
         };
