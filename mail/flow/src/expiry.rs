@@ -20,7 +20,7 @@ use model::mailbox::{MailboxCommand, lookup};
 use model::{AccountId, FolderId, GroupId, Read, ReadError, Uid, UnixMillis};
 use protocols::imap::store::StoreError;
 use protocols::jmap::retention::Defaults;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -86,9 +86,10 @@ pub(super) async fn round(job: &Expiry, shard: GroupId, searches: &mut Searches)
     Ok(())
 }
 
-/// `None` while the clock is not trusted.
+/// `None` while the clock is not trusted. It names no archives.
 fn moment(job: &Expiry) -> Option<Moment> {
     Some(Moment {
+        archives: BTreeSet::new(),
         now: job.context.clock.trusted_now()?,
         leap: job.context.clock.leap(),
         defaults: job.defaults.get(),
@@ -113,8 +114,12 @@ fn with_work(from: &dyn Read, moment: &Moment) -> Result<Vec<AccountId>, ReadErr
 /// Returns the folders in which mail may have expired.
 async fn record_rules(job: &Expiry, shard: GroupId, account: AccountId) -> Result<Vec<FolderView>, StoreError> {
     let Some(moment) = moment(job) else { return Ok(Vec::new()) };
-    let Schedule { records, due } =
-        read_group(&job.context.cluster, shard, move |from| Schedule::read(from, account, &moment)).await?;
+    let directory = job.context.directory.clone();
+    let read = move |from: &dyn Read| {
+        let archives = directory.with_rows(|rows| directory.routing().archive_accounts(rows))?;
+        Schedule::read(from, account, &Moment { archives, ..moment })
+    };
+    let Schedule { records, due } = read_group(&job.context.cluster, shard, read).await?;
     for command in records {
         propose(job, shard, command).await?;
     }

@@ -12,6 +12,7 @@ use model::mailbox::{MailboxCommand, recovery_floor};
 use model::{AccountId, ModSeq, Read, ReadError, Uid, UnixMillis, codec};
 use protocols::jmap::retention::{self, Defaults, Source};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// The settings and the time by which expiry decides.
 #[derive(Clone, Default)]
@@ -23,6 +24,8 @@ pub struct Moment {
     /// Since when `junk-retention` applies.
     pub junk_since: Option<UnixMillis>,
     pub notice: Notice,
+    /// The accounts that get an archive's copies.
+    pub archives: BTreeSet<AccountId>,
 }
 
 /// What decides which messages a rule removes. The time starts again when any of it changes.
@@ -56,7 +59,8 @@ pub struct Due {
 /// The work in one account.
 #[derive(Default)]
 pub struct Schedule {
-    /// They record the rules that began, and forget ended ones and the choices for deleted folders.
+    /// They record the rules that began and an archive's choice, and forget ended rules and the choices for deleted
+    /// folders.
     pub records: Vec<MailboxCommand>,
     pub due: Vec<Due>,
 }
@@ -83,9 +87,15 @@ impl Schedule {
             return Ok(Schedule::default());
         }
         let (recovery, mut begun, mut due) = (recovery_floor(from)?, Vec::new(), Vec::new());
+        let mut changed_choices = Vec::new();
         for folder in retention::folders(from, account)? {
             let choice = choices.remove(&folder.id);
             let Some(rule) = defaults.rule(&folder.row, choice.as_ref().and_then(retention::decode)) else { continue };
+            // An archive must also keep what the filter has misjudged. As a choice, this is shown and can be changed.
+            if rule.source == Source::Junk && moment.archives.contains(&account) {
+                changed_choices.extend(retention::change(from, account, folder.id, Some(0))?);
+                continue;
+            }
             let chosen = choice.map(|row| row.changed);
             let is_by_role = matches!(rule.source, Source::Role | Source::Junk);
             let first = if is_by_role { folder.row.settings.role_from } else { 0 };
@@ -112,15 +122,14 @@ impl Schedule {
         }
         let destroy = |folder| ObjectChange { id: retention::object_id(folder), action: ObjectAction::Destroy };
         let changed_starts: Vec<_> = starts.into_keys().map(destroy).chain(begun).collect();
-        let mut orphans = Vec::new();
         for folder in choices.into_keys() {
             // The choice for a deleted folder is retained when that folder is reaped.
             if row::folder(from, account, folder)?.is_none() {
-                orphans.push(destroy(folder));
+                changed_choices.push(destroy(folder));
             }
         }
         let mut records = Vec::new();
-        for (kind, all) in [(Kind::RETENTION_START, changed_starts), (Kind::RETENTION, orphans)] {
+        for (kind, all) in [(Kind::RETENTION_START, changed_starts), (Kind::RETENTION, changed_choices)] {
             for changes in all.chunks(OBJECTS_PER_ENTRY_MAX) {
                 let changes = ObjectChanges { kind, if_in_state: None, changes: changes.to_vec() };
                 records.push(MailboxCommand::Objects { account, changes });

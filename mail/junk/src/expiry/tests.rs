@@ -108,6 +108,23 @@ fn each_kind_of_folder_spares_its_marks() {
 }
 
 #[test]
+fn an_archive_keeps_its_junk_unless_it_has_chosen_a_time() {
+    let sample = &mut sample();
+    sample.append("Junk", &["misjudged"]);
+    let archives = std::collections::BTreeSet::from([sample.account]);
+    let on_day = |day| Moment { archives: archives.clone(), ..on_day(day) };
+
+    search(sample, &on_day(100));
+    assert_eq!(uids(sample, "Junk"), [1]);
+    assert_eq!(retention::choice(sample.rows(), sample.account, id(sample, "Junk")).unwrap(), Some(0));
+
+    choose(sample, "Junk", Some(5));
+    search(sample, &on_day(100));
+    search(sample, &on_day(106));
+    assert!(uids(sample, "Junk").is_empty());
+}
+
+#[test]
 fn the_time_counts_from_when_a_rule_began() {
     let sample = &mut sample();
     let account = sample.account;

@@ -1,9 +1,10 @@
 //! Where the copies for an archive go. No catch-all gets them: its owner was not meant to read others' mail.
 
 use super::{Action, Hop, Pattern, Routing, Rule};
+use crate::accounts::account_of;
 use model::directory::view::{self, NoTarget, Routes, Target};
 use model::directory::{domain_aliases, domain_of, forward, groups, withheld};
-use model::{Read, ReadError};
+use model::{AccountId, Read, ReadError};
 use std::collections::BTreeSet;
 
 /// Ends the expansion at every unknown address, as if it had a route.
@@ -78,6 +79,19 @@ impl Routing {
             }
         }
         Ok(if targets.is_empty() { Err(NoTarget::Unknown) } else { Ok(targets) })
+    }
+
+    /// The accounts that get copies of other people's mail.
+    pub fn archive_accounts(&self, rows: &dyn Read) -> Result<BTreeSet<AccountId>, ReadError> {
+        let mut accounts = BTreeSet::new();
+        for rule in self.rules() {
+            if let Action::Archive(_, archive) = &rule.action
+                && rule.self_copier(rows)?.is_none()
+            {
+                accounts.extend(self.archive_targets(rows, archive)?.iter().flatten().filter_map(account_of));
+            }
+        }
+        Ok(accounts)
     }
 
     /// Whether the copies for this archive reach nobody.
