@@ -4,14 +4,15 @@
 use super::point::RestorePoint;
 use crate::backup::error::{Result, unless_damaged};
 use crate::backup::format::Repository;
+use mail::auth::api_tokens::TokenRow;
 use model::directory::access::{self, AccessCommand, AccessKind};
 use model::directory::forward::{self, Forward};
-use model::directory::row::AccountRow;
-use model::directory::{DirectoryCommand, groups, registry, roles, send_as, view};
+use model::directory::row::{AccountRow, Credentials, key};
+use model::directory::{DirectoryCommand, domain_of, groups, registry, roles, send_as, view};
 use model::{AccountId, GroupId, Outcome, Read, ReadError, Reply, Txn, UnixMillis};
 
-const AS_THEN: &str = "shares, filters, lists, passkeys and published links are as they were at this moment; end again \
-    those that were ended later";
+const AS_THEN: &str = "shares, filters, lists, forwardings to colleagues, passkeys and published links are as they \
+    were at this moment; end again those that were ended later";
 const ALL_AS_THEN: &str = "the later directory is damaged, so all access that was ended after this moment works \
     again; end it again before you let users in";
 
@@ -77,13 +78,23 @@ fn of_account(
         let remove = DirectoryCommand::Access { account, command: AccessCommand::Remove(id) };
         all.push((remove, format!("the {kind} {:?}", access.name)));
     }
-    if later_row.credentials != row.credentials {
-        let replace = DirectoryCommand::SetCredentials { address, credentials: later_row.credentials };
-        all.push((replace, "its old password (the later one counts; after a break-in, set a new one)".to_owned()));
+    let link = then.get(&key::password_link(account))?;
+    if link.is_some() && link != later.get(&key::password_link(account))? {
+        all.push((DirectoryCommand::SetPasswordLink { account, link: None }, "its password link".to_owned()));
+    }
+    // The old password may have been stolen, and the later one may be the thief's, so neither counts.
+    if has_new_password(&row.credentials, &later_row.credentials) {
+        let name = format!("its password (to set one: mailnode account password-link {address})");
+        all.push((DirectoryCommand::SetCredentials { address, credentials: Credentials::external("") }, name));
     }
 
     all.extend(of_rights(then, later, account)?);
     Ok(all)
+}
+
+/// A login replaces an imported hash, and a login source takes the password away, without any change by its owner.
+fn has_new_password(then: &Credentials, later: &Credentials) -> bool {
+    then != later && !then.is_foreign() && !later.is_external()
 }
 
 fn of_rights(then: &dyn Read, later: &dyn Read, account: AccountId) -> Result<Vec<Revocation>, ReadError> {
@@ -107,9 +118,13 @@ fn of_rights(then: &dyn Read, later: &dyn Read, account: AccountId) -> Result<Ve
     Ok(all)
 }
 
+/// Local targets stay: a rename changes them too.
 fn of_forwarding(then: &dyn Read, later: &dyn Read, account: AccountId) -> Result<Option<Revocation>, ReadError> {
     let Some(Forward { targets, keeps_copy }) = forward::of(then, account)? else { return Ok(None) };
-    let kept = forward::of(later, account)?.map(|later| later.targets).unwrap_or_default();
+    let mut kept = forward::of(later, account)?.map(|later| later.targets).unwrap_or_default();
+    for target in &targets {
+        kept.extend(view::domain(then, domain_of(target))?.map(|_| target.clone()));
+    }
     let (targets, ended): (Vec<String>, Vec<String>) = targets.into_iter().partition(|target| kept.contains(target));
 
     let forward = (!targets.is_empty()).then_some(Forward { targets, keeps_copy });
@@ -118,8 +133,11 @@ fn of_forwarding(then: &dyn Read, later: &dyn Read, account: AccountId) -> Resul
 }
 
 fn of_tokens(then: &dyn Read, later: &dyn Read) -> Result<Vec<Revocation>, ReadError> {
+    // The rest of a row changes when a domain is renamed.
+    let hash = |row: &String| serde_json::from_str::<TokenRow>(row).ok().map(|token| token.hash);
     let kept = registry::API_TOKEN.all(later)?;
-    let ended = registry::API_TOKEN.all(then)?.into_iter().filter(|(name, token)| kept.get(name) != Some(token));
+    let is_kept = |name: &String, row: &String| kept.get(name).is_some_and(|later| hash(later) == hash(row));
+    let ended = registry::API_TOKEN.all(then)?.into_iter().filter(|(name, row)| !is_kept(name, row));
     let revoke =
         |name: String| (DirectoryCommand::SetSetting { name: registry::API_TOKEN.of(&name), value: None }, name);
     Ok(ended.map(|(name, _)| revoke(name)).collect())
@@ -128,9 +146,9 @@ fn of_tokens(then: &dyn Read, later: &dyn Read) -> Result<Vec<Revocation>, ReadE
 #[cfg(test)]
 mod tests {
     use super::*;
+    use model::directory::password_link::PasswordLink;
     use model::directory::recovery::FORMAT_COUNTER;
     use model::directory::registry::SettingKey;
-    use model::directory::row::{Credentials, key};
     use model::memory::MemoryTxn;
 
     const ANN: AccountId = AccountId(1);
@@ -151,11 +169,17 @@ mod tests {
         Some(Forward { targets: targets.iter().map(|target| target.to_string()).collect(), keeps_copy: true })
     }
 
+    fn password(salt: u8) -> Credentials {
+        let mut credentials = Credentials::foreign("$argon2id$".into());
+        (credentials.scram.salt, credentials.scram.iterations) = (vec![salt], 4096);
+        credentials
+    }
+
     fn firm() -> MemoryTxn {
         let mut rows = MemoryTxn::default();
         rows.put(&key::counter(FORMAT_COUNTER), &u64::from(model::FORMAT).to_be_bytes());
         let add = |address: &str| {
-            let credentials = Credentials::foreign("first".into());
+            let credentials = password(1);
             DirectoryCommand::AddAccount { address: address.into(), shard: GroupId(1), credentials, admin: true }
         };
         change(&mut rows, [DirectoryCommand::AddDomain { name: "x.example".into() }]);
@@ -177,11 +201,10 @@ mod tests {
         let (mut then, mut later) = (firm(), firm());
         assert_eq!(revoke(&mut then, &later, 2).unwrap(), Vec::<String>::new());
 
-        let credentials = Credentials::foreign("second".into());
         change(
             &mut later,
             [
-                DirectoryCommand::SetCredentials { address: "ann@x.example".into(), credentials: credentials.clone() },
+                DirectoryCommand::SetCredentials { address: "ann@x.example".into(), credentials: password(2) },
                 DirectoryCommand::SetRole { account: ANN, role: None },
                 DirectoryCommand::SetForward { account: ANN, forward: forward(&["b@far.example", "new@far.example"]) },
                 DirectoryCommand::SendAs { account: ANN, add: Vec::new(), remove: vec!["bob@x.example".into()] },
@@ -190,13 +213,28 @@ mod tests {
                 DirectoryCommand::RemoveAccount { address: "bob@x.example".into() },
             ],
         );
+        let link = Some(PasswordLink { hash: [1; 32], expires_at: 9 });
+        change(&mut then, [DirectoryCommand::SetPasswordLink { account: ANN, link }]);
         assert_eq!(revoke(&mut then, &later, 2).unwrap().len(), 3);
+        assert_eq!(then.get(&key::password_link(ANN)).unwrap(), None);
 
         let [ann, bob] = [ANN, BOB].map(|id| view::account(&then, id).unwrap().unwrap());
-        assert!(ann.enabled && !ann.admin && ann.credentials == credentials);
+        assert!(ann.enabled && !ann.admin && ann.credentials.is_external());
         assert!(!bob.enabled && bob.admin);
         assert_eq!(forward::of(&then, ANN).unwrap(), forward(&["b@far.example"]));
         assert!(send_as::grants(&then, ANN).unwrap().is_empty() && groups::groups_of(&then, ANN).unwrap().is_empty());
         assert!(registry::API_TOKEN.all(&then).unwrap().is_empty());
+    }
+
+    #[test]
+    fn a_rename_a_login_source_and_a_first_login_end_nothing() {
+        let (mut then, mut later) = (firm(), firm());
+        let to = |target| DirectoryCommand::SetForward { account: BOB, forward: forward(&[target]) };
+        let set =
+            |address: &str, credentials| DirectoryCommand::SetCredentials { address: address.into(), credentials };
+        change(&mut then, [to("ann@x.example"), set("bob@x.example", Credentials::foreign("{MD5}".into()))]);
+        change(&mut later, [to("anna@x.example"), set("ann@x.example", Credentials::external("stamp"))]);
+
+        assert_eq!(revoke(&mut then, &later, 2).unwrap(), Vec::<String>::new());
     }
 }
