@@ -59,14 +59,14 @@ pub enum AccountCommand {
         admin: bool,
     },
     /// Change an account's password
-    #[command(after_help = "Closes sessions and connections, and removes the app passwords and passkeys.")]
+    #[command(after_help = "Closes sessions and connections, and removes the app passwords, passkeys and API tokens.")]
     Password {
         /// Account address
         address: String,
         /// How the new one is given
         #[command(flatten)]
         password: PasswordSource,
-        /// Keep the app passwords and passkeys
+        /// Keep the app passwords, passkeys and API tokens
         #[arg(long)]
         keep_credentials: bool,
     },

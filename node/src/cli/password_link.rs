@@ -13,7 +13,7 @@ use node_server::terminal::Destructive;
 /// Creates or revokes a link.
 #[derive(Debug, Args)]
 #[command(after_help = "The current password works until the link is used.\n\
-    Using it removes the app passwords and passkeys. A second factor stays on.\n\
+    Using it removes the app passwords, passkeys and API tokens. A second factor stays on.\n\
     A new link or a new password revokes the account's previous link.\n\
     Example:\n  mailnode account password-link ann@example.org --valid 3d")]
 pub struct PasswordLinkArguments {
@@ -22,7 +22,7 @@ pub struct PasswordLinkArguments {
     /// Link lifetime, such as 30m, 1h or 2d
     #[arg(long, value_name = "TIME", default_value = "1d", value_parser = parse_validity)]
     pub valid: u64,
-    /// Keep the app passwords and passkeys when the link is used
+    /// Keep the app passwords, passkeys and API tokens when the link is used
     #[arg(long)]
     pub keep_credentials: bool,
     /// Revoke the account's link instead

@@ -163,6 +163,22 @@ fn the_console_opens_for_reading_on_a_full_disk() {
 }
 
 #[test]
+fn a_reset_ends_the_tokens_of_the_account_unless_they_are_kept() {
+    let server = Server::start();
+    add_users(&server.node);
+    let session = Client::session(&server.node, ANN, &Value::Null);
+    let session = session.keeping(&session.call(CONFIRM, json!({ "password": PASSWORD })));
+    session
+        .call("POST /api-tokens", json!({ "name": "left", "role": { "name": "admin" }, "valid_seconds": 3600 }))
+        .ok();
+
+    for (flag, stays) in [(" --keep-credentials", true), ("", false)] {
+        run(&server.node, &format!("account password {ANN} --generate{flag}"));
+        assert_eq!(run(&server.node, "api-token list").contains("left"), stays);
+    }
+}
+
+#[test]
 fn a_token_works_only_while_its_creator_can_use_its_role() {
     let server = Server::start();
     add_users(&server.node);

@@ -30,6 +30,9 @@ async fn create(
     keeps_credentials: bool,
 ) -> Result<LinkItem, AdminError> {
     admin.needs_format(Feature::PasswordLinks, "using password links").await?;
+    if keeps_credentials {
+        admin.needs_format(Feature::EndingAccess, "using a password link that keeps credentials").await?;
+    }
     let (account, row) = existing(admin, name)?;
     super::auth::links::refuse_if_linked(admin, name, "password")?;
     let refused = |reason: &str| AdminError::refused(format!("{name}: {reason}"));

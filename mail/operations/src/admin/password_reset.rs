@@ -1,5 +1,5 @@
-//! An administrator sets a password. Whoever knew the old one may have made app passwords and passkeys with it, so
-//! these end too (I23).
+//! An administrator sets a password. Whoever knew the old one may have made app passwords, passkeys and API tokens with
+//! it, so these end too (I23).
 
 use super::errors::interrupted;
 use super::{Admin, accounts, auth};
@@ -31,7 +31,7 @@ pub(super) async fn reset(
     Ok(generated)
 }
 
-/// Removes the app passwords and passkeys.
+/// Removes the app passwords, passkeys and API tokens.
 pub(super) async fn end_credentials(admin: &Admin, account: &Account) -> Result<(), AdminError> {
-    admin.services.passkeys.remove_with_app_passwords(account).await.map_err(interrupted)
+    admin.services.passkeys.end_all_credentials(account).await.map_err(interrupted)
 }

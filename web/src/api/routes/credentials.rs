@@ -9,14 +9,14 @@ inputs! {
     struct NewPassword {
         /// Generated if left out.
         password: Option<String>,
-        /// Keeps the app passwords and passkeys.
+        /// Keeps the app passwords, passkeys and API tokens.
         #[serde(default)]
         keep_credentials: bool,
     }
     struct NewLink {
         /// From a minute to 30 days.
         valid_seconds: Option<u64>,
-        /// Keeps the app passwords and passkeys when the link is used.
+        /// Keeps the app passwords, passkeys and API tokens when the link is used.
         #[serde(default)]
         keep_credentials: bool,
     }

@@ -4,7 +4,7 @@ use super::prelude::*;
 use crate::password_link::LinkItem;
 
 commands! { Credentials:
-    /// Without a password, the node generates one and replies it. App passwords and passkeys end, unless they are kept.
+    /// Without a password, the node generates one and replies it. Other credentials end, unless they are kept.
     "account-password" AccountPassword {
         address: String, password: Option<String>, #[serde(default)] keep_credentials: bool,
     } -> "password?" Option<String> {

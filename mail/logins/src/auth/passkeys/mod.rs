@@ -229,16 +229,17 @@ impl Passkeys {
         Ok(is_removed)
     }
 
-    /// Removes all, and the account's app passwords: the ways in that knowing its password could have opened.
+    /// Removes all, and the account's app passwords and API tokens: the ways in that its password could have opened.
     ///
     /// # Errors
     /// `Unavailable` without a quorum.
-    pub fn remove_with_app_passwords<'a>(&'a self, account: &'a Account) -> BoxFuture<'a, Result<(), StoreError>> {
+    pub fn end_all_credentials<'a>(&'a self, account: &'a Account) -> BoxFuture<'a, Result<(), StoreError>> {
         Box::pin(async move {
             let passkeys = self.list(account).await?;
             let is_app_password = |_, row: &AccessRow| row.kind == AccessKind::AppPassword;
             let removed = self.passwords.remove_accesses(account.id, is_app_password).boxed().await;
             removed.map_err(|_| StoreError::Unavailable)?;
+            self.passwords.revoke_api_tokens(account.id).boxed().await.map_err(|_| StoreError::Unavailable)?;
             for (id, _) in passkeys {
                 self.remove(account, id, None).await?;
             }

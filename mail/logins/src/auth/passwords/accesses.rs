@@ -3,14 +3,15 @@
 use super::credential::{self, Credential, Grant};
 use super::generated::{self, typed};
 use super::{Account, AuthError, Known, Passwords, unreadable};
+use crate::auth::api_tokens::made_by;
 use crate::auth::logins::Client;
 use crate::limits::{ACCESS_USE_NOTED_AFTER, SESSION_LIFETIME};
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use futures::future::try_join_all;
 use mail_core::ids;
-use model::directory::DirectoryCommand;
 use model::directory::access::{self, AccessCommand, AccessId, AccessKind, AccessRow};
+use model::directory::{DirectoryCommand, registry};
 use model::limits::ACCESS_NAME_BYTES_MAX;
 use model::{AccountId, Reply, UnixMillis};
 use protocols::sasl::Password;
@@ -144,6 +145,17 @@ impl Passwords {
         let chosen = all.iter().filter(|(id, row)| is_chosen(*id, row));
         let removals: Vec<_> = chosen.map(|(id, _)| self.change_access(account, AccessCommand::Remove(*id))).collect();
         try_join_all(removals).await.map(drop)
+    }
+
+    /// Revokes the API tokens that the account has created.
+    pub(crate) async fn revoke_api_tokens(&self, account: AccountId) -> Result<(), AuthError> {
+        let now = self.shared.logins.unix_millis();
+        for name in self.shared.directory.with_rows(|rows| made_by(rows, account, now)).map_err(unreadable)? {
+            let revoke = DirectoryCommand::SetSetting { name: registry::API_TOKEN.of(&name), value: None };
+            self.shared.writer.write(revoke).await.map_err(|_| AuthError::Unavailable)?;
+            tracing::info!(account = account.0, token = name, "API token revoked with its creator's password");
+        }
+        Ok(())
     }
 
     /// Waits until this node's copy of the directory has every acknowledged change.

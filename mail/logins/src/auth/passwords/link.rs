@@ -19,7 +19,7 @@ use std::net::IpAddr;
 pub struct LinkToken {
     account: AccountId,
     secret: [u8; 32],
-    /// Whether app passwords and passkeys outlive its use. The hash covers this, so its holder cannot change it.
+    /// Whether the other credentials outlive its use. The hash covers this, so its holder cannot change it.
     keeps_credentials: bool,
 }
 
@@ -99,7 +99,7 @@ impl Passwords {
 
         // Before, so that a failure leaves the link to be used again; after, for those added in between.
         if !link.keeps_credentials {
-            passkeys.remove_with_app_passwords(&account).await.map_err(|_| LinkError::Unavailable)?;
+            passkeys.end_all_credentials(&account).await.map_err(|_| LinkError::Unavailable)?;
         }
         let command = DirectoryCommand::RedeemPasswordLink { account: account.id, hash: link.hash(), credentials };
         match self.shared.writer.write(command).await {
@@ -111,7 +111,7 @@ impl Passwords {
             }
         }
         if !link.keeps_credentials
-            && let Err(error) = passkeys.remove_with_app_passwords(&account).await
+            && let Err(error) = passkeys.end_all_credentials(&account).await
         {
             tracing::warn!(
                 account = account.address,

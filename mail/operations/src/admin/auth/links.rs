@@ -31,8 +31,9 @@ pub(super) async fn link(
         let danger = "a link could give that user the former holder's mailbox";
         return Err(withheld::refusal(&address).remedy(format!("{danger}; {remedy}")));
     }
-    // They may be a predecessor's, and would work again.
-    if former.as_ref().is_some_and(|link| link.standing == Standing::Vanished) {
+    // They may be a predecessor's, and would work again. A user who has another account is refused below.
+    let is_free = admin.with_rows(|rows| links::account(rows, kind, &source.name, &id))?.is_none_or(|it| it == account);
+    if is_free && former.as_ref().is_some_and(|link| link.standing == Standing::Vanished) {
         let owner = Account { id: account, shard: row.shard, address: row.address.clone() };
         password_reset::end_credentials(admin, &owner).await?;
     }

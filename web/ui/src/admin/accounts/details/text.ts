@@ -173,8 +173,8 @@ export const t = texts({
   ],
   password: ["Password", "Passwort"],
   passwordHint: [
-    "A new password ends all sessions, and removes app passwords and passkeys.",
-    "Ein neues Passwort beendet alle Sitzungen und entfernt App-Passwörter und Passkeys.",
+    "A new password ends all sessions, and removes app passwords, passkeys and the account's API tokens.",
+    "Ein neues Passwort beendet alle Sitzungen und entfernt App-Passwörter, Passkeys und die API-Token des Kontos.",
   ],
   externalPassword: [
     "It is changed in the login source {name}.",
