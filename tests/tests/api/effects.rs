@@ -72,7 +72,9 @@ fn a_person_leaves_returns_moves_and_is_removed() {
     let unread = "mail for ann@example.org, cleo@example.org and orders@example.org is now left unread";
     let outside = ["no longer goes to ann@home.example", "still goes to ann@private.example"];
     says(node, &format!("account leave {ANN} --keep-forwarding"), &outside);
-    says(node, &format!("account leave {ANN}"), &[unread, "no longer goes to ann@private.example"]);
+    run(node, "alias add pay@example.org ann@private.example");
+    let listed = "ann@private.example is still named by the list pay@example.org";
+    says(node, &format!("account leave {ANN}"), &[unread, "no longer goes to ann@private.example", listed]);
     let command = format!("account leave {ANN} --hand-to {BOB} --reply Gone");
     says(node, &command, &["is no longer left unread", "bob@example.org can now read the folders"]);
     let (mut bob, inbox) = (login(node, BOB), format!("\"Other Users/{ANN}/INBOX\""));

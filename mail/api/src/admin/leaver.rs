@@ -44,4 +44,5 @@ pub enum LeaveStepKind {
     HandOver,
     Reply,
     Meetings,
+    ScheduledMail,
 }

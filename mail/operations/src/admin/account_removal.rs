@@ -61,6 +61,7 @@ async fn remove(
         steps = Box::pin(leaver::with_meetings_cancelled(admin, caller, name)).await?;
         found.enabled = false;
     }
+    steps.extend(leaver::scheduled_mail_step(admin, account).await);
     let (address, shard) = (found.address, found.shard);
     let services = &admin.services;
     let format = active_format(&services.cluster, Feature::Undelete.since()).await;

@@ -6,8 +6,10 @@ use super::effects::{Holdings, Watch};
 use super::errors::{blocking, interrupted};
 use super::leaver_calendars::{self, Collections};
 use super::leaver_mail::submitted;
+use super::paging::fitting;
 use super::rights::domain_of;
-use super::{Admin, api_tokens, leaver_return, roles, sieve, vacation};
+use super::routing::mentions;
+use super::{Admin, api_tokens, leaver_return, references, roles, sieve, vacation};
 use mail::accounts::Account;
 use mail::auth::api_tokens::made_by;
 use mail::directory::Directory;
@@ -62,6 +64,14 @@ pub(super) async fn with_meetings_cancelled(
     let request =
         command::AccountLeave { address, hand_to, take_from, reply, keep_forwarding, cancel_meetings, dry_run };
     Ok(leave(admin, caller, request).await?.steps)
+}
+
+/// A removal cancels the account's scheduled mail. It also works while the queue cannot be read.
+pub(super) async fn scheduled_mail_step(admin: &Admin, account: AccountId) -> Option<LeaveStep> {
+    let mail = submitted(admin, account).await.ok()?;
+    let count = mail.scheduled.len() + mail.held.len();
+    let text = counted("cancel", count, "scheduled message");
+    (count > 0).then_some(LeaveStep { kind: LeaveStepKind::ScheduledMail, text })
 }
 
 /// In a dry run `admin` is that of the rehearsal.
@@ -252,8 +262,23 @@ impl Leaving<'_> {
         // A target may be of another customer's domain.
         let named = if caller.domains().is_none() { outside.join(", ") } else { "outside addresses".to_owned() };
         self.step(LeaveStepKind::Forwarding, format!("stop forwarding to {named}"));
+        self.name_other_ways(outside).await?;
         let forward = (!inside.is_empty()).then_some(Forward { targets: inside, keeps_copy });
         admin.change_directory(DirectoryCommand::SetForward { account, forward }).await.map(drop)
+    }
+
+    /// Lists and archive rules that send to a target of the forwarding. They stay, since it may be a ticket system.
+    async fn name_other_ways(&mut self, targets: Vec<String>) -> Result<(), AdminError> {
+        let (admin, account) = (self.admin, self.owner.id);
+        for target in &targets {
+            let rules = mentions::references(admin, std::slice::from_ref(target))?.into_iter();
+            let sentence = |rule: Note| Note { text: format!("{target} is still named by {}", rule.text), ..rule };
+            self.report.warnings.extend(rules.map(sentence));
+        }
+
+        let lists = admin.read_directory(move |rows| references::to_outside(rows, account, &targets)).await?;
+        self.report.warnings.extend(fitting(lists));
+        Ok(())
     }
 
     /// Whatever its targets: it could also discard or reject mail, or answer in place of the reply.

@@ -9,7 +9,7 @@ use model::directory::inventory::ties::naming;
 use model::directory::rename::Referrer;
 use model::directory::view::{self, NoTarget};
 use model::directory::{domain_aliases, domain_of, groups};
-use model::{Read, ReadError};
+use model::{AccountId, Read, ReadError};
 
 /// An alias, catch-all or forwarding that names an address.
 pub(super) struct Reference {
@@ -35,6 +35,24 @@ pub(super) fn to(rows: &dyn Read, address: &str) -> Result<Vec<Reference>, ReadE
         Ok(())
     })?;
     found.append(&mut as_sender);
+    Ok(found)
+}
+
+/// A sentence for each list, catch-all or forwarding that sends to one of these remote addresses. The forwarding of
+/// `except` is left out.
+pub(super) fn to_outside(rows: &dyn Read, except: AccountId, addresses: &[String]) -> Result<Vec<Note>, ReadError> {
+    let mut found = Vec::new();
+    homes::scan(rows, &mut |home, entries| {
+        if matches!(home, Home::Senders(_) | Home::Grants(_)) || home == Home::Forward(except) {
+            return Ok(());
+        }
+        for address in addresses.iter().filter(|it| entries.iter().any(|entry| entry.eq_ignore_ascii_case(it))) {
+            let name = home.name(rows)?.unwrap_or_default();
+            let text = format!("{address} is still named by {} {name}", words_for(&home));
+            found.push(Note::new(text, &[address.as_str(), name.as_str()]));
+        }
+        Ok(())
+    })?;
     Ok(found)
 }
 
