@@ -108,7 +108,7 @@ fn archive(planner: &mut Planner<'_>) {
             let item = format!("{prefix}:{}={target}", matching.trim_start_matches('@'));
             if has_exception {
                 let reason = "it would also copy the addresses that have an entry of their own";
-                planner.not_carried(place, format!("{reason}; if that is right: mailnode route add '{item}'"));
+                planner.widens(place, format!("{reason}; if that is right: mailnode route add '{item}'"));
             } else {
                 let remark = if prefix == "archive-to" { "now also mail that comes through an alias" } else { "" };
                 planner.set(place, "route", item, remark);

@@ -195,7 +195,7 @@ fn leads_mail(parameter: &str) -> bool {
 /// Of entries that cannot be read or carried.
 fn unread(parameter: &str) -> Status {
     let restricts = parameter.ends_with("_restrictions") || parameter == "smtp_tls_policy_maps";
-    if restricts { Status::Unsafe } else { Status::NotCarried }
+    if restricts || parameter.ends_with("_bcc_maps") { Status::Unsafe } else { Status::NotCarried }
 }
 
 fn how_to_export(parameter: &str) -> String {

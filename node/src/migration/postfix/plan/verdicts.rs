@@ -113,7 +113,7 @@ pub(super) const POSTFIX: Rules = &[
     ("body_checks *_header_checks", Unsafe, "mail that it matched now passes; use a global Sieve script or a milter"),
     (
         "mailbox_command* forward_path",
-        NotCarried,
+        Unsafe,
         "mail goes to the inbox: no command runs, and only ~/.forward is read; use Sieve",
     ),
     (

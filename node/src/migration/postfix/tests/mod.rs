@@ -182,7 +182,10 @@ fn bcc_maps_copy_in_their_own_direction() {
     let report = report((postconf.as_str(), VIRTUAL.1), &root(&[]));
     expect(&report, &expected, &["archive:ann", "archive:example.org", "route archive-from:example.org"]);
     let remarks = Vec::from_iter(report.lines().filter(|line| line.contains("an entry of their own")));
-    assert!(matches!(remarks.as_slice(), [line] if line.contains("out@example.com")), "{report}");
+    assert!(
+        matches!(remarks.as_slice(), [line] if line.starts_with("Unsafe") && line.contains("out@example.com")),
+        "{report}"
+    );
 }
 
 #[test]
