@@ -150,6 +150,8 @@ pub enum Feature {
     LastPlaces,
     /// What a role, a membership, a hand-over or a name gave ends with it.
     EndingAccess,
+    /// A relay's login can be an OAuth client.
+    RelayOauth,
 }
 
 impl Feature {
@@ -190,7 +192,7 @@ impl Feature {
             ReapCursor | ArchivedRecipients | DomainRename | Brands => 20,
             Detours | FallbackCertificates | RelayRules => 20,
             InvitationSenders | Colleagues | Subscriptions | MailedAlarms => 20,
-            LastPlaces | EndingAccess => 21,
+            LastPlaces | EndingAccess | RelayOauth => 21,
         }
     }
 

@@ -300,6 +300,25 @@ fn a_leaver_sends_nothing_more_and_a_colleague_gets_the_mailbox() {
 }
 
 #[test]
+fn queued_mail_does_not_end_unannounced() {
+    let office = Office::start(&[]);
+    office.schedule("ann@", &["eve@example.net"]);
+    office.run("route add other.example=discard");
+    for command in ["route add example.net=discard", "settings set route eve@example.net=discard"] {
+        assert!(office.exits(1, command).contains("would be discarded or bounced: 1"), "{command}");
+    }
+    office.run("route add example.net=discard --yes");
+    assert!(office.run("account remove ann@").contains("cancel 1 scheduled message"));
+
+    office.run("route add down.example=127.0.0.1:9");
+    assert_eq!(office.submit("bob@", "bob@", "eve@down.example"), 250);
+    office.run("settings set queue-expiry 1d");
+    // The message must be older than the new lifetime.
+    std::thread::sleep(std::time::Duration::from_secs(1));
+    assert!(office.exits(1, "settings set queue-expiry 1s").contains("would be discarded or bounced: 1"));
+}
+
+#[test]
 #[ignore = "long: .ci/full processes"]
 fn a_deleted_message_that_was_scheduled_in_anothers_name_is_cancelled() {
     if !installed(&["curl"]) {

@@ -53,6 +53,9 @@ pub enum RouteCommand {
         /// Replace the rules that conflict with these
         #[arg(long, add = Destructive)]
         replace: bool,
+        /// Confirm a rule that discards or refuses mail that is queued already
+        #[arg(long, add = Destructive)]
+        yes: bool,
         /// Output format
         #[command(flatten)]
         listing: Listing,
@@ -89,8 +92,9 @@ pub fn run(client: &mut Client, command: RouteCommand) -> Result<Exit, Failure> 
             let routes = client.call(command::RouteList)?;
             if how.json { json(&routes) } else { list(&routes) }
         }
-        RouteCommand::Add { rules, replace, listing } => {
-            let exit = show_outcome(&client.call(command::RouteAdd { rules: rules.clone(), replace })?, listing);
+        RouteCommand::Add { rules, replace, yes, listing } => {
+            let outcome = client.call(command::RouteAdd { rules: rules.clone(), replace, confirmed: yes })?;
+            let exit = show_outcome(&outcome, listing);
             warn_of_loops(client, &rules);
             exit
         }

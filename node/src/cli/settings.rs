@@ -82,7 +82,7 @@ pub enum SettingsCommand {
 /// Options of the commands that change settings.
 #[derive(Debug, Args)]
 pub struct ChangeOptions {
-    /// Confirm a shorter undelete-retention, the end of an archive rule, an empty file, or a login for another relay
+    /// Confirm a change that loses mail, ends an archive rule, unsets everything, or sends a login to another relay
     #[arg(long, add = Destructive)]
     pub yes: bool,
     /// Output format

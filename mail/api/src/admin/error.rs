@@ -50,6 +50,7 @@ pub enum ErrorCode {
     UnsetsAllSettings,
     MovesRelayLogin,
     EndsArchive,
+    EndsQueuedMail,
     BackupTarget,
     NoQuorum,
     OutcomeUnknown,

@@ -104,13 +104,13 @@ impl Values {
         for setting in TABLE.iter() {
             texts.get(setting.name).map_or(Ok(()), |items| setting.check(items))?;
         }
-        let values = Values::parsed(texts).with_routing();
+        let values = Values::of_stored(texts);
         values.contradiction().map_or(Ok(values), Err)
     }
 
-    /// The routing table of stored values.
-    pub fn routing_of(texts: &SettingTexts) -> Arc<Routing> {
-        Values::parsed(texts).with_routing().routing
+    /// Stored values, without a node's overrides.
+    pub fn of_stored(texts: &SettingTexts) -> Values {
+        Values::parsed(texts).with_routing()
     }
 
     /// What is known without the cluster.

@@ -180,7 +180,8 @@ impl Addresses {
                 client.call(command::AccountForward { address, forward })?;
             }
             State::Discard => {
-                client.call(command::RouteAdd { rules: vec![format!("{name}=discard")], replace: false })?;
+                let rules = vec![format!("{name}=discard")];
+                client.call(command::RouteAdd { rules, replace: false, confirmed: false })?;
                 self.routes.insert(address, State::Discard);
             }
             State::Routed => {}

@@ -10,6 +10,9 @@ inputs! {
         /// Removes the rules that conflict with these.
         #[serde(default)]
         replace: bool,
+        /// Adds them also if they discard or refuse mail that is queued already.
+        #[serde(default)]
+        confirmed: bool,
     }
     struct RuleToRemove {
         /// `MATCH=ACTION`, or `MATCH` for all its rules.
@@ -28,9 +31,9 @@ pub fn routes() -> Vec<Route> {
         get("/routes", "listRoutes", "Show the routing table", async |call, _: Nothing| {
             call.run(command::RouteList).await
         }),
-        post("/routes", "addRoutes", "Add rules", async |call, NewRules { rules, replace }| {
+        post("/routes", "addRoutes", "Add rules", async |call, NewRules { rules, replace, confirmed }| {
             let rules = not_empty("rules", rules)?;
-            call.run(command::RouteAdd { rules, replace }).await
+            call.run(command::RouteAdd { rules, replace, confirmed }).await
         }),
         delete("/routes", "removeRoute", "Remove a rule", async |call, RuleToRemove { rule }| {
             call.run(command::RouteRemove { rules: vec![rule] }).await

@@ -9,8 +9,11 @@ commands! { Routing:
         rights: admins(), effect: Reads, risk: Harmless, redact: nothing,
     }
 
-    /// Adds all rules, or none. One that conflicts with a stored rule needs `replace`.
-    "route/add" RouteAdd { rules: Vec<String>, replace: bool } -> "settings/changed" SettingsOutcome {
+    /// Adds all rules, or none. One that conflicts with a stored rule needs `replace`, and one that would end queued
+    /// mail needs `confirmed`.
+    "route/add" RouteAdd {
+        rules: Vec<String>, replace: bool, #[serde(default)] confirmed: bool,
+    } -> "settings/changed" SettingsOutcome {
         text: format!("route add{}{}", masked(rules), flag("replace", *replace)),
         rights: admins(), effect: Changes(Directory, Atomic), risk: Dangerous, redact: nothing,
     }

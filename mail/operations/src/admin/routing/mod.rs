@@ -11,7 +11,9 @@ use mail_api::execute;
 
 execute! { admin: Admin;
     RouteList => list::table(admin).await,
-    RouteAdd { rules, replace } => settings::change_by(admin, move |old| edit::add(old, &rules, replace)).await,
-    RouteRemove { rules } => settings::change_by(admin, move |old| edit::remove(old, &rules)).await,
+    RouteAdd { rules, replace, confirmed } => {
+        settings::change_by(admin, confirmed, move |old| edit::add(old, &rules, replace)).await
+    },
+    RouteRemove { rules } => settings::change_by(admin, false, move |old| edit::remove(old, &rules)).await,
     RouteExplain { address, from } => explain::explain(admin.refreshed().await, &address, from.as_deref()).await,
 }

@@ -34,7 +34,7 @@ fn needed(name: &str, item: &str) -> Option<(Feature, String)> {
         }
         // Earlier releases cannot read its third line.
         "relay-login" | "route-login" if item.ends_with(&OauthClient::masked_login()) => {
-            Some((Feature::EndingAccess, format!("using OAuth in {name}")))
+            Some((Feature::RelayOauth, format!("using OAuth in {name}")))
         }
         _ if SINCE_FORMAT_19.contains(&name) => Some((Feature::SickNodes, format!("setting {name}"))),
         _ if SINCE_FORMAT_20.contains(&name) => Some((Feature::RelayRules, format!("setting {name}"))),

@@ -6,6 +6,7 @@
 mod formats;
 mod name_notes;
 pub(super) mod plan;
+mod queued_mail;
 pub(super) mod route_notes;
 mod unit_notes;
 
@@ -89,29 +90,34 @@ pub(super) async fn change(admin: &Admin, edit: SettingsEdit) -> Result<Settings
     if edit.values.get("from-check").is_some_and(|value| *value == ["sender"]) {
         admin.needs_format(Feature::OnBehalf, "setting from-check to sender").await?;
     }
-    store(admin, move |_| Ok(edit.clone())).await
+    store(admin, edit.confirmed, move |_| Ok(edit.clone())).await
 }
 
 /// As [`change`], for an edit that depends on the stored values. It is made anew for each attempt.
 pub(super) async fn change_by(
     admin: &Admin,
+    may_end_mail: bool,
     edit: impl Fn(&SettingTexts) -> Result<SettingsEdit, AdminError> + Clone + Send + 'static,
 ) -> Result<SettingsOutcome, AdminError> {
     admin.needs_format(Feature::SettingSwaps, "changing settings").await?;
-    store(admin, edit).await
+    store(admin, may_end_mail, edit).await
 }
 
 async fn store(
     admin: &Admin,
+    may_end_mail: bool,
     edit: impl Fn(&SettingTexts) -> Result<SettingsEdit, AdminError> + Clone + Send + 'static,
 ) -> Result<SettingsOutcome, AdminError> {
     for _ in 0..CHANGE_ATTEMPTS_MAX {
-        let (outcome, swaps) = prepare(admin, edit.clone()).await?;
+        let (outcome, swaps, change) = prepare(admin, edit.clone()).await?;
         if let Some((feature, change)) = formats::latest_needed(&outcome.changes) {
             admin.needs_format(feature, &change).await?;
         }
         if swaps.is_empty() {
             return Ok(outcome);
+        }
+        if !may_end_mail {
+            queued_mail::check(admin, change).await?;
         }
         let reply = admin.try_to_change_directory(DirectoryCommand::SwapSettings { swaps }).await?;
         // For the next attempt, or so that the change is in force here when the command returns.
@@ -129,7 +135,7 @@ async fn store(
 async fn prepare(
     admin: &Admin,
     edit: impl Fn(&SettingTexts) -> Result<SettingsEdit, AdminError> + Send + 'static,
-) -> Result<(SettingsOutcome, Vec<Swap>), AdminError> {
+) -> Result<(SettingsOutcome, Vec<Swap>, queued_mail::Change), AdminError> {
     let nodes = Nodes::read(admin).await?;
     let now = admin.services.clock.now();
     let (time, node) = (rfc3339(now), admin.services.cluster.status().node_name);
@@ -144,11 +150,11 @@ async fn prepare(
         let overrides =
             nodes.overrides(|name| edit.values.contains_key(name) || changes.iter().any(|change| change.name == name));
         let mut warnings = name_notes::of_changes(rows, &changes)?;
-        let routing = Values::routing_of(&values);
-        warnings.extend(route_notes::of_changes(rows, &routing, &changes)?);
-        let old_routing = Values::routing_of(&old.values);
-        warnings.extend(route_notes::of_providers(&old_routing, &routing));
-        warnings.extend(route_notes::of_lost_logins(&old_routing, &routing));
+        let change = queued_mail::Change { old: Values::of_stored(&old.values), new: Values::of_stored(&values) };
+        let (old_routing, routing) = (&change.old.routing, &change.new.routing);
+        warnings.extend(route_notes::of_changes(rows, routing, &changes)?);
+        warnings.extend(route_notes::of_providers(old_routing, routing));
+        warnings.extend(route_notes::of_lost_logins(old_routing, routing));
         warnings.extend(unit_notes::of_changes(&changes));
         let warnings = fitting(warnings);
         let (mut revision, mut swaps) = (old.revision, Vec::new());
@@ -159,7 +165,7 @@ async fn prepare(
                 old.swaps(rows, values, SettingsRevision { revision, time, node, actor, changes: changes.clone() })?;
             swaps.extend(restart);
         }
-        Ok(Ok((SettingsOutcome { revision, changes, overrides, warnings }, swaps)))
+        Ok(Ok((SettingsOutcome { revision, changes, overrides, warnings }, swaps, change)))
     });
     prepared.await?
 }

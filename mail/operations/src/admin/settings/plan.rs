@@ -50,7 +50,8 @@ pub(super) fn edited(stored: &Stored, edit: &SettingsEdit) -> Result<SettingText
         }
         if let Some(login) = displaced_login(old, &new).filter(|_| !edit.replace) {
             let error = AdminError::refused("route-login is one list, and a relay in use would lose its login");
-            return Err(error.remedy(format!("keep it by also naming '{login}', or confirm with --yes")));
+            let remedy = format!("keep it by also naming '{login}', or confirm with --yes");
+            return Err(error.code(ErrorCode::MovesRelayLogin).remedy(remedy));
         }
     }
     Ok(new)

@@ -51,7 +51,7 @@ pub(super) async fn choose(admin: &Admin, choice: DnsListChoice) -> Result<DnsLi
         let values = suggested::chosen(old, &choice).map_err(|error| AdminError::refused(error.to_string()))?;
         Ok(SettingsEdit { values, ..SettingsEdit::default() })
     };
-    settings::change_by(admin, edit).await?;
+    settings::change_by(admin, false, edit).await?;
     show(admin).await
 }
 

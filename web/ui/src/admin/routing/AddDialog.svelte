@@ -1,7 +1,8 @@
 <!-- Adds a rule of a chosen kind. -->
 <script lang="ts">
   import { showWarnings, VERBATIM } from "../forms";
-  import { api, Checkbox, common, FormDialog, SelectField, TextField } from "../kit";
+  import { api, type ApiError, Checkbox, common, FormDialog, Notice, SelectField, TextField } from "../kit";
+  import { t as settingsText } from "../settings/text";
   import { KINDS, written, type Kind } from "./rules";
   import { kindHint, kindName, t } from "./text";
 
@@ -14,13 +15,24 @@
   const takesAll = $derived(prefix === "from:" || prefix === "tls:" || field === "archiveAddress");
   const options = (Object.keys(KINDS) as Kind[]).map((name): [string, string] => [name, kindName(name)]);
 
+  const rule = $derived(written(kind, pattern, target));
+  let refusal = $state<{ rule: string; reason: string; confirmed: boolean }>();
+  const risk = $derived(refusal?.rule === rule ? refusal : undefined);
+
   async function save() {
-    const body = { rules: [written(kind, pattern, target)], replace };
-    showWarnings(await api.post("/routes", { body }));
+    const body = { rules: [rule], replace, confirmed: risk?.confirmed ?? false };
+    try {
+      showWarnings(await api.post("/routes", { body }));
+      close();
+    } catch (error) {
+      const { code, message, remedy } = error as ApiError;
+      if (code !== "ends-queued-mail") throw error;
+      refusal = { rule: body.rules[0], reason: message.replace(`; ${remedy}`, ""), confirmed: false };
+    }
   }
 </script>
 
-<FormDialog title={t("add")} submit={common("add")} {save} {close}>
+<FormDialog title={t("add")} submit={common("add")} disabled={risk?.confirmed === false} {save} {close} stays>
   <SelectField label={t("kind")} bind:value={kind} {options} />
   <p class="muted small">{kindHint(kind)}</p>
   <TextField
@@ -34,4 +46,8 @@
     <TextField label={t(field)} hint={t(`${field}Hint`)} bind:value={target} required {...VERBATIM} />
   {/if}
   <Checkbox label={t("replace")} bind:checked={replace} />
+  {#if risk}
+    <Notice tone="bad">{risk.reason}</Notice>
+    <Checkbox label={settingsText("confirm")} bind:checked={risk.confirmed} />
+  {/if}
 </FormDialog>

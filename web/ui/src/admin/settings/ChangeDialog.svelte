@@ -5,7 +5,13 @@
   import { overrideText } from "./display";
   import { t } from "./text";
 
-  const CONFIRMABLE = ["shortens-retention", "unsets-all-settings", "moves-relay-login", "ends-archive"];
+  const CONFIRMABLE = [
+    "shortens-retention",
+    "unsets-all-settings",
+    "moves-relay-login",
+    "ends-archive",
+    "ends-queued-mail",
+  ];
 
   interface Props {
     title: string;

@@ -1,0 +1,70 @@
+//! Settings also apply to mail that is queued already. So a route that discards or refuses, or a shorter
+//! `queue-expiry`, can end messages that were accepted under the old ones, which nobody can undo.
+
+use crate::admin::Admin;
+use crate::admin::errors::blocking;
+use crate::admin::queue::shards;
+use crate::limits::admin::ADMIN_PAGE_ITEMS_MAX;
+use mail::directory::routing::{Hop, Routing, Rule};
+use mail::settings::Values;
+use mail_api::admin::{AdminError, ErrorCode};
+use model::queue::row::{QueueRecipient, QueueRow};
+use model::queue::view;
+use model::{Read, ReadError, UnixMillis};
+
+/// The settings before and after a change.
+pub(super) struct Change {
+    pub old: Values,
+    pub new: Values,
+}
+
+/// Refuses a change that would end queued mail. Others are made without reading the queue.
+pub(super) async fn check(admin: &Admin, change: Change) -> Result<(), AdminError> {
+    if !change.may_end_mail() {
+        return Ok(());
+    }
+
+    let (views, now) = (shards(admin).await?, admin.services.clock.now());
+    let count = move || views.iter().map(|(_, rows)| change.count_ended(rows, now)).sum::<Result<usize, _>>();
+    match blocking(count).await? {
+        0 => Ok(()),
+        ended => Err(AdminError::refused(format!("queued messages that would be discarded or bounced: {ended}"))
+            .code(ErrorCode::EndsQueuedMail)
+            .remedy("see mailnode queue list, and confirm with --yes")),
+    }
+}
+
+impl Change {
+    fn may_end_mail(&self) -> bool {
+        let is_new = |rule: &&Rule| !self.old.routing.rules().contains(rule);
+        self.new.retry.lifetime_ms < self.old.retry.lifetime_ms
+            || self.new.routing.rules().iter().filter(is_new).filter_map(Rule::hop).any(is_final)
+    }
+
+    fn count_ended(&self, rows: &dyn Read, now: UnixMillis) -> Result<usize, ReadError> {
+        let (mut after, mut count) = (None, 0);
+        loop {
+            let page = view::list(rows, after, ADMIN_PAGE_ITEMS_MAX)?;
+            let Some((last, _)) = page.last() else { return Ok(count) };
+            after = Some(*last);
+            count += page.iter().filter(|(_, row)| self.expires(row, now) || self.loses_recipient(row)).count();
+        }
+    }
+
+    /// Scheduled mail has a lifetime of its own.
+    fn expires(&self, row: &QueueRow, now: UnixMillis) -> bool {
+        let (age, lifetimes) =
+            (now.saturating_sub(row.accepted_at), self.new.retry.lifetime_ms..self.old.retry.lifetime_ms);
+        !row.was_held() && lifetimes.contains(&age)
+    }
+
+    fn loses_recipient(&self, row: &QueueRow) -> bool {
+        let ends = |routing: &Routing, to: &QueueRecipient| is_final(&routing.next_hop(None, &to.address));
+        let mut remote = row.recipients.iter().filter(|to| to.progress.is_pending() && to.progress.account().is_none());
+        remote.any(|to| ends(&self.new.routing, to) && !ends(&self.old.routing, to))
+    }
+}
+
+fn is_final(hop: &Hop) -> bool {
+    matches!(hop, Hop::Discard | Hop::Reject)
+}
