@@ -121,7 +121,7 @@ fn content_is_neither_refused_nor_held_and_released_mail_is_no_spam() {
     site.assert_filed(BOB, "forged", "Junk", "yes, 102 of 2; dmarc-fail=2 dmarc-quarantine=100");
 
     site.send("11.0.0.9", SENDER, &[ANN, BOB], &message(SENDER, "held", ""));
-    site.run(&["queue", "release", "--all"]);
+    site.run(&["queue", "release", "--all", "--include-quarantined"]);
     let filed = site.filed(BOB, "held");
     assert!(filed.folder == "INBOX" && filed.has("spf-fail") && filed.has("released"), "{filed:?}");
 }

@@ -19,6 +19,11 @@ test("an address that has had mail still receives it after the wizard", async (t
   }
   await deliver(old);
 
+  // The relay's port is closed.
+  await page.getByLabel("Recipient").fill("eve@example.net");
+  await press("Send");
+  await sees("451 4.4.1");
+
   await visit(world.run("setup", "--link").stdout.trim().split("#/")[1]);
   await sees(`This replaces the password of ${old}`);
   await page.getByLabel("Mail domain").fill("Firm.example");
