@@ -9,7 +9,7 @@ pub fn check(operations: &[Operation<'_>], total: i64) -> Verdict {
     let mut verdict = Verdict::default();
     for operation in operations {
         match (operation.invoke.f, operation.result()) {
-            ("resume", Some(_)) => verdict.count("resumed", 1),
+            ("resume", Some(_)) => verdict.count("acknowledged", 1),
             ("final-read", Some(left)) => {
                 verdict.count("final-reads", 1);
                 let source = operation.invoke.value.int().unwrap_or_default();
@@ -23,7 +23,7 @@ pub fn check(operations: &[Operation<'_>], total: i64) -> Verdict {
         }
     }
 
-    if !["resumed", "final-reads"].iter().all(|name| verdict.counts.contains_key(name)) {
+    if !["acknowledged", "final-reads"].iter().all(|name| verdict.counts.contains_key(name)) {
         verdict.undecided = Some("no COPY was resumed and read in the end".to_owned());
     }
     verdict

@@ -23,7 +23,6 @@ impl Remnants {
     pub async fn erase(&mut self, cluster: &Cluster, erasures: BTreeMap<GroupId, u64>) {
         // The logs of the last round: by now the other replicas have these entries.
         if !self.logs.is_empty() && self.purge_logs(cluster).await {
-            self.logs.clear();
             self.due.get_or_insert_default();
         }
         self.notice(cluster, erasures);
@@ -52,10 +51,19 @@ impl Remnants {
         }
     }
 
-    /// It waits while a node is away, which would need a snapshot of every shard. Returns whether all are purged.
+    /// Returns whether all are purged. A log does so only when its files are synced, so that shows in a later round.
     async fn purge_logs(&mut self, cluster: &Cluster) -> bool {
-        self.logs.retain(|group, _| cluster.groups().any(|here| here == *group));
-        let purges = self.logs.iter().map(|(group, index)| cluster.purge_log(*group, *index));
-        cluster.peers().iter().all(|peer| peer.connected) && !join_all(purges).await.contains(&false)
+        let stored = cluster.status().groups;
+        let first_index = |group: GroupId| {
+            let status = stored.iter().find(|status| status.group == group)?;
+            Some((status.last_log? + 1).saturating_sub(status.log_entries))
+        };
+        self.logs.retain(|group, index| first_index(*group).is_some_and(|first| first <= *index));
+
+        // A node that is away would need a snapshot of every shard.
+        if cluster.peers().iter().all(|peer| peer.connected) {
+            join_all(self.logs.iter().map(|(group, index)| cluster.purge_log(*group, *index))).await;
+        }
+        self.logs.is_empty()
     }
 }
