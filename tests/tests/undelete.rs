@@ -224,6 +224,10 @@ fn a_purge_also_erases_what_the_queue_has_had() {
         assert_eq!(smtp.deliver("bob@example.net", &[ANN], message(WORD).trim_ascii_end()).unwrap().code, 250);
     }
     wait_until("the queue is empty", PATIENCE, || !node.cli(&["queue", "list"]).stdout.contains(&b'@'));
+    wait_until("the job knows the state before the purge", PATIENCE, || {
+        let jobs = String::from_utf8(node.cli(&["status", "--jobs"]).stdout).unwrap();
+        jobs.lines().any(|job| job.starts_with("retention ") && job.contains('Z'))
+    });
 
     delete(&mut session(&node, ANN, PASSWORD), "INBOX", "1:*");
     undelete(&node, &[ANN, "--purge", "--yes"]);
