@@ -120,7 +120,7 @@ fn queued_mail(cluster: &Cluster) {
     wait_for_mail(cluster, &routed, "bob@routed.test");
     send(&mut connect(cluster, 2, "smtp"), "bob@sender.test", "routed@example.org", 1);
     cluster.wait_until("the route's login is used", PATIENCE, || routed.counts().logins.contains(&LOGIN.to_owned()));
-    change(cluster, "set queue-expiry 1s");
+    change(cluster, "set queue-expiry 1s --yes");
     wait_for_mail(cluster, &relay, "bob@sender.test");
     change(cluster, "unset queue-expiry");
     assert!(relay.counts().logins.is_empty());

@@ -83,7 +83,7 @@ async fn a_field_that_shows_an_address_but_has_none_is_refused() {
     let node = Node::start(Plan::relay("127.0.0.1:9".parse().unwrap())).await;
     let mut client = of_ann(&node).await;
     for from in ["(ben@example.org)", "\"ben@example.org\":;"] {
-        submit(&mut client, &format!("From: {from}"), &format!("550 5.7.1 You cannot send as {from}")).await;
+        submit(&mut client, &format!("From: {from}"), "550 5.7.1 From needs an address").await;
     }
     node.stop().await;
 }
