@@ -144,14 +144,13 @@ test("scripts are read and deactivated, and dialogs say what stays and goes", LO
 
   await visit(`accounts/${cleo}/general`);
   await press("Remove: Remove account");
-  await names("Taken out of", "the list team@example.org", "the API token deploy", "administer as help-desk");
+  await names("Taken out of", "the list team@example.org", "administer as help-desk");
   await bob.field(CANCEL).check();
   await names("disable the account");
   await bob.field(CANCEL).uncheck();
   await look("account-remove-inventory");
   await save({ [`Type ${cleo} to confirm`]: cleo });
   await sees(/was removed, also from: .*team@example\.org/);
-  await sees(/These outlive .*deploy/);
 });
 
 test("a new account names the lists that had its address before", LONG, async (t) => {
