@@ -54,9 +54,15 @@ fn begun(report: &Value, kind: &str) -> Value {
 
 /// Runs a command after its dry run, which must change nothing and say the same.
 fn as_foreseen(shell: &Shell, line: &str) -> Value {
-    let accounts = shell.json("live", "account list");
+    // An earlier login is recorded in the background.
+    let accounts = || {
+        let mut all = shell.json("live", "account list");
+        all.as_array_mut().unwrap().iter_mut().for_each(|account| account["last_login"] = Value::Null);
+        all
+    };
+    let before = accounts();
     let dry = shell.json("live", &format!("{line} --dry-run"));
-    assert_eq!(shell.json("live", "account list"), accounts);
+    assert_eq!(accounts(), before);
 
     let real = shell.json("live", line);
     assert_eq!(dry["effects"], real["effects"]);
