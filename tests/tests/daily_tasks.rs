@@ -312,9 +312,9 @@ fn queued_mail_does_not_end_unannounced() {
 
     office.run("route add down.example=127.0.0.1:9");
     assert_eq!(office.submit("bob@", "bob@", "eve@down.example"), 250);
+    let accepted = std::time::Instant::now();
     office.run("settings set queue-expiry 1d");
-    // The message must be older than the new lifetime.
-    std::thread::sleep(std::time::Duration::from_secs(1));
+    wait_until("the message is a second old", PATIENCE, || accepted.elapsed().as_secs() >= 1);
     assert!(office.exits(1, "settings set queue-expiry 1s").contains("would be discarded or bounced: 1"));
 }
 
