@@ -152,6 +152,8 @@ pub enum Feature {
     EndingAccess,
     /// A relay's login can be an OAuth client.
     RelayOauth,
+    /// An account remembers what imports have brought into it.
+    ImportHistory,
 }
 
 impl Feature {
@@ -192,7 +194,7 @@ impl Feature {
             ReapCursor | ArchivedRecipients | DomainRename | Brands => 20,
             Detours | FallbackCertificates | RelayRules => 20,
             InvitationSenders | Colleagues | Subscriptions | MailedAlarms => 20,
-            LastPlaces | EndingAccess | RelayOauth => 21,
+            LastPlaces | EndingAccess | RelayOauth | ImportHistory => 21,
         }
     }
 

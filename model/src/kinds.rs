@@ -77,6 +77,8 @@ kinds! {
     RETENTION_START = 61, State, Silent;
     /// The folder in which imports first saw each message, in chunks. It follows the mail, so it is content.
     FIRST_FOLDERS = 62, Content("records of imports", ImportLeases), Silent;
+    /// What imports have brought, also if it is gone, in numbered chunks. Without it, a rerun only copies too much.
+    IMPORT_HISTORY = 63, State, Silent;
     CALENDAR = 70, Content("calendars", Dav), Silent;
     /// Any resource of a calendar. This and the next two are [`Kind::is_resource`].
     EVENT = 71, Content("events", Dav), Silent;

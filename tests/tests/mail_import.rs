@@ -194,6 +194,36 @@ fn a_rerun_brings_neither_deleted_nor_moved_mail_again() {
 }
 
 #[test]
+fn a_rerun_adds_only_the_flags_and_subscriptions_that_the_source_has_gained() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
+    write(&root, "dovecot-keywords", "0 Work\n1 Tax\n");
+    write(&root, "subscriptions", "News\n");
+    write(&root, "cur/1.host:2,Sa", "Subject: read\n\n");
+    fs::create_dir(root.join("new")).unwrap();
+    // The message above is then not in the last chunk of the history.
+    (0..2100).for_each(|it| write(&root, &format!(".News/cur/{it}.host:2,S"), format!("Subject: {it}\n\n")));
+
+    let mut imap = log_in(&node, "ann@example.org");
+    let mut after = |commands: &[&str], flags: &[&str]| {
+        commands.iter().for_each(|command| drop(imap.ok(command).unwrap()));
+        report(&node, &[&["import", "maildir", "ann@example.org", root.to_str().unwrap()][..], flags].concat());
+        let news = imap.ok("STATUS News (UNSEEN)").unwrap().text() + &imap.ok("LSUB \"\" News").unwrap().text();
+        let shown = seen(&mut imap, "INBOX") + &news;
+        Vec::from_iter(
+            ["Seen", "Work", "Flagged", "Tax", "LSUB (", "UNSEEN 0"].into_iter().filter(|it| shown.contains(it)),
+        )
+    };
+    assert_eq!(after(&[], &[]), ["Seen", "Work", "LSUB (", "UNSEEN 0"]);
+
+    fs::rename(root.join("cur/1.host:2,Sa"), root.join("cur/1.host:2,FSab")).unwrap();
+    let clear = ["SELECT News", "STORE 1,2100 FLAGS ()", "UNSUBSCRIBE News", "SELECT INBOX", "STORE 1 FLAGS ()"];
+    assert_eq!(after(&clear, &[]), ["Flagged", "Tax"]);
+    assert_eq!(after(&clear, &[]), [""; 0]);
+    assert_eq!(after(&[], &["--again"]).len(), 6);
+}
+
+#[test]
 #[ignore = "long: .ci/full processes"]
 fn snoozed_mail_arrives_in_a_folder_that_it_does_not_leave_by_itself() {
     let directory = tempfile::tempdir().unwrap();

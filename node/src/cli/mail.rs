@@ -6,8 +6,8 @@ use super::imap_accounts;
 use super::imap_server::Endpoint;
 use super::listing::{json, print};
 use crate::migration::{
-    Credentials, ExportFormat, History, ImapSource, ImportLock, Intake, MaildirSource, MboxDialect, MboxSource,
-    Placements, Report, Source, Stop, Tls, Wishes, open_for_import, survey,
+    Credentials, ExportFormat, ImapSource, ImportLock, Intake, MaildirSource, MboxDialect, MboxSource, Placements,
+    Report, Source, Stop, Tls, Wishes, open_for_import, survey,
 };
 use clap::{Args, Subcommand};
 use mail_api::admin::command;
@@ -192,7 +192,7 @@ pub struct ImportOptions {
     /// List folders with message counts and sizes without importing
     #[arg(long)]
     pub dry_run: bool,
-    /// Also copy mail that was deleted here, or moved at the source, since an earlier import
+    /// Also bring what was deleted or unflagged here, or moved at the source, since an earlier import
     #[arg(long)]
     pub again: bool,
     /// How the report is shown
@@ -284,8 +284,7 @@ fn copy(
     let mut node = open(data, &address)?;
     let placements = Placements::read(data, &address, source, wishes.below.as_deref());
     if lock.is_some() {
-        let history = History::read(data, &address, wishes.again).map_err(failure)?;
-        let mut intake = Intake::new(node, wishes).with_placements(placements).with_history(history);
+        let mut intake = Intake::new(node, wishes).with_placements(placements);
         if let Some(path) = mbox {
             intake = intake.following_growth(path);
         }

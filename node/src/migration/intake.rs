@@ -41,7 +41,7 @@ pub struct Wishes {
     pub keep_uids: bool,
     /// A folder that everything goes into.
     pub below: Option<String>,
-    /// Mail is copied although it was deleted here, or moved at the source, since an earlier run.
+    /// What an earlier run has brought comes again if it was deleted or cleared here, or moved at the source.
     pub again: bool,
 }
 
@@ -163,13 +163,6 @@ impl Intake {
         Intake { placements, ..self }
     }
 
-    /// Keeps out what earlier runs have brought, wherever it is now.
-    #[must_use]
-    pub fn with_history(mut self, history: History) -> Intake {
-        self.record.history = Some(history);
-        self
-    }
-
     /// With the special uses that the source's server gives to folders of these names.
     pub(super) fn with_uses(self, uses: &[(String, FolderUse)]) -> Intake {
         Intake { uses: uses.to_vec(), ..self }
@@ -183,14 +176,20 @@ impl Intake {
 
     /// Copies everything. The report is complete also when it ends early.
     pub fn run(mut self, source: &mut dyn Source) -> (Report, Result<(), Stop>) {
-        let done = self.copy_folders(source);
+        let done = History::read(&mut self.node, self.wishes.again).and_then(|history| {
+            self.record.history = history;
+            self.copy_folders(source)
+        });
         if matches!(done, Err(Stop::Source(_))) {
             // Keeps what has arrived. If that fails too, the first cause is the one to show.
             let _ = self.settle();
         }
         self.report.unconfirmed = self.unsettled.0;
         self.progress.finish();
-        let saved = self.record.history.as_mut().map_or(Ok(()), History::save);
+
+        let is_gone = matches!(&done, Err(Stop::Node(error)) if !error.is_refusal());
+        let history = self.record.history.as_mut().filter(|_| !is_gone);
+        let saved = history.map_or(Ok(()), |history| history.save(&mut self.node));
         (self.report, done.and(saved))
     }
 
@@ -307,10 +306,22 @@ impl Intake {
                     .ok_or_else(|| Stop::Source(format!("{} was removed during the import", target.name)))?
             }
         };
-        if folder.subscribed && !here.subscribed {
-            self.node.call(&TransferRequest::Subscribe { name: target.name.clone() })?;
+        if folder.subscribed {
+            self.subscribe(&here)?;
         }
         Ok(here)
+    }
+
+    /// Only once, since its user may have unsubscribed.
+    fn subscribe(&mut self, here: &FolderItem) -> Result<(), Stop> {
+        let history = self.record.history.as_mut();
+        if !here.subscribed && !history.as_ref().is_some_and(|history| history.has_subscribed(here.id)) {
+            self.node.call(&TransferRequest::Subscribe { name: here.name.clone() })?;
+        }
+        if let Some(history) = history {
+            history.add_subscribed(here.id);
+        }
+        Ok(())
     }
 
     /// Copies one message unless it is there.
@@ -388,7 +399,7 @@ impl Intake {
             }
             if let Some(history) = &mut self.record.history {
                 history.confirm_sent();
-                history.save_if_due()?;
+                history.save_if_due(&mut self.node)?;
             }
         }
         Ok(())

@@ -48,6 +48,5 @@ pub use namesakes::inherited;
 pub use owner::Owner;
 pub use placements::Placements;
 pub use progress::print_line;
-pub use record::History;
 pub use report::Report;
 pub use source::{Source, Stop};

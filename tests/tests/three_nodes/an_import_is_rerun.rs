@@ -9,7 +9,7 @@ const USER: &str = "ann@example.org";
 
 #[test]
 #[ignore = "long: .ci/full processes"]
-fn another_node_neither_copies_moved_mail_again_nor_leaves_a_truncated_copy() {
+fn another_node_neither_copies_moved_or_deleted_mail_again_nor_leaves_a_truncated_copy() {
     let mut cluster = Cluster::start_with(3, Shape { relays: false }, &[]);
     cluster.add_account(USER);
     let directory = tempfile::tempdir().unwrap();
@@ -36,4 +36,10 @@ fn another_node_neither_copies_moved_mail_again_nor_leaves_a_truncated_copy() {
     let is_accepted = || cluster.deliver(1, USER, "later").is_ok_and(|reply| reply.code == 250);
     cluster.wait_until("the message is accepted", PATIENCE, is_accepted);
     assert_eq!(import(&cluster, 1), [0, 1]);
+
+    let mut imap = cluster.imap(1, USER).unwrap();
+    for command in ["SELECT Done", "STORE 1 +FLAGS (\\Deleted)", "EXPUNGE"] {
+        imap.ok(command).unwrap();
+    }
+    assert_eq!(import(&cluster, 1), [0, 1], "only another node has copied these bytes");
 }

@@ -186,6 +186,18 @@ pub enum TransferRequest {
         /// The `last` of the previous reply.
         after: Option<Vec<u8>>,
     },
+    /// Reads a chunk of the account's history of imports. This and the next need [`TransferReply::LeasedWithHistory`].
+    History {
+        /// From 0.
+        number: u32,
+    },
+    /// Stores or replaces such a chunk.
+    KeepHistory {
+        /// From 0.
+        number: u32,
+        /// Only the command line interprets it.
+        chunk: Vec<u8>,
+    },
 }
 
 /// An address book of an export.
@@ -349,6 +361,10 @@ pub enum TransferReply {
     Events(Vec<EventItem>),
     /// The default one first.
     AddressBooks(Vec<AddressBookItem>),
+    /// In place of [`TransferReply::Leased`], once the format has histories of imports.
+    LeasedWithHistory,
+    /// `None` if no chunk has this number.
+    History(Option<Vec<u8>>),
 }
 
 /// Part of what one run of an import has recorded.

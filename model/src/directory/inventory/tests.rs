@@ -106,7 +106,7 @@ const KINDS: &[(Holding, &[Kind])] = &[
     (Holding::ShareGiven, &[Kind::ACL, Kind::URL_KEY, Kind::GUEST_METADATA, Kind::FIRST_SEEN]),
     (Holding::ShareGiven, &[Kind::DAV_SHARING, Kind::DAV_GUEST]),
     (Holding::ShareReceived, &[Kind::SHARED_BY, Kind::DAV_SHARED_BY]),
-    (Holding::State, &[Kind::ITIP, Kind::DAV_STATE, Kind::MASK_USE]),
+    (Holding::State, &[Kind::ITIP, Kind::DAV_STATE, Kind::MASK_USE, Kind::IMPORT_HISTORY]),
     (Holding::State, &[Kind::SNOOZE, Kind::SIEVE_MEMORY, Kind::SIEVE_FAILURE, Kind::METADATA, Kind::POP3_IDS]),
     (Holding::State, &[Kind::QUOTA_WARNING, Kind::JUNK_DIGEST, Kind::RETENTION, Kind::RETENTION_START]),
 ];

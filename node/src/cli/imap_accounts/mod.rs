@@ -8,7 +8,7 @@ use super::import::about;
 use super::listing::{json, print};
 use super::mail::ImapAccountsArguments;
 use crate::migration::{
-    History, ImapServer, ImapSource, ImportLock, Intake, Placements, Report, Stop, Surveyed, Wishes, open_for_import,
+    ImapServer, ImapSource, ImportLock, Intake, Placements, Report, Stop, Surveyed, Wishes, open_for_import,
     print_line, survey,
 };
 use indicatif::HumanBytes;
@@ -103,8 +103,7 @@ impl Batch<'_> {
             outcome.folders = Some(survey(&mut source, &mut node, &self.wishes, placements, &mut outcome.report)?);
             return Ok(());
         }
-        let history = History::read(self.data, &entry.address, self.wishes.again)?;
-        let intake = Intake::new(node, self.wishes.clone()).with_placements(placements).with_history(history);
+        let intake = Intake::new(node, self.wishes.clone()).with_placements(placements);
         let (report, done) = intake.named(&entry.address).run(&mut source);
         outcome.report = report;
         done

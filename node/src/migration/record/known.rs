@@ -3,7 +3,7 @@
 //! remains unclaimed is what [`super::reconcile`] examines.
 
 use super::super::labels;
-use super::super::source::{Digest, Item};
+use super::super::source::Digest;
 use super::digest::digest;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use node_server::admin::{FolderItem, Labels, MessageItem};
@@ -100,15 +100,6 @@ impl Known {
         (Labels { flags: wanted.flags, keywords }, dropped)
     }
 
-    /// The messages that must be read; the others are there.
-    pub fn select(&mut self, mut items: Vec<Item>) -> Vec<Item> {
-        // Dropped keywords are reported when a message is read.
-        items.retain(|item| {
-            !item.hash.is_some_and(|hash| self.admit(&item.labels).1.is_empty() && self.claim(&hash, &item.labels))
-        });
-        items
-    }
-
     /// Whether a message with these bytes is there. Each is found once: a folder may have several copies.
     pub fn claim(&mut self, hash: &[u8], labels: &Labels) -> bool {
         if !std::mem::replace(&mut self.is_sorted, true) {
@@ -182,22 +173,6 @@ mod tests {
             known.add(&item, Labels::default());
         }
         known
-    }
-
-    fn item(at: usize, hash: Option<u8>) -> Item {
-        let (labels, hash) = (Labels { flags: 1, ..Labels::default() }, hash.map(|byte| [byte; 12]));
-        Item { at, size: Some(10), date: Some(5), labels, hash, ..Item::default() }
-    }
-
-    #[test]
-    fn only_a_known_hash_spares_the_reading() {
-        let mut known = known(&[(1, 10, 5)]);
-        assert_eq!(known.select(vec![item(0, None)]).len(), 1);
-        let items = vec![item(0, Some(2)), item(1, Some(1)), item(2, Some(1))];
-        let unread: Vec<_> = known.select(items).iter().map(|item| item.at).collect();
-        assert_eq!(unread, [0, 2]);
-        let lacking: Vec<_> = known.lacking().collect();
-        assert_eq!(lacking, [(Labels { flags: 1, ..Labels::default() }, vec![1])]);
     }
 
     #[test]

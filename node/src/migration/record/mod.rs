@@ -11,7 +11,7 @@
 //! | which messages may be incomplete | [`tails`] | with the account |
 //! | source key and hash, by server and user | [`downloads`] | on this node, as a cache |
 //! | source key and hash, also of mail deleted since | [`brought`] | on this node, for `import postfix` |
-//! | folder and hash, also of mail deleted since | [`history`] | on this node, for the other imports |
+//! | folder, hash and labels, also of mail deleted since | [`history`] | with the account, for the other imports |
 //!
 //! Bytes that differ are always copied. Afterwards [`reconcile`] removes what proves to be a cut copy.
 //!
@@ -117,7 +117,7 @@ impl Record {
         // A server has usually lost its name to the new one by the last run, so only mbox stores are told apart.
         let store = self.mbox.as_ref().map(|store| store.path().display().to_string()).unwrap_or_default();
         let source = format!("{}\n{store}", below.unwrap_or_default());
-        history.open(source, &Vec::from_iter(targets.iter().map(key)), &expiring, &self.replicated);
+        history.open(&source, &Vec::from_iter(targets.iter().map(key)), &expiring, &self.replicated);
     }
 
     /// Begins the second pass over a folder that goes into `here`.
@@ -208,9 +208,13 @@ impl Record {
             known.claim(hash, &Labels::default());
         }
 
-        let mut unread = known.select(items);
+        // Dropped keywords are reported when a message is read.
+        let mut unread = items;
+        unread.retain(|item| {
+            let hash = item.hash.filter(|_| known.admit(&item.labels).1.is_empty());
+            !hash.is_some_and(|hash| claim(&mut known, self.history.as_mut(), hash, &item.labels))
+        });
         if let Some(history) = &mut self.history {
-            known.claimed().for_each(|hash| history.add_present(hash));
             // One with dropped keywords was not looked for yet.
             let kept_out = unread.extract_if(.., |item| {
                 item.hash.is_some_and(|hash| known.admit(&item.labels).1.is_empty() && history.keeps_out(item, hash))
@@ -226,7 +230,9 @@ impl Record {
     /// For a message that was read to its end. Each copy here answers for one message of the source.
     pub fn judge(&mut self, item: &Item, size: u64, hash: Digest) -> Verdict {
         self.add_at_source([hash]);
-        if let Some(is_owed) = self.history.as_mut().and_then(|history| history.takes_owed(hash)) {
+        if let Some(is_owed) =
+            self.history.as_mut().and_then(|history| history.takes_owed(hash, self.folder.known.admit(&item.labels).0))
+        {
             return if is_owed { Verdict::New } else { Verdict::Brought };
         }
 
@@ -246,21 +252,18 @@ impl Record {
             }
         }
 
-        let is_there = known.claim(&hash, &item.labels);
+        let is_there = claim(known, self.history.as_mut(), hash, &item.labels);
         if let Some(brought) = &mut self.brought {
             brought.add(*number, (id, hash), &item.labels, is_there);
         }
-        if let Some(history) = &mut self.history {
-            if is_there {
-                history.add_present(hash);
-            } else if history.keeps_out(item, hash) {
-                return Verdict::Brought;
-            } else {
-                history.add_sent(hash);
-            }
-        }
         if is_there {
             return Verdict::Present;
+        }
+        if let Some(history) = &mut self.history {
+            if history.keeps_out(item, hash) {
+                return Verdict::Brought;
+            }
+            history.add_sent(hash, known.admit(&item.labels).0);
         }
         if let Some(growth) = growth {
             growth.add_copied(size, item);
@@ -312,6 +315,10 @@ impl Record {
                 repair.node.call(&TransferRequest::AddFlags { folder: here.id, uids, labels: labels.clone() })?;
             }
         }
+        if let Some(history) = &mut self.history {
+            history.confirm_flags();
+            history.save_if_due(repair.node)?;
+        }
 
         if let Some(growth) = &growth {
             repair.replace_tails(here.id, growth, &mut self.replicated)?;
@@ -337,4 +344,18 @@ impl Record {
             at_source.extend(hashes);
         }
     }
+}
+
+/// As [`Known::claim`], but the copy gets no label that an earlier run has given to it.
+fn claim(known: &mut Known, history: Option<&mut History>, hash: Digest, labels: &Labels) -> bool {
+    let Some(history) = history else { return known.claim(&hash, labels) };
+
+    let gained = history.gained(hash, &known.admit(labels).0);
+    let moved = known.moved();
+    let is_there = known.claim(&hash, &gained);
+    if is_there {
+        // A copy in another folder gets none.
+        history.add_present(hash, if known.moved() == moved { gained } else { Labels::default() });
+    }
+    is_there
 }

@@ -17,7 +17,8 @@ use std::path::Path;
 pub struct TransferClient {
     from: BufReader<UnixStream>,
     to: BufWriter<UnixStream>,
-    is_leased: bool,
+    /// The reply to [`TransferRequest::Import`].
+    begun: TransferReply,
 }
 
 impl TransferClient {
@@ -32,7 +33,11 @@ impl TransferClient {
         stream.set_read_timeout(Some(CLI_CHANGE_PATIENCE))?;
         stream.set_write_timeout(Some(CLI_CHANGE_PATIENCE))?;
         let to = BufWriter::with_capacity(TRANSFER_PIECE_BYTES_MAX, stream.try_clone()?);
-        Ok(TransferClient { from: BufReader::with_capacity(TRANSFER_PIECE_BYTES_MAX, stream), to, is_leased: false })
+        Ok(TransferClient {
+            from: BufReader::with_capacity(TRANSFER_PIECE_BYTES_MAX, stream),
+            to,
+            begun: TransferReply::Done,
+        })
     }
 
     /// As [`Self::open`], and keeps imports on other nodes out until it is dropped.
@@ -45,13 +50,13 @@ impl TransferClient {
         match client.call(&TransferRequest::Import) {
             // A node of an earlier release closes the connection on a request that it cannot decode.
             Err(ClientError::Broken(error)) if closed.contains(&error.kind()) => TransferClient::open(data, address),
-            begun => begun.map(|reply| TransferClient { is_leased: reply == TransferReply::Leased, ..client }),
+            begun => begun.map(|begun| TransferClient { begun, ..client }),
         }
     }
 
     /// Whether the import has a lease, and with it a record of first folders.
     pub fn is_leased(&self) -> bool {
-        self.is_leased
+        self.begun != TransferReply::Done
     }
 
     /// The next chunk of that record.
@@ -61,6 +66,22 @@ impl TransferClient {
     pub fn first_folders(&mut self, after: Option<Vec<u8>>) -> Result<Option<FirstFoldersChunk>, ClientError> {
         match self.call(&TransferRequest::FirstFolders { after })? {
             TransferReply::FirstFolders(chunk) => Ok(chunk),
+            _ => Err(ClientError::unexpected()),
+        }
+    }
+
+    /// Whether the account keeps a history of imports.
+    pub fn has_history(&self) -> bool {
+        self.begun == TransferReply::LeasedWithHistory
+    }
+
+    /// A chunk of that history.
+    ///
+    /// # Errors
+    /// As [`Self::call`].
+    pub fn history(&mut self, number: u32) -> Result<Option<Vec<u8>>, ClientError> {
+        match self.call(&TransferRequest::History { number })? {
+            TransferReply::History(chunk) => Ok(chunk),
             _ => Err(ClientError::unexpected()),
         }
     }

@@ -16,6 +16,7 @@ pub(super) enum Of {
     Contacts { after: Option<Vec<u8>> },
     FirstFolders { after: Option<Vec<u8>> },
     Events { calendar: String, after: Option<String> },
+    History { number: u32 },
 }
 
 impl Query for Listing {
@@ -30,6 +31,7 @@ impl Query for Listing {
             Of::Contacts { after } => personal::contacts(from, account, None, after),
             Of::Events { calendar, after } => calendars::events(from, account, &calendar, after.as_deref()),
             Of::FirstFolders { after } => rows::first_folders(from, account, after.as_deref()),
+            Of::History { number } => rows::history(from, account, number),
         }
     }
 }

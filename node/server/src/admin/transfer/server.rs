@@ -12,12 +12,14 @@ use mail::directory::Directory;
 use mail::mailbox::first_folders::{FolderKey, Recorder};
 use mail::mailbox::{BodyStream, Filling, ImportLease, LeaseError, LeaseTerm, Mailboxes};
 use mail::outbox::Outbox;
+use mail::replication::format::supports;
 use mail::scripts::AccountScripts;
 use mail_api::admin::{Adopt, Command, FolderUse, Labels, TransferReply, TransferRequest, command};
 use mail_operations::admin::unreadable;
+use model::mailbox::journal::Kind;
 use model::mailbox::kept_uids::Adoption;
 use model::mailbox::{MailboxCommand, StoreMode};
-use model::{BodyHash, Flags, FolderId, Reply, Uid, UidSet};
+use model::{BodyHash, Feature, Flags, FolderId, Reply, Uid, UidSet};
 use protocols::imap::store::{FlagNames, StoreError};
 use std::io;
 use std::os::fd::AsFd;
@@ -157,8 +159,12 @@ impl Session {
 
     async fn begin_import(&mut self) -> Result<TransferReply, AdminError> {
         match self.take_lease().await {
-            Ok(()) if self.lease.is_some() => Ok(TransferReply::Leased),
-            Ok(()) => Ok(TransferReply::Done),
+            Ok(()) if self.lease.is_none() => Ok(TransferReply::Done),
+            Ok(()) => match supports(&self.mailboxes.proposer().cluster, Feature::ImportHistory).await {
+                Ok(true) => Ok(TransferReply::LeasedWithHistory),
+                Ok(false) => Ok(TransferReply::Leased),
+                Err(_) => Err(in_words(StoreError::Unavailable)),
+            },
             Err(LeaseError::Store(error)) => Err(in_words(error)),
             Err(LeaseError::Held) => Err(AdminError::refused(format!(
                 "an import into {} is running on another node; run this one when that has ended",
@@ -282,6 +288,8 @@ impl Session {
             TransferRequest::ForgetFirstFolders { ids } => {
                 self.recorder.as_ref().ok_or(StoreError::Cannot)?.forget(ids).await.map(|()| TransferReply::Done)
             }
+            TransferRequest::History { number } => self.list(Of::History { number }).await,
+            TransferRequest::KeepHistory { number, chunk } => self.keep_history(number, chunk).await,
             TransferRequest::Settle => {
                 let settled = match self.filling.take() {
                     Some(mut filling) => filling.settle().await,
@@ -305,6 +313,12 @@ impl Session {
             | TransferRequest::AddScript { .. }
             | TransferRequest::ActivateScript { .. } => Err(StoreError::Internal),
         }
+    }
+
+    async fn keep_history(&self, number: u32, chunk: Vec<u8>) -> Result<TransferReply, StoreError> {
+        let (term, id) = (self.lease.as_ref().ok_or(StoreError::Cannot)?.term(), number.to_be_bytes());
+        term.within(self.mailboxes.put_object(&self.owner, Kind::IMPORT_HISTORY, &id, chunk)).await?;
+        Ok(TransferReply::Done)
     }
 
     async fn list(&self, of: Of) -> Result<TransferReply, StoreError> {

@@ -1,0 +1,337 @@
+//! What earlier runs of `import maildir`, `mbox` and `imap` have brought into one account, whatever became of it.
+//!
+//! Monday's run brings two messages into INBOX. On Tuesday the user has deleted the first here, and the second is in
+//! Done at the source. The mailbox lacks both in the folders where the source has them, and neither must be copied.
+//!
+//! So each copy is recorded by its hash and its folder here, once the node has stored it:
+//!
+//! - A recorded copy that the account lacks was deleted.
+//! - Known bytes in a new folder were moved there if the source no longer has them in their former one, and else were
+//!   copied there. That shows only after the last folder, so such a message is postponed. If it proves to be a copy,
+//!   a second pass over its folder brings it.
+//!
+//! The labels that a copy has got are recorded too, and so are subscriptions. None is given twice, or a rerun would mark
+//! as read again what the user has marked as unread.
+
+mod facts;
+#[cfg(test)]
+mod tests;
+
+use super::super::source::{Digest, Item, Stop};
+use super::digest::short;
+use super::replicated::Replicated;
+use facts::{Fact, KeywordKey, Log, Place};
+use mail::mailbox::first_folders::FolderKey;
+use node_server::admin::{Labels, TransferClient};
+use node_server::limits::IMPORT_HASHES_SAVE_INTERVAL;
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+use std::time::Instant;
+
+/// See the module.
+#[derive(Default)]
+pub struct History {
+    log: Log,
+    saved_at: Option<Instant>,
+    /// Each source, and the folders here that it has filled.
+    filled: BTreeSet<(Digest, FolderKey)>,
+    /// The ids of folders.
+    subscribed: BTreeSet<u64>,
+    copies: BTreeMap<Place, Copies>,
+    keywords: BTreeSet<(Place, KeywordKey)>,
+    /// Whether this run keeps nothing out.
+    copies_again: bool,
+    /// The folders from which a message may have been moved at this run's source.
+    origins: BTreeSet<FolderKey>,
+    pass: Pass,
+    /// Sent to the node, and not yet known to be stored.
+    sent: Vec<(Occurrence, Labels)>,
+    postponed: Vec<Postponed>,
+}
+
+/// How often one folder has one message.
+#[derive(Default)]
+struct Copies {
+    /// By the log.
+    recorded: u32,
+    /// By the account, at the start of this run. These may have been moved here since they came to the folder.
+    present: u32,
+    /// By the source, as far as this run has read it.
+    at_source: u32,
+    /// The system flags that any of them has got: a run cannot tell them apart.
+    flags: u8,
+}
+
+/// One folder of the source.
+#[derive(Default)]
+struct Pass {
+    /// Its number at the source.
+    at: usize,
+    folder: FolderKey,
+    /// Whether it repeats the messages of all other folders.
+    is_all: bool,
+    counts: HashMap<Digest, u32>,
+    /// Of the messages that were kept out as deleted.
+    deleted: u64,
+    /// What messages that are here have gained at the source. They get it at the end of the pass.
+    gained: Vec<(Digest, Labels)>,
+    /// In a second pass, the messages that it must bring.
+    owed: Option<BTreeSet<Occurrence>>,
+}
+
+/// The first, second or a later copy of a message in a folder.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Occurrence {
+    hash: Digest,
+    folder: FolderKey,
+    /// From 1.
+    number: u32,
+}
+
+/// A message that may have been moved at the source.
+pub struct Postponed {
+    /// The number of its folder at the source.
+    pub at: usize,
+    /// Finds it in a new listing.
+    mark: Mark,
+    occurrence: Occurrence,
+}
+
+/// The id, size and date of an item. Only messages without an id may share it.
+pub type Mark = (Option<Digest>, u64, Option<i64>);
+
+/// See [`Mark`].
+pub fn mark(item: &Item) -> Mark {
+    (item.id, item.bytes, item.date)
+}
+
+impl History {
+    /// That of the account that `node` has opened; `None` before the cluster's format has it.
+    ///
+    /// # Errors
+    /// When the node is gone.
+    pub fn read(node: &mut TransferClient, copies_again: bool) -> Result<Option<History>, Stop> {
+        if !node.has_history() {
+            return Ok(None);
+        }
+        let mut history = History { copies_again, ..History::default() };
+        history.log = Log::read(node, |fact| history.apply(fact))?;
+        Ok(Some(history))
+    }
+
+    /// Begins a run in which the source of this name fills the folders `targets`. A message that has left one of the
+    /// `expiring` folders at the source counts as new, or it would expire here although its user has taken it out.
+    pub fn open(&mut self, source: &str, targets: &[FolderKey], expiring: &[FolderKey], account: &Replicated) {
+        let source = short(blake3::hash(source.as_bytes()));
+        for &target in targets {
+            if !self.filled.contains(&(source, target)) {
+                self.note(Fact::Filled(source, target));
+            }
+        }
+        let filled = self.filled.iter().filter(|(other, _)| *other == source).map(|(_, folder)| *folder);
+        self.origins = filled.filter(|folder| !expiring.contains(folder)).collect();
+
+        for (folder, hash) in account.copies() {
+            self.copies.entry((hash, folder)).or_default().present += 1;
+        }
+    }
+
+    /// Begins the folder with the number `at` of the source.
+    pub fn enter(&mut self, at: usize, folder: FolderKey, is_all: bool) {
+        self.pass = Pass { at, folder, is_all, ..Pass::default() };
+    }
+
+    /// The folder's messages are offered once more, and the node may have stored only some of them.
+    pub fn repeat(&mut self) {
+        let Pass { at, folder, is_all, .. } = self.pass;
+        self.sent.clear();
+        self.postponed.retain(|it| it.at != at);
+        self.enter(at, folder, is_all);
+    }
+
+    /// For a message that its folder here lacks: whether it was deleted, or is postponed. If not, nothing changes.
+    pub fn keeps_out(&mut self, item: &Item, hash: Digest) -> bool {
+        if self.copies_again {
+            return false;
+        }
+        let Pass { at, folder, is_all, .. } = self.pass;
+        let of_folder = self.of(hash).filter(|(key, _)| *key == folder || is_all && self.origins.contains(key));
+        let recorded: u32 = of_folder.map(|(_, copies)| copies.recorded).sum();
+
+        if recorded > self.pass.counts.get(&hash).copied().unwrap_or(0) {
+            self.meet(hash);
+            self.pass.deleted += 1;
+            return true;
+        }
+        if is_all || self.origin(hash).is_none() {
+            return false;
+        }
+        let occurrence = self.meet(hash);
+        self.postponed.push(Postponed { at, mark: mark(item), occurrence });
+        true
+    }
+
+    /// Those of the `labels` of a message that no run has given to it in the current folder.
+    pub fn gained(&self, hash: Digest, labels: &Labels) -> Labels {
+        if self.copies_again { labels.clone() } else { self.unrecorded((hash, self.pass.folder), labels) }
+    }
+
+    /// Notes a message that the account has, and what it has [`Self::gained`].
+    pub fn add_present(&mut self, hash: Digest, gained: Labels) {
+        let occurrence = self.meet(hash);
+        if self.pass.is_all {
+            return;
+        }
+
+        self.record_copy(occurrence, 0);
+        if gained != Labels::default() {
+            self.pass.gained.push((hash, gained));
+        }
+    }
+
+    /// Notes a message that is sent to the node.
+    pub fn add_sent(&mut self, hash: Digest, labels: Labels) {
+        let occurrence = self.meet(hash);
+        self.sent.push((occurrence, labels));
+    }
+
+    /// The node has stored what was sent.
+    pub fn confirm_sent(&mut self) {
+        for (occurrence, labels) in std::mem::take(&mut self.sent) {
+            self.record_copy(occurrence, labels.flags);
+            self.record_labels((occurrence.hash, occurrence.folder), &labels);
+        }
+    }
+
+    /// The node has the flags of the current folder.
+    pub fn confirm_flags(&mut self) {
+        for (hash, labels) in std::mem::take(&mut self.pass.gained) {
+            self.record_labels((hash, self.pass.folder), &labels);
+        }
+    }
+
+    /// Whether an earlier run has subscribed to the folder with this id, or has found that done.
+    pub fn has_subscribed(&self, folder: u64) -> bool {
+        !self.copies_again && self.subscribed.contains(&folder)
+    }
+
+    /// The folder with this id is subscribed to, as at the source.
+    pub fn add_subscribed(&mut self, folder: u64) {
+        if !self.subscribed.contains(&folder) {
+            self.note(Fact::Subscribed(folder));
+        }
+    }
+
+    /// How many messages of the current folder were deleted here.
+    pub fn deleted(&self) -> u64 {
+        self.pass.deleted
+    }
+
+    /// After the last folder: the postponed messages that were moved at the source, and those that were copied there.
+    pub fn decide(&mut self) -> (Vec<Postponed>, Vec<Postponed>) {
+        let mut postponed = std::mem::take(&mut self.postponed);
+        // A Takeout repeats a message in the file of each of its labels.
+        let mut seen = BTreeSet::new();
+        postponed.retain(|it| seen.insert(it.occurrence));
+
+        postponed.into_iter().partition(|Postponed { occurrence: Occurrence { hash, .. }, .. }| {
+            let origin = self.origin(*hash).and_then(|folder| self.copies.get_mut(&(*hash, folder)));
+            origin.map(|copies| copies.at_source += 1).is_some()
+        })
+    }
+
+    /// Begins the second pass over a folder, and returns the marks of the items that it must read.
+    pub fn enter_again(&mut self, owed: &[Postponed]) -> HashSet<Mark> {
+        self.pass = Pass { owed: Some(owed.iter().map(|it| it.occurrence).collect()), ..Pass::default() };
+        owed.iter().map(|it| it.mark).collect()
+    }
+
+    /// Whether the second pass brings this message, which then counts as sent. `None` in a first pass.
+    pub fn takes_owed(&mut self, hash: Digest, labels: Labels) -> Option<bool> {
+        let owed = self.pass.owed.as_mut()?;
+        let first = Occurrence { hash, folder: FolderKey::default(), number: 0 };
+        let found = owed.range(first..).next().filter(|it| it.hash == hash).copied();
+        self.sent.extend(found.map(|found| (found, labels)));
+        Some(found.is_some_and(|found| owed.remove(&found)))
+    }
+
+    /// Not after each folder, which would cost a commit. The next run finds an unsaved copy in the mailbox.
+    pub fn save_if_due(&mut self, node: &mut TransferClient) -> Result<(), Stop> {
+        let is_recent = self.saved_at.is_some_and(|time| time.elapsed() < IMPORT_HASHES_SAVE_INTERVAL);
+        if is_recent { Ok(()) } else { self.save(node) }
+    }
+
+    /// Stores what is new with the account.
+    pub fn save(&mut self, node: &mut TransferClient) -> Result<(), Stop> {
+        self.saved_at = Some(Instant::now());
+        self.log.save(node)
+    }
+
+    fn of(&self, hash: Digest) -> impl Iterator<Item = (FolderKey, &Copies)> {
+        let from = self.copies.range((hash, FolderKey::default())..);
+        from.take_while(move |((other, _), _)| *other == hash).map(|((_, folder), copies)| (*folder, copies))
+    }
+
+    /// A folder that had this message more often than this run has found it there.
+    fn origin(&self, hash: Digest) -> Option<FolderKey> {
+        let has_lost = |copies: &Copies| copies.recorded.max(copies.present) > copies.at_source;
+        self.of(hash).find(|(folder, copies)| self.origins.contains(folder) && has_lost(copies)).map(|it| it.0)
+    }
+
+    fn meet(&mut self, hash: Digest) -> Occurrence {
+        let count = self.pass.counts.entry(hash).or_default();
+        *count += 1;
+        let occurrence = Occurrence { hash, folder: self.pass.folder, number: *count };
+
+        // Mail that is only in All Mail and then gets a label has moved, although All Mail still has it.
+        if !self.pass.is_all {
+            let copies = self.copies.entry((hash, occurrence.folder)).or_default();
+            copies.at_source = copies.at_source.max(occurrence.number);
+        }
+        occurrence
+    }
+
+    fn record_copy(&mut self, Occurrence { hash, folder, number }: Occurrence, flags: u8) {
+        if self.copies.get(&(hash, folder)).is_none_or(|copies| number > copies.recorded) {
+            self.note(Fact::Copy((hash, folder), flags));
+        }
+    }
+
+    fn record_labels(&mut self, place: Place, labels: &Labels) {
+        let Labels { flags, keywords } = self.unrecorded(place, labels);
+        if flags != 0 {
+            self.note(Fact::Flags(place, flags));
+        }
+        for name in keywords {
+            self.note(Fact::Keyword(place, keyword_key(&name)));
+        }
+    }
+
+    fn unrecorded(&self, place: Place, labels: &Labels) -> Labels {
+        let recorded = self.copies.get(&place).map_or(0, |copies| copies.flags);
+        let keywords = labels.keywords.iter().filter(|name| !self.keywords.contains(&(place, keyword_key(name))));
+        Labels { flags: labels.flags & !recorded, keywords: keywords.cloned().collect() }
+    }
+
+    fn note(&mut self, fact: Fact) {
+        self.apply(fact);
+        self.log.push(fact);
+    }
+
+    fn apply(&mut self, fact: Fact) {
+        match fact {
+            Fact::Filled(source, folder) => _ = self.filled.insert((source, folder)),
+            Fact::Subscribed(folder) => _ = self.subscribed.insert(folder),
+            Fact::Copy(place, flags) => {
+                let copies = self.copies.entry(place).or_default();
+                copies.recorded += 1;
+                copies.flags |= flags;
+            }
+            Fact::Flags(place, flags) => self.copies.entry(place).or_default().flags |= flags,
+            Fact::Keyword(place, name) => _ = self.keywords.insert((place, name)),
+        }
+    }
+}
+
+fn keyword_key(name: &str) -> KeywordKey {
+    blake3::hash(name.to_ascii_lowercase().as_bytes()).as_bytes().first_chunk().copied().unwrap_or_default()
+}
