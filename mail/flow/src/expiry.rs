@@ -5,6 +5,7 @@ use crate::delivery::Delivery;
 use crate::digest::withheld_list;
 use crate::limits::expiry::{BATCHES_MAX, SEARCH_INTERVAL};
 use futures::FutureExt as _;
+use mail_core::directory::Directory;
 use mail_core::live::Live;
 use mail_core::metrics::Metrics;
 use mail_core::runner::{JobContext, Outcome};
@@ -65,7 +66,12 @@ pub(super) async fn round(job: &Expiry, shard: GroupId, searches: &mut Searches)
     }
     // Most searches find nothing, and need no quorum for that.
     let rows = job.context.cluster.read_stale(shard).map_err(|_| StoreError::Unavailable)?;
-    let accounts = on_blocking_thread(move || with_work(&rows, &moment).map_err(|error| unread(&rows, &error))).await?;
+    let directory = job.context.directory.clone();
+    let search = move || {
+        let found = with_archives(moment, &directory).and_then(|moment| with_work(&rows, &moment));
+        found.map_err(|error| unread(&rows, &error))
+    };
+    let accounts = on_blocking_thread(search).await?;
     if has_expired_junk || !accounts.is_empty() {
         // A stale copy of the directory may have a shorter retention.
         job.context.directory.catch_up().await.then_some(()).ok_or("the directory cannot be read")?;
@@ -98,6 +104,10 @@ fn moment(job: &Expiry) -> Option<Moment> {
     })
 }
 
+fn with_archives(moment: Moment, directory: &Directory) -> Result<Moment, ReadError> {
+    Ok(Moment { archives: directory.archive_accounts()?, ..moment })
+}
+
 fn with_work(from: &dyn Read, moment: &Moment) -> Result<Vec<AccountId>, ReadError> {
     let mut found = Vec::new();
     for (account, _) in lookup::accounts(from, None, usize::MAX)? {
@@ -115,10 +125,7 @@ fn with_work(from: &dyn Read, moment: &Moment) -> Result<Vec<AccountId>, ReadErr
 async fn record_rules(job: &Expiry, shard: GroupId, account: AccountId) -> Result<Vec<FolderView>, StoreError> {
     let Some(moment) = moment(job) else { return Ok(Vec::new()) };
     let directory = job.context.directory.clone();
-    let read = move |from: &dyn Read| {
-        let archives = directory.with_rows(|rows| directory.routing().archive_accounts(rows))?;
-        Schedule::read(from, account, &Moment { archives, ..moment })
-    };
+    let read = move |from: &dyn Read| Schedule::read(from, account, &with_archives(moment, &directory)?);
     let Schedule { records, due } = read_group(&job.context.cluster, shard, read).await?;
     for command in records {
         propose(job, shard, command).await?;

@@ -83,7 +83,9 @@ impl Schedule {
         let mut choices = retention::by_folder(from, account, Kind::RETENTION)?;
         let mut starts = retention::by_folder(from, account, Kind::RETENTION_START)?;
         let defaults = &moment.defaults;
-        if choices.is_empty() && starts.is_empty() && defaults.folders.is_empty() && moment.junk_horizon().is_none() {
+        let is_archive = moment.archives.contains(&account);
+        let has_rules = !choices.is_empty() || !starts.is_empty() || !defaults.folders.is_empty();
+        if !has_rules && !is_archive && moment.junk_horizon().is_none() {
             return Ok(Schedule::default());
         }
         let (recovery, mut begun, mut due) = (recovery_floor(from)?, Vec::new(), Vec::new());
@@ -92,8 +94,9 @@ impl Schedule {
             let choice = choices.remove(&folder.id);
             let Some(rule) = defaults.rule(&folder.row, choice.as_ref().and_then(retention::decode)) else { continue };
             // An archive must also keep what the filter has misjudged. As a choice, this is shown and can be changed.
-            if rule.source == Source::Junk && moment.archives.contains(&account) {
-                changed_choices.extend(retention::change(from, account, folder.id, Some(0))?);
+            if is_archive && folder.row.special_use == Some(SpecialUse::Junk) && rule.source != Source::Owner {
+                let keep = retention::change(from, account, folder.id, Some(0))?;
+                changed_choices.extend(keep.filter(|_| defaults.is_supported));
                 continue;
             }
             let chosen = choice.map(|row| row.changed);

@@ -114,9 +114,10 @@ fn an_archive_keeps_its_junk_unless_it_has_chosen_a_time() {
     let archives = std::collections::BTreeSet::from([sample.account]);
     let on_day = |day| Moment { archives: archives.clone(), ..on_day(day) };
 
+    search(sample, &Moment { junk_since: Some(on_day(1).now), ..on_day(1) });
+    assert_eq!(retention::choice(sample.rows(), sample.account, id(sample, "Junk")).unwrap(), Some(0));
     search(sample, &on_day(100));
     assert_eq!(uids(sample, "Junk"), [1]);
-    assert_eq!(retention::choice(sample.rows(), sample.account, id(sample, "Junk")).unwrap(), Some(0));
 
     choose(sample, "Junk", Some(5));
     search(sample, &on_day(100));

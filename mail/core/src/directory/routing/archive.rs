@@ -81,8 +81,7 @@ impl Routing {
         Ok(if targets.is_empty() { Err(NoTarget::Unknown) } else { Ok(targets) })
     }
 
-    /// The accounts that get copies of other people's mail.
-    pub fn archive_accounts(&self, rows: &dyn Read) -> Result<BTreeSet<AccountId>, ReadError> {
+    pub(super) fn archive_accounts(&self, rows: &dyn Read) -> Result<BTreeSet<AccountId>, ReadError> {
         let mut accounts = BTreeSet::new();
         for rule in self.rules() {
             if let Action::Archive(_, archive) = &rule.action

@@ -22,9 +22,10 @@ pub use table::Routing;
 
 use super::{Directory, normalise_domain, stored_names, unquoted};
 use crate::live::Live;
-use model::ReadError;
 use model::directory::domain_of;
 use model::directory::view::{self, Routes};
+use model::{AccountId, ReadError};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 pub use model::directory::postmaster::ROLES;
@@ -50,6 +51,14 @@ impl Directory {
     /// The routing table now.
     pub fn routing(&self) -> Arc<Routing> {
         self.routing.get()
+    }
+
+    /// The accounts that get copies of other people's mail.
+    ///
+    /// # Errors
+    /// When the rows cannot be read.
+    pub fn archive_accounts(&self) -> Result<BTreeSet<AccountId>, ReadError> {
+        self.with_rows(|rows| self.routing().archive_accounts(rows))
     }
 
     /// Whether a server behind this cluster has the address.
