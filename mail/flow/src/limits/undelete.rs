@@ -13,6 +13,8 @@ pub const SETTLE_TIME_MAX: Duration = Duration::from_secs(3);
 /// Between checks of each replica for expired mail, a low disk and erasures: two rows each. Also the time that freed
 /// space needs to be measured.
 pub const EXPIRY_INTERVAL: Duration = Duration::from_secs(3);
+/// After an early erasure, no database rewrites its files for so long: that takes space, and would cause the next.
+pub const REWRITE_PAUSE: Duration = Duration::from_secs(24 * 3600);
 /// Below this share of free bytes or inodes retained mail is erased early. New mail is refused below 5 %.
 pub const LOW_DISK_PERCENT: u64 = 7;
 /// Messages that one round on a low disk weighs: more than a node accepts meanwhile.

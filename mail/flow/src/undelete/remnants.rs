@@ -1,11 +1,14 @@
 //! After a purge the database's files still have the mail: its headers and previews in deleted rows, and small messages
 //! whole in log entries. Those are also in the log of another shard, if the message has passed its queue.
 
+use super::retention::EarlyErasure;
+use crate::limits::undelete::REWRITE_PAUSE;
 use cluster::Cluster;
 use cluster::runtime::blocking;
 use futures::future::join_all;
-use model::GroupId;
+use model::{GroupId, UnixMillis};
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 /// What is left to erase on this node.
 #[derive(Clone, Default)]
@@ -20,15 +23,14 @@ pub(super) struct Remnants {
 
 impl Remnants {
     /// The logs of the shards with `erasures` must be purged up to those.
-    pub async fn erase(&mut self, cluster: &Cluster, erasures: BTreeMap<GroupId, u64>) {
+    pub async fn erase(&mut self, cluster: &Cluster, erasures: BTreeMap<GroupId, u64>, now: UnixMillis) {
         // The logs of the last round: by now the other replicas have these entries.
         if !self.logs.is_empty() && self.purge_logs(cluster).await {
             self.due.get_or_insert_default();
         }
         self.notice(cluster, erasures);
 
-        // Rewriting takes space.
-        let Some(groups) = self.due.as_ref().filter(|_| super::shortage(cluster).is_none()) else { return };
+        let Some(groups) = self.due.as_ref().filter(|_| has_room_to_rewrite(cluster, now)) else { return };
         let (groups, store) = (Vec::from_iter(groups.iter().copied()), cluster.store().clone());
         match blocking(move || store.erase_deleted(&groups)).await {
             Ok(Ok(())) => self.due = None,
@@ -60,10 +62,23 @@ impl Remnants {
         };
         self.logs.retain(|group, index| first_index(*group).is_some_and(|first| first <= *index));
 
-        // A node that is away would need a snapshot of every shard.
+        // A node that is away or behind would need a snapshot of every shard.
         if cluster.peers().iter().all(|peer| peer.connected) {
-            join_all(self.logs.iter().map(|(group, index)| cluster.purge_log(*group, *index))).await;
+            let figures = cluster.figures();
+            let is_replicated = |group: GroupId, index: u64| {
+                let last = stored.iter().find(|status| status.group == group).and_then(|status| status.last_log);
+                let mut lags = figures.iter().filter(|it| it.group == group).flat_map(|it| &it.lags);
+                lags.all(|(_, lag)| Some(index + lag) <= last)
+            };
+            let due = self.logs.iter().filter(|(group, index)| is_replicated(**group, **index));
+            join_all(due.map(|(group, index)| cluster.purge_log(*group, *index))).await;
         }
         self.logs.is_empty()
     }
+}
+
+fn has_room_to_rewrite(cluster: &Cluster, now: UnixMillis) -> bool {
+    let early = cluster.read_stale(GroupId::DIRECTORY).ok().and_then(|rows| EarlyErasure::latest(&rows).ok()?);
+    let is_recent = early.is_some_and(|early| Duration::from_millis(now.abs_diff(early.at)) < REWRITE_PAUSE);
+    !is_recent && super::shortage(cluster).is_none()
 }

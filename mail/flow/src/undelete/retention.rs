@@ -70,7 +70,7 @@ impl Retention {
         let is_purged = purge_logs(cluster, shards).await;
         if is_purged && !shards.is_empty() {
             let erasures = shards.iter().filter_map(|shard| Some((shard.group, shard.erased_at?)));
-            remnants.erase(cluster, erasures.collect()).await;
+            remnants.erase(cluster, erasures.collect(), proposer.clock.now()).await;
         }
         *shards = read_shards(cluster).await;
         if shards.iter().all(|shard| shard.oldest.is_none()) || proposer.clock.trusted_now().is_none() {
