@@ -5,7 +5,7 @@ use super::accesses::Origin;
 use model::directory::access::{self, AccessId, AccessRow};
 use model::directory::links::{self, LinkKind};
 use model::directory::registry;
-use model::directory::row::AccountRow;
+use model::directory::row::{AccountRow, Credentials};
 use model::directory::view;
 use model::{AccountId, Read, ReadError, UnixMillis, hex};
 use protocols::sasl::Revocation;
@@ -138,10 +138,15 @@ pub(super) fn of_password(row: &AccountRow) -> String {
     if let Some(stamp) = credentials.external_stamp() {
         return format!("password-external-{}", digest(&[stamp]));
     }
-    if credentials.is_foreign() || credentials.argon2.contains(RENEWED_IN_HASH) {
+    if credentials.is_foreign() || is_renewed(credentials) {
         return IMPORTED.to_owned();
     }
     format!("password-{}", hex::encode(&credentials.scram.salt))
+}
+
+/// Whether a login has put our own hash of the same password in place of an imported one.
+pub fn is_renewed(credentials: &Credentials) -> bool {
+    credentials.argon2.contains(RENEWED_IN_HASH)
 }
 
 /// Short, and safe in a URL.

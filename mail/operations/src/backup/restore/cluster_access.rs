@@ -5,6 +5,7 @@ use super::point::RestorePoint;
 use crate::backup::error::{Result, unless_damaged};
 use crate::backup::format::Repository;
 use mail::auth::api_tokens::TokenRow;
+use mail::auth::passwords::credential::is_renewed;
 use model::directory::access::{self, AccessCommand, AccessKind};
 use model::directory::forward::{self, Forward};
 use model::directory::row::{AccountRow, Credentials, key};
@@ -94,7 +95,7 @@ fn of_account(
 
 /// A login replaces an imported hash, and a login source takes the password away, without any change by its owner.
 fn has_new_password(then: &Credentials, later: &Credentials) -> bool {
-    then != later && !then.is_foreign() && !later.is_external()
+    then != later && !then.is_external() && !later.is_external() && !(then.is_foreign() && is_renewed(later))
 }
 
 fn of_rights(then: &dyn Read, later: &dyn Read, account: AccountId) -> Result<Vec<Revocation>, ReadError> {
@@ -227,14 +228,18 @@ mod tests {
     }
 
     #[test]
-    fn a_rename_a_login_source_and_a_first_login_end_nothing() {
+    fn a_rename_a_login_source_and_a_first_login_end_nothing_but_a_new_password_does() {
         let (mut then, mut later) = (firm(), firm());
         let to = |target| DirectoryCommand::SetForward { account: BOB, forward: forward(&[target]) };
         let set =
             |address: &str, credentials| DirectoryCommand::SetCredentials { address: address.into(), credentials };
         change(&mut then, [to("ann@x.example"), set("bob@x.example", Credentials::foreign("{MD5}".into()))]);
         change(&mut later, [to("anna@x.example"), set("ann@x.example", Credentials::external("stamp"))]);
-
+        let renewed = Credentials { argon2: "$argon2id$aW1wb3J0ZWQ6".into(), ..password(1) };
+        change(&mut later, [set("bob@x.example", renewed)]);
         assert_eq!(revoke(&mut then, &later, 2).unwrap(), Vec::<String>::new());
+
+        change(&mut later, [set("bob@x.example", password(2))]);
+        assert!(revoke(&mut then, &later, 2).unwrap()[0].contains("its password"));
     }
 }
