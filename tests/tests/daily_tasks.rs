@@ -307,14 +307,19 @@ fn queued_mail_does_not_end_unannounced() {
     for command in ["route add example.net=discard", "settings set route eve@example.net=discard"] {
         assert!(office.exits(1, command).contains("would be discarded or bounced: 1"), "{command}");
     }
-    office.run("route add example.net=discard --yes");
+    office.run("route add example.net=discard eve@example.net=mx");
+    assert!(office.exits(1, "route remove eve@example.net").contains("would be discarded or bounced: 1"));
+    office.run("route remove eve@example.net --yes");
     assert!(office.run("account remove ann@").contains("cancel 1 scheduled message"));
 
+    office.run("settings set queue-retry-first 1");
     office.run("route add down.example=127.0.0.1:9");
     assert_eq!(office.submit("bob@", "bob@", "eve@down.example"), 250);
-    let accepted = std::time::Instant::now();
     office.run("settings set queue-expiry 1d");
-    wait_until("the message is a second old", PATIENCE, || accepted.elapsed().as_secs() >= 1);
+    wait_until("its retries have made the message a second old", PATIENCE, || {
+        let queue: Value = serde_json::from_str(&office.run("queue list --json --to down.example")).unwrap();
+        queue[0]["attempts"].as_u64() >= Some(3)
+    });
     assert!(office.exits(1, "settings set queue-expiry 1s").contains("would be discarded or bounced: 1"));
 }
 

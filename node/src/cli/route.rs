@@ -67,6 +67,9 @@ pub enum RouteCommand {
         /// A rule, or the part before its "=" for all rules that have it
         #[arg(required = true, value_name = "RULE")]
         rules: Vec<String>,
+        /// Confirm that a wider rule then discards or refuses mail that is queued already
+        #[arg(long, add = Destructive)]
+        yes: bool,
         /// Output format
         #[command(flatten)]
         listing: Listing,
@@ -98,7 +101,9 @@ pub fn run(client: &mut Client, command: RouteCommand) -> Result<Exit, Failure> 
             warn_of_loops(client, &rules);
             exit
         }
-        RouteCommand::Remove { rules, listing } => show_outcome(&client.call(command::RouteRemove { rules })?, listing),
+        RouteCommand::Remove { rules, yes, listing } => {
+            show_outcome(&client.call(command::RouteRemove { rules, confirmed: yes })?, listing)
+        }
         RouteCommand::Explain { address, from, listing } => {
             let explanation = client.call(command::RouteExplain { address, from })?;
             if listing.json {

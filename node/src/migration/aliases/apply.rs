@@ -200,7 +200,7 @@ impl Addresses {
                 client.call(command::AccountForward { address, forward: None })?;
             }
             State::Discard => {
-                client.call(command::RouteRemove { rules: vec![format!("{name}=discard")] })?;
+                client.call(command::RouteRemove { rules: vec![format!("{name}=discard")], confirmed: false })?;
                 self.routes.remove(name);
             }
             State::Routed => {}

@@ -17,6 +17,9 @@ inputs! {
     struct RuleToRemove {
         /// `MATCH=ACTION`, or `MATCH` for all its rules.
         rule: String,
+        /// Removes it also if a wider rule then discards or refuses mail that is queued already.
+        #[serde(default)]
+        confirmed: bool,
     }
     struct RouteQuestion {
         /// The recipient.
@@ -35,8 +38,8 @@ pub fn routes() -> Vec<Route> {
             let rules = not_empty("rules", rules)?;
             call.run(command::RouteAdd { rules, replace, confirmed }).await
         }),
-        delete("/routes", "removeRoute", "Remove a rule", async |call, RuleToRemove { rule }| {
-            call.run(command::RouteRemove { rules: vec![rule] }).await
+        delete("/routes", "removeRoute", "Remove a rule", async |call, RuleToRemove { rule, confirmed }| {
+            call.run(command::RouteRemove { rules: vec![rule], confirmed }).await
         }),
         get(
             "/routes/explanation",

@@ -19,7 +19,9 @@ commands! { Routing:
     }
 
     /// Each item is a rule, or the part before its `=`.
-    "route/remove" RouteRemove { rules: Vec<String> } -> "settings/changed" SettingsOutcome {
+    "route/remove" RouteRemove {
+        rules: Vec<String>, #[serde(default)] confirmed: bool,
+    } -> "settings/changed" SettingsOutcome {
         text: format!("route remove{}", masked(rules)),
         rights: admins(), effect: Changes(Directory, Atomic), risk: Dangerous, redact: nothing,
     }

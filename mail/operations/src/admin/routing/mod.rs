@@ -14,6 +14,8 @@ execute! { admin: Admin;
     RouteAdd { rules, replace, confirmed } => {
         settings::change_by(admin, confirmed, move |old| edit::add(old, &rules, replace)).await
     },
-    RouteRemove { rules } => settings::change_by(admin, false, move |old| edit::remove(old, &rules)).await,
+    RouteRemove { rules, confirmed } => {
+        settings::change_by(admin, confirmed, move |old| edit::remove(old, &rules)).await
+    },
     RouteExplain { address, from } => explain::explain(admin.refreshed().await, &address, from.as_deref()).await,
 }

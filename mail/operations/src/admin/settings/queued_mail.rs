@@ -36,9 +36,10 @@ pub(super) async fn check(admin: &Admin, change: Change) -> Result<(), AdminErro
 
 impl Change {
     fn may_end_mail(&self) -> bool {
-        let is_new = |rule: &&Rule| !self.old.routing.rules().contains(rule);
+        // Also an old rule, when an exception to it goes.
+        let rules = self.new.routing.rules();
         self.new.retry.lifetime_ms < self.old.retry.lifetime_ms
-            || self.new.routing.rules().iter().filter(is_new).filter_map(Rule::hop).any(is_final)
+            || rules != self.old.routing.rules() && rules.iter().filter_map(Rule::hop).any(is_final)
     }
 
     fn count_ended(&self, rows: &dyn Read, now: UnixMillis) -> Result<usize, ReadError> {

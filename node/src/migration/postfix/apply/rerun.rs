@@ -170,7 +170,7 @@ impl Node {
             "forward" => self.client.call(command::AccountForward { address: name, forward: None }).map(drop),
             "quota" => self.client.call(command::QuotaRemove { of: name }),
             "catch-all" => self.client.call(command::CatchAll { domain: name, target: None }).map(drop),
-            _ => self.client.call(command::RouteRemove { rules: vec![name] }).map(drop),
+            _ => self.client.call(command::RouteRemove { rules: vec![name], confirmed: false }).map(drop),
         }
     }
 
