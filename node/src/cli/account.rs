@@ -210,7 +210,8 @@ pub fn run(client: &mut Client, command: AccountCommand) -> Result<Exit, Failure
         AccountCommand::Password { address, password, keep_credentials } => {
             let password = given(&address, &password)?;
             let weakness = weakness(&address, password.as_deref());
-            with_password(client, command::AccountPassword { address, password, keep_credentials }, weakness)
+            let reset = command::AccountPassword { address, password, keep_credentials };
+            super::roles::naming_revoked_tokens(client, |client| with_password(client, reset, weakness))
         }
         AccountCommand::Role(arguments) => super::roles::set(client, arguments),
         AccountCommand::PasswordLink(arguments) => super::password_link::run(client, arguments),

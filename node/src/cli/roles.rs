@@ -77,6 +77,23 @@ pub struct AuditArguments {
     pub listing: Listing,
 }
 
+/// Runs a `change` that may revoke API tokens, and warns of each, since a program may be using it.
+pub fn naming_revoked_tokens(
+    client: &mut Client,
+    change: impl FnOnce(&mut Client) -> Result<Exit, Failure>,
+) -> Result<Exit, Failure> {
+    let before = client.call(command::ApiTokenList).unwrap_or_default();
+    let exit = change(client)?;
+
+    // The change is made, whether or not this can be read.
+    if let Ok(after) = client.call(command::ApiTokenList) {
+        for ApiTokenItem { name, .. } in before.iter().filter(|token| after.iter().all(|it| it.name != token.name)) {
+            super::address::warn(&format!("its API token {name} was revoked; replace it if it is in use"));
+        }
+    }
+    Ok(exit)
+}
+
 fn role_name() -> impl TypedValueParser<Value = RoleName> {
     PossibleValuesParser::new(["admin", "domain-admin", "help-desk", "read-only"])
         .try_map(|name| serde_json::from_value::<RoleName>(name.into()))

@@ -173,7 +173,8 @@ fn a_reset_ends_the_tokens_of_the_account_unless_they_are_kept() {
         .ok();
 
     for (flag, stays) in [(" --keep-credentials", true), ("", false)] {
-        run(&server.node, &format!("account password {ANN} --generate{flag}"));
+        let reset = server.node.cli(&Vec::from_iter(format!("account password {ANN} --generate{flag}").split(' ')));
+        assert_eq!(String::from_utf8_lossy(&reset.stderr).contains("API token left was revoked"), !stays);
         assert_eq!(run(&server.node, "api-token list").contains("left"), stays);
     }
 }
@@ -200,7 +201,8 @@ fn a_token_works_only_while_its_creator_can_use_its_role() {
         (format!("account role {ANN} admin"), 200),
         (format!("account remove {ANN} --yes"), 401),
     ] {
-        run(&server.node, &command);
+        let said = run(&server.node, &command);
+        assert_eq!(said.contains("stop the API token child"), command.contains("remove"), "{said}");
         let statuses = [&deploy, &child, &unaffected].map(|token| token.call("GET /accounts", "").status);
         assert_eq!(statuses, [status, status, 200], "{command}");
     }

@@ -145,6 +145,7 @@ test("scripts are read and deactivated, and dialogs say what stays and goes", LO
   await visit(`accounts/${cleo}/general`);
   await press("Remove: Remove account");
   await names("Taken out of", "the list team@example.org", "administer as help-desk");
+  await names("stop the API token deploy");
   await bob.field(CANCEL).check();
   await names("disable the account");
   await bob.field(CANCEL).uncheck();

@@ -5,7 +5,7 @@ use super::effects::Watch;
 use super::errors::{about, blocking, transient, unreadable};
 use super::paging::fitting;
 use super::routing::mentions;
-use super::{Admin, departures, inventory, leaver, leaver_calendars};
+use super::{Admin, api_tokens, departures, inventory, leaver, leaver_calendars};
 use crate::limits::admin::LEFT_COUNTED_MAX;
 use mail::accounts::Account;
 use mail::replication::format::active_format;
@@ -62,6 +62,7 @@ async fn remove(
         found.enabled = false;
     }
     steps.extend(leaver::scheduled_mail_step(admin, account).await);
+    steps.extend(api_tokens::removal_steps(admin, caller, account)?);
     let (address, shard) = (found.address, found.shard);
     let services = &admin.services;
     let format = active_format(&services.cluster, Feature::Undelete.since()).await;

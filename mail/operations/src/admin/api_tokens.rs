@@ -7,7 +7,7 @@ use mail::auth::API_TOKEN_PREFIX;
 use mail::auth::api_tokens::{TokenRow as Row, made_by};
 use mail::ids;
 use mail::time::rfc3339;
-use mail_api::admin::{AdminError, ApiTokenItem, Caller, Interface, Note, Role};
+use mail_api::admin::{AdminError, ApiTokenItem, Caller, Interface, LeaveStep, LeaveStepKind, Note, Role, RoleName};
 use mail_api::execute;
 use model::directory::registry;
 use model::directory::settings::Swap;
@@ -46,6 +46,16 @@ pub(super) fn stopped(admin: &Admin, account: AccountId) -> Result<Vec<Note>, Ad
         }
     }
     Ok(notes)
+}
+
+/// Names the tokens that end with the removal of an account, to those who may see tokens.
+pub(super) fn removal_steps(admin: &Admin, caller: &Caller, account: AccountId) -> Result<Vec<LeaveStep>, AdminError> {
+    if caller.role.name != RoleName::Admin {
+        return Ok(Vec::new());
+    }
+    let names = admin.with_rows(|rows| made_by(rows, account, admin.services.clock.now()))?;
+    let step = |name| LeaveStep { kind: LeaveStepKind::ApiToken, text: format!("stop the API token {name}") };
+    Ok(names.into_iter().map(step).collect())
 }
 
 /// The account behind a caller, also behind a token.
