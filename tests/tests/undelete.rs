@@ -229,10 +229,11 @@ fn a_purge_also_erases_what_the_queue_has_had() {
         jobs.lines().any(|job| job.starts_with("retention ") && job.contains('Z'))
     });
 
+    let grep = || Command::new("grep").args(["-rqsF", WORD]).arg(node.data().join("rows")).status().unwrap().code();
+    assert_eq!(grep(), Some(0));
     delete(&mut session(&node, ANN, PASSWORD), "INBOX", "1:*");
     undelete(&node, &[ANN, "--purge", "--yes"]);
-    let is_stored = || Command::new("grep").args(["-rqsF", WORD]).arg(node.data().join("rows")).status().unwrap();
-    wait_until("the database lacks the subject", PATIENCE, || !is_stored().success());
+    wait_until("the database lacks the subject", PATIENCE, || grep() == Some(1));
 }
 
 #[test]

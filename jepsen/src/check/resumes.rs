@@ -3,13 +3,18 @@
 use super::Verdict;
 use crate::history::Operation;
 
-/// Operations, each with the number of a source: `resume`; and `final-read`, giving how many different messages the
-/// source and its destination have. Each source had `total`.
+/// Operations, each with the number of a source: `resume`, giving how many copies it has found; and `final-read`, giving
+/// how many different messages the source and its destination have. Each source had `total`.
 pub fn check(operations: &[Operation<'_>], total: i64) -> Verdict {
     let mut verdict = Verdict::default();
     for operation in operations {
         match (operation.invoke.f, operation.result()) {
-            ("resume", Some(_)) => verdict.count("acknowledged", 1),
+            ("resume", Some(found)) => {
+                verdict.count("acknowledged", 1);
+                if found.int().is_some_and(|found| (1..total).contains(&found)) {
+                    verdict.count("half-done", 1);
+                }
+            }
             ("final-read", Some(left)) => {
                 verdict.count("final-reads", 1);
                 let source = operation.invoke.value.int().unwrap_or_default();

@@ -65,11 +65,14 @@ fn contents(session: &mut Mailbox, folder: &str) -> Outcome<BTreeSet<i64>> {
     session.numbers(folder).and_then(|numbers| Outcome::Ok(BTreeSet::from_iter(numbers)))
 }
 
+/// Returns how many copies it has found.
 fn resume(session: &mut Mailbox, number: i64) -> Outcome<Value> {
     let [from, to] = names(number);
+    let mut found = 0;
     // The source's UIDs count from 1.
     let rest = contents(session, &to).and_then(|seen| {
-        in_turn(session, &[format!("SELECT {from}"), format!("UID COPY {}:{} {to}", seen.len() + 1, MESSAGES + 1)])
+        found = seen.len() as i64;
+        in_turn(session, &[format!("SELECT {from}"), format!("UID COPY {}:{} {to}", found + 1, MESSAGES + 1)])
     });
 
     rest.and_then(|_| contents(session, &to)).and_then(|seen| {
@@ -78,6 +81,7 @@ fn resume(session: &mut Mailbox, number: i64) -> Outcome<Value> {
         }
         let delete = format!("UID STORE 1:{MESSAGES} +FLAGS.SILENT (\\Deleted)");
         in_turn(session, &[format!("SELECT {from}"), delete, "EXPUNGE".to_owned()])
+            .and_then(|_| Outcome::Ok(found.into()))
     })
 }
 

@@ -1,6 +1,6 @@
 //! Real content filters: Debian's rspamd, and `libmilter.c`. Clients get public addresses by the PROXY protocol.
 
-use super::jmap::{ask, curl, parse};
+use super::jmap::{anonymous, ask, curl, parse};
 use super::world::{PASSWORD, USER, World};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -254,8 +254,13 @@ fn mail_by_jmap_passes_libmilter_and_its_quarantine_outlasts_a_release_of_all() 
     }
 
     for selection in [&["--all"][..], &["--from", USER]] {
-        assert_eq!(world.cli(&[&["queue", "release"], selection].concat()), "0 of 0 messages\n");
+        let said = world.node.cli(&[&["queue", "release"], selection].concat());
+        assert_eq!(said.stdout, b"0 of 0 messages\n");
+        assert!(said.stderr.starts_with(b"skipped 1 quarantined message"));
     }
+    let token = world.cli(&["api-token", "create", "release", "--role", "admin"]);
+    let release = ["--oauth2-bearer", token.trim(), "--json", r#"{"action":"release","all":true}"#];
+    assert_eq!(parse(&anonymous(&world, "/api/v1/queue-changes").args(release).run().ok())["count"], 0);
     assert_eq!(parse(&world.cli(&["queue", "list", "--held", "--json"]))[0]["quarantined"], true);
     world.cli(&["queue", "release", "--all", "--include-quarantined"]);
     assert!(inbox(2).contains("\r\n\r\noriginal"));

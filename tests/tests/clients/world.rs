@@ -20,7 +20,7 @@ const CERTIFICATE: &str = "tls/self-signed.pem";
 /// A node with an account, and a home for clients.
 pub struct World {
     /// Dropped first: a running node must not lose its files.
-    node: Node,
+    pub node: Node,
     directory: tempfile::TempDir,
 }
 

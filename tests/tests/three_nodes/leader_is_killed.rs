@@ -25,8 +25,16 @@ fn found(cluster: &Cluster, node: usize, user: &str, folder: &str, subject: &str
 }
 
 /// The session is alive and sees the mailbox.
-fn alive(imap: &mut Imap) {
+/// How many of its `messages` a command may have stored. `NO` says none, and an unknown outcome ends the session.
+fn may_have_stored(imap: &mut Imap, tag: &str, messages: usize) -> Vec<usize> {
+    let mut is_closing = false;
+    let Ok(status) = imap.finish_with(tag, |response| is_closing |= response.starts_with(b"* BYE")) else {
+        assert!(is_closing);
+        return vec![0, messages];
+    };
+    assert!(status.starts_with("OK") || status.starts_with("NO [UNAVAILABLE]"), "{status}");
     imap.ok("NOOP").unwrap();
+    vec![if status.starts_with("OK") { messages } else { 0 }]
 }
 
 #[test]
@@ -43,7 +51,7 @@ fn in_the_middle_of_data_append_copy_and_delivery() {
         watcher.ok("SELECT INBOX").unwrap();
         step(&mut loaded.cluster, leader, other);
         loaded.progress(&format!("after kill {round}"), 20);
-        alive(&mut watcher);
+        watcher.ok("NOOP").unwrap();
         loaded.cluster.restart(leader);
         loaded.cluster.wait_whole();
     }
@@ -80,11 +88,9 @@ fn mid_append(cluster: &mut Cluster, leader: usize, other: usize) {
     imap.send(first).unwrap();
     cluster.kill(leader);
     imap.send(&[second, b"\r\n"].concat()).unwrap();
-    let status = imap.finish_with(&tag, drop).unwrap();
-    assert!(status.starts_with("OK") || status.starts_with("NO [UNAVAILABLE]"), "{status}");
-    alive(&mut imap);
+    let possible = may_have_stored(&mut imap, &tag, 1);
     let copies = found(cluster, other, "first@example.org", "INBOX", "mid append");
-    assert!(copies == 1 || copies == 0 && status.starts_with("NO"), "{copies} copies after {status}");
+    assert!(possible.contains(&copies), "{copies} copies, not {possible:?}");
 }
 
 fn mid_copy(cluster: &mut Cluster, leader: usize, other: usize) {
@@ -98,11 +104,9 @@ fn mid_copy(cluster: &mut Cluster, leader: usize, other: usize) {
     imap.ok("SELECT Many").unwrap();
     let tag = imap.start("COPY 1:* Copied").unwrap();
     cluster.kill(leader);
-    let status = imap.finish_with(&tag, drop).unwrap();
-    assert!(status.starts_with("OK") || status.starts_with("NO [UNAVAILABLE]"), "{status}");
-    alive(&mut imap);
+    let possible = may_have_stored(&mut imap, &tag, 50);
     let copied = cluster.count(other, "first@example.org", "Copied").unwrap();
-    assert!(copied == 50 || copied == 0 && status.starts_with("NO"), "{copied} of 50 after {status}");
+    assert!(possible.contains(&(copied as usize)), "{copied} copies, not {possible:?}");
     assert_eq!(cluster.count(other, "first@example.org", "Many").unwrap(), 50);
 }
 

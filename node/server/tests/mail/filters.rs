@@ -258,7 +258,7 @@ async fn an_envelope_without_recipients_is_discarded_and_one_that_cannot_be_made
         assert!(bring(&node, "Subject: x\r\n\r\nhello").await.starts_with(reply), "{reply}");
         until("the bounce has left", || sink.taken.lock().len() == bounces).await;
         node.world.drained().await;
-        assert_eq!(node.world.inbox(0).len(), stored);
+        assert_eq!((node.world.inbox(0).len(), sink.taken.lock().len()), (stored, bounces));
         assert!(sink.taken.lock().iter().all(|bounce| bounce.data.contains("Status: 5.1.1")));
         node.stop().await;
     }

@@ -161,8 +161,9 @@ impl User {
                 self.appended(&answer, &before, number);
                 return;
             }
+            // An unknown outcome ends the session instead.
+            self.world.book.lock().letters.refused(self.account, number);
             if answer.code("UNAVAILABLE").is_none() {
-                self.world.book.lock().letters.refused(self.account, number);
                 before.place.violation(&self.world, &format!("a letter was appended and the answer was {answer:?}"));
                 return;
             }
