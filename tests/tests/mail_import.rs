@@ -7,6 +7,7 @@ use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::Path;
 use std::process::Output;
+use tests::cluster::{PATIENCE, wait_until};
 use tests::node::Node;
 
 const PASSWORD: &str = "a password for tests";
@@ -208,8 +209,8 @@ fn a_rerun_adds_only_the_flags_and_subscriptions_that_the_source_has_gained() {
     let mut after = |commands: &[&str], flags: &[&str]| {
         commands.iter().for_each(|command| drop(imap.ok(command).unwrap()));
         report(&node, &[&["import", "maildir", "ann@example.org", root.to_str().unwrap()][..], flags].concat());
-        let news = imap.ok("STATUS News (UNSEEN)").unwrap().text() + &imap.ok("LSUB \"\" News").unwrap().text();
-        let shown = seen(&mut imap, "INBOX") + &news;
+        let mut shown = seen(&mut imap, "INBOX");
+        shown.extend(["STATUS News (UNSEEN)", "LSUB \"\" News"].map(|command| imap.ok(command).unwrap().text()));
         Vec::from_iter(
             ["Seen", "Work", "Flagged", "Tax", "LSUB (", "UNSEEN 0"].into_iter().filter(|it| shown.contains(it)),
         )
@@ -221,6 +222,28 @@ fn a_rerun_adds_only_the_flags_and_subscriptions_that_the_source_has_gained() {
     assert_eq!(after(&clear, &[]), ["Flagged", "Tax"]);
     assert_eq!(after(&clear, &[]), [""; 0]);
     assert_eq!(after(&[], &["--again"]).len(), 6);
+}
+
+#[test]
+fn what_a_killed_import_has_stored_is_remembered() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
+    (0..4000).for_each(|it| write(&root, &format!("cur/{it}.host:2,S"), format!("Subject: {it}\n\n")));
+    fs::create_dir(root.join("new")).unwrap();
+    let import = ["import", "maildir", "ann@example.org", root.to_str().unwrap()];
+    let mut imap = log_in(&node, "ann@example.org");
+
+    let mut killed = tests::node::command().args(import).arg("--data").arg(node.data()).spawn().unwrap();
+    wait_until("the first messages are here", PATIENCE, || imap.ok("SELECT INBOX").unwrap().exists() > Some(1));
+    killed.kill().unwrap();
+    killed.wait().unwrap();
+    for command in ["STORE 1 FLAGS ()", "STORE 2 +FLAGS (\\Deleted)", "EXPUNGE"] {
+        imap.ok(command).unwrap();
+    }
+
+    report(&node, &import);
+    let status = imap.ok("STATUS INBOX (MESSAGES UNSEEN)").unwrap().text();
+    assert!(status.contains("MESSAGES 3999 UNSEEN 1"), "{status}");
 }
 
 #[test]

@@ -345,7 +345,7 @@ pub const IMPORT_ESTIMATES_MIN: u64 = 3;
 pub const IMPORT_CONTROLS_MAX: usize = 8;
 /// The header of Exchange's notice for an item that it cannot return. It has five short fields.
 pub const IMPORT_STAND_IN_HEADER_BYTES_MAX: u64 = 4 * 1024;
-/// How often an import saves its history and the hashes of its downloads. A killed one repeats the later downloads.
+/// How often an IMAP import saves the hashes of its downloads, 24 bytes each. A killed one repeats the later downloads.
 pub const IMPORT_HASHES_SAVE_INTERVAL: Duration = Duration::from_secs(10);
 /// Facts in one object of an account's history of imports. Stored: a shorter chunk is the last.
 pub const IMPORT_FACTS_PER_CHUNK: usize = 2_000;

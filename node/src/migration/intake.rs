@@ -186,11 +186,7 @@ impl Intake {
         }
         self.report.unconfirmed = self.unsettled.0;
         self.progress.finish();
-
-        let is_gone = matches!(&done, Err(Stop::Node(error)) if !error.is_refusal());
-        let history = self.record.history.as_mut().filter(|_| !is_gone);
-        let saved = history.map_or(Ok(()), |history| history.save(&mut self.node));
-        (self.report, done.and(saved))
+        (self.report, done)
     }
 
     pub(super) fn copy_folders(&mut self, source: &mut dyn Source) -> Result<(), Stop> {
@@ -202,6 +198,9 @@ impl Intake {
         let targets = plan(source, &folders, &here, &self.wishes, &mut self.placements, &mut self.report);
         self.placements.save();
         self.record.aim(&targets, &here, self.wishes.below.as_deref().or(source.destination()));
+        if let Some(history) = &mut self.record.history {
+            history.save(&mut self.node)?;
+        }
         let mut order: Vec<usize> = (0..folders.len()).collect();
         // What other folders have is not copied again from the folder that has everything.
         order.sort_by_key(|at| folders.get(*at).is_some_and(|folder| folder.role == Some(Role::All)));
@@ -320,6 +319,7 @@ impl Intake {
         }
         if let Some(history) = history {
             history.add_subscribed(here.id);
+            history.save(&mut self.node)?;
         }
         Ok(())
     }
@@ -378,6 +378,9 @@ impl Intake {
                 self.report.leave_out(offer.place, "moved or copied here during this run; the next run brings a copy");
             }
             Verdict::New => {
+                if let Some(history) = &self.record.history {
+                    history.announce_sent(&mut self.node)?;
+                }
                 self.unsettled = (self.unsettled.0 + 1, self.unsettled.1 + size);
                 if self.unsettled.0 >= IMPORT_SETTLED_MESSAGES || self.unsettled.1 >= IMPORT_SETTLED_BYTES {
                     self.settle()?;
@@ -399,7 +402,6 @@ impl Intake {
             }
             if let Some(history) = &mut self.record.history {
                 history.confirm_sent();
-                history.save_if_due(&mut self.node)?;
             }
         }
         Ok(())

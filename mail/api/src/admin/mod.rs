@@ -115,7 +115,7 @@ pub use summary::{MailSummary, SummaryNode};
 pub use tenancy::Tenancy;
 pub use trace::{TraceItem, TraceReport};
 pub use transfer::{
-    AddressBookItem, Adopt, CalendarFile, EventItem, FirstFoldersChunk, FolderItem, FolderUse, Labels, MessageItem,
-    ResourceItem, ResourceOutcome, TransferReply, TransferRequest,
+    AddressBookItem, Adopt, CalendarFile, EventItem, FirstFoldersChunk, FolderItem, FolderUse, ImportFact, ImportPlace,
+    Labels, MessageItem, ResourceItem, ResourceOutcome, TransferReply, TransferRequest,
 };
 pub use verify::{DamagedMessage, LostItem, LostKind, LostPage, LostRemoval, Salvaged, SetAsideItem, VerifyItem};

@@ -186,18 +186,45 @@ pub enum TransferRequest {
         /// The `last` of the previous reply.
         after: Option<Vec<u8>>,
     },
-    /// Reads a chunk of the account's history of imports. This and the next need [`TransferReply::LeasedWithHistory`].
+    /// Reads a chunk of the account's history of imports. The last one is not full, and the next two requests need it
+    /// to have been read. All need [`TransferReply::LeasedWithHistory`].
     History {
         /// From 0.
         number: u32,
     },
-    /// Stores or replaces such a chunk.
-    KeepHistory {
-        /// From 0.
-        number: u32,
-        /// Only the command line interprets it.
-        chunk: Vec<u8>,
+    /// Adds to that history.
+    Remember {
+        /// At most one chunk.
+        facts: Vec<ImportFact>,
     },
+    /// Follows each complete message, and has no reply. Adds to the history once that message is stored.
+    RememberIfStored {
+        /// Perhaps none.
+        facts: Vec<ImportFact>,
+    },
+}
+
+/// The first bytes of a message's hash, and 8 that stand for a folder.
+pub type ImportPlace = ([u8; 12], [u8; 8]);
+
+/// Something that an import has done. Stored, so variants are only appended. To repeat one changes nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub enum ImportFact {
+    /// The source with this digest of its name has filled the folder.
+    Filled([u8; 12], [u8; 8]),
+    /// The folder with this id was subscribed to.
+    Subscribed(u64),
+    /// A message has come into a folder.
+    Copies {
+        /// Which, and where.
+        place: ImportPlace,
+        /// At least so often.
+        count: u32,
+        /// System flags that a copy has got.
+        flags: u8,
+    },
+    /// A copy has got the keyword with this digest.
+    Keyword(ImportPlace, [u8; 4]),
 }
 
 /// An address book of an export.
@@ -363,8 +390,8 @@ pub enum TransferReply {
     AddressBooks(Vec<AddressBookItem>),
     /// In place of [`TransferReply::Leased`], once the format has histories of imports.
     LeasedWithHistory,
-    /// `None` if no chunk has this number.
-    History(Option<Vec<u8>>),
+    /// One chunk.
+    History(Vec<ImportFact>),
 }
 
 /// Part of what one run of an import has recorded.

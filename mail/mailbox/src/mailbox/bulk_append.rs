@@ -105,6 +105,11 @@ impl Filling {
         Ok(std::mem::take(&mut self.stored))
     }
 
+    /// After [`Self::settle`] has failed: how many messages before the failure are known to be stored.
+    pub fn stored(&self) -> u64 {
+        self.stored
+    }
+
     /// Begins to store what is complete, once what came before is stored.
     async fn store(&mut self) -> Result<(), StoreError> {
         let (messages, uids) = (self.appends.take()?, std::mem::take(&mut self.uids));

@@ -29,11 +29,11 @@ pub use dns_check::check as check_dns;
 pub use mail::health::fault_tolerance::{ranges, some_of};
 pub use mail_api::admin::{
     AccessItem, AccountItem, AdminCommand, AdminError, AdminReply, Adopt, AliasItem, DkimKeyItem, DnsCheckItem,
-    DnsRecordItem, DomainItem, FolderItem, FolderUse, GroupItem, ImportItem, ImportOutcome, InvitationItem, Labels,
-    ListenerItem, MessageItem, MoveItem, NodeItem, NodeStanding, Page, QueueChange, QueueFilter, QueueItem, QuotaItem,
-    ReceivedReports, RecipientItem, RemovedAccount, RepairReport, ReplicaItem, ReportItem, ReportSourceItem,
-    SecondFactorItem, SendingLimitChange, SendingLimitItem, ShardItem, SieveFailureItem, StatusReport, TokenItem,
-    TraceItem, TraceReport, TransferRequest, group_name,
+    DnsRecordItem, DomainItem, FolderItem, FolderUse, GroupItem, ImportFact, ImportItem, ImportOutcome, ImportPlace,
+    InvitationItem, Labels, ListenerItem, MessageItem, MoveItem, NodeItem, NodeStanding, Page, QueueChange,
+    QueueFilter, QueueItem, QuotaItem, ReceivedReports, RecipientItem, RemovedAccount, RepairReport, ReplicaItem,
+    ReportItem, ReportSourceItem, SecondFactorItem, SendingLimitChange, SendingLimitItem, ShardItem, SieveFailureItem,
+    StatusReport, TokenItem, TraceItem, TraceReport, TransferRequest, group_name,
 };
 pub use readiness::obstacle;
 pub use server::serve;

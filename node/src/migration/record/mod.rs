@@ -231,7 +231,7 @@ impl Record {
     pub fn judge(&mut self, item: &Item, size: u64, hash: Digest) -> Verdict {
         self.add_at_source([hash]);
         if let Some(is_owed) =
-            self.history.as_mut().and_then(|history| history.takes_owed(hash, self.folder.known.admit(&item.labels).0))
+            self.history.as_mut().and_then(|history| history.takes_owed(hash, &self.folder.known.admit(&item.labels).0))
         {
             return if is_owed { Verdict::New } else { Verdict::Brought };
         }
@@ -263,7 +263,7 @@ impl Record {
             if history.keeps_out(item, hash) {
                 return Verdict::Brought;
             }
-            history.add_sent(hash, known.admit(&item.labels).0);
+            history.add_sent(hash, &known.admit(&item.labels).0);
         }
         if let Some(growth) = growth {
             growth.add_copied(size, item);
@@ -317,7 +317,7 @@ impl Record {
         }
         if let Some(history) = &mut self.history {
             history.confirm_flags();
-            history.save_if_due(repair.node)?;
+            history.save(repair.node)?;
         }
 
         if let Some(growth) = &growth {
@@ -355,7 +355,7 @@ fn claim(known: &mut Known, history: Option<&mut History>, hash: Digest, labels:
     let is_there = known.claim(&hash, &gained);
     if is_there {
         // A copy in another folder gets none.
-        history.add_present(hash, if known.moved() == moved { gained } else { Labels::default() });
+        history.add_present(hash, &if known.moved() == moved { gained } else { Labels::default() });
     }
     is_there
 }

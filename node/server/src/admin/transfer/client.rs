@@ -5,8 +5,8 @@ use super::super::{AdminError, frame};
 use super::{END, GIVEN_UP};
 use crate::limits::{CLI_CHANGE_PATIENCE, TRANSFER_PIECE_BYTES_MAX};
 use mail_api::admin::{
-    CollectionKind, FirstFoldersChunk, FolderItem, Labels, MessageItem, ResourceItem, TransferReply, TransferRequest,
-    command,
+    CollectionKind, FirstFoldersChunk, FolderItem, ImportFact, Labels, MessageItem, ResourceItem, TransferReply,
+    TransferRequest, command,
 };
 use protocols::dav::import::Item;
 use std::io::{self, BufReader, BufWriter, Read, Write};
@@ -79,7 +79,7 @@ impl TransferClient {
     ///
     /// # Errors
     /// As [`Self::call`].
-    pub fn history(&mut self, number: u32) -> Result<Option<Vec<u8>>, ClientError> {
+    pub fn history(&mut self, number: u32) -> Result<Vec<ImportFact>, ClientError> {
         match self.call(&TransferRequest::History { number })? {
             TransferReply::History(chunk) => Ok(chunk),
             _ => Err(ClientError::unexpected()),

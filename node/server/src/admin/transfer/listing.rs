@@ -1,6 +1,6 @@
 //! The listings of a transfer, as work for a node that has the account's shard.
 
-use super::{calendars, personal, rows};
+use super::{calendars, history, personal, rows};
 use mail::delegation::Query;
 use mail_api::admin::TransferReply;
 use model::{AccountId, FolderId, Read, ReadError};
@@ -31,7 +31,7 @@ impl Query for Listing {
             Of::Contacts { after } => personal::contacts(from, account, None, after),
             Of::Events { calendar, after } => calendars::events(from, account, &calendar, after.as_deref()),
             Of::FirstFolders { after } => rows::first_folders(from, account, after.as_deref()),
-            Of::History { number } => rows::history(from, account, number),
+            Of::History { number } => history::read(from, account, number).map(TransferReply::History),
         }
     }
 }

@@ -13,6 +13,7 @@
 mod calendars;
 mod client;
 mod connections;
+mod history;
 mod listing;
 mod personal;
 mod rows;

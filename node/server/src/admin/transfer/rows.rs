@@ -3,7 +3,7 @@
 use crate::limits::TRANSFER_PAGE_UIDS;
 use mail_api::admin::{FirstFoldersChunk, FolderItem, FolderUse, MessageItem, TransferReply};
 use model::mailbox::journal::Kind;
-use model::mailbox::object::{object, objects};
+use model::mailbox::object::objects;
 use model::mailbox::row::{self, SpecialUse};
 use model::mailbox::view;
 use model::{AccountId, FolderId, Read, ReadError, UidSet};
@@ -49,12 +49,6 @@ pub fn messages(from: &dyn Read, account: AccountId, folder: FolderId, after: u3
 pub fn first_folders(from: &dyn Read, account: AccountId, after: Option<&[u8]>) -> Result<TransferReply, ReadError> {
     let next = objects(from, account, Kind::FIRST_FOLDERS, after, 1)?.pop();
     Ok(TransferReply::FirstFolders(next.map(|(id, row)| FirstFoldersChunk { id, entries: row.value.to_vec() })))
-}
-
-/// A chunk of the history of imports.
-pub fn history(from: &dyn Read, account: AccountId, number: u32) -> Result<TransferReply, ReadError> {
-    let row = object(from, account, Kind::IMPORT_HISTORY, &number.to_be_bytes())?;
-    Ok(TransferReply::History(row.map(|row| row.value.to_vec())))
 }
 
 /// As the rules name it.

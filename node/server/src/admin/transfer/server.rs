@@ -3,9 +3,9 @@
 use super::super::{AdminError, frame};
 use super::connections::Connections;
 use super::listing::{BookListing, Listing, Of};
-use super::{END, GIVEN_UP, calendars, personal, rows};
+use super::{END, GIVEN_UP, calendars, history, personal, rows};
 use crate::admin::protocol::{Response, VERSION};
-use crate::limits::{TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
+use crate::limits::{IMPORT_FACTS_PER_CHUNK, TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
 use mail::accounts::Account;
 use mail::delegation::Kinds;
 use mail::directory::Directory;
@@ -14,9 +14,8 @@ use mail::mailbox::{BodyStream, Filling, ImportLease, LeaseError, LeaseTerm, Mai
 use mail::outbox::Outbox;
 use mail::replication::format::supports;
 use mail::scripts::AccountScripts;
-use mail_api::admin::{Adopt, Command, FolderUse, Labels, TransferReply, TransferRequest, command};
+use mail_api::admin::{Adopt, Command, FolderUse, ImportFact, Labels, TransferReply, TransferRequest, command};
 use mail_operations::admin::unreadable;
-use model::mailbox::journal::Kind;
 use model::mailbox::kept_uids::Adoption;
 use model::mailbox::{MailboxCommand, StoreMode};
 use model::{BodyHash, Feature, Flags, FolderId, Reply, Uid, UidSet};
@@ -75,6 +74,8 @@ impl Transfers {
             is_import: false,
             lease: None,
             recorder: None,
+            history: None,
+            unsettled_facts: Vec::new(),
             filling: None,
             stored: 0,
             failed: None,
@@ -114,6 +115,10 @@ struct Session {
     lease: Option<ImportLease>,
     /// Exists with the lease.
     recorder: Option<Recorder>,
+    /// Exists once the client has read the history.
+    history: Option<history::End>,
+    /// Of each message since the client settled.
+    unsettled_facts: Vec<Vec<ImportFact>>,
     filling: Option<Filling>,
     /// Messages stored in other folders since the client settled.
     stored: u64,
@@ -135,9 +140,9 @@ impl Session {
         let served = self.serve_requests(outbox).await;
         if let Some(filling) = &mut self.filling {
             filling.discard();
-            // The client is gone, and its rerun finds out what is missing.
-            let _ = filling.settle().await;
         }
+        // The client is gone, and its rerun finds out what is missing.
+        let _ = self.settle().await;
         if let Some(lease) = self.lease.take() {
             lease.release().await;
         }
@@ -182,6 +187,7 @@ impl Session {
                 TransferRequest::Append { folder, labels, internal_date, uid, first_folder } => {
                     self.append((FolderId(folder), first_folder), labels, (internal_date, uid)).await?;
                 }
+                TransferRequest::RememberIfStored { facts } => self.unsettled_facts.push(facts),
                 TransferRequest::Import => {
                     let result = self.begin_import().await;
                     self.reply(result).await?;
@@ -288,18 +294,14 @@ impl Session {
             TransferRequest::ForgetFirstFolders { ids } => {
                 self.recorder.as_ref().ok_or(StoreError::Cannot)?.forget(ids).await.map(|()| TransferReply::Done)
             }
-            TransferRequest::History { number } => self.list(Of::History { number }).await,
-            TransferRequest::KeepHistory { number, chunk } => self.keep_history(number, chunk).await,
-            TransferRequest::Settle => {
-                let settled = match self.filling.take() {
-                    Some(mut filling) => filling.settle().await,
-                    None => Ok(0),
-                };
-                let before = std::mem::take(&mut self.stored);
-                self.failed.take().map_or(settled, Err).map(|stored| TransferReply::Settled(before + stored))
+            TransferRequest::History { number } => self.read_history(number).await,
+            TransferRequest::Remember { facts } => {
+                self.history.as_mut().ok_or(StoreError::Cannot)?.append(&facts).await.map(|()| TransferReply::Done)
             }
+            TransferRequest::Settle => self.settle().await.map(TransferReply::Settled),
             // They have replies of their own.
             TransferRequest::Append { .. }
+            | TransferRequest::RememberIfStored { .. }
             | TransferRequest::Import
             | TransferRequest::Read { .. }
             | TransferRequest::Jmap { .. }
@@ -315,10 +317,33 @@ impl Session {
         }
     }
 
-    async fn keep_history(&self, number: u32, chunk: Vec<u8>) -> Result<TransferReply, StoreError> {
-        let (term, id) = (self.lease.as_ref().ok_or(StoreError::Cannot)?.term(), number.to_be_bytes());
-        term.within(self.mailboxes.put_object(&self.owner, Kind::IMPORT_HISTORY, &id, chunk)).await?;
-        Ok(TransferReply::Done)
+    async fn read_history(&mut self, number: u32) -> Result<TransferReply, StoreError> {
+        let term = self.lease.as_ref().ok_or(StoreError::Cannot)?.term();
+        let reply = self.list(Of::History { number }).await?;
+        if let TransferReply::History(facts) = &reply
+            && facts.len() < IMPORT_FACTS_PER_CHUNK
+        {
+            let (mailboxes, owner, facts) = (self.mailboxes.clone(), self.owner.clone(), facts.clone());
+            self.history = Some(history::End { mailboxes, owner, term, number, facts });
+        }
+        Ok(reply)
+    }
+
+    /// Waits until the complete messages are stored, and counts them. Messages are stored in order, so the history
+    /// gets the facts of the first ones also after a failure.
+    async fn settle(&mut self) -> Result<u64, StoreError> {
+        let (mut stored, mut failure) = (std::mem::take(&mut self.stored), self.failed.take());
+        if let Some(mut filling) = self.filling.take() {
+            let settled = filling.settle().await;
+            stored += *settled.as_ref().unwrap_or(&filling.stored());
+            failure = failure.or(settled.err());
+        }
+
+        let facts = Vec::from_iter(self.unsettled_facts.drain(..).take(stored as usize).flatten());
+        if let Some(history) = &mut self.history {
+            failure = failure.or(history.append(&facts).await.err());
+        }
+        failure.map_or(Ok(stored), Err)
     }
 
     async fn list(&self, of: Of) -> Result<TransferReply, StoreError> {

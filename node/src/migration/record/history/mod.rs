@@ -3,7 +3,7 @@
 //! Monday's run brings two messages into INBOX. On Tuesday the user has deleted the first here, and the second is in
 //! Done at the source. The mailbox lacks both in the folders where the source has them, and neither must be copied.
 //!
-//! So each copy is recorded by its hash and its folder here, once the node has stored it:
+//! So each copy is recorded with the account, by its hash and its folder here, once the node has stored it:
 //!
 //! - A recorded copy that the account lacks was deleted.
 //! - Known bytes in a new folder were moved there if the source no longer has them in their former one, and else were
@@ -13,25 +13,25 @@
 //! The labels that a copy has got are recorded too, and so are subscriptions. None is given twice, or a rerun would mark
 //! as read again what the user has marked as unread.
 
-mod facts;
 #[cfg(test)]
 mod tests;
 
 use super::super::source::{Digest, Item, Stop};
 use super::digest::short;
 use super::replicated::Replicated;
-use facts::{Fact, KeywordKey, Log, Place};
 use mail::mailbox::first_folders::FolderKey;
-use node_server::admin::{Labels, TransferClient};
-use node_server::limits::IMPORT_HASHES_SAVE_INTERVAL;
+use node_server::admin::{ImportFact as Fact, ImportPlace as Place, Labels, TransferClient, TransferRequest};
+use node_server::limits::IMPORT_FACTS_PER_CHUNK;
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
-use std::time::Instant;
+
+/// Stands for a keyword, in any case.
+type KeywordKey = [u8; 4];
 
 /// See the module.
 #[derive(Default)]
 pub struct History {
-    log: Log,
-    saved_at: Option<Instant>,
+    /// What the node does not have yet.
+    unsaved: Vec<Fact>,
     /// Each source, and the folders here that it has filled.
     filled: BTreeSet<(Digest, FolderKey)>,
     /// The ids of folders.
@@ -43,15 +43,15 @@ pub struct History {
     /// The folders from which a message may have been moved at this run's source.
     origins: BTreeSet<FolderKey>,
     pass: Pass,
-    /// Sent to the node, and not yet known to be stored.
-    sent: Vec<(Occurrence, Labels)>,
+    /// Of each message that is not yet known to be stored. The node saves these itself.
+    sent: Vec<Vec<Fact>>,
     postponed: Vec<Postponed>,
 }
 
 /// How often one folder has one message.
 #[derive(Default)]
 struct Copies {
-    /// By the log.
+    /// By the history.
     recorded: u32,
     /// By the account, at the start of this run. These may have been moved here since they came to the folder.
     present: u32,
@@ -72,8 +72,8 @@ struct Pass {
     counts: HashMap<Digest, u32>,
     /// Of the messages that were kept out as deleted.
     deleted: u64,
-    /// What messages that are here have gained at the source. They get it at the end of the pass.
-    gained: Vec<(Digest, Labels)>,
+    /// Of the messages that are here. They get their labels at the end of the pass.
+    present: Vec<Fact>,
     /// In a second pass, the messages that it must bring.
     owed: Option<BTreeSet<Occurrence>>,
 }
@@ -114,7 +114,13 @@ impl History {
             return Ok(None);
         }
         let mut history = History { copies_again, ..History::default() };
-        history.log = Log::read(node, |fact| history.apply(fact))?;
+        for number in 0.. {
+            let chunk = node.history(number)?;
+            chunk.iter().for_each(|fact| history.apply(*fact));
+            if chunk.len() < IMPORT_FACTS_PER_CHUNK {
+                break;
+            }
+        }
         Ok(Some(history))
     }
 
@@ -176,37 +182,33 @@ impl History {
     }
 
     /// Notes a message that the account has, and what it has [`Self::gained`].
-    pub fn add_present(&mut self, hash: Digest, gained: Labels) {
+    pub fn add_present(&mut self, hash: Digest, gained: &Labels) {
         let occurrence = self.meet(hash);
-        if self.pass.is_all {
-            return;
-        }
-
-        self.record_copy(occurrence, 0);
-        if gained != Labels::default() {
-            self.pass.gained.push((hash, gained));
+        if !self.pass.is_all {
+            self.pass.present.extend(self.news(occurrence, gained));
         }
     }
 
     /// Notes a message that is sent to the node.
-    pub fn add_sent(&mut self, hash: Digest, labels: Labels) {
+    pub fn add_sent(&mut self, hash: Digest, labels: &Labels) {
         let occurrence = self.meet(hash);
-        self.sent.push((occurrence, labels));
+        self.sent.push(self.news(occurrence, labels));
+    }
+
+    /// Must follow the end of each message that was noted as sent.
+    pub fn announce_sent(&self, node: &mut TransferClient) -> Result<(), Stop> {
+        let facts = self.sent.last().cloned().unwrap_or_default();
+        Ok(node.begin(&TransferRequest::RememberIfStored { facts })?)
     }
 
     /// The node has stored what was sent.
     pub fn confirm_sent(&mut self) {
-        for (occurrence, labels) in std::mem::take(&mut self.sent) {
-            self.record_copy(occurrence, labels.flags);
-            self.record_labels((occurrence.hash, occurrence.folder), &labels);
-        }
+        std::mem::take(&mut self.sent).into_iter().flatten().for_each(|fact| self.apply(fact));
     }
 
     /// The node has the flags of the current folder.
     pub fn confirm_flags(&mut self) {
-        for (hash, labels) in std::mem::take(&mut self.pass.gained) {
-            self.record_labels((hash, self.pass.folder), &labels);
-        }
+        std::mem::take(&mut self.pass.present).into_iter().for_each(|fact| self.note(fact));
     }
 
     /// Whether an earlier run has subscribed to the folder with this id, or has found that done.
@@ -246,24 +248,23 @@ impl History {
     }
 
     /// Whether the second pass brings this message, which then counts as sent. `None` in a first pass.
-    pub fn takes_owed(&mut self, hash: Digest, labels: Labels) -> Option<bool> {
+    pub fn takes_owed(&mut self, hash: Digest, labels: &Labels) -> Option<bool> {
         let owed = self.pass.owed.as_mut()?;
         let first = Occurrence { hash, folder: FolderKey::default(), number: 0 };
         let found = owed.range(first..).next().filter(|it| it.hash == hash).copied();
-        self.sent.extend(found.map(|found| (found, labels)));
-        Some(found.is_some_and(|found| owed.remove(&found)))
-    }
+        let Some(found) = found else { return Some(false) };
 
-    /// Not after each folder, which would cost a commit. The next run finds an unsaved copy in the mailbox.
-    pub fn save_if_due(&mut self, node: &mut TransferClient) -> Result<(), Stop> {
-        let is_recent = self.saved_at.is_some_and(|time| time.elapsed() < IMPORT_HASHES_SAVE_INTERVAL);
-        if is_recent { Ok(()) } else { self.save(node) }
+        owed.remove(&found);
+        self.sent.push(self.news(found, labels));
+        Some(true)
     }
 
     /// Stores what is new with the account.
     pub fn save(&mut self, node: &mut TransferClient) -> Result<(), Stop> {
-        self.saved_at = Some(Instant::now());
-        self.log.save(node)
+        for facts in std::mem::take(&mut self.unsaved).chunks(IMPORT_FACTS_PER_CHUNK) {
+            node.call(&TransferRequest::Remember { facts: facts.to_vec() })?;
+        }
+        Ok(())
     }
 
     fn of(&self, hash: Digest) -> impl Iterator<Item = (FolderKey, &Copies)> {
@@ -290,20 +291,14 @@ impl History {
         occurrence
     }
 
-    fn record_copy(&mut self, Occurrence { hash, folder, number }: Occurrence, flags: u8) {
-        if self.copies.get(&(hash, folder)).is_none_or(|copies| number > copies.recorded) {
-            self.note(Fact::Copy((hash, folder), flags));
-        }
-    }
-
-    fn record_labels(&mut self, place: Place, labels: &Labels) {
+    /// What the history lacks of this copy.
+    fn news(&self, Occurrence { hash, folder, number }: Occurrence, labels: &Labels) -> Vec<Fact> {
+        let place = (hash, folder);
         let Labels { flags, keywords } = self.unrecorded(place, labels);
-        if flags != 0 {
-            self.note(Fact::Flags(place, flags));
-        }
-        for name in keywords {
-            self.note(Fact::Keyword(place, keyword_key(&name)));
-        }
+
+        let is_new = flags != 0 || self.copies.get(&place).is_none_or(|copies| number > copies.recorded);
+        let keywords = keywords.iter().map(|name| Fact::Keyword(place, keyword_key(name)));
+        is_new.then_some(Fact::Copies { place, count: number, flags }).into_iter().chain(keywords).collect()
     }
 
     fn unrecorded(&self, place: Place, labels: &Labels) -> Labels {
@@ -314,19 +309,18 @@ impl History {
 
     fn note(&mut self, fact: Fact) {
         self.apply(fact);
-        self.log.push(fact);
+        self.unsaved.push(fact);
     }
 
     fn apply(&mut self, fact: Fact) {
         match fact {
             Fact::Filled(source, folder) => _ = self.filled.insert((source, folder)),
             Fact::Subscribed(folder) => _ = self.subscribed.insert(folder),
-            Fact::Copy(place, flags) => {
+            Fact::Copies { place, count, flags } => {
                 let copies = self.copies.entry(place).or_default();
-                copies.recorded += 1;
+                copies.recorded = copies.recorded.max(count);
                 copies.flags |= flags;
             }
-            Fact::Flags(place, flags) => self.copies.entry(place).or_default().flags |= flags,
             Fact::Keyword(place, name) => _ = self.keywords.insert((place, name)),
         }
     }

@@ -1,12 +1,15 @@
 use super::*;
 
-/// What the next run reads.
+/// What the next run reads. Here `unsaved` stands for the stored history.
 fn reopen(history: &mut History) {
-    let mut next = History { log: std::mem::take(&mut history.log), ..History::default() };
-    for fact in next.log.unsaved() {
-        next.apply(fact);
-    }
-    *history = next;
+    let facts = std::mem::take(history).unsaved;
+    facts.into_iter().for_each(|fact| history.note(fact));
+}
+
+/// The node has stored what was sent, and its facts.
+fn settle(history: &mut History) {
+    history.unsaved.extend(history.sent.concat());
+    history.confirm_sent();
 }
 
 /// A run into an account whose user has deleted everything. Each word of `listing` is a folder: a letter for its
@@ -21,19 +24,22 @@ fn run(history: &mut History, source: &str, listing: &str) -> String {
         history.enter(at, [*name; 8], *name == b'*');
         for message in *messages {
             if !history.keeps_out(&Item::default(), [*message; 12]) {
-                history.add_sent([*message; 12], Labels::default());
+                history.add_sent([*message; 12], &Labels::default());
             }
         }
     }
     let (_, owed) = history.decide();
     history.enter_again(&owed);
     for message in folders.iter().flat_map(|(_, messages)| *messages) {
-        history.takes_owed([*message; 12], Labels::default());
+        history.takes_owed([*message; 12], &Labels::default());
     }
 
-    let made = history.sent.iter().map(|(it, _)| format!("{}{}", char::from(it.folder[0]), char::from(it.hash[0])));
+    let made = history.sent.iter().map(|facts| match facts[..] {
+        [Fact::Copies { place: (hash, folder), .. }] => format!("{}{}", char::from(folder[0]), char::from(hash[0])),
+        _ => "a recorded copy".to_owned(),
+    });
     let made = Vec::from_iter(made).join(" ");
-    history.confirm_sent();
+    settle(history);
     made
 }
 
@@ -72,11 +78,11 @@ fn nothing_moves_between_the_folders_of_two_sources() {
 fn only_what_the_node_has_confirmed_counts_as_deleted() {
     let history = &mut History::default();
     history.enter(0, [b'a'; 8], false);
-    history.add_sent([b'1'; 12], Labels::default());
+    history.add_sent([b'1'; 12], &Labels::default());
     history.repeat();
-    history.add_sent([b'2'; 12], Labels::default());
-    history.confirm_sent();
-    history.add_sent([b'3'; 12], Labels::default());
+    history.add_sent([b'2'; 12], &Labels::default());
+    settle(history);
+    history.add_sent([b'3'; 12], &Labels::default());
     assert_eq!(run(history, "", "a123"), "a1 a3");
 }
 
@@ -84,14 +90,14 @@ fn only_what_the_node_has_confirmed_counts_as_deleted() {
 fn a_label_is_gained_until_the_node_has_confirmed_it() {
     let labels = |flags, names: &str| Labels { flags, keywords: names.split_whitespace().map(str::to_owned).collect() };
     let history = &mut History::default();
-    history.add_sent([1; 12], labels(1, "Work"));
-    history.confirm_sent();
+    history.add_sent([1; 12], &labels(1, "Work"));
+    settle(history);
 
     for is_confirmed in [false, true] {
         reopen(history);
         let gained = history.gained([1; 12], &labels(5, "WORK Tax"));
         assert_eq!(gained, labels(4, "Tax"));
-        history.add_present([1; 12], gained);
+        history.add_present([1; 12], &gained);
         if is_confirmed {
             history.confirm_flags();
         }
