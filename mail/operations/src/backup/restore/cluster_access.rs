@@ -83,8 +83,16 @@ fn of_account(
     if link.is_some() && link != later.get(&key::password_link(account))? {
         all.push((DirectoryCommand::SetPasswordLink { account, link: None }, "its password link".to_owned()));
     }
-    // The old password may have been stolen, and the later one may be the thief's, so neither counts.
-    if has_new_password(&row.credentials, &later_row.credentials) {
+
+    // An old password or second factor may have been stolen, and the later one may be the thief's, so after a change
+    // the password does not count. A first factor only narrows the access.
+    let (factor, later_factor) = (access::second_factor(then, account)?, access::second_factor(later, account)?);
+    let has_new_factor = factor.as_ref().zip(later_factor.as_ref()).is_some_and(|(old, new)| old.secret != new.secret);
+    if factor.is_none() && later_factor.is_some() {
+        let set = DirectoryCommand::Access { account, command: AccessCommand::SetFactor(later_factor) };
+        all.push((set, "logging in without a second factor".to_owned()));
+    }
+    if has_new_password(&row.credentials, &later_row.credentials) || has_new_factor && !row.credentials.is_external() {
         let name = format!("its password (to set one: mailnode account password-link {address})");
         all.push((DirectoryCommand::SetCredentials { address, credentials: Credentials::external("") }, name));
     }
@@ -225,6 +233,20 @@ mod tests {
         assert_eq!(forward::of(&then, ANN).unwrap(), forward(&["b@far.example"]));
         assert!(send_as::grants(&then, ANN).unwrap().is_empty() && groups::groups_of(&then, ANN).unwrap().is_empty());
         assert!(registry::API_TOKEN.all(&then).unwrap().is_empty());
+    }
+
+    #[test]
+    fn a_later_second_factor_stays_and_a_replaced_one_ends_the_password() {
+        let (mut then, mut later) = (firm(), firm());
+        let factor = |byte| Some(access::SecondFactor { secret: vec![byte; 20], last_step: 0, recovery: Vec::new() });
+        let set = |account, byte| DirectoryCommand::Access { account, command: AccessCommand::SetFactor(factor(byte)) };
+        change(&mut then, [set(BOB, 1)]);
+        change(&mut later, [set(ANN, 2), set(BOB, 3)]);
+
+        assert_eq!(revoke(&mut then, &later, 2).unwrap().len(), 2);
+        assert_eq!(access::second_factor(&then, ANN).unwrap(), factor(2));
+        let has_password = |id| !view::account(&then, id).unwrap().unwrap().credentials.is_external();
+        assert_eq!([ANN, BOB].map(has_password), [true, false]);
     }
 
     #[test]
