@@ -300,6 +300,16 @@ fn a_leaver_sends_nothing_more_and_a_colleague_gets_the_mailbox() {
 }
 
 #[test]
+fn an_archive_keeps_its_junk_from_its_first_copy_on() {
+    let office = Office::start(&[]);
+    office.run("route add archive-to:ann@example.org=bob@example.org");
+    office.receive("eve@example.net", "ann@");
+    wait_until("the choice is recorded", PATIENCE, || {
+        office.run("account retention bob@").lines().any(|line| line.starts_with("Junk") && line.contains("never"))
+    });
+}
+
+#[test]
 fn queued_mail_does_not_end_unannounced() {
     let office = Office::start(&[]);
     office.schedule("ann@", &["eve@example.net"]);
@@ -313,6 +323,12 @@ fn queued_mail_does_not_end_unannounced() {
     assert!(office.run("account remove ann@").contains("cancel 1 scheduled message"));
 
     office.run("settings set queue-retry-first 1");
+    office.run("route add example.org=127.0.0.1:9");
+    assert_eq!(office.submit("bob@", "bob@", "Carl@"), 250);
+    assert!(office.exits(1, "route remove example.org").contains("would be discarded or bounced: 1"));
+    office.run("route remove example.org --yes");
+    wait_until("it has bounced", PATIENCE, || office.queued("--to example.org").is_empty());
+
     office.run("route add down.example=127.0.0.1:9");
     assert_eq!(office.submit("bob@", "bob@", "eve@down.example"), 250);
     office.run("settings set queue-expiry 1d");

@@ -5,7 +5,6 @@ use crate::delivery::Delivery;
 use crate::digest::withheld_list;
 use crate::limits::expiry::{BATCHES_MAX, SEARCH_INTERVAL};
 use futures::FutureExt as _;
-use mail_core::directory::Directory;
 use mail_core::live::Live;
 use mail_core::metrics::Metrics;
 use mail_core::runner::{JobContext, Outcome};
@@ -40,6 +39,8 @@ pub(super) struct Expiry {
 #[derive(Clone, Default)]
 pub(super) struct Searches {
     last: UnixMillis,
+    /// The shard's archive accounts at the last search. A new one must not wait for the next.
+    archives: BTreeSet<AccountId>,
     /// Where the next search continues in the folders that the last one did not finish.
     unfinished: BTreeMap<(AccountId, FolderId), Uid>,
 }
@@ -61,17 +62,25 @@ pub(super) async fn round(job: &Expiry, shard: GroupId, searches: &mut Searches)
     let retentions = moment.defaults.folders.iter().map(|item| item.1).chain(moment.defaults.junk_seconds);
     let interval = retentions.map(|seconds| Duration::from_secs(seconds) / 2).fold(SEARCH_INTERVAL, Duration::min);
     let (now, has_expired_junk) = (moment.now, moment.junk_horizon().is_some());
-    if Duration::from_millis(now.abs_diff(searches.last)) < interval {
+    let is_due = Duration::from_millis(now.abs_diff(searches.last)) >= interval;
+    let mut archives = job.context.directory.archive_accounts()?;
+    if !is_due && archives.is_empty() && searches.archives.is_empty() {
         return Ok(());
     }
+
     // Most searches find nothing, and need no quorum for that.
     let rows = job.context.cluster.read_stale(shard).map_err(|_| StoreError::Unavailable)?;
-    let directory = job.context.directory.clone();
+    let known = searches.archives.clone();
     let search = move || {
-        let found = with_archives(moment, &directory).and_then(|moment| with_work(&rows, &moment));
-        found.map_err(|error| unread(&rows, &error))
+        archives.retain(|account| matches!(row::account(&rows, *account), Ok(Some(_))));
+        if !is_due && archives == known {
+            return Ok(None);
+        }
+        let moment = Moment { archives, ..moment };
+        let accounts = with_work(&rows, &moment).map_err(|error| unread(&rows, &error))?;
+        Ok(Some((accounts, moment.archives)))
     };
-    let accounts = on_blocking_thread(search).await?;
+    let Some((accounts, archives)) = on_blocking_thread(search).await? else { return Ok(()) };
     if has_expired_junk || !accounts.is_empty() {
         // A stale copy of the directory may have a shorter retention.
         job.context.directory.catch_up().await.then_some(()).ok_or("the directory cannot be read")?;
@@ -88,7 +97,7 @@ pub(super) async fn round(job: &Expiry, shard: GroupId, searches: &mut Searches)
     if let Some(before) = self::moment(job).filter(|_| has_expired_junk).and_then(|moment| moment.junk_horizon()) {
         withheld_list::expire(&job.context, shard, row::seconds(before)).await?;
     }
-    *searches = Searches { last: now, unfinished };
+    *searches = Searches { last: now, archives, unfinished };
     Ok(())
 }
 
@@ -102,10 +111,6 @@ fn moment(job: &Expiry) -> Option<Moment> {
         junk_since: job.context.stored_time(&registry::JUNK_SINCE).ok().flatten(),
         notice: Notice::for_all(&job.context),
     })
-}
-
-fn with_archives(moment: Moment, directory: &Directory) -> Result<Moment, ReadError> {
-    Ok(Moment { archives: directory.archive_accounts()?, ..moment })
 }
 
 fn with_work(from: &dyn Read, moment: &Moment) -> Result<Vec<AccountId>, ReadError> {
@@ -125,7 +130,9 @@ fn with_work(from: &dyn Read, moment: &Moment) -> Result<Vec<AccountId>, ReadErr
 async fn record_rules(job: &Expiry, shard: GroupId, account: AccountId) -> Result<Vec<FolderView>, StoreError> {
     let Some(moment) = moment(job) else { return Ok(Vec::new()) };
     let directory = job.context.directory.clone();
-    let read = move |from: &dyn Read| Schedule::read(from, account, &with_archives(moment, &directory)?);
+    let read = move |from: &dyn Read| {
+        Schedule::read(from, account, &Moment { archives: directory.archive_accounts()?, ..moment })
+    };
     let Schedule { records, due } = read_group(&job.context.cluster, shard, read).await?;
     for command in records {
         propose(job, shard, command).await?;

@@ -53,7 +53,7 @@ pub enum RouteCommand {
         /// Replace the rules that conflict with these
         #[arg(long, add = Destructive)]
         replace: bool,
-        /// Confirm a rule that discards or refuses mail that is queued already
+        /// Confirm a rule that discards or refuses queued mail or an archive's copies
         #[arg(long, add = Destructive)]
         yes: bool,
         /// Output format
@@ -67,7 +67,7 @@ pub enum RouteCommand {
         /// A rule, or the part before its "=" for all rules that have it
         #[arg(required = true, value_name = "RULE")]
         rules: Vec<String>,
-        /// Confirm that a wider rule then discards or refuses mail that is queued already
+        /// Confirm that queued mail or an archive's copies are then discarded or refused
         #[arg(long, add = Destructive)]
         yes: bool,
         /// Output format

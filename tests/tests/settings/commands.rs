@@ -142,6 +142,7 @@ fn an_archive_rule_ends_only_by_name_or_when_confirmed() {
     for line in [&apply, "settings unset route", &format!("settings set route {}", rules[1])] {
         assert_has(&refused(&node, line), &format!("{}; confirm with --yes", rules[0]));
     }
+    assert_has(&refused(&node, "route add example.net=discard"), "archive vault@example.net would reach nobody");
     assert_eq!(listed(&node, "route")["value"], json!(rules));
 
     run(&node, &format!("settings apply {}", write(&folder, "same", &run(&node, "settings export"))));

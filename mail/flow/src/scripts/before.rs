@@ -61,6 +61,11 @@ pub(super) fn keep_in_junk(actions: &mut [Action], junk: &str) {
     }
 }
 
+/// Whether a copy goes to another folder than Junk or Trash.
+pub(super) fn keeps(actions: &[Action]) -> bool {
+    actions.iter().any(|action| matches!(action, Action::Store(store) if !is_unwanted(&store.mailbox)))
+}
+
 fn is_unwanted(mailbox: &Mailbox) -> bool {
     let role = mailbox.special_use.as_deref().and_then(special_use).or_else(|| SpecialUse::named(&mailbox.name));
     matches!(role, Some(SpecialUse::Junk | SpecialUse::Trash))

@@ -1,6 +1,6 @@
 //! Runs the scripts of recipients for a message and says what is to become of it in each account. Blocks on what it reads.
 
-use super::before::keep_in_junk;
+use super::before::{keep_in_junk, keeps};
 use super::compiled::Compiled;
 use super::failures::{self, Failure, OwnScript};
 use super::filtered::FilteredAccounts;
@@ -279,7 +279,7 @@ impl Filters {
     fn decide_one(
         &self,
         (rows, bodies): (&dyn Read, &Bodies),
-        [before, after]: &Around,
+        around @ [before, after]: &Around,
         arrival: &Arrival,
         target: &LocalTarget,
         query: Query,
@@ -323,6 +323,10 @@ impl Filters {
         // The owner of a mask that is switched off wants its mail in no folder but Trash.
         if target.is_unwanted() && outcome.actions.iter().any(|action| matches!(action, Action::Store(_))) {
             return Ok(Decision::AsAddressed);
+        }
+        // Or a user could stay out of the archive by matching a rule of the site.
+        if target.is_archive_copy && around.iter().any(Option::is_some) && !keeps(&outcome.actions) {
+            return self.decide_one((rows, bodies), &[None, None], arrival, target, query);
         }
         // The message may have been delivered to others, or have left the site.
         if target.is_archive_copy && outcome.actions.iter().any(|action| matches!(action, Action::Reject(_))) {

@@ -1,9 +1,9 @@
-//! Refuses the renames and removals that would end archiving without anybody having asked for that.
+//! Refuses the renames, removals and routes that would end archiving without anybody having asked for that.
 
 use super::Admin;
 use super::errors::unreadable;
-use mail::directory::routing::{Action, Pattern, Rule};
-use mail_api::admin::AdminError;
+use mail::directory::routing::{Action, Pattern, Routing, Rule};
+use mail_api::admin::{AdminError, ErrorCode};
 use model::directory::rename;
 use model::directory::view::{self, Target};
 use model::{AccountId, Read};
@@ -18,6 +18,17 @@ pub(super) fn is_covered(rule: &Rule, rules: &[Rule]) -> bool {
 
 fn rules(admin: &Admin, address: &str) -> Result<Vec<Rule>, AdminError> {
     admin.services.directory.archive_rules(address).map_err(unreadable)
+}
+
+/// Refuses a change of routes after which the copies for an archive would reach nobody.
+pub(super) fn check_routes(admin: &Admin, old: &Routing, new: &Routing) -> Result<(), AdminError> {
+    for address in old.archives().intersection(&new.archives()) {
+        if admin.with_rows(|rows| Ok(new.is_dead_archive(rows, address)? && !old.is_dead_archive(rows, address)?))? {
+            let error = AdminError::refused(format!("the copies for the archive {address} would reach nobody"));
+            return Err(error.code(ErrorCode::EndsArchive).remedy("confirm with --yes"));
+        }
+    }
+    Ok(())
 }
 
 /// A rule that would copy less of an account's mail under the new address, as in another domain. Rules for single

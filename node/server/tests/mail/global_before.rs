@@ -10,6 +10,7 @@ use model::directory::{DirectoryCommand, registry};
 const RULES: &str = r#"require ["reject", "fileinto", "mailbox"];
     if header :is "subject" "exe" { reject "No programs."; }
     elsif header :is "subject" "noise" { discard; }
+    elsif header :is "subject" "trash" { fileinto "Trash"; }
     elsif header :is "subject" "review" { fileinto :create "Review"; }"#;
 const REJECTED: &str = "550 5.7.1 No programs.";
 const LIST: &str = "list@example.org";
@@ -64,16 +65,18 @@ async fn an_account_does_not_forward_what_the_script_stops() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_archive_gets_what_the_script_rejects() {
+async fn an_archive_gets_what_the_script_stops() {
     let sink = Sink::start(Script::default()).await;
     let routes = vec![format!("archive-to:{}={}", ANN.0, BEN.0)];
     let node = Node::start(Plan { routes, ..Plan::relay(sink.address) }).await;
     let (name, value) = (registry::SIEVE_SCRIPT.of("before"), Some(RULES.to_owned().into()));
     change(&node, DirectoryCommand::SetSetting { name, value }).await;
 
-    send(&node, &[ANN.0], "exe", "250").await;
+    for subject in ["exe", "noise", "trash", "review"] {
+        send(&node, &[ANN.0], subject, "250").await;
+    }
     node.world.drained().await;
-    assert_eq!([node.world.inbox(0).len(), node.world.inbox(1).len()], [0, 1]);
+    assert_eq!([node.world.inbox(0).len(), node.world.inbox(1).len(), node.world.folder(1, "Review").len()], [0, 3, 1]);
     node.stop().await;
 }
 

@@ -10,14 +10,14 @@ inputs! {
         /// Removes the rules that conflict with these.
         #[serde(default)]
         replace: bool,
-        /// Adds them also if they discard or refuse mail that is queued already.
+        /// Adds them also if they discard or refuse queued mail or an archive's copies.
         #[serde(default)]
         confirmed: bool,
     }
     struct RuleToRemove {
         /// `MATCH=ACTION`, or `MATCH` for all its rules.
         rule: String,
-        /// Removes it also if a wider rule then discards or refuses mail that is queued already.
+        /// Removes it also if queued mail or an archive's copies are then discarded or refused.
         #[serde(default)]
         confirmed: bool,
     }

@@ -117,6 +117,7 @@ async fn store(
             return Ok(outcome);
         }
         if !may_end_mail {
+            super::archives::check_routes(admin, &change.old.routing, &change.new.routing)?;
             queued_mail::check(admin, change).await?;
         }
         let reply = admin.try_to_change_directory(DirectoryCommand::SwapSettings { swaps }).await?;

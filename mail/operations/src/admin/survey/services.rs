@@ -174,7 +174,8 @@ async fn dead_archives(admin: &Admin) -> Result<Vec<Finding>, AdminError> {
         for address in routing.archives() {
             if routing.is_dead_archive(rows, address)? {
                 let text = format!("the archive address {address} leads to no account, so its copies are lost");
-                let remedy = "create the account, or remove the rule; see: mailnode route list";
+                let remedy =
+                    "create the account, or remove the rule or a route that stops them; see: mailnode route list";
                 found.push(Finding::new(Kind::Archive, Warning, address, text).remedy(remedy));
             }
         }
