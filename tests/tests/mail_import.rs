@@ -225,6 +225,22 @@ fn a_rerun_adds_only_the_flags_and_subscriptions_that_the_source_has_gained() {
 }
 
 #[test]
+fn an_import_fails_when_the_disk_refuses_its_first_message() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
+    write(&root, "cur/1.host:2,", format!("Subject: large\n\n{}", "text\n".repeat(100_000)));
+    write(&root, "new/2.host", "Subject: small\n\n");
+    let import = || report(&node, &["import", "maildir", "ann@example.org", root.to_str().unwrap()]);
+    let (staging, away) = (node.data().join("staging"), directory.path().join("away"));
+
+    fs::rename(&staging, &away).unwrap();
+    assert_ne!(import().1, 0);
+    fs::rename(&away, &staging).unwrap();
+    wait_until("the disk works again", PATIENCE, || import().1 == 0);
+    assert_eq!(counts(&import().0), [0, 2, 0]);
+}
+
+#[test]
 fn what_a_killed_import_has_stored_is_remembered() {
     let directory = tempfile::tempdir().unwrap();
     let (node, root) = (node(directory.path()), directory.path().join("Maildir"));

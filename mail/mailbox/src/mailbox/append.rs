@@ -97,6 +97,11 @@ impl Appends {
         self.current = None;
     }
 
+    /// Whether a message was dropped, and all after it. [`Self::take`] says why.
+    pub fn has_failed(&self) -> bool {
+        self.failed.is_some()
+    }
+
     /// How many messages are complete.
     pub fn count(&self) -> usize {
         self.complete.len()

@@ -98,7 +98,7 @@ impl Filling {
     /// # Errors
     /// Why some were not stored: those before them are.
     pub async fn settle(&mut self) -> Result<u64, StoreError> {
-        if self.appends.count() > 0 {
+        if self.appends.count() > 0 || self.appends.has_failed() {
             self.store().await?;
         }
         self.wait().await?;
