@@ -107,6 +107,21 @@ fn links_are_revoked_guesses_are_throttled_and_the_second_factor_stays() {
 }
 
 #[test]
+fn an_account_without_a_password_gets_one_by_a_link() {
+    if !installed(&["curl"]) {
+        return;
+    }
+    let data = tempfile::tempdir().unwrap();
+    let node = Node::start_with(data.path(), &[]).unwrap();
+    node.add_account("bob@example.org", PASSWORD);
+    let import = node.cli_with_input(&["account", "import", "-", "--without-passwords"], &format!("address\n{ANN}\n"));
+    assert!(import.status.success(), "{import:?}");
+
+    assert_eq!(redeem(node.address("https"), &new_token(&node), NEW), "204");
+    Imap::connect(node.address("imap")).unwrap().login(ANN, NEW).unwrap();
+}
+
+#[test]
 fn a_reset_ends_app_passwords_unless_they_are_kept() {
     if !installed(&["curl"]) {
         return;

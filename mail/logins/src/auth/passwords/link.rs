@@ -10,6 +10,7 @@ use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_api::password_link::{LinkError, PasswordLinks};
 use mail_core::ids::{self, SessionId};
+use model::directory::links::{self, LinkKind};
 use model::directory::{DirectoryCommand, password_link};
 use model::{AccountId, Reply};
 use protocols::sasl::Mechanism;
@@ -77,12 +78,13 @@ impl Passwords {
         // Another node may have created or revoked it a moment ago.
         self.catch_up().await?;
         let (directory, now) = (&self.shared.directory, self.shared.logins.unix_millis());
-        let is_valid = directory.with_rows(|rows| password_link::is_valid(rows, now, token.account, &token.hash()));
+        let is_valid = directory.with_rows(|rows| {
+            let is_local = links::of(rows, token.account, LinkKind::Password)?.is_none();
+            Ok(is_local && password_link::is_valid(rows, now, token.account, &token.hash())?)
+        });
         let is_valid = is_valid.map_err(unreadable)?;
         let row = directory.account_by_id(token.account).map_err(unreadable)?;
-        Ok(row
-            .filter(|row| is_valid && row.enabled && !row.credentials.is_external())
-            .map(|row| Account::of(token.account, row)))
+        Ok(row.filter(|row| is_valid && row.enabled).map(|row| Account::of(token.account, row)))
     }
 
     async fn set_by_link(
