@@ -36,6 +36,14 @@ fn revoke(then: &mut dyn Txn, later: &dyn Read, now: UnixMillis) -> Result<Vec<S
         if !ended.is_empty() {
             notes.push(format!("{} returns without what was ended later: {}", row.address, ended.join(", ")));
         }
+        // Removing it may have been an intruder's work.
+        if view::account(later, id)?.is_some()
+            && access::second_factor(then, id)?.is_some()
+            && access::second_factor(later, id)?.is_none()
+        {
+            let address = &row.address;
+            notes.push(format!("{address} has its removed second factor again; see: mailnode second-factor off"));
+        }
     }
 
     let revocations = of_tokens(then, later)?;
@@ -67,8 +75,7 @@ fn of_account(
     let mut all = Vec::from_iter(of_forwarding(then, later, account)?);
 
     if row.enabled && !later_row.as_ref().is_some_and(|later| later.enabled) {
-        let disable = DirectoryCommand::SetEnabled { address: address.clone(), enabled: false };
-        all.push((disable, format!("its login (to allow it: mailnode account enable {address})")));
+        all.push(disabling(&address));
     }
     // A removal may be the mistake that this restore undoes. The rest is of no use until the account is enabled.
     let Some(later_row) = later_row else { return Ok(all) };
@@ -84,21 +91,33 @@ fn of_account(
         all.push((DirectoryCommand::SetPasswordLink { account, link: None }, "its password link".to_owned()));
     }
 
-    // An old password or second factor may have been stolen, and the later one may be the thief's, so after a change
-    // the password does not count. A first factor only narrows the access.
+    // An old password or second factor may have been stolen, and the later one may be the thief's. So after a change
+    // no password counts, which makes the later factor useless to a thief.
     let (factor, later_factor) = (access::second_factor(then, account)?, access::second_factor(later, account)?);
-    let has_new_factor = factor.as_ref().zip(later_factor.as_ref()).is_some_and(|(old, new)| old.secret != new.secret);
-    if factor.is_none() && later_factor.is_some() {
-        let set = DirectoryCommand::Access { account, command: AccessCommand::SetFactor(later_factor) };
-        all.push((set, "logging in without a second factor".to_owned()));
+    let is_new_factor =
+        later_factor.as_ref().is_some_and(|new| factor.as_ref().is_none_or(|it| it.secret != new.secret));
+    let is_replaced = is_new_factor && factor.is_some();
+    if is_new_factor {
+        let name = if is_replaced { "its former second factor" } else { "logging in without a second factor" };
+        all.push((
+            DirectoryCommand::Access { account, command: AccessCommand::SetFactor(later_factor) },
+            name.to_owned(),
+        ));
     }
-    if has_new_password(&row.credentials, &later_row.credentials) || has_new_factor && !row.credentials.is_external() {
+    if is_replaced && row.credentials.is_external() {
+        all.extend((row.enabled && later_row.enabled).then(|| disabling(&address)));
+    } else if is_replaced || has_new_password(&row.credentials, &later_row.credentials) {
         let name = format!("its password (to set one: mailnode account password-link {address})");
         all.push((DirectoryCommand::SetCredentials { address, credentials: Credentials::external("") }, name));
     }
 
     all.extend(of_rights(then, later, account)?);
     Ok(all)
+}
+
+fn disabling(address: &str) -> Revocation {
+    let disable = DirectoryCommand::SetEnabled { address: address.to_owned(), enabled: false };
+    (disable, format!("its login (to allow it: mailnode account enable {address})"))
 }
 
 /// A login replaces an imported hash, and a login source takes the password away, without any change by its owner.
@@ -244,9 +263,12 @@ mod tests {
         change(&mut later, [set(ANN, 2), set(BOB, 3)]);
 
         assert_eq!(revoke(&mut then, &later, 2).unwrap().len(), 2);
-        assert_eq!(access::second_factor(&then, ANN).unwrap(), factor(2));
+        assert_eq!([ANN, BOB].map(|id| access::second_factor(&then, id).unwrap()), [factor(2), factor(3)]);
         let has_password = |id| !view::account(&then, id).unwrap().unwrap().credentials.is_external();
         assert_eq!([ANN, BOB].map(has_password), [true, false]);
+
+        let notes = revoke(&mut then, &firm(), 2).unwrap();
+        assert!(notes[0].starts_with("ann@x.example has its removed second factor again"), "{notes:?}");
     }
 
     #[test]
