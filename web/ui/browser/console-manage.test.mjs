@@ -195,7 +195,7 @@ test("settings are checked, reverted, and confirmed where they erase mail", asyn
 });
 
 test("a route is added, explained and removed", async (t) => {
-  const { page, field, visit, press, sees, submit, save, refusal } = await operator(t, world, BOB);
+  const { page, field, visit, press, sees, submit, save, refusal, look } = await operator(t, world, BOB);
   const rule = "relay:lists.example.org=lmtp:127.0.0.1:9";
   await visit("routing");
   await press("Add rule");
@@ -215,6 +215,18 @@ test("a route is added, explained and removed", async (t) => {
   await save();
   await sees("Relaying denied");
   assert.deepEqual(setting("route"), []);
+
+  const [wider, exception] = [["archive:*=vault@far.example", "far.example=discard"], "vault@far.example=mx"];
+  world.run("route", "add", ...wider, exception);
+  await page.reload();
+  await press(`Remove: ${exception}`);
+  await submit();
+  assert.match(await refusal(), /would reach nobody/);
+  await field("Change it anyway").check();
+  await look("route-remove-confirm");
+  await save();
+  assert.deepEqual(setting("route"), wider);
+  world.run("route", "remove", ...wider);
 });
 
 test("a German staff list without passwords is imported on request, and yields links", async (t) => {

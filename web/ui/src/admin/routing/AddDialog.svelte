@@ -1,8 +1,9 @@
 <!-- Adds a rule of a chosen kind. -->
 <script lang="ts">
   import { showWarnings, VERBATIM } from "../forms";
-  import { api, type ApiError, Checkbox, common, FormDialog, Notice, SelectField, TextField } from "../kit";
+  import { api, Checkbox, common, FormDialog, Notice, SelectField, TextField } from "../kit";
   import { t as settingsText } from "../settings/text";
+  import { type Risk, riskOf } from "./risk";
   import { KINDS, written, type Kind } from "./rules";
   import { kindHint, kindName, t } from "./text";
 
@@ -16,7 +17,7 @@
   const options = (Object.keys(KINDS) as Kind[]).map((name): [string, string] => [name, kindName(name)]);
 
   const rule = $derived(written(kind, pattern, target));
-  let refusal = $state<{ rule: string; reason: string; confirmed: boolean }>();
+  let refusal = $state<Risk & { rule: string }>();
   const risk = $derived(refusal?.rule === rule ? refusal : undefined);
 
   async function save() {
@@ -25,9 +26,7 @@
       showWarnings(await api.post("/routes", { body }));
       close();
     } catch (error) {
-      const { code, message, remedy } = error as ApiError;
-      if (code !== "ends-queued-mail") throw error;
-      refusal = { rule: body.rules[0], reason: message.replace(`; ${remedy}`, ""), confirmed: false };
+      refusal = { ...riskOf(error), rule: body.rules[0] };
     }
   }
 </script>

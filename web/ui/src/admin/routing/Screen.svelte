@@ -1,13 +1,11 @@
 <!-- Shows the routing table in plain words, and removes rules. -->
 <script lang="ts">
-  import { showWarnings } from "../forms";
   import {
     api,
     Badge,
     Button,
     Card,
     common,
-    confirmDanger,
     Loaded,
     Notice,
     Page,
@@ -17,11 +15,13 @@
   } from "../kit";
   import AddDialog from "./AddDialog.svelte";
   import Explain from "./Explain.svelte";
+  import RemoveDialog from "./RemoveDialog.svelte";
   import type { TlsLevel } from "./rules";
   import { kindName, t } from "./text";
 
   const routes = resource(() => api.get("/routes"));
   let isAdding = $state(false);
+  let toRemove = $state<string>();
 
   function action({ kind, target }: Schema["RouteItem"]): string {
     if (kind === "reject" || kind === "accept" || kind === "hide-client") return t(kind);
@@ -30,14 +30,6 @@
     if (kind.startsWith("archive")) return t("copies", { target: target ?? "" });
     return target === "mx" || target === "discard" ? t(target) : t("sends", { target: target ?? "" });
   }
-
-  const remove = (rule: string) =>
-    confirmDanger({
-      title: t("removeTitle"),
-      text: t("removeText", { rule }),
-      submit: common("remove"),
-      run: () => api.delete("/routes", { query: { rule } }).then(showWarnings),
-    });
 </script>
 
 <Page title={t("title")} hint={t("hint")}>
@@ -68,7 +60,7 @@
               {#if item.source === "cluster"}<Button
                   kind="danger"
                   aria-label="{common('remove')}: {item.rule}"
-                  onclick={() => remove(item.rule)}
+                  onclick={() => (toRemove = item.rule)}
                 >
                   {common("remove")}
                 </Button>{:else}<Badge>{t("ofNode")}</Badge>{/if}
@@ -83,3 +75,4 @@
   <Explain />
 </Page>
 {#if isAdding}<AddDialog close={() => (isAdding = false)} />{/if}
+{#if toRemove}<RemoveDialog rule={toRemove} close={() => (toRemove = undefined)} />{/if}
