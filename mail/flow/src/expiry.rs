@@ -3,7 +3,7 @@
 
 use crate::delivery::Delivery;
 use crate::digest::withheld_list;
-use crate::limits::expiry::{BATCHES_MAX, SEARCH_INTERVAL};
+use crate::limits::expiry::{ARCHIVES_INTERVAL, BATCHES_MAX, SEARCH_INTERVAL};
 use futures::FutureExt as _;
 use mail_core::live::Live;
 use mail_core::metrics::Metrics;
@@ -41,6 +41,7 @@ pub(super) struct Searches {
     last: UnixMillis,
     /// The shard's archive accounts at the last search. A new one must not wait for the next.
     archives: BTreeSet<AccountId>,
+    archives_read: UnixMillis,
     /// Where the next search continues in the folders that the last one did not finish.
     unfinished: BTreeMap<(AccountId, FolderId), Uid>,
 }
@@ -63,15 +64,16 @@ pub(super) async fn round(job: &Expiry, shard: GroupId, searches: &mut Searches)
     let interval = retentions.map(|seconds| Duration::from_secs(seconds) / 2).fold(SEARCH_INTERVAL, Duration::min);
     let (now, has_expired_junk) = (moment.now, moment.junk_horizon().is_some());
     let is_due = Duration::from_millis(now.abs_diff(searches.last)) >= interval;
-    let mut archives = job.context.directory.archive_accounts()?;
-    if !is_due && archives.is_empty() && searches.archives.is_empty() {
+    if !is_due && Duration::from_millis(now.abs_diff(searches.archives_read)) < ARCHIVES_INTERVAL {
         return Ok(());
     }
+    searches.archives_read = now;
 
     // Most searches find nothing, and need no quorum for that.
     let rows = job.context.cluster.read_stale(shard).map_err(|_| StoreError::Unavailable)?;
-    let known = searches.archives.clone();
+    let (directory, known) = (job.context.directory.clone(), searches.archives.clone());
     let search = move || {
+        let mut archives = directory.archive_accounts().map_err(|_| StoreError::Unavailable)?;
         archives.retain(|account| matches!(row::account(&rows, *account), Ok(Some(_))));
         if !is_due && archives == known {
             return Ok(None);
@@ -97,7 +99,7 @@ pub(super) async fn round(job: &Expiry, shard: GroupId, searches: &mut Searches)
     if let Some(before) = self::moment(job).filter(|_| has_expired_junk).and_then(|moment| moment.junk_horizon()) {
         withheld_list::expire(&job.context, shard, row::seconds(before)).await?;
     }
-    *searches = Searches { last: now, archives, unfinished };
+    *searches = Searches { last: now, archives, archives_read: now, unfinished };
     Ok(())
 }
 

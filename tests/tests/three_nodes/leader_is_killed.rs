@@ -24,7 +24,6 @@ fn found(cluster: &Cluster, node: usize, user: &str, folder: &str, subject: &str
     answer.lines().find_map(|line| line.strip_prefix("* SEARCH")).unwrap_or("").split_whitespace().count()
 }
 
-/// The session is alive and sees the mailbox.
 /// How many of its `messages` a command may have stored. `NO` says none, and an unknown outcome ends the session.
 fn may_have_stored(imap: &mut Imap, tag: &str, messages: usize) -> Vec<usize> {
     let mut is_closing = false;

@@ -61,9 +61,12 @@ pub(super) fn keep_in_junk(actions: &mut [Action], junk: &str) {
     }
 }
 
-/// Whether a copy goes to another folder than Junk or Trash.
+/// Whether a copy goes to another folder than Junk or Trash, and is not marked as deleted.
 pub(super) fn keeps(actions: &[Action]) -> bool {
-    actions.iter().any(|action| matches!(action, Action::Store(store) if !is_unwanted(&store.mailbox)))
+    let is_deleted = |flags: &[String]| flags.iter().any(|flag| flag.eq_ignore_ascii_case("\\Deleted"));
+    actions
+        .iter()
+        .any(|action| matches!(action, Action::Store(it) if !is_unwanted(&it.mailbox) && !is_deleted(&it.flags)))
 }
 
 fn is_unwanted(mailbox: &Mailbox) -> bool {

@@ -28,7 +28,7 @@ impl Remnants {
         if !self.logs.is_empty() && self.purge_logs(cluster).await {
             self.due.get_or_insert_default();
         }
-        self.notice(cluster, erasures);
+        self.notice(cluster, erasures, now);
 
         let Some(groups) = self.due.as_ref().filter(|_| has_room_to_rewrite(cluster, now)) else { return };
         let (groups, store) = (Vec::from_iter(groups.iter().copied()), cluster.store().clone());
@@ -38,10 +38,11 @@ impl Remnants {
         }
     }
 
-    fn notice(&mut self, cluster: &Cluster, erasures: BTreeMap<GroupId, u64>) {
+    fn notice(&mut self, cluster: &Cluster, erasures: BTreeMap<GroupId, u64>, now: UnixMillis) {
         let Some(seen) = self.seen.replace(erasures.clone()) else {
-            // Erasures from before this start cost only the small rewrite of the logs.
-            self.due = (!erasures.is_empty()).then(BTreeSet::new);
+            // Erasures from before this start cost only the small rewrite of the logs, unless theirs was waiting.
+            let was_waiting = !has_room_to_rewrite(cluster, now);
+            self.due = (!erasures.is_empty()).then(|| erasures.into_keys().filter(|_| was_waiting).collect());
             return;
         };
 
@@ -62,7 +63,7 @@ impl Remnants {
         };
         self.logs.retain(|group, index| first_index(*group).is_some_and(|first| first <= *index));
 
-        // A node that is away or behind would need a snapshot of every shard.
+        // A node that is away or behind would need a snapshot of every shard. Only a leader knows who is behind.
         if cluster.peers().iter().all(|peer| peer.connected) {
             let figures = cluster.figures();
             let is_replicated = |group: GroupId, index: u64| {
