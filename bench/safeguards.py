@@ -1,16 +1,18 @@
 #!/usr/bin/env python3
-"""What the safeguards cost on one node: a milter, the repair of From, RENAME INBOX in parts, and a purge. Prints one
-line of JSON for each figure.
+"""What the safeguards cost on one node: a milter, the repair of From, RENAME INBOX in parts, a purge, the check of a
+route against the queue, and the history of imports. Prints one line of JSON for each figure.
 
-    bench/safeguards.py BINARY [--messages 150000] [--parts sending inbox]
+    bench/safeguards.py BINARY [--messages 150000] [--parts sending inbox routes] [--earlier BINARY]
 
 `sending` times a user's message by SMTP and by JMAP, as the median of alternating rounds. Its milter reads everything
 and accepts. `inbox` renames an INBOX of --messages and one of a tenth as many, and then purges one message beside them.
-Meanwhile another user gets a message every 20 ms.
+Meanwhile another user gets a message every 20 ms. `routes` adds and removes a rule beside a tenth as many queued
+messages. With --earlier, a Maildir of that size is imported twice by both binaries.
 """
 
 import argparse
 import base64
+import itertools
 import json
 import socketserver
 import statistics
@@ -31,6 +33,7 @@ from nodes import PASSWORD, USER, new_node, wait_for_index
 
 NEIGHBOUR = "bob@bench.test"
 ROUNDS, PATIENCE_S, APPENDED_TOGETHER = 9, 3600, 500
+CLIENTS, FOLDERS = 8, 40
 WORD = "xqzjvkwpbd"
 
 
@@ -61,11 +64,15 @@ def compare(what: str, usual: Callable[[], object], other: Callable[[], object])
     print(json.dumps({"what": what, "without_ms": round(usual_ms, 1), "ratio": round(ratio, 2)}), flush=True)
 
 
-def by_smtp(node: Node, text: str) -> Callable[[], None]:
+def logged_in(node: Node) -> Smtp:
     smtp = Smtp(node.ports["submission"])
     smtp.send("AUTH PLAIN " + base64.b64encode(f"\0{USER}\0{PASSWORD}".encode()).decode())
     smtp.expect(235)
-    return partial(smtp.send_mail, USER, NEIGHBOUR, text.encode())
+    return smtp
+
+
+def by_smtp(node: Node, text: str) -> Callable[[], None]:
+    return partial(logged_in(node).send_mail, USER, NEIGHBOUR, text.encode())
 
 
 def by_jmap(node: Node, text: str) -> Callable[[], None]:
@@ -150,11 +157,51 @@ def inbox(binary: str, directory: str, messages: int) -> None:
         purge(node)
 
 
+def routes(binary: str, directory: str, messages: int) -> None:
+    with new_node(binary, directory, 4) as node:
+        add_users(node, USER)
+
+        def fill(count: int) -> None:
+            smtp = logged_in(node)
+            for at in range(count):
+                smtp.send_mail(USER, f"{at}@far.test", message(USER, 200).encode())
+
+        def change(*flags: str) -> None:
+            node.cli("route", "add", "other.test=discard", *flags)
+            node.cli("route", "remove", "other.test", *flags)
+
+        compare("two changes of routes, empty queue", partial(change, "--yes"), change)
+        with ThreadPoolExecutor(CLIENTS) as pool:
+            list(pool.map(fill, [messages // CLIENTS] * CLIENTS))
+        compare(f"two changes of routes, {messages} queued", partial(change, "--yes"), change)
+
+
+def imports(earlier: str, binary: str, directory: str, messages: int) -> None:
+    maildir = Path(directory, "Maildir")
+    for at in range(messages):
+        folder = maildir / (f".{at % FOLDERS}" if at % 2 else "") / "cur"
+        folder.mkdir(parents=True, exist_ok=True)
+        (folder / f"{at}.host:2,S").write_text(message(USER, 2_000, str(at)))
+
+    def into_each(node: Node) -> Callable[[], object]:
+        users = [f"{number}{USER}" for number in range(ROUNDS)]
+        add_users(node, *users)
+        turns = itertools.cycle(users)
+        return lambda: node.cli("import", "maildir", next(turns), str(maildir))
+
+    with new_node(earlier, directory, 5) as before, new_node(binary, directory, 6) as now:
+        usual, other = into_each(before), into_each(now)
+        for run in ("first run", "rerun"):
+            compare(f"import of {messages}, {run}", usual, other)
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("binary", type=Path)
     parser.add_argument("--messages", type=int, default=150_000)
-    parser.add_argument("--parts", nargs="+", choices=["sending", "inbox"], default=["sending", "inbox"])
+    parts = ["sending", "inbox", "routes"]
+    parser.add_argument("--parts", nargs="*", choices=parts, default=parts)
+    parser.add_argument("--earlier", type=Path)
     given = parser.parse_args()
 
     with tempfile.TemporaryDirectory() as directory:
@@ -162,6 +209,10 @@ def main() -> None:
             sending(str(given.binary), directory)
         if "inbox" in given.parts:
             inbox(str(given.binary), directory, given.messages)
+        if "routes" in given.parts:
+            routes(str(given.binary), directory, given.messages // 10)
+        if given.earlier:
+            imports(str(given.earlier), str(given.binary), directory, given.messages // 10)
 
 
 if __name__ == "__main__":
