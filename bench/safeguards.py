@@ -158,7 +158,7 @@ def inbox(binary: str, directory: str, messages: int) -> None:
 
 
 def routes(binary: str, directory: str, messages: int) -> None:
-    with new_node(binary, directory, 4) as node:
+    with new_node(binary, directory, 4, "--recipients-per-hour", "0") as node:
         add_users(node, USER)
 
         def fill(count: int) -> None:

@@ -42,7 +42,7 @@ impl Intake {
         let (mut wanted, mut left): (Vec<Item>, Vec<Item>) =
             items.into_iter().partition(|item| item.uid.is_some_and(|uid| uid >= here.uidnext));
         let Some(copied) = self.copy_at(source, at, here, &wanted)? else {
-            self.say(here, "new mail arrived during the import");
+            self.say(here, "new mail arrived during the import, or the mailbox is full");
             // The next pass does not look for these among the folder's messages, and would copy them again.
             self.record.retry(&mut wanted);
             left.extend(wanted);
