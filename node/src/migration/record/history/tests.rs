@@ -1,3 +1,5 @@
+//! Runs and reruns of an import, without a node.
+
 use super::*;
 
 /// What the next run reads. Here `unsaved` stands for the stored history.
