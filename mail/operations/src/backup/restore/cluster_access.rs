@@ -6,7 +6,7 @@ use crate::backup::error::{Result, unless_damaged};
 use crate::backup::format::Repository;
 use mail::auth::api_tokens::TokenRow;
 use mail::auth::passwords::credential::is_renewed;
-use model::directory::access::{self, AccessCommand, AccessKind};
+use model::directory::access::{self, AccessCommand, AccessKind, AccessRow, SecondFactor};
 use model::directory::forward::{self, Forward};
 use model::directory::row::{AccountRow, Credentials, key};
 use model::directory::{DirectoryCommand, domain_of, groups, registry, roles, send_as, view};
@@ -75,12 +75,18 @@ fn of_account(
     let mut all = Vec::from_iter(of_forwarding(then, later, account)?);
 
     if row.enabled && !later_row.as_ref().is_some_and(|later| later.enabled) {
-        all.push(disabling(&address));
+        let disable = DirectoryCommand::SetEnabled { address: address.clone(), enabled: false };
+        all.push((disable, format!("its login (to allow it: mailnode account enable {address})")));
     }
     // A removal may be the mistake that this restore undoes. The rest is of no use until the account is enabled.
     let Some(later_row) = later_row else { return Ok(all) };
 
-    let kept = Vec::from_iter(access::accesses(later, account)?.into_iter().map(|(id, _)| id));
+    let (factor, later_factor) = (access::second_factor(then, account)?, access::second_factor(later, account)?);
+    let is_replaced = factor.as_ref().zip(later_factor.as_ref()).is_some_and(|(old, new)| old.secret != new.secret);
+
+    // The session that has replaced a second factor outlives that.
+    let is_kept = |access: &AccessRow| !(is_replaced && access.kind == AccessKind::Session);
+    let kept = Vec::from_iter(access::accesses(later, account)?.into_iter().filter(|it| is_kept(&it.1)).map(|it| it.0));
     for (id, access) in access::accesses(then, account)?.into_iter().filter(|(id, _)| !kept.contains(id)) {
         let kind = if access.kind == AccessKind::Session { "session" } else { "app password" };
         let remove = DirectoryCommand::Access { account, command: AccessCommand::Remove(id) };
@@ -92,21 +98,17 @@ fn of_account(
     }
 
     // An old password or second factor may have been stolen, and the later one may be the thief's. So after a change
-    // no password counts, which makes the later factor useless to a thief.
-    let (factor, later_factor) = (access::second_factor(then, account)?, access::second_factor(later, account)?);
-    let is_new_factor =
-        later_factor.as_ref().is_some_and(|new| factor.as_ref().is_none_or(|it| it.secret != new.secret));
-    let is_replaced = is_new_factor && factor.is_some();
-    if is_new_factor {
-        let name = if is_replaced { "its former second factor" } else { "logging in without a second factor" };
-        all.push((
-            DirectoryCommand::Access { account, command: AccessCommand::SetFactor(later_factor) },
-            name.to_owned(),
-        ));
+    // neither counts.
+    let set_factor = |factor| DirectoryCommand::Access { account, command: AccessCommand::SetFactor(Some(factor)) };
+    if is_replaced {
+        let first = if row.credentials.is_external() { "change its password at any login source, then " } else { "" };
+        let name = format!("its second factor (to allow logins, {first}run: mailnode second-factor off {address})");
+        all.push((set_factor(unknown_factor()), name));
+    } else if let (None, Some(added)) = (factor, later_factor) {
+        all.push((set_factor(added), "logging in without a second factor".to_owned()));
     }
-    if is_replaced && row.credentials.is_external() {
-        all.extend((row.enabled && later_row.enabled).then(|| disabling(&address)));
-    } else if is_replaced || has_new_password(&row.credentials, &later_row.credentials) {
+
+    if is_replaced && !row.credentials.is_external() || has_new_password(&row.credentials, &later_row.credentials) {
         let name = format!("its password (to set one: mailnode account password-link {address})");
         all.push((DirectoryCommand::SetCredentials { address, credentials: Credentials::external("") }, name));
     }
@@ -115,9 +117,9 @@ fn of_account(
     Ok(all)
 }
 
-fn disabling(address: &str) -> Revocation {
-    let disable = DirectoryCommand::SetEnabled { address: address.to_owned(), enabled: false };
-    (disable, format!("its login (to allow it: mailnode account enable {address})"))
+/// Nobody has its secret, so no password is enough, also none that a login source accepts.
+fn unknown_factor() -> SecondFactor {
+    SecondFactor { secret: mail::ids::random::<20>().to_vec(), last_step: 0, recovery: Vec::new() }
 }
 
 /// A login replaces an imported hash, and a login source takes the password away, without any change by its owner.
@@ -255,15 +257,17 @@ mod tests {
     }
 
     #[test]
-    fn a_later_second_factor_stays_and_a_replaced_one_ends_the_password() {
+    fn an_added_second_factor_stays_and_of_a_replaced_one_neither_counts() {
         let (mut then, mut later) = (firm(), firm());
-        let factor = |byte| Some(access::SecondFactor { secret: vec![byte; 20], last_step: 0, recovery: Vec::new() });
+        let factor = |byte| Some(SecondFactor { secret: vec![byte; 20], last_step: 0, recovery: Vec::new() });
         let set = |account, byte| DirectoryCommand::Access { account, command: AccessCommand::SetFactor(factor(byte)) };
         change(&mut then, [set(BOB, 1)]);
         change(&mut later, [set(ANN, 2), set(BOB, 3)]);
 
         assert_eq!(revoke(&mut then, &later, 2).unwrap().len(), 2);
-        assert_eq!([ANN, BOB].map(|id| access::second_factor(&then, id).unwrap()), [factor(2), factor(3)]);
+        let [added, replaced] = [ANN, BOB].map(|id| access::second_factor(&then, id).unwrap());
+        assert_eq!(added, factor(2));
+        assert!(![None, factor(1), factor(3)].contains(&replaced));
         let has_password = |id| !view::account(&then, id).unwrap().unwrap().credentials.is_external();
         assert_eq!([ANN, BOB].map(has_password), [true, false]);
 
