@@ -123,9 +123,10 @@ pub fn api_token(client: &mut Client, command: ApiTokenCommand) -> Result<Exit, 
         }
         ApiTokenCommand::List(how) => {
             let row = |item: &ApiTokenItem| {
-                vec![item.name.clone(), item.expires.clone(), item.created_by.clone(), item.role.to_string()]
+                let state = item.refusal.as_ref().map_or("valid".to_owned(), |reason| format!("refused: {reason}"));
+                vec![item.name.clone(), item.expires.clone(), item.created_by.clone(), item.role.to_string(), state]
             };
-            show(&client.call(command::ApiTokenList)?, how, &["NAME", "EXPIRES", "CREATED BY", "ROLE"], row)
+            show(&client.call(command::ApiTokenList)?, how, &["NAME", "EXPIRES", "CREATED BY", "ROLE", "STATE"], row)
         }
         ApiTokenCommand::Revoke { name, consent } => {
             super::consent::ask(consent, &format!("Programs that use the token {name} will lose their access."))?;

@@ -205,6 +205,8 @@ fn a_token_works_only_while_its_creator_can_use_its_role() {
         assert_eq!(said.contains("stop the API token child"), command.contains("remove"), "{said}");
         let statuses = [&deploy, &child, &unaffected].map(|token| token.call("GET /accounts", "").status);
         assert_eq!(statuses, [status, status, 200], "{command}");
+        let refused = run(&server.node, "api-token list").matches("refused: its creator").count();
+        assert_eq!(refused, if status == 401 { 2 } else { 0 }, "{command}");
     }
     wait_until("the token is named", PATIENCE, || {
         String::from_utf8_lossy(&server.node.cli(&["status"]).stdout).contains("the API token deploy no longer works")

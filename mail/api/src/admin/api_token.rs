@@ -17,6 +17,9 @@ pub struct ApiTokenItem {
     pub created: String,
     /// From then on it is refused (RFC 3339).
     pub expires: String,
+    /// Why it is refused, such as `its creator was removed`. Absent while it is valid.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub refusal: Option<String>,
     /// For `Authorization: Bearer`. Shown only when it is created.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub secret: Option<String>,

@@ -4,7 +4,7 @@ use super::errors::{explained, unreadable};
 use super::{Admin, roles};
 use crate::limits::admin::{API_TOKEN_NAME_BYTES_MAX, API_TOKEN_VALID_DAYS_MAX, API_TOKENS_MAX};
 use mail::auth::API_TOKEN_PREFIX;
-use mail::auth::api_tokens::{TokenRow as Row, made_by};
+use mail::auth::api_tokens::{TokenRow as Row, all, made_by};
 use mail::ids;
 use mail::time::rfc3339;
 use mail_api::admin::{AdminError, ApiTokenItem, Caller, Interface, LeaveStep, LeaveStepKind, Note, Role, RoleName};
@@ -12,7 +12,7 @@ use mail_api::execute;
 use model::directory::registry;
 use model::directory::settings::Swap;
 use model::directory::{DirectoryCommand, view};
-use model::{AccountId, Feature, Refusal, Reply};
+use model::{AccountId, Feature, Read, ReadError, Refusal, Reply, UnixMillis};
 use subtle::ConstantTimeEq;
 
 execute! { admin: Admin, caller: Caller;
@@ -125,8 +125,23 @@ fn check_name(name: &str) -> Result<(), AdminError> {
 }
 
 async fn list(admin: &Admin) -> Result<Vec<ApiTokenItem>, AdminError> {
-    let rows = admin.read_directory(|rows| registry::API_TOKEN.all(rows)).await?;
-    rows.into_iter().map(|(name, json)| Ok(item(name, parse(&json)?, None))).collect()
+    let now = admin.services.clock.now();
+    let read = move |rows: &dyn Read| {
+        let listed = |(name, row): (String, Row)| {
+            let refusal = refusal(rows, &row, now)?;
+            Ok(ApiTokenItem { refusal, ..item(name, row, None) })
+        };
+        all(rows)?.into_iter().map(listed).collect::<Result<_, ReadError>>()
+    };
+    admin.read_directory(read).await
+}
+
+/// A token works until it expires, while its creator can use its role.
+fn refusal(rows: &dyn Read, token: &Row, now: UnixMillis) -> Result<Option<String>, ReadError> {
+    if now >= token.expires_at {
+        return Ok(Some("it has expired".to_owned()));
+    }
+    Ok(token.loss(rows)?.map(|loss| format!("its creator {loss}")))
 }
 
 async fn swap(admin: &Admin, name: &str, old: Option<String>, new: Option<String>) -> Result<Reply, AdminError> {
@@ -139,12 +154,10 @@ fn stored(admin: &Admin, name: &str) -> Result<Option<String>, AdminError> {
     admin.with_rows(|rows| view::setting(rows, &setting))
 }
 
-/// Unless it has expired, or its creator can no longer use its role.
 fn valid(admin: &Admin, name: &str) -> Result<Option<Row>, AdminError> {
-    let row = stored(admin, name)?.as_deref().map(parse).transpose()?;
-    let Some(row) = row.filter(|row| admin.services.clock.now() < row.expires_at) else { return Ok(None) };
-    let loss = admin.with_rows(|rows| row.loss(rows))?;
-    Ok(loss.is_none().then_some(row))
+    let Some(row) = stored(admin, name)?.as_deref().map(parse).transpose()? else { return Ok(None) };
+    let refusal = admin.with_rows(|rows| refusal(rows, &row, admin.services.clock.now()))?;
+    Ok(refusal.is_none().then_some(row))
 }
 
 fn parse(json: &str) -> Result<Row, AdminError> {
@@ -158,5 +171,5 @@ fn hash(secret: &str) -> String {
 
 fn item(name: String, row: Row, secret: Option<String>) -> ApiTokenItem {
     let (created, expires) = (rfc3339(row.created_at), rfc3339(row.expires_at));
-    ApiTokenItem { name, role: row.role, created_by: row.created_by, created, expires, secret }
+    ApiTokenItem { name, role: row.role, created_by: row.created_by, created, expires, refusal: None, secret }
 }

@@ -50,7 +50,7 @@
           key={({ name }) => name}
           empty={t("empty")}
         >
-          {#snippet row({ name, role, created, created_by, expires })}
+          {#snippet row({ name, role, created, created_by, expires, refusal })}
             <td>{name}</td>
             <td>
               <div>
@@ -65,9 +65,16 @@
               </div>
             </td>
             <td>
-              {#if Date.parse(expires) < Date.now()}<Badge tone="bad">{t("expired")}</Badge>{:else}<Time
-                  at={expires}
-                />{/if}
+              {#if Date.parse(expires) < Date.now()}
+                <Badge tone="bad">{t("expired")}</Badge>
+              {:else if refusal}
+                <div>
+                  <Badge tone="bad">{t("refused")}</Badge>
+                  <p class="muted small">{t("refusedHint")}</p>
+                </div>
+              {:else}
+                <Time at={expires} />
+              {/if}
             </td>
             <td>
               {#if isAdmin()}<Button

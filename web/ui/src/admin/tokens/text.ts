@@ -18,6 +18,11 @@ export const t = texts({
   created: ["Created", "Erstellt"],
   expires: ["Expires", "Läuft ab"],
   expired: ["Expired", "Abgelaufen"],
+  refused: ["Refused", "Abgewiesen"],
+  refusedHint: [
+    "Its creator is disabled, was removed, or has lost the role.",
+    "Sein Ersteller ist gesperrt, wurde entfernt oder hat die Rolle verloren.",
+  ],
   empty: ["No tokens yet.", "Noch keine Tokens."],
   usage: ["The token “{name}”:", "Das Token „{name}“:"],
   example: ["Send it with each request:", "Senden Sie es mit jeder Anfrage:"],
