@@ -310,6 +310,33 @@ fn an_archive_keeps_its_junk_from_its_first_copy_on() {
 }
 
 #[test]
+fn an_archive_account_is_forwarded_only_with_a_copy() {
+    let office = Office::start(&[]);
+    office.run("route add archive-to:ann@example.org=bob@example.org");
+    let refusal = office.exits(1, "account forward bob@ eve@example.net --no-copy");
+    assert!(refusal.contains("archive-to:ann@example.org"), "{refusal}");
+    assert!(office.run("account forward bob@ eve@example.net").contains("also gets the copies"));
+    office.run("account forward ann@ eve@example.net --no-copy");
+}
+
+#[test]
+fn mail_that_is_queued_for_a_new_domain_waits_for_its_address() {
+    let office = Office::start(&[]);
+    office.run("settings set queue-retry-first 1");
+    office.run("route add new.example=127.0.0.1:9");
+    assert_eq!(office.submit("bob@", "bob@", "carl@new.example"), 250);
+    office.run("domain add new.example");
+    office.run("route remove new.example --yes");
+    wait_until("it waits", PATIENCE, || office.run("queue list --json").contains("no such user yet"));
+
+    let id = office.queued("--to new.example").remove(0);
+    office.run("alias add carl@new.example ann@");
+    // The queue's own attempt may come first.
+    office.node.cli(&["queue", "retry", &id]);
+    office.has("ann@", "INBOX", 1);
+}
+
+#[test]
 fn queued_mail_does_not_end_unannounced() {
     let office = Office::start(&[]);
     office.schedule("ann@", &["eve@example.net"]);

@@ -7,6 +7,7 @@ use super::result::{Obstacle, RecipientResult};
 use crate::recipients::{LocalTarget, as_written, is_archive_copy, local_targets, rewriting_domain};
 use mail_core::directory::routing::{Action, Pattern, Relay, Routing, Rule};
 use mail_core::directory::{Directory, Resolution, normalise_address};
+use model::directory::domain_of;
 use model::directory::view::{self, NoTarget, Target};
 use model::queue::row::{Progress, QueueRecipient, QueueRow};
 use model::{ReadError, UnixMillis};
@@ -245,9 +246,19 @@ impl<'a> Ways<'a> {
                 }
             }
             Resolution::Nowhere(NoTarget::NotLocal) => self.outside(recipient, progress, false, is_copy)?,
+            Resolution::Nowhere(NoTarget::Unknown) if !is_bound && self.has_new_domain(&name)? => {
+                Way::Decided(Obstacle::later(1, 1, "the domain has been added here, and has no such user yet"))
+            }
             Resolution::Nowhere(NoTarget::Unknown) => Way::Decided(Obstacle::refused(1, 1, "no such user here")),
             Resolution::Nowhere(NoTarget::Loop) => Way::Decided(Obstacle::refused(4, 6, "alias loop detected")),
         })
+    }
+
+    /// Whether the domain was another server's when the message was accepted. Its accounts may be still to come.
+    fn has_new_domain(&self, name: &str) -> Result<bool, ReadError> {
+        let plain = normalise_address(name).unwrap_or_default();
+        let row = self.directory.with_rows(|rows| view::domain(rows, domain_of(&plain)))?;
+        Ok(row.is_some_and(|row| row.created_at > self.period.start))
     }
 
     /// [`Directory::resolve`] leaves out such members of an alias, which would lose their copies without a bounce.

@@ -1,9 +1,9 @@
-//! Refuses the renames, removals and routes that would end archiving without anybody having asked for that.
+//! Refuses the renames, removals, forwardings and routes that would end archiving without anybody having asked for that.
 
 use super::Admin;
 use super::errors::unreadable;
 use mail::directory::routing::{Action, Pattern, Routing, Rule};
-use mail_api::admin::{AdminError, ErrorCode};
+use mail_api::admin::{AdminError, ErrorCode, Note};
 use model::directory::rename;
 use model::directory::view::{self, Target};
 use model::{AccountId, Read};
@@ -46,25 +46,49 @@ pub(super) fn check_rename(admin: &Admin, old: &str, new: &str) -> Result<(), Ad
     Err(error.remedy(format!("add --end-archiving, or first run: mailnode route add {kept}")))
 }
 
-/// Without the only account that gets an archive's copies, they would be lost.
-pub(super) async fn check_account_removal(admin: &Admin, removed: AccountId) -> Result<(), AdminError> {
+/// The rules whose copies reach `account`, each with whether they reach nobody else.
+async fn rules_into(admin: &Admin, account: AccountId) -> Result<Vec<(Rule, bool)>, AdminError> {
     let routing = admin.services.directory.routing();
-    let is_removed = move |target: &Target| matches!(target, Target::Account { account, .. } if *account == removed);
+    let is_it = move |target: &Target| matches!(target, Target::Account { account: it, .. } if *it == account);
     let find = move |rows: &dyn Read| {
+        let mut found = Vec::new();
         for rule in routing.rules() {
             if let Action::Archive(_, archive) = &rule.action
                 && rule.self_copier(rows)?.is_none()
-                && routing.archive_targets(rows, archive)?.is_ok_and(|targets| targets.iter().all(is_removed))
+                && let Ok(targets) = routing.archive_targets(rows, archive)?
+                && targets.iter().any(is_it)
             {
-                return Ok(Some(rule.to_string()));
+                found.push((rule.clone(), targets.iter().all(is_it)));
             }
         }
-        Ok(None)
+        Ok(found)
     };
-    let Some(rule) = admin.read_directory(find).await? else { return Ok(()) };
+    admin.read_directory(find).await
+}
+
+/// Without the only account that gets an archive's copies, they would be lost.
+pub(super) async fn check_account_removal(admin: &Admin, removed: AccountId) -> Result<(), AdminError> {
+    let Some((rule, _)) = rules_into(admin, removed).await?.into_iter().find(|(_, is_alone)| *is_alone) else {
+        return Ok(());
+    };
 
     let error = AdminError::refused(format!("the account gets the copies of the route {rule}, which would be lost"));
     Err(error.remedy(format!("remove that first: mailnode route remove {rule}")))
+}
+
+/// Refuses a forwarding after which an archive's account would keep nothing. One that keeps a copy gets a note.
+pub(super) async fn check_forwarding(
+    admin: &Admin,
+    account: AccountId,
+    keeps_copy: bool,
+) -> Result<Option<Note>, AdminError> {
+    let Some((rule, _)) = rules_into(admin, account).await?.into_iter().next() else { return Ok(None) };
+    if keeps_copy {
+        return Ok(Some(Note::for_admins(format!("each target also gets the copies of the route {rule}"))));
+    }
+
+    let error = AdminError::refused(format!("the account gets the copies of the route {rule}, and would keep none"));
+    Err(error.remedy("keep a copy, or first give that route another archive; see: mailnode route list"))
 }
 
 pub(super) fn check_alias_removal(admin: &Admin, alias: &str) -> Result<(), AdminError> {

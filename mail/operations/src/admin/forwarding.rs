@@ -1,11 +1,11 @@
 //! Forwarding of an account's mail.
 
-use super::Admin;
 use super::accounts::existing;
 use super::aliases::{foreign_lists, redirected};
 use super::arguments::target_addresses;
-use super::errors::{explained, too_many_targets};
+use super::errors::{about, explained, too_many_targets};
 use super::references::is_routed;
+use super::{Admin, archives};
 use mail::directory::Directory;
 use mail_api::admin::{AddressChange, AdminError, Forwarding, Note};
 use mail_api::execute;
@@ -27,6 +27,11 @@ async fn set(admin: &Admin, name: &str, new: Option<Forwarding>) -> Result<Addre
     if targets.contains(&row.address) {
         return Err(AdminError::refused(format!("{name}: an account cannot be forwarded to itself")));
     }
+    let of_archive = match &new {
+        Some(new) => archives::check_forwarding(admin, account, new.keeps_copy).await.map_err(about(name))?,
+        None => None,
+    };
+
     let old = admin.with_rows(|rows| forward::of(rows, account))?;
     let forward = new.map(|new| Forward { targets: targets.clone(), keeps_copy: new.keeps_copy });
     let reply = admin.try_to_change_directory(DirectoryCommand::SetForward { account, forward }).await?;
@@ -35,6 +40,7 @@ async fn set(admin: &Admin, name: &str, new: Option<Forwarding>) -> Result<Addre
     let replaced = old.map(|old| old.targets).filter(|old| *old != targets).unwrap_or_default();
     let mut change = redirected(admin, replaced, targets.clone()).await?;
     change.warnings.extend(foreign_lists(admin, &row.address).await?);
+    change.warnings.extend(of_archive);
     if !targets.is_empty() {
         let all = admin.read_directory(move |rows| masks::of(rows, account)).await?;
         let text = "mail for the account's masked addresses is not forwarded; it stays in the mailbox";

@@ -81,6 +81,12 @@ impl Change {
             Change::DomainAlias { .. } => (1, ""),
             Change::DkimKey { .. } => (2, ""),
             Change::Account(_) => (3, ""),
+            // An archive's account takes no forwarding without a copy any more.
+            Change::Setting { name: "route", item }
+                if ["archive:", "archive-from:", "archive-to:"].iter().any(|it| item.starts_with(it)) =>
+            {
+                (6, "route")
+            }
             Change::Setting { name, .. } => (4, *name),
             Change::RelayLogin { .. } => (5, ""),
             Change::Alias { .. } | Change::Forward { .. } | Change::SendAs { .. } => (6, ""),
