@@ -31,8 +31,8 @@ pub use rows::RowsFigures;
 pub use snapshot::{Install, Snapshot};
 pub use state::{ApplyItem, DeferredNames, GroupState, Held, ReadView, Release};
 pub use store::{
-    BodyName, ClosedStore, ForeignSearch, IDENTITY_FILE, OpenError, Options, Progress, RewriteStatus, ScrubStep, Store,
-    WITNESS_FILE,
+    BodyName, ClosedStore, Erasures, ForeignSearch, IDENTITY_FILE, OpenError, Options, Progress, RewriteStatus,
+    ScrubStep, Store, WITNESS_FILE,
 };
 
 /// Reads the entry in a log record; `None` when it holds none (a membership, say). Asked only after a crash.

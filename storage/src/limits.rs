@@ -161,3 +161,6 @@ pub const SCRUBBED_BODIES_REMEMBERED: usize = 100_000;
 pub const SHOWN_NAMES_PER_BODY_MAX: usize = 100;
 /// Foreign Maildir files that a scrub names. Each stops apply for a moment, and a few show where the rest are.
 pub const FOREIGN_FILES_MAX: usize = 100;
+
+/// Of the record of erasures, which has a dozen bytes for each shard.
+pub const ERASURES_FILE_BYTES_MAX: usize = 64 * 1024;

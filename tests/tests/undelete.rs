@@ -214,9 +214,9 @@ fn deleted_mail_expires_and_is_not_kept_when_undelete_is_off() {
 
 #[test]
 #[ignore = "long: .ci/full processes"]
-fn a_purge_also_erases_what_the_queue_has_had() {
+fn a_purge_erases_what_the_queue_has_had_also_across_a_restart() {
     const WORD: &str = "qwzxkvjpbd";
-    let (_directory, node) = start();
+    let (_directory, mut node) = start();
     assert!(node.cli(&["route", "add", &format!("archive:*={ANN}")]).status.success());
     let mut smtp = clients::smtp::Smtp::connect(node.address("smtp")).unwrap();
     smtp.command("EHLO mx.example.net").unwrap();
@@ -224,15 +224,14 @@ fn a_purge_also_erases_what_the_queue_has_had() {
         assert_eq!(smtp.deliver("bob@example.net", &[ANN], message(WORD).trim_ascii_end()).unwrap().code, 250);
     }
     wait_until("the queue is empty", PATIENCE, || !node.cli(&["queue", "list"]).stdout.contains(&b'@'));
-    wait_until("the job knows the state before the purge", PATIENCE, || {
-        let jobs = String::from_utf8(node.cli(&["status", "--jobs"]).stdout).unwrap();
-        jobs.lines().any(|job| job.starts_with("retention ") && job.contains('Z'))
-    });
 
-    let grep = || Command::new("grep").args(["-rqsF", WORD]).arg(node.data().join("rows")).status().unwrap().code();
+    let data = node.data().to_owned();
+    let grep = || Command::new("grep").args(["-rqsF", WORD]).arg(data.join("rows")).status().unwrap().code();
     assert_eq!(grep(), Some(0));
     delete(&mut session(&node, ANN, PASSWORD), "INBOX", "1:*");
     undelete(&node, &[ANN, "--purge", "--yes"]);
+    node.kill();
+    let _restarted = Node::start(&data).unwrap();
     wait_until("the database lacks the subject", PATIENCE, || grep() == Some(1));
 }
 

@@ -2,6 +2,7 @@
 
 mod directory;
 mod erase;
+mod erasure;
 mod foreign;
 mod memory;
 mod probe;
@@ -11,6 +12,7 @@ mod set_aside;
 mod witness;
 
 pub use directory::{IDENTITY_FILE, OpenError};
+pub use erasure::Erasures;
 pub use foreign::ForeignSearch;
 pub use rewrite::RewriteStatus;
 pub use scrub::{BodyName, ScrubStep};

@@ -80,13 +80,6 @@ impl Store {
         self.inner.core.rows.release_memory()
     }
 
-    /// Takes purged log entries, with the small messages in them, out of the database's files, and the deleted rows of
-    /// these groups. Blocks.
-    pub fn erase_deleted(&self, groups: &[GroupId]) -> io::Result<()> {
-        let ranges = Vec::from_iter(groups.iter().map(|group| key::under(group.0.to_be_bytes().to_vec())));
-        self.inner.core.rows.erase_deleted(&ranges)
-    }
-
     /// The first error since the start that showed a database file to be damaged.
     pub fn database_damage(&self) -> Option<String> {
         self.inner.core.rows.damage()

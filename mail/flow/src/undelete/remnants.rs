@@ -8,13 +8,16 @@ use cluster::runtime::blocking;
 use futures::future::join_all;
 use model::{GroupId, UnixMillis};
 use std::collections::{BTreeMap, BTreeSet};
+use std::io;
 use std::time::Duration;
+use storage::Erasures;
 
 /// What is left to erase on this node.
 #[derive(Clone, Default)]
 pub(super) struct Remnants {
-    /// The shards' [`model::mailbox::retained::erased_at`] in the last round.
-    seen: Option<BTreeMap<GroupId, u64>>,
+    /// The shards' [`model::mailbox::retained::erased_at`] in the last round. Before the first, those of the last
+    /// complete rewrite, so that a restart forgets nothing.
+    seen: Option<Erasures>,
     /// How far each log is still to be purged.
     logs: BTreeMap<GroupId, u64>,
     /// The shards whose rows are to be rewritten, along with all logs. `None` when the files are clean.
@@ -23,35 +26,50 @@ pub(super) struct Remnants {
 
 impl Remnants {
     /// The logs of the shards with `erasures` must be purged up to those.
-    pub async fn erase(&mut self, cluster: &Cluster, erasures: BTreeMap<GroupId, u64>, now: UnixMillis) {
+    pub async fn erase(&mut self, cluster: &Cluster, erasures: Erasures, now: UnixMillis) {
         // The logs of the last round: by now the other replicas have these entries.
         if !self.logs.is_empty() && self.purge_logs(cluster).await {
             self.due.get_or_insert_default();
         }
-        self.notice(cluster, erasures, now);
+        self.notice(cluster, &erasures).await;
 
-        let Some(groups) = self.due.as_ref().filter(|_| has_room_to_rewrite(cluster, now)) else { return };
-        let (groups, store) = (Vec::from_iter(groups.iter().copied()), cluster.store().clone());
-        match blocking(move || store.erase_deleted(&groups)).await {
-            Ok(Ok(())) => self.due = None,
+        let Some(groups) = &self.due else { return };
+        let (groups, cluster, is_last) =
+            (Vec::from_iter(groups.iter().copied()), cluster.clone(), self.logs.is_empty());
+        let rewrite = move || -> io::Result<bool> {
+            if !has_room_to_rewrite(&cluster, now) {
+                return Ok(false);
+            }
+            cluster.store().erase_deleted(&groups)?;
+            if is_last {
+                cluster.store().record_erasures(&erasures)?;
+            }
+            Ok(true)
+        };
+        match blocking(rewrite).await {
+            Ok(Ok(true)) => self.due = None,
+            Ok(Ok(false)) => {}
             _ => tracing::info!("failed to flush the database after an erasure, will retry"),
         }
     }
 
-    fn notice(&mut self, cluster: &Cluster, erasures: BTreeMap<GroupId, u64>, now: UnixMillis) {
-        let Some(seen) = self.seen.replace(erasures.clone()) else {
-            // Erasures from before this start cost only the small rewrite of the logs, unless theirs was waiting.
-            let was_waiting = !has_room_to_rewrite(cluster, now);
-            self.due = (!erasures.is_empty()).then(|| erasures.into_keys().filter(|_| was_waiting).collect());
+    async fn notice(&mut self, cluster: &Cluster, erasures: &Erasures) {
+        if erasures.is_empty() {
             return;
+        }
+        let store = cluster.store().clone();
+        let seen = match self.seen.take() {
+            Some(seen) => seen,
+            None => blocking(move || store.recorded_erasures()).await.unwrap_or_default(),
         };
 
-        let new = Vec::from_iter(erasures.into_iter().filter(|(group, index)| seen.get(group) != Some(index)));
+        let new = Vec::from_iter(erasures.iter().filter(|(group, index)| seen.get(group) != Some(index)));
         if !new.is_empty() {
-            self.due.get_or_insert_default().extend(new.into_iter().map(|(group, _)| group));
+            self.due.get_or_insert_default().extend(new.into_iter().map(|(group, _)| *group));
             let shards = cluster.status().groups.into_iter().filter(|status| !status.group.is_directory());
             self.logs = shards.filter_map(|status| Some((status.group, status.applied?))).collect();
         }
+        self.seen = Some(seen.into_iter().chain(erasures.clone()).collect());
     }
 
     /// Returns whether all are purged. A log does so only when its files are synced, so that shows in a later round.
@@ -78,6 +96,7 @@ impl Remnants {
     }
 }
 
+/// Blocks.
 fn has_room_to_rewrite(cluster: &Cluster, now: UnixMillis) -> bool {
     let early = cluster.read_stale(GroupId::DIRECTORY).ok().and_then(|rows| EarlyErasure::latest(&rows).ok()?);
     let is_recent = early.is_some_and(|early| Duration::from_millis(now.abs_diff(early.at)) < REWRITE_PAUSE);

@@ -154,18 +154,25 @@ impl Quotas<'_> {
         is_junk: bool,
     ) -> Result<Result<(), Reply>, Reply> {
         let Some(room) = rooms.0.get_mut(&account) else { return Ok(Ok(())) };
-        if !is_junk && room.check().is_err() && self.may_evict_junk(account) {
+        if !is_junk && room.check().is_err() && self.may_evict_junk(account).boxed().await {
             self.evict_junk(room).boxed().await?;
         }
         Ok(room.check().inspect_err(|reply| room.note_refusal(reply)))
     }
 
     /// An operator who has switched the expiry of Junk off wants it kept, and so does an archive.
-    fn may_evict_junk(&self, account: AccountId) -> bool {
-        self.spam.is_none_or(|filter| {
-            !filter.settings.current().junk_retention.is_zero()
-                && filter.directory.archive_accounts().is_ok_and(|archives| !archives.contains(&account))
-        })
+    async fn may_evict_junk(&self, account: AccountId) -> bool {
+        let Some(filter) = self.spam else { return true };
+        if filter.settings.current().junk_retention.is_zero() {
+            return false;
+        }
+        if !filter.directory.routing().has_archive() {
+            return true;
+        }
+
+        let directory = filter.directory.clone();
+        let archives = blocking(move || directory.archive_accounts()).await;
+        matches!(archives, Ok(Ok(archives)) if !archives.contains(&account))
     }
 
     fn eviction_terms(&self, account: AccountId) -> Terms {
@@ -231,7 +238,7 @@ impl Quotas<'_> {
     /// Whether a script may decide against storing the message, or Junk make room for it.
     async fn may_succeed_anyway(&self, mut room: Room) -> bool {
         let Ok(rows) = self.shards.cluster.read_stale(room.owner.shard) else { return true };
-        let (filters, may_evict) = (self.filters.cloned(), self.may_evict_junk(room.owner.id));
+        let (filters, may_evict) = (self.filters.cloned(), self.may_evict_junk(room.owner.id).await);
         let terms = self.eviction_terms(room.owner.id);
         let looked = blocking(move || {
             let may_store_nothing =
