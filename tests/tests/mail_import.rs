@@ -225,6 +225,55 @@ fn a_rerun_adds_only_the_flags_and_subscriptions_that_the_source_has_gained() {
 }
 
 #[test]
+fn a_rerun_follows_a_renamed_folder_but_not_into_the_trash() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
+    fs::create_dir_all(root.join("cur")).unwrap();
+    let import = |number: u32| {
+        for folder in ["Work", "Old"] {
+            write(&root, &format!(".{folder}/cur/{number}.host:2,"), format!("Subject: {folder} {number}\n\n"));
+        }
+        counts(&report(&node, &["import", "maildir", "ann@example.org", root.to_str().unwrap()]).0)
+    };
+    assert_eq!(import(1), [2, 0, 0]);
+
+    let mut imap = log_in(&node, "ann@example.org");
+    imap.ok("RENAME Work Job").unwrap();
+    imap.ok("RENAME Old Trash/Old").unwrap();
+    assert_eq!([import(2), import(3)], [[2, 2, 0], [2, 4, 0]]);
+    for (folder, messages) in [("Job", 3), ("Old", 2), ("Trash/Old", 1)] {
+        let status = imap.ok(&format!("STATUS {folder} (MESSAGES)")).unwrap().text();
+        assert!(status.contains(&format!("MESSAGES {messages}")), "{status}");
+    }
+    assert!(imap.ok("STATUS Work (MESSAGES)").is_err());
+
+    // The user renames it at the source too, and begins a new one there.
+    fs::rename(root.join(".Work"), root.join(".Job")).unwrap();
+    assert_eq!(import(4)[0], 2);
+    assert!(imap.ok("STATUS Work (MESSAGES)").unwrap().text().contains("MESSAGES 1"));
+}
+
+#[test]
+fn an_import_that_fills_the_quota_reports_what_it_has_stored() {
+    let directory = tempfile::tempdir().unwrap();
+    let (node, root) = (node(directory.path()), directory.path().join("Maildir"));
+    (1..=1500).for_each(|it| write(&root, &format!("cur/{it}.host:2,"), format!("Subject: {it}\n\n")));
+    let uids = String::from_iter((1..=1500).map(|it| format!("{it} :{it}.host\n")));
+    write(&root, "dovecot-uidlist", format!("3 V77 N1501\n{uids}"));
+
+    for (address, flags) in [("dan@example.org", &[][..]), ("cem@example.org", &["--keep-uids"])] {
+        node.add_account(address, PASSWORD);
+        assert!(node.cli(&["quota", "set", address, "--messages", "1200"]).status.success());
+        let (report, exit) = report(&node, &[&["import", "maildir", address, root.to_str().unwrap()], flags].concat());
+
+        let [copied, present, _] = counts(&report);
+        assert!(exit == 1 && copied > 0 && present == 0 && report["unconfirmed"].is_null(), "{report}");
+        let status = log_in(&node, address).ok("STATUS INBOX (MESSAGES)").unwrap().text();
+        assert!(status.contains(&format!("MESSAGES {copied})")), "{status} {report}");
+    }
+}
+
+#[test]
 fn an_import_fails_when_the_disk_refuses_its_first_message() {
     let directory = tempfile::tempdir().unwrap();
     let (node, root) = (node(directory.path()), directory.path().join("Maildir"));

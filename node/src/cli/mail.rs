@@ -189,7 +189,7 @@ pub struct PlaceOptions {
 /// What every import knows.
 #[derive(Clone, Copy, Debug, Args)]
 pub struct ImportOptions {
-    /// List folders with message counts and sizes without importing
+    /// List the source's folders with their message counts and sizes, without importing
     #[arg(long)]
     pub dry_run: bool,
     /// Also bring what was deleted or unflagged here, or moved at the source, since an earlier import

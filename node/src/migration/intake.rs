@@ -1,17 +1,18 @@
 //! Copies what a source has and the mailbox lacks, folder by folder. Nothing that happens to one message ends it.
 
 use super::line_ends::LineEnds;
-use super::names::{Target, assign_uses, avoid_snoozed, exact_targets, is_all_below_inbox, is_in_inbox};
+use super::names::{Target, assign_uses, avoid_snoozed, exact_targets, follow, is_all_below_inbox, is_in_inbox};
 use super::names::{prefixed_targets, targets, was_prefix_kept};
 use super::placements::Placements;
 use super::progress::Progress;
-use super::record::{History, MboxStore, Record, Verdict, short};
+use super::record::{History, MboxStore, Record, Verdict, key_of, short};
 use super::report::Report;
 use super::source::{Digest, Item, Offer, Role, Source, SourceFolder, Stop, Taken};
 use mail::limits::MESSAGE_BYTES_MAX;
 use mail::units;
+use mail_api::admin::AdminError;
 use model::limits::KEYWORDS_PER_FOLDER_MAX;
-use node_server::admin::{FolderItem, FolderUse, TransferClient, TransferRequest};
+use node_server::admin::{ClientError, FolderItem, FolderUse, TransferClient, TransferRequest};
 use node_server::limits::{IMPORT_READ_BYTES, IMPORT_SETTLED_BYTES, IMPORT_SETTLED_MESSAGES, TRANSFER_IDLE_TIMEOUT};
 use std::collections::HashSet;
 use std::io::{self, Read};
@@ -45,7 +46,7 @@ pub struct Wishes {
     pub again: bool,
 }
 
-/// Lists what would be copied.
+/// Lists what the source has, also if the mailbox has it too.
 ///
 /// # Errors
 /// When the source or the node is gone.
@@ -111,14 +112,20 @@ pub struct Intake {
     pub(super) node: TransferClient,
     pub(super) progress: Progress,
     pub(super) report: Report,
-    /// Messages and bytes sent since the node last said that all are stored.
-    pub(super) unsettled: (u64, u64),
+    /// The size of each message that was sent and is not known to be stored, and their sum.
+    pub(super) unsettled: (Vec<u64>, u64),
+    /// Messages that this run has copied and will meet again. They were not there before.
+    pub(super) met_again: u64,
     pub(super) record: Record,
     buffer: Vec<u8>,
     /// The last bytes of the current message. A small one that is present already never goes to the node.
     unsent: Vec<u8>,
     kept_alive: Instant,
     wishes: Wishes,
+    /// The folder that takes all others, by a wish or by the source.
+    below: Option<String>,
+    /// The names of all folders that this run is to fill.
+    planned: HashSet<String>,
     placements: Placements,
     uses: Vec<(String, FolderUse)>,
 }
@@ -139,12 +146,15 @@ impl Intake {
             node,
             progress: Progress::new(0),
             report: Report::default(),
-            unsettled: (0, 0),
+            unsettled: Default::default(),
+            met_again: 0,
             record: Record::default(),
             buffer,
             unsent: Vec::new(),
             kept_alive: Instant::now(),
             wishes,
+            below: None,
+            planned: HashSet::new(),
             placements: Placements::default(),
             uses: Vec::new(),
         }
@@ -184,7 +194,7 @@ impl Intake {
             // Keeps what has arrived. If that fails too, the first cause is the one to show.
             let _ = self.settle();
         }
-        self.report.unconfirmed = self.unsettled.0;
+        self.report.unconfirmed = self.unsettled.0.len() as u64;
         self.progress.finish();
         (self.report, done)
     }
@@ -197,7 +207,9 @@ impl Intake {
         self.record.open(&mut self.node, &here)?;
         let targets = plan(source, &folders, &here, &self.wishes, &mut self.placements, &mut self.report);
         self.placements.save();
-        self.record.aim(&targets, &here, self.wishes.below.as_deref().or(source.destination()));
+        self.below = self.wishes.below.as_deref().or(source.destination()).map(str::to_owned);
+        self.planned = targets.iter().map(|target| target.name.clone()).collect();
+        self.record.aim(&targets, &here, self.below.as_deref());
         if let Some(history) = &mut self.record.history {
             history.save(&mut self.node)?;
         }
@@ -230,7 +242,10 @@ impl Intake {
             return Ok(());
         };
 
-        // `import postfix` follows a rename here, but a node without its record fills a folder of the planned name.
+        if here.name != target.name {
+            self.report.note(&target.name, format!("this folder was renamed to {} here", here.name));
+        }
+        // The record knows a folder by its planned name, also after a rename here.
         self.record.enter(at, folder, &FolderItem { name: target.name.clone(), ..here.clone() });
         let mut items = source.items(at, &mut self.report)?;
         let mut count = items.len();
@@ -245,7 +260,7 @@ impl Intake {
         let left = items.len() + old.len();
         let mut unread = self.record.select(&mut self.node, &here, items, &old)?;
         let skipped = (left - unread.len()) as u64;
-        self.report.already_there += skipped;
+        self.count_present(skipped);
         self.progress.advance(skipped, 0);
 
         let pass = Pass { folder: here.id, keeps_uids: false };
@@ -263,6 +278,7 @@ impl Intake {
             }
             count += unread.len();
         }
+        self.met_again = 0;
         source.report_left_out(at, &mut self.report);
         self.settle()?;
 
@@ -289,26 +305,53 @@ impl Intake {
         Ok(())
     }
 
-    /// The folder here, created when it is missing.
-    pub(super) fn prepare(&mut self, folder: &SourceFolder, target: &Target) -> Result<FolderItem, Stop> {
-        let find = |node: &mut TransferClient| -> Result<Option<FolderItem>, Stop> {
-            Ok(node.folders()?.into_iter().find(|here| here.name == target.name))
+    /// As [`Self::prepare`], by the account's history.
+    pub(super) fn place(&mut self, folder: &SourceFolder, target: &Target) -> Result<FolderItem, Stop> {
+        let key = key_of(&target.name, target.special_use);
+        let earlier = self.record.history.as_ref().and_then(|history| history.placed(key));
+        let here = self.prepare(folder, target, earlier)?;
+
+        if let Some(history) = &mut self.record.history {
+            history.add_placed(key, here.id);
+            history.save(&mut self.node)?;
+        }
+        Ok(here)
+    }
+
+    /// The folder here, created when it is missing. `earlier` is the id of the one that the last run has filled.
+    pub(super) fn prepare(
+        &mut self,
+        folder: &SourceFolder,
+        target: &Target,
+        earlier: Option<u64>,
+    ) -> Result<FolderItem, Stop> {
+        let folders = self.node.folders()?;
+        let renamed = earlier.and_then(|id| self.follow(target, id, &folders));
+        let here = match renamed.or_else(|| folders.iter().find(|here| here.name == target.name)) {
+            Some(here) => here.clone(),
+            None => self.create(target)?,
         };
-        let here = match find(&mut self.node)? {
-            Some(here) => here,
-            None => {
-                let (name, special_use) = (target.name.clone(), target.special_use);
-                model::mailbox::name::check_new(&name)
-                    .map_err(|reason| Stop::Source(format!("cannot create the folder {name:?}: {reason}")))?;
-                self.node.call(&TransferRequest::Create { name, special_use })?;
-                find(&mut self.node)?
-                    .ok_or_else(|| Stop::Source(format!("{} was removed during the import", target.name)))?
-            }
-        };
+
         if folder.subscribed {
             self.subscribe(&here)?;
         }
         Ok(here)
+    }
+
+    /// As [`follow`], unless the source has a folder of the new name too.
+    pub(super) fn follow<'a>(&self, target: &Target, id: u64, here: &'a [FolderItem]) -> Option<&'a FolderItem> {
+        let folder = follow(target, id, here, self.below.as_deref())?;
+        (folder.name == target.name || !self.planned.contains(&folder.name)).then_some(folder)
+    }
+
+    fn create(&mut self, target: &Target) -> Result<FolderItem, Stop> {
+        let (name, special_use) = (target.name.clone(), target.special_use);
+        model::mailbox::name::check_new(&name)
+            .map_err(|reason| Stop::Source(format!("cannot create the folder {name:?}: {reason}")))?;
+        self.node.call(&TransferRequest::Create { name, special_use })?;
+
+        let created = self.node.folders()?.into_iter().find(|here| here.name == target.name);
+        created.ok_or_else(|| Stop::Source(format!("{} was removed during the import", target.name)))
     }
 
     /// Only once, since its user may have unsubscribed.
@@ -319,7 +362,6 @@ impl Intake {
         }
         if let Some(history) = history {
             history.add_subscribed(here.id);
-            history.save(&mut self.node)?;
         }
         Ok(())
     }
@@ -373,7 +415,7 @@ impl Intake {
             self.report.problem(&offer.place, reason);
         }
         match verdict {
-            Verdict::Present | Verdict::Brought => self.report.already_there += 1,
+            Verdict::Present | Verdict::Brought => self.count_present(1),
             Verdict::Undecided => {
                 self.report.leave_out(offer.place, "moved or copied here during this run; the next run brings a copy");
             }
@@ -381,8 +423,10 @@ impl Intake {
                 if let Some(history) = &self.record.history {
                     history.announce_sent(&mut self.node)?;
                 }
-                self.unsettled = (self.unsettled.0 + 1, self.unsettled.1 + size);
-                if self.unsettled.0 >= IMPORT_SETTLED_MESSAGES || self.unsettled.1 >= IMPORT_SETTLED_BYTES {
+                let (sizes, sum) = &mut self.unsettled;
+                sizes.push(size);
+                *sum += size;
+                if sizes.len() as u64 >= IMPORT_SETTLED_MESSAGES || *sum >= IMPORT_SETTLED_BYTES {
                     self.settle()?;
                 }
             }
@@ -390,19 +434,36 @@ impl Intake {
         Ok(Taken::Done)
     }
 
-    /// Waits until the node has stored everything.
+    fn count_present(&mut self, messages: u64) {
+        let own = messages.min(self.met_again);
+        self.met_again -= own;
+        self.report.already_there += messages - own;
+    }
+
+    /// Waits until the node has stored everything. If it fails, counts what it has stored before.
     pub(super) fn settle(&mut self) -> Result<(), Stop> {
-        let (messages, bytes) = self.unsettled;
-        if messages > 0 {
-            self.report.copied += self.node.settle()?;
-            self.report.bytes += bytes;
-            self.unsettled = (0, 0);
-            if let Some(brought) = &mut self.record.brought {
-                brought.confirm_sent()?;
-            }
-            if let Some(history) = &mut self.record.history {
-                history.confirm_sent();
-            }
+        let (sizes, sum) = &mut self.unsettled;
+        if sizes.is_empty() {
+            return Ok(());
+        }
+        let (stored, failure) = self.node.settle()?;
+        let bytes: u64 = sizes.drain(..sizes.len().min(stored as usize)).sum();
+        *sum -= bytes;
+        self.report.copied += stored;
+        self.report.bytes += bytes;
+
+        if failure.as_ref().is_none_or(AdminError::is_refusal) {
+            self.unsettled = Default::default();
+        }
+        if let Some(error) = failure {
+            return Err(ClientError::Node(error).into());
+        }
+
+        if let Some(brought) = &mut self.record.brought {
+            brought.confirm_sent()?;
+        }
+        if let Some(history) = &mut self.record.history {
+            history.confirm_sent();
         }
         Ok(())
     }

@@ -41,10 +41,12 @@ impl Intake {
         // UIDs below were copied by an earlier run, or cannot be given any more.
         let (mut wanted, mut left): (Vec<Item>, Vec<Item>) =
             items.into_iter().partition(|item| item.uid.is_some_and(|uid| uid >= here.uidnext));
+        let (before, offered) = (self.report.copied, wanted.len());
         let Some(copied) = self.copy_at(source, at, here, &wanted)? else {
             self.say(here, "new mail arrived during the import, or the mailbox is full");
             // The next pass does not look for these among the folder's messages, and would copy them again.
             self.record.retry(&mut wanted);
+            self.met_again = (self.report.copied - before).saturating_sub((offered - wanted.len()) as u64);
             left.extend(wanted);
             return Ok(left);
         };
@@ -153,7 +155,7 @@ impl Intake {
         match done.and_then(|()| self.settle()) {
             Err(Stop::Node(error)) if error.is_refusal() => {
                 // All of them are tried again.
-                self.unsettled = (0, 0);
+                self.unsettled = Default::default();
                 self.report.forget_problems_after(problems);
                 Ok(None)
             }

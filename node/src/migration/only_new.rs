@@ -23,22 +23,21 @@ impl Intake {
 
     /// The folder here. `None` if it was deleted, and the source has nothing new for it.
     pub(super) fn destination(&mut self, folder: &SourceFolder, target: &Target) -> Result<Option<FolderItem>, Stop> {
-        let Some(brought) = &mut self.record.brought else { return self.prepare(folder, target).map(Some) };
+        let Some(brought) = &mut self.record.brought else { return self.place(folder, target).map(Some) };
         let number = brought.folder(&folder.levels);
         let (id, was_subscribed) = brought.target(number);
-        let mut target = target.clone();
-        // Renaming the inbox moves only its mail (RFC 9051 section 6.3.6).
-        if let Some(id) = id.filter(|_| target.name != INBOX) {
-            match self.node.folders()?.into_iter().find(|here| here.id == id) {
-                Some(here) => target.name = here.name,
-                None if brought.has_news(number) => {}
-                None => return Ok(None),
-            }
+        if let Some(id) = id.filter(|_| target.name != INBOX)
+            && !brought.has_news(number)
+            && let here = self.node.folders()?
+            && self.follow(target, id, &here).is_none()
+        {
+            return Ok(None);
         }
+
         let subscribed = folder.subscribed && !was_subscribed;
-        let mut here = self.prepare(&SourceFolder { subscribed, ..folder.clone() }, &target)?;
+        let mut here = self.prepare(&SourceFolder { subscribed, ..folder.clone() }, target, id)?;
         if folder.subscribed && id.is_some_and(|id| id != here.id) {
-            here = self.prepare(folder, &target)?;
+            here = self.prepare(folder, target, id)?;
         }
         if let Some(brought) = &mut self.record.brought {
             brought.set_target(number, here.id, folder.subscribed);

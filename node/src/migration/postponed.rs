@@ -6,6 +6,7 @@ use super::names::Target;
 use super::record::{Postponed, mark};
 use super::report::Report;
 use super::source::{Source, SourceFolder, Stop};
+use node_server::admin::FolderItem;
 
 impl Intake {
     /// After the last of the source's `folders`, which have gone into `targets`.
@@ -37,8 +38,8 @@ impl Intake {
         (folder, target): (&SourceFolder, &Target),
         owed: &[Postponed],
     ) -> Result<(), Stop> {
-        let here = self.prepare(folder, target)?;
-        self.record.enter_again(&mut self.node, &here)?;
+        let here = self.place(folder, target)?;
+        self.record.enter_again(&mut self.node, &FolderItem { name: target.name.clone(), ..here.clone() })?;
         let marks = self.record.history.as_mut().map(|history| history.enter_again(owed)).unwrap_or_default();
         let (present, before) = (self.report.already_there, self.report.copied);
 

@@ -225,6 +225,8 @@ pub enum ImportFact {
     },
     /// A copy has got the keyword with this digest.
     Keyword(ImportPlace, [u8; 4]),
+    /// What a source has for a folder has gone into the one with this id, whatever its name is now. The last counts.
+    Placed([u8; 12], [u8; 8], u64),
 }
 
 /// An address book of an export.
@@ -392,6 +394,13 @@ pub enum TransferReply {
     LeasedWithHistory,
     /// One chunk.
     History(Vec<ImportFact>),
+    /// In place of [`TransferReply::Settled`]: only the first messages were stored.
+    SettledInPart {
+        /// At least so many. After a refusal, no other one is stored.
+        stored: u64,
+        /// What has stopped the others.
+        error: AdminError,
+    },
 }
 
 /// Part of what one run of an import has recorded.

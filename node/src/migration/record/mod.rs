@@ -35,6 +35,7 @@ pub use digest::{Hashing, digest, hash, short};
 pub use downloads::Hashes;
 pub use growth::MboxStore;
 pub use history::{History, Postponed, mark};
+pub use replicated::key_of;
 
 use super::names::Target;
 use super::report::Report;
@@ -110,9 +111,9 @@ impl Record {
         let Some(history) = &mut self.history else { return };
         let key = |target: &Target| {
             let existing = here.iter().find(|it| it.name == target.name);
-            replicated::key_of(&target.name, existing.map_or(target.special_use, |it| it.special_use))
+            key_of(&target.name, existing.map_or(target.special_use, |it| it.special_use))
         };
-        let expiring = [FolderUse::Junk, FolderUse::Trash].map(|it| replicated::key_of("", Some(it)));
+        let expiring = [FolderUse::Junk, FolderUse::Trash].map(|it| key_of("", Some(it)));
 
         // A server has usually lost its name to the new one by the last run, so only mbox stores are told apart.
         let store = self.mbox.as_ref().map(|store| store.path().display().to_string()).unwrap_or_default();

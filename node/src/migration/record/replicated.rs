@@ -124,7 +124,7 @@ fn unite(mut later: Vec<Entry>, earlier: Vec<Entry>) -> Vec<Entry> {
     later
 }
 
-/// By what an import chooses a folder, and not by its id: one that was renamed or deleted is created again.
+/// By what an import chooses a folder, and not by its id: one that was deleted is created again.
 pub fn key(folder: &FolderItem) -> FolderKey {
     key_of(&folder.name, folder.special_use)
 }

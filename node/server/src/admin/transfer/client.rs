@@ -172,13 +172,14 @@ impl TransferClient {
         Ok(self.to.write_all(&end.to_be_bytes())?)
     }
 
-    /// Waits until every message sent is stored.
+    /// Waits for the messages that were sent: how many of the first ones are stored, and why the others are not.
     ///
     /// # Errors
-    /// Why some were not.
-    pub fn settle(&mut self) -> Result<u64, ClientError> {
+    /// As [`Self::call`]. Any of them may then be stored.
+    pub fn settle(&mut self) -> Result<(u64, Option<AdminError>), ClientError> {
         match self.call(&TransferRequest::Settle)? {
-            TransferReply::Settled(count) => Ok(count),
+            TransferReply::Settled(stored) => Ok((stored, None)),
+            TransferReply::SettledInPart { stored, error } => Ok((stored, Some(error))),
             _ => Err(ClientError::unexpected()),
         }
     }

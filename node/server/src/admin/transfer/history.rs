@@ -56,11 +56,18 @@ mod tests {
             ImportFact::Subscribed(7),
             ImportFact::Copies { place, count: 9, flags: 8 },
             ImportFact::Keyword(place, [255; 4]),
+            ImportFact::Placed(place.0, place.1, 7),
         ];
         let at = [255; 20];
-        assert_eq!(codec::encode(&facts), [&[1, 4, 0][..], &at, &[1, 7, 2], &at, &[9, 8, 3], &at, &[255; 4]].concat());
+        assert_eq!(
+            codec::encode(&facts),
+            [&[1, 5, 0][..], &at, &[1, 7, 2], &at, &[9, 8, 3], &at, &[255; 4], &[4], &at, &[7]].concat()
+        );
 
-        let longest = vec![ImportFact::Copies { place, count: u32::MAX, flags: 255 }; IMPORT_FACTS_PER_CHUNK];
-        assert!(codec::encode(&longest).len() <= model::limits::OBJECT_BYTES_MAX && frame::encode(&longest).is_ok());
+        let copies = ImportFact::Copies { place, count: u32::MAX, flags: 255 };
+        for longest in [copies, ImportFact::Placed(place.0, place.1, u64::MAX)] {
+            let chunk = vec![longest; IMPORT_FACTS_PER_CHUNK];
+            assert!(codec::encode(&chunk).len() <= model::limits::OBJECT_BYTES_MAX && frame::encode(&chunk).is_ok());
+        }
     }
 }

@@ -5,7 +5,7 @@ use super::connections::Connections;
 use super::listing::{BookListing, Listing, Of};
 use super::{END, GIVEN_UP, calendars, history, personal, rows};
 use crate::admin::protocol::{Response, VERSION};
-use crate::limits::{IMPORT_FACTS_PER_CHUNK, TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
+use crate::limits::{IMPORT_FACTS_PER_CHUNK, IMPORT_SETTLED_MESSAGES, TRANSFER_IDLE_TIMEOUT, TRANSFER_PIECE_BYTES_MAX};
 use mail::accounts::Account;
 use mail::delegation::Kinds;
 use mail::directory::Directory;
@@ -16,6 +16,7 @@ use mail::replication::format::supports;
 use mail::scripts::AccountScripts;
 use mail_api::admin::{Adopt, Command, FolderUse, ImportFact, Labels, TransferReply, TransferRequest, command};
 use mail_operations::admin::unreadable;
+use model::limits::KEYWORDS_PER_FOLDER_MAX;
 use model::mailbox::kept_uids::Adoption;
 use model::mailbox::{MailboxCommand, StoreMode};
 use model::{BodyHash, Feature, Flags, FolderId, Reply, Uid, UidSet};
@@ -142,7 +143,7 @@ impl Session {
             filling.discard();
         }
         // The client is gone, and its rerun finds out what is missing.
-        let _ = self.settle().await;
+        self.settle().await;
         if let Some(lease) = self.lease.take() {
             lease.release().await;
         }
@@ -187,7 +188,7 @@ impl Session {
                 TransferRequest::Append { folder, labels, internal_date, uid, first_folder } => {
                     self.append((FolderId(folder), first_folder), labels, (internal_date, uid)).await?;
                 }
-                TransferRequest::RememberIfStored { facts } => self.unsettled_facts.push(facts),
+                TransferRequest::RememberIfStored { facts } => self.remember_if_stored(facts)?,
                 TransferRequest::Import => {
                     let result = self.begin_import().await;
                     self.reply(result).await?;
@@ -298,7 +299,7 @@ impl Session {
             TransferRequest::Remember { facts } => {
                 self.history.as_mut().ok_or(StoreError::Cannot)?.append(&facts).await.map(|()| TransferReply::Done)
             }
-            TransferRequest::Settle => self.settle().await.map(TransferReply::Settled),
+            TransferRequest::Settle => Ok(self.settle().await),
             // They have replies of their own.
             TransferRequest::Append { .. }
             | TransferRequest::RememberIfStored { .. }
@@ -331,7 +332,7 @@ impl Session {
 
     /// Waits until the complete messages are stored, and counts them. Messages are stored in order, so the history
     /// gets the facts of the first ones also after a failure.
-    async fn settle(&mut self) -> Result<u64, StoreError> {
+    async fn settle(&mut self) -> TransferReply {
         let (mut stored, mut failure) = (std::mem::take(&mut self.stored), self.failed.take());
         if let Some(mut filling) = self.filling.take() {
             let settled = filling.settle().await;
@@ -343,7 +344,19 @@ impl Session {
         if let Some(history) = &mut self.history {
             failure = failure.or(history.append(&facts).await.err());
         }
-        failure.map_or(Ok(stored), Err)
+        match failure {
+            None => TransferReply::Settled(stored),
+            Some(error) => TransferReply::SettledInPart { stored, error: in_words(error) },
+        }
+    }
+
+    fn remember_if_stored(&mut self, facts: Vec<ImportFact>) -> io::Result<()> {
+        // One for the message, and one for each keyword.
+        if self.unsettled_facts.len() as u64 >= IMPORT_SETTLED_MESSAGES || facts.len() > 1 + KEYWORDS_PER_FOLDER_MAX {
+            return Err(io::Error::new(io::ErrorKind::InvalidData, "too many facts about unsettled messages"));
+        }
+        self.unsettled_facts.push(facts);
+        Ok(())
     }
 
     async fn list(&self, of: Of) -> Result<TransferReply, StoreError> {

@@ -11,7 +11,7 @@
 //!   a second pass over its folder brings it.
 //!
 //! The labels that a copy has got are recorded too, and so are subscriptions. None is given twice, or a rerun would mark
-//! as read again what the user has marked as unread.
+//! as read again what the user has marked as unread. The ids of the folders let a rerun find one that was renamed.
 
 #[cfg(test)]
 mod tests;
@@ -34,6 +34,10 @@ pub struct History {
     unsaved: Vec<Fact>,
     /// Each source, and the folders here that it has filled.
     filled: BTreeSet<(Digest, FolderKey)>,
+    /// The id of each of those.
+    placed: BTreeMap<(Digest, FolderKey), u64>,
+    /// That of this run.
+    source: Digest,
     /// The ids of folders.
     subscribed: BTreeSet<u64>,
     copies: BTreeMap<Place, Copies>,
@@ -128,6 +132,7 @@ impl History {
     /// `expiring` folders at the source counts as new, or it would expire here although its user has taken it out.
     pub fn open(&mut self, source: &str, targets: &[FolderKey], expiring: &[FolderKey], account: &Replicated) {
         let source = short(blake3::hash(source.as_bytes()));
+        self.source = source;
         for &target in targets {
             if !self.filled.contains(&(source, target)) {
                 self.note(Fact::Filled(source, target));
@@ -209,6 +214,18 @@ impl History {
     /// The node has the flags of the current folder.
     pub fn confirm_flags(&mut self) {
         std::mem::take(&mut self.pass.present).into_iter().for_each(|fact| self.note(fact));
+    }
+
+    /// The id of the folder that the last run has filled for this one.
+    pub fn placed(&self, folder: FolderKey) -> Option<u64> {
+        self.placed.get(&(self.source, folder)).copied()
+    }
+
+    /// This run fills the folder with this `id`.
+    pub fn add_placed(&mut self, folder: FolderKey, id: u64) {
+        if self.placed.get(&(self.source, folder)) != Some(&id) {
+            self.note(Fact::Placed(self.source, folder, id));
+        }
     }
 
     /// Whether an earlier run has subscribed to the folder with this id, or has found that done.
@@ -315,6 +332,7 @@ impl History {
     fn apply(&mut self, fact: Fact) {
         match fact {
             Fact::Filled(source, folder) => _ = self.filled.insert((source, folder)),
+            Fact::Placed(source, folder, id) => _ = self.placed.insert((source, folder), id),
             Fact::Subscribed(folder) => _ = self.subscribed.insert(folder),
             Fact::Copies { place, count, flags } => {
                 let copies = self.copies.entry(place).or_default();
