@@ -310,13 +310,17 @@ fn an_archive_keeps_its_junk_from_its_first_copy_on() {
 }
 
 #[test]
-fn an_archive_account_is_forwarded_only_with_a_copy() {
+fn an_archive_account_is_not_forwarded_unasked() {
     let office = Office::start(&[]);
     office.run("route add archive-to:ann@example.org=bob@example.org");
     let refusal = office.exits(1, "account forward bob@ eve@example.net --no-copy");
     assert!(refusal.contains("archive-to:ann@example.org"), "{refusal}");
     assert!(office.run("account forward bob@ eve@example.net").contains("also gets the copies"));
     office.run("account forward ann@ eve@example.net --no-copy");
+
+    let route = "route add archive-from:bob@example.org=ann@example.org";
+    assert!(office.exits(1, route).contains("is forwarded to eve@example.net"));
+    office.run(&format!("{route} --yes"));
 }
 
 #[test]

@@ -43,7 +43,8 @@ impl Intake {
             items.into_iter().partition(|item| item.uid.is_some_and(|uid| uid >= here.uidnext));
         let (before, offered) = (self.report.copied, wanted.len());
         let Some(copied) = self.copy_at(source, at, here, &wanted)? else {
-            self.say(here, "new mail arrived during the import, or the mailbox is full");
+            let effect = "after new mail, mail clients will download this folder again";
+            self.progress.line(&format!("{}: the mailbox is full, or new mail has arrived; {effect}", here.name));
             // The next pass does not look for these among the folder's messages, and would copy them again.
             self.record.retry(&mut wanted);
             self.met_again = (self.report.copied - before).saturating_sub((offered - wanted.len()) as u64);

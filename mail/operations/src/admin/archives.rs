@@ -2,11 +2,12 @@
 
 use super::Admin;
 use super::errors::unreadable;
-use mail::directory::routing::{Action, Pattern, Routing, Rule};
+use mail::directory::routing::{Action, Pattern, Routing, Rule, sole_account};
 use mail_api::admin::{AdminError, ErrorCode, Note};
+use model::directory::forward::{self, Forward};
 use model::directory::rename;
 use model::directory::view::{self, Target};
-use model::{AccountId, Read};
+use model::{AccountId, Read, ReadError};
 
 /// Whether one of `rules` gives the same archive all that `rule` does.
 pub(super) fn is_covered(rule: &Rule, rules: &[Rule]) -> bool {
@@ -20,7 +21,8 @@ fn rules(admin: &Admin, address: &str) -> Result<Vec<Rule>, AdminError> {
     admin.services.directory.archive_rules(address).map_err(unreadable)
 }
 
-/// Refuses a change of routes after which the copies for an archive would reach nobody.
+/// Refuses a change of routes after which the copies for an archive would reach nobody, or follow a forwarding that
+/// its account has had before.
 pub(super) fn check_routes(admin: &Admin, old: &Routing, new: &Routing) -> Result<(), AdminError> {
     for address in old.archives().intersection(&new.archives()) {
         if admin.with_rows(|rows| Ok(new.is_dead_archive(rows, address)? && !old.is_dead_archive(rows, address)?))? {
@@ -28,7 +30,22 @@ pub(super) fn check_routes(admin: &Admin, old: &Routing, new: &Routing) -> Resul
             return Err(error.code(ErrorCode::EndsArchive).remedy("confirm with --yes"));
         }
     }
+
+    for rule in new.rules().iter().filter(|rule| rule.hop().is_none() && !old.rules().contains(rule)) {
+        if let Action::Archive(_, address) = &rule.action
+            && !old.archives().contains(address.as_str())
+            && let Some(Forward { targets, .. }) = admin.with_rows(|rows| forwarding_of_archive(rows, rule, address))?
+        {
+            let error = AdminError::refused(format!("the archive {address} is forwarded to {}", targets.join(", ")));
+            return Err(error.code(ErrorCode::EndsArchive).remedy("end that forwarding first, or confirm with --yes"));
+        }
+    }
     Ok(())
+}
+
+fn forwarding_of_archive(rows: &dyn Read, rule: &Rule, address: &str) -> Result<Option<Forward>, ReadError> {
+    let (Some(name), None) = (sole_account(rows, address)?, rule.self_copier(rows)?) else { return Ok(None) };
+    view::account_id(rows, &name)?.map_or(Ok(None), |account| forward::of(rows, account))
 }
 
 /// A rule that would copy less of an account's mail under the new address, as in another domain. Rules for single

@@ -81,12 +81,8 @@ impl Change {
             Change::DomainAlias { .. } => (1, ""),
             Change::DkimKey { .. } => (2, ""),
             Change::Account(_) => (3, ""),
-            // An archive's account takes no forwarding without a copy any more.
-            Change::Setting { name: "route", item }
-                if ["archive:", "archive-from:", "archive-to:"].iter().any(|it| item.starts_with(it)) =>
-            {
-                (6, "route")
-            }
+            // After the forwardings, since an archive's account takes none without a copy.
+            Change::Setting { .. } if self.is_archive_rule() => (6, "route"),
             Change::Setting { name, .. } => (4, *name),
             Change::RelayLogin { .. } => (5, ""),
             Change::Alias { .. } | Change::Forward { .. } | Change::SendAs { .. } => (6, ""),
@@ -94,6 +90,12 @@ impl Change {
             Change::Mail { .. } => (7, ""),
             Change::Quota { .. } => (8, ""),
         }
+    }
+
+    /// Whether it sends copies of mail to an archive.
+    pub fn is_archive_rule(&self) -> bool {
+        let Change::Setting { name: "route", item } = self else { return false };
+        ["archive:", "archive-from:", "archive-to:"].iter().any(|prefix| item.starts_with(prefix))
     }
 
     /// The account that it creates or belongs to.

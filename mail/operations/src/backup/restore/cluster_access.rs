@@ -99,18 +99,20 @@ fn of_account(
 
     // An old password or second factor may have been stolen, and the later one may be the thief's. So after a change
     // neither counts.
-    let set_factor = |factor| DirectoryCommand::Access { account, command: AccessCommand::SetFactor(Some(factor)) };
-    if is_replaced {
-        let first = if row.credentials.is_external() { "change its password at any login source, then " } else { "" };
-        let name = format!("its second factor (to allow logins, {first}run: mailnode second-factor off {address})");
-        all.push((set_factor(unknown_factor()), name));
-    } else if let (None, Some(added)) = (factor, later_factor) {
-        all.push((set_factor(added), "logging in without a second factor".to_owned()));
-    }
-
     if is_replaced && !row.credentials.is_external() || has_new_password(&row.credentials, &later_row.credentials) {
         let name = format!("its password (to set one: mailnode account password-link {address})");
-        all.push((DirectoryCommand::SetCredentials { address, credentials: Credentials::external("") }, name));
+        all.push((
+            DirectoryCommand::SetCredentials { address: address.clone(), credentials: Credentials::external("") },
+            name,
+        ));
+    }
+
+    let set_factor = |factor| DirectoryCommand::Access { account, command: AccessCommand::SetFactor(Some(factor)) };
+    if is_replaced {
+        let name = format!("its second factor (only after a new password, run: mailnode second-factor off {address})");
+        all.push((set_factor(unknown_factor()), name));
+    } else if let (None, Some(added)) = (factor, later_factor) {
+        all.push((set_factor(added), "logging in by its password alone (its later second factor applies)".to_owned()));
     }
 
     all.extend(of_rights(then, later, account)?);

@@ -10,7 +10,9 @@ use std::io;
 impl Node {
     /// Whether the steps, which have one rank, are of a setting.
     pub(super) fn add_to_setting(&mut self, steps: &[&Step]) -> Result<bool, ClientError> {
-        let mut edit = SettingsEdit::default();
+        // Postfix has followed the forwarding of an archive too.
+        let confirmed = steps.iter().all(|step| step.change.is_archive_rule());
+        let mut edit = SettingsEdit { confirmed, ..SettingsEdit::default() };
         self.settings = self.client.call(command::SettingsList)?;
         for step in steps {
             let (name, item) = match self.renames.change(&step.change) {
