@@ -7,11 +7,15 @@ use axum::extract::{Path, Query};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use mail_api::mail::{Blob, ByteRange};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use std::collections::HashMap;
 
 /// Browsers show a PDF by pages of their own, which do not work in a sandbox.
 const INLINE_POLICY: &str = "default-src 'none'; img-src 'self' data:; object-src 'self'; style-src 'unsafe-inline'; \
     form-action 'none'; base-uri 'none'; frame-ancestors 'self'";
+
+/// What is encoded in a file's name (RFC 8187 section 3.2.1).
+const ENCODED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// Serves a blob. The type is the one that was asked for if it is on our list, and never found out from the content.
 pub async fn download(
@@ -49,7 +53,8 @@ pub async fn download(
 
 /// The response is a file of this name, which the browser saves or shows.
 pub fn dispose(headers: &mut HeaderMap, disposition: &str, name: &str) {
-    set(headers, header::CONTENT_DISPOSITION, &format!("{disposition}; filename*=UTF-8''{}", percent(name)));
+    let name = utf8_percent_encode(name, ENCODED);
+    set(headers, header::CONTENT_DISPOSITION, &format!("{disposition}; filename*=UTF-8''{name}"));
 }
 
 /// Status, length and place of what is sent.
@@ -100,14 +105,6 @@ fn wanted_range(headers: &HeaderMap, tag: &str) -> Option<ByteRange> {
 /// Digits alone; `parse` takes a sign as well.
 fn number(digits: &str) -> Option<u64> {
     digits.bytes().all(|octet| octet.is_ascii_digit()).then(|| digits.parse().ok()).flatten()
-}
-
-/// RFC 8187 section 3.2.1.
-fn percent(name: &str) -> String {
-    let plain = |octet: &u8| octet.is_ascii_alphanumeric() || b"-._~".contains(octet);
-    name.bytes()
-        .map(|octet| if plain(&octet) { char::from(octet).to_string() } else { format!("%{octet:02X}") })
-        .collect()
 }
 
 #[cfg(test)]

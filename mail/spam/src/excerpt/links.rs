@@ -1,8 +1,7 @@
 //! Finds the links of HTML and of plain text. Work is linear in the input, which may be cut off anywhere.
 
-use std::borrow::Cow;
-
 use memchr::{memchr_iter, memmem};
+use percent_encoding::percent_decode_str;
 use protocols_base::mime::visible_text;
 
 use super::shortened;
@@ -56,7 +55,8 @@ fn add(links: &mut Vec<Link>, link: Link) {
 
 fn is_redirect(url: &str) -> bool {
     let Some(path) = url.splitn(4, '/').nth(3) else { return false };
-    path.split(['/', '?']).any(|segment| REDIRECT_SEGMENTS.contains(&segment)) || percent_decoded(path).contains("://")
+    path.split(['/', '?']).any(|segment| REDIRECT_SEGMENTS.contains(&segment))
+        || percent_decode_str(path).decode_utf8_lossy().contains("://")
 }
 
 /// The value of `href` among the attributes of a tag.
@@ -83,25 +83,11 @@ fn host(text: &str) -> Option<String> {
     }
     let ends_authority = |next: char| next.is_whitespace() || matches!(next, '/' | '\\' | '?' | '#' | '<' | '>' | '"');
     let authority = rest.trim_start_matches(['/', '\\']).split(ends_authority).next()?;
-    let host = percent_decoded(authority.rsplit('@').next()?);
+    let host = percent_decode_str(authority.rsplit('@').next()?).decode_utf8_lossy();
     let host = match host.find(']') {
         Some(end) if host.starts_with('[') => &host[..=end],
         _ => host.split(|next: char| !next.is_alphanumeric() && !matches!(next, '.' | '-' | '_')).next()?,
     };
     let host = host.trim_end_matches('.');
     (1..=VALUE_BYTES_MAX).contains(&host.len()).then(|| host.to_lowercase())
-}
-
-fn percent_decoded(text: &str) -> Cow<'_, str> {
-    if !text.contains('%') {
-        return text.into();
-    }
-    let mut pieces = text.split('%');
-    let mut octets = Vec::from(pieces.next().unwrap_or_default());
-    for piece in pieces {
-        let Some(octet) = piece.get(..2).and_then(|digits| u8::from_str_radix(digits, 16).ok()) else { break };
-        octets.push(octet);
-        octets.extend_from_slice(&piece.as_bytes()[2..]);
-    }
-    String::from_utf8_lossy(&octets).into_owned().into()
 }

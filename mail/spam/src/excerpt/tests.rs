@@ -28,6 +28,7 @@ fn links_name_the_host_that_a_browser_opens() {
         ("<a href=http://bank.example@b.example>bank", "b.example", "bank"),
         ("<a href='&#104;ttp://%63.example\\@bank.example'></a>", "c.example", ""),
         ("<a href='mailto:a@x'>ä</a> (http://ä.example), so", "ä.example", ""),
+        ("http://%64.example%zz.bank.example/", "d.example", ""),
         ("http://[2001:db8::1]:80/", "[2001:db8::1]", ""),
     ] {
         assert_eq!(

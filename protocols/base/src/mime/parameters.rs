@@ -3,13 +3,30 @@
 
 use std::borrow::Cow;
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, percent_decode, percent_encode};
 use serde::{Deserialize, Serialize};
 
 use super::charset;
 use super::encoded_word::decode_text;
 use super::raw_text::RawText;
-use super::transfer::unescape;
 use crate::limits::mime::FIELD_VALUE_BYTES_MAX;
+
+/// All but attribute-char (RFC 2231 section 7).
+const ENCODED: &AsciiSet = &NON_ALPHANUMERIC
+    .remove(b'!')
+    .remove(b'#')
+    .remove(b'$')
+    .remove(b'&')
+    .remove(b'+')
+    .remove(b'-')
+    .remove(b'.')
+    .remove(b'^')
+    .remove(b'_')
+    .remove(b'`')
+    .remove(b'{')
+    .remove(b'|')
+    .remove(b'}')
+    .remove(b'~');
 
 /// One parameter of Content-Type or Content-Disposition.
 ///
@@ -46,8 +63,8 @@ impl Parameter {
         }
         let mut pieces = self.value.splitn(3, |&octet| octet == b'\'');
         Some(match (pieces.next(), pieces.next(), pieces.next()) {
-            (Some(charset), Some(_), Some(text)) => (charset, unescape(text, b'%')),
-            _ => (b"", unescape(&self.value, b'%')),
+            (Some(charset), Some(_), Some(text)) => (charset, percent_decode(text).collect()),
+            _ => (b"", percent_decode(&self.value).collect()),
         })
     }
 }
@@ -117,29 +134,17 @@ fn join_sections(base: &str, pieces: &[Parameter]) -> Option<Parameter> {
     if sections.is_empty() {
         return None;
     }
-    let mut value = Vec::new();
+    let mut value: Vec<u8> = Vec::new();
     for (_, section_is_extended, text) in sections {
         match (is_extended, section_is_extended) {
-            (true, false) => percent_encode(text, &mut value),
-            (false, true) => value.append(&mut unescape(text, b'%')),
+            (true, false) => value.extend(percent_encode(text, ENCODED).flat_map(str::bytes)),
+            (false, true) => value.extend(percent_decode(text)),
             _ => value.extend_from_slice(text),
         }
     }
     value.truncate(FIELD_VALUE_BYTES_MAX);
     let name = if is_extended { format!("{base}*") } else { base.to_owned() };
     Some(Parameter { name: name.into_boxed_str(), value: value.into() })
-}
-
-/// RFC 2231 section 7: attribute-char stands for itself, all else is `%` and two hexadecimal digits.
-fn percent_encode(text: &[u8], into: &mut Vec<u8>) {
-    const HEX_DIGITS: &[u8; 16] = b"0123456789ABCDEF";
-    for &octet in text {
-        if octet.is_ascii_alphanumeric() || b"!#$&+-.^_`{|}~".contains(&octet) {
-            into.push(octet);
-        } else {
-            into.extend([b'%', HEX_DIGITS[usize::from(octet >> 4)], HEX_DIGITS[usize::from(octet & 15)]]);
-        }
-    }
 }
 
 #[cfg(test)]
@@ -184,6 +189,7 @@ mod tests {
             ("filename=plain; filename*=iso-8859-1''f%FCr.txt", "für.txt"),
             ("filename*=''f%C3%BCr.txt", "für.txt"),
             ("filename*=f%C3%BCr.txt", "für.txt"),
+            ("filename*=utf-8''100%_f%c3%bcr%2", "100%_für%2"),
             ("filename*=\"utf-8''f%C3%BCr.txt\"", "für.txt"),
             ("filename*0*=utf-8''f%C3; filename*1*=%BCr.txt", "für.txt"),
             ("filename*0*=shift_jis''%93; filename*1*=%FA.txt", "日.txt"),

@@ -3,6 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use percent_encoding::percent_decode_str;
+
 use super::parameters::{Parameter, find_parameter};
 use super::structure::{Part, Structure};
 use crate::limits::mime::LOCATION_SEGMENTS_MAX;
@@ -58,7 +60,7 @@ impl<T: Clone> RelatedParts<T> {
 
     pub fn find(&self, url: &str) -> Option<&T> {
         match url.split_at_checked(4).filter(|(scheme, _)| scheme.eq_ignore_ascii_case("cid:")) {
-            Some((_, id)) => self.ids.get(id).or_else(|| self.ids.get(&percent_decoded(id))),
+            Some((_, id)) => self.ids.get(id).or_else(|| self.ids.get(&*percent_decode_str(id).decode_utf8_lossy())),
             None if self.locations.is_empty() => None,
             None => self.locations.get(&comparable(url)),
         }
@@ -67,21 +69,9 @@ impl<T: Clone> RelatedParts<T> {
 
 /// Without a fragment, escapes, the white space of folding (RFC 2557 section 4.4.2), and a leading `/`, `./` or `../`.
 fn comparable(url: &str) -> String {
-    let mut url = percent_decoded(url.split('#').next().unwrap_or_default());
+    let mut url = percent_decode_str(url.split('#').next().unwrap_or_default()).decode_utf8_lossy().into_owned();
     url.retain(|character| !character.is_whitespace() && character != '"');
     url.trim_start_matches(['.', '/']).to_owned()
-}
-
-fn percent_decoded(text: &str) -> String {
-    let mut pieces = text.split('%');
-    let mut octets = pieces.next().unwrap_or_default().as_bytes().to_vec();
-    for piece in pieces {
-        match piece.split_at_checked(2).and_then(|(digits, rest)| Some((u8::from_str_radix(digits, 16).ok()?, rest))) {
-            Some((octet, rest)) => octets.extend([octet].into_iter().chain(rest.bytes())),
-            None => octets.extend("%".bytes().chain(piece.bytes())),
-        }
-    }
-    String::from_utf8_lossy(&octets).into_owned()
 }
 
 #[cfg(test)]
@@ -94,6 +84,7 @@ mod tests {
         parts.add(1, Some("a@b"), Some("my chart.png"));
         parts.add(2, None, Some("https://a.example/img/ logo.png"));
         parts.add(3, None, Some("logo.png"));
+        parts.add(4, None, Some("100%25.png"));
         for (url, expected) in [
             ("CID:a%40b", Some(1)),
             ("./my%20chart.png#x", Some(1)),
@@ -101,6 +92,7 @@ mod tests {
             ("//a.example/img/logo.png", Some(2)),
             ("../img/logo.png", Some(2)),
             ("logo.png", Some(3)),
+            ("100%.png", Some(4)),
             ("https://b.example/logo.png", None),
             ("cid:logo.png", None),
             ("go.png", None),

@@ -109,7 +109,7 @@ pub(super) fn decode_base64(text: &[u8], into: &mut Vec<u8>) {
     base64.finish(into);
 }
 
-/// Decodes `marker` and two hexadecimal digits wherever they stand: `=C3` of encoded words, `%C3` of RFC 2231.
+/// Decodes `marker` and two hexadecimal digits wherever they stand: `=C3` of encoded words, `%C3` of URLs.
 pub fn unescape(text: &[u8], marker: u8) -> Vec<u8> {
     let mut decoded = Vec::with_capacity(text.len());
     let mut rest = text;
