@@ -29,7 +29,6 @@ Nothing of the container setup was tested. Start Docker, or as root with
 dockerd installed: START_DOCKER=yes $0
 ************************************************************************
 MESSAGE
-  [ -z "${MAILNODE_SKIPS:-}" ] || echo "docker/${0##*/}: no Docker engine" >>"$MAILNODE_SKIPS"
   exit "$SKIPPED"
 }
 

@@ -2,7 +2,7 @@
 # Runs schemathesis against the API of a new node: no crash, and every response as the description says.
 #   tests/schemathesis/run.sh BINARY [OPTION...]     options are those of `schemathesis run`
 # Generated values become host names and paths. So both programs run as nobody, in namespaces that have only loopback,
-# a read-only /usr and a file system in memory. Needs root; exit code 77 is a skip.
+# a read-only /usr and a file system in memory. Needs root, and exits 77 without.
 set -euo pipefail
 here=$(dirname "$(realpath "$0")")
 tools=$HOME/.cache/mailnode-tools/schemathesis
@@ -27,7 +27,7 @@ if [ "$1" = --in-namespaces ]; then
 fi
 
 if ! unshare --net --mount true 2>/dev/null; then
-  echo "schemathesis: needs root and network namespaces" | tee -a "${MAILNODE_SKIPS:-/dev/null}"
+  echo "schemathesis: needs root and network namespaces" >&2
   exit 77
 fi
 if ! cmp -s "$here/requirements.txt" "$tools/pins"; then

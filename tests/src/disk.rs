@@ -13,23 +13,23 @@ pub struct Disk {
 }
 
 impl Disk {
-    /// A fresh file system; `None`, said loudly, where that cannot be had.
+    /// A fresh file system.
     ///
     /// # Panics
-    /// When there is no room for its image; so does [`Self::fill`] without its file.
-    pub fn mount(megabytes: u64) -> Option<Disk> {
+    /// Without root, `mkfs.ext4`, a loop device or room for the image. [`Self::fill`] panics without its file.
+    pub fn mount(megabytes: u64) -> Disk {
         let directory = tempfile::tempdir().expect("a directory");
         let (image, at) = (directory.path().join("image"), directory.path().join("disk"));
         fs::create_dir(&at).expect("a directory");
         File::create(&image).and_then(|file| file.set_len(megabytes << 20)).expect("an image");
-        let run = |command: &mut Command| command.output().is_ok_and(|output| output.status.success());
-        let made = run(Command::new("mkfs.ext4").args(["-q", "-F", "-m", "0"]).arg(&image))
-            && run(Command::new("mount").args(["-o", "loop"]).arg(&image).arg(&at));
-        if !made {
-            clients::skip("needs root, mkfs.ext4 and a loop device");
-            return None;
-        }
-        Some(Disk { at, _directory: directory })
+        let run = |command: &mut Command| {
+            let output = command.output();
+            let has_succeeded = output.as_ref().is_ok_and(|output| output.status.success());
+            assert!(has_succeeded, "needs root, mkfs.ext4 and a loop device: {command:?}: {output:?}");
+        };
+        run(Command::new("mkfs.ext4").args(["-q", "-F", "-m", "0"]).arg(&image));
+        run(Command::new("mount").args(["-o", "loop"]).arg(&image).arg(&at));
+        Disk { at, _directory: directory }
     }
 
     /// Where a node may keep its data on it.

@@ -2,7 +2,7 @@
 //! compared with a node message by message.
 
 use crate::cluster::{PATIENCE, wait_until};
-use crate::programs::{Program, Server, missing};
+use crate::programs::{Program, Server, require_file};
 use crate::real_mail::Mail;
 use clients::imap::Imap;
 use parking_lot::Mutex;
@@ -12,7 +12,7 @@ use std::net::{SocketAddr, TcpListener};
 use std::ops::Range;
 use std::os::unix::fs::chown;
 use std::os::unix::process::CommandExt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Command;
 use std::sync::LazyLock;
 use tempfile::TempDir;
@@ -48,24 +48,21 @@ pub struct Served {
 pub type Folders = BTreeMap<String, Vec<Served>>;
 
 impl Dovecot {
-    /// Starts it with a `mail_location` such as `maildir:~/Maildir` and further settings; `None` when it is not
-    /// installed.
+    /// Starts it with a `mail_location` such as `maildir:~/Maildir` and further settings.
     ///
     /// # Panics
-    /// When it does not start.
-    pub fn start(mail_location: &str, extra: &str) -> Option<Dovecot> {
+    /// When it is not installed or does not start.
+    pub fn start(mail_location: &str, extra: &str) -> Dovecot {
         Dovecot::start_with(mail_location, extra, &[])
     }
 
     /// As [`Self::start`], with files (path and text) in its directory, which is `$DIRECTORY` in them and in `extra`.
     ///
     /// # Panics
-    /// When it does not start.
-    pub fn start_with(mail_location: &str, extra: &str, files: &[(&str, &str)]) -> Option<Dovecot> {
-        if ![DOVECOT, IMAP].iter().all(|program| Path::new(program).is_file()) {
-            missing("dovecot-imapd");
-            return None;
-        }
+    /// When it is not installed or does not start.
+    pub fn start_with(mail_location: &str, extra: &str, files: &[(&str, &str)]) -> Dovecot {
+        require_file("dovecot-core", DOVECOT);
+        require_file("dovecot-imapd", IMAP);
         let directory = tempfile::tempdir().expect("a directory");
         let own = directory.path();
         // Dovecot refuses to keep mail as root.
@@ -95,7 +92,7 @@ impl Dovecot {
             assert!(server.is_running(), "Dovecot has ended: {:?}", fs::read_to_string(own.join("log")));
             own.join("run/master.pid").exists() && Imap::connect(address).is_ok()
         });
-        Some(Dovecot { _server: server, directory, address })
+        Dovecot { _server: server, directory, address }
     }
 
     /// Where it serves IMAP, without TLS.

@@ -26,17 +26,17 @@ pub struct Knot {
 }
 
 impl Knot {
-    /// Serves an empty root zone on a free port; `None` when it is not installed.
-    pub fn start() -> Option<Knot> {
+    /// Serves an empty root zone on a free port.
+    pub fn start() -> Knot {
         Knot::start_at(free_address(), ".")
     }
 
     /// Serves an empty zone. Its name server has no address, so no query goes elsewhere.
     ///
     /// # Panics
-    /// When it does not start.
-    pub fn start_at(address: SocketAddr, origin: &str) -> Option<Knot> {
-        let knotd = unpacked("knot", "usr/sbin/knotd")?;
+    /// When it is not installed or does not start.
+    pub fn start_at(address: SocketAddr, origin: &str) -> Knot {
+        let knotd = unpacked("knot", "usr/sbin/knotd");
         let directory = tempfile::tempdir().expect("a directory");
         let (own, ip, port) = (directory.path().display(), address.ip(), address.port());
         let key = format!("key:\n  - id: update\n    algorithm: hmac-sha256\n    secret: {SECRET}\n");
@@ -61,7 +61,7 @@ impl Knot {
             assert!(server.is_running(), "knot has ended: {log}");
             log.contains("loaded, serial") && file("knot.sock").exists()
         });
-        Some(Knot { address, zone: Mutex::default(), knotc: knotd.with_file_name("knotc"), _server: server, directory })
+        Knot { address, zone: Mutex::default(), knotc: knotd.with_file_name("knotc"), _server: server, directory }
     }
 
     /// Publishes lines of a zone file, such as `mail.example.org. A 127.0.0.1`. Dynamic updates are discarded.

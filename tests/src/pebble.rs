@@ -48,12 +48,12 @@ pub struct Pebble {
 }
 
 impl Pebble {
-    /// Starts it and waits until it listens; `None` when it is not installed.
+    /// Starts it and waits until it listens.
     ///
     /// # Panics
-    /// When it does not start.
-    pub fn start(name_server: SocketAddr, options: Options) -> Option<Pebble> {
-        let mut command = Command::new(unpacked("pebble", "usr/bin/pebble")?);
+    /// When it is not installed or does not start.
+    pub fn start(name_server: SocketAddr, options: Options) -> Pebble {
+        let mut command = Command::new(unpacked("pebble", "usr/bin/pebble"));
         let files = tempfile::tempdir().expect("a directory");
         let write = |name: &str, text: String| {
             fs::write(files.path().join(name), text).expect("a file");
@@ -86,7 +86,7 @@ impl Pebble {
         let url = format!("https://{management}/roots/0");
         let root = Program::new("curl", files.path()).args(["-fsS", "--noproxy", "*", "--cacert", &ca_file, &url]);
         let (root_file, directory) = (write("root.pem", root.run().ok()), format!("https://{address}/dir"));
-        Some(Pebble { address, directory, ca_file, key_file, root_file, _server: server, _files: files })
+        Pebble { address, directory, ca_file, key_file, root_file, _server: server, _files: files }
     }
 
     /// The flags that select this CA.

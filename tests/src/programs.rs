@@ -1,5 +1,5 @@
-//! Other people's programs run against a node: found or loudly missed, in a home of their own, ended when they take too
-//! long, their output kept for the message of a failure. Knows nothing of mail.
+//! Other people's programs run against a node: in a home of their own, ended when they take too long, their output kept
+//! for the message of a failure. Knows nothing of mail.
 
 use rustix::process::{Pid, Signal, kill_process_group};
 use std::env;
@@ -16,27 +16,44 @@ use std::time::{Duration, Instant};
 /// How long a program may run by default, on a machine that also compiles.
 const RUN_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Whether all of these can be run; says which cannot.
-pub fn installed(programs: &[&str]) -> bool {
+/// For a test that is ignored because it needs these programs.
+///
+/// # Panics
+/// When one of them is not on the `PATH`.
+#[track_caller]
+pub fn require(programs: &[&str]) {
     let absent: Vec<_> = programs.iter().filter(|program| !in_path(program)).copied().collect();
-    if !absent.is_empty() {
-        missing(&absent.join(", "));
-    }
-    absent.is_empty()
+    assert!(absent.is_empty(), "needs {} (see .ci/setup)", absent.join(", "));
 }
 
-/// Reports that a test did not run because a program is not installed.
-pub fn missing(what: &str) {
-    clients::skip(&format!("not installed: {what}"));
+/// For a test that is ignored because it needs the package that brings this file.
+///
+/// # Panics
+/// When the file does not exist.
+#[track_caller]
+pub fn require_file(package: &str, file: impl AsRef<Path>) {
+    let file = file.as_ref();
+    assert!(file.exists(), "needs {package} (see .ci/setup): there is no {}", file.display());
 }
 
-/// A file of a Debian package that `.ci/setup` has unpacked, or that is installed. Reports a skip when there is none.
-pub fn unpacked(package: &str, file: &str) -> Option<PathBuf> {
+/// For a test that is ignored because it needs root.
+///
+/// # Panics
+/// As any other user.
+#[track_caller]
+pub fn require_root() {
+    assert!(rustix::process::geteuid().is_root(), "needs root");
+}
+
+/// A file of a Debian package that `.ci/setup` or `.ci/full` has unpacked, or that is installed.
+///
+/// # Panics
+/// When there is none.
+#[track_caller]
+pub fn unpacked(package: &str, file: &str) -> PathBuf {
     let roots = [env::home_dir().unwrap_or_default().join(".cache/mailnode-tools").join(package), "/".into()];
     let found = roots.iter().map(|root| root.join(file)).find(|path| path.is_file());
-    if found.is_none() {
-        missing(&format!("{package} (see .ci/setup)"));
-    }
+    let Some(found) = found else { panic!("needs {package} (see .ci/setup): there is no {file}") };
     found
 }
 

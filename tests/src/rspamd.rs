@@ -1,20 +1,17 @@
 //! Debian's rspamd as a content filter, with `rspamd.conf` beside this file.
 
 use crate::cluster::{PATIENCE, wait_until};
-use crate::programs::{Server, missing};
+use crate::programs::{Server, unpacked};
+use std::fs;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::process::Command;
-use std::{env, fs};
 use tempfile::TempDir;
 
 /// In a body, makes rspamd mark the message as spam.
 pub const SPAM: &str = "YJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X";
 /// In a body, makes rspamd reject the message.
 pub const GTUBE: &str = "XJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X";
-
-/// Where `.ci/run` unpacks the package, below the home directory.
-const UNPACKED: &str = ".cache/mailnode-tools/rspamd";
 
 /// A running rspamd. Dropping it kills it.
 pub struct Rspamd {
@@ -23,22 +20,19 @@ pub struct Rspamd {
 }
 
 impl Rspamd {
-    /// Starts it and waits until it listens; `None` when it is not installed.
+    /// Starts it and waits until it listens.
     ///
     /// # Panics
-    /// When it does not start, and as [`missing`].
-    pub fn start(name_server: SocketAddr) -> Option<Rspamd> {
-        let roots = [env::home_dir().unwrap_or_default().join(UNPACKED), "/".into()];
-        let Some(root) = roots.iter().find(|root| root.join("usr/bin/rspamd").is_file()) else {
-            missing("rspamd (see .ci/run)");
-            return None;
-        };
+    /// When it is not installed or does not start.
+    pub fn start(name_server: SocketAddr) -> Rspamd {
+        let program = unpacked("rspamd", "usr/bin/rspamd");
+        let root = program.ancestors().nth(3).expect("the root of the package");
         let directory = tempfile::tempdir().expect("a directory");
         let (own, share) = (directory.path(), root.join("usr/share/rspamd"));
         let configuration = include_str!("rspamd.conf").replace("$NAME_SERVER", &name_server.to_string());
         fs::write(own.join("rspamd.conf"), configuration).expect("a file");
         fs::write(own.join("suffixes"), "com\nnet\norg\nexample\n").expect("a file");
-        let mut command = Command::new(root.join("usr/bin/rspamd"));
+        let mut command = Command::new(&program);
         command.env("LD_LIBRARY_PATH", root.join("usr/lib/rspamd"));
         command.args(["--no-fork", "--insecure", "--config"]).arg(own.join("rspamd.conf"));
         let mut define = |name: &str, path: &Path| {
@@ -55,7 +49,7 @@ impl Rspamd {
             assert!(server.is_running(), "rspamd has ended: {:?}", fs::read_to_string(own.join("rspamd.log")));
             own.join("milter.sock").exists()
         });
-        Some(Rspamd { _server: server, directory })
+        Rspamd { _server: server, directory }
     }
 
     /// The value for `--milter`.

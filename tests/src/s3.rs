@@ -2,7 +2,7 @@
 //! SeaweedFS.
 
 use crate::cluster::{PATIENCE, wait_until};
-use crate::programs::{Server, missing};
+use crate::programs::Server;
 use std::net::TcpListener;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
@@ -23,12 +23,13 @@ pub struct S3 {
 }
 
 impl S3 {
-    /// `None` when Garage is not installed.
+    /// Starts Garage.
     ///
     /// # Panics
-    /// When it does not start.
-    pub fn garage() -> Option<S3> {
-        let (program, directory, [s3, rpc]) = (find("garage", "garage")?, tempfile::tempdir().ok()?, free_ports());
+    /// When it is not installed or does not start.
+    pub fn garage() -> S3 {
+        let (program, [s3, rpc]) = (find("garage", "garage"), free_ports());
+        let directory = tempfile::tempdir().expect("a directory");
         let configuration = format!(
             "metadata_dir = 'meta'\ndata_dir = 'data'\ndb_engine = 'sqlite'\nreplication_factor = 1\n\
              rpc_bind_addr = '127.0.0.1:{rpc}'\nrpc_public_addr = '127.0.0.1:{rpc}'\nrpc_secret = '{SECRET}'\n\
@@ -53,15 +54,16 @@ impl S3 {
         run(&format!("key import --yes {KEY_ID} {SECRET}"));
         run("bucket create mail");
         run(&format!("bucket allow --read --write mail --key {KEY_ID}"));
-        Some(S3 { endpoint: format!("http://127.0.0.1:{s3}"), _server: server, _directory: directory })
+        S3 { endpoint: format!("http://127.0.0.1:{s3}"), _server: server, _directory: directory }
     }
 
-    /// `None` when SeaweedFS is not installed.
+    /// Starts SeaweedFS.
     ///
     /// # Panics
-    /// When it does not start.
-    pub fn seaweedfs() -> Option<S3> {
-        let (program, directory, ports) = (find("seaweedfs", "weed")?, tempfile::tempdir().ok()?, free_ports::<8>());
+    /// When it is not installed or does not start.
+    pub fn seaweedfs() -> S3 {
+        let (program, ports) = (find("seaweedfs", "weed"), free_ports::<8>());
+        let directory = tempfile::tempdir().expect("a directory");
         let credentials = serde_json::json!([{ "accessKey": KEY_ID, "secretKey": SECRET }]);
         let identity = serde_json::json!({ "name": "mail", "credentials": credentials, "actions": ["Admin"] });
         fs::write(directory.path().join("s3.json"), format!("{{\"identities\": [{identity}]}}")).expect("a file");
@@ -80,20 +82,17 @@ impl S3 {
             put.args(["-u", &format!("{KEY_ID}:{SECRET}"), &format!("{endpoint}/{path}")]);
             wait_until("SeaweedFS accepts requests", PATIENCE, || succeeds(&mut put));
         }
-        Some(S3 { endpoint, _server: server, _directory: directory })
+        S3 { endpoint, _server: server, _directory: directory }
     }
 }
 
 /// On the `PATH`, or where `.ci/setup` installs the package.
-fn find(package: &str, program: &str) -> Option<PathBuf> {
+fn find(package: &str, program: &str) -> PathBuf {
     let installed = env::home_dir().unwrap_or_default().join(".cache/mailnode-tools").join(package).join("bin");
     let path = env::var_os("PATH").unwrap_or_default();
     let found =
         env::split_paths(&path).chain([installed]).map(|folder| folder.join(program)).find(|file| file.is_file());
-    if found.is_none() {
-        missing(&format!("{package} from conda-forge"));
-    }
-    found
+    found.unwrap_or_else(|| panic!("needs {package} from conda-forge (see .ci/setup)"))
 }
 
 /// Below the ephemeral range, where no other test takes them before the service binds them.

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use std::time::Instant;
 use tests::cluster::{PASSWORD, PATIENCE};
 use tests::node::{Node, binary};
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 fn cli(node: &Node, line: &str, input: impl Into<Vec<u8>>) -> String {
     Program::new(binary(), node.data())
@@ -30,9 +30,7 @@ fn utf16(text: &str) -> Vec<u8> {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn every_scheme_of_doveadm_logs_in_and_is_replaced() {
-    if !installed(&["doveadm"]) {
-        return;
-    }
+    require(&["doveadm"]);
     let home = tempfile::tempdir().unwrap();
     let doveadm = |flags: &[&str]| Program::new("doveadm", home.path()).args(["-O", "pw"]).args(flags).run().ok();
     let node = Node::start(&home.path().join("data")).unwrap();

@@ -10,7 +10,7 @@ use std::net::TcpStream;
 use tests::cluster::{PATIENCE, wait_until};
 use tests::name_server::NameServer;
 use tests::node::Node;
-use tests::programs::installed;
+use tests::programs::require;
 use tests::sink::Sink;
 
 const PASSWORD: &str = "wind over water";
@@ -114,10 +114,9 @@ fn send(mut smtp: Smtp, user: Option<&str>, from: &str, to: &str) -> u16 {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn a_renamed_account_keeps_its_mail_its_lists_and_its_signature() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let office = Office::start(&[]);
     office.run("domain alias example.com example.org");
     office.run("alias add all@ ann@example.com bob@");
@@ -144,10 +143,9 @@ fn a_renamed_account_keeps_its_mail_its_lists_and_its_signature() {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn queued_mail_goes_to_its_account_and_not_to_the_next_holder_of_the_address() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let office = Office::start(&[]);
     office.node.add_account(&full("cyd@"), PASSWORD);
     office.schedule("ann@", &["bob@", "cyd+Archive@"]);
@@ -167,9 +165,7 @@ fn queued_mail_goes_to_its_account_and_not_to_the_next_holder_of_the_address() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_bounce_goes_to_the_senders_account_and_not_to_the_next_holder_of_the_address() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let office = Office::start(&[]);
     office.node.add_account(&full("gone@"), PASSWORD);
     office.schedule("ann@", &["gone@"]);
@@ -193,10 +189,9 @@ fn a_bounce_goes_to_the_senders_account_and_not_to_the_next_holder_of_the_addres
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn removing_an_account_cancels_its_scheduled_mail() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let office = Office::start(&[]);
     office.schedule("ann@", &["eve@example.net", "bob@"]);
     let destroyed = office.jmap("ann@", "EmailSubmission/query", json!({}))["ids"].take();
@@ -214,9 +209,7 @@ fn removing_an_account_cancels_its_scheduled_mail() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn undelete_does_not_send_a_scheduled_message_after_all() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let office = Office::start(&[]);
     office.schedule("ann@", &["eve@example.net"]);
     let emails = office.jmap("ann@", "Email/query", json!({}))["ids"].take();
@@ -232,9 +225,7 @@ fn undelete_does_not_send_a_scheduled_message_after_all() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_deleted_scheduled_message_is_cancelled_when_its_submission_is_destroyed() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let office = Office::start(&[]);
     office.schedule("ann@", &["ida@example.net"]);
     office.run(&format!("queue remove {} --yes", office.queued("--from ann@")[0]));
@@ -252,10 +243,9 @@ fn a_deleted_scheduled_message_is_cancelled_when_its_submission_is_destroyed() {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn a_leaver_sends_nothing_more_and_a_colleague_gets_the_mailbox() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let office = Office::start(&[]);
     ["eve@example.net", "ida@example.net"].iter().for_each(|to| office.schedule("ann@", &[to]));
     let mut sieve = TcpStream::connect(office.node.address("managesieve")).unwrap();
@@ -341,6 +331,7 @@ fn mail_that_is_queued_for_a_new_domain_waits_for_its_address() {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn queued_mail_does_not_end_unannounced() {
     let office = Office::start(&[]);
     office.schedule("ann@", &["eve@example.net"]);
@@ -373,9 +364,7 @@ fn queued_mail_does_not_end_unannounced() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_deleted_message_that_was_scheduled_in_anothers_name_is_cancelled() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let office = Office::start(&[]);
     office.run("account send-as add ann@ bob@");
     office.receive("bob@", "ann@");
@@ -393,9 +382,7 @@ fn a_deleted_message_that_was_scheduled_in_anothers_name_is_cancelled() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn queued_mail_follows_an_undeleted_account_and_a_redirection_to_the_next_holder() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let office = Office::start(&[]);
     ["cyd@", "dee@"].iter().for_each(|user| office.node.add_account(&full(user), PASSWORD));
     office.schedule("ann@", &["bob@", "cyd@", "dee@"]);

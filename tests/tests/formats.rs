@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 use tests::node::{Node, binary};
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 /// A leader looks for such accounts every ten seconds.
 const PATIENCE: Duration = Duration::from_secs(120);
@@ -94,9 +94,7 @@ fn every_earlier_format_opens_and_goes_on() {
 
 /// `tests/formats/release.py` filled a node of each release, and checks all of it from outside.
 fn check_release(format: u32) {
-    if !installed(&["python3", "openssl", "xz"]) {
-        return;
-    }
+    require(&["python3", "openssl", "xz"]);
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("formats/release.py");
     let home = tempfile::tempdir().unwrap();
     let check = Program::new("python3", home.path()).args([script]).args(["check"]).args([binary()]);
@@ -104,6 +102,7 @@ fn check_release(format: u32) {
 }
 
 #[test]
+#[ignore = "needs xz, python3 and openssl"]
 fn the_release_of_format_2_opens_whole() {
     check_release(2);
 }
@@ -163,6 +162,7 @@ fn the_release_of_format_19_opens_whole() {
 }
 
 #[test]
+#[ignore = "needs xz, python3 and openssl"]
 fn the_release_of_format_20_opens_whole() {
     check_release(20);
 }

@@ -37,6 +37,7 @@ fn old_host(root: &Path) {
     write(root, "home/ann/Maildir/cur/1.h:2,FS", "Subject: old\n\nold\n");
     write(root, "home/ann/Maildir/dovecot-uidlist", "3 V1234 N8\n7 :1.h\n");
     write(root, "etc/opendkim.conf", "Domain localhost.localdomain\nSelector old\nKeyFile /etc/dkim.key\n");
+    tests::programs::require(&["openssl"]);
     let key = Command::new("openssl").args(["genrsa", "2048"]).output().unwrap();
     write(root, "etc/dkim.key", &String::from_utf8(key.stdout).unwrap());
 }
@@ -56,6 +57,7 @@ fn with_status(report: &str, status: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "needs openssl"]
 fn a_host_moves_and_a_second_run_follows_its_changes() {
     let directory = tempfile::tempdir().unwrap();
     let (root, data) = (directory.path().join("old"), directory.path().join("data"));

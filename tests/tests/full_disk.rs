@@ -67,8 +67,9 @@ fn subjects(node: &Node) -> BTreeSet<String> {
 }
 
 #[test]
+#[ignore = "needs root, mkfs.ext4 and a loop device"]
 fn a_node_with_a_full_disk_serves_what_it_has_and_goes_on_when_there_is_space() {
-    let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
+    let disk = Disk::mount(DISK_MEGABYTES);
     let mut node = Node::start(&disk.data()).unwrap();
     node.add_account(USER, "secret words");
     let mut accepted = BTreeSet::new();
@@ -129,7 +130,7 @@ fn a_node_with_a_full_disk_serves_what_it_has_and_goes_on_when_there_is_space() 
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_node_that_is_killed_on_a_full_disk_starts_when_there_is_space() {
-    let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
+    let disk = Disk::mount(DISK_MEGABYTES);
     let mut node = Node::start(&disk.data()).unwrap();
     node.add_account(USER, "secret words");
     assert_eq!(deliver(node.address("smtp"), "before").unwrap().0, 250);

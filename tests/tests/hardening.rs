@@ -11,6 +11,7 @@ use std::process::Stdio;
 use std::thread;
 use std::time::{Duration, Instant};
 use tests::node::Node;
+use tests::programs::require_root;
 
 const MESSAGE: &[u8] = b"From: Bob <bob@example.net>\r\nSubject: out\r\n\r\nhello\r\n";
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -169,10 +170,9 @@ fn files_are_for_the_nodes_user_alone() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn root_binds_and_then_is_given_up_for_good() {
-    if !rustix::process::geteuid().is_root() {
-        return clients::skip("needs root");
-    }
+    require_root();
     let directory = tempfile::tempdir().unwrap();
     fs::set_permissions(directory.path(), fs::Permissions::from_mode(0o755)).unwrap();
     let data = directory.path().join("data");
@@ -198,11 +198,10 @@ fn root_binds_and_then_is_given_up_for_good() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn a_node_that_stays_root_says_so_and_reads_attachments_as_nobody() {
     let has_user = fs::read_to_string("/etc/passwd").unwrap().lines().any(|line| line.starts_with("mailnode:"));
-    if !rustix::process::geteuid().is_root() {
-        return clients::skip("needs root");
-    }
+    require_root();
     let directory = tempfile::tempdir().unwrap();
     if has_user {
         // Root keeps a directory that it has used.

@@ -2,7 +2,7 @@
 
 use tests::cluster::PASSWORD;
 use tests::node::Node;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 fn assert_announces(node: &Node, host: &str) {
     let [https, imaps, submissions] =
@@ -31,10 +31,9 @@ fn assert_announces(node: &Node, host: &str) {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn records_and_documents_name_the_servers_and_reveal_no_account() {
-    if !installed(&["python3"]) {
-        return;
-    }
+    require(&["python3"]);
     let (data, dns) = (tempfile::tempdir().unwrap(), tests::name_server::NameServer::start());
     let node = Node::start_with(data.path(), &["--dns", &dns.address.to_string(), "--relay", "127.0.0.1:9"]).unwrap();
     node.add_account("ann@example.org", PASSWORD);

@@ -97,7 +97,7 @@ fn the_whole_corpus_arrives_as_dovecot_serves_it() {
 }
 
 fn compare_with_dovecot(sample: usize) {
-    let Some(dovecot) = Dovecot::start("mbox:~/mail", "") else { return };
+    let dovecot = Dovecot::start("mbox:~/mail", "");
     let quoting = format!("Subject: an mbox\n\n>From me\n\n{}", message("X-UID: 9\n", "inner")).replace('\n', "\r\n");
     let odd = [&quoting, "X-Mozilla-Status: 0009\r\nX-Gmail-Labels: Spam\r\n\r\nno line end", "Subject: empty\r\n\r\n"];
     let mut mail = real_mail(sample);
@@ -290,7 +290,9 @@ fn packed_events_and_a_full_account_each_get_one_remedy() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_takeout_archive_is_sorted_by_its_labels() {
+    tests::programs::require(&["python3"]);
     let (world, with) = (World::start(), from_gmail);
     let first = with("Inbox,Opened,Starred,Work/Plans", "a");
     let all = [first.clone(), with("Spam,Unread", "b"), with("Trash,Work/Plans", "c"), with("Archived,Unread", "d")];

@@ -10,7 +10,7 @@ use std::path::Path;
 use std::thread;
 use std::time::{Duration, Instant};
 use tests::node::Node;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 use tests::scrape::Scrape;
 
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -85,10 +85,9 @@ fn every_alert_has_a_summary_and_the_next_command() {
 }
 
 #[test]
+#[ignore = "needs promtool"]
 fn prometheus_takes_the_page_and_the_alerts_fire_when_they_should() {
-    if !installed(&["promtool"]) {
-        return;
-    }
+    require(&["promtool"]);
     let directory = tempfile::tempdir().unwrap();
     let node = Node::start(&directory.path().join("data")).unwrap();
     let page = Scrape::text(node.address("metrics")).unwrap();

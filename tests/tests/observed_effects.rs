@@ -3,12 +3,10 @@
 use std::path::Path;
 use std::time::Duration;
 use tests::node::binary;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 fn run(options: &[&str], patience: Duration) {
-    if !installed(&["python3"]) {
-        return;
-    }
+    require(&["python3"]);
     let package = Path::new(env!("CARGO_MANIFEST_DIR")).join("effects");
     let binary = binary().canonicalize().unwrap();
     let python = Program::new("python3", &std::env::temp_dir()).patience(patience);
@@ -16,6 +14,7 @@ fn run(options: &[&str], patience: Duration) {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn a_firm_changes_as_the_commands_list() {
     // Together these use every operation.
     run(&["--seeds=0,2,3"], Duration::from_secs(600));

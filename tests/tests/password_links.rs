@@ -6,7 +6,7 @@ use std::net::SocketAddr;
 use std::thread;
 use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape, wait_until};
 use tests::node::Node;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 const ANN: &str = "ann@example.org";
 const NEW: &str = "lanterns by the quay";
@@ -42,10 +42,9 @@ fn new_token(node: &Node) -> String {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn a_link_works_once_on_any_node_until_it_expires() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let mut cluster = Cluster::start_with(2, Shape { relays: false }, &[]);
     cluster.add_account(ANN);
     let (token, nodes) = (&new_token(cluster.node(0)), [0, 1].map(|node| cluster.address(node, "https")));
@@ -73,9 +72,7 @@ fn a_link_works_once_on_any_node_until_it_expires() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn links_are_revoked_guesses_are_throttled_and_the_second_factor_stays() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let data = tempfile::tempdir().unwrap();
     let node = Node::start_with(data.path(), &["--forwarded-from", "127.0.0.1/32"]).unwrap();
     let https = node.address("https");
@@ -107,10 +104,9 @@ fn links_are_revoked_guesses_are_throttled_and_the_second_factor_stays() {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn an_account_without_a_password_gets_one_by_a_link() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let data = tempfile::tempdir().unwrap();
     let node = Node::start_with(data.path(), &[]).unwrap();
     node.add_account("bob@example.org", PASSWORD);
@@ -122,10 +118,9 @@ fn an_account_without_a_password_gets_one_by_a_link() {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn a_reset_ends_app_passwords_unless_they_are_kept() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let data = tempfile::tempdir().unwrap();
     let node = Node::start_with(data.path(), &[]).unwrap();
     node.add_account(ANN, PASSWORD);

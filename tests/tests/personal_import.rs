@@ -7,7 +7,7 @@ use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use tempfile::TempDir;
 use tests::node::Node;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 const ANN: &str = "ann@example.org";
 const PASSWORD: &str = "first of all";
@@ -51,6 +51,7 @@ fn exported_users_need_no_password_and_a_dead_address_passes_no_door() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn contacts_come_from_a_takeout_archive_and_from_readpst() {
     let (directory, node) = start();
     let card = |name: &str| format!("BEGIN:VCARD\nVERSION:3.0\nFN:{name}\nEMAIL:x@example.net\nEND:VCARD\n");
@@ -174,10 +175,9 @@ fn too_many_redirects_fail_one_rule_until_the_limit_is_raised() {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn contacts_and_identities_are_imported_once() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let (directory, node) = start();
     let curl = |path: &str, more: &[&str]| {
         let (user, url) = (format!("{ANN}:{PASSWORD}"), format!("https://{}{path}", node.address("https")));

@@ -5,13 +5,12 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 use std::time::Duration;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 #[test]
+#[ignore = "needs python3"]
 fn every_released_interface_is_kept() {
-    if !installed(&["python3"]) {
-        return;
-    }
+    require(&["python3"]);
     let (folder, home) = (Path::new(env!("CARGO_MANIFEST_DIR")).join("released"), tempfile::tempdir().unwrap());
     let arguments = [folder.join("interfaces.py"), std::path::absolute(tests::node::binary()).unwrap()];
     let listed = Program::new("python3", home.path()).args(arguments).patience(Duration::from_secs(600)).run().ok();

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use std::path::Path;
 use tests::cluster::{Cluster, PATIENCE, Shape};
 use tests::node::{self, Node};
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 const ANN: &str = "ann@example.org";
 const PASSWORD: &str = "wind over water";
@@ -76,10 +76,9 @@ fn copy(from: &Path, to: &Path) {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn clients_resynchronise_after_each_recovery_of_an_old_copy() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let directory = tempfile::tempdir().unwrap();
     let [data, old] = ["data", "old"].map(|name| directory.path().join(name));
     let first = Node::start(&data).unwrap();

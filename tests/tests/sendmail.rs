@@ -11,6 +11,7 @@ use std::process::{Command, Output, Stdio};
 use tempfile::TempDir;
 use tests::cluster::{PASSWORD, PATIENCE, wait_until};
 use tests::node::{self, Node};
+use tests::programs::require_root;
 
 const ANN: &str = "ann@example.org";
 const OTHER_UID: u32 = 61_234;
@@ -132,10 +133,9 @@ fn the_mail_of_every_caller_waits_for_a_stopped_node_and_arrives() {
 }
 
 #[test]
+#[ignore = "needs root"]
 fn another_user_sends_under_its_own_uid_and_reaches_nothing_else() {
-    if !rustix::process::geteuid().is_root() {
-        return clients::skip("needs root");
-    }
+    require_root();
     let (host, node) = Host::start();
     node.stop();
     // The build directory may be closed to others. A process of its own copies, so that no fork keeps the file busy.

@@ -268,7 +268,7 @@ fn a_purge_leaves_no_word_in_the_search_index_or_the_database() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn deleted_mail_makes_room_on_a_low_disk() {
-    let Some(disk) = Disk::mount(400) else { return };
+    let disk = Disk::mount(400);
     let node = Node::start(&disk.data()).unwrap();
     node.add_account(ANN, PASSWORD);
     let mut imap = session(&node, ANN, PASSWORD);

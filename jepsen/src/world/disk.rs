@@ -166,15 +166,15 @@ impl Drop for Frozen {
 mod tests {
     use super::*;
 
-    fn mount(directory: &Path, name: &str) -> Option<Disk> {
-        let disk = Disk::mount(&directory.join(name), 16);
-        disk.inspect_err(|_| clients::skip("needs root, mkfs.ext4 and a loop device")).ok()
+    fn mount(directory: &Path) -> Disk {
+        Disk::mount(&directory.join("disk"), 16).expect("needs root, mkfs.ext4 and a loop device")
     }
 
     #[test]
+    #[ignore = "needs root, mkfs.ext4, a loop device and python3"]
     fn a_power_cut_loses_only_what_was_not_synced_and_a_snapshot_comes_back() {
         let directory = tempfile::tempdir().unwrap();
-        let Some(disk) = mount(directory.path(), "disk") else { return };
+        let disk = mount(directory.path());
         disk.snapshot().unwrap();
         let synced = disk.at.join("synced");
         fs::write(&synced, "kept").unwrap();
@@ -186,9 +186,10 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs root, mkfs.ext4, a loop device and python3"]
     fn another_file_system_at_the_mount_point_is_refused() {
         let directory = tempfile::tempdir().unwrap();
-        let Some(mut disk) = mount(directory.path(), "disk") else { return };
+        let mut disk = mount(directory.path());
         disk.image = directory.path().join("other.image");
         File::create(&disk.image).unwrap();
         assert!(disk.freeze().is_err());

@@ -12,16 +12,14 @@ const VALUE_BYTES: usize = 64 * 1024;
 struct Mounted(tempfile::TempDir);
 
 impl Mounted {
-    fn new() -> Option<Self> {
+    fn new() -> Self {
         let directory = tempfile::tempdir().unwrap();
         let options = format!("size={MEGABYTES}m");
         let mut mount = Command::new("mount");
         mount.args(["-t", "tmpfs", "-o", &options, "tmpfs"]).arg(directory.path());
-        if !mount.output().is_ok_and(|output| output.status.success()) {
-            clients::skip("needs root to mount a file system");
-            return None;
-        }
-        Some(Mounted(directory))
+        let output = mount.output().expect("needs mount");
+        assert!(output.status.success(), "needs root to mount a file system: {output:?}");
+        Mounted(directory)
     }
 
     /// Takes all space.
@@ -63,8 +61,9 @@ fn check(rows: &dyn RowsRead, count: u32) {
 }
 
 #[test]
+#[ignore = "needs root, to mount a file system"]
 fn a_full_disk_stops_writes_until_there_is_space_and_loses_nothing() {
-    let Some(disk) = Mounted::new() else { return };
+    let disk = Mounted::new();
     let rows = open(disk.0.path());
     for round in 1..=2u32 {
         let first = (round - 1) * 100;
@@ -111,8 +110,9 @@ fn a_full_disk_stops_writes_until_there_is_space_and_loses_nothing() {
 }
 
 #[test]
+#[ignore = "needs root, to mount a file system"]
 fn nothing_waits_for_space_when_the_node_stops() {
-    let Some(disk) = Mounted::new() else { return };
+    let disk = Mounted::new();
     let rows = open(disk.0.path());
     disk.fill();
     let waiting = {

@@ -8,11 +8,9 @@ pub mod dav;
 pub mod http;
 pub mod imap;
 pub mod pop3;
-mod skip;
 pub mod smtp;
 mod view;
 
-pub use skip::skip;
 pub use view::View;
 
 /// The cryptographic algorithms of the tests' TLS, which are the node's.

@@ -22,12 +22,12 @@ struct Balanced {
 
 impl Balanced {
     /// The balancer forwards only one service, so no other challenge can pass.
-    fn start(challenge: &str, service: &str, lifetime_seconds: u64) -> Option<Balanced> {
-        let (mut haproxy, knot) = (Command::new(unpacked("haproxy", "usr/sbin/haproxy")?), Knot::start()?);
+    fn start(challenge: &str, service: &str, lifetime_seconds: u64) -> Balanced {
+        let (mut haproxy, knot) = (Command::new(unpacked("haproxy", "usr/sbin/haproxy")), Knot::start());
         let front = free_address();
         let options =
             Options { http_port: front.port(), tls_port: front.port(), lifetime_seconds, ..Options::default() };
-        let pebble = Pebble::start(knot.address, options)?;
+        let pebble = Pebble::start(knot.address, options);
         let (proxy, dns, key) = (Proxy::start(&pebble), knot.address.to_string(), knot.key_file());
         let mut flags = vec!["--dns", &dns, "--relay", "127.0.0.1:9", "--acme", "--acme-challenge", challenge];
         flags.extend(proxy.flags().into_iter().chain(["--acme-dns-server", &dns, "--acme-dns-key", &key]));
@@ -43,7 +43,7 @@ impl Balanced {
         let _haproxy = (Server::start(haproxy), directory);
         wait_for("haproxy listens", || TcpStream::connect(front).ok());
         run(cluster.node(1), &["settings", "set", "public-hostname", HOST]);
-        Some(Balanced { cluster, knot, pebble, proxy, front, _haproxy })
+        Balanced { cluster, knot, pebble, proxy, front, _haproxy }
     }
 
     fn point(&self, name: &str) {
@@ -72,7 +72,7 @@ impl Balanced {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn three_nodes_get_certificates_by_http_01_and_resume_the_order_of_a_killed_leader() {
-    let Some(mut site) = Balanced::start("http-01", "http", 86_400) else { return };
+    let mut site = Balanced::start("http-01", "http", 86_400);
     site.certify_all();
     for (name, step) in [("autoconfig.example.org", "/authZ"), ("autodiscover.example.org", "/finalize-order")] {
         let (before, issued) = (site.proxy.requests(step).len(), site.proxy.requests("/finalize-order").len());
@@ -94,14 +94,14 @@ fn three_nodes_get_certificates_by_http_01_and_resume_the_order_of_a_killed_lead
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn three_nodes_get_certificates_by_tls_alpn_01() {
-    let Some(site) = Balanced::start("tls-alpn-01", "https", 86_400) else { return };
+    let site = Balanced::start("tls-alpn-01", "https", 86_400);
     site.certify_all();
 }
 
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn three_nodes_get_certificates_by_dns_01_and_leave_no_record() {
-    let Some(site) = Balanced::start("dns-01", "imaps", 86_400) else { return };
+    let site = Balanced::start("dns-01", "imaps", 86_400);
     // Hosts need no address. Nothing is in progress when the zone is reloaded, which drops updates.
     NODES.iter().chain(&[HOST]).for_each(|name| drop(site.served(name)));
     site.knot.add("_acme-challenge.mta-sts.example.org. CNAME delegated.example.net.");
@@ -113,7 +113,7 @@ fn three_nodes_get_certificates_by_dns_01_and_leave_no_record() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn two_minute_certificates_are_renewed_under_load_without_a_failed_handshake() {
-    let Some(site) = Balanced::start("tls-alpn-01", "https", 120) else { return };
+    let site = Balanced::start("tls-alpn-01", "https", 120);
     site.certify_all();
     site.cluster.add_account("ann@example.org");
     let (root, deadline) = (&site.pebble.root_file, Instant::now() + 4 * PATIENCE);

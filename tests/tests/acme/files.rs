@@ -9,9 +9,7 @@ use tests::pebble::EXTERNAL_ACCOUNT;
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn an_external_account_and_tsig_keys_are_used_and_never_shown() {
-    let Some(site) = Site::start(Options { requires_external_account: true, ..Options::default() }, &[]) else {
-        return;
-    };
+    let site = Site::start(Options { requires_external_account: true, ..Options::default() }, &[]);
     let (node, (id, secret)) = (&site.node, EXTERNAL_ACCOUNT);
     let wrong = site.write("wrong", "hmac-sha256:update:d3Jvbmc=");
     let mut shown = site.turn_on(&["--acme-dns-server", &site.knot.address.to_string(), "--acme-dns-key", &wrong]);
@@ -41,6 +39,7 @@ fn an_external_account_and_tsig_keys_are_used_and_never_shown() {
 }
 
 #[test]
+#[ignore = "needs knot, pebble and curl"]
 fn a_certificate_file_wins_for_its_names_until_it_expires() {
     let (file, key) = (tempfile::NamedTempFile::new().unwrap(), rcgen::KeyPair::generate().unwrap());
     let path = file.path().to_str().unwrap();
@@ -50,7 +49,7 @@ fn a_certificate_file_wins_for_its_names_until_it_expires() {
         fs::write(path, parameters.self_signed(&key).unwrap().pem() + &key.serialize_pem()).unwrap();
     };
     write("other.example", 2999);
-    let Some(site) = Site::start(Options::default(), &["--certificate", path, "--private-key", path]) else { return };
+    let site = Site::start(Options::default(), &["--certificate", path, "--private-key", path]);
     let (node, address) = (&site.node, site.node.address("imaps"));
     assert!(run(node, &["status"]).contains("the certificate file is for other.example, not for mail.example.org"));
     site.knot.add(HOST_RECORD);

@@ -32,12 +32,12 @@ struct Site {
 }
 
 impl Site {
-    fn start(options: Options, flags: &[&str]) -> Option<Site> {
-        let (knot, directory) = (Knot::start()?, tempfile::tempdir().unwrap());
+    fn start(options: Options, flags: &[&str]) -> Site {
+        let (knot, directory) = (Knot::start(), tempfile::tempdir().unwrap());
         let node = start_node(&directory, &knot, flags);
         let [http_port, tls_port] = ["http", "https"].map(|service| node.address(service).port());
-        let pebble = Pebble::start(knot.address, Options { http_port, tls_port, ..options })?;
-        Some(Site { node, knot, pebble, directory })
+        let pebble = Pebble::start(knot.address, Options { http_port, tls_port, ..options });
+        Site { node, knot, pebble, directory }
     }
 
     fn turn_on(&self, more: &[&str]) -> String {

@@ -5,8 +5,9 @@ use super::*;
 use tests::programs::{Program, free_address};
 
 #[test]
+#[ignore = "needs knot, pebble, openssl and curl"]
 fn a_name_is_ordered_once_it_points_here_and_is_served_on_every_port() {
-    let Some(mut site) = Site::start(Options::default(), &[]) else { return };
+    let mut site = Site::start(Options::default(), &[]);
     let (node, proxy, idn) = (&site.node, Proxy::start(&site.pebble), "autoconfig.xn--bcher-kva.example");
     run(node, &["domain", "add", "bücher.example"]);
     proxy.turn_on(node);
@@ -52,7 +53,7 @@ fn a_name_is_ordered_once_it_points_here_and_is_served_on_every_port() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_failing_name_holds_up_no_other_and_is_retried_when_its_address_changes() {
-    let Some(site) = Site::start(Options::default(), &[]) else { return };
+    let site = Site::start(Options::default(), &[]);
     run(&site.node, &["settings", "set", "public-hostname", "imap.example.org"]);
     site.knot.add(&format!("{HOST_RECORD}\nimap.example.org. A {}", free_address().ip()));
     site.turn_on(&[]);
@@ -69,7 +70,7 @@ fn a_failing_name_holds_up_no_other_and_is_retried_when_its_address_changes() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_new_key_waits_for_its_tlsa_record() {
-    let Some(site) = Site::start(Options::default(), &[]) else { return };
+    let site = Site::start(Options::default(), &[]);
     site.knot.add(&format!("{HOST_RECORD}\n_25._tcp.{HOST}. TLSA 3 1 1 {}", "ab".repeat(32)));
     let publish = |old: &[u8]| {
         let item = wait_for_state(&site.node, HOST, "waiting", "TLSA records do not name the new key");
@@ -92,16 +93,11 @@ fn a_new_key_waits_for_its_tlsa_record() {
 #[ignore = "long: .ci/full processes"]
 fn a_new_record_is_seen_while_the_resolver_still_denies_it() {
     let address = SocketAddr::new(free_address().ip(), 53);
-    if std::net::UdpSocket::bind(address).is_err() {
-        return ::clients::skip("needs root");
-    }
-    let (Some(resolver), Some(zone)) =
-        (Knot::start_at(free_address(), "example.org"), Knot::start_at(address, "example.org"))
-    else {
-        return;
-    };
+    std::net::UdpSocket::bind(address).expect("needs root, for port 53");
+    let resolver = Knot::start_at(free_address(), "example.org");
+    let zone = Knot::start_at(address, "example.org");
     resolver.add(&format!("@ NS ns\nns A {}", address.ip()));
-    let Some(pebble) = Pebble::start(address, Options::default()) else { return };
+    let pebble = Pebble::start(address, Options::default());
     let directory = tempfile::tempdir().unwrap();
     let (server, key) = (address.ip().to_string(), zone.key_file());
     let flags = ["--acme", "--acme-challenge", "dns-01", "--acme-dns-server", &server, "--acme-dns-key", &key];

@@ -19,7 +19,7 @@ fn time(value: &Value) -> DateTime<Utc> {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_ca_that_is_down_or_limits_the_rate_is_asked_with_back_off_and_the_old_certificate_stays() {
-    let Some(mut site) = Site::start(Options::default(), &[]) else { return };
+    let mut site = Site::start(Options::default(), &[]);
     let proxy = Proxy::start(&site.pebble);
     site.knot.add(HOST_RECORD);
     proxy.turn_on(&site.node);
@@ -58,8 +58,9 @@ fn a_ca_that_is_down_or_limits_the_rate_is_asked_with_back_off_and_the_old_certi
 }
 
 #[test]
+#[ignore = "needs knot, pebble, openssl and curl"]
 fn renewal_information_brings_the_renewal_forward() {
-    let Some(site) = Site::start(Options { lifetime_seconds: 600, ..Options::default() }, &[]) else { return };
+    let site = Site::start(Options { lifetime_seconds: 600, ..Options::default() }, &[]);
     let proxy = Proxy::start(&site.pebble);
     let window = json!({ "suggestedWindow": { "start": "2020-01-01T00:00:00Z", "end": "2020-01-02T00:00:00Z" } });
     proxy.respond("/renewal/", "200 OK\r\nRetry-After: 21600", &window);
@@ -82,7 +83,7 @@ fn renewal_information_brings_the_renewal_forward() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_deactivated_account_is_replaced_on_request_and_a_valid_one_is_kept() {
-    let Some(site) = Site::start(Options::default(), &[]) else { return };
+    let site = Site::start(Options::default(), &[]);
     let proxy = Proxy::start(&site.pebble);
     let account = || wait_for("an account", || list(&site.node)["acme"]["account"].as_str().map(str::to_owned));
     let command = ["certificate", "on", "--reset", "--acme-contact", "ann@example.org"];
@@ -112,7 +113,7 @@ fn a_challenge_that_is_not_offered_is_skipped_and_one_that_keeps_failing_is_show
             challenge["error"] = problem("connection");
         }
     }
-    let Some(site) = Site::start(Options::default(), &[]) else { return };
+    let site = Site::start(Options::default(), &[]);
     let proxy = Proxy::start(&site.pebble);
     proxy.state.lock().authorization = Some(retrying);
     proxy.state.lock().retry_after = Some(100);
@@ -132,7 +133,7 @@ fn a_challenge_that_is_not_offered_is_skipped_and_one_that_keeps_failing_is_show
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_forgotten_account_is_registered_again_and_another_ca_replaces_the_certificates() {
-    let Some(site) = Site::start(Options::default(), &[]) else { return };
+    let site = Site::start(Options::default(), &[]);
     let proxy = Proxy::start(&site.pebble);
     proxy.respond("/order-plz", "400 Bad Request", &problem("accountDoesNotExist"));
     site.knot.add(HOST_RECORD);

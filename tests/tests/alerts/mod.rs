@@ -91,7 +91,7 @@ fn a_lost_leader_and_a_lost_quorum_are_reported_once_across_restarts() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn changed_records_and_block_lists_are_reported_and_an_outage_is_not() {
-    let Some(knot) = Knot::start() else { return };
+    let knot = Knot::start();
     let (home, webhook, resolver) = (tempfile::tempdir().unwrap(), Webhook::start(), Resolver::start(knot.address));
     // SPF, DKIM and DMARC are never published.
     let mx = "example.org. MX 10 mail.example.org.";
@@ -176,7 +176,7 @@ fn certificate_backup_queue_and_damage_are_reported_once_across_a_restart() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_filling_disk_is_reported_by_mail_and_a_full_one_by_webhook() {
-    let Some(disk) = Disk::mount(256) else { return };
+    let disk = Disk::mount(256);
     let (node, webhook) = (Node::start(&disk.data()).unwrap(), Webhook::start());
     configure(&node, &webhook, "1s");
     let ballast = |name: &str, free_percent: u64| {

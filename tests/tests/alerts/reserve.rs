@@ -29,7 +29,7 @@ fn a_drain_waits_until_the_others_could_commit() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_single_node_reports_its_own_hung_disk() {
-    let Some(disk) = Disk::mount(256) else { return };
+    let disk = Disk::mount(256);
     let node = Node::start(&disk.data()).unwrap();
     let webhook = Webhook::start();
     configure(&node, &webhook, "1s");

@@ -9,7 +9,7 @@ use std::io::{Read, Write};
 use std::net::TcpStream;
 use tests::cluster::PASSWORD;
 use tests::node::{Node, binary};
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 const ANN: &str = "ann@example.org";
 const BOB: &str = "bob@example.org";
@@ -46,7 +46,9 @@ fn says(node: &Node, command: &str, sentences: &[&str]) -> Value {
 }
 
 #[test]
+#[ignore = "needs script"]
 fn a_person_leaves_returns_moves_and_is_removed() {
+    require(&["script"]);
     let server = Server::start();
     let node = &server.node;
     [ANN, BOB, CLEO, "vault@example.org"].iter().for_each(|user| node.add_account(user, PASSWORD));
@@ -94,13 +96,10 @@ fn a_person_leaves_returns_moves_and_is_removed() {
     says(node, &format!("account rename {ANN} ann@new.example --end-archiving"), &[archive]);
 
     let access = "ann@new.example can no longer read the folder \"Archive\" of bob@example.org";
-    if installed(&["script"]) {
-        let line =
-            format!("'{}' --data '{}' account remove ann@new.example", binary().display(), node.data().display());
-        let script = Program::new("script", server.directory.path()).args(["-qec", &line, "/dev/null"]);
-        let question = script.input("no\n").run().fails_with(1);
-        assert!(question.contains("Taken out of: the list all@example.org") && question.contains(access), "{question}");
-    }
+    let line = format!("'{}' --data '{}' account remove ann@new.example", binary().display(), node.data().display());
+    let script = Program::new("script", server.directory.path()).args(["-qec", &line, "/dev/null"]);
+    let question = script.input("no\n").run().fails_with(1);
+    assert!(question.contains("Taken out of: the list all@example.org") && question.contains(access), "{question}");
     says(node, "account remove ann@new.example", &[access, "mail for cleo@example.org now goes to cleo@example.org"]);
     says(node, "group remove sales --all", &["cleo@example.org can no longer read the folder \"Archive\""]);
 }

@@ -144,7 +144,7 @@ fn sessions_work_on_any_node_and_without_a_quorum() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn the_console_opens_for_reading_on_a_full_disk() {
-    let Some(disk) = tests::disk::Disk::mount(400) else { return };
+    let disk = tests::disk::Disk::mount(400);
     let node = Node::start(&disk.data()).unwrap();
     add_users(&node);
     let anonymous = Client::anonymous(&node);

@@ -6,7 +6,7 @@ use clients::smtp::Smtp;
 use serde_json::Value;
 use tests::cluster::{PATIENCE, wait_until};
 use tests::node::{Node, binary};
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 const PASSWORD: &str = "wind over water";
 
@@ -19,10 +19,9 @@ fn said(node: &Node, command: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs script"]
 fn what_destroys_asks_on_a_terminal_and_says_what_goes() {
-    if !installed(&["script"]) {
-        return;
-    }
+    require(&["script"]);
     let server = Server::start();
     let node = &server.node;
     node.add_account("ann@example.org", PASSWORD);

@@ -2,7 +2,7 @@
 
 use super::Server;
 use tests::node::binary;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 const ANN: &str = "ann@shop.example";
 
@@ -46,10 +46,9 @@ fn refusals_name_the_cause_with_its_figures_and_the_way_on() {
 }
 
 #[test]
+#[ignore = "needs script"]
 fn a_terminal_gets_units_and_no_control_characters_and_a_pipe_gets_the_exact_text() {
-    if !installed(&["script"]) {
-        return;
-    }
+    require(&["script"]);
     let server = Server::start();
     let on_terminal = |command: &str| {
         let line = format!("'{}' --data '{}' {command}", binary().display(), server.node.data().display());

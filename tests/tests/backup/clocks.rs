@@ -6,7 +6,7 @@ use clients::clock;
 use clients::smtp::Smtp;
 use serde_json::json;
 use tests::cluster::{Cluster, Shape, wait_until};
-use tests::programs::installed;
+use tests::programs::require;
 
 const DAY_SECONDS: i64 = 86_400;
 const SUSPENDED: &str = "expiry is suspended";
@@ -95,10 +95,9 @@ fn a_single_node_starts_two_months_ahead() {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn scheduled_and_snoozed_mail_waits_after_a_long_stop() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let shell = Shell::new(None);
     let mut site = Site { node: start(&shell, 0), shell };
     site.node.add_account(ANN, PASSWORD);

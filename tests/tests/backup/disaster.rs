@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::net::SocketAddr;
 use std::sync::Mutex;
 use tests::cluster::{Cluster, Shape, wait_until};
-use tests::programs::installed;
+use tests::programs::require;
 
 const USERS: [&str; 3] = [ANN, "bob@example.org", "cy@example.org"];
 
@@ -88,8 +88,10 @@ fn under_load(
 }
 
 #[test]
+#[ignore = "needs mbsync, Garage and curl"]
 fn all_nodes_are_lost_and_every_saved_message_returns() {
-    let Some(s3) = S3::garage().filter(|_| installed(&["mbsync", "curl"])) else { return };
+    require(&["mbsync", "curl"]);
+    let s3 = S3::garage();
     let shell = Shell::new(Some(s3));
     let mut cluster = Cluster::start_with(3, Shape { relays: false }, &["--search-index", "false"]);
     USERS.iter().for_each(|user| cluster.add_account(user));

@@ -133,7 +133,7 @@ fn a_gap_is_listed_and_a_restore_into_it_is_incomplete() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_full_target_keeps_what_it_has() {
-    let Some(disk) = Disk::mount(16) else { return };
+    let disk = Disk::mount(16);
     let (shell, target) = (Shell::new(None), disk.data().display().to_string());
     let (_node, mut imap) = shell.start_live();
     shell.run("live", &format!("backup set {target} --key-file key")).ok();

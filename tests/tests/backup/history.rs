@@ -2,7 +2,7 @@
 
 use super::*;
 use tests::cluster::wait_until;
-use tests::programs::installed;
+use tests::programs::require;
 use tests::real_mail::real_mail;
 
 const LARGE_BYTES: usize = 9_000_000;
@@ -73,14 +73,14 @@ fn in_a_directory() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn on_garage() {
-    let Some(s3) = S3::garage() else { return };
+    let s3 = S3::garage();
     every_moment_is_restored_until_it_is_pruned(&Shell::new(Some(s3)), "s3://mail");
 }
 
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn on_seaweedfs() {
-    let Some(s3) = S3::seaweedfs() else { return };
+    let s3 = S3::seaweedfs();
     every_moment_is_restored_until_it_is_pruned(&Shell::new(Some(s3)), "s3://mail/a/prefix");
 }
 
@@ -107,10 +107,9 @@ fn a_recovery_starts_a_generation_that_follows_by_itself() {
 
 /// `tests/formats/backup.sh` has made it.
 #[test]
+#[ignore = "needs xz"]
 fn a_backup_of_version_1_is_restored() {
-    if !installed(&["xz"]) {
-        return;
-    }
+    require(&["xz"]);
     let shell = Shell::new(None);
     let archive = concat!(env!("CARGO_MANIFEST_DIR"), "/formats/backup-1.tar.xz");
     Program::new("tar", shell.home.path()).args(["-xf", archive]).run().ok();

@@ -8,11 +8,11 @@ use tests::fault_proxy::{Fault, FaultProxy};
 
 const RESTORE: &str = "restore s3://mail --key-file key";
 
-fn behind_proxy() -> Option<(Shell, FaultProxy)> {
-    let mut s3 = S3::garage()?;
+fn behind_proxy() -> (Shell, FaultProxy) {
+    let mut s3 = S3::garage();
     let proxy = FaultProxy::start(s3.endpoint.trim_start_matches("http://").parse().unwrap());
     s3.endpoint = format!("http://{}", proxy.address);
-    Some((Shell::new(Some(s3)), proxy))
+    (Shell::new(Some(s3)), proxy)
 }
 
 fn error(status: &str, code: &str) -> Fault {
@@ -48,7 +48,7 @@ fn fail_for(proxy: &FaultProxy, length: Duration, faults: Vec<Fault>) {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_locked_versioned_bucket_without_bulk_delete_is_written_and_pruned() {
-    let Some((shell, proxy)) = behind_proxy() else { return };
+    let (shell, proxy) = behind_proxy();
     let _live = shell.start_live();
     shell.run("live", "backup set s3://mail --key-file key").ok();
     shell.save();
@@ -73,7 +73,7 @@ fn a_locked_versioned_bucket_without_bulk_delete_is_written_and_pruned() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_restore_retries_resumes_and_skips_an_unreadable_object() {
-    let Some((shell, proxy)) = behind_proxy() else { return };
+    let (shell, proxy) = behind_proxy();
     save_two_packs(&shell);
     let faults = vec![error("503 Slow Down\r\nRetry-After: 1", "SlowDown"), Fault::Close, Fault::CutAfter(500)];
     fail_for(&proxy, Duration::from_secs(3), faults);
@@ -111,7 +111,7 @@ fn a_restore_retries_resumes_and_skips_an_unreadable_object() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn one_bad_response_is_not_believed() {
-    let Some((shell, proxy)) = behind_proxy() else { return };
+    let (shell, proxy) = behind_proxy();
     save_two_packs(&shell);
     let page = Fault::http("200 OK", "<html><body>maintenance</body></html>");
     let mut of_packs = vec![error("404 Not Found", "NoSuchKey"), Fault::http("200 OK", "short"), page.clone()];
@@ -128,7 +128,7 @@ fn one_bad_response_is_not_believed() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn an_outage_is_never_skipped_as_damage() {
-    let Some((shell, proxy)) = behind_proxy() else { return };
+    let (shell, proxy) = behind_proxy();
     save_two_packs(&shell);
     let skipping = format!("{RESTORE} --skip-damaged");
     // It spares the header, and outlasts the retries.
@@ -147,7 +147,7 @@ fn an_outage_is_never_skipped_as_damage() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_restore_outlasts_five_minutes_of_outage() {
-    let Some((shell, proxy)) = behind_proxy() else { return };
+    let (shell, proxy) = behind_proxy();
     save_two_packs(&shell);
     fail_for(&proxy, Duration::from_secs(310), vec![Fault::Silence, error("503 Slow Down", "SlowDown"), Fault::Close]);
     let restored = shell.program("new", RESTORE).patience(Duration::from_secs(600)).run();

@@ -16,8 +16,9 @@ fn message(subject: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs curl and python3"]
 fn curl_sends_and_reads_back() {
-    let Some(world) = World::start(&["curl"]) else { return };
+    let world = World::start(&["curl"]);
     for (scheme, service) in [("smtps", "submissions"), ("smtp", "submission")] {
         let file = world.write("message", message(service));
         let envelope = ["--mail-from", USER, "--mail-rcpt", USER, "-T", file.to_str().unwrap()];

@@ -31,9 +31,10 @@ fn truncate(world: &World, folder: &str, count: usize) {
 }
 
 #[test]
+#[ignore = "needs curl and python3"]
 fn a_truncated_body_is_refused_by_pop3_imap_jmap_and_export() {
     let sink = Sink::start().unwrap();
-    let Some((world, account)) = start(&sink) else { return };
+    let (world, account) = start(&sink);
     let mut imap = world.imap();
     for (subject, lines) in [("small", 100), ("large", 100_000)] {
         imap.append("INBOX", "", message(subject, lines).as_bytes()).unwrap();
@@ -65,7 +66,7 @@ fn a_truncated_body_is_refused_by_pop3_imap_jmap_and_export() {
 #[ignore = "long: .ci/full processes"]
 fn a_truncated_body_stays_in_the_queue() {
     let sink = Sink::start().unwrap();
-    let Some((world, account)) = start(&sink) else { return };
+    let (world, account) = start(&sink);
     world.imap().append("Sent", "", message("held", 10_000).as_bytes()).unwrap();
     let from = json!({ "email": USER, "parameters": { "HOLDFOR": "3600" } });
     let envelope = json!({ "mailFrom": from, "rcptTo": [{ "email": "bob@example.net" }] });

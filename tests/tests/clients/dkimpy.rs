@@ -6,17 +6,18 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use clients::smtp::Smtp;
 use serde_json::{Value, json};
+use std::env;
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream, UdpSocket};
+use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::thread;
 use std::time::Duration;
-use std::{env, path::Path};
 use tests::node::Node;
-use tests::programs::{Program, missing};
+use tests::programs::{Program, require_file};
 
 /// Where `.ci/run` installs it, below the home directory.
-pub const PYTHON: &str = ".cache/mailnode-tools/jmap-clients/python/bin/python";
+const PYTHON: &str = ".cache/mailnode-tools/jmap-clients/python/bin/python";
 
 /// A host that refuses recipients called `refused`, and hands over what it takes. `hello` is its reply to EHLO.
 fn sink(hello: &'static str) -> (SocketAddr, Receiver<Vec<u8>>) {
@@ -141,15 +142,20 @@ fn records(world: &World) -> Value {
     Value::Object(keys.as_array().unwrap().iter().map(text).collect())
 }
 
-#[test]
-fn dkimpy_verifies_what_leaves() {
+/// The interpreter that has dkimpy.
+pub fn python() -> PathBuf {
     let python = env::home_dir().unwrap_or_default().join(PYTHON);
-    if !python.with_file_name("dkimverify").exists() {
-        return missing("dkimpy (see .ci/run)");
-    }
+    require_file("dkimpy", python.with_file_name("dkimverify"));
+    python
+}
+
+#[test]
+#[ignore = "needs dkimpy, curl and python3"]
+fn dkimpy_verifies_what_leaves() {
+    let python = python();
     let (address, messages) = sink("250 sink\r\n");
     let flags = ["--relay", &address.to_string(), "--dns", &name_server()];
-    let Some(world) = World::start_with(&["curl"], &flags) else { return };
+    let world = World::start_with(&["curl"], &flags);
     let mut files = Vec::new();
     for send in [send_by_submission, send_by_jmap, cause_a_report] {
         send(&world);
@@ -194,10 +200,7 @@ assert read(sys.argv[1]) == read(sys.argv[2])
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn long_lines_and_bounces_of_a_host_outside_its_domains_verify_by_what_dns_prints() {
-    let python = env::home_dir().unwrap_or_default().join(PYTHON);
-    if !python.with_file_name("dkimverify").exists() {
-        return missing("dkimpy (see .ci/run)");
-    }
+    let python = python();
     let (relay, messages) = sink("250-sink\r\n250 8BITMIME\r\n");
     let directory = tempfile::tempdir().unwrap();
     let (relay, dns) = (relay.to_string(), name_server());

@@ -35,7 +35,7 @@ fn content(email: &Value) -> BTreeSet<String> {
 
 fn round_trip(sample: usize, step: usize) {
     let sink = Sink::start().unwrap();
-    let Some((world, account)) = start(&sink) else { return };
+    let (world, account) = start(&sink);
     let call = |method: &str, arguments| call(&world, &account, method, arguments);
     let get = |mut view: Value, ids: &[Value]| {
         view["ids"] = json!(ids);

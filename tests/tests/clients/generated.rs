@@ -87,7 +87,7 @@ fn generated_messages_pass_every_sieve_action_bounces_jmap_and_imap() {
     }
     let relay = far.address("smtp").to_string();
     let flags = [&NO_DNS[..], &["--relay", &relay, "--domain", "example.org"]].concat();
-    let Some(world) = World::start_with(&["curl", "node"], &flags) else { return };
+    let world = World::start_with(&["curl", "node"], &flags);
     let others = ["replaces", "encloses", "rejects", "discards"].map(|name| format!("{name}@example.org"));
     others.iter().for_each(|address| world.add_account(address));
     world.cli(&["alias", "add", "bounces@example.org", "unknown@sender.example"]);

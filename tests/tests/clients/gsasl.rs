@@ -3,9 +3,10 @@
 use super::world::{PASSWORD, USER, World};
 
 #[test]
+#[ignore = "needs gsasl and python3"]
 fn logins_are_bound_to_the_connection_where_that_is_offered() {
     for flags in [&["--channel-binding"][..], &[]] {
-        let Some(world) = World::start_with(&["gsasl"], flags) else { return };
+        let world = World::start_with(&["gsasl"], flags);
         for (protocol, service) in [("--imap", "imap"), ("--smtp", "submission")] {
             let server = [protocol, "localhost", &world.port(service).to_string(), "--starttls", "--x509-ca-file"];
             let login = ["-m", "SCRAM-SHA-256-PLUS", "-a", USER, "-p", PASSWORD];
@@ -23,7 +24,7 @@ fn logins_are_bound_to_the_connection_where_that_is_offered() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn scram_sha_1_works_with_the_present_password_where_it_is_offered() {
-    let Some(world) = World::start_with(&["gsasl"], &["--scram-sha1", "--channel-binding"]) else { return };
+    let world = World::start_with(&["gsasl"], &["--scram-sha1", "--channel-binding"]);
     let log_in = |mechanism: &str, password: &str| {
         let server = ["--imap", "localhost", &world.port("imap").to_string(), "--starttls", "--x509-ca-file"];
         let binding = (mechanism == "SCRAM-SHA-1").then_some("--no-cb");

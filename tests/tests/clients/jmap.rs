@@ -38,8 +38,9 @@ pub fn ask_as(world: &World, credentials: [&str; 2], http: &str, calls: Value) -
 }
 
 #[test]
+#[ignore = "needs curl and python3"]
 fn jmap_and_imap_show_one_account() {
-    let Some(world) = World::start(&["curl"]) else { return };
+    let world = World::start(&["curl"]);
     let message = |subject: &str| format!("From: <bob@example.net>\r\nSubject: {subject}\r\n\r\n{subject} text\r\n");
     let mut imap = world.imap();
     for subject in ["one", "two", "three"] {
@@ -92,8 +93,9 @@ fn jmap_and_imap_show_one_account() {
 }
 
 #[test]
+#[ignore = "needs curl and python3"]
 fn a_message_with_an_attachment_is_written_and_sent() {
-    let Some(world) = World::start(&["curl"]) else { return };
+    let world = World::start(&["curl"]);
     let account =
         parse(&curl(&world, "/jmap/session").run().ok())["primaryAccounts"]["urn:ietf:params:jmap:mail"].clone();
     let file = world.write("picture", "not quite a picture");

@@ -8,7 +8,7 @@ use std::thread::{self, JoinHandle};
 use std::time::Duration;
 use tests::balancer::Balancer;
 use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape};
-use tests::programs::{Program, installed, missing};
+use tests::programs::{Program, require, require_file};
 
 /// Where `.ci/run` puts what `tests/jmap-clients` names, below the home directory: `python/` and `node_modules/`.
 const FOLDER: &str = ".cache/mailnode-tools/jmap-clients";
@@ -60,14 +60,11 @@ fn wait_for_rounds(cluster: &Cluster, clients: &[Client], count: u64) {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn jmap_clients_work_while_a_node_dies_and_returns() {
-    if !installed(&["node"]) {
-        return;
-    }
+    require(&["node"]);
     let folder = env::home_dir().unwrap_or_default().join(FOLDER);
     let python = folder.join("python/bin/python");
-    if !python.exists() || !folder.join("node_modules/jmap-jam").exists() {
-        return missing("jmap-engine and jmap-jam (see .ci/run)");
-    }
+    require_file("jmap-engine", &python);
+    require_file("jmap-jam", folder.join("node_modules/jmap-jam"));
     let mut cluster = Cluster::first(Shape { relays: false });
     while cluster.size() < 3 {
         cluster.grow();

@@ -4,8 +4,9 @@ use super::world::World;
 use tests::cluster::{PATIENCE, wait_until};
 
 #[test]
+#[ignore = "needs python3"]
 fn every_type_follows_the_rules_of_set() {
-    let Some(world) = World::start_with(&[], &["--push-networks", "127.0.0.1/32"]) else { return };
+    let world = World::start_with(&[], &["--push-networks", "127.0.0.1/32"]);
     world.add_account("bob@example.org");
     world.python("jmap_set.py").args(["rules"]).run().ok();
 }
@@ -13,7 +14,7 @@ fn every_type_follows_the_rules_of_set() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_failed_change_does_not_redirect_later_ones_to_a_hidden_mailbox() {
-    let Some(world) = World::start(&[]) else { return };
+    let world = World::start(&[]);
     world.add_account("bob@example.org");
     world.python("jmap_set.py").args(["hidden"]).run().ok();
 }
@@ -21,7 +22,7 @@ fn a_failed_change_does_not_redirect_later_ones_to_a_hidden_mailbox() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_setting_serves_methods_whose_capability_is_missing_in_using() {
-    let Some(world) = World::start(&[]) else { return };
+    let world = World::start(&[]);
     let outcomes = || world.python("jmap_set.py").args(["using"]).run().ok();
     assert_eq!(outcomes(), "unknownMethod unknownMethod unknownMethod\n");
     world.cli(&["settings", "set", "jmap-lenient-using", "true"]);

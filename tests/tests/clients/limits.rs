@@ -6,7 +6,7 @@ use tests::sink::Sink;
 
 fn run(scenario: &str, message_size: &str) {
     let sink = Sink::start().unwrap();
-    let Some((world, _)) = start(&sink) else { return };
+    let (world, _) = start(&sink);
     world.cli(&["settings", "set", "message-size", message_size]);
     let script = world.python("limits.py").args([scenario, &world.pid().to_string()]);
     script.patience(Duration::from_secs(900)).run().ok();
@@ -14,6 +14,7 @@ fn run(scenario: &str, message_size: &str) {
 }
 
 #[test]
+#[ignore = "needs curl and python3"]
 fn refusals_name_their_limit_and_arrive_with_memory_capped() {
     run("refusals", "1M");
 }

@@ -12,8 +12,9 @@ fn log_in(world: &World, code: Option<&str>) -> String {
 }
 
 #[test]
+#[ignore = "needs curl and python3"]
 fn a_page_stays_logged_in_until_its_session_is_revoked() {
-    let Some(world) = World::start(&["curl"]) else { return };
+    let world = World::start(&["curl"]);
     assert_eq!(log_in(&world, None), "204");
     let session = || anonymous(&world, "/jmap/session").args(["-b", "cookies"]).run();
     assert!(session().ok().contains(USER));
@@ -24,8 +25,9 @@ fn a_page_stays_logged_in_until_its_session_is_revoked() {
 }
 
 #[test]
+#[ignore = "needs curl and python3"]
 fn with_a_second_factor_programs_need_an_app_password() {
-    let Some(world) = World::start(&["curl"]) else { return };
+    let world = World::start(&["curl"]);
     let told = world.cli(&["second-factor", "on", USER]);
     let code = told.lines().last().unwrap().trim().to_owned();
     let refused = curl(&world, "/jmap/session").run().fails_with(22);

@@ -3,8 +3,9 @@
 use super::world::{PASSWORD, USER, World};
 
 #[test]
+#[ignore = "needs sieve-connect and python3"]
 fn sieve_connect_uploads_activates_and_reads_a_script() {
-    let Some(world) = World::start(&["sieve-connect"]) else { return };
+    let world = World::start(&["sieve-connect"]);
     let port = world.port("managesieve").to_string();
     let certificate = world.certificate();
     let call = |arguments: &[&str]| {

@@ -4,7 +4,6 @@ use super::world::{PASSWORD, USER, World, listing};
 use serde_json::Value;
 use std::fs;
 use std::path::{Path, PathBuf};
-use tests::programs::missing;
 
 /// Writes the configuration and makes the local Maildir.
 fn configure(world: &World) -> PathBuf {
@@ -68,8 +67,9 @@ fn fingerprint(world: &World, tree: &Path) -> String {
 }
 
 #[test]
+#[ignore = "needs mbsync and python3"]
 fn mbsync_keeps_a_maildir_in_step_both_ways() {
-    let Some(world) = World::start(&["mbsync"]) else { return };
+    let world = World::start(&["mbsync"]);
     let tree = configure(&world);
     let mut imap = world.imap();
     let message = |subject: &str| format!("From: <{USER}>\r\nSubject: {subject}\r\n\r\nbody of {subject}\r\n");
@@ -79,9 +79,7 @@ fn mbsync_keeps_a_maildir_in_step_both_ways() {
     imap.ok("CREATE \"Arbeit/Gr&APYA3w-e\"").unwrap();
     imap.append("\"Arbeit/Gr&APYA3w-e\"", "\\Draft", message("nested").as_bytes()).unwrap();
     let said = synchronise(&world);
-    if !said.contains("mechanism SCRAM-SHA-256") {
-        missing("libsasl2-modules (mbsync's SCRAM-SHA-256; it used LOGIN)");
-    }
+    assert!(said.contains("mechanism SCRAM-SHA-256"), "mbsync needs libsasl2-modules for SCRAM: {said}");
     let account = assert_in_step(&world, &tree);
     assert_eq!(listing(&account, "INBOX"), ["alpha ", "beta S", "delta ", "gamma FR"]);
     assert_eq!(listing(&account, "Arbeit/Größe"), ["nested D"]);

@@ -7,9 +7,10 @@ use serde_json::json;
 use tests::sink::Sink;
 
 #[test]
+#[ignore = "needs curl and python3"]
 fn jmap_follows_the_message_size_setting() {
     let sink = Sink::start().unwrap();
-    let Some((world, account)) = start(&sink) else { return };
+    let (world, account) = start(&sink);
     let text = "text\r\n".repeat(20_000);
     let message = format!("From: <{USER}>\r\nTo: <bob@example.net>\r\nSubject: large\r\n\r\n{text}");
     world.imap().append("Drafts", "", message.as_bytes()).unwrap();

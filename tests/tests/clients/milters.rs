@@ -16,7 +16,7 @@ use tempfile::TempDir;
 use tests::cluster::{PATIENCE, wait_until};
 use tests::name_server::NameServer;
 use tests::node::Node;
-use tests::programs::{Program, Server, installed, missing};
+use tests::programs::{Program, Server, require, require_file};
 use tests::rspamd::{GTUBE, Rspamd, SPAM};
 use tests::sink::Sink;
 use tokio::net::TcpSocket;
@@ -102,9 +102,10 @@ fn assert_fields(message: &str, fields: &[&str]) {
 }
 
 #[test]
+#[ignore = "needs rspamd"]
 fn rspamd_sends_spam_to_junk_and_knows_the_name_of_the_client() {
     let dns = name_server();
-    let Some(rspamd) = Rspamd::start(dns.address) else { return };
+    let rspamd = Rspamd::start(dns.address);
     let site = Filtered::start(&dns, &rspamd.address());
     let mut smtp = site.smtp(NAMED, HOST);
     let mut send = |fields: &str, text: &str| smtp.deliver(SENDER, &[USER], &message(SENDER, fields, text)).unwrap();
@@ -125,12 +126,9 @@ fn rspamd_sends_spam_to_junk_and_knows_the_name_of_the_client() {
 }
 
 /// Compiles and starts `libmilter.c`; gives the value for `--milter` too.
-fn libmilter(home: &Path, steps: &str) -> Option<(Server, String)> {
-    if !Path::new("/usr/include/libmilter/mfapi.h").exists() {
-        missing("libmilter-dev");
-        return None;
-    }
-    installed(&["cc"]).then_some(())?;
+fn libmilter(home: &Path, steps: &str) -> (Server, String) {
+    require_file("libmilter-dev", "/usr/include/libmilter/mfapi.h");
+    require(&["cc"]);
     let source = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/clients/libmilter.c");
     Program::new("cc", home).args([source, "-o", "filter", "-lmilter", "-pthread"]).run().ok();
     let socket = home.join("filter.sock");
@@ -139,13 +137,14 @@ fn libmilter(home: &Path, steps: &str) -> Option<(Server, String)> {
     command.args([&address, steps]);
     let server = Server::start(command);
     wait_until("the filter listens", PATIENCE, || UnixStream::connect(&socket).is_ok());
-    Some((server, address))
+    (server, address)
 }
 
 #[test]
+#[ignore = "needs libmilter and cc"]
 fn a_decision_of_libmilter_holds_for_its_message_or_its_session() {
     let home = tempfile::tempdir().unwrap();
-    let Some((_filter, address)) = libmilter(home.path(), "all") else { return };
+    let (_filter, address) = libmilter(home.path(), "all");
     let site = Filtered::start(&name_server(), &address);
     let send = |smtp: &mut Smtp, from: &str, to: &[&str], text: &str| {
         smtp.deliver(from, to, &message(SENDER, "", text)).unwrap().expect(250).unwrap();
@@ -182,7 +181,7 @@ fn a_decision_of_libmilter_holds_for_its_message_or_its_session() {
 #[ignore = "long: .ci/full processes"]
 fn libmilter_gets_the_macros_of_steps_that_it_skips() {
     let home = tempfile::tempdir().unwrap();
-    let Some((_filter, address)) = libmilter(home.path(), "end") else { return };
+    let (_filter, address) = libmilter(home.path(), "end");
     let site = Filtered::start(&name_server(), &address);
     let mut smtp = Smtp::connect(site.node.address("submission")).unwrap();
     smtp.command("EHLO laptop.example.org").unwrap().expect(250).unwrap();
@@ -207,12 +206,13 @@ fn libmilter_gets_the_macros_of_steps_that_it_skips() {
 }
 
 #[test]
+#[ignore = "needs libmilter, curl, python3 and cc"]
 fn mail_by_jmap_passes_libmilter_and_its_quarantine_outlasts_a_release_of_all() {
     let home = tempfile::tempdir().unwrap();
-    let Some((filter, address)) = libmilter(home.path(), "all") else { return };
+    let (filter, address) = libmilter(home.path(), "all");
     let (dns, relay) = (name_server(), Sink::start().unwrap());
     let flags = ["--milter", &address, "--dns", &dns.address.to_string(), "--relay", &relay.address.to_string()];
-    let Some(world) = World::start_with(&["curl"], &flags) else { return };
+    let world = World::start_with(&["curl"], &flags);
     let session = parse(&curl(&world, "/jmap/session").run().ok());
     let account = &session["primaryAccounts"]["urn:ietf:params:jmap:mail"];
     let query = json!([["Mailbox/query", { "accountId": account, "filter": { "role": "drafts" } }, "m"]]);

@@ -41,7 +41,7 @@ fn read(world: &World, file: &str) -> String {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn neomutt_sends_reads_and_changes() {
-    let Some(world) = World::start(&["neomutt", "script"]) else { return };
+    let world = World::start(&["neomutt", "script"]);
     configure(&world);
     for subject in ["first", "second", "third"] {
         send(&world, subject, &format!("Hello {subject}\n.dot\nGrüße\n"));

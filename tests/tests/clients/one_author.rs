@@ -12,7 +12,7 @@ use serde_json::json;
 use std::path::PathBuf;
 use tests::balancer::connect_as;
 use tests::name_server::NameServer;
-use tests::programs::{Program, installed, unpacked};
+use tests::programs::{Program, require, unpacked};
 use tests::real_mail::real_mail;
 
 const STRANGER: &str = "x@sender.example";
@@ -25,9 +25,10 @@ struct Readers {
 }
 
 impl Readers {
-    fn find() -> Option<Readers> {
-        let roundcube = unpacked("roundcube-core", "usr/share/roundcube/program/lib/Roundcube/rcube_mime.php")?;
-        installed(&["python3", "php"]).then_some(Readers { roundcube })
+    fn find() -> Readers {
+        let roundcube = unpacked("roundcube-core", "usr/share/roundcube/program/lib/Roundcube/rcube_mime.php");
+        require(&["python3", "php"]);
+        Readers { roundcube }
     }
 
     /// For each header section, the addresses that any of them shows.
@@ -108,8 +109,9 @@ fn generated(count: usize, own: &str, other: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "needs php, Roundcube and python3"]
 fn others_find_only_the_domains_that_dmarc_checks() {
-    let Some(readers) = Readers::find() else { return };
+    let readers = Readers::find();
     let received = generated(6000, STRANGER, BANK);
     let signed = |at: usize| if at.is_multiple_of(2) { "DKIM-Signature: v=1\r\n" } else { "" };
     let store = |(at, from)| String::from_utf8(with_plain_from(format!("{}{from}", signed(at)).as_bytes())).unwrap();
@@ -129,8 +131,9 @@ fn others_find_only_the_domains_that_dmarc_checks() {
 }
 
 #[test]
+#[ignore = "needs php, Roundcube and python3"]
 fn others_find_only_the_addresses_that_send_as_checks() {
-    let Some(readers) = Readers::find() else { return };
+    let readers = Readers::find();
     let repair = |from: &String| with_repaired_from(from.as_bytes(), "example.org");
     let is_accepted =
         |header: &Vec<u8>| ambiguous_from(header).is_none() && authors(header).iter().all(|it| it == USER);
@@ -154,13 +157,14 @@ fn real_mail_seldom_gets_a_new_from_field() {
 }
 
 #[test]
+#[ignore = "needs php, Roundcube and python3"]
 fn no_accepted_message_shows_a_forged_author() {
-    let Some(readers) = Readers::find() else { return };
+    let readers = Readers::find();
     let dns = NameServer::start();
     dns.text("sender.example", "v=spf1 ip4:11.0.0.1 -all");
     dns.text("_dmarc.bank.example", "v=DMARC1; p=reject");
     let flags = ["--dns", &dns.address.to_string(), "--proxy-protocol-from", "127.0.0.2/32", "--spam-filter=false"];
-    let Some(world) = World::start_with(&[], &flags) else { return };
+    let world = World::start_with(&[], &flags);
     let connect = |source| {
         let mut smtp = Smtp::greeted(connect_as(source, world.address("smtp")).unwrap()).unwrap();
         smtp.command("EHLO mx.sender.example").unwrap();

@@ -24,7 +24,7 @@ fn fetchmail(world: &World) -> tests::programs::Program {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn curl_lists_and_fetches_by_pop3() {
-    let Some(world) = World::start(&["curl"]) else { return };
+    let world = World::start(&["curl"]);
     fill(&world, &["one", "two"]);
     let (certificate, login) = (world.certificate(), format!("{USER}:{PASSWORD}"));
     let curl = |scheme: &str, path: &str, more: &[&str]| {
@@ -44,8 +44,9 @@ fn curl_lists_and_fetches_by_pop3() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn poplib_speaks_all_of_pop3() {
-    let Some(world) = World::start(&[]) else { return };
+    let world = World::start(&[]);
     fill(&world, &["one", "two", "three"]);
     let said = world.python("pop3.py").run().ok();
     assert!(said.ends_with("done\n"), "{said}");
@@ -53,8 +54,9 @@ fn poplib_speaks_all_of_pop3() {
 }
 
 #[test]
+#[ignore = "needs fetchmail and python3"]
 fn fetchmail_takes_new_messages_only_and_deletes_when_it_is_asked_to() {
-    let Some(world) = World::start(&["fetchmail"]) else { return };
+    let world = World::start(&["fetchmail"]);
     fill(&world, &["one", "two"]);
     let (port, certificate) = (world.port("pop3s"), world.certificate());
     let configuration = format!(
@@ -86,7 +88,7 @@ fn fetchmail_takes_new_messages_only_and_deletes_when_it_is_asked_to() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn fetchmail_sorts_a_shared_mailbox_by_delivered_to() {
-    let Some(world) = World::start(&["fetchmail"]) else { return };
+    let world = World::start(&["fetchmail"]);
     world.add_account("ben@example.org");
     let mut smtp = Smtp::connect(world.address("smtp")).unwrap();
     smtp.command("EHLO mx.sender.example").unwrap().expect(250).unwrap();
@@ -122,7 +124,7 @@ fn fetchmail_sorts_a_shared_mailbox_by_delivered_to() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn mpop_fetches_by_pipelining() {
-    let Some(world) = World::start(&["mpop"]) else { return };
+    let world = World::start(&["mpop"]);
     fill(&world, &["one", "two", "three"]);
     let (port, certificate) = (world.port("pop3"), world.certificate());
     let configuration = format!(

@@ -168,8 +168,9 @@ fn deliver(world: &World) {
 }
 
 #[test]
+#[ignore = "needs curl, openssl and python3"]
 fn a_verified_client_is_sent_encrypted_news_of_its_mail() {
-    let Some(world) = World::start_with(&["curl", "openssl"], &["--push-networks", "127.0.0.0/8"]) else { return };
+    let world = World::start_with(&["curl", "openssl"], &["--push-networks", "127.0.0.0/8"]);
     let (service, client, key) = (PushService::start(&world), Client::new(&world), server_key(&world));
     let set = |arguments: Value| ask(&world, "--http2", json!([["PushSubscription/set", arguments, "s"]])).remove(0);
     let subscription = json!({
@@ -220,7 +221,7 @@ fn a_verified_client_is_sent_encrypted_news_of_its_mail() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_browser_gets_no_push_for_a_draft() {
-    let Some(world) = World::start_with(&["curl"], &["--push-networks", "127.0.0.0/8"]) else { return };
+    let world = World::start_with(&["curl"], &["--push-networks", "127.0.0.0/8"]);
     let service = PushService::start(&world);
     server_key(&world);
     let call = |method: &str, arguments: Value| ask(&world, "--http2", json!([[method, arguments, "c"]])).remove(0);
@@ -250,7 +251,7 @@ fn a_browser_gets_no_push_for_a_draft() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn dropped_connections_delay_no_other_subscription() {
-    let Some(world) = World::start_with(&["curl"], &["--push-networks", "127.0.0.0/8"]) else { return };
+    let world = World::start_with(&["curl"], &["--push-networks", "127.0.0.0/8"]);
     let service = PushService::start(&world);
     server_key(&world);
     let subscribe = |device: &str| {
@@ -276,7 +277,7 @@ fn dropped_connections_delay_no_other_subscription() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_subscription_ends_with_the_session_that_made_it() {
-    let Some(world) = World::start_with(&["curl"], &["--push-networks", "127.0.0.0/8"]) else { return };
+    let world = World::start_with(&["curl"], &["--push-networks", "127.0.0.0/8"]);
     let (service, json_type) = (PushService::start(&world), ["-H", "Content-Type: application/json"]);
     server_key(&world);
     let login = world.write("login", json!({ "name": USER, "password": PASSWORD, "bearer": true }).to_string());

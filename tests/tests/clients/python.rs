@@ -3,8 +3,9 @@
 use super::world::{World, listing};
 
 #[test]
+#[ignore = "needs python3"]
 fn python_sends_reads_and_changes() {
-    let Some(world) = World::start(&[]) else { return };
+    let world = World::start(&[]);
     let said = world.python("session.py").run().ok();
     assert!(said.ends_with("done\n"), "{said}");
     let account = world.finish();

@@ -9,10 +9,10 @@ use tests::cluster::{PATIENCE, wait_until};
 use tests::sink::Sink;
 
 /// Starts a node whose mail goes to `sink`; with the id of its account.
-pub fn start(sink: &Sink) -> Option<(World, Value)> {
-    let world = World::start_with(&["curl"], &["--relay", &sink.address.to_string(), "--dns", "127.0.0.1:9"])?;
+pub fn start(sink: &Sink) -> (World, Value) {
+    let world = World::start_with(&["curl"], &["--relay", &sink.address.to_string(), "--dns", "127.0.0.1:9"]);
     let session = parse(&curl(&world, "/jmap/session").run().ok());
-    Some((world, session["primaryAccounts"]["urn:ietf:params:jmap:mail"].clone()))
+    (world, session["primaryAccounts"]["urn:ietf:params:jmap:mail"].clone())
 }
 
 /// Ids of all Emails by their subjects.
@@ -25,9 +25,10 @@ pub fn emails(world: &World, account: &Value) -> Map<String, Value> {
 }
 
 #[test]
+#[ignore = "needs curl and python3"]
 fn a_scheduled_message_that_is_deleted_does_not_leave() {
     let sink = Sink::start().unwrap();
-    let Some((world, account)) = start(&sink) else { return };
+    let (world, account) = start(&sink);
     let mut imap = world.imap();
     for name in ["expunged", "flagged", "trashed", "restored", "archived", "destroyed", "undo", "uncopied", "nested"] {
         let message = format!("Date: Mon, 1 Jan 2024 09:00:00 +0100\r\nFrom: <{USER}>\r\nSubject: {name}\r\n\r\nx\r\n");

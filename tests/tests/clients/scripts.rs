@@ -11,8 +11,9 @@ with smtplib.SMTP('127.0.0.1', int(port), 'script', timeout=90) as smtp:
 ";
 
 #[test]
+#[ignore = "needs python3 and curl"]
 fn a_unix_text_without_an_empty_line_arrives_from_smtplib_and_curl() {
-    let Some(world) = World::start(&["python3", "curl"]) else { return };
+    let world = World::start(&["python3", "curl"]);
     let text = format!("Disk two has failed\n.profile\n.\n10%\r50%\n{}\n", "QUJD".repeat(100_000));
     let file = world.write("unix.txt", format!("From: Miller, Ann <{USER}>\nSubject: alarm\n{text}"));
     let (file, port) = (file.to_str().unwrap(), world.port("submission").to_string());

@@ -1,6 +1,7 @@
 //! `account send-as` and `account from-check`, with swaks as a printer and curl as a JMAP client.
 
 use super::jmap::{ask, curl, parse};
+use super::swaks::require_tls;
 use super::world::{PASSWORD, USER, World};
 use serde_json::json;
 use tests::programs::Finished;
@@ -35,8 +36,10 @@ fn sends_by_jmap(world: &World, address: &str) -> bool {
 }
 
 #[test]
+#[ignore = "needs swaks with TLS, curl and python3"]
 fn an_account_sends_as_what_an_administrator_allows() {
-    let Some(world) = World::start(&["swaks", "curl"]) else { return };
+    let world = World::start(&["swaks", "curl"]);
+    require_tls(&world);
     let said = send(&world, USER, SCANNER).fails_with(EXIT_MESSAGE);
     assert!(said.contains("550 5.7.1") && said.contains("mailnode account send-as add"), "{said}");
     let said = send(&world, USER, "root (Cron Daemon)").fails_with(EXIT_MESSAGE);
@@ -87,7 +90,8 @@ fn an_account_sends_as_what_an_administrator_allows() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn the_log_mode_accepts_any_author_and_still_checks_the_envelope() {
-    let Some(world) = World::start(&["swaks"]) else { return };
+    let world = World::start(&["swaks"]);
+    require_tls(&world);
     let status_warns = || world.cli(&["status"]).contains("mailnode account from-check enforce");
     assert_eq!((world.cli(&["account", "from-check"]).as_str(), status_warns()), ("enforce\n", false));
     world.cli(&["account", "from-check", "log"]);

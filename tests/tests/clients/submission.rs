@@ -13,9 +13,10 @@ pub fn call(world: &World, account: &Value, method: &str, mut arguments: Value) 
 }
 
 #[test]
+#[ignore = "needs curl and python3"]
 fn a_submission_keeps_the_result_of_each_recipient() {
     let sink = Sink::start().unwrap();
-    let Some((world, account)) = start(&sink) else { return };
+    let (world, account) = start(&sink);
     world.cli(&["alias", "add", "list@example.org", "member@example.net", "no-such-user-2@example.net"]);
     world.cli(&["alias", "add", "again@example.org", "no-such-user@example.net"]);
     world.imap().append("Sent", "", format!("From: {USER}\r\nSubject: one\r\n\r\nx\r\n").as_bytes()).unwrap();
@@ -56,7 +57,7 @@ fn a_submission_keeps_the_result_of_each_recipient() {
 
 fn send_the_largest_attachment(message_size: Option<&str>) {
     let sink = Sink::start().unwrap();
-    let Some((world, account)) = start(&sink) else { return };
+    let (world, account) = start(&sink);
     if let Some(size) = message_size {
         world.cli(&["settings", "set", "message-size", size]);
     }

@@ -1,7 +1,7 @@
 //! swaks: AUTH over TLS on both submission ports, and the replies that refuse mail.
 
 use super::world::{PASSWORD, USER, World, listing};
-use tests::programs::{Program, missing};
+use tests::programs::Program;
 
 /// swaks's exit codes: RCPT refused, AUTH refused.
 const EXIT_RECIPIENT: i32 = 24;
@@ -15,12 +15,17 @@ fn swaks(world: &World, service: &str, tls: &str, more: &[&str]) -> Program {
     world.program("swaks").args(envelope).args(tls).args(more)
 }
 
+/// Debian's swaks only recommends the module that it speaks TLS with.
+pub fn require_tls(world: &World) {
+    let support = world.program("swaks").args(["--support"]).run();
+    assert!(support.stdout.contains("=== TLS supported"), "swaks needs libnet-ssleay-perl for TLS: {support:?}");
+}
+
 #[test]
+#[ignore = "needs swaks with TLS and python3"]
 fn swaks_sends_with_each_mechanism_on_each_port() {
-    let Some(world) = World::start(&["swaks"]) else { return };
-    if !world.program("swaks").args(["--support"]).run().ok().contains("=== TLS supported") {
-        return missing("libnet-ssleay-perl (swaks's TLS)");
-    }
+    let world = World::start(&["swaks"]);
+    require_tls(&world);
     let login = |mechanism| ["--auth", mechanism, "--auth-user", USER, "--auth-password", PASSWORD, "--to", USER];
     for (service, tls) in [("submissions", "--tls-on-connect"), ("submission", "--tls")] {
         for mechanism in ["PLAIN", "LOGIN"] {

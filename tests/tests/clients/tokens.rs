@@ -3,8 +3,9 @@
 use super::world::World;
 
 #[test]
+#[ignore = "needs python3"]
 fn tokens_log_in_by_every_protocol_and_passwords_are_none() {
-    let Some(world) = World::start(&[]) else { return };
+    let world = World::start(&[]);
     let said = world.python("tokens.py").run().ok();
     assert!(said.ends_with("done\n"), "{said}");
     let log = world.log();

@@ -66,8 +66,9 @@ impl Browser<'_> {
 }
 
 #[test]
+#[ignore = "needs curl and python3"]
 fn a_message_is_shown_in_a_frame_that_loads_nothing_from_elsewhere() {
-    let Some(world) = World::start(&["curl"]) else { return };
+    let world = World::start(&["curl"]);
     world.imap().append("INBOX", "", message().as_bytes()).unwrap();
     // Also of a binary that was built without Node.
     let page = world.program("curl").args(["-sSk", &format!("https://localhost:{}/", world.port("https"))]).run().ok();
@@ -108,8 +109,9 @@ fn a_message_is_shown_in_a_frame_that_loads_nothing_from_elsewhere() {
 }
 
 #[test]
+#[ignore = "needs curl and python3"]
 fn owners_manage_their_account() {
-    let Some(world) = World::start(&["curl"]) else { return };
+    let world = World::start(&["curl"]);
     let browser = Browser(&world);
     browser.log_in(PASSWORD);
     let account = parse(&browser.get("/account"));

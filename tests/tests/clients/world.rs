@@ -7,7 +7,7 @@ use std::fs;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use tests::node::Node;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 /// The account.
 pub const USER: &str = "ann@example.org";
@@ -25,16 +25,14 @@ pub struct World {
 }
 
 impl World {
-    /// Starts a node; nothing when one of `clients` or Python, which reads the Maildir in the end, is missing.
-    pub fn start(clients: &[&str]) -> Option<World> {
+    /// Starts a node. Panics when one of `clients` or Python, which reads the Maildir in the end, is missing.
+    pub fn start(clients: &[&str]) -> World {
         World::start_with(clients, &[])
     }
 
     /// As [`Self::start`], with more flags; the node trusts its own certificate when it connects to others.
-    pub fn start_with(clients: &[&str], flags: &[&str]) -> Option<World> {
-        if !installed(&[clients, &["python3"]].concat()) {
-            return None;
-        }
+    pub fn start_with(clients: &[&str], flags: &[&str]) -> World {
+        require(&[clients, &["python3"]].concat());
         let directory = tempfile::tempdir().unwrap();
         fs::create_dir(directory.path().join("home")).unwrap();
         let data = directory.path().join("data");
@@ -44,7 +42,7 @@ impl World {
         let mut node = Node::spawn_in(&data, &[&usual, flags].concat(), &trust).unwrap();
         node.ready().unwrap();
         node.add_account(USER, PASSWORD);
-        Some(World { directory, node })
+        World { directory, node }
     }
 
     /// The clients' home directory.

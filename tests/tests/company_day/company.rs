@@ -10,11 +10,9 @@ use tempfile::TempDir;
 use tests::cluster::{Cluster, PASSWORD, Shape};
 use tests::name_server::NameServer;
 use tests::node::binary;
-use tests::programs::{Program, installed, missing};
+use tests::programs::{Program, require, require_file};
 use tests::rspamd::{GTUBE, Rspamd, SPAM};
 
-/// Where `.ci/run` installs dkimpy, below the home directory.
-const PYTHON: &str = ".cache/mailnode-tools/jmap-clients/python/bin/python";
 /// Senders connect from here, and name their public address by the PROXY protocol.
 const BALANCER: &str = "127.0.0.2";
 /// The host of all wanted mail, and one on the block list.
@@ -37,20 +35,14 @@ pub struct Scripts {
 }
 
 impl Company {
-    /// `None` when a program is missing.
-    pub fn start() -> Option<Company> {
-        let python = env::home_dir().unwrap_or_default().join(PYTHON);
+    pub fn start() -> Company {
+        let python = crate::clients::dkimpy::python();
         let playwright = Path::new(env!("CARGO_MANIFEST_DIR")).join("../web/ui/node_modules/playwright-core");
-        if !python.with_file_name("dkimverify").exists() || !playwright.exists() {
-            missing("dkimpy or playwright-core (see .ci/run)");
-            return None;
-        }
-        installed(&["node", "chromium"]).then_some(())?;
-        if env::var_os("MAILNODE_CORPUS").is_none() {
-            missing("the SpamAssassin corpus in MAILNODE_CORPUS (see .ci/run); the day runs with the other mail");
-        }
+        require_file("playwright-core", playwright);
+        require(&["node", "chromium"]);
+        assert!(env::var_os("MAILNODE_CORPUS").is_some(), "needs the SpamAssassin corpus in MAILNODE_CORPUS");
         let dns = name_server();
-        let rspamd = Rspamd::start(dns.address)?;
+        let rspamd = Rspamd::start(dns.address);
         let scripts = Scripts { directory: tempfile::tempdir().unwrap(), python };
         let relay = relay::start(scripts.directory.path().join("relay")).to_string();
         let (dns, milter) = (dns.address.to_string(), rspamd.address());
@@ -67,7 +59,7 @@ impl Company {
         ];
         let cluster = Cluster::start_with(3, Shape { relays: false }, flags.as_flattened());
         scripts.write("site.json", &describe(&cluster));
-        Some(Company { cluster, scripts, _rspamd: rspamd })
+        Company { cluster, scripts, _rspamd: rspamd }
     }
 }
 

@@ -15,7 +15,7 @@ const BEFORE_THE_KILL: usize = 4;
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn every_message_is_accepted_once_read_found_answered_and_forwarded() {
-    let Some(Company { mut cluster, scripts, _rspamd }) = Company::start() else { return };
+    let Company { mut cluster, scripts, _rspamd } = Company::start();
     scripts.python("prepare.py", &[]);
     scripts.write("joined", "");
     scripts.python("deliver.py", &["0"]);

@@ -5,6 +5,7 @@ use super::{ANN, Site};
 const NONE: [&str; 0] = [];
 
 #[test]
+#[ignore = "needs curl"]
 fn lists_show_each_change_and_only_the_callers_domains() {
     let mut site = Site::start(2);
     let found = |path: &str| site.list(1, path, "address");

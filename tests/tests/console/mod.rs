@@ -52,6 +52,7 @@ impl Site {
     }
 
     fn curl(&self, node: usize, path: &str, arguments: &[&str]) -> Value {
+        tests::programs::require(&["curl"]);
         let mut curl = Command::new("curl");
         curl.args(["-sSk", "--noproxy", "*", "--haproxy-protocol", "--max-time", "90"]).args(arguments);
         let output = curl.arg(format!("https://{}{path}", self.cluster.address(node, "https"))).output().unwrap();

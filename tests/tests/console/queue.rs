@@ -45,6 +45,7 @@ fn quarantine_is_searched_across_nodes_and_only_administrators_see_headers() {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn scheduled_mail_is_told_from_a_hold() {
     let site = Site::start(1);
     send(&mut site.smtp(0, PUBLIC), ANN, ANN, 1);

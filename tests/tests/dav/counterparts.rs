@@ -8,7 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tests::cluster::PASSWORD;
-use tests::programs::{Program, installed, missing};
+use tests::programs::{Program, require, require_file};
 
 /// Where `.ci/setup` puts what `tests/dav` names, below the home directory: `python/` and `node_modules/`.
 const FOLDER: &str = ".cache/mailnode-tools/dav-clients";
@@ -21,14 +21,12 @@ struct Rig {
 }
 
 impl Rig {
-    /// `None` if the clients or one of these programs are not installed.
-    fn start(programs: &[&str]) -> Option<Rig> {
+    /// Panics if the clients or one of these programs are not installed.
+    fn start(programs: &[&str]) -> Rig {
         let tools = env::home_dir().unwrap_or_default().join(FOLDER);
-        if !tools.join("pins").exists() {
-            missing("the clients of tests/dav (see .ci/setup)");
-            return None;
-        }
-        installed(programs).then(|| Rig { site: Site::start(&[]), tools })
+        require_file("the clients of tests/dav", tools.join("pins"));
+        require(programs);
+        Rig { site: Site::start(&[]), tools }
     }
 
     fn program(&self, name: impl AsRef<OsStr>) -> Program {
@@ -54,8 +52,9 @@ impl Rig {
 }
 
 #[test]
+#[ignore = "needs the clients of tests/dav"]
 fn vdirsyncer_gets_its_bytes_back_and_an_edit_by_jmap_keeps_unknown_lines() {
-    let Some(rig) = Rig::start(&[]) else { return };
+    let rig = Rig::start(&[]);
     rig.script("with_vdirsyncer.py", "localhost", "/").args(["--folder", "."]).run().ok();
     let file = rig.site.folder.path().join("phone/carddav/contacts/c3.vcf");
     let before = fs::read_to_string(&file).unwrap();
@@ -65,8 +64,9 @@ fn vdirsyncer_gets_its_bytes_back_and_an_edit_by_jmap_keeps_unknown_lines() {
 }
 
 #[test]
+#[ignore = "needs node and the clients of tests/dav"]
 fn pythons_caldav_and_tsdav_create_find_change_and_delete() {
-    let Some(rig) = Rig::start(&["node"]) else { return };
+    let rig = Rig::start(&["node"]);
     rig.script("with_caldav.py", "localhost", "/").run().ok();
     rig.script("with_tsdav.mjs", "localhost", "/").args(["--modules"]).args([&rig.tools]).run().ok();
 }
@@ -74,12 +74,12 @@ fn pythons_caldav_and_tsdav_create_find_change_and_delete() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn caldav_server_tester_finds_more_than_91_features_full_and_none_broken() {
-    let Some(rig) = Rig::start(&[]) else { return };
+    let rig = Rig::start(&[]);
     print!("{}", rig.script("with_server_tester.py", "localhost", "/dav/").args(["--attendee", BOB]).run().ok());
 }
 
 fn compare_expansions(count: &str) {
-    let Some(rig) = Rig::start(&[]) else { return };
+    let rig = Rig::start(&[]);
     print!("{}", rig.script("expansion.py", "localhost", &calendar(ANN)).args(["--count", count]).run().ok());
 }
 
@@ -98,6 +98,6 @@ fn expansion_agrees_on_5000_series() {
 #[test]
 #[ignore = "long: .ci/full thunderbird"]
 fn headless_thunderbird_syncs_events_and_cards() {
-    let Some(rig) = Rig::start(&["thunderbird"]) else { return };
+    let rig = Rig::start(&["thunderbird"]);
     rig.script("with_thunderbird.py", "localhost", "/").run().ok();
 }

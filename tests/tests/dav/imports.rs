@@ -9,7 +9,7 @@ use std::net::{TcpListener, TcpStream};
 use std::process::Command;
 use std::{env, fs, thread};
 use tests::cluster::{PASSWORD, PATIENCE, wait_until};
-use tests::programs::{Program, Server, free_address, installed, missing};
+use tests::programs::{Program, Server, free_address, require, require_file};
 
 #[track_caller]
 fn expect(site: &Site, arguments: &[&str], input: &str, code: i32, texts: &[&str]) {
@@ -122,7 +122,9 @@ fn events_of_two_psts_are_told_apart_although_readpst_numbers_them_alike() {
 }
 
 #[test]
+#[ignore = "needs python3"]
 fn googles_archive_is_imported_and_an_export_returns_whole() {
+    require(&["python3"]);
     let site = Site::start(&[]);
     fs::create_dir_all(path(&site, "Takeout/Calendar")).unwrap();
     fs::create_dir_all(path(&site, "Takeout/Drive")).unwrap();
@@ -136,10 +138,8 @@ fn googles_archive_is_imported_and_an_export_returns_whole() {
         fs::write(path(&site, &format!("Takeout/{name}")), text).unwrap();
     }
     expect(&site, &["import", "calendar", ANN, &path(&site, "Takeout")], "", 0, &["not read: 3", "3 copied"]);
-    if installed(&["python3"]) {
-        Program::new("python3", site.folder.path()).args(["-m", "zipfile", "-c", "all.zip", "Takeout"]).run().ok();
-        expect(&site, &["import", "calendar", ANN, &path(&site, "all.zip")], "", 0, &["0 copied, 3 already"]);
-    }
+    Program::new("python3", site.folder.path()).args(["-m", "zipfile", "-c", "all.zip", "Takeout"]).run().ok();
+    expect(&site, &["import", "calendar", ANN, &path(&site, "all.zip")], "", 0, &["0 copied, 3 already"]);
     let (out, calendars) = (path(&site, "out"), path(&site, "out/mailnode-personal/calendars"));
     expect(&site, &["export", ANN, &out], "", 0, &["mailnode import calendar", "0 problems"]);
     assert!(fs::exists(format!("{calendars}/Büro_2.ics")).unwrap());
@@ -249,9 +249,7 @@ fn a_home_on_another_host_is_a_problem_and_no_empty_account() {
 #[ignore = "long: .ci/full processes"]
 fn radicale_is_copied_with_names_colours_and_bytes() {
     let python = env::home_dir().unwrap_or_default().join(".cache/mailnode-tools/dav-clients/python/bin/python");
-    if !python.with_file_name("radicale").exists() {
-        return missing("Radicale (see .ci/setup)");
-    }
+    require_file("Radicale", python.with_file_name("radicale"));
     let (site, address) = (Site::start(&[]), free_address());
     fs::write(path(&site, "users"), format!("{ANN}:{PASSWORD}\n")).unwrap();
     let mut command = Command::new(python);

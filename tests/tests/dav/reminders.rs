@@ -8,7 +8,7 @@ use std::time::SystemTime;
 use tests::cluster::{PASSWORD, PATIENCE, wait_until};
 use tests::name_server::NameServer;
 use tests::node::Node;
-use tests::programs::installed;
+use tests::programs::require;
 use tests::sink::Sink;
 
 /// A daily series since yesterday, whose alarm is due in so many seconds and names other people.
@@ -35,10 +35,9 @@ fn reminded(site: &Site, user: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn an_alarm_is_mailed_once_to_its_owner() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let (dns, relay) = (NameServer::start(), Sink::start().unwrap());
     let (dns_at, relay_at) = (dns.address.to_string(), relay.address.to_string());
     let flags = ["--dns", &dns_at, "--relay", &relay_at];

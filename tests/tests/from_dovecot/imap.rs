@@ -21,7 +21,7 @@ fn token(seconds: i64) -> String {
     format!("{signed}.{}", URL_SAFE_NO_PAD.encode(signature))
 }
 
-fn with_tokens(mechanisms: &str) -> Option<Dovecot> {
+fn with_tokens(mechanisms: &str) -> Dovecot {
     let settings = format!(
         "auth_mechanisms = {mechanisms}\n\
          passdb {{\ndriver = oauth2\nmechanisms = xoauth2 oauthbearer\nargs = $DIRECTORY/oauth2\n}}"
@@ -35,7 +35,7 @@ fn with_tokens(mechanisms: &str) -> Option<Dovecot> {
     )
 }
 
-fn with_master_user() -> Option<Dovecot> {
+fn with_master_user() -> Dovecot {
     let settings = "passdb {\ndriver = passwd-file\nmaster = yes\nargs = $DIRECTORY/masters\n}";
     Dovecot::start_with(MAILDIR, settings, &[("masters", "admin:{PLAIN}opens all\n")])
 }
@@ -45,7 +45,7 @@ fn with_master_user() -> Option<Dovecot> {
 fn a_token_logs_in_by_either_mechanism_until_it_expires() {
     let (to, mail) = (Destination::start(&[ANN, BOB]), real_mail(0));
     for (mechanisms, address) in [("plain xoauth2", ANN), ("plain oauthbearer", BOB)] {
-        let Some(dovecot) = with_tokens(mechanisms) else { return };
+        let dovecot = with_tokens(mechanisms);
         dovecot.fill("ann", &FOLDERS, &mail[..9]);
         let import = |token: &str, code| {
             to.import_from(
@@ -65,7 +65,7 @@ fn a_token_logs_in_by_either_mechanism_until_it_expires() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn no_password_is_sent_against_logindisabled() {
-    let Some(dovecot) = with_tokens("xoauth2") else { return };
+    let dovecot = with_tokens("xoauth2");
     let to = Destination::start(&[ANN]);
     let import = ["imap", ANN, "--user", "ann", "--password-file", &to.file("password", PASSWORD)];
     for more in [&[][..], &["--master-user", "admin"]] {
@@ -81,8 +81,9 @@ fn no_password_is_sent_against_logindisabled() {
 }
 
 #[test]
+#[ignore = "needs Dovecot"]
 fn a_master_user_imports_a_list_and_bad_rows_spoil_no_other() {
-    let Some(dovecot) = with_master_user() else { return };
+    let dovecot = with_master_user();
     let (to, mail) = (Destination::start(&[ANN, BOB]), real_mail(20));
     dovecot.fill("ann", &FOLDERS, &mail[5..]);
     dovecot.fill(BOB, &FOLDERS, &mail[..5]);
@@ -108,7 +109,7 @@ fn a_master_user_imports_a_list_and_bad_rows_spoil_no_other() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_list_ends_when_no_login_succeeds() {
-    let Some(dovecot) = Dovecot::start(MAILDIR, "") else { return };
+    let dovecot = Dovecot::start(MAILDIR, "");
     let addresses: Vec<String> = (0..11).map(|number| format!("user{number}@example.org")).collect();
     let to = Destination::start(&addresses.iter().map(String::as_str).collect::<Vec<_>>());
     let (list, token) = (to.file("list", &format!("address\n{}", addresses.join("\n"))), to.file("token", "a.b"));
@@ -118,6 +119,7 @@ fn a_list_ends_when_no_login_succeeds() {
 }
 
 #[test]
+#[ignore = "needs Dovecot"]
 fn folders_of_others_are_left_out_unless_they_are_named() {
     let settings = "mail_plugins = acl\nprotocol imap {\nmail_plugins = acl imap_acl\n}\n\
         plugin {\nacl = vfile\nacl_shared_dict = file:$DIRECTORY/shares\n}\n\
@@ -126,7 +128,7 @@ fn folders_of_others_are_left_out_unless_they_are_named() {
         namespace {\ntype = public\nseparator = /\nprefix = Public/\n\
         location = maildir:$DIRECTORY/public\nsubscriptions = no\n}";
     let public = [("public/.News/dovecot-acl", "anyone lrs\n"), ("public/.News/cur/1.host:2,", "Subject: a\n\nb\n")];
-    let Some(dovecot) = Dovecot::start_with(MAILDIR, settings, &public) else { return };
+    let dovecot = Dovecot::start_with(MAILDIR, settings, &public);
     let (to, mail) = (Destination::start(&[ANN]), real_mail(0));
     dovecot.fill("ann", &["INBOX", "Public relations"], &mail[..2]);
     dovecot.fill("bob", &["Bobs"], &mail[2..3]);
@@ -147,8 +149,9 @@ fn folders_of_others_are_left_out_unless_they_are_named() {
 }
 
 #[test]
+#[ignore = "needs Dovecot"]
 fn a_folder_keeps_its_place_when_the_source_gains_others() {
-    let Some(dovecot) = Dovecot::start(MAILDIR, "") else { return };
+    let dovecot = Dovecot::start(MAILDIR, "");
     let (to, mail) = (Destination::start(&[ANN]), real_mail(0));
     let import = ["imap", ANN, "--user", "ann", "--password-file", &to.file("password", PASSWORD)];
     dovecot.fill("ann", &["INBOX/Bills", "INBOX/Sent Messages"], &mail[..2]);
@@ -162,12 +165,13 @@ fn a_folder_keeps_its_place_when_the_source_gains_others() {
 }
 
 #[test]
+#[ignore = "needs Dovecot"]
 fn below_an_inbox_prefix_a_folder_is_excluded_by_any_of_its_names() {
     let settings = "namespace inbox {\nprefix = INBOX.\nseparator = .\n}\n\
         namespace {\ntype = public\nseparator = .\nprefix = Public.\n\
         location = maildir:$DIRECTORY/public\nsubscriptions = no\n}";
     let public = [("public/.News/cur/1.host:2,", "Subject: a\n\nb\n")];
-    let Some(dovecot) = Dovecot::start_with(MAILDIR, settings, &public) else { return };
+    let dovecot = Dovecot::start_with(MAILDIR, settings, &public);
     let (to, mail) = (Destination::start(&[ANN]), real_mail(0));
     let folders =
         ["A.Old", "B.Old", "C", "D", "B&APw-ro", "Cats", "Sent Items", "Public"].map(|name| format!("INBOX.{name}"));
@@ -185,13 +189,14 @@ fn below_an_inbox_prefix_a_folder_is_excluded_by_any_of_its_names() {
 }
 
 #[test]
+#[ignore = "needs Dovecot"]
 fn a_user_whom_the_server_has_disabled_is_not_taken_for_an_outage() {
     // As an SQL query with `active = 1` does, this finds no such user.
     let settings = "passdb {\ndriver = passwd-file\nmaster = yes\nargs = $DIRECTORY/masters\n}\n\
                     userdb {\ndriver = passwd-file\nargs = $DIRECTORY/users\nresult_failure = return-fail\n\
                     result_success = continue\n}";
     let files = [("masters", "admin:{PLAIN}opens all\n"), ("users", "ann:::::::\n")];
-    let Some(dovecot) = Dovecot::start_with(MAILDIR, settings, &files) else { return };
+    let dovecot = Dovecot::start_with(MAILDIR, settings, &files);
     let to = Destination::start(&[ANN, BOB]);
     let (list, secret) = (to.file("list", &format!("address,user\n{ANN},ann\n{BOB},bob")), to.file("m", "opens all"));
     let import = ["imap-accounts", &list, "--master-user", "admin", "--password-file", &secret, "--jobs", "1"];

@@ -2,7 +2,7 @@
 
 use super::*;
 use std::path::{Path, PathBuf};
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 /// With a message of several compressed blocks.
 fn sample() -> Vec<Mail> {
@@ -17,6 +17,7 @@ fn a_file(home: &Path) -> PathBuf {
 }
 
 #[test]
+#[ignore = "needs Dovecot"]
 fn every_compression_and_both_layouts_arrive_as_dovecot_serves_them() {
     let (to, mail) = (Destination::start(&[]), sample());
     let kinds: [(&str, &str, &[u8]); 5] = [
@@ -28,7 +29,7 @@ fn every_compression_and_both_layouts_arrive_as_dovecot_serves_them() {
     ];
     for (compression, layout, magic) in kinds {
         let settings = format!("mail_plugins = zlib\nplugin {{\nzlib_save = {compression}\n}}");
-        let Some(dovecot) = Dovecot::start(&format!("maildir:~/Maildir:LAYOUT={layout}"), &settings) else { return };
+        let dovecot = Dovecot::start(&format!("maildir:~/Maildir:LAYOUT={layout}"), &settings);
         dovecot.fill("ann", &FOLDERS, &mail);
         let (home, address) = (dovecot.home("ann"), format!("ann{compression}@example.org"));
         let file = a_file(&home);
@@ -51,9 +52,7 @@ fn every_compression_and_both_layouts_arrive_as_dovecot_serves_them() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn encrypted_files_are_named_and_arrive_by_imap() {
-    if !installed(&["openssl"]) {
-        return;
-    }
+    require(&["openssl"]);
     let (to, mail) = (Destination::start(&[ANN]), sample());
     let openssl = |arguments: &str| Program::new("openssl", to.directory.path()).args(arguments.split(' '));
     let private = openssl("genpkey -algorithm EC -pkeyopt ec_paramgen_curve:prime256v1").run().ok();
@@ -63,7 +62,7 @@ fn encrypted_files_are_named_and_arrive_by_imap() {
                     mail_crypt_global_private_key = <$DIRECTORY/private\n\
                     mail_crypt_global_public_key = <$DIRECTORY/public\n}";
     let keys = [("private", private.as_str()), ("public", &public)];
-    let Some(dovecot) = Dovecot::start_with("maildir:~/Maildir", settings, &keys) else { return };
+    let dovecot = Dovecot::start_with("maildir:~/Maildir", settings, &keys);
     dovecot.fill("ann", &FOLDERS, &mail);
     let (report, said) = to.import(&["maildir", ANN, dovecot.home("ann").to_str().unwrap()], 1);
     assert!(report["copied"] == 0 && report["problem_count"] == mail.len(), "{report}");

@@ -8,9 +8,9 @@ const MESSAGES: usize = 20;
 const DOWNLOAD: &str = "BODY.PEEK[]";
 
 /// Imports with these faults, compares all mail, and checks that a rerun downloads nothing. Returns what the first run
-/// has said; `None` without Dovecot.
-fn import_with(faults: impl FnMut(&str) -> Fault + Send + 'static) -> Option<String> {
-    let dovecot = Dovecot::start("maildir:~/Maildir", "")?;
+/// has said.
+fn import_with(faults: impl FnMut(&str) -> Fault + Send + 'static) -> String {
+    let dovecot = Dovecot::start("maildir:~/Maildir", "");
     let (to, proxy) = (Destination::start(&[ANN]), FaultProxy::start(dovecot.address()));
     let text = "A line of text.\r\n".repeat(10_000);
     let mail = |at: usize| Mail { name: at.to_string(), bytes: format!("Subject: {at}\r\n\r\n{text}").into_bytes() };
@@ -26,7 +26,7 @@ fn import_with(faults: impl FnMut(&str) -> Fault + Send + 'static) -> Option<Str
     proxy.set(|piece| if piece.contains(DOWNLOAD) { Fault::Close } else { Fault::None });
     let (report, _) = to.import(&import, 0);
     assert_eq!(report["already_there"], MESSAGES, "{report}");
-    Some(said)
+    said
 }
 
 #[test]
@@ -38,7 +38,7 @@ fn connections_cut_in_a_listing_and_in_messages_lose_and_double_nothing() {
         Some(at) => Fault::CutAfter(cuts.remove(at).1),
         None => Fault::None,
     };
-    let Some(said) = import_with(faults) else { return };
+    let said = import_with(faults);
     assert_eq!(said.matches("reconnecting in").count(), 3, "{said}");
 }
 
@@ -52,6 +52,6 @@ fn an_import_outlasts_five_minutes_of_outage() {
         let is_down = downloads > MESSAGES / 2 && Instant::now() < *back_at.get_or_insert(Instant::now() + outage);
         if is_down { Fault::Close } else { Fault::None }
     };
-    let Some(said) = import_with(faults) else { return };
+    let said = import_with(faults);
     assert!(began.elapsed() > outage, "{said}");
 }

@@ -9,6 +9,7 @@ const SETTINGS: &str = "protocols = imap pop3\npop3_uidl_format = UID%u-%v\n\
                         namespace own {\n  mailbox Verzonden {\n    special_use = \\Sent\n  }\n}\n";
 
 #[test]
+#[ignore = "needs openssl"]
 fn ids_and_uses_are_carried_and_only_mail_that_never_came_is_missing() {
     let directory = tempfile::tempdir().unwrap();
     let (root, data) = (directory.path().join("old"), directory.path().join("data"));

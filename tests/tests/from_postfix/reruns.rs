@@ -80,6 +80,7 @@ impl Hosts {
 }
 
 #[test]
+#[ignore = "needs openssl"]
 fn a_rerun_brings_only_what_is_new_at_the_source() {
     let hosts = Hosts::new();
     let maildir = hosts.root.join("home/ann/Maildir");

@@ -18,10 +18,9 @@ fn doctor(machine: &Machine, flags: &str, code: i32) -> String {
 }
 
 #[test]
+#[ignore = "needs knot"]
 fn each_finding_says_what_to_do() {
-    let (Some(knot), Some(refusing)) = (Knot::start(), Knot::start_at(free_address(), "other.example.")) else {
-        return;
-    };
+    let (knot, refusing) = (Knot::start(), Knot::start_at(free_address(), "other.example."));
     let (machine, sink) = (Machine::new(&knot), Sink::start().unwrap());
     let blank = ["problem address", "skipped outgoing", "skipped block-list", "skipped clock", "ok ports", "inodes"];
     assert_has(&doctor(&machine, "", 1), &blank);
@@ -58,8 +57,9 @@ fn each_finding_says_what_to_do() {
 }
 
 #[test]
+#[ignore = "needs knot"]
 fn a_running_node_fails_the_checks_of_its_ports_records_and_certificate() {
-    let Some(knot) = Knot::start() else { return };
+    let knot = Knot::start();
     let machine = Machine::new(&knot);
     let _pop3 = std::net::TcpListener::bind((machine.address, 21_110)).unwrap();
     // Its CA refuses connections.

@@ -45,10 +45,7 @@ fn send(machine: &Machine, host: &str, password: &str, pebble: &Pebble, provider
 
 /// Verifies a fetched message with dkimpy, against the records that setup has printed.
 fn assert_signed(fetched: &str, printed: &str) {
-    let python = std::env::home_dir().unwrap_or_default().join(crate::clients::dkimpy::PYTHON);
-    if !python.with_file_name("dkimverify").exists() {
-        return tests::programs::missing("dkimpy (see .ci/run)");
-    }
+    let python = crate::clients::dkimpy::python();
     let texts = printed.lines().filter_map(|line| line.split_once(" IN TXT "));
     let records =
         serde_json::Value::from_iter(texts.map(|(name, text)| (name, text.trim_matches('"').replace("\" \"", ""))));
@@ -58,10 +55,11 @@ fn assert_signed(fetched: &str, printed: &str) {
 }
 
 #[test]
+#[ignore = "needs knot, pebble, dkimpy and curl"]
 fn the_first_page_leads_to_signed_mail_over_trusted_tls_on_two_nodes() {
-    let Some(knot) = Knot::start() else { return };
+    let knot = Knot::start();
     let ports = Options { http_port: 21_080, tls_port: 21_443, ..Options::default() };
-    let Some(pebble) = Pebble::start(knot.address, ports) else { return };
+    let pebble = Pebble::start(knot.address, ports);
     let (elsewhere, dns) = (tempfile::tempdir().unwrap(), knot.address.to_string());
     let flags = ["--ephemeral-ports", "--bind", "127.0.0.1", "--hostname", "mx.example.net", "--dns", &dns];
     let mut provider = Node::spawn(elsewhere.path(), &flags).unwrap();

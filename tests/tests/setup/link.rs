@@ -6,7 +6,7 @@ use clients::imap::Imap;
 use std::thread;
 use tests::cluster::{Cluster, PATIENCE, Shape, wait_until};
 use tests::node::{Node, command};
-use tests::programs::installed;
+use tests::programs::require;
 
 const LINK: [&str; 2] = ["setup", "--link"];
 
@@ -25,9 +25,7 @@ fn assert_no_link(node: &Node, reason: &str) {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn the_founder_s_link_works_once_until_it_expires() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let mut cluster = Cluster::start_with(2, Shape { relays: false }, &[]);
     let (founder, nodes) = (cluster.node(0), [0, 1].map(|node| cluster.address(node, "https")));
     assert_has(founder.banner(), &["setup --link"]);
@@ -61,9 +59,7 @@ fn the_founder_s_link_works_once_until_it_expires() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn there_is_no_link_after_setup_or_a_restore() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let home = tempfile::tempdir().unwrap();
     let [data, backup, restored] = ["data", "backup", "restored"].map(|name| home.path().join(name));
     let node = Node::start(&data).unwrap();

@@ -6,8 +6,9 @@ use tests::knot::Knot;
 use tests::sink::Sink;
 
 #[test]
+#[ignore = "needs knot"]
 fn setup_stores_a_relay_and_the_records_cover_it() {
-    let Some(knot) = Knot::start() else { return };
+    let knot = Knot::start();
     let (machine, sink) = (Machine::new(&knot), Sink::start().unwrap());
     fs::write(machine.path("login"), "ann\nsecret\n").unwrap();
     let setup = "mailnode setup --hostname mail.example.org --no-acme --no-wait --relay";

@@ -7,8 +7,9 @@ use tests::cluster::{PATIENCE, wait_until};
 use tests::knot::Knot;
 
 #[test]
+#[ignore = "needs knot"]
 fn an_interrupted_setup_keeps_its_answers_and_goes_on_beside_the_node() {
-    let Some(knot) = Knot::start() else { return };
+    let knot = Knot::start();
     let machine = Machine::new(&knot);
     machine.start("mailnode setup --hostname MX.example.org. --account ann --no-acme").until("Waiting for");
     let mut node = machine.start("mailnode");
@@ -28,7 +29,7 @@ fn an_interrupted_setup_keeps_its_answers_and_goes_on_beside_the_node() {
 #[ignore = "long: .ci/full processes"]
 fn setup_stores_the_chosen_dns_lists_and_reports_their_test() {
     const KEY: &str = "abcdefghijklmnopqrstuvwxyz";
-    let Some(knot) = Knot::start() else { return };
+    let knot = Knot::start();
     let machine = Machine::new(&knot);
     let setup =
         "mailnode setup --hostname mail.example.org --no-acme --no-wait --spamhaus-key key --dns-lists zen,surbl";
@@ -48,7 +49,7 @@ fn setup_stores_the_chosen_dns_lists_and_reports_their_test() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn beside_a_web_server_setup_orders_no_certificate() {
-    let Some(knot) = Knot::start() else { return };
+    let knot = Knot::start();
     let machine = Machine::new(&knot);
     let _apache = [21_080, 21_443].map(|port| TcpListener::bind((machine.address, port)).unwrap());
     let mut node = machine.start("mailnode setup --hostname mail.example.org --no-wait");
@@ -59,7 +60,7 @@ fn beside_a_web_server_setup_orders_no_certificate() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_failed_join_and_a_mistyped_domain_can_be_corrected() {
-    let Some(knot) = Knot::start() else { return };
+    let knot = Knot::start();
     let machine = Machine::new(&knot);
     machine.run("mailnode setup --hostname mail.example.org --join 127.0.0.1:9 --token wrong", 5);
     assert_has(&machine.run("mailnode setup", 5), &["resuming the join", "data/setup.toml"]);
@@ -75,7 +76,7 @@ fn a_failed_join_and_a_mistyped_domain_can_be_corrected() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn wrong_input_and_a_used_port_change_nothing() {
-    let Some(knot) = Knot::start() else { return };
+    let knot = Knot::start();
     let machine = Machine::new(&knot);
     fs::write(machine.path("own.toml"), "hostname = \"own.example.org\"\n").unwrap();
     let _exim = TcpListener::bind((machine.address, 21_025)).unwrap();
@@ -96,7 +97,8 @@ fn wrong_input_and_a_used_port_change_nothing() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn on_a_terminal_setup_asks_and_starts_the_service() {
-    let Some(knot) = Knot::start().filter(|_| tests::programs::installed(&["script"])) else { return };
+    tests::programs::require(&["script"]);
+    let knot = Knot::start();
     let machine = Machine::new(&knot);
     let own = "check-smtp = \"127.0.0.1:9\"\n";
     fs::write(machine.path("my settings"), own).unwrap();

@@ -15,6 +15,7 @@ fn run(node: &Node, line: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn users_log_in_without_a_domain_and_a_master_as_them() {
     let home = tempfile::tempdir().unwrap();
     let node = Node::start(home.path()).unwrap();

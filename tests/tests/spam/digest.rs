@@ -25,6 +25,7 @@ fn request(site: &Site, method: &str, link: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn a_pop3_user_gets_doubtful_mail_back_from_the_digest() {
     let site = Site::start(&[]);
     site.dns.text("_dmarc.strict.example", "v=DMARC1; p=quarantine");

@@ -21,8 +21,8 @@ struct Rbldnsd {
 
 impl Rbldnsd {
     /// Spamhaus refuses this resolver in its public zones, and serves it with [`KEY`].
-    fn start() -> Option<Rbldnsd> {
-        let mut command = Command::new(unpacked("rbldnsd", "usr/sbin/rbldnsd")?);
+    fn start() -> Rbldnsd {
+        let mut command = Command::new(unpacked("rbldnsd", "usr/sbin/rbldnsd"));
         let (address, folder) = (free_address(), tempfile::tempdir().unwrap());
         fs::set_permissions(&folder, Permissions::from_mode(0o777)).unwrap();
         if rustix::process::geteuid().is_root() {
@@ -52,7 +52,7 @@ impl Rbldnsd {
         let server = Server::start(command);
         wait_until("rbldnsd has loaded its zones", PATIENCE, || folder.path().join("queries").exists());
         assert!(UdpSocket::bind(address).is_err());
-        Some(Rbldnsd { address, folder, _server: server })
+        Rbldnsd { address, folder, _server: server }
     }
 
     fn was_asked(&self, list: &str) -> bool {
@@ -63,7 +63,7 @@ impl Rbldnsd {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn chosen_lists_give_points_and_no_other_is_asked() {
-    let Some(lists) = Rbldnsd::start() else { return };
+    let lists = Rbldnsd::start();
     let site = Site::start_asking(Some(lists.address), &[]);
     let mut shown = String::new();
     let mut run = |line: &str, code| {

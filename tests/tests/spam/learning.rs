@@ -8,7 +8,7 @@ use clients::smtp::Smtp;
 use serde_json::{Value, json};
 use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape, wait_until};
 use tests::node::Node;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 /// Waits for these numbers of spam and good samples.
 fn expect_samples(site: &Site, origin: &str, expected: [u64; 2]) {
@@ -163,9 +163,7 @@ fn all_parts_of_a_large_copy_and_move_are_learned() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn jmap_clients_correct_and_a_refused_update_teaches_nothing() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let (site, home) = (Site::start(&[]), tempfile::tempdir().unwrap());
     let imap = &mut site.imap(ANN);
     (0..2).for_each(|_| append(imap, "INBOX", "", SENDER));

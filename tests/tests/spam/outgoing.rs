@@ -7,7 +7,7 @@ use clients::smtp::Smtp;
 use serde_json::{Value, json};
 use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape};
 use tests::name_server::NameServer;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 use tests::sink::Sink;
 
 const FAR: &str = "far@example.net";
@@ -151,9 +151,7 @@ fn forwarded_mail_with_a_forged_sender_does_not_count() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn scheduled_jmap_mail_is_held_and_can_be_discarded() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let (site, home) = (Senders::start(1), tempfile::tempdir().unwrap());
     site.cluster.imap(0, ANN).unwrap().append("Sent", "", message(ANN, "offer", GTUBE).as_bytes()).unwrap();
     let curl = |path: &str, more: &[&str]| -> Value {

@@ -236,7 +236,7 @@ fn the_script_before_decides_about_spam_without_testing_for_it() {
 #[ignore = "long: .ci/full processes"]
 fn a_milters_mark_overrules_an_allow_entry() {
     let dns = NameServer::start();
-    let Some(rspamd) = Rspamd::start(dns.address) else { return };
+    let rspamd = Rspamd::start(dns.address);
     let site = Site::start(&["--milter", &rspamd.address()]);
     site.run(&["spam", "allow", SENDER]);
     for to in [&[ANN][..], &[ANN, BOB]] {

@@ -4,7 +4,7 @@
 use clients::imap::Imap;
 use serde_json::{Value, json};
 use tests::cluster::{Cluster, PASSWORD, PATIENCE, View};
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 /// It has no vote in the directory, which therefore outlives it and one other node.
 const NEWEST: usize = 3;
@@ -97,9 +97,7 @@ fn is_notified(cluster: &Cluster, imap: &mut Imap, expected: &str) {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn its_folders_are_unavailable_and_never_missing() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let (mut cluster, mut added) = (Cluster::start(4), 0);
     let (owner, guest) = cluster.wait_for("two shards on the newest node", PATIENCE, || {
         if added < ACCOUNTS_MAX {

@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape};
-use tests::programs::installed;
+use tests::programs::require;
 
 const USERS: [&str; 3] = ["ann@example.org", "bob@example.org", "cyd@example.org"];
 const A: usize = 0;
@@ -198,9 +198,7 @@ fn a_copy_from_before_the_first_join_is_salvaged() {
     const NEW: &str = "dee@example.org";
     const NEWER: &str = "fay@example.org";
     const OTHER: &str = "eve@example.org";
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let [ann, bob, _] = USERS;
     let mut cluster = Cluster::first(Shape { relays: false });
     USERS.iter().for_each(|user| cluster.add_account(user));
@@ -303,9 +301,7 @@ fn cancel(cluster: &Cluster, user: &str, id: &str) -> bool {
 #[ignore = "long: .ci/full processes"]
 fn removed_accounts_and_scheduled_mail_of_a_diverged_history_are_salvaged() {
     const BRIEF: &str = "dee@example.org";
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let [ann, bob, cyd] = USERS;
     let mut earlier = String::new();
     let mut cluster = start_after(3, |cluster| earlier = schedule(cluster, ann));

@@ -5,13 +5,12 @@ use serde_json::{Map, Value, json};
 use std::time::Duration;
 use tests::cluster::{Cluster, PASSWORD, Shape};
 use tests::node::binary;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 #[test]
+#[ignore = "needs python3"]
 fn what_came_from_a_credential_ends_with_it_on_all_nodes() {
-    if !installed(&["python3"]) {
-        return;
-    }
+    require(&["python3"]);
     let mut cluster = Cluster::first(Shape { relays: false });
     while cluster.size() < 3 {
         cluster.grow();

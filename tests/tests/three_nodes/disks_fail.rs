@@ -33,8 +33,9 @@ fn wait_leading(cluster: &Cluster, node: usize, leads: bool) {
 }
 
 #[test]
+#[ignore = "needs root, mkfs.ext4 and a loop device"]
 fn an_idle_node_with_a_hung_disk_gives_up_leadership_and_returns() {
-    let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
+    let disk = Disk::mount(DISK_MEGABYTES);
     let (loaded, third) = with_third_on(&disk);
     let cluster = &loaded.cluster;
     cluster.add_account(USER);
@@ -54,7 +55,7 @@ fn an_idle_node_with_a_hung_disk_gives_up_leadership_and_returns() {
 #[test]
 #[ignore = "long: waits for a hang, a blocked shard and a recovery"]
 fn a_shard_whose_quorum_hangs_stores_nothing_that_it_rejects() {
-    let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
+    let disk = Disk::mount(DISK_MEGABYTES);
     let (mut loaded, third) = with_third_on(&disk);
     let cluster = &mut loaded.cluster;
     cluster.add_account(USER);
@@ -77,7 +78,7 @@ fn a_shard_whose_quorum_hangs_stores_nothing_that_it_rejects() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_full_disk_on_one_node_stops_nobody_else() {
-    let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
+    let disk = Disk::mount(DISK_MEGABYTES);
     let (mut loaded, third) = with_third_on(&disk);
     let load = loaded.work();
     loaded.progress("before the disk is full", 30);
@@ -99,14 +100,12 @@ fn a_full_disk_on_one_node_stops_nobody_else() {
 }
 
 #[test]
-#[ignore = "long: .ci/full processes"]
+#[ignore = "long: .ci/full processes, where cgroup v1 has the block controller"]
 fn a_slow_disk_on_one_node_stops_nobody_else() {
-    let Some(disk) = Disk::mount(DISK_MEGABYTES) else { return };
+    let disk = Disk::mount(DISK_MEGABYTES);
     let (loaded, third) = with_third_on(&disk);
-    let slowness = match disk.slow_down(loaded.cluster.node(third).pid(), SLOW_WRITES) {
-        Ok(slowness) => slowness,
-        Err(error) => return clients::skip(&format!("needs the block controller: {error}")),
-    };
+    let slowness = disk.slow_down(loaded.cluster.node(third).pid(), SLOW_WRITES);
+    let slowness = slowness.expect("needs the block controller of cgroup v1");
     let load = loaded.work();
     loaded.progress("with a slow disk on one node", 200);
     load.stop();

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::env;
 use tests::cluster::{Cluster, PASSWORD, PATIENCE, Shape};
 use tests::node::run_binary;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 const NODES: usize = 4;
 const SHARDS: usize = 32;
@@ -151,11 +151,9 @@ fn use_every_node(cluster: &Cluster, inboxes: &mut Inboxes, upgraded: usize) {
 }
 
 #[test]
-#[ignore = "needs the binary of an earlier release: tests/upgrade.sh"]
+#[ignore = "long: tests/upgrade.sh, with the binary of an earlier release"]
 fn every_node_serves_every_account_in_each_mix_of_releases() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     run_binary(Some(env::var_os("MAILNODE_OLD_BINARY").expect("MAILNODE_OLD_BINARY names it").into()));
     let mut cluster = Cluster::start_with(NODES, Shape { relays: false }, &[]);
     // A new account goes to the emptiest shard, so every shard gets one.

@@ -4,7 +4,7 @@ use serde_json::{Value, json};
 use std::io::Read;
 use std::process::{Command, Stdio};
 use tests::cluster::{Cluster, PASSWORD, PATIENCE};
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 use tests::scrape::Scrape;
 
 const ANN: &str = "ann@example.org";
@@ -91,10 +91,9 @@ fn search_and_open(client: &Client) -> Value {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn requests_and_downloads_run_where_the_shard_is() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let cluster = Cluster::start(4);
     cluster.add_account(ANN);
     cluster.smtp(0).unwrap().deliver("bob@example.net", &[ANN], MESSAGE.as_bytes()).unwrap().expect(250).unwrap();
@@ -132,9 +131,7 @@ fn requests_and_downloads_run_where_the_shard_is() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_download_continues_when_its_delegate_is_killed() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let mut cluster = Cluster::start(4);
     cluster.add_account(ANN);
     // More than the buffers between the delegate and the reader hold.

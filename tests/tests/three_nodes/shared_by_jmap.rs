@@ -5,13 +5,12 @@ use serde_json::json;
 use std::time::Duration;
 use tests::cluster::{Cluster, PASSWORD};
 use tests::node::binary;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 #[test]
+#[ignore = "needs python3"]
 fn every_method_and_route_obeys_the_acl() {
-    if !installed(&["python3"]) {
-        return;
-    }
+    require(&["python3"]);
     let cluster = Cluster::start(3);
     let describe = |node| json!({ "https": cluster.address(node, "https"), "imaps": cluster.address(node, "imaps") });
     let nodes = [0, 1].map(describe);

@@ -42,7 +42,7 @@ fn foreign_author(cluster: &Cluster, node: usize) -> u16 {
 }
 
 #[test]
-#[ignore = "needs the binary of an earlier release: tests/upgrade.sh"]
+#[ignore = "long: tests/upgrade.sh, with the binary of an earlier release"]
 fn nodes_get_a_new_release_one_by_one_while_clients_work() {
     let old = env::var_os("MAILNODE_OLD_BINARY").expect("MAILNODE_OLD_BINARY names it");
     run_binary(Some(old.into()));

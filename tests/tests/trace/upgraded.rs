@@ -6,7 +6,7 @@ use tests::cluster::{Cluster, PATIENCE, Shape};
 use tests::node::run_binary;
 
 #[test]
-#[ignore = "needs the binary of an earlier release: tests/upgrade.sh"]
+#[ignore = "long: tests/upgrade.sh, with the binary of an earlier release"]
 fn nodes_of_two_releases_answer_each_other() {
     run_binary(Some(env::var_os("MAILNODE_OLD_BINARY").expect("MAILNODE_OLD_BINARY names it").into()));
     let mut cluster = Cluster::start_with(2, Shape { relays: false }, &[]);

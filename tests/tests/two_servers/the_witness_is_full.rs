@@ -13,7 +13,7 @@ const LETTER_BYTES: usize = 3 << 20;
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn mail_is_deferred_until_the_other_node_returns() {
-    let Some(disk) = Disk::mount(600) else { return };
+    let disk = Disk::mount(600);
     let mut cluster = pair(&["--search-index", "false"]);
     assert_eq!(cluster.add_member(), WITNESS);
     cluster.set_data(WITNESS, &disk.data());

@@ -6,9 +6,8 @@ import { balance, HAPROXY } from "./balancer.mjs";
 import { calDav, chooseRange, entries, icalendar, MONDAY, NOW, timesOf, ZONE } from "./calendar.mjs";
 import { Cluster } from "./cluster.mjs";
 import { launch, PASSWORD, until, untilEqual } from "./harness.mjs";
-import { skipFile } from "./programs.mjs";
 
-if (!HAPROXY) skipFile("browser/cluster-calendar", "haproxy is not installed");
+assert.ok(HAPROXY, "needs haproxy");
 
 const ANN = "ann@example.org";
 /** Lines that the page does not know. */

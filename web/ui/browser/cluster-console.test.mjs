@@ -6,10 +6,9 @@ import { Cluster, deliver } from "./cluster.mjs";
 import { inspect, MARKUP, useBuiltConsole, watch } from "./console.mjs";
 import { IS_FULL, launch, PASSWORD, until, untilEqual } from "./harness.mjs";
 import { dmarcReport, mailServer, milter, tlsReport } from "./peers.mjs";
-import { skipFile } from "./programs.mjs";
 import { code } from "./totp.mjs";
 
-if (!HAPROXY) skipFile("browser/cluster-console", "haproxy is not installed");
+assert.ok(HAPROXY, "needs haproxy");
 
 const ANN = "ann@example.org";
 const DESKTOP = { width: 1280, height: 850 };

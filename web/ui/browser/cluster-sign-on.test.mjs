@@ -11,7 +11,7 @@ import { Cluster } from "./cluster.mjs";
 import { inspect, watch } from "./console.mjs";
 import { caller, IS_FULL, launch, until, untilEqual } from "./harness.mjs";
 import { CLIENT, OpenIdProvider } from "./openIdProvider.mjs";
-import { BASE, HAS_SLAPD, MANAGER, startSlapd } from "./slapd.mjs";
+import { BASE, MANAGER, startSlapd } from "./slapd.mjs";
 import { code } from "./totp.mjs";
 
 const cluster = new Cluster();
@@ -232,35 +232,31 @@ longTest("a refused user can log in as another, and a new subject ends that sess
   assert.equal(await outcomeOf("successor"), "kim@example.org");
 });
 
-longTest(
-  "a user who signs on before LDAP is synchronised belongs to LDAP",
-  { skip: !HAS_SLAPD },
-  async (t) => {
-    const slapd = await startSlapd(t);
-    slapd.add("leo");
-    const passwordFile = `${provider.secretFile}.ldap`;
-    await writeFile(passwordFile, MANAGER.password);
-    await run("auth set oidc --adopt");
-    await run(
-      `auth add ldap --domain example.org --url ${slapd.url} --plaintext --base-dn ${BASE} --sync-interval 0`,
-      ...["--bind-dn", MANAGER.dn, "--bind-password-file", passwordFile],
-    );
-    t.after(() => run("auth remove ldap"));
-    assert.equal(await outcomeOf("leo"), "leo@example.org");
-    await assert.rejects(run("account rename leo@example.org leon@example.org"), /login source ldap/);
-    assert.equal(await outcomeOf("guest"), "guest@example.org");
+longTest("a user who signs on before LDAP is synchronised belongs to LDAP", async (t) => {
+  const slapd = await startSlapd(t);
+  slapd.add("leo");
+  const passwordFile = `${provider.secretFile}.ldap`;
+  await writeFile(passwordFile, MANAGER.password);
+  await run("auth set oidc --adopt");
+  await run(
+    `auth add ldap --domain example.org --url ${slapd.url} --plaintext --base-dn ${BASE} --sync-interval 0`,
+    ...["--bind-dn", MANAGER.dn, "--bind-password-file", passwordFile],
+  );
+  t.after(() => run("auth remove ldap"));
+  assert.equal(await outcomeOf("leo"), "leo@example.org");
+  await assert.rejects(run("account rename leo@example.org leon@example.org"), /login source ldap/);
+  assert.equal(await outcomeOf("guest"), "guest@example.org");
 
-    // Until the next run, only LDAP knows that an address has changed hands.
-    for (const uid of ["mia", "ned"]) slapd.add(uid);
-    await run("auth sync");
-    slapd.remove("mia");
-    assert.equal(await outcomeOf("mia"), "no-account");
-    slapd.add("successor", "mia@example.org");
-    assert.equal(await outcomeOf("mia"), "no-account");
-    await slapd.stop();
-    assert.equal(await outcomeOf("ned"), "unavailable");
-  },
-);
+  // Until the next run, only LDAP knows that an address has changed hands.
+  for (const uid of ["mia", "ned"]) slapd.add(uid);
+  await run("auth sync");
+  slapd.remove("mia");
+  assert.equal(await outcomeOf("mia"), "no-account");
+  slapd.add("successor", "mia@example.org");
+  assert.equal(await outcomeOf("mia"), "no-account");
+  await slapd.stop();
+  assert.equal(await outcomeOf("ned"), "unavailable");
+});
 
 test("a response works once and in its own browser, and a ticket in its own session", async () => {
   const [one, other] = [await visitor(), await visitor()];

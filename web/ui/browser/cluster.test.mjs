@@ -5,10 +5,9 @@ import { after, afterEach, before, beforeEach, test } from "node:test";
 import { balance, HAPROXY } from "./balancer.mjs";
 import { Cluster, deliver } from "./cluster.mjs";
 import { caller, IS_FIREFOX, launch, LONG, PASSWORD, until, untilEqual } from "./harness.mjs";
-import { skipFile } from "./programs.mjs";
 import { code } from "./totp.mjs";
 
-if (!HAPROXY) skipFile("browser/cluster", "haproxy is not installed");
+assert.ok(HAPROXY, "needs haproxy");
 
 const WAIT_MS_MAX = 60_000;
 const ANN = "ann@example.org";

@@ -4,10 +4,7 @@ import { after, before, test } from "node:test";
 import { inspect, MARKUP } from "./console.mjs";
 import { LONG, PASSWORD, start } from "./harness.mjs";
 import { operator } from "./operator.mjs";
-import { skipFile } from "./programs.mjs";
-import { BASE, HAS_SLAPD, MANAGER, startSlapd } from "./slapd.mjs";
-
-if (!HAS_SLAPD) skipFile("console-sources", "slapd or ldapmodify is not installed");
+import { BASE, MANAGER, startSlapd } from "./slapd.mjs";
 
 const [ANN, BOB, CLEO] = ["ann", "bob", "cleo"].map((name) => `${name}@example.org`);
 let world;

@@ -11,10 +11,10 @@ import { inspect, MARKUP, useBuiltConsole, watch } from "./console.mjs";
 import { IS_FULL, launch, PASSWORD, until, untilEqual } from "./harness.mjs";
 import { KNOT, ownAddress, PEBBLE, startCa, startDns, startRelay } from "./internet.mjs";
 import { BINARY, ENVIRONMENT, NodeProcess } from "./process.mjs";
-import { findProgram, skipFile } from "./programs.mjs";
+import { findProgram } from "./programs.mjs";
 import { code } from "./totp.mjs";
 
-if (!KNOT || !PEBBLE || !findProgram("script")) skipFile("first-run", "needs knot, pebble and script");
+assert.ok(KNOT && PEBBLE && findProgram("script"), "needs knot, pebble and script");
 
 /** The ports must outlast the node's restart. */
 const PORT_OFFSET = 22_000;

@@ -1,4 +1,5 @@
 // Debian's slapd on loopback, without TLS, with users under `BASE`.
+import assert from "node:assert/strict";
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -14,7 +15,6 @@ const ROOT = [join(homedir(), ".cache/mailnode-tools/slapd"), "/"].find((root) =
   existsSync(join(root, PROGRAM)),
 );
 
-export const HAS_SLAPD = Boolean(ROOT && findProgram("ldapmodify"));
 export const BASE = "dc=example,dc=org";
 export const MANAGER = { dn: `cn=root,${BASE}`, password: "root" };
 
@@ -28,6 +28,7 @@ async function freePort() {
 
 /** It stops with the test. */
 export async function startSlapd(test) {
+  assert.ok(ROOT && findProgram("ldapmodify"), "needs slapd and ldapmodify");
   const [cwd, url] = [mkdtempSync(join(tmpdir(), "slapd-")), `ldap://127.0.0.1:${await freePort()}`];
   const configuration = readFileSync(CONFIGURATION, "utf8").replaceAll("@ROOT@", ROOT);
   writeFileSync(join(cwd, "slapd.conf"), configuration.replace(/^TLS.*\n/gm, ""));

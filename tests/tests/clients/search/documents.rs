@@ -9,7 +9,7 @@ use std::path::Path;
 use std::time::Duration;
 use tests::cluster::wait_until;
 use tests::node::Node;
-use tests::programs::installed;
+use tests::programs::require;
 use tests::scrape::Scrape;
 
 const ANN: (&str, &str) = ("ann@example.org", "wind over water");
@@ -82,10 +82,9 @@ fn wait_until_found(node: &Node, word: &str) {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn words_in_documents_are_found_in_old_and_new_mail_while_the_switch_is_on() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let directory = tempfile::tempdir().unwrap();
     let data = directory.path().join("data");
     let node = start(&data, "false");
@@ -169,9 +168,7 @@ fn a_message_with_many_slow_documents_holds_up_neither_another_account_nor_a_sto
 #[ignore = "long: .ci/full processes"]
 fn documents_wait_and_status_says_so_while_their_process_cannot_start() {
     const MESSAGES: usize = 100;
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let directory = tempfile::tempdir().unwrap();
     let inherited = std::env::var("LD_LIBRARY_PATH").unwrap_or_default();
     let libraries = format!("{}:{inherited}", directory.path().display());

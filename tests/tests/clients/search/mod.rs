@@ -9,7 +9,7 @@ use server::{ACCOUNTS, Inbox, Uids, start, wait_for_index};
 use std::fs;
 use tests::cluster::{PATIENCE, wait_until};
 use tests::node::Node;
-use tests::programs::installed;
+use tests::programs::require;
 use tests::real_mail::real_mail;
 use tests::scrape::Scrape;
 
@@ -68,10 +68,9 @@ fn check(node: &Node, stage: &str, accounts: &[Expected]) {
 }
 
 #[test]
+#[ignore = "needs curl"]
 fn searches_of_real_mail_find_what_a_plain_scan_finds() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     // The number keeps equal messages apart, which would be one Email.
     let numbered = |(at, bytes): (usize, Vec<u8>)| [format!("X-Number: {at}\r\n").into_bytes(), bytes].concat();
     let mail: Vec<Vec<u8>> = real_mail(100).into_iter().map(|mail| mail.bytes).enumerate().map(numbered).collect();
@@ -127,9 +126,7 @@ fn searches_of_real_mail_find_what_a_plain_scan_finds() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn words_are_found_however_many_there_are_and_however_they_are_written() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let long = format!("Subject: log\r\n\r\nfirst\r\n{}needle\r\n", format!("{}\r\n", "-".repeat(98)).repeat(12_000));
     let odd: [&[u8]; 7] = [
         b"Subject: Remove unnecessary\r\n\tsemicolons\r\n\r\n",
@@ -179,9 +176,7 @@ fn words_are_found_however_many_there_are_and_however_they_are_written() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn words_are_found_under_wrong_labels_across_lines_and_with_their_symbols() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let forwarded = format!(
         "Content-Type: message/rfc822\r\nContent-Transfer-Encoding: base64\r\n\r\n{}{}{}",
         // "Subject: Quokka", lines of "x", and "baseinner".
@@ -249,9 +244,7 @@ fn words_are_found_under_wrong_labels_across_lines_and_with_their_symbols() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_message_that_cannot_be_indexed_hides_neither_itself_nor_others() {
-    if !installed(&["curl"]) {
-        return;
-    }
+    require(&["curl"]);
     let directory = tempfile::tempdir().unwrap();
     let data = directory.path().join("data");
     let node = start(&data, false);

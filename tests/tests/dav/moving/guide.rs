@@ -4,7 +4,7 @@ use super::{ANN, BOB, CY, Site, assert_says, exits, imap, mask, populate, start_
 use clients::smtp::Smtp;
 use tests::cluster::{PATIENCE, wait_until};
 use tests::name_server::NameServer;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 const GUIDE: &str = include_str!("../../../../docs/guide/migration.md");
 
@@ -37,9 +37,7 @@ fn send(old: &Site, new: &Site, step: &str, recipients: &[&str]) -> Vec<String> 
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn the_guide_moves_a_domain_and_loses_and_doubles_no_mail() {
-    if !installed(&["jq"]) {
-        return;
-    }
+    require(&["jq"]);
     let dns = NameServer::start();
     // The administrators of both nodes are in a domain that stays.
     let (old, new) = (start_in("old.example", &dns), start_in("new.example", &dns));

@@ -16,8 +16,9 @@ fn expect(site: Site<'_>, command: &str, input: &str, code: i32, part: &str) {
 }
 
 #[test]
+#[ignore = "needs slapd"]
 fn a_source_is_checked_before_it_is_stored_and_its_secret_stays_hidden() {
-    let Some(slapd) = Slapd::start(&["ann"]) else { return };
+    let slapd = Slapd::start(&["ann"]);
     let (_directory, node) = start_node(&[]);
     let site = Site(&node);
     let add = format!("auth add ldap --domain EXAMPLE.org --base-dn {BASE} {SERVICE} {}", slapd.flags());
@@ -54,7 +55,7 @@ fn a_source_is_checked_before_it_is_stored_and_its_secret_stays_hidden() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_login_test_names_the_cause_and_changes_nothing() {
-    let Some(mut slapd) = Slapd::start(&["ann", "bob", "cat", "dan"]) else { return };
+    let mut slapd = Slapd::start(&["ann", "bob", "cat", "dan"]);
     let (_directory, node) = start_node(&[]);
     let site = Site(&node);
     let test = |user: &str, password: &str, code: i32, part: &str| {
@@ -91,7 +92,7 @@ fn a_login_test_names_the_cause_and_changes_nothing() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn account_commands_respect_a_link() {
-    let Some(slapd) = Slapd::start(&["ann"]) else { return };
+    let slapd = Slapd::start(&["ann"]);
     let (_directory, node) = start_node(&[]);
     let site = Site(&node);
     site.add_source(&slapd.flags());
@@ -121,7 +122,7 @@ fn account_commands_respect_a_link() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_slow_failing_or_stopped_run_is_reported() {
-    let Some(mut slapd) = Slapd::start(&["ann"]) else { return };
+    let mut slapd = Slapd::start(&["ann"]);
     let (_directory, node) = start_node(&[]);
     let site = Site(&node);
     site.add_source(&slapd.flags());
@@ -150,7 +151,7 @@ fn a_slow_failing_or_stopped_run_is_reported() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_user_who_returns_with_a_new_id_can_be_linked_to_the_former_account() {
-    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let slapd = Slapd::start(&["ann", "bob"]);
     let (_directory, node) = start_node(&[]);
     let site = Site(&node);
     site.add_source(&slapd.flags());

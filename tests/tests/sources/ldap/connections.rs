@@ -14,8 +14,9 @@ fn authorities(one: &Slapd, other: &Slapd) -> String {
 }
 
 #[test]
+#[ignore = "needs slapd and curl"]
 fn certificates_and_options_are_checked() {
-    let Some(mut slapd) = Slapd::start(&["ann"]) else { return };
+    let mut slapd = Slapd::start(&["ann"]);
     let names = NameServer::start();
     let (_data, node) = start_node(&["--dns", &names.address.to_string()]);
     let (site, set) = (Site(&node), format!("auth set ldap {SERVICE}"));
@@ -61,7 +62,7 @@ fn certificates_and_options_are_checked() {
 #[ignore = "long: .ci/full processes"]
 fn logins_survive_a_restart_and_pass_dead_and_hanging_replicas() {
     let users = ["ann", "bob", "cat", "dan"];
-    let (Some(mut first), Some(mut second)) = (Slapd::start(&users), Slapd::start(&users)) else { return };
+    let (mut first, mut second) = (Slapd::start(&users), Slapd::start(&users));
     second.stop();
     let (_data, node) = start_node(&[]);
     let site = Site(&node);
@@ -79,7 +80,7 @@ fn logins_survive_a_restart_and_pass_dead_and_hanging_replicas() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn referrals_are_followed_only_to_named_servers() {
-    let (Some(home), Some(mut branch)) = (Slapd::start(&["ann"]), Slapd::start(&["bob"])) else { return };
+    let (home, mut branch) = (Slapd::start(&["ann"]), Slapd::start(&["bob"]));
     let referral = |to: &Slapd| {
         let classes = "objectClass: referral\nobjectClass: extensibleObject";
         format!("dn: ou=more,ou=people,{BASE}\n{classes}\nref: ldap://{}/ou=people,{BASE}", to.plain)
@@ -105,7 +106,7 @@ fn referrals_are_followed_only_to_named_servers() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_directory_that_shows_no_user_is_an_outage() {
-    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let slapd = Slapd::start(&["ann", "bob"]);
     let (_data, node) = start_node(&[]);
     let site = Site(&node);
     site.add_source(&slapd.flags());

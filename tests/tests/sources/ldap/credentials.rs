@@ -6,12 +6,12 @@ use crate::password_links;
 use crate::sources::kit::Outcome::{Accepted, Disabled, SecondFactor, Temporary, Wrong};
 use crate::sources::kit::{SASL_PROTOCOLS, assert_password, assert_token, capabilities, https};
 use serde_json::json;
-use tests::programs::{Program, installed};
+use tests::programs::{Program, require};
 
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn saslprep_applies_to_local_passwords_only() {
-    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let slapd = Slapd::start(&["ann", "bob"]);
     let (_directory, node) = start_node(&[]);
     Site(&node).add_source(&slapd.flags());
     // SASLprep changes the first and refuses the second. The six logins of each race to create the account.
@@ -26,7 +26,8 @@ fn saslprep_applies_to_local_passwords_only() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_client_that_prefers_scram_logs_in() {
-    let Some(slapd) = Slapd::start(&["ann"]).filter(|_| installed(&["mbsync"])) else { return };
+    require(&["mbsync"]);
+    let slapd = Slapd::start(&["ann"]);
     let (directory, node) = start_node(&["--scram-sha1", "--channel-binding"]);
     let site = Site(&node);
     let offers_scram = || SASL_PROTOCOLS.map(|protocol| capabilities(&node, protocol).contains("SCRAM"));
@@ -49,8 +50,9 @@ fn a_client_that_prefers_scram_logs_in() {
 }
 
 #[test]
+#[ignore = "needs slapd and curl"]
 fn an_adopted_account_keeps_every_credential_but_its_local_password() {
-    let Some(slapd) = Slapd::start(&["ann"]) else { return };
+    let slapd = Slapd::start(&["ann"]);
     let (directory, node) = start_node(&[]);
     let (site, local) = (Site(&node), "lanterns by the quay");
     node.add_account(ANN, local);

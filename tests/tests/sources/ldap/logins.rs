@@ -7,8 +7,9 @@ use crate::sources::kit::{Protocol, assert_password, by_password};
 use tests::cluster::{PATIENCE, wait_until};
 
 #[test]
+#[ignore = "needs slapd and curl"]
 fn every_protocol_asks_the_directory() {
-    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let slapd = Slapd::start(&["ann", "bob"]);
     let (_data, node) = start_node(&[]);
     let site = Site(&node);
     site.add_source(&slapd.flags());
@@ -25,7 +26,7 @@ fn every_protocol_asks_the_directory() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn names_are_not_filters() {
-    let Some(slapd) = Slapd::start(&["ann", "a*n"]) else { return };
+    let slapd = Slapd::start(&["ann", "a*n"]);
     slapd.apply(&person("odd").replace("uid=odd", r"uid=o\\d(d)\, *"));
     let (_data, node) = start_node(&[]);
     let site = Site(&node);
@@ -44,7 +45,7 @@ fn names_are_not_filters() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_password_policy_ends_sessions_and_locks_but_guesses_disable_nobody() {
-    let Some(slapd) = Slapd::start(&["ann", "bob", "cat"]) else { return };
+    let slapd = Slapd::start(&["ann", "bob", "cat"]);
     slapd.apply(&format!(
         "dn: cn=policy,{BASE}\nobjectClass: device\nobjectClass: pwdPolicy\npwdAttribute: userPassword\n\
          pwdLockout: TRUE\npwdMaxFailure: 1"
@@ -72,7 +73,7 @@ fn a_password_policy_ends_sessions_and_locks_but_guesses_disable_nobody() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_repeated_stale_password_does_not_lock_the_user_out() {
-    let Some(slapd) = Slapd::start(&["ann"]) else { return };
+    let slapd = Slapd::start(&["ann"]);
     slapd.apply(&format!(
         "dn: cn=policy,{BASE}\nobjectClass: device\nobjectClass: pwdPolicy\npwdAttribute: userPassword\n\
          pwdLockout: TRUE\npwdMaxFailure: 2"
@@ -86,8 +87,9 @@ fn a_repeated_stale_password_does_not_lock_the_user_out() {
 }
 
 #[test]
+#[ignore = "needs slapd and curl"]
 fn an_outage_is_temporary_and_mail_still_arrives() {
-    let Some(mut slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let mut slapd = Slapd::start(&["ann", "bob"]);
     let (_data, node) = start_node(&[]);
     let site = Site(&node);
     site.add_source(&slapd.flags());
@@ -116,7 +118,7 @@ fn an_outage_is_temporary_and_mail_still_arrives() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_recent_password_outlasts_an_outage_only_with_grace() {
-    let Some(mut slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let mut slapd = Slapd::start(&["ann", "bob"]);
     let nodes = [start_node(&[]), start_node(&[])];
     let [lenient, strict] = nodes.each_ref().map(|(_, node)| Site(node));
     for (site, grace) in [(lenient, "1h"), (strict, "0")] {

@@ -22,7 +22,7 @@ fn metric(node: &Node, sample: &str) -> f64 {
 #[ignore = "long: .ci/full processes"]
 fn the_grace_ends_with_its_time_a_rejection_or_a_new_stamp() {
     let users = ["ann", "rejected", "stamped"];
-    let Some(mut slapd) = Slapd::start(&users) else { return };
+    let mut slapd = Slapd::start(&users);
     let directory = tempfile::tempdir().unwrap();
     let offset = directory.path().join("clock");
     // A clock in 2001 counts as never set, so the node follows its jumps at once.
@@ -63,7 +63,7 @@ fn the_grace_ends_with_its_time_a_rejection_or_a_new_stamp() {
 fn a_hanging_source_leaves_room_for_local_accounts_behind_the_same_address() {
     // One address may have 64 logins under way, 48 of them at a source.
     let (clients, waiting) = (64, 48);
-    let Some(mut slapd) = Slapd::start(&["ann"]) else { return };
+    let mut slapd = Slapd::start(&["ann"]);
     let (_directory, node) = start_node(&["--forwarded-from", "127.0.0.1"]);
     let site = Site(&node);
     node.add_account("local@example.org", PASSWORD);

@@ -21,10 +21,9 @@ fn active_directory() {
     if env::var_os(INSIDE).is_some() {
         return scenario(&Samba(home.path()));
     }
-    let Some(samba) = unpacked("samba", "usr/sbin/samba") else { return };
-    if !Command::new("unshare").args(["--net", "--mount", "true"]).status().is_ok_and(|status| status.success()) {
-        return clients::skip("needs root and network namespaces");
-    }
+    let samba = unpacked("samba", "usr/sbin/samba");
+    let unshared = Command::new("unshare").args(["--net", "--mount", "true"]).status();
+    assert!(unshared.is_ok_and(|status| status.success()), "needs root and network namespaces");
     let script = r#"ip link set lo up; [ "$0" = /usr ] || mount -t overlay overlay -o "lowerdir=$0:/usr" /usr; "$@""#;
     let again = Program::new("unshare", home.path())
         .args(["--net", "--pid", "--mount-proc", "--kill-child", "sh", "-ec", script])

@@ -9,7 +9,7 @@ use std::path::PathBuf;
 use std::process::Command;
 use tempfile::TempDir;
 use tests::cluster::{PATIENCE, wait_until};
-use tests::programs::{Program, Server, free_address, installed, unpacked};
+use tests::programs::{Program, Server, free_address, require, unpacked};
 
 pub struct Slapd {
     pub plain: SocketAddr,
@@ -20,9 +20,10 @@ pub struct Slapd {
 }
 
 impl Slapd {
-    /// With these users; `None` when it is not installed.
-    pub fn start(users: &[&str]) -> Option<Slapd> {
-        let program = unpacked("slapd", "usr/sbin/slapd").filter(|_| installed(&["ldapmodify"]))?;
+    /// With these users.
+    pub fn start(users: &[&str]) -> Slapd {
+        require(&["ldapmodify"]);
+        let program = unpacked("slapd", "usr/sbin/slapd");
         let root = program.ancestors().nth(3).unwrap().to_str().unwrap();
         let (configuration, directory) = (include_str!("slapd.conf").replace("@ROOT@", root), TempDir::new().unwrap());
         let mut slapd = Slapd { plain: free_address(), tls: free_address(), program, server: None, directory };
@@ -38,7 +39,7 @@ impl Slapd {
         ];
         entries.extend(users.iter().map(|name| person(name)));
         slapd.apply(&entries.join("\n\n"));
-        Some(slapd)
+        slapd
     }
 
     pub fn restart(&mut self) {

@@ -13,8 +13,9 @@ fn warns(site: Site<'_>, command: &str, part: &str) {
 }
 
 #[test]
+#[ignore = "needs slapd"]
 fn attributes_and_groups_are_copied_and_a_rename_keeps_the_mail() {
-    let Some(slapd) = Slapd::start(&["bob", "cat"]) else { return };
+    let slapd = Slapd::start(&["bob", "cat"]);
     let ann = dn("ann");
     let entries = [
         person("ann").replace("mail: ", "mail: private@example.net\nmail: ")
@@ -60,7 +61,7 @@ fn attributes_and_groups_are_copied_and_a_rename_keeps_the_mail() {
 #[ignore = "long: .ci/full processes"]
 fn all_pages_are_read_and_a_short_listing_disables_nobody() {
     let names: Vec<_> = (0..510).map(|number| format!("u{number}")).collect();
-    let Some(slapd) = Slapd::start(&Vec::from_iter(names.iter().map(String::as_str))) else { return };
+    let slapd = Slapd::start(&Vec::from_iter(names.iter().map(String::as_str)));
     let (_data, node) = start_node(&[]);
     let site = Site(&node);
     site.add_source(&slapd.flags());
@@ -90,7 +91,7 @@ fn all_pages_are_read_and_a_short_listing_disables_nobody() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn groups_neither_merge_nor_vanish_unasked() {
-    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let slapd = Slapd::start(&["ann", "bob"]);
     let group = |rdns: &str, user: &str| format!("dn: {rdns},{BASE}\nobjectClass: groupOfNames\nmember: {}", dn(user));
     let entries = [("cn=Top Team", "ann"), ("cn=staff", "ann"), ("cn=top-team,cn=staff", "bob")];
     slapd.apply(&entries.map(|(rdns, user)| group(rdns, user)).join("\n\n"));
@@ -111,8 +112,9 @@ fn groups_neither_merge_nor_vanish_unasked() {
 }
 
 #[test]
+#[ignore = "needs slapd"]
 fn a_list_follows_a_group() {
-    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let slapd = Slapd::start(&["ann", "bob"]);
     slapd.apply(&format!("dn: cn=staff,{BASE}\nobjectClass: posixGroup\ngidNumber: 1\nmemberUid: ann"));
     let (_data, node) = start_node(&[]);
     let site = Site(&node);
@@ -129,7 +131,7 @@ fn a_list_follows_a_group() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_cap_defers_the_mail_of_a_new_user_and_a_tenant_takes_no_groups_along() {
-    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let slapd = Slapd::start(&["ann", "bob"]);
     slapd.apply(&format!("dn: cn=staff,{BASE}\nobjectClass: groupOfNames\nmember: {}", dn("bob")));
     let (_data, node) = start_node(&[]);
     let site = Site(&node);
@@ -165,7 +167,7 @@ fn a_cap_defers_the_mail_of_a_new_user_and_a_tenant_takes_no_groups_along() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn no_command_gives_a_withheld_address_to_its_former_holder_or_takes_it_out_of_lists() {
-    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let slapd = Slapd::start(&["ann", "bob"]);
     let (_data, node) = start_node(&[]);
     let site = Site(&node);
     site.add_source(&slapd.flags());
@@ -189,7 +191,7 @@ fn no_command_gives_a_withheld_address_to_its_former_holder_or_takes_it_out_of_l
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_withheld_own_address_goes_back_to_its_account_and_the_mailbox_to_nobody_else() {
-    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let slapd = Slapd::start(&["ann", "bob"]);
     let (_data, node) = start_node(&[]);
     let site = Site(&node);
     site.ok("alias add berg@example.org berg@example.net");
@@ -224,7 +226,7 @@ fn a_withheld_own_address_goes_back_to_its_account_and_the_mailbox_to_nobody_els
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_domain_is_renamed_once_the_directory_has_the_new_addresses() {
-    let Some(slapd) = Slapd::start(&["ann"]) else { return };
+    let slapd = Slapd::start(&["ann"]);
     let dns = tests::name_server::NameServer::start();
     let (resolver, relay) = (dns.address.to_string(), tests::programs::free_address().to_string());
     let (_data, node) = start_node(&["--dns", &resolver, "--relay", &relay]);

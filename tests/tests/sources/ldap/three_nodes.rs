@@ -9,7 +9,7 @@ use tests::cluster::{Cluster, PATIENCE, Shape};
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn every_node_logs_in_and_the_next_leader_synchronises() {
-    let Some(slapd) = Slapd::start(&["ann", "bob"]) else { return };
+    let slapd = Slapd::start(&["ann", "bob"]);
     let mut cluster = Cluster::start_with(3, Shape { relays: false }, &[]);
     Site(cluster.node(1)).add_source(&slapd.flags());
     assert_eq!(Site(cluster.node(2)).sync()["created"], 2);

@@ -23,8 +23,9 @@ fn messages(node: &Node, user: &str) -> u64 {
 }
 
 #[test]
+#[ignore = "needs pam_wrapper, nss_wrapper and curl"]
 fn regular_users_log_in_with_their_system_password() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     let node = machine.node();
     run(&node, "domain add example.com");
     run(&node, &format!("{ADD} --domain example.com"));
@@ -46,7 +47,7 @@ fn regular_users_log_in_with_their_system_password() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn mail_programs_may_omit_the_domain_of_the_only_source() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     let node = machine.node();
     assert!(node.cli_with_input(&["account", "add", BOB, "--password-stdin"], PASSWORD).status.success());
     run(&node, ADD);
@@ -65,7 +66,7 @@ fn mail_programs_may_omit_the_domain_of_the_only_source() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_name_with_capitals_is_found_by_its_address() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     machine.replace("ann:", "Ann:");
     let node = machine.node();
     run(&node, ADD);
@@ -79,7 +80,7 @@ fn a_name_with_capitals_is_found_by_its_address() {
 #[ignore = "long: .ci/full processes"]
 fn a_name_with_a_domain_gets_a_plain_address() {
     for flags in ["", " --link-by-uid"] {
-        let Some(machine) = Machine::new() else { return };
+        let machine = Machine::new();
         for (old, new) in [("ann:", "ann@example.org:"), ("bob:", r"AD\bob:"), ("cat:", "cat@example.net:")] {
             machine.replace(old, new);
         }
@@ -94,7 +95,7 @@ fn a_name_with_a_domain_gets_a_plain_address() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn the_shadow_file_locks_and_expires_accounts() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     let node = machine.node();
     run(&node, ADD);
     sync(&node);
@@ -117,7 +118,7 @@ fn the_shadow_file_locks_and_expires_accounts() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_reused_uid_gets_no_mail_and_a_rename_by_the_guide_keeps_it() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     let node = machine.node();
     run(&node, ADD);
     sync(&node);
@@ -139,7 +140,7 @@ fn a_reused_uid_gets_no_mail_and_a_rename_by_the_guide_keeps_it() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_new_user_with_a_vanished_users_name_gets_the_mail_only_by_a_link() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     let node = machine.node();
     run(&node, ADD);
     sync(&node);
@@ -166,7 +167,7 @@ fn a_new_user_with_a_vanished_users_name_gets_the_mail_only_by_a_link() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn links_by_uid_follow_a_rename_and_refuse_another_uid() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     let node = machine.node();
     run(&node, &format!("{ADD} --link-by-uid --max-uid 1001"));
     assert_eq!(sync(&node)["created"], 2);
@@ -182,7 +183,7 @@ fn links_by_uid_follow_a_rename_and_refuse_another_uid() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn only_a_new_source_changes_how_accounts_are_linked() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     let node = machine.node();
     run(&node, ADD);
     sync(&node);
@@ -198,7 +199,7 @@ fn only_a_new_source_changes_how_accounts_are_linked() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn three_nodes_with_different_uids_share_the_accounts() {
-    let Some(machines) = (0..3).map(|_| Machine::new()).collect::<Option<Vec<_>>>() else { return };
+    let machines: Vec<_> = (0..3).map(|_| Machine::new()).collect();
     machines[1].replace("ann:x:1000", "ann:x:1001");
     machines[1].replace("bob:x:1001", "bob:x:1000");
     let mut helpers: Vec<_> = machines.iter().map(Machine::listen).collect();

@@ -10,6 +10,7 @@ use tests::cluster::{PATIENCE, wait_until};
 
 /// Compiles the module, and returns its line in a service's file.
 fn faulty_module(machine: &Machine) -> String {
+    tests::programs::require(&["cc"]);
     let (source, module) = (machine.path("faulty.c"), machine.path("faulty.so"));
     fs::write(&source, include_str!("faulty.c")).unwrap();
     assert!(Command::new("cc").args(["-shared", "-fPIC", "-o", &module, &source]).status().unwrap().success());
@@ -17,8 +18,9 @@ fn faulty_module(machine: &Machine) -> String {
 }
 
 #[test]
+#[ignore = "needs pam_wrapper, nss_wrapper, cc and curl"]
 fn a_broken_stack_is_never_a_wrong_password() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     let faulty = faulty_module(&machine);
     machine.write("libpam.so.0", "");
     let node = machine.node();
@@ -51,7 +53,7 @@ fn a_broken_stack_is_never_a_wrong_password() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn a_hanging_module_ends_with_the_request_or_the_node() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     machine.set_first_module(&format!("{} hang {}", faulty_module(&machine), machine.path("pids")));
     let pids = || fs::read_to_string(machine.path("pids")).unwrap_or_default();
     let state = |pid: &str| fs::read_to_string(format!("/proc/{pid}/stat"));

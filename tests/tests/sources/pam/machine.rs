@@ -6,7 +6,7 @@ use std::process::Command;
 use tempfile::TempDir;
 use tests::cluster::{PATIENCE, wait_until};
 use tests::node::{self, Node};
-use tests::programs::{Server, missing};
+use tests::programs::Server;
 
 pub const PASSWORD: &str = "correct horse";
 /// `openssl passwd -6 -salt mailnode 'correct horse'`
@@ -29,8 +29,8 @@ pub struct Machine {
 }
 
 impl Machine {
-    pub fn new() -> Option<Machine> {
-        let (matrix, nss_wrapper) = (library("pam_wrapper/pam_matrix.so")?, library("libnss_wrapper.so")?);
+    pub fn new() -> Machine {
+        let (matrix, nss_wrapper) = (library("pam_wrapper/pam_matrix.so"), library("libnss_wrapper.so"));
         let machine = Machine { directory: tempfile::tempdir().unwrap(), matrix, nss_wrapper };
         let each = |rest: &str| -> String {
             PASSWD.lines().flat_map(|line| [line.split(':').next().unwrap(), rest]).collect()
@@ -41,7 +41,7 @@ impl Machine {
         machine.write("group", "sudo:x:27:ann\nann:x:1000:\nsales:x:2000:ann\n");
         fs::create_dir(machine.path("pam.d")).unwrap();
         machine.set_first_module("");
-        Some(machine)
+        machine
     }
 
     pub fn path(&self, file: &str) -> String {
@@ -104,11 +104,8 @@ impl Machine {
     }
 }
 
-fn library(name: &str) -> Option<String> {
+fn library(name: &str) -> String {
     let found =
         fs::read_dir("/usr/lib").unwrap().map(|entry| entry.unwrap().path().join(name)).find(|path| path.exists());
-    if found.is_none() {
-        missing(name);
-    }
-    Some(found?.display().to_string())
+    found.unwrap_or_else(|| panic!("needs {name} (see .ci/setup)")).display().to_string()
 }

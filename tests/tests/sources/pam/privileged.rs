@@ -21,8 +21,9 @@ account required pam_permit.so
 ";
 
 #[test]
+#[ignore = "needs pam_wrapper and nss_wrapper"]
 fn the_helper_keeps_its_own_policy() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     // Any password passes, so each refusal is the helper's.
     machine
         .write("pam.d/mailnode", "auth required pam_succeed_if.so rhost = 127.0.0.7\naccount required pam_permit.so\n");
@@ -54,7 +55,7 @@ fn the_helper_keeps_its_own_policy() {
 #[test]
 #[ignore = "long: .ci/full processes"]
 fn pam_unix_works_with_privileges_and_is_unavailable_without() {
-    let Some(machine) = Machine::new() else { return };
+    let machine = Machine::new();
     let with_capabilities = |capabilities: &str| {
         let mut command = Command::new("unshare");
         command.args(["--mount", "sh", "-c", r#"mount --bind "$0" /etc && exec "$@""#, &machine.path("")]);
@@ -62,9 +63,8 @@ fn pam_unix_works_with_privileges_and_is_unavailable_without() {
         command.arg(tests::node::binary());
         command
     };
-    if !with_capabilities("-all").arg("--version").output().is_ok_and(|output| output.status.success()) {
-        return clients::skip("needs root to mount a file system");
-    }
+    let tried = with_capabilities("-all").arg("--version").output().expect("needs unshare");
+    assert!(tried.status.success(), "needs root to mount a file system: {tried:?}");
     machine.write("nsswitch.conf", "passwd: files\ngroup: files\nshadow: files\n");
     machine.write("pam.d/common", DEBIAN_STACK);
     machine.write("pam.d/mailnode", "@include common\n");
