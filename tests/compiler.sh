@@ -9,8 +9,8 @@ folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 version=$(basename "$(dirname "$crate")")
 export CARGO_PKG_NAME=librocksdb-sys CARGO_PKG_VERSION=${version#librocksdb-sys-}
-export OUT_DIR=$folder/target/release/build/crate/hash/out
-mkdir -p "$OUT_DIR" "${OUT_DIR/release/debug}"
+export PROFILE=debug OUT_DIR=$folder/target/debug/build/crate/first/out
+mkdir -p "$OUT_DIR" "${OUT_DIR%/first/out}/second/out"
 
 # A compiler that prints what it is given. With a version that the wrapper does not know, it is not called.
 mkdir "$folder/bin"
@@ -23,11 +23,16 @@ compile() { for source; do PATH=$folder/bin:$PATH "$wrapper" -o "$OUT_DIR/object
 compiled=$(compile $sources)
 diff <(echo "$sources") <(sed 's/#include "\(.*\)"/\1/' <<<"$compiled" | grep . | sort)
 
-# Another profile gets the same object without the compiler.
+# Another build of the crate gets the same object without the compiler.
 first=$(grep -m 1 '\.cc' rocksdb_lib_sources.txt)
-OUT_DIR=${OUT_DIR/release/debug}
+OUT_DIR=${OUT_DIR%/first/out}/second/out
 [ -z "$(compile "$first")" ]
 grep -q "$first" "$OUT_DIR/object"
+
+# A release build gives its arguments to the system's compiler as they are.
+printf '#!/bin/sh\necho "$@"\n' > "$folder/bin/c++"
+chmod +x "$folder/bin/c++"
+[ "$(PROFILE=release compile "$first")" = "-o $OUT_DIR/object -c rocksdb/$first" ]
 
 # The same by the real compiler, with files that share a static name only across groups.
 cd "$folder"
