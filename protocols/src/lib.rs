@@ -4,7 +4,7 @@
 
 pub use protocols_auth::{authentication, dkim, mta_sts, reports, tlsa};
 pub use protocols_base::store::{Indexed, Limit, StoreError};
-pub use protocols_base::{address, amount, mbox, mime, passkey, sasl, script_name, x509};
+pub use protocols_base::{address, amount, mbox, mime, passkey, sasl, script_name, text, x509};
 pub use protocols_dav::dav;
 pub use protocols_ical::ical;
 pub use protocols_imap::{imap, managesieve, pop3};

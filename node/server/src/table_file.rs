@@ -156,8 +156,9 @@ fn as_header(record: &Record, columns: Columns) -> Option<Vec<&str>> {
 
 /// Says that the encoding was guessed, if it was.
 pub fn encoding_note(text: &Text) -> Option<String> {
-    let first = text.guessed_lines().first()?;
-    Some(format!("text that is not UTF-8 was read as Windows-1252, first on line {first}"))
+    let doubt = text.doubt()?;
+    let first = text.guessed_lines().next()?;
+    Some(format!("{doubt}; check line {first}"))
 }
 
 /// The index in `names` of each wanted column that is there.

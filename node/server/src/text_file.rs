@@ -8,52 +8,35 @@ pub(crate) mod tests;
 pub use pem::{certificates, private_key};
 
 use crate::limits::SMALL_FILE_BYTES_MAX;
-use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use mail::units::size_text;
+use protocols::text::{self, Decoded, Doubt};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
 use std::path::Path;
 use zeroize::Zeroizing;
 
+/// Follows the name of a value that is refused because of [`Text::is_exact`].
+pub const NOT_EXACT: &str = "is not ASCII, and the file is not UTF-8; save the file as UTF-8";
+
 /// Decoded text without byte order marks, whose lines end in LF.
 pub struct Text {
     content: Zeroizing<String>,
-    guessed_lines: Vec<usize>,
+    doubt: Option<Doubt>,
 }
 
 impl Text {
-    /// Decodes UTF-8 or UTF-16. A line that is neither is read as Windows-1252.
+    /// Decodes by [`text::decode`].
     ///
     /// # Errors
     /// When the bytes are not text.
     pub fn decode(bytes: &[u8]) -> io::Result<Text> {
-        if let Some(kind) = binary_kind(bytes) {
-            return Err(invalid(format!("this is {kind}; expected plain text in UTF-8")));
+        refuse_binary(bytes)?;
+        let Decoded { text: decoded, doubt } = text::decode(bytes);
+        let decoded = Zeroizing::new(decoded.into_owned());
+        if doubt.is_some() && text::is_utf16(bytes) {
+            return Err(invalid("the text begins as UTF-16, but is damaged or truncated"));
         }
-        let Some(encoding) = utf16(bytes) else { return Ok(Text::from_lines(bytes)) };
-        let decoded = encoding.decode_without_bom_handling_and_without_replacement(bytes);
-        let decoded = decoded.ok_or_else(|| invalid("the text begins as UTF-16, but is damaged or truncated"))?;
-        Ok(Text::from_lines(Zeroizing::new(decoded.into_owned()).as_bytes()))
-    }
-
-    fn from_lines(bytes: &[u8]) -> Text {
-        // DOS ends a file with Ctrl-Z, and Excel for the Mac ends a line with CR.
-        let bytes = bytes.strip_suffix(b"\x1a").unwrap_or(bytes);
-        let line_end = if bytes.contains(&b'\n') { b'\n' } else { b'\r' };
-        let (mut content, mut guessed_lines) = (Zeroizing::new(String::with_capacity(bytes.len() + 1)), Vec::new());
-        for (number, mut line) in (1..).zip(bytes.split_inclusive(|byte| *byte == line_end)) {
-            while let [0xef, 0xbb, 0xbf, rest @ ..] | [rest @ .., b'\r' | b'\n'] = line {
-                line = rest;
-            }
-            if let Ok(line) = std::str::from_utf8(line) {
-                content.push_str(line);
-            } else {
-                content.push_str(&WINDOWS_1252.decode_without_bom_handling(line).0);
-                guessed_lines.push(number);
-            }
-            content.push('\n');
-        }
-        Text { content, guessed_lines }
+        Ok(Text { content: with_line_feeds(&decoded), doubt })
     }
 
     /// All lines.
@@ -61,19 +44,51 @@ impl Text {
         &self.content
     }
 
-    /// The numbers of the lines that were read as Windows-1252, ascending from 1.
-    pub fn guessed_lines(&self) -> &[usize] {
-        &self.guessed_lines
+    /// Why the characters beyond ASCII may be wrong.
+    pub fn doubt(&self) -> Option<Doubt> {
+        self.doubt
     }
 
-    /// The lines that are not blank. One in an unknown encoding is an error, because a secret must be exact.
+    /// Whether a part of this text is certainly what its author wrote, as a password or an address must be.
+    pub fn is_exact(&self, part: &str) -> bool {
+        self.doubt.is_none() || part.is_ascii()
+    }
+
+    /// The numbers of the lines that are not exact, ascending from 1.
+    pub fn guessed_lines(&self) -> impl Iterator<Item = usize> {
+        (1..).zip(self.content.lines()).filter(|(_, line)| !self.is_exact(line)).map(|(number, _)| number)
+    }
+
+    /// The lines that are not blank. One that is not exact is an error.
     pub fn secret_lines(&self) -> impl Iterator<Item = io::Result<&str>> {
-        (1..).zip(self.content.lines()).filter(|(_, line)| !line.trim().is_empty()).map(|(number, line)| {
-            match self.guessed_lines.binary_search(&number) {
-                Ok(_) => Err(invalid(format!("line {number} is not UTF-8; save it as UTF-8"))),
-                Err(_) => Ok(line),
-            }
+        (1_usize..).zip(self.content.lines()).filter(|(_, line)| !line.trim().is_empty()).map(|(number, line)| {
+            if self.is_exact(line) { Ok(line) } else { Err(invalid(format!("line {number} {NOT_EXACT}"))) }
         })
+    }
+}
+
+/// Also removes the byte order marks of joined files.
+fn with_line_feeds(decoded: &str) -> Zeroizing<String> {
+    // DOS ends a file with Ctrl-Z, and Excel for the Mac ends a line with CR.
+    let decoded = decoded.strip_suffix('\x1a').unwrap_or(decoded);
+    let line_end = if decoded.contains('\n') { '\n' } else { '\r' };
+
+    let mut content = Zeroizing::new(String::with_capacity(decoded.len() + 1));
+    for line in decoded.split_inclusive(line_end) {
+        content.push_str(line.trim_start_matches('\u{feff}').trim_end_matches(['\r', '\n']));
+        content.push('\n');
+    }
+    content
+}
+
+/// Names what a file is instead of text.
+///
+/// # Errors
+/// When it is of a [`text::binary_kind`].
+pub fn refuse_binary(bytes: &[u8]) -> io::Result<()> {
+    match text::binary_kind(bytes) {
+        Some(kind) => Err(invalid(format!("this is {kind}; expected plain text in UTF-8"))),
+        None => Ok(()),
     }
 }
 
@@ -102,8 +117,10 @@ pub fn first_line(source: impl BufRead) -> io::Result<Option<String>> {
     loop {
         let start = read.len();
         let is_end = source.read_until(b'\n', &mut read)? == 0;
+        let line = str::from_utf8(read.split_at(start).1);
+        let is_blank = line.is_ok_and(|line| line.trim_start_matches('\u{feff}').trim().is_empty());
         // In UTF-16 this byte can be half of another character, so that is read to the end.
-        if is_end || utf16(&read).is_none() && !Text::from_lines(read.split_at(start).1).as_str().trim().is_empty() {
+        if is_end || !text::is_utf16(&read) && !is_blank {
             let text = Text::decode(&bytes(read.as_slice(), SMALL_FILE_BYTES_MAX)?)?;
             return text.secret_lines().next().map(|line| line.map(str::to_owned)).transpose();
         }
@@ -133,26 +150,6 @@ fn bytes_of_size(source: impl Read, expected: u64, bytes_max: u64) -> io::Result
         return Err(invalid(format!("larger than {}", size_text(bytes_max))));
     }
     Ok(bytes)
-}
-
-/// By the byte order mark, or by the zero half of the first character.
-fn utf16(bytes: &[u8]) -> Option<&'static Encoding> {
-    match bytes {
-        [0xff, 0xfe, ..] | [1..=0xff, 0, ..] => Some(UTF_16LE),
-        [0xfe, 0xff, ..] | [0, 1..=0xff, ..] => Some(UTF_16BE),
-        _ => None,
-    }
-}
-
-/// What people save by mistake instead of text.
-fn binary_kind(bytes: &[u8]) -> Option<&'static str> {
-    match bytes {
-        [b'P', b'K', 3, 4, ..] => Some("a ZIP archive or an office document (.xlsx, .ods, .docx)"),
-        [0xd0, 0xcf, 0x11, 0xe0, ..] => Some("an office document (.xls, .doc)"),
-        [0x1f, 0x8b, ..] => Some("compressed with gzip"),
-        [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => Some("UTF-32"),
-        _ => bytes.starts_with(b"{\\rtf1").then_some("rich text (RTF)"),
-    }
 }
 
 fn invalid(reason: impl Into<String>) -> io::Error {

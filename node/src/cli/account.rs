@@ -162,7 +162,7 @@ pub enum AccountCommand {
         /// File format [default: detected from the content]
         #[arg(long)]
         format: Option<FileFormat>,
-        /// Code page of a file that is not UTF-8, such as windows-1250 or shift_jis [default: windows-1252]
+        /// Code page of a file that is not UTF-8, such as windows-1250 or shift_jis [default: guessed]
         #[arg(long, value_name = "NAME", value_parser = super::encoding::parse)]
         encoding: Option<&'static encoding_rs::Encoding>,
         /// Accept lines without a password; such accounts log in by `account password-link` or a login source

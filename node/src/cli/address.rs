@@ -314,8 +314,8 @@ fn vacation(client: &mut Client, arguments: VacationArguments) -> Result<Exit, F
 
 fn read(path: PathBuf) -> io::Result<String> {
     let text = text_file::read(&path).map_err(|error| about(&path, &error))?;
-    if !text.guessed_lines().is_empty() {
-        warn(&format!("{} is not UTF-8 and was read as Windows-1252; check the text", path.display()));
+    if let Some(doubt) = text.doubt() {
+        warn(&format!("{}: {doubt}; check the text", path.display()));
     }
     Ok(text.as_str().to_owned())
 }

@@ -25,8 +25,9 @@ An unknown key in the file is an error; an unknown `MAILNODE_` variable logs a w
 A setting that may be repeated takes a comma-separated list in the environment and an array in the file. A flag without
 a value is `true` or `false` in both, and is on if either says `true`.
 
-This file, and those with certificates, keys, tokens and passwords, may be UTF-8 or UTF-16, with a byte order mark,
-empty lines and any line ends. Certificates and an unencrypted key are PEM, in any order, and may share a file.
+This file, and those with certificates, keys, tokens and passwords, may be UTF-8, or UTF-16 with a byte order mark,
+and may have empty lines and any line ends. In another encoding, their values must be ASCII. Certificates and an
+unencrypted key are PEM, in any order, and may share a file.
 
 ```toml
 hostname = \"mail.example.org\"

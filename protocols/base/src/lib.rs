@@ -1,4 +1,4 @@
-//! Addresses, MIME, SASL and passkeys, which the protocols share.
+//! Addresses, MIME, SASL, passkeys and the text of users' files, which the protocols share.
 //! No sockets, tasks, clocks, randomness or storage: time and random bytes are arguments.
 #![forbid(unsafe_code)]
 
@@ -14,4 +14,5 @@ pub mod passkey;
 pub mod sasl;
 pub mod script_name;
 pub mod store;
+pub mod text;
 pub mod x509;

@@ -1,6 +1,7 @@
 //! Contacts in old character sets, joined files and tables.
 
 use proptest::prelude::*;
+use protocols::text::western;
 use protocols::vcard::{self, Entry, Remarks, Unreadable};
 use serde_json::{Value, json};
 
@@ -159,15 +160,25 @@ fn the_code_page_of_a_table_is_found_and_does_not_change_a_uid() {
         let card = cards(table).remove(0);
         assert_eq!(card["name"]["full"], name);
         // Earlier releases read every table so.
-        let western: String = table.iter().map(|octet| western(*octet)).collect();
-        assert_eq!(card["uid"], cards(western)[0]["uid"], "{name}");
+        assert_eq!(card["uid"], cards(western(table).as_bytes())[0]["uid"], "{name}");
     }
 }
 
-/// An octet as Windows-1252.
-fn western(octet: u8) -> char {
-    let card = cards(framed(&[b"FN:a".as_slice(), &[octet.max(0x80)], b"a"].concat())).remove(0);
-    if octet.is_ascii() { octet.into() } else { card["name"]["full"].as_str().unwrap().chars().nth(1).unwrap() }
+#[test]
+fn the_code_page_of_cards_is_found_and_does_not_change_a_uid() {
+    // The first name alone would pass for Western.
+    let file = [
+        framed(b"FN:\xdf\xed"),
+        framed(b"FN:\xc8\xe2\xe0\xed \xcf\xe5\xf2\xf0\xee\xe2\r\nUID:\xc8\xe2\xe0\xed"),
+        framed("FN:Jörg".as_bytes()),
+    ]
+    .concat();
+    let found = cards(&file);
+    assert_eq!(Vec::from_iter(found.iter().map(|card| card["name"]["full"].clone())), ["Ян", "Иван Петров", "Jörg"]);
+    assert_eq!(first(&file).remarks.code_page, Some("windows-1251"));
+
+    assert_eq!(found[0]["uid"], cards(framed("FN:ßí".as_bytes()))[0]["uid"]);
+    assert_eq!(found[1]["uid"], "Èâàí");
 }
 
 #[test]

@@ -43,7 +43,7 @@ const CRATES: &[(&str, &[&str], &[&str])] = &[
     ("protocols-smtp", &["model", "protocols-base"], NOT_IN_PROTOCOLS),
     ("protocols-imap", &["model", "words", "protocols-base"], NOT_IN_PROTOCOLS),
     ("protocols-sieve", &["model", "protocols-base", "protocols-smtp"], NOT_IN_PROTOCOLS),
-    ("protocols-ical", &[], NOT_IN_PROTOCOLS),
+    ("protocols-ical", &["protocols-base"], NOT_IN_PROTOCOLS),
     ("protocols-dav", &["model", "protocols-base", "protocols-ical"], NOT_IN_PROTOCOLS),
     (
         "protocols-jmap",

@@ -22,7 +22,7 @@ struct Report {
     failed_count: usize,
     /// The first ones.
     failed: Vec<Entry>,
-    /// Text that is not UTF-8 was read as Windows-1252.
+    /// The file is not valid Unicode, so its text may be wrong.
     charset_guessed: bool,
     /// The file lacks its end.
     cut_short: bool,
@@ -53,7 +53,7 @@ impl DavBackend {
             move |store: &dyn Store| Ok(collection::own(store, service)?.into_iter().find(|it| it.segment == segment));
         let calendar = dav::look(&self.mailboxes, user, find).await?.ok_or_else(Error::not_found)?;
         let mut contents = blocking(move || read(&body)).await.map_err(|_| Error::Unavailable)??;
-        let (charset_guessed, cut_short) = (contents.is_encoding_guessed, contents.is_cut_short);
+        let (charset_guessed, cut_short) = (contents.encoding_doubt.is_some(), contents.is_cut_short);
         let mut report = Report { charset_guessed, cut_short, ..Report::default() };
         let stopped = loop {
             let next = blocking(move || (Batch::of_file(&mut contents), contents)).await;

@@ -12,7 +12,7 @@ mod suspect;
 mod tests;
 
 use crate::table_file::encoding_note;
-use crate::text_file::Text;
+use crate::text_file::{NOT_EXACT, Text};
 use mail_api::admin::ImportItem;
 use mail_operations::admin::account_lines::{Accounts, Line, Wrong};
 use std::collections::{BTreeMap, BTreeSet};
@@ -60,15 +60,40 @@ pub fn parse(bytes: &[u8], format: Option<FileFormat>) -> Result<Accounts, Strin
 /// As [`parse`].
 pub fn parse_with_quotas(bytes: &[u8], format: Option<FileFormat>, quotas: &mut Quotas) -> Result<Accounts, String> {
     let text = Text::decode(bytes).map_err(|error| error.to_string())?;
+    let mut accounts = parse_text(&text, format, quotas)?;
+    for line in &mut accounts.lines {
+        if let Ok(item) = &line.item
+            && let Some(field) = guessed_field(item, &text)
+        {
+            let reason = format!("{field} {NOT_EXACT}, or use `mailnode account import --encoding`");
+            line.item = Err(Wrong { address: item.address.clone(), reason });
+        }
+    }
+    Ok(accounts)
+}
+
+/// A wrong guess of the encoding garbles a name, which shows. In a password it would lock the user out, and in an
+/// address it would name another mailbox.
+fn guessed_field(item: &ImportItem, text: &Text) -> Option<&'static str> {
+    let mut secrets = item.password.iter().chain(&item.hash);
+    if secrets.any(|secret| !text.is_exact(secret)) {
+        return Some("the password");
+    }
+
+    let mut addresses = item.aliases.iter().chain(&item.send_as).chain([&item.address]);
+    addresses.any(|address| !text.is_exact(address)).then_some("an address")
+}
+
+fn parse_text(text: &Text, format: Option<FileFormat>, quotas: &mut Quotas) -> Result<Accounts, String> {
     let content = text.as_str();
     let mut accounts = match format {
         _ if content.trim().is_empty() => return Err("the file is empty".to_owned()),
         Some(FileFormat::Jsonl) => jsonl::parse(content)?,
         None if jsonl::is_json(content) => jsonl::parse(content)?,
         None if passwd::is_passwd_file(content) => passwd::parse(content, quotas),
-        Some(FileFormat::Csv) | None => return csv::parse(&text),
+        Some(FileFormat::Csv) | None => return csv::parse(text),
     };
-    accounts.notes.extend(encoding_note(&text));
+    accounts.notes.extend(encoding_note(text));
     Ok(accounts)
 }
 

@@ -103,7 +103,7 @@ fn every_spelling_of_a_table_gives_the_same_account() {
 #[test]
 fn what_is_skipped_or_guessed_is_named() {
     let expected = [
-        "text that is not UTF-8 was read as Windows-1252, first on line 4",
+        "the text is not UTF-8 and was read as windows-1252; check line 4",
         "line 1 is above the header and was skipped",
         "line 3 is a comment and was skipped",
         "column 2 has no name and was skipped",
@@ -111,6 +111,23 @@ fn what_is_skipped_or_guessed_is_named() {
     ];
     assert_eq!(read(b"Staff\naddress,,Quota,name\n#b@x\na@x,1,2,Zo\xeb").unwrap().notes, expected);
     assert_eq!(read(r#"[{"address":"a@x","uid":1},{"uid":2}]"#).unwrap().notes, ["unknown field \"uid\" was skipped"]);
+}
+
+#[test]
+fn no_password_or_address_is_taken_from_a_guessed_encoding() {
+    for (text, field) in [
+        ("address,name,password\na@x,Jörg,p\nb@x,,grün", "the password"),
+        ("address,name,password,aliases\na@x,Jörg,p,\nb@x,,p,büro@x", "an address"),
+        ("a@x:{PLAIN}p:::Jörg\nb@x:{PLAIN}grün", "the password"),
+        (r#"[{"address":"a@x","name":"Jörg"},{"address":"büro@x"}]"#, "an address"),
+    ] {
+        assert_eq!(items(text).len(), 2, "{text}");
+
+        let lines = read(encoding_rs::WINDOWS_1252.encode(text).0).unwrap().lines;
+        assert_eq!(lines[0].item.as_ref().unwrap().name, "Jörg", "{text}");
+        let reason = &lines[1].item.as_ref().unwrap_err().reason;
+        assert!(reason.starts_with(field) && reason.contains("--encoding"), "{reason}");
+    }
 }
 
 #[test]

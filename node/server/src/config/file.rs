@@ -117,7 +117,7 @@ pub fn read_shared(path: &Path) -> Result<SettingTexts, FileError> {
 fn read_with<T>(path: &Path, parse: fn(&str) -> Result<T, Wrong>) -> Result<T, FileError> {
     let text = text_file::read(path).map_err(|error| FileError::Read { path: path.to_owned(), error })?;
     if let Some(line) = guessed_value(&text) {
-        let reason = "this value is not UTF-8; save the file as UTF-8".to_owned();
+        let reason = format!("this value {}", text_file::NOT_EXACT);
         return Err(FileError::Wrong { path: path.to_owned(), line, reason });
     }
     let text = text.as_str();
@@ -130,7 +130,7 @@ fn read_with<T>(path: &Path, parse: fn(&str) -> Result<T, Wrong>) -> Result<T, F
 /// The first line whose unknown encoding matters: in a comment it does not, but a path must be exact.
 fn guessed_value(text: &Text) -> Option<usize> {
     let values = text.as_str().parse::<toml::Table>().ok()?;
-    text.guessed_lines().iter().copied().find(|guessed| {
+    text.guessed_lines().find(|guessed| {
         let lines = (1..).zip(text.as_str().split_inclusive('\n'));
         let certain = lines.flat_map(|(number, line)| line.chars().filter(move |c| number != *guessed || c.is_ascii()));
         certain.collect::<String>().parse::<toml::Table>().ok().as_ref() != Some(&values)
@@ -289,7 +289,7 @@ mod tests {
             assert_eq!(read(&file(bytes)).unwrap().data, Some("/a".into()));
         }
         let error = read(&file(b"# B\xfcro\ndata = '/#\xe4'")).unwrap_err().to_string();
-        assert!(error.contains(":2: this value is not UTF-8"), "{error}");
+        assert!(error.contains(":2: this value is not ASCII, and the file is not UTF-8"), "{error}");
     }
 
     #[test]

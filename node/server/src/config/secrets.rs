@@ -60,7 +60,7 @@ mod tests {
         let oauth = read(file("# relay\nann\nsecret\noauth example.org 1 \n").to_path_buf(), login_item).unwrap();
         assert_eq!(oauth, "ann\nsecret\noauth example.org 1");
         let error = |bytes: &[u8]| read(file(bytes).to_path_buf(), login_item).unwrap_err().to_string();
-        assert!(error(b"ann\ns\xe9cret").contains("line 2 is not UTF-8"));
+        assert!(error(b"ann\ns\xe9cret").contains("line 2 is not ASCII, and the file is not UTF-8"));
         assert!(error(b"host\nann\nsecret").contains("found 3"));
     }
 

@@ -10,7 +10,6 @@ pub fn saved(text: &str) -> Vec<Vec<u8>> {
         text.trim_end_matches('\n').into(),
         format!("\n \n{text}\n\n").into(),
         text.replace('\n', "\r").into(),
-        text.encode_utf16().flat_map(u16::to_le_bytes).collect(),
         windows.encode_utf16().flat_map(u16::to_le_bytes).collect(),
         windows.encode_utf16().flat_map(u16::to_be_bytes).collect(),
         windows.into(),
@@ -30,7 +29,9 @@ fn a_secret_is_the_same_however_it_was_saved() {
     }
     for (bytes, cause) in [
         (&b"\xef\xbb\xbf\r\n"[..], "empty"),
-        (b"\ns\xe9cret", "line 2 is not UTF-8"),
+        (b"\ns\xe9cret", "line 2 is not ASCII, and the file is not UTF-8"),
+        (b"\xef\xbb\xbfs\xe9cret", "line 1 is not ASCII, and the file is not UTF-8"),
+        (b"a\0b\0\n\0", "without a byte order mark"),
         (b"\xff\xfea\0b", "truncated"),
         (b"{\\rtf1\\ansi secret}", "RTF"),
     ] {

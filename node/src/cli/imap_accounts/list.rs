@@ -4,7 +4,7 @@ use super::super::imap_server::Endpoint;
 use crate::migration::{Credentials, ImapServer, print_line, read_token};
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
 use node_server::table_file::{self, Cells, Columns};
-use node_server::text_file::{self, Text};
+use node_server::text_file::{self, NOT_EXACT, Text};
 use std::collections::HashMap;
 use std::fs::File;
 use std::io;
@@ -41,16 +41,17 @@ pub fn read(file: &Path, endpoint: &Endpoint, shared: Option<&Credentials>) -> i
                 return Err(format!("line {first} has the same address; import a second source in a separate run"));
             }
             let user = Some(cells.get("user")).filter(|user| !user.is_empty()).unwrap_or(&address);
-            Ok(endpoint.for_user(user, shared.cloned().map_or_else(|| credentials(&cells, file), Ok)?))
+            Ok(endpoint.for_user(user, shared.cloned().map_or_else(|| credentials(&cells, &text, file), Ok)?))
         });
         entries.push(Entry { line: row.line, address, source });
     }
     if entries.is_empty() { Err(io::Error::other("the list has no accounts")) } else { Ok(entries) }
 }
 
-fn credentials(cells: &Cells, list: &Path) -> Result<Credentials, String> {
+fn credentials(cells: &Cells, text: &Text, list: &Path) -> Result<Credentials, String> {
     match (cells.secret("password")?, cells.get("token_file")) {
         ("", "") => Err("no password or token_file; add one, or use --master-user or --token-file".to_owned()),
+        (password, "") if !text.is_exact(password) => Err(format!("the password {NOT_EXACT}")),
         (password, "") => Ok(Credentials::Password(password.to_owned())),
         ("", file) => {
             let file = list.with_file_name(file);

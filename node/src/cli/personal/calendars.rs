@@ -42,7 +42,7 @@ pub struct CalendarArguments {
     /// Import everything into the calendar with this name or ID, created if missing
     #[arg(long, value_name = "NAME")]
     calendar: Option<String>,
-    /// Code page of a file that is not UTF-8, such as windows-1250 or shift_jis [default: windows-1252]
+    /// Code page of a file that is not UTF-8, such as windows-1250 or shift_jis [default: guessed]
     #[arg(long, value_name = "NAME", value_parser = encoding::parse)]
     encoding: Option<&'static Encoding>,
     /// How the report is shown

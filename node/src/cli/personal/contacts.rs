@@ -7,7 +7,7 @@ use mail_api::admin::CollectionKind;
 use model::AccountId;
 use model::limits::{OBJECT_BYTES_PER_KIND_MAX, OBJECTS_CREATED_PER_HOUR_MAX, OBJECTS_PER_KIND_MAX};
 use node_server::limits::PERSONAL_FILE_BYTES_MAX;
-use node_server::text_file::Text;
+use node_server::text_file::{self, Text};
 use protocols::dav::import::Wanted;
 use protocols::jmap::contacts::import::{self, Import};
 use protocols::vcard::Unreadable;
@@ -83,6 +83,10 @@ impl Contacts<'_> {
 
     /// `prefix` goes before each place in the report. The inner error is a fault of the file.
     fn import_file(&mut self, path: &Path, bytes: &[u8], prefix: &str) -> Result<Result<(), String>, Failure> {
+        if let Err(error) = text_file::refuse_binary(bytes) {
+            return Ok(Err(error.to_string()));
+        }
+
         let lines = bytes.split_inclusive(|byte| *byte == b'\n').filter(|line| *line != QUIRK_READPST_NO_NAME);
         // The node sets the account.
         let Some(mut import) = Import::with_encoding(AccountId(0), &Vec::from_iter(lines).concat(), self.encoding)
@@ -167,8 +171,7 @@ fn describe(result: import::Report, prefix: &str, report: &mut Report) {
     for column in result.noted_columns {
         report.note(format!("{prefix}column {column:?}"), "added to the notes of the contacts");
     }
-    if result.charset_guessed > 0 {
-        let code_page = result.code_page.unwrap_or("windows-1252").replace("windows", "Windows");
+    if let Some(code_page) = result.code_page {
         let remedy = "if names look wrong, delete these contacts and import them again with the right --encoding";
         let note = format!("not UTF-8, read as {code_page}; {remedy}");
         report.note(format!("{prefix}{} of the contacts", result.charset_guessed), note);

@@ -75,7 +75,7 @@ fn text(path: &Path, authors: &Authors) -> io::Result<(Text, Authors)> {
 fn lines(text: &Text) -> impl Iterator<Item = LogicalLine> {
     (1_usize..).zip(text.as_str().lines()).filter_map(move |(number, line)| {
         let line = targets::before_remark(line).trim_end();
-        let is_utf8 = line.is_ascii() || text.guessed_lines().binary_search(&number).is_err();
+        let is_utf8 = text.is_exact(line);
         (!line.is_empty()).then(|| LogicalLine { number, text: line.to_owned(), is_utf8 })
     })
 }
@@ -139,7 +139,7 @@ fn check_encoding(line: &LogicalLine, name: &str, found: &[Target]) -> Result<()
     if line.is_utf8 || (name.is_ascii() && found.iter().all(is_exact)) {
         Ok(())
     } else {
-        Err("an address is not UTF-8; save the file as UTF-8".to_owned())
+        Err(format!("an address {}", text_file::NOT_EXACT))
     }
 }
 

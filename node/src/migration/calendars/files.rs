@@ -11,7 +11,7 @@ use node_server::text_file;
 use protocols::dav::Service;
 use protocols::dav::import::{Batch, Wanted};
 use protocols::dav::resource::hash_of;
-use protocols::ical::file::{self, Contents, Header};
+use protocols::ical::file::{self, Contents};
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{self, Read};
@@ -50,7 +50,7 @@ impl CalendarFiles<'_> {
             if is_piped { Box::new(io::stdin()) } else { Box::new(File::open(path).map_err(failed)?) };
         let bytes = text_file::bytes(source, CALENDAR_FILE_BYTES_MAX);
         let contents = bytes.and_then(|bytes| self.parse(&place, bytes)).map_err(failed)?;
-        let wanted = self.wanted(&contents.header, None, &mut BTreeSet::new());
+        let wanted = self.wanted(&contents, None, &mut BTreeSet::new());
         self.store(&place, contents, &wanted, "")
     }
 
@@ -69,7 +69,7 @@ impl CalendarFiles<'_> {
             let name = &member.name;
             match bundle.read(member, CALENDAR_FILE_BYTES_MAX).and_then(|bytes| self.parse(name, bytes)) {
                 Ok(contents) => {
-                    let wanted = self.wanted(&contents.header, Some(name.as_str()), &mut taken);
+                    let wanted = self.wanted(&contents, Some(name.as_str()), &mut taken);
                     self.store(name, contents, &wanted, &format!("{name}: "))?;
                 }
                 Err(error) => self.report.problem(name, error.to_string()),
@@ -80,6 +80,7 @@ impl CalendarFiles<'_> {
 
     fn parse(&mut self, place: &str, bytes: Zeroizing<Vec<u8>>) -> io::Result<Contents> {
         Bundle::refuse_archive(&bytes)?;
+        text_file::refuse_binary(&bytes)?;
         if bytes.trim_ascii().is_empty() {
             return Err(io::Error::other("the file is empty"));
         }
@@ -101,11 +102,12 @@ impl CalendarFiles<'_> {
     }
 
     /// `file` is the path of one of several files, and `taken` has the segments of those before it.
-    fn wanted(&self, header: &Header, file: Option<&str>, taken: &mut BTreeSet<String>) -> Wanted {
+    fn wanted(&self, contents: &Contents, file: Option<&str>, taken: &mut BTreeSet<String>) -> Wanted {
+        let header = &contents.header;
         if let Some(name) = self.calendar {
             return Wanted { name: Some(name.to_owned()), segment: None, ..Wanted::of_file(header) };
         }
-        let name = header.name.as_deref().unwrap_or_default();
+        let name = contents.western_name.as_deref().unwrap_or_default();
         if header.path.is_none() {
             let is_main = name.eq_ignore_ascii_case(self.address);
             if file.is_none() || name.is_empty() || (is_main && taken.insert(Service::Calendars.default_id().into())) {
@@ -128,9 +130,9 @@ impl CalendarFiles<'_> {
         if contents.is_cut_short {
             self.report.problem(place, "the file ends before END:VCALENDAR, so events may be missing");
         }
-        if contents.is_encoding_guessed {
+        if let Some(doubt) = contents.encoding_doubt {
             let remedy = "if it looks wrong, delete these events and import them again with the right --encoding";
-            self.report.note(place, format!("text that is not UTF-8 was read as Windows-1252; {remedy}"));
+            self.report.note(place, format!("{doubt}; {remedy}"));
         }
         if contents.mended > 0 {
             let count = contents.mended;

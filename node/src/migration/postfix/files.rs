@@ -3,6 +3,7 @@
 use crate::migration::Owner;
 use node_server::limits::IMPORT_FILE_BYTES_MAX;
 use node_server::text_file::{self, Text};
+use protocols::text::western_lines;
 use rustix::fs::{Mode, OFlags};
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -121,5 +122,9 @@ fn content(file: File) -> io::Result<String> {
     if !file.metadata()?.is_file() {
         return Err(io::Error::other("not a regular file"));
     }
-    Ok(Text::decode(&text_file::file_bytes(file, IMPORT_FILE_BYTES_MAX)?)?.as_str().to_owned())
+
+    let bytes = text_file::file_bytes(file, IMPORT_FILE_BYTES_MAX)?;
+    text_file::refuse_binary(&bytes)?;
+    // Postfix and Dovecot read bytes, so one old comment says nothing of the addresses and passwords on other lines.
+    Ok(Text::decode(western_lines(&bytes).as_bytes())?.as_str().to_owned())
 }

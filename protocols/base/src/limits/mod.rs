@@ -6,3 +6,4 @@ pub mod mbox;
 pub mod mime;
 pub mod sasl;
 pub mod scripts;
+pub mod text;

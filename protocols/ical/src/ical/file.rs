@@ -17,8 +17,8 @@ use crate::limits::ical::{
     COMPONENT_DEPTH_MAX, CONTENT_LINES_MAX, FILE_ZONE_COPIES_BYTES_MAX, JOINED_ZONES_MAX, PARAMETER_VALUES_MAX,
     RESOURCE_BYTES_MAX,
 };
-use encoding_rs::{UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use home_zone::HomeZone;
+use protocols_base::text::{self, Decoded, Doubt};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::vec;
@@ -49,8 +49,10 @@ pub struct Contents {
     pub is_other_data: bool,
     /// Whether a VCALENDAR lacks its end.
     pub is_cut_short: bool,
-    /// Whether some lines were taken for Windows-1252.
-    pub is_encoding_guessed: bool,
+    /// Why its text may be wrong; `None` for one of [`read_generated`].
+    pub encoding_doubt: Option<Doubt>,
+    /// The name in `header` without a guess of the encoding, for deriving ids.
+    pub western_name: Option<String>,
     /// How many components had broken lines; see [`mended`].
     pub mended: usize,
     pub method: Option<String>,
@@ -73,6 +75,15 @@ pub struct Skipped {
 pub struct Joiner {
     /// The digest of each definition that was written, by the digest of its name.
     zones: BTreeMap<String, String>,
+}
+
+/// A file as repaired text.
+#[derive(Default)]
+struct Reading {
+    text: String,
+    doubt: Option<Doubt>,
+    /// With a doubt, the file as [`text::western_lines`]. UIDs come from it, so that they do not depend on a guess.
+    western: Option<String>,
 }
 
 /// The text of a zone, an event or its like, which may lack its first or last line.
@@ -124,8 +135,11 @@ pub fn read_generated(file: &[u8]) -> Contents {
 }
 
 fn read_with(file: &[u8], mut namesakes: Option<Namesakes>) -> Contents {
-    let (text, is_encoding_guessed) = repair(file);
-    let Cut { header, method, home_zone, pieces, unknown, marked, begun, ended } = cut(&text);
+    let reading = if namesakes.is_some() { Reading::of_generated(file) } else { Reading::of(file) };
+    let Cut { header, method, home_zone, pieces, unknown, marked, begun, ended } = cut(&reading.text);
+    // Pieces begin and end at lines of ASCII, so both texts have the same ones.
+    let western = reading.western.as_deref().map(cut);
+    let western_name = western.as_ref().map_or(&header, |western| &western.header).name.clone();
     // The times of an invitation must stay those that its organiser has.
     let is_published = namesakes.is_some() && method.as_ref().is_none_or(|it| it.eq_ignore_ascii_case("PUBLISH"));
     let home_zone = home_zone.filter(|_| is_published && begun == 1).and_then(|name| HomeZone::named(&name));
@@ -150,6 +164,10 @@ fn read_with(file: &[u8], mut namesakes: Option<Namesakes>) -> Contents {
         });
         match read {
             Ok((uid, mut instance)) => {
+                let uid = western
+                    .as_ref()
+                    .and_then(|western| copy_uid(western.pieces.get(place)?, &mut instance))
+                    .unwrap_or(uid);
                 let uid = namesakes.as_mut().and_then(|known| known.rename(&uid, &mut instance)).unwrap_or(uid);
                 let version = Version { place, calendar: piece.calendar, instance };
                 match all.get_mut(*places.entry(uid).or_insert(next)) {
@@ -183,7 +201,8 @@ fn read_with(file: &[u8], mut namesakes: Option<Namesakes>) -> Contents {
         header,
         is_other_data,
         is_cut_short,
-        is_encoding_guessed,
+        encoding_doubt: reading.doubt,
+        western_name,
         mended,
         method,
         zones,
@@ -224,22 +243,33 @@ impl Header {
     }
 }
 
-/// Unless it is UTF-16, each line that is not UTF-8 is taken for Windows-1252. Says whether there was one.
-fn repair(file: &[u8]) -> (String, bool) {
-    let mut is_guessed = false;
-    let text = match file {
-        [0xff, 0xfe, ..] | [b'B', 0, ..] => UTF_16LE.decode_without_bom_handling(file).0.into_owned(),
-        [0xfe, 0xff, ..] | [0, b'B', 0, ..] => UTF_16BE.decode_without_bom_handling(file).0.into_owned(),
-        _ => {
-            let mut text = String::with_capacity(file.len());
-            for line in whole_characters(file).split_inclusive(|byte| *byte == b'\n') {
-                let encoding = if str::from_utf8(line).is_ok() { UTF_8 } else { WINDOWS_1252 };
-                is_guessed |= encoding != UTF_8;
-                text.push_str(&encoding.decode_without_bom_handling(line).0);
-            }
-            text
+impl Reading {
+    /// Empty for what is no text.
+    fn of(file: &[u8]) -> Reading {
+        if text::binary_kind(file).is_some() {
+            return Reading::default();
         }
-    };
+        if text::is_utf16(file) {
+            return Reading { text: repair(&text::decode(file).text), ..Reading::default() };
+        }
+
+        let file = whole_characters(file);
+        let Decoded { text: decoded, doubt } = text::decode(&file);
+        Reading { text: repair(&decoded), doubt, western: doubt.map(|_| repair(&text::western_lines(&file))) }
+    }
+
+    /// Nobody would see a note about a guess. Generators also cut a title within a character, which must not make
+    /// the rest of their UTF-8 pass for a code page.
+    fn of_generated(file: &[u8]) -> Reading {
+        if text::binary_kind(file).is_some() || text::is_utf16(file) {
+            return Reading::of(file);
+        }
+        Reading { text: repair(&text::western_lines(&whole_characters(file))), ..Reading::default() }
+    }
+}
+
+/// With usual line ends, and without the characters that cannot be stored.
+fn repair(text: &str) -> String {
     let has_line_feeds = text.contains('\n');
     let repaired = |character: char| match character {
         '\r' if !has_line_feeds => Some('\n'),
@@ -247,7 +277,7 @@ fn repair(file: &[u8]) -> (String, bool) {
         '\u{b}' | '\u{c}' => Some(' '),
         _ => (character != '\u{feff}' && !is_forbidden(character)).then_some(character),
     };
-    (without_padding(text.chars().filter_map(repaired).collect()), is_guessed)
+    without_padding(text.chars().filter_map(repaired).collect())
 }
 
 /// A space after every line is no content. Before a fold it would split a word, a time or a UID.
@@ -316,6 +346,13 @@ fn instance(text: &str) -> Result<(String, Component), Invalid> {
     let uid = digest(&versions::lasting(&instance).write());
     instance.set(Property::new("UID", &uid));
     Ok((uid, instance))
+}
+
+/// Gives `target` the UID of another reading of it, and returns that.
+fn copy_uid(source: &Piece<'_>, target: &mut Component) -> Option<String> {
+    let (uid, source) = instance(source.text).ok().or_else(|| instance(&mend::mended(source.text)?).ok())?;
+    target.set(source.property("UID")?.clone());
+    Some(uid)
 }
 
 impl Series {

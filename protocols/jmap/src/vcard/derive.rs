@@ -1,6 +1,7 @@
 //! The JSContact of a stored vCard: what fits into an object. It is also what [`super::patch`] compares an edit with,
 //! so a release that derives more from the same bytes would take that for deleted in cards that were derived before.
 
+use super::properties::CodePages;
 use super::{Card, Remarks, into_jscontact, properties, tidy, version};
 use crate::limits::contacts::{DERIVED_BYTES_MAX, DERIVED_LINES_MAX, PICTURE_BYTES_MAX, SHORT_LINE_BYTES_MAX};
 use protocols_ical::ical::content::{Component, Property};
@@ -65,7 +66,7 @@ pub(super) fn convert(vcard: &Component, lines: &[usize], names_lines: bool) -> 
         shown.properties.push(if names_lines { line.with("PROP-ID", &format!("{LINE_KEY}{at}")) } else { line });
     }
     let mut remarks = Remarks::default();
-    let card = into_jscontact(&tidy::text(&properties::rewrite(&shown.write(), None, &mut remarks)))?;
+    let card = into_jscontact(&tidy::text(&properties::rewrite(&shown.write(), CodePages::default(), &mut remarks)))?;
     Some(tidy::tidied(card, "", &mut remarks))
 }
 

@@ -1,9 +1,8 @@
 //! A file of vCards as text, and where each card is in it.
 
 use super::Unreadable;
-use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
 use model::limits::OBJECTS_PER_KIND_MAX;
-use std::borrow::Cow;
+use protocols_base::text;
 use std::ops::Range;
 
 const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
@@ -11,10 +10,10 @@ const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 /// A file with its UTF-16 converted to UTF-8 and each line ended by LF or CRLF. Other character sets stay, because
 /// each card may have its own.
 pub fn normalize(file: &[u8]) -> Vec<u8> {
-    let mut bytes = match file {
-        [0xff, 0xfe, ..] | [_, 0, _, 0, ..] => from_utf_16(file, UTF_16LE),
-        [0xfe, 0xff, ..] | [0, _, 0, _, ..] => from_utf_16(file, UTF_16BE),
-        _ => file.strip_prefix(BYTE_ORDER_MARK).unwrap_or(file).to_vec(),
+    let mut bytes = if text::is_utf16(file) {
+        from_utf_16(file)
+    } else {
+        file.strip_prefix(BYTE_ORDER_MARK).unwrap_or(file).to_vec()
     };
     // DOS ends a file with Ctrl-Z.
     bytes.pop_if(|last| *last == 0x1a);
@@ -26,17 +25,12 @@ pub fn normalize(file: &[u8]) -> Vec<u8> {
 }
 
 /// Stops converting where `cat` has appended cards in another character set.
-fn from_utf_16(file: &[u8], encoding: &'static Encoding) -> Vec<u8> {
+fn from_utf_16(file: &[u8]) -> Vec<u8> {
     const BEGIN: &[u8] = b"BEGIN:VCARD";
     let end = file.windows(BEGIN.len()).position(|word| word.eq_ignore_ascii_case(BEGIN));
     let (wide, rest) = file.split_at(end.unwrap_or(file.len()));
     let joint = if rest.is_empty() { "" } else { "\n" };
-    [encoding.decode(wide).0.as_bytes(), rest].join(joint.as_bytes())
-}
-
-/// Text without a declared character set: UTF-8 (RFC 6350 section 3.1), or else Windows-1252.
-pub fn decode(bytes: &[u8]) -> Cow<'_, str> {
-    str::from_utf8(bytes).map_or_else(|_| WINDOWS_1252.decode_without_bom_handling(bytes).0, Cow::Borrowed)
+    [text::decode(wide).text.as_bytes(), rest].join(joint.as_bytes())
 }
 
 /// The lines, also where `cat` has put a byte order mark before one, or a card right after an `END:VCARD`.
@@ -105,10 +99,10 @@ mod tests {
     }
 
     #[test]
-    fn texts_of_older_programs_are_read() {
+    fn unicode_becomes_utf_8_without_a_mark() {
         let utf_16: Vec<u8> = "\u{feff}Jörg".encode_utf16().flat_map(u16::to_le_bytes).collect();
-        for file in [b"J\xc3\xb6rg".as_slice(), b"\xef\xbb\xbfJ\xc3\xb6rg", b"J\xf6rg", &utf_16] {
-            assert_eq!(decode(&normalize(file)), "Jörg");
+        for file in [b"J\xc3\xb6rg".as_slice(), b"\xef\xbb\xbfJ\xc3\xb6rg", &utf_16] {
+            assert_eq!(normalize(file), "Jörg".as_bytes());
         }
     }
 }

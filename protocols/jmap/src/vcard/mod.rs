@@ -27,6 +27,8 @@ use calcard::jscontact::JSContact;
 use calcard::vcard::{VCard, VCardEntry, VCardKind, VCardParameterName, VCardProperty, VCardValue, VCardVersion};
 use encoding_rs::Encoding;
 use model::limits::OBJECT_BYTES_MAX;
+use properties::CodePages;
+use protocols_base::text::western;
 use serde_json::{Map, Value};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -83,9 +85,7 @@ pub struct Remarks {
     pub dropped: Vec<String>,
     /// Its columns that became lines of its note.
     pub noted_columns: Vec<String>,
-    /// Whether some of it is neither UTF-8 nor in a declared character set.
-    pub is_charset_guessed: bool,
-    /// What such a row of a table was read as. For a vCard it is Windows-1252.
+    /// What it was read as, if some of it is neither UTF-8 nor in a declared character set.
     pub code_page: Option<&'static str>,
 }
 
@@ -143,7 +143,7 @@ pub fn read_as(file: &[u8], encoding: Option<&'static Encoding>) -> Box<dyn Exac
     // A note in a table may quote a card.
     let begun = cards.iter().find(|(_, fault)| *fault != Some(Unreadable::Broken));
     let above_cards = begun.map_or(file.len(), |(range, _)| range.start);
-    let code_page = encoding.unwrap_or_else(|| table::code_page::guess(&file[..above_cards]));
+    let code_page = encoding.unwrap_or_else(|| table::code_page(&file));
     if let Some(header) = table::Header::find(&file[..above_cards], code_page) {
         return Box::new(table::read(file, header));
     }
@@ -156,32 +156,30 @@ pub fn read_as(file: &[u8], encoding: Option<&'static Encoding>) -> Box<dyn Exac
     {
         return Box::new(table::read(file, header));
     }
+
+    let code_pages = CodePages::of(cards.iter().map(|(range, _)| &file[range.clone()]), encoding);
     Box::new(cards.into_iter().map(move |(range, fault)| {
         let (bytes, mut remarks) = (&file[range], Remarks::default());
-        let card = parse(bytes, encoding, &mut remarks);
+        let card = parse(bytes, code_pages, &mut remarks);
         let card = fault.map_or(card, Err);
-        let resource = card.as_ref().ok().and_then(|card| resource::of(bytes, encoding, card));
+        let resource = card.as_ref().ok().and_then(|card| resource::of(bytes, code_pages, card));
         Entry { card, resource, remarks }
     }))
 }
 
-fn parse(
-    bytes: &[u8],
-    encoding: Option<&'static Encoding>,
-    remarks: &mut Remarks,
-) -> Result<Map<String, Value>, Unreadable> {
+fn parse(bytes: &[u8], code_pages: CodePages, remarks: &mut Remarks) -> Result<Map<String, Value>, Unreadable> {
     let is_property = |line: &&[u8]| !matches!(line, [b' ' | b'\t', ..]) && line.contains(&b':');
     let properties = bytes.split(|octet| *octet == b'\n').filter(is_property).count();
     if bytes.len() > VCARD_BYTES_MAX || properties > VCARD_PROPERTIES_MAX {
         return Err(Unreadable::TooLarge);
     }
-    let text = &tidy::text(&properties::rewrite(bytes, encoding, remarks));
+    let text = &tidy::text(&properties::rewrite(bytes, code_pages, remarks));
     if text.lines().count() > VCARD_PROPERTIES_MAX {
         return Err(Unreadable::TooLarge);
     }
     let card = into_jscontact(text).ok_or(Unreadable::Broken)?;
     // A `uid` comes from the text as written, so that it does not change when the rewriting does.
-    tidy::imported(card, &tidy::text(&file::decode(bytes)), remarks)
+    tidy::imported(card, &tidy::text(&western(bytes)), remarks)
 }
 
 fn into_jscontact(text: &str) -> Option<Card> {

@@ -1,9 +1,12 @@
 //! Rewrites the lines of one card for the converter: unfolded, in UTF-8, without quoted-printable, and with dates
 //! and groups in the form of vCard 4.0.
 
-use super::{Remarks, date, file};
-use encoding_rs::Encoding;
+use super::{Remarks, date};
+use crate::limits::contacts::VCARD_BYTES_MAX;
+use encoding_rs::{Encoding, WINDOWS_1252};
 use protocols_base::mime::unescape;
+use protocols_base::text::{guess, western};
+use std::string::FromUtf8Error;
 
 /// What Apple and Roundcube write in vCard 3.0 for properties of 4.0.
 const RENAMED: [(&str, &str); 3] =
@@ -13,6 +16,17 @@ pub const PICTURES: [(&str, &str); 3] = [("/9j/", "JPEG"), ("iVBOR", "PNG"), ("R
 /// Blanks at the start of a line that may be its indentation: two tab stops.
 const INDENT_MAX: usize = 16;
 const QUOTED_PRINTABLE: &str = "QUOTED-PRINTABLE";
+/// Properties whose value identifies a card. It is read as by [`western`], so that it does not depend on a guess.
+const IDS: [&str; 3] = ["UID", "MEMBER", "X-ADDRESSBOOKSERVER-MEMBER"];
+
+/// For the values of a file that are not UTF-8, in cards that declare no character set.
+#[derive(Clone, Copy, Default)]
+pub struct CodePages {
+    /// The user's choice.
+    named: Option<&'static Encoding>,
+    /// For what is left.
+    guessed: Option<&'static Encoding>,
+}
 
 /// `[group "."] name *(";" param) ":" value`
 struct Property {
@@ -21,11 +35,31 @@ struct Property {
     value: Vec<u8>,
 }
 
-/// The text of a card. `encoding` is for one that declares none.
-pub fn rewrite(card: &[u8], encoding: Option<&'static Encoding>, remarks: &mut Remarks) -> String {
+impl CodePages {
+    /// Guesses once for all cards, because one has too little text. Values in a known character set would mislead.
+    pub fn of<'a>(cards: impl Iterator<Item = &'a [u8]>, named: Option<&'static Encoding>) -> CodePages {
+        let mut unknown = Vec::new();
+        for card in cards.filter(|card| card.len() <= VCARD_BYTES_MAX) {
+            let properties = unfold(card, &mut Remarks::default());
+            let charset = charset_of_card(&properties, named);
+            for value in properties.iter().filter_map(|property| property.known_text(charset).err()) {
+                unknown.extend(value);
+                unknown.push(b'\n');
+            }
+        }
+        CodePages { named, guessed: (!unknown.is_empty()).then(|| guess(&unknown)) }
+    }
+}
+
+/// Outlook declares the character set on some properties only.
+fn charset_of_card(properties: &[Property], named: Option<&'static Encoding>) -> Option<&'static Encoding> {
+    properties.iter().find_map(Property::charset).or(named)
+}
+
+/// The text of a card.
+pub fn rewrite(card: &[u8], code_pages: CodePages, remarks: &mut Remarks) -> String {
     let properties = unfold(card, remarks);
-    // Outlook declares the character set on some properties only.
-    let charset = properties.iter().find_map(Property::charset).or(encoding);
+    let charset = charset_of_card(&properties, code_pages.named);
     let (mut text, mut depth) = (String::with_capacity(card.len()), 0_usize);
     for property in properties {
         let name = property.name();
@@ -36,7 +70,7 @@ pub fn rewrite(card: &[u8], encoding: Option<&'static Encoding>, remarks: &mut R
             remarks.drop_property("AGENT");
             continue;
         }
-        let value = property.decode(charset, remarks);
+        let value = property.decode(charset, code_pages.guessed, remarks);
         if name == "FN" || remarks.name.is_empty() && matches!(name.as_str(), "N" | "EMAIL" | "ORG") {
             remarks.set_name(value.replace(';', " ").replace('\\', "").trim());
         }
@@ -65,7 +99,7 @@ fn unfold(card: &[u8], remarks: &mut Remarks) -> Vec<Property> {
             }
             rest = lines.next_if(is_folded).map(|next| &next[1..]);
         }
-        let head = file::decode(&head).trim().to_owned();
+        let head = western(&head).trim().to_owned();
         let Some(value) = rest else {
             remarks.drop_property(&head);
             continue;
@@ -156,7 +190,23 @@ impl Property {
         Encoding::for_label(self.parameter("CHARSET")?.as_bytes()).map(Encoding::output_encoding)
     }
 
-    fn decode(&self, of_card: Option<&'static Encoding>, remarks: &mut Remarks) -> String {
+    fn decode(
+        &self,
+        of_card: Option<&'static Encoding>,
+        guessed: Option<&'static Encoding>,
+        remarks: &mut Remarks,
+    ) -> String {
+        let text = self.known_text(of_card).unwrap_or_else(|bytes| {
+            let guessed = guessed.unwrap_or(WINDOWS_1252);
+            remarks.code_page = Some(guessed.name());
+            let encoding = if IDS.contains(&self.name().as_str()) { WINDOWS_1252 } else { guessed };
+            encoding.decode_without_bom_handling(&bytes).0.into_owned()
+        });
+        text.replace("\r\n", "\\n").replace(['\r', '\n'], "\\n")
+    }
+
+    /// The value in its declared character set or in UTF-8. The error has the bytes of one that is neither.
+    fn known_text(&self, of_card: Option<&'static Encoding>) -> Result<String, Vec<u8>> {
         let is_encoded = self.has_encoding(QUOTED_PRINTABLE);
         let bytes = if is_encoded { &self.unquoted() } else { &self.value };
         let is_utf8 = str::from_utf8(bytes).is_ok();
@@ -166,8 +216,10 @@ impl Property {
             _ => of_card.filter(|_| !is_utf8),
         };
         let declared = charset.and_then(|charset| charset.decode_without_bom_handling_and_without_replacement(bytes));
-        remarks.is_charset_guessed |= declared.is_none() && !is_utf8;
-        declared.unwrap_or_else(|| file::decode(bytes)).replace("\r\n", "\\n").replace(['\r', '\n'], "\\n")
+        match declared {
+            Some(text) => Ok(text.into_owned()),
+            None => String::from_utf8(bytes.clone()).map_err(FromUtf8Error::into_bytes),
+        }
     }
 
     /// Undoes quoted-printable. An encoded separator is text.

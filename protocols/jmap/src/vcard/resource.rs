@@ -1,8 +1,8 @@
 //! The cards of an imported file as address book resources (RFC 6352 section 5.1): vCard 3.0 or 4.0 in UTF-8, with a
 //! UID.
 
+use super::properties::CodePages;
 use super::{Card, Entry, Remarks, Unreadable, facts, patch, properties, read, version};
-use encoding_rs::Encoding;
 use protocols_ical::ical::content::{Component, Property};
 use protocols_ical::limits::ical::RESOURCE_BYTES_MAX;
 use serde_json::Value;
@@ -17,7 +17,7 @@ pub fn as_resources(file: &[u8]) -> Vec<Result<Vec<u8>, (Remarks, Unreadable)>> 
 }
 
 /// Of one card of a file, which has become `card`; `None` when it has lines that cannot be repaired.
-pub(super) fn of(bytes: &[u8], encoding: Option<&'static Encoding>, card: &Card) -> Option<Vec<u8>> {
+pub(super) fn of(bytes: &[u8], code_pages: CodePages, card: &Card) -> Option<Vec<u8>> {
     let mut vcard = match valid(bytes) {
         // The card was cut before its last line break.
         Some(vcard) if uid(&vcard).is_some() => {
@@ -26,7 +26,7 @@ pub(super) fn of(bytes: &[u8], encoding: Option<&'static Encoding>, card: &Card)
             return (whole.len() <= RESOURCE_BYTES_MAX).then_some(whole);
         }
         Some(vcard) => vcard,
-        None => repaired(bytes, encoding, card)?,
+        None => repaired(bytes, code_pages, card)?,
     };
     if uid(&vcard).is_none() {
         vcard.set(Property::text("UID", uid_of_card(card)));
@@ -58,8 +58,8 @@ fn uid_of_card(card: &Card) -> &str {
 }
 
 /// Of vCard 2.1, or of a card in another encoding.
-fn repaired(bytes: &[u8], encoding: Option<&'static Encoding>, card: &Card) -> Option<Component> {
-    let mut text = properties::rewrite(bytes, encoding, &mut Remarks::default());
+fn repaired(bytes: &[u8], code_pages: CodePages, card: &Card) -> Option<Component> {
+    let mut text = properties::rewrite(bytes, code_pages, &mut Remarks::default());
     text.retain(|character| !character.is_control() || matches!(character, '\t' | '\r' | '\n'));
     let mut vcard = Component::parse(text.as_bytes()).ok()?;
     vcard.properties = vcard.properties.iter().map(with_named_parameters).collect();

@@ -3,6 +3,7 @@
 use super::*;
 use crate::ical::samples::{APPLE, EVOLUTION, GOOGLE, OUTLOOK, THUNDERBIRD, calendar};
 use crate::ical::time::{Time, format_utc};
+use encoding_rs::{SHIFT_JIS, WINDOWS_1251, WINDOWS_1252};
 
 fn objects(file: &[u8]) -> Vec<Object> {
     read(file).map(Result::unwrap).collect()
@@ -86,9 +87,31 @@ fn encodings_and_control_characters_are_repaired() {
     ] {
         assert_eq!(objects(&file), objects(OUTLOOK.as_bytes()));
     }
-    let mixed = b"BEGIN:VEVENT\nSUMMARY:f\xc3\n \xbcr\nLOCATION:B\xfcro\nEND:VEVENT";
-    let mixed = objects(mixed).remove(0);
-    assert_eq!((mixed.title().as_str(), mixed.master().unwrap().value("LOCATION")), ("für", Some("Büro")));
+    assert_eq!(objects(b"BEGIN:VEVENT\nSUMMARY:f\xc3\n \xbcr\nEND:VEVENT")[0].title(), "für");
+}
+
+#[test]
+fn a_guessed_code_page_changes_no_id() {
+    for (encoding, title) in [(WINDOWS_1251, "Встреча с Иваном"), (SHIFT_JIS, "来週の予定表について")]
+    {
+        let events = [format!("SUMMARY:{title}"), format!("UID:{title}"), format!("SUMMARY:{title}\nbroken")];
+        let clean = calendar(&format!("X-WR-CALNAME:{title}\n{}", events.map(|lines| event(&lines)).concat()));
+        let file = encoding.encode(&clean).0;
+        assert_eq!(objects(&file)[0].title(), title);
+        assert_eq!(read(&file).header.name.as_deref(), Some(title));
+
+        let western = WINDOWS_1252.decode(&file).0;
+        let uids = |file: &[u8]| Vec::from_iter(objects(file).into_iter().map(|object| object.uid));
+        assert_eq!((uids(&file).len(), uids(&file)), (3, uids(western.as_bytes())));
+        assert_eq!(read(&file).western_name, read(western.as_bytes()).header.name);
+    }
+}
+
+#[test]
+fn a_stray_byte_in_a_feed_spoils_only_its_line() {
+    let feed = b"BEGIN:VEVENT\nSUMMARY:f\xc3\xbcr\nLOCATION:B\xfcro\nEND:VEVENT";
+    let object = read_generated(feed).next().unwrap().unwrap();
+    assert_eq!((object.title().as_str(), object.master().unwrap().value("LOCATION")), ("für", Some("Büro")));
 }
 
 #[test]
@@ -107,22 +130,22 @@ fn an_object_that_could_not_be_read_again_is_skipped() {
 }
 
 #[test]
-fn padded_lines_and_utf_16_without_its_mark_change_nothing() {
+fn padded_lines_change_nothing() {
     let file = calendar(&event("UID:0400\n 8200\nDTSTART:2027\n 0115\nSUMMARY:Büro "));
     let padded: String = file.lines().flat_map(|line| [line, " \r\n"]).collect();
-    for variant in [padded.into_bytes(), file.encode_utf16().flat_map(u16::to_be_bytes).collect()] {
-        assert_eq!(objects(&variant), objects(file.as_bytes()));
-    }
+    assert_eq!(objects(padded.as_bytes()), objects(file.as_bytes()));
 }
 
 #[test]
 fn a_file_says_what_it_lacks() {
     let flags = |file: &[u8]| {
-        let Contents { is_other_data, is_cut_short, is_encoding_guessed, .. } = read(file);
-        [is_other_data, is_cut_short, is_encoding_guessed]
+        let Contents { is_other_data, is_cut_short, encoding_doubt, .. } = read(file);
+        [is_other_data, is_cut_short, encoding_doubt.is_some()]
     };
     assert_eq!(flags(calendar("").as_bytes()), [false; 3]);
     assert_eq!(flags(b"BEGIN:VCARD\nFN:Ann\nEND:VCARD\n"), [true, false, false]);
+    let unmarked: Vec<u8> = calendar("").encode_utf16().flat_map(u16::to_be_bytes).collect();
+    assert_eq!(flags(&unmarked), [true, false, false]);
     assert_eq!(flags(b"BEGIN:VCALENDAR\nBEGIN:VEVENT\nSUMMARY:B\xfcro\nEND:VEVENT\n"), [false, true, true]);
     let hours = calendar("BEGIN:VAVAILABILITY\nBEGIN:AVAILABLE\nEND:AVAILABLE\nEND:VAVAILABILITY\n");
     let found = Vec::from_iter(read(hours.as_bytes()));

@@ -65,7 +65,7 @@ pub struct Report {
     pub noted_columns: BTreeSet<String>,
     /// New contacts that are neither UTF-8 nor in a declared character set.
     pub charset_guessed: usize,
-    /// What they were read as, if they are rows of a table. Cards are read as Windows-1252.
+    /// What they were read as.
     #[serde(skip)]
     pub code_page: Option<&'static str>,
 }
@@ -178,15 +178,14 @@ impl Import {
 
     /// `has_bytes` is `None` when it had none to store, or the node stores none.
     fn created(&mut self, card: usize, has_bytes: Option<bool>) {
-        let Remarks { name, mut dropped, noted_columns, is_charset_guessed, code_page } =
-            self.remarks.remove(&card).unwrap_or_default();
+        let Remarks { name, mut dropped, noted_columns, code_page } = self.remarks.remove(&card).unwrap_or_default();
         match has_bytes {
             Some(true) => dropped.retain(|name| !MEDIA.contains(&name.as_str())),
             Some(false) => dropped.push(OWN_BYTES.to_owned()),
             None => {}
         }
         self.report.created += 1;
-        self.report.charset_guessed += usize::from(is_charset_guessed);
+        self.report.charset_guessed += usize::from(code_page.is_some());
         self.report.code_page = self.report.code_page.or(code_page);
         self.report.noted_columns.extend(noted_columns);
         if !dropped.is_empty() {

@@ -2,19 +2,20 @@
 //! of a vCard.
 
 mod addresses;
-pub mod code_page;
 mod columns;
 mod further;
 mod meaning;
 mod row;
 
 use super::date::{self, Order};
-use super::{Entry, Remarks, Unreadable, file, parse, tidy};
+use super::properties::CodePages;
+use super::{Entry, Remarks, Unreadable, parse, tidy};
 use crate::limits::contacts::{CSV_COLUMNS_MAX, CSV_TITLE_LINES_MAX};
 use columns::{Column, Field};
 use csv::{ByteRecord, ReaderBuilder};
 use encoding_rs::{Encoding, WINDOWS_1252};
 use model::limits::OBJECTS_PER_KIND_MAX;
+use protocols_base::text::{guess, western};
 use std::ops::Range;
 
 const DELIMITERS: [u8; 4] = *b",;\t|";
@@ -73,6 +74,12 @@ impl Header {
     }
 }
 
+/// Of the lines that are not UTF-8. Joined files may have others.
+pub fn code_page(file: &[u8]) -> &'static Encoding {
+    let lines = file.split_inclusive(|octet| *octet == b'\n').filter(|line| str::from_utf8(line).is_err());
+    guess(&Vec::from_iter(lines).concat())
+}
+
 /// Those that may be the header.
 fn first_lines(file: &[u8]) -> impl Iterator<Item = &[u8]> {
     file.split_inclusive(|octet| *octet == b'\n').take(CSV_TITLE_LINES_MAX)
@@ -113,14 +120,14 @@ pub fn read(file: Vec<u8>, mut header: Header) -> impl ExactSizeIterator<Item = 
     meaning::by_content(&mut header.columns, all_cells);
     rows.into_iter().map(move |range| {
         let bytes = &body[range];
-        let is_charset_guessed = str::from_utf8(bytes).is_err();
-        let code_page = is_charset_guessed.then(|| encoding.name());
-        let mut remarks = Remarks { is_charset_guessed, code_page, ..Remarks::default() };
-        let [cells, western] = [encoding, WINDOWS_1252].map(|it| cells(bytes, delimiter, it).unwrap_or_default());
-        let mut card = parse(row::vcard(&header.columns, &cells, order, &mut remarks).as_bytes(), None, &mut remarks);
+        let code_page = str::from_utf8(bytes).is_err().then(|| encoding.name());
+        let mut remarks = Remarks { code_page, ..Remarks::default() };
+        let [cells, western_cells] = [encoding, WINDOWS_1252].map(|it| cells(bytes, delimiter, it).unwrap_or_default());
+        let vcard = row::vcard(&header.columns, &cells, order, &mut remarks);
+        let mut card = parse(vcard.as_bytes(), CodePages::default(), &mut remarks);
         if let Ok(card) = &mut card {
-            let text = row::identity(&basic, &western, basic_order);
-            card.insert("uid".to_owned(), tidy::uid(&tidy::text(&file::decode(text.as_bytes()))).into());
+            let text = row::identity(&basic, &western_cells, basic_order);
+            card.insert("uid".to_owned(), tidy::uid(&tidy::text(&text)).into());
         }
         let is_unclosed = memchr::memchr_iter(b'"', bytes).count() % 2 == 1 && bytes.trim_ascii().contains(&b'\n');
         let is_too_wide = cells.is_empty() || cells.iter().skip(header.columns.len()).any(|cell| !cell.is_empty());
@@ -157,7 +164,7 @@ fn survey(body: &[u8], titles: &[u8], delimiter: u8, columns: &[Column]) -> (Vec
             continue;
         }
         let dates = columns.iter().zip(&record).filter(|(column, _)| matches!(column.field, Field::Date(_)));
-        orders.extend(dates.filter_map(|(_, cell)| date::order_of(&file::decode(cell))));
+        orders.extend(dates.filter_map(|(_, cell)| date::order_of(&western(cell))));
         rows.push(range);
     }
     (rows, orders.first().copied().filter(|first| orders.iter().all(|order| order == first)))
